@@ -125,7 +125,7 @@ export {
   topicEndsOf,
   type ViewProgress,
 } from "./progress/view-progress.ts";
-export { ViewSteps } from "./progress/view-steps.ts";
+export { readLastProgress, ViewSteps } from "./progress/view-steps.ts";
 export { waitForSink } from "./progress/wait-for-sink.ts";
 export { deadTopicOf, delayedTopicOf, readJobFields } from "./queue/job-record.ts";
 export { type PartitionRange, readRange, readRanges } from "./queue/offset-ranges.ts";

@@ -70,7 +70,7 @@ export async function openServer(context: ServerContext, options: SqlServerOptio
 }
 
 function viewSamples(queries: Awaited<ReturnType<typeof openSqlService>>["runningQueries"]): Promise<MetricSample[]> {
-  const views = [...queries].filter(([, { target }]) => target.view !== undefined);
+  const views = [...queries].filter(([, { target, query }]) => target.view !== undefined && !query.replacement);
   return Promise.all(
     views.map(async ([query, { target, completeness }]): Promise<MetricSample> => {
       const completeMs = await completeness.completeMs(completenessWaitMs.list);

@@ -18,7 +18,7 @@ import type { AlterTable } from "../statements/postgresql/alter-table.ts";
 import { printStatement } from "../statements/print-statement.ts";
 import type { QueryControlStatement } from "../statements/running-queries.ts";
 import type { Statement } from "../statements/statement.ts";
-import type { CreateView } from "../statements/views.ts";
+import type { CreateView, RefreshView } from "../statements/views.ts";
 import { resolveType } from "../values/resolve-type.ts";
 import { formatSqlType } from "../values/sql-type.ts";
 import { alterTable } from "./alter-table.ts";
@@ -31,12 +31,15 @@ import { createView } from "./create-view.ts";
 import type { DefaultFormats } from "./define-source.ts";
 import { planInsert } from "./derive-source.ts";
 import { createPersistentQuery } from "./new-query.ts";
-import type { StartOffsets } from "./persistent-query.ts";
+import type { HistoryStart, StartOffsets } from "./persistent-query.ts";
+import { replaceView } from "./replace-view.ts";
+import { requireReadColumns } from "./replacement-checks.ts";
 
 /** Statements that change the catalogue. All others only read it, or change the session. */
 export type CatalogueStatement =
   | CreateSource
   | CreateView
+  | RefreshView
   | AlterSource
   | AlterTable
   | AlterType
@@ -55,6 +58,7 @@ export interface ApplyStatementOptions {
   readonly properties: ReadonlyMap<string, string>;
   readonly starts?: StartOffsets | undefined;
   readonly topicIds?: ReadonlyMap<string, string> | undefined;
+  readonly historyStart?: HistoryStart | undefined;
   readonly version?: SqlSemanticsVersion;
   /** Whether the new topic of a windowed table is only compacted in spite of a retention, as up to 0.8. */
   readonly keepsAllWindows?: boolean | undefined;
@@ -75,6 +79,8 @@ export interface StatementOutcome {
   /** The change would give the records of this topic another meaning, so it must have none. */
   readonly emptyTopic?: string;
   readonly deletedTopic?: string;
+  /** The topics of the views that CASCADE has dropped. */
+  readonly cascadedTopics?: readonly string[];
   /** Those of the deleted topic in the registry. */
   readonly deletedSubjects?: readonly string[];
 }
@@ -92,6 +98,7 @@ export interface SourceTopic {
 const types: ReadonlySet<string> = new Set<CatalogueStatement["type"]>([
   "create source",
   "create view",
+  "refresh view",
   "alter source",
   "alter table",
   "alter type",
@@ -126,15 +133,33 @@ export function applyStatement(
   catalogue: Catalogue,
   options: ApplyStatementOptions,
 ): StatementOutcome {
-  const context = {
-    ...createPlanContext(catalogue, options.functions, options.version),
-    timeZone: timeZoneOf(options.properties),
-  };
+  const outcome = applyByType(statement, catalogue, options);
+  requireReadColumns(outcome.catalogue, statement);
+  return outcome;
+}
+
+function contextOfStatement(
+  catalogue: Catalogue,
+  { functions, version, properties }: ApplyStatementOptions,
+): PlanContext {
+  return { ...createPlanContext(catalogue, functions, version), timeZone: timeZoneOf(properties) };
+}
+
+function applyByType(
+  statement: CatalogueStatement,
+  catalogue: Catalogue,
+  options: ApplyStatementOptions,
+): StatementOutcome {
+  const context = contextOfStatement(catalogue, options);
   switch (statement.type) {
     case "create source":
       return createSource(statement, catalogue, context, options);
     case "create view":
-      return createView(statement, catalogue, context, options);
+      return statement.isReplacing && catalogue.sources.has(statement.name.name)
+        ? replaceView(statement, catalogue, options, contextOfStatement)
+        : createView(statement, catalogue, context, options);
+    case "refresh view":
+      return replaceView(statement, catalogue, options, contextOfStatement);
     case "alter source":
       return alterSource(statement, catalogue, context);
     case "alter table":

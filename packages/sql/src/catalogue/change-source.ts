@@ -1,5 +1,6 @@
 /** ALTER and DROP of streams and tables. */
 
+import type { SyntaxNode } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { pseudoColumnNames } from "../planning/read-source.ts";
 import { isPostgresql } from "../settings/statement-version.ts";
@@ -8,15 +9,10 @@ import { readOnlyReason } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import type { AlterSource, DropSource } from "../statements/change-source.ts";
 import type { StatementOutcome } from "./apply-statement.ts";
-import {
-  type Catalogue,
-  findSource,
-  queriesUsingSource,
-  tryFindSource,
-  withMapEntry,
-  withoutMapEntry,
-} from "./catalogue.ts";
+import { type Catalogue, findSource, queriesUsingSource, tryFindSource, withMapEntry } from "./catalogue.ts";
 import { checkSourceFormats } from "./define-source.ts";
+import type { PersistentQuery } from "./persistent-query.ts";
+import { withoutQueries } from "./view-versions.ts";
 
 export function alterSource(
   { kind, name, addedColumns }: AlterSource,
@@ -63,7 +59,7 @@ export function alterSource(
  * Also terminates the query that created the source. Throws StatementError that names the other queries which still use it.
  */
 export function dropSource(
-  { kind, name, isIfExists, isTopicDeleted, isView }: DropSource,
+  { kind, name, isIfExists, isTopicDeleted, isView, isCascading }: DropSource,
   catalogue: Catalogue,
   context: PlanContext,
 ): StatementOutcome {
@@ -84,29 +80,50 @@ export function dropSource(
       name,
       `${source.name} is read-only, so its topic cannot be deleted. Use DROP without DELETE TOPIC.`,
     );
-  const { readers, writers } = queriesUsingSource(source, catalogue);
-  const makers = writers.filter(({ id }) => !id.startsWith("INSERTQUERY_"));
-  const others = [...new Set([...readers, ...writers])].filter((query) => !makers.includes(query));
-  if (others.length > 0) {
-    const areViews = others.every(({ plan }) => "relation" in plan);
-    const ids = others.map(({ id, into }) => (areViews ? into : id)).join(", ");
-    const advice = areViews ? "DROP these views" : "TERMINATE these queries";
-    throw new StatementError(
-      name,
-      `${source.name} is used by ${ids}. ${advice} first.`,
-      "dependent_objects_still_exist",
-    );
-  }
-  const queries = makers.reduce((all, { id }) => withoutMapEntry(all, id), new Map(catalogue.queries));
+  const cascaded = isCascading ? viewsOn(source, catalogue) : [];
+  const dropped = [source, ...cascaded];
+  const ended = dropped.flatMap((each) => queriesEndingWith(each, catalogue, isCascading === true, name));
+  const sources = new Map([...catalogue.sources].filter(([, each]) => !dropped.includes(each)));
   const isShared = [...catalogue.sources.values()].some((each) => each !== source && each.topic === source.topic);
   const losesRows = source.ownsTopic && isPostgresql(context) && !isShared;
   const subjects = [source.keyFormat, source.valueFormat].flatMap(({ schemas }) => schemas?.name ?? []);
   return {
-    catalogue: { ...catalogue, queries, sources: withoutMapEntry(catalogue.sources, source.name) },
+    catalogue: { ...withoutQueries(ended, catalogue), sources },
+    warnings: cascaded.map((view) => `The view ${view.name} was dropped too.`),
+    cascadedTopics: cascaded.map(({ topic }) => topic),
     message: `Source \`${source.name}\` (topic: ${source.topic}) was dropped.`,
     // A new view or table with that name must not find the old rows.
     ...(isTopicDeleted || isView || losesRows ? { deletedTopic: source.topic, deletedSubjects: subjects } : {}),
   };
+}
+
+/** Those that read the source, also through other views. A next version that reads it is only cancelled. */
+function viewsOn(source: DataSource, catalogue: Catalogue): DataSource[] {
+  const reached = new Set([source]);
+  for (const each of reached)
+    for (const { into, plan, replacement } of queriesUsingSource(each, catalogue).readers)
+      if ("relation" in plan && replacement?.stage !== "building")
+        reached.add(catalogue.sources.get(into) as DataSource);
+  return [...reached].slice(1);
+}
+
+function queriesEndingWith(
+  source: DataSource,
+  catalogue: Catalogue,
+  isCascading: boolean,
+  node: SyntaxNode,
+): PersistentQuery[] {
+  const { readers, writers } = queriesUsingSource(source, catalogue);
+  const ending = [
+    ...writers.filter(({ id }) => !id.startsWith("INSERTQUERY_")),
+    ...readers.filter(({ plan }) => isCascading && "relation" in plan),
+  ];
+  const others = [...readers, ...writers].filter((query) => !ending.includes(query));
+  if (others.length === 0) return ending;
+  const areViews = others.every(({ plan }) => "relation" in plan);
+  const ids = [...new Set(others.map(({ id, into }) => (areViews ? into : id)))].join(", ");
+  const advice = areViews ? "DROP these views first, or add CASCADE" : "TERMINATE these queries first";
+  throw new StatementError(node, `${source.name} is used by ${ids}. ${advice}.`, "dependent_objects_still_exist");
 }
 
 function checkKind(source: DataSource, kind: DataSource["kind"], { name }: Pick<DropSource, "name">): void {

@@ -21,6 +21,7 @@ import { type Catalogue, withMapEntry } from "./catalogue.ts";
 import { checkSourceFormats } from "./define-source.ts";
 import { createPersistentQuery } from "./new-query.ts";
 import type { PlannedView } from "./persistent-query.ts";
+import { changedDefinitionWarnings, withoutReplacing } from "./view-definition.ts";
 import { declaredTasksOf, isTasksProperty } from "./view-tasks.ts";
 
 const viewProperties = ["KAFKA_TOPIC", "PARTITIONS", "REPLICAS", "RETENTION_MS", "TASKS"];
@@ -28,16 +29,21 @@ const viewProperties = ["KAFKA_TOPIC", "PARTITIONS", "REPLICAS", "RETENTION_MS",
 const storesMax = 100;
 
 export function createView(
-  create: CreateView,
+  given: CreateView,
   catalogue: Catalogue,
   context: PlanContext,
   options: ApplyStatementOptions,
 ): StatementOutcome {
+  const create = withoutReplacing(given);
   const { name } = create;
   if (catalogue.sources.has(name.name)) {
     const message = `${name.name} already exists.`;
-    if (create.ifNotExists) return { catalogue, message };
-    throw new StatementError(name, `${message} To change a view, DROP it and create it again.`, "duplicate_table");
+    if (create.ifNotExists) return { catalogue, message, warnings: changedDefinitionWarnings(create, catalogue) };
+    throw new StatementError(
+      name,
+      `${message} To change a view, use CREATE OR REPLACE MATERIALIZED VIEW.`,
+      "duplicate_table",
+    );
   }
   const other = create.properties.find((property) => !viewProperties.includes(property.name.name.toUpperCase()));
   if (other !== undefined)
@@ -70,6 +76,7 @@ export function createView(
     properties: options.properties,
     offsetReset: "earliest",
     topicIds: options.topicIds,
+    historyStart: options.historyStart,
     version: context.version,
   });
   return {

@@ -9,6 +9,8 @@ import { parseStatements } from "../statements/read-statements.ts";
 import type { Statement } from "../statements/statement.ts";
 import { idOfInsertIntoQuery } from "./apply-statement.ts";
 import type { Catalogue } from "./catalogue.ts";
+import { withMapEntry } from "./catalogue.ts";
+import { type ViewTransition, versionsOfView } from "./view-versions.ts";
 
 interface LoggedText {
   readonly text: string;
@@ -60,6 +62,15 @@ export class UnavailableSources {
     return { ...catalogue, queries };
   }
 
+  /** Stops a view whose next version only other servers know, so that this can take over. */
+  afterTransition(catalogue: Catalogue, { action, view, queryId }: ViewTransition): Catalogue {
+    const { current } = versionsOfView(view, catalogue);
+    if (action !== "switch" || current === undefined || catalogue.queries.has(queryId)) return catalogue;
+    const outdatedBecause = `${view} was replaced. ${this.#reasons.get(view) ?? ""}`;
+    const stopped = { ...current, plan: { ...current.plan }, outdatedBecause };
+    return { ...catalogue, queries: withMapEntry(catalogue.queries, current.id, stopped) };
+  }
+
   /** Stops a new or replaced query that reads or writes such a source. It could have another id, or other columns. */
   afterSuccess(before: Catalogue, after: Catalogue, logged: LoggedText): Catalogue {
     if (this.#unknownInserts.size > 0) this.#forgetTerminated(statementOf(logged));
@@ -82,7 +93,14 @@ export class UnavailableSources {
   }
 }
 
-const sourceChanges = ["create source", "create view", "drop source", "alter source", "alter table"] as const;
+const sourceChanges = [
+  "create source",
+  "create view",
+  "refresh view",
+  "drop source",
+  "alter source",
+  "alter table",
+] as const;
 
 function isSourceChange(
   statement: Statement | undefined,

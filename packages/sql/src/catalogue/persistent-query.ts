@@ -14,6 +14,28 @@ export interface PlannedView extends StandardPlan {
   readonly eventTimes: ReadonlyMap<DataSource, PlannedExpression>;
 }
 
+/** The stages are in `view-versions.ts`. */
+export interface ViewReplacement {
+  readonly stage: "building" | "switching";
+  /** The view as it will be. */
+  readonly target: DataSource;
+  readonly allowsHistoryLoss: boolean;
+}
+
+export interface ViewLineage {
+  /** The queries that may have written the view's topic just before this one. */
+  readonly predecessorIds: readonly string[];
+  /** The query after which the progress topic is named. Sinks and tables keep reading that. */
+  readonly progressOwnerId: string;
+}
+
+/** The oldest records that a view has counted. */
+export interface HistoryStart {
+  readonly clusterId: string;
+  /** By topic and partition. It lacks the topics that began at 0. */
+  readonly offsets: Readonly<Record<string, readonly number[]>>;
+}
+
 export interface PersistentQuery {
   /** For example `CTAS_TURNOVER_5`. */
   readonly id: string;
@@ -39,6 +61,14 @@ export interface PersistentQuery {
   readonly offsetReset: "earliest" | "latest";
   /** The ids of the source topics when the query was created, by name. Earlier releases did not store them. */
   readonly topicIds?: ReadonlyMap<string, string> | undefined;
+  /** Views of 0.9 have none. */
+  readonly historyStart?: HistoryStart | undefined;
+  /** Set until this version of a view has replaced the current one. */
+  readonly replacement?: ViewReplacement | undefined;
+  /** Set for each version of a view but the first. */
+  readonly lineage?: ViewLineage;
+  /** Set while the next version takes over. A sealed query writes nothing more, and still serves its last step. */
+  readonly retirement?: "requested" | "sealed";
   readonly isPaused: boolean;
   /** Set if this server cannot execute a statement that the query depends on, or plans it differently. The query does not run here then. */
   readonly outdatedBecause?: string;

@@ -20,7 +20,7 @@ export function checkStoredPlan(outcome: StatementOutcome, fingerprint: string |
   const { catalogue, queryId = "" } = outcome;
   const query = catalogue.queries.get(queryId);
   if (fingerprint === undefined || query === undefined || viewFingerprintOf(outcome) === fingerprint) return outcome;
-  const outdatedBecause = `This server has another plan for ${query.into} than the one that wrote its state, so the view is stopped and keeps its rows. Run the release and the user-defined functions that created it, or DROP the view and create it again.`;
+  const outdatedBecause = `This server has another plan for ${query.into} than the one that wrote its state, so the view is stopped and keeps its rows. Run the release and the user-defined functions that created it, or REFRESH MATERIALIZED VIEW.`;
   const queries = withMapEntry(catalogue.queries, queryId, { ...query, outdatedBecause });
   return { ...outcome, catalogue: { ...catalogue, queries } };
 }

@@ -9,13 +9,14 @@ import {
 } from "../catalogue/apply-statement.ts";
 import { type Catalogue, findSource } from "../catalogue/catalogue.ts";
 import { guaranteeOf } from "../catalogue/view-tasks.ts";
+import { withCompletedReplacements } from "../catalogue/view-versions.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { SchemaNotReady } from "../formats/registry/subject.ts";
 import { refusingAt } from "../postgresql/expressions/evaluation.ts";
 import { insertStatementToRecord } from "../queries/insert-values.ts";
 import type { SelectContext } from "../queries/postgresql/plan-select.ts";
 import { type PlannedWrite, planWrite, resolveInsert } from "../queries/writes/plan-write.ts";
-import { dialectOf, isSettingEffective, settingValueError } from "../settings/settings.ts";
+import { dialectOf, isSettingEffective, settingValueError, waitTimeoutOf } from "../settings/settings.ts";
 import { postgresqlVersion } from "../settings/statement-version.ts";
 import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
@@ -39,6 +40,7 @@ import { executeWrite, type WriteContext } from "./sessions/execute-write.ts";
 import { changeSetting, checkedSetting, showSetting } from "./sessions/session-settings.ts";
 import { StatementFailed } from "./statement-failed.ts";
 import type { TransientQueries } from "./transient-queries.ts";
+import { findDroppedViewReaders } from "./view-readers.ts";
 import { findNewQueryWarnings, findStatementWarnings } from "./warnings.ts";
 
 export interface StatementContext extends IntrospectionContext {
@@ -48,6 +50,7 @@ export interface StatementContext extends IntrospectionContext {
   readonly shown: TransientQueries;
   readonly onChange?: StatementChangeListener | undefined;
   readonly defaultDialect?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
   /** The results so far. */
   readonly entities: readonly Entity[];
 }
@@ -59,12 +62,16 @@ export function validateStatements(
 ): void {
   let { catalogue } = state;
   const session = new Map(properties);
+  let { number } = state.applyOptions(session);
   for (const given of statements) {
     const statement = resolveInsert(given, catalogue);
     if (shown.terminatedBy(statement) !== undefined) continue;
     applySetting(statement, session, defaultDialect);
     if (isCatalogueStatement(statement))
-      ({ catalogue } = applyStatement(statement, catalogue, state.applyOptions(session)));
+      catalogue = withCompletedReplacements(
+        applyStatement(statement, catalogue, { ...state.applyOptions(session), number: number++ }),
+        catalogue,
+      );
     else if (statement.type === "insert values") checkInsert(statement, catalogue, functions);
     else if (statement.type === "write rows")
       planWithoutRows(statement, { text, catalogue, properties: session }, functions);
@@ -130,14 +137,15 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
       });
     const before = state.catalogue;
     admitDefinition(session, () => applyStatement(statement, before, state.applyOptions(session.properties)));
-    const done = await state.change(statement, session.properties).catch((error: unknown) => {
+    const readers = statement.type === "drop source" ? await findDroppedViewReaders(statement, context) : [];
+    const done = await changeCatalogue(statement, context).catch((error: unknown) => {
       notify(true);
       throw error;
     });
-    if (done.number === -1) return { "@type": "warning_entity", message: done.message };
+    if (done.number === -1) return { "@type": "warning_entity", message: done.message, losses: done.warnings ?? [] };
     notify(false);
     const ofQuery = await findNewQueryWarnings(done.queryId, context, before);
-    return { ...statusOf(statement, done), losses: [...(done.warnings ?? []), ...ofQuery] };
+    return { ...statusOf(statement, done), losses: [...(done.warnings ?? []), ...ofQuery, ...readers] };
   }
   if (isIntrospectionStatement(statement)) return executeIntrospection(statement, context);
   switch (statement.type) {
@@ -184,6 +192,18 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
     default:
       throw new StatementError(statement, `${printStatement(statement)} is not supported yet.`);
   }
+}
+
+/** A replacement has ended when its statement returns, so the next statement finds the new columns. */
+async function changeCatalogue(
+  statement: CatalogueStatement,
+  { state, session: { properties }, signal }: StatementContext,
+): Promise<ExecutedStatement> {
+  const done = await state.change(statement, properties);
+  const query = done.catalogue.queries.get(done.queryId ?? "");
+  if (query?.replacement === undefined || state.replacements === undefined) return done;
+  const last = await state.replacements.awaitEnd(query, waitTimeoutOf(properties, Number.POSITIVE_INFINITY), signal);
+  return { ...done, catalogue: state.catalogue, number: last };
 }
 
 function settingText(name: string, value: string): string {
@@ -261,6 +281,8 @@ function commandIdOf(statement: CatalogueStatement): string {
       return `${statement.kind.toLowerCase()}/${statement.name.name}/create`;
     case "create view":
       return `table/${statement.name.name}/create`;
+    case "refresh view":
+      return `table/${statement.name.name}/execute`;
     case "alter type":
       return `type/${statement.name.name}/alter`;
     case "alter table":

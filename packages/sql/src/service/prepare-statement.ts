@@ -6,6 +6,7 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import type { StatementOutcome } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import { targetOfQuery } from "../catalogue/view-versions.ts";
 import { conditionError } from "../parser/sql-state.ts";
 import { buildQueryTopology } from "../queries/query-graph.ts";
 import { countTopicOffsets } from "../queries/topic-records.ts";
@@ -16,6 +17,7 @@ import type { AclLoader, AuthenticatedUser, StatementAuthor, TopicAccess } from 
 import type { StatementToLog } from "./log/statement-log.ts";
 import { registerSchemas } from "./schemas/register-schemas.ts";
 import { checkQueryTopics, ensureTopic, fetchQueryStartOffsets, fetchTopicIds } from "./source-topics.ts";
+import { fetchHistoryStart, requireHistory } from "./view-history.ts";
 import { planViewTopic, requireUnusedTopic } from "./view-topic.ts";
 
 export interface PrepareStatementContext {
@@ -30,21 +32,26 @@ export interface PrepareStatementContext {
 
 /** Creates the topic of a new stream or table, and registers its schemas. Rejects with an Error whose message is shown to the user. */
 export async function prepareStatement(
-  { catalogue, queryId, topic: givenTopic, deletedTopic, newTopic, emptyTopic }: StatementOutcome,
+  { catalogue, queryId, topic: givenTopic, deletedTopic, cascadedTopics = [], newTopic, emptyTopic }: StatementOutcome,
   { kafka: own, readRules, user, before, statementTopic }: PrepareStatementContext,
-): Promise<Pick<StatementToLog, "starts" | "topicIds" | "author"> & { readonly viewPartitions?: number }> {
+): Promise<
+  Pick<StatementToLog, "starts" | "topicIds" | "historyStart" | "author"> & { readonly viewPartitions?: number }
+> {
   const kafka = user?.kafka ?? own;
   const writes = user === undefined ? [] : topicsOfOtherAuthors(before, catalogue, user.principal, statementTopic);
   if (user !== undefined)
-    await requirePermissions(user, { writes, deletes: deletedTopic === undefined ? [] : [deletedTopic] });
-  const query = [...catalogue.queries.values()].find(({ id, plan }) => before.queries.get(id)?.plan !== plan);
+    await requirePermissions(user, { writes, deletes: [deletedTopic ?? [], cascadedTopics].flat() });
+  // A replacement can refresh other views with it.
+  const added = [...catalogue.queries.values()].filter(({ id, plan }) => before.queries.get(id)?.plan !== plan);
+  const [query] = added;
   if (query !== undefined) await own.admin().cluster.requireCapability("streams groups", "A persistent query");
-  const target = query === undefined ? undefined : catalogue.sources.get(query.into);
-  const use =
-    query === undefined || target === undefined ? { reads: [], writes: [] } : topicsAccessedByQuery(query, target);
+  const target = query === undefined ? undefined : targetOfQuery(query, catalogue);
+  const uses = added.map((each) => topicsAccessedByQuery(each, targetOfQuery(each, catalogue) as DataSource));
+  const use = { reads: [...new Set(uses.flatMap(({ reads }) => reads))], writes: uses.flatMap((each) => each.writes) };
   if (user !== undefined) await requirePermissions(user, { reads: use.reads });
   const isShared = query !== undefined && query.id === queryId;
   if (isShared && target !== undefined) await checkQueryTopics(kafka, query, target);
+  for (const each of added) await requireHistory(own, each, catalogue);
   if (newTopic !== undefined) await requireUnusedTopic(kafka, newTopic, "a new table");
   if (emptyTopic !== undefined && (await countTopicOffsets(kafka, emptyTopic)) > 0)
     throw new Error(
@@ -65,6 +72,7 @@ export async function prepareStatement(
   const viewPartitions = isView ? topic?.properties.partitions : undefined;
   return {
     ...(viewPartitions && { viewPartitions }),
+    ...(isView && { historyStart: await fetchHistoryStart(kafka, use.reads) }),
     ...(starts && { starts }),
     ...(topicIds && { topicIds }),
     ...(author && { author }),

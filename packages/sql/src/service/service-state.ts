@@ -19,7 +19,9 @@ import { withDefaultGuarantee } from "../catalogue/default-guarantee.ts";
 import { UnavailableSources } from "../catalogue/outdated-sources.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { checkStoredPlan, viewFingerprintOf } from "../catalogue/stored-plan.ts";
+import { withoutReplacing } from "../catalogue/view-definition.ts";
 import { declaredTasksOf, withDefaultTasks } from "../catalogue/view-tasks.ts";
+import { applyTransition, targetOfQuery, type ViewTransition, versionsOfView } from "../catalogue/view-versions.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
 import { PermissionWatcher } from "../queries/running/permission-watcher.ts";
@@ -36,6 +38,7 @@ import { type LoggedStatement, StatementLog } from "./log/statement-log.ts";
 import { createStatementTopic } from "./log/statement-topic.ts";
 import { prepareStatement } from "./prepare-statement.ts";
 import { reportProblems } from "./problem-reports.ts";
+import { requireKeptStages, ViewReplacements, withoutNeedlessReplacement } from "./view-replacements.ts";
 
 export interface SqlServiceStateOptions
   extends Pick<ApplyStatementOptions, "keepsAllWindows" | "leavesTablesUncompacted"> {
@@ -62,6 +65,7 @@ const endingMsMax = 10_000;
 const statusWaitMsMax = 5000;
 
 export class SqlServiceState {
+  readonly replacements: ViewReplacements;
   readonly #options: SqlServiceStateOptions;
   readonly #log: StatementLog<StatementOutcome | Error>;
   readonly #running = new Map<string, RunningQuery>();
@@ -89,9 +93,15 @@ export class SqlServiceState {
       clock: world.clock,
       logger,
       random: world.random,
-      replay: (statement, number) => this.#replay(statement, number),
+      replay: (statement, number) =>
+        statement.transition
+          ? this.#replayTransition(statement.transition, statement.fingerprint)
+          : this.#replay(statement, number),
     });
-    this.#ended = new QueryCleanup({ ...environment, ...world, kafka, logger });
+    this.replacements = new ViewReplacements({ state: this, log: this.#log, logger, signal: this.#closing.signal });
+    const isInUse = (name: string): boolean =>
+      [...this.#running.values()].some(({ view }) => view?.tail.topic === name);
+    this.#ended = new QueryCleanup({ ...environment, ...world, kafka, logger, isInUse });
     const { readRules } = environment;
     if (readRules !== undefined)
       this.#permissionWatcher = new PermissionWatcher({
@@ -173,9 +183,10 @@ export class SqlServiceState {
       const { result, overloads } = functions.recordOverloads(() =>
         applyStatement(statement, before, this.applyOptions(properties)),
       );
-      checked = result;
+      checked = withoutNeedlessReplacement(statement, result, before);
       if (checked.catalogue === before) return undefined;
       this.#outdated.check(statement);
+      if (this.#options.keepsStages) requireKeptStages(statement, checked);
       const { viewPartitions, ...prepared } = await prepareStatement(checked, {
         kafka,
         readRules: environment.readRules,
@@ -186,7 +197,12 @@ export class SqlServiceState {
       const viewTasks = statement.type === "create view" ? (declaredTasksOf(statement) ?? viewPartitions) : undefined;
       return {
         version: versionOfSession(properties, this.version),
-        statement: printStatement(statement),
+        // 0.9 can replay the first version of a view.
+        statement: printStatement(
+          statement.type === "create view" && !before.sources.has(statement.name.name)
+            ? withoutReplacing(statement)
+            : statement,
+        ),
         properties: {
           ...Object.fromEntries(withDefaultGuarantee(properties, checked)),
           ...(viewTasks && { [viewTasksProperty]: String(viewTasks) }),
@@ -199,6 +215,7 @@ export class SqlServiceState {
     if (done === undefined) return { ...checked, number: -1 };
     const { outcome, number } = done;
     if (Error.isError(outcome)) throw outcome;
+    for (const topic of outcome.cascadedTopics ?? []) await this.#deleteTopic(topic, user?.kafka ?? kafka);
     if (outcome.deletedTopic !== undefined) {
       await this.#deleteTopic(outcome.deletedTopic, user?.kafka ?? kafka);
       for (const subject of outcome.deletedSubjects ?? []) await registry.delete(subject);
@@ -211,6 +228,7 @@ export class SqlServiceState {
   /** Also stops the queries on this server. */
   async close(): Promise<void> {
     this.#closing.abort();
+    this.replacements.notify();
     this.#permissionWatcher?.close();
     await this.#log.close();
     this.#ended.close();
@@ -219,13 +237,24 @@ export class SqlServiceState {
   }
 
   #replay(
-    { version, statement: text, properties, starts, topicIds, author, fingerprint, overloads = [] }: LoggedStatement,
+    {
+      version,
+      statement: text,
+      properties,
+      starts,
+      topicIds,
+      historyStart,
+      author,
+      fingerprint,
+      overloads = [],
+    }: LoggedStatement,
     number: number,
   ): StatementOutcome | Error {
     const outcome = this.#apply(text, overloads, {
       ...this.applyOptions(new Map(Object.entries(properties)), number),
       starts: starts === undefined ? undefined : new Map(Object.entries(starts)),
       topicIds: topicIds === undefined ? undefined : new Map(Object.entries(topicIds)),
+      historyStart,
       version,
     });
     if (Error.isError(outcome)) {
@@ -234,13 +263,24 @@ export class SqlServiceState {
       if (this.#isReplayed) this.#follow();
       return outcome;
     }
-    if (!this.#isReplayed)
-      for (const id of this.#catalogue.queries.keys())
-        if (!outcome.catalogue.queries.has(id)) this.#endedBefore.add(id);
     const changed = withStatementAuthor(author, this.#catalogue, checkStoredPlan(outcome, fingerprint).catalogue);
-    this.#catalogue = this.#outdated.afterSuccess(this.#catalogue, changed, { text, version });
-    if (this.#isReplayed) this.#follow();
+    this.#adopt(this.#outdated.afterSuccess(this.#catalogue, changed, { text, version }));
     return outcome;
+  }
+
+  #replayTransition(transition: ViewTransition, fingerprint: string | undefined): StatementOutcome {
+    const catalogue = this.#outdated.afterTransition(applyTransition(transition, this.#catalogue), transition);
+    const outcome = checkStoredPlan({ catalogue, message: "", queryId: transition.queryId }, fingerprint);
+    this.#adopt(outcome.catalogue, transition.reason);
+    return outcome;
+  }
+
+  #adopt(catalogue: Catalogue, cancelReason?: string): void {
+    if (!this.#isReplayed)
+      for (const id of this.#catalogue.queries.keys()) if (!catalogue.queries.has(id)) this.#endedBefore.add(id);
+    this.#catalogue = catalogue;
+    if (this.#isReplayed) this.#follow();
+    this.replacements.notify(cancelReason);
   }
 
   #apply(text: string, overloads: readonly string[], options: ApplyStatementOptions): StatementOutcome | Error {
@@ -271,16 +311,22 @@ export class SqlServiceState {
       const query = queries.get(id);
       if (query === undefined) {
         this.#running.delete(id);
-        this.#ended.remove(id, this.#end(running));
-      } else if (query.plan === running.query.plan && query.isPaused !== running.query.isPaused) running.pause(query);
+        const { into, retirement, lineage } = running.query;
+        const isReplaced = retirement !== undefined && sources.has(into);
+        const ending = this.#end(running, isReplaced ? this.replacements.drain(running) : undefined);
+        for (const owner of new Set([id, lineage?.progressOwnerId ?? id]))
+          if (owner === id || versionsOfView(into, this.#catalogue).current === undefined)
+            this.#ended.remove(owner, ending);
+      } else if (query.plan === running.query.plan)
+        running.follow(query, targetOfQuery(query, this.#catalogue) ?? running.target);
     }
     for (const [id, query] of queries) {
       const running = this.#running.get(id);
-      const target = sources.get(query.into);
+      const target = targetOfQuery(query, this.#catalogue);
       if (running?.query.plan === query.plan || target === undefined) continue;
       // The new query continues from where the old one has stopped.
       const before = running === undefined ? Promise.resolve() : this.#end(running);
-      const started = new RunningQuery(query, target, this.#options.environment, before);
+      const started = new RunningQuery(query, target, this.#options.environment, before, this.replacements);
       started.expectsOffsets = running?.expectsOffsets ?? false;
       this.#running.set(id, started);
       this.#reportUnloggedOverloads(started);
@@ -300,8 +346,10 @@ export class SqlServiceState {
       );
   }
 
-  #end(running: RunningQuery): Promise<void> {
-    const ending = running.close().finally(() => this.#endings.delete(ending));
+  #end(running: RunningQuery, drained?: Promise<void>): Promise<void> {
+    const ending = (drained?.then(() => running.close()) ?? running.close()).finally(() =>
+      this.#endings.delete(ending),
+    );
     this.#endings.add(ending);
     return ending;
   }

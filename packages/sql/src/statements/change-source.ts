@@ -2,12 +2,14 @@
  * Changes and drops a stream or table:
  *
  *     ALTER STREAM | TABLE name ADD [COLUMN] column, …
- *     DROP STREAM | TABLE | [MATERIALIZED] VIEW [IF EXISTS] name [DELETE TOPIC]
+ *     DROP STREAM | TABLE | [MATERIALIZED] VIEW [IF EXISTS] name [CASCADE | RESTRICT] [DELETE TOPIC]
  */
+
 import { type ColumnDefinition, printColumnDefinition, readColumnDefinition } from "../parser/columns.ts";
 import { printAsWritten, printIdentifier } from "../parser/names.ts";
 import type { TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithoutTextRange } from "../parser/tree.ts";
+import { takePhrase } from "../postgresql/parser/words.ts";
 import { readSourceKind, type SourceKind } from "./create-source.ts";
 import { readCatalogueName } from "./postgresql/parts.ts";
 
@@ -25,6 +27,8 @@ export interface DropSource extends SyntaxNode {
   readonly isView?: true;
   readonly isIfExists: boolean;
   readonly name: Identifier;
+  /** The views that read it are dropped too. */
+  readonly isCascading?: true;
   readonly isTopicDeleted: boolean;
 }
 
@@ -53,18 +57,19 @@ export function readDropSource(reader: TokenReader): WithoutTextRange<DropSource
   const name = readCatalogueName(reader);
   if (reader.isPostgresql && reader.symbolAhead(0) === ",")
     reader.refuse("a DROP of several names is not supported. Use one for each");
-  // Migrations write CASCADE for foreign keys. Views that read the table still refuse the DROP.
-  if (reader.isPostgresql && !reader.takeWord("CASCADE")) reader.takeWord("RESTRICT");
+  const isCascading = takePhrase(reader, "CASCADE");
+  if (!isCascading) takePhrase(reader, "RESTRICT");
   return {
     type: "drop source",
     kind,
     ...(isView && { isView }),
     isIfExists,
     name,
+    ...(isCascading && { isCascading }),
     isTopicDeleted: reader.takeWord("DELETE", "TOPIC"),
   };
 }
 
-export function printDropSource({ kind, isView, isIfExists, name, isTopicDeleted }: DropSource): string {
-  return `DROP ${isView ? "MATERIALIZED VIEW" : kind} ${isIfExists ? "IF EXISTS " : ""}${printAsWritten(name)}${isTopicDeleted ? " DELETE TOPIC" : ""}`;
+export function printDropSource({ kind, isView, isIfExists, name, isCascading, isTopicDeleted }: DropSource): string {
+  return `DROP ${isView ? "MATERIALIZED VIEW" : kind} ${isIfExists ? "IF EXISTS " : ""}${printAsWritten(name)}${isCascading ? " CASCADE" : ""}${isTopicDeleted ? " DELETE TOPIC" : ""}`;
 }

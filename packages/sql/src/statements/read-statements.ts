@@ -26,7 +26,7 @@ import { readQueryControl } from "./running-queries.ts";
 import { readDefineVariable, readSetProperty, readSettingName } from "./settings.ts";
 import { readShowStatement } from "./show.ts";
 import type { ExplainStatement, Statement } from "./statement.ts";
-import { readTopLevelQuery, tryReadCreateView } from "./views.ts";
+import { readRefreshView, readTopLevelQuery, tryReadCreateView } from "./views.ts";
 
 type StatementReader = (reader: TokenReader) => WithoutTextRange<Statement>;
 
@@ -35,6 +35,7 @@ const readers: ReadonlyMap<string, StatementReader> = new Map<string, StatementR
   ["CREATE", readCreate],
   ["ALTER", readAlter],
   ["DROP", readDrop],
+  ["REFRESH", readRefreshView],
   ["INSERT", readInsert],
   ["SHOW", readShowStatement],
   ["LIST", readShowStatement],
@@ -102,8 +103,6 @@ function readStatement(reader: TokenReader): Statement {
   reader.expecting("a statement", firstWords);
   if (reader.isPostgresql && startsWriteRows(reader)) return readWrite(reader);
   if (startsQuery(reader)) return readTopLevelQuery(reader);
-  if (reader.wordAhead(0) === "REFRESH")
-    reader.refuse("REFRESH is not supported, since a view is always kept up to date");
   const own = reader.isPostgresql ? tryReadPostgresqlStatement(reader) : undefined;
   if (own !== undefined) return { ...own, at: reader.since(start) };
   if (reader.wordAhead(0) === "IMPORT") reader.refuse("IMPORT FOREIGN SCHEMA needs the dialect postgresql");

@@ -1,7 +1,9 @@
 /**
  * The statements with a query in standard SQL:
  *
- *     CREATE MATERIALIZED VIEW [IF NOT EXISTS] name [(columns)] [WITH (…)] AS query [EMIT FINAL | CHANGES] [WITH DATA]
+ *     CREATE [OR REPLACE] MATERIALIZED VIEW [IF NOT EXISTS] name [(columns)] [WITH (…)]
+ *       AS query [EMIT FINAL | CHANGES] [WITH DATA]
+ *     REFRESH MATERIALIZED VIEW [CONCURRENTLY] name [WITH DATA | WITH (…)]
  *     query [EMIT CHANGES | FINAL [LIMIT number]]
  */
 
@@ -16,6 +18,7 @@ import { readColumnNames } from "../postgresql/parser/from.ts";
 import { readQuery } from "../postgresql/parser/query.ts";
 import type { Query } from "../postgresql/parser/query-tree.ts";
 import { refuseUnsupported, takePhrase, takeSchema } from "../postgresql/parser/words.ts";
+import { readCatalogueName } from "./postgresql/parts.ts";
 
 interface EmittedQuery {
   readonly query: Query;
@@ -29,6 +32,13 @@ export interface CreateView extends SyntaxNode, EmittedQuery {
   readonly name: Identifier;
   readonly columns: readonly Identifier[];
   readonly ifNotExists: boolean;
+  readonly isReplacing?: boolean;
+  readonly properties: readonly WithClauseProperty[];
+}
+
+export interface RefreshView extends SyntaxNode {
+  readonly type: "refresh view";
+  readonly name: Identifier;
   readonly properties: readonly WithClauseProperty[];
 }
 
@@ -42,13 +52,10 @@ export interface StandardSelect extends SyntaxNode, EmittedQuery {
 export function tryReadCreateView(reader: TokenReader): WithoutTextRange<CreateView> | undefined {
   refuseUnsupported(reader, ["VIEW", "OR REPLACE VIEW"], " without MATERIALIZED");
   const { start } = reader.next;
-  if (takePhrase(reader, "OR REPLACE MATERIALIZED VIEW"))
-    reader.refuse(
-      "OR REPLACE MATERIALIZED VIEW is not supported. DROP the view first, or create the new one under another name",
-      start,
-    );
-  if (!reader.takeWord("MATERIALIZED", "VIEW")) return undefined;
+  const isReplacing = takePhrase(reader, "OR REPLACE MATERIALIZED VIEW");
+  if (!isReplacing && !reader.takeWord("MATERIALIZED", "VIEW")) return undefined;
   const ifNotExists = reader.takeWord("IF", "NOT", "EXISTS");
+  if (isReplacing && ifNotExists) reader.refuse("OR REPLACE and IF NOT EXISTS exclude each other", start);
   takeSchema(reader);
   if (!reader.isName()) reader.fail();
   const names = reader.firstOf({
@@ -60,7 +67,21 @@ export function tryReadCreateView(reader: TokenReader): WithoutTextRange<CreateV
   const query = reader.firstOf({ dialect: standardDialect, read: readEmittedQuery });
   refuseUnsupported(reader, ["WITH NO DATA"]);
   reader.takeWord("WITH", "DATA");
-  return { type: "create view", ...names, ifNotExists, properties, ...query };
+  return { type: "create view", ...names, ifNotExists, ...(isReplacing && { isReplacing }), properties, ...query };
+}
+
+/** Parses what follows REFRESH. */
+export function readRefreshView(reader: TokenReader): WithoutTextRange<RefreshView> {
+  reader.expectWord("MATERIALIZED");
+  reader.expectWord("VIEW");
+  reader.takeWord("CONCURRENTLY");
+  const name = readCatalogueName(reader);
+  refuseUnsupported(reader, ["WITH NO DATA"]);
+  return { type: "refresh view", name, properties: takePhrase(reader, "WITH DATA") ? [] : readProperties(reader) };
+}
+
+export function printRefreshView({ name, properties }: RefreshView): string {
+  return `REFRESH MATERIALIZED VIEW ${printAsWritten(name)}${printProperties(properties)}`;
 }
 
 function readEmittedQuery(reader: TokenReader): EmittedQuery {
@@ -105,7 +126,7 @@ export function readAsStandardSelect(
 export function printCreateView(view: CreateView): string {
   const columns = view.columns.length === 0 ? "" : ` (${view.columns.map(printAsWritten).join(", ")})`;
   const head = `${view.ifNotExists ? "IF NOT EXISTS " : ""}${printAsWritten(view.name)}${columns}`;
-  return `CREATE MATERIALIZED VIEW ${head}${printProperties(view.properties)} AS ${printEmittedQuery(view)}`;
+  return `CREATE ${view.isReplacing ? "OR REPLACE " : ""}MATERIALIZED VIEW ${head}${printProperties(view.properties)} AS ${printEmittedQuery(view)}`;
 }
 
 export function printStandardSelect(select: StandardSelect): string {

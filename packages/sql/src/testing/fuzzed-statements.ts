@@ -2,9 +2,11 @@
  * Fuzzing of statements without a broker: valid ones are truncated, duplicated, mixed, nested and filled with
  * unexpected tokens.
  */
+
 import type { Random } from "@samsa/env";
 import { applyStatement, createPlanContext, isCatalogueStatement } from "../catalogue/apply-statement.ts";
 import { type Catalogue, findSource } from "../catalogue/catalogue.ts";
+import { targetOfQuery } from "../catalogue/view-versions.ts";
 import { planPullQuery } from "../ksqldb/plan/plan-pull.ts";
 import { planSelect } from "../ksqldb/plan/plan-select.ts";
 import { insertStatementToRecord } from "../queries/insert-values.ts";
@@ -41,7 +43,7 @@ function planned(statement: Statement, catalogue: Catalogue, number: number): Ca
     const formats = defaultFormats(properties);
     const applied = applyStatement(statement, catalogue, { functions, number, formats, properties });
     const query = applied.catalogue.queries.get(applied.queryId ?? "");
-    const target = applied.catalogue.sources.get(query?.into ?? "");
+    const target = query && targetOfQuery(query, applied.catalogue);
     if (query !== undefined && target !== undefined) buildQueryTopology(query, target, () => {});
     return applied.catalogue;
   }

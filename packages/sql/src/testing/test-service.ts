@@ -188,7 +188,10 @@ export class TestService {
       version: this.version,
     };
     const applied = applyStatement(statement, this.catalogue, options);
+    if (applied.catalogue.queries.get(applied.queryId ?? "")?.replacement !== undefined)
+      throw new StatementError(statement, "A test cannot replace or refresh a view. DROP it and create it again.");
     this.#number++;
+    for (const topic of applied.cascadedTopics ?? []) this.#topics.delete(topic);
     if (applied.deletedTopic !== undefined) this.#topics.delete(applied.deletedTopic);
     const before = this.catalogue.queries;
     this.catalogue = applied.catalogue;

@@ -10,6 +10,7 @@ import type { AuthenticatedUser } from "./user.ts";
 
 /** The parts of the state that statements use. */
 export type CatalogueAndQueries = Pick<SqlServiceState, "catalogue" | "queries" | "applyOptions" | "change"> & {
+  readonly replacements?: SqlServiceState["replacements"];
   readonly mayReadInputOf?: (queryId: string) => boolean;
 };
 
@@ -41,6 +42,7 @@ export async function stateVisibleToUser(
       if (registry === undefined) return options;
       return { ...options, formats: { ...options.formats, registry: withSchemaAuthorization(registry, user) } };
     },
+    replacements: state.replacements,
     change: (statement, properties) => state.change(statement, properties, user),
   };
 }

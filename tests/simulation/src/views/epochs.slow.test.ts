@@ -1,8 +1,8 @@
 /** Consistent views under faults. A one-off SELECT over the sources' records is the reference. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Kafka } from "@samsa/client";
-import { coversEnds, decodeViewProgress, type ViewProgress } from "@samsa/client/internals";
+import { type Kafka, text } from "@samsa/client";
+import { coversEnds, decodeViewProgress } from "@samsa/client/internals";
 import type { Random } from "@samsa/env";
 import { randomViewCase, viewCaseSources } from "@samsa/sql/testing";
 import { chosenSeeds } from "../chosen-seeds.ts";
@@ -10,6 +10,7 @@ import { readWholeTopic } from "../streams/read-whole.ts";
 import { StreamsNode } from "../streams/streams-node.ts";
 import { boundariesTopic, SourceWriter } from "./source-writer.ts";
 import { SqlServers } from "./sql-servers.ts";
+import { type VersionedStep, ViewVersions } from "./view-versions.ts";
 
 const compacted = { "cleanup.policy": "compact", "segment.ms": "100", "min.cleanable.dirty.ratio": "0" };
 const nodeSettings = {
@@ -65,7 +66,10 @@ async function injectFault(node: StreamsNode, servers: SqlServers, random: Rando
   const fault = pick(random, ["kill", "stop", "pause", "pause", "broker"]);
   if (fault === "pause") {
     const { id, isPaused } = pick(random, [...servers.on(host).runningQueries.values()]).query;
-    return servers.execute(host, `${isPaused ? "RESUME" : "PAUSE"} ${id};`);
+    // A replacement can end the query meanwhile.
+    return servers
+      .execute(host, `${isPaused ? "RESUME" : "PAUSE"} ${id};`)
+      .catch((error: unknown) => assert.match(String(error), /does not exist/));
   }
   if (fault === "broker") return node.node.stop().then(() => node.node.start());
   if (fault === "kill") servers.kill(host);
@@ -74,9 +78,9 @@ async function injectFault(node: StreamsNode, servers: SqlServers, random: Rando
 }
 
 async function checkSteps(
-  steps: readonly ViewProgress[],
+  steps: readonly VersionedStep[],
   written: readonly Written[],
-  query: string,
+  queryOf: (step: VersionedStep) => string,
   source: SourceWriter,
 ): Promise<void> {
   for (const [index, { step, epoch, ends, sources }] of steps.entries()) {
@@ -97,6 +101,7 @@ async function checkSteps(
     );
     // The cleaner has removed records of this step before the test could read them.
     if (nextRecords.some(({ offset, compactedBefore }) => offset < compactedBefore)) continue;
+    const query = queryOf(steps[index] as VersionedStep);
     assert.deepEqual(rows.sort(), await source.resultAt(query, sources), `step ${step} of ${query}`);
   }
 }
@@ -110,7 +115,7 @@ async function runScenario(node: StreamsNode, seed: number): Promise<void> {
     v4: pick(random, combinations)("v3", pick(random, ["v1", "v2", "s", "t", "u"])),
   };
   const names = Object.keys(views);
-  const inlined = `WITH ${Object.entries(views).map(([name, text]) => `${name} AS (${text})`)} SELECT * FROM`;
+  const versions = new ViewVersions(views);
   for (const name of ["t", "u", ...names])
     await node.createTopic(name, 0, { partitions: name in views ? 2 : 3, configs: compacted });
   const [source, servers] = [new SourceWriter(node.kafka), new SqlServers(node)];
@@ -125,16 +130,21 @@ async function runScenario(node: StreamsNode, seed: number): Promise<void> {
         .join(""),
   );
   await node.until("both servers have the views", () => servers.on("two").runningQueries.size === names.length);
+  const copy = await node.kafka.table("v2", { key: text, value: text });
   for (const [index, inputs] of batches.slice(3).entries()) {
     await source.write(
       inputs.slice(0, 8),
       pick(random, ["boundary", "boundary", "boundary", "commit", "abort"] as const),
     );
+    const isReplacing = index === 20 || random.integer(10) === 0;
+    if (isReplacing)
+      await versions.replace(servers, pick(random, ["one", "two"]), index === 20 ? "v2" : pick(random, names), random);
     await node.sleep(random.integer(pick(random, [30, 150, 1000])));
-    if (random.integer(6) === 0) await injectFault(node, servers, random);
+    if (random.integer(isReplacing ? 2 : 8) === 0) await injectFault(node, servers, random);
     if (index % 12 !== 0) continue;
     const [host, name] = [pick(random, ["one", "two"]), index === 36 ? "v4" : pick(random, names)];
     await servers.execute(host, "RESUME ALL;");
+    await servers.untilReplaced();
     let isRead = false;
     const reading = servers.select(host, `SELECT * FROM ${name}`, "on").finally(() => {
       isRead = true;
@@ -143,29 +153,43 @@ async function runScenario(node: StreamsNode, seed: number): Promise<void> {
     for (let waitMs = 100; !isRead; waitMs *= 2) await node.sleep(waitMs).then(() => source.write([], "boundary"));
     assert.deepEqual(
       await reading,
-      await source.resultAt(`${inlined} ${name}`, undefined),
+      await source.resultAt(versions.newestQueryOf(name), undefined),
       "a fresh read has all writes",
     );
     await source.write(inputs.slice(8), "boundary");
     await node.sleep(random.integer(120));
     assert.deepEqual(
-      await servers.select(host, `SELECT * FROM v3 EXCEPT ALL (${views.v3})`, "off"),
+      await servers.select(host, `SELECT * FROM v3 EXCEPT ALL (${versions.newest.get("v3")})`, "off"),
       [],
       "a SELECT has one epoch",
     );
   }
-  const progressTopics = Array.from(servers.on("one").runningQueries.values(), ({ view }) => view?.tail.topic ?? "");
+  const queries = [...servers.on("one").runningQueries.values()];
   for (const host of ["one", "two"]) await servers.stop(host);
   await node.sleep(1000);
-  for (const [index, topic] of progressTopics.entries()) {
-    const steps = (await readWholeTopic(node.kafka, topic)).flatMap(({ value }) => decodeViewProgress(value) ?? []);
+  const all = new Map<string, VersionedStep[]>();
+  for (const { target, view } of queries) all.set(target.topic, await readSteps(node.kafka, view?.tail.topic ?? ""));
+  for (const [name, steps] of all) {
     assert(steps.length > 1);
-    await checkSteps(steps, written[index] ?? [], `${inlined} ${names[index]}`, source);
+    await checkSteps(steps, written[names.indexOf(name)] ?? [], (step) => versions.queryAt(name, step, all), source);
   }
+  assert.deepEqual(
+    Array.from(copy.rows.values(), (value) => JSON.stringify(Object.values(JSON.parse(value)))).sort(),
+    await source.resultAt(versions.newestQueryOf("v2"), all.get("v2")?.at(-1)?.sources),
+    "a reader of whole steps ends with the rows of the last version",
+  );
+  await copy.close();
+}
+
+async function readSteps(kafka: Kafka, topic: string): Promise<VersionedStep[]> {
+  return (await readWholeTopic(kafka, topic)).flatMap(({ value }) => {
+    const step = decodeViewProgress(value);
+    return step === undefined ? [] : { ...step, writer: JSON.parse(String(value)).writer };
+  });
 }
 
 for (const seed of chosenSeeds([2, 3, 4]))
-  test(`each published state of views on views is the query's result at an epoch, with transactions, compaction and crashes (seed ${seed})`, () =>
+  test(`each published state of views on views is the query's result at an epoch, with transactions, compaction, replacements and crashes (seed ${seed})`, () =>
     StreamsNode.with({ s: 3, [boundariesTopic]: 1 }, (node) => runScenario(node, seed), nodeSettings));
 
 test("a view that resumes after its source was compacted skips the epochs whose records are gone", () =>

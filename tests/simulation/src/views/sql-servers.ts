@@ -51,6 +51,20 @@ export class SqlServers {
     await this.on(host).execute(text, { properties: new Map(), variables: new Map() });
   }
 
+  /** Begins a replacement, and does not wait for its end. */
+  async begin(host: string, text: string): Promise<void> {
+    await assert.rejects(this.execute(host, `SET 'samsa.wait.timeout.ms' = '1'; ${text}`), /is still being replaced/);
+  }
+
+  untilReplaced(): Promise<void> {
+    const queries = () => [...this.running.values()].flatMap(({ runningQueries }) => [...runningQueries.values()]);
+    return this.#node.until(
+      "the replacements have ended",
+      () => queries().every(({ query }) => !query.replacement),
+      300_000,
+    );
+  }
+
   /** Returns the rows in JSON, sorted. */
   async select(host: string, query: string, fresh: "on" | "off"): Promise<string[]> {
     const properties = new Map(

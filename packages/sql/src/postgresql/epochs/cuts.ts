@@ -65,6 +65,8 @@ export function isPartOf(some: TopicEnds, all: TopicEnds): boolean {
 }
 
 export function isSameCut(one: Cut, other: Cut): boolean {
+  // A replaced view can have fewer sources.
+  if (one.sources.size !== other.sources.size || one.views.size !== other.views.size) return false;
   return isPartOf(one.sources, other.sources) && isPartOf(one.views, other.views);
 }
 

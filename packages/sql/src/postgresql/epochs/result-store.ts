@@ -84,7 +84,7 @@ export class ResultStore extends OperatorStore {
   }
 
   /** Called when the step's last transaction is committed. */
-  published(): void {
+  published(step: number = this.#step + 1): void {
     for (const snapshot of this.#snapshots)
       for (const [key, { before }] of this.#changes) snapshot.preserve(key, before);
     const all = this.areChangesStored ? [] : [{ changes: this.#changes, bytes: this.#changesBytes }, ...this.#history];
@@ -93,7 +93,7 @@ export class ResultStore extends OperatorStore {
       bytes += each.bytes;
       return bytes <= history.bytesMax;
     });
-    this.#step++;
+    this.#step = step;
     this.#changes = new Map();
     this.#changesBytes = 0;
   }

@@ -6,7 +6,7 @@ import type { PageStorage } from "../state/operator-store.ts";
 export const sharedStoreName = "state";
 
 /** The operators follow in the order of `storeNames`. */
-export const sections = { positions: 0, undo: 1, backlogs: 12, firstOperator: 16 } as const;
+export const sections = { positions: 0, undo: 1, handover: 6, backlogs: 12, firstOperator: 16 } as const;
 
 /** Only closed segments are compacted. Some hosted clusters refuse smaller ones. */
 export const smallSegments: Readonly<Record<string, string>> = { "segment.bytes": "52428800" };

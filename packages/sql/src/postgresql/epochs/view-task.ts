@@ -4,6 +4,7 @@
  *
  *     published ─▶ reading: up to a cut ─▶ publishing: the changed rows, then the progress ─▶ published
  */
+
 import { KafkaError } from "@samsa/client";
 import {
   Deadline,
@@ -20,6 +21,7 @@ import type { Row } from "../../values/sql-value.ts";
 import { OperatorStore } from "../state/operator-store.ts";
 import { isIdentical } from "../state/row-map.ts";
 import { type Cut, endsOf, isSameCut, rankOf } from "./cuts.ts";
+import { Handover, type Succession } from "./handover.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
 import { type ViewDefinition, WholeCircuit } from "./whole-circuit.ts";
 
@@ -47,6 +49,8 @@ export interface ViewTaskOptions extends ViewDefinition {
   readonly stepIntervalMs: number;
   /** It includes all that was committed when the task was opened. */
   readonly firstEpoch: number;
+  /** Set for each version of a view but the first. */
+  readonly succession?: Succession | undefined;
 }
 
 type Phase =
@@ -70,6 +74,8 @@ export class ViewTask implements WholeTaskProcessor {
   readonly #options: ViewTaskOptions;
   readonly #context: WholeTaskContext;
   readonly #positions: OperatorStore;
+  /** Set until the first step of a version that replaces another. */
+  #handover: Handover | undefined;
   #phase: Phase;
   #step: number;
   #epoch: number;
@@ -100,12 +106,15 @@ export class ViewTask implements WholeTaskProcessor {
     this.#phase =
       name === "publishing" ? { name, cut: decodeViewProgress(cut) as Cut, afterKey } : { name, cut: undefined };
     this.circuit = new WholeCircuit(options, context, { step, watermarkMs, isInStep: name !== "published" });
+    if (step === 0 && options.succession)
+      this.#handover = new Handover(options, options.succession, this.circuit, context);
   }
 
   static async open(options: ViewTaskOptions, context: WholeTaskContext): Promise<ViewTask> {
     const task = new ViewTask(options, context);
     const load = (name: string): StoredInput | undefined => task.#positions.get(name) as StoredInput | undefined;
     await context.inputs.open({ sources: task.circuit.createSources(), watermarks: options.watermarks, load });
+    if (task.#positions.get(phaseKey) === undefined) await options.succession?.begin();
     return task;
   }
 
@@ -124,7 +133,7 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   get hasWork(): boolean {
-    if (this.#options.guard?.isStopped) return false;
+    if (this.#options.guard?.isStopped || this.#handover?.isWaiting) return false;
     const { inputs } = this.#context;
     if (inputs.endsSum !== this.#endsSum) this.#options.cuts.requestEpoch();
     this.#endsSum = inputs.endsSum;
@@ -156,27 +165,32 @@ export class ViewTask implements WholeTaskProcessor {
     if (this.#phase.name === "reading") {
       const { cut } = this.#phase;
       const isComplete = cut !== undefined && inputs.isAtEnd && inputs.isWithin(endsOf(cut));
-      if (isComplete && (!this.isInFirstStep || this.#options.cuts.acceptsFirstStep(cut)))
-        this.#enter({ name: "publishing", cut, afterKey: "" });
+      const isAccepted = isComplete && (!this.isInFirstStep || this.#options.cuts.acceptsFirstStep(cut));
+      if (isAccepted) this.#enter({ name: "publishing", cut, afterKey: "" });
       await circuit.flush();
       if (isComplete && circuit.hasBacklog) this.#enter({ name: "reading", cut });
+      else if (isAccepted && this.#handover !== undefined && !(await this.#handover.catchUp()))
+        this.#enter({ name: "reading", cut: undefined });
+      if (this.#handover !== undefined) await circuit.run(this.#handover.save());
     }
     if (this.#phase.name === "publishing") {
       const { cut } = this.#phase;
-      const afterKey = await circuit.run(circuit.publish(this.#phase.afterKey));
+      const afterKey = await circuit.run((this.#handover ?? circuit).publish(this.#phase.afterKey));
       if (afterKey === undefined) return this.#endStep(cut);
       this.#enter({ name: "publishing", cut, afterKey });
     }
     circuit.result?.storeUndoLog();
     this.#save();
     if (this.#phase.name === "published" || this.#announcedStep > this.#step) return;
+    if (this.#handover !== undefined && this.#phase.name === "reading") return;
     this.#announcedStep = this.#step + 1;
     await announce(progressKeys.pending, String(this.#announcedStep), false);
   }
 
   committed(): void {
+    this.#handover?.committed();
     if (this.#committing === undefined || this.#last === undefined) return;
-    this.circuit.result?.published();
+    this.circuit.result?.published(this.#step);
     this.#options.cuts.published(this.#last.progress, this.#committing.offset);
     this.#committing.ended.resolve();
     this.#committing = undefined;
@@ -185,6 +199,7 @@ export class ViewTask implements WholeTaskProcessor {
   close(): void {
     const message = `The task of ${this.#options.target.name} has moved or restarted during the query. Try again.`;
     this.circuit.result?.close(new ViewTaskMoved("REBALANCE_IN_PROGRESS", message, { retriable: true }));
+    this.#handover?.close();
     this.#options.cuts.closed(this);
     this.#committing?.ended.resolve();
   }
@@ -225,7 +240,7 @@ export class ViewTask implements WholeTaskProcessor {
   #possibleCuts(): Cut[] {
     const { cuts } = this.#options;
     return cuts
-      .cutsFrom(this.#epoch)
+      .cutsFrom(Math.max(this.#epoch, this.#handover?.firstEpoch ?? 0))
       .filter((cut) => cuts.isReachable(cut) && this.#context.inputs.isWithin(endsOf(cut)));
   }
 
@@ -244,12 +259,14 @@ export class ViewTask implements WholeTaskProcessor {
 
   async #endStep({ epoch, completeMs, sources, views }: Cut): Promise<void> {
     const { writtenBytes } = this.circuit;
-    this.#step++;
+    this.#step = (this.#handover?.end() ?? this.#step) + 1;
+    this.#handover = undefined;
     this.#enter({ name: "published" });
     this.#save();
     const { topicId, ends } =
       this.#last?.writtenBytes === writtenBytes ? this.#last.progress : await this.#fetchOwnEnds();
-    const progress = { step: this.#step, epoch, completeMs, topicId, ends, sources, views };
+    const writer = this.#options.succession?.queryId;
+    const progress = { writer, step: this.#step, epoch, completeMs, topicId, ends, sources, views };
     const offset = await this.#context.announce(progressKeys.step, encodeViewProgress(progress), true);
     this.#last = { progress, writtenBytes };
     if (offset !== undefined) this.#committing = { offset, ended: Promise.withResolvers() };

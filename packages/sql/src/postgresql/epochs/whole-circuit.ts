@@ -47,7 +47,10 @@ export interface CircuitStart {
 /** A task that has buffered this much commits. */
 const bufferBytesMax = 16 * 1024 * 1024;
 /** What one transaction publishes of a large step. */
-const publishing = { rowsMax: 50_000, bytesMax: 16 * 1024 * 1024 };
+export const publishing: { readonly rowsMax: number; readonly bytesMax: number } = {
+  rowsMax: 50_000,
+  bytesMax: 16 * 1024 * 1024,
+};
 /** What one transaction computes of a large step. The rows are those of one operator. */
 const computing = { rowsMax: 250_000, msMax: 5000 };
 
@@ -59,6 +62,8 @@ export class WholeCircuit {
   watermarkMs: number;
   /** The bytes that were sent to the view's topic. */
   writtenBytes = 0;
+  /** Gets the changes of the result while another version of the view has the topic. */
+  divert: ((row: Row, weight: number) => void) | undefined;
   readonly #view: ViewDefinition;
   readonly #context: WholeTaskContext;
   readonly #circuit: Circuit;
@@ -93,10 +98,10 @@ export class WholeCircuit {
           `the delay of its WATERMARK would have to be ${this.#rowWatermarkMs - finalAfterMs} ms longer`,
         ),
     });
-    this.#circuit.add(
-      root,
-      storedBy === undefined ? (row, weight) => this.#write(row, weight, this.timestamp) : () => {},
-    );
+    this.#circuit.add(root, (row, weight) => {
+      if (this.divert !== undefined) this.divert(row, weight);
+      else if (storedBy === undefined) this.#write(row, weight, this.timestamp);
+    });
   }
 
   readonly isFull = (): boolean => this.#circuit.isFull;

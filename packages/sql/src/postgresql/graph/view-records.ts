@@ -25,6 +25,7 @@ export interface ViewRecordFormat {
   readonly keyOf: (row: Row) => Buffer;
   readonly valueOf: (row: Row) => Buffer;
   readonly headersOf: (row: Row) => readonly RecordHeader[];
+  readonly headersFor: (hasNullKey: boolean) => readonly RecordHeader[];
 }
 
 const out = new ByteWriter();
@@ -58,6 +59,7 @@ export function viewRecordFormat(view: DataSource, key: readonly number[], hasTy
     // A compacted topic needs a key, so that of the NULL group is the text `null`.
     keyOf: encoder(keys.length === 1 ? writeSingleKey : jsonFieldsByteWriter(keys, keyIndexes)),
     valueOf: encoder(jsonFieldsByteWriter(values, [...values.keys()])),
+    headersFor: (hasNullKey) => (hasNullKey ? nullKeyHeaders : headers),
     headersOf: (row) => (!isGenerated && keyIndexes.some((index) => row[index] === null) ? nullKeyHeaders : headers),
   };
 }

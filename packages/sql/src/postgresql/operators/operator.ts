@@ -54,7 +54,7 @@ export function finalAfterMs(row: Row, { index, lagMs }: TimeIndex): number {
 export function requireWeight(weight: number): number {
   if (weight >= 0) return weight;
   throw new Error(
-    "The query's state lacks a row that a change retracts. Either the state is damaged, or a function has returned different results for the same arguments. DROP the view and create it again.",
+    "The query's state lacks a row that a change retracts. Either the state is damaged, or a function has returned different results for the same arguments. REFRESH MATERIALIZED VIEW computes a view again.",
   );
 }
 

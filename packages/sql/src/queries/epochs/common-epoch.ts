@@ -12,7 +12,6 @@ import type { LookupKey } from "../pull/key-lookup.ts";
 import { restorePollIntervalMs, restoreWaitMsMax } from "../pull/restoring-table.ts";
 import type { SourceRowsOptions } from "../pull/source-rows.ts";
 import { explainWait } from "./fresh-reads.ts";
-import { isLoaded } from "./log-tails.ts";
 import type { ServiceEpochs } from "./service-epochs.ts";
 import type { TrackedView } from "./tracked-view.ts";
 import type { ViewRead } from "./view-read.ts";
@@ -43,10 +42,10 @@ export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochR
   const within = (timeoutMs: number): Deadline => new Deadline(epochs.kafka.cluster.world.clock, timeoutMs, signal);
   const views = reads.map(({ view }) => view);
   const loading = within(restoreWaitMsMax);
-  if (!(await epochs.until(() => views.every(({ tail }) => isLoaded(tail)) || undefined, loading, views)))
+  if (!(await epochs.until(() => views.every(({ isKnown }) => isKnown) || undefined, loading, views)))
     throw timeoutError(
       loading,
-      explainWait(views, epochs, ({ tail }) => !isLoaded(tail)),
+      explainWait(views, epochs, ({ isKnown }) => !isKnown),
     );
   await learnLastSteps(views, epochs, within(briefMs));
   const choose =

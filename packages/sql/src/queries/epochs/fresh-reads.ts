@@ -9,9 +9,11 @@ import {
   type ViewProgress,
 } from "@samsa/client/internals";
 import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
+import { ViewTaskMoved } from "../../postgresql/epochs/view-task.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { RunningQuery } from "../running/running-query.ts";
 import type { ServiceEpochs } from "./service-epochs.ts";
+import { viewReplacedError } from "./service-epochs.ts";
 import type { TrackedView } from "./tracked-view.ts";
 
 export interface FreshContext {
@@ -28,16 +30,34 @@ export async function awaitFresh(
   context: FreshContext,
   path: readonly RunningQuery[] = [],
 ): Promise<void> {
+  for (;;)
+    try {
+      return await awaitCurrentVersions(sources, context, path);
+    } catch (error) {
+      if (!(error instanceof ViewTaskMoved)) throw error;
+    }
+}
+
+/** Rejects with ViewTaskMoved if a view on the way is replaced meanwhile. */
+async function awaitCurrentVersions(
+  sources: readonly Pick<DataSource, "topic">[],
+  context: FreshContext,
+  path: readonly RunningQuery[],
+): Promise<void> {
   const { epochs, queries, deadline } = context;
   const views = [...new Set(sources.flatMap(({ topic }) => epochs.views.get(topic) ?? []))];
+  const upstream = new Set(views);
+  for (const view of upstream) for (const input of view.inputViews) upstream.add(input);
   const topics = [...new Set(sources.flatMap(({ topic }) => epochs.views.get(topic)?.allSourceTopics ?? [topic]))];
   if (topics.length === 0) return;
-  const writers = [...queries.values()].filter((query) => topics.includes(query.target.topic) && !path.includes(query));
+  const writers = [...queries.values()].filter(
+    (query) => topics.includes(query.target.topic) && !path.includes(query) && !query.query.replacement,
+  );
   await Promise.all(
     writers.map(async (writer) => {
       throwIfStopped(writer);
       await awaitFresh(sourcesReadByPlan(writer.query.plan), context, [...path, writer]);
-      await epochs.kafka.admin().groups.caughtUp(writer.applicationId, deadline.remaining);
+      await awaitCaughtUp(writer, context);
       throwIfStopped(writer);
     }),
   );
@@ -53,15 +73,18 @@ export async function awaitFresh(
   const isFresh = (step: ViewProgress | undefined): boolean =>
     step !== undefined &&
     !isOutdated(step) &&
+    [...step.views].every(([topic, ends]) => hasVersion(epochs.views.get(topic), ends)) &&
     [...step.sources].every(([topic, ends]) => coversEnds(ends, needed.get(topic)));
   const areFresh = (): true | undefined => {
+    // Another version can have sources that `needed` lacks.
+    for (const view of upstream) if (epochs.views.get(view.topic) !== view) return undefined;
     for (const { running } of views) throwIfStopped(running);
     return epochs.commonSteps(views)?.every(isFresh) || undefined;
   };
   if (views.length === sources.length && areFresh()) return;
   await awaitStable(needed, epochs.kafka, deadline, "The fresh read");
   epochs.request(0);
-  if (await epochs.until(areFresh, deadline, views)) return;
+  if (await epochs.until(areFresh, deadline, [...upstream])) return;
   const reason = explainWait(views, epochs, ({ steps }) => !isFresh(steps.at(-1)));
   throw deadline.endError("The fresh read", new KafkaError("TIMED_OUT", reason));
 }
@@ -69,6 +92,21 @@ export async function awaitFresh(
 function throwIfStopped({ stopReason, target, view }: RunningQuery): void {
   if (stopReason !== undefined) throw new Error(`The view ${target.name} cannot advance: ${stopReason}`);
   for (const { running } of view?.inputViews ?? []) throwIfStopped(running);
+}
+
+/** Whether a reader with these ends of the view has the step of its replacement, for which no source has changed. */
+function hasVersion(view: TrackedView | undefined, ends: readonly number[]): boolean {
+  return view?.running.query.lineage === undefined || (view.isKnown && coversEnds(ends, view.steps[0]?.ends));
+}
+
+async function awaitCaughtUp(writer: RunningQuery, { epochs, deadline }: FreshContext): Promise<void> {
+  const { remaining } = deadline;
+  const signal = AbortSignal.any([writer.replaced.signal, remaining.signal ?? []].flat());
+  try {
+    await epochs.kafka.admin().groups.caughtUp(writer.applicationId, { ...remaining, signal });
+  } catch (error) {
+    throw writer.replaced.signal.aborted ? viewReplacedError(writer.target) : error;
+  }
 }
 
 /** Names the first view on the way from the sources that is behind. */
@@ -85,6 +123,7 @@ export function explainWait(
   const subject = `The view ${target.name}`;
   const problem = view.running.stopReason ?? failure?.reason ?? view.tail.problem ?? epochs.problem;
   if (problem !== undefined) return `${subject} cannot advance: ${problem}`;
+  if (query.retirement) return `${subject} is switching to its new version.`;
   if (query.isPaused) return `${subject} is paused.`;
   for (const topic of view.sourceTopics) {
     const boundary = epochs.log.sample?.boundaries.get(topic);

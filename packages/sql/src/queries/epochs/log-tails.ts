@@ -20,6 +20,7 @@ export interface TailListener {
 export interface LogTail {
   readonly topic: string;
   readonly listener: TailListener;
+  readonly reader: PartitionReader;
   state: ConsumedPartitionState | undefined;
   /** The offsets at the start. The log is read from its first one if its last records have no state. */
   loading: { readonly first: number | undefined; readonly end: number } | undefined;
@@ -41,7 +42,9 @@ export class LogTails {
   readonly #changed: () => void;
   readonly #signal: AbortSignal;
   readonly #tails = new Set<LogTail>();
-  readonly #reader: PartitionReader;
+  /** A reader has each partition once, but the versions of a view follow one topic. */
+  readonly #readers = new Set<PartitionReader>();
+  readonly #createReader: () => PartitionReader;
 
   constructor(kafka: Kafka, logger: Logger, signal: AbortSignal, changed: () => void) {
     this.#kafka = kafka;
@@ -54,15 +57,22 @@ export class LogTails {
       if (!signal.aborted) logger.warn(`The progress of views cannot be read: ${messageOf(error)}`);
       restart();
     };
-    this.#reader = kafka.partitionReader(
-      { isolation: "read_committed", maxWaitMs },
-      { arrived: () => this.#takeAll(), outOfRange: restart, truncated: restart, failed },
-    );
-    signal.addEventListener("abort", () => this.#reader.close());
+    this.#createReader = () =>
+      kafka.partitionReader(
+        { isolation: "read_committed", maxWaitMs },
+        { arrived: () => this.#takeAll(), outOfRange: restart, truncated: restart, failed },
+      );
+    signal.addEventListener("abort", () => {
+      for (const reader of this.#readers) reader.close();
+    });
   }
 
   follow(topic: string, listener: TailListener): LogTail {
+    const taken = [...this.#tails].flatMap((each) => (each.topic === topic ? each.reader : []));
+    const reader = [...this.#readers].find((each) => !taken.includes(each)) ?? this.#createReader();
+    this.#readers.add(reader);
     const tail: LogTail = {
+      reader,
       topic,
       listener,
       state: undefined,
@@ -77,14 +87,14 @@ export class LogTails {
 
   restart(tail: LogTail): void {
     if (tail.state === undefined) return;
-    this.#reader.remove(tail.state);
+    tail.reader.remove(tail.state);
     tail.state = undefined;
     void this.#start(tail, retryMs);
   }
 
   remove(tail: LogTail): void {
     this.#tails.delete(tail);
-    if (tail.state !== undefined) this.#reader.remove(tail.state);
+    if (tail.state !== undefined) tail.reader.remove(tail.state);
     tail.state = undefined;
   }
 
@@ -99,7 +109,7 @@ export class LogTails {
         const [first, end] = await Promise.all([this.#offsetOf(tail, "earliest"), this.#offsetOf(tail, "latest")]);
         if (!isWanted()) return;
         const offset = Math.max(first, end - recentOffsets);
-        tail.state = this.#reader.add({ topic: tail.topic, partition: 0, offset });
+        tail.state = tail.reader.add({ topic: tail.topic, partition: 0, offset });
         Object.assign(tail, {
           loading: { first: offset > first ? first : undefined, end },
           hasState: false,
@@ -133,7 +143,7 @@ export class LogTails {
         tail.loading = { first: undefined, end: loading.end };
       }
     }
-    this.#reader.wake();
+    for (const reader of this.#readers) reader.wake();
     this.#changed();
   }
 }

@@ -4,6 +4,8 @@ import type { Kafka } from "@samsa/client";
 import { Deadline, SourceBoundaries, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf } from "@samsa/env";
 import { stepsAt } from "../../postgresql/epochs/cuts.ts";
+import { ViewTaskMoved } from "../../postgresql/epochs/view-task.ts";
+import type { DataSource } from "../../sources/source.ts";
 import type { RunningQuery } from "../running/running-query.ts";
 import { EpochLog } from "./epoch-log.ts";
 import { isLoaded, LogTails } from "./log-tails.ts";
@@ -18,6 +20,8 @@ const sampleIntervalMsMin = 20;
 export class ServiceEpochs {
   /** By their topics. */
   readonly views: Map<string, TrackedView> = new Map();
+  /** Also those that are being built, or have just been replaced. */
+  readonly versions: Set<TrackedView> = new Set();
   /** Also those in stages, which can be between a view and its original sources. */
   readonly queries: Set<RunningQuery> = new Set();
   readonly kafka: Kafka;
@@ -97,6 +101,8 @@ export class ServiceEpochs {
       const found = find();
       if (found !== undefined || deadline.hasEnded || this.#closing.signal.aborted) return found;
       const dropped = views.find((view) => this.views.get(view.topic) !== view);
+      if (dropped?.running.query.retirement && this.views.has(dropped.topic))
+        throw viewReplacedError(dropped.running.target);
       if (dropped !== undefined)
         throw new Error(`The view ${dropped.running.target.name} was dropped, or this server is stopping.`);
       await this.#nextChange(deadline);
@@ -104,7 +110,7 @@ export class ServiceEpochs {
   }
 
   notify(sampled?: TopicEnds): void {
-    for (const view of this.views.values()) view.notify(sampled);
+    for (const view of this.versions) view.notify(sampled);
     this.#wakeWaiters();
   }
 
@@ -132,7 +138,7 @@ export class ServiceEpochs {
       const requestedAtMs =
         this.#requestedMs === 0 ? 0 : Math.max(log.arrivedMs + this.#requestedMs, lastMs + sampleIntervalMsMin);
       const dueMs = Math.max(retryAtMs, Math.min(requestedAtMs, lastMs + quietIntervalMs));
-      const waitMs = isLoaded(log.tail) && this.views.size > 0 ? dueMs - clock.monotonicMs() : quietIntervalMs;
+      const waitMs = isLoaded(log.tail) && this.versions.size > 0 ? dueMs - clock.monotonicMs() : quietIntervalMs;
       if (waitMs > 0) await this.#nextChange(new Deadline(clock, Math.ceil(waitMs)));
       else {
         lastMs = clock.monotonicMs();
@@ -145,7 +151,7 @@ export class ServiceEpochs {
   /** Returns the least time until the next one. */
   async #sample(log: EpochLog): Promise<number> {
     const [number, requestedMs] = [++this.#begunCount, this.#requestedMs];
-    const topics = new Set([...this.views.values()].flatMap(({ sourceTopics }) => sourceTopics));
+    const topics = new Set([...this.versions].flatMap(({ sourceTopics }) => sourceTopics));
     this.#requestedMs = Number.POSITIVE_INFINITY;
     try {
       const isCurrent = await log.update([...topics], this.#closing.signal);
@@ -163,4 +169,11 @@ export class ServiceEpochs {
       return quietIntervalMs;
     }
   }
+}
+
+/** A read that has returned no row starts again after it. */
+export function viewReplacedError({ name }: DataSource): ViewTaskMoved {
+  return new ViewTaskMoved("REBALANCE_IN_PROGRESS", `The view ${name} was replaced during the query. Try again.`, {
+    retriable: true,
+  });
 }

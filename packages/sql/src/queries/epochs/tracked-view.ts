@@ -1,4 +1,5 @@
 /** A consistent view on one server: its published steps, and its task if that runs here. */
+
 import {
   coversEnds,
   Deadline,
@@ -7,17 +8,19 @@ import {
   type TopicEnds,
   type ViewProgress,
 } from "@samsa/client/internals";
-import type { WholeTaskContext } from "@samsa/streams/internals";
+import type { WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { type Cut, cutAt, isPartOf } from "../../postgresql/epochs/cuts.ts";
 import { smallSegments } from "../../postgresql/epochs/shared-store.ts";
 import { type CutSource, ViewTask } from "../../postgresql/epochs/view-task.ts";
 import { buildWholeTopology } from "../../postgresql/epochs/whole-topology.ts";
 import { settingValueOf, watermarkOptionsOf } from "../../settings/settings.ts";
+import type { DataSource } from "../../sources/source.ts";
 import type { RunningQuery } from "../running/running-query.ts";
 import { ensureInternalTopic } from "./epoch-log.ts";
 import { isLoaded, type LogTail } from "./log-tails.ts";
 import { epochIntervalMs, type ServiceEpochs } from "./service-epochs.ts";
+import { createSuccession, type ViewVersionLog, withRetirement } from "./succession.ts";
 
 /** Beyond `max`, only the `recent` steps and those of remembered epochs are kept. */
 const keptSteps = { recent: 32, max: 256 };
@@ -28,29 +31,28 @@ export class TrackedView implements CutSource {
   readonly topic: string;
   readonly graph: ReturnType<typeof buildWholeTopology>;
   readonly tail: LogTail;
-  /** The topics that it reads directly, without those of consistent views. */
-  readonly sourceTopics: readonly string[];
+  /** The SELECTs that read it now. They can end although the view is replaced. */
+  readonly reads: Set<object> = new Set();
   /** In the order of their offsets. */
   steps: (ViewProgress & { readonly offset: number })[] = [];
   task: ViewTask | undefined;
   /** Its rows have all that the original sources had committed at this time; undefined during the first read. */
   completeMs: number | undefined;
   readonly #epochs: ServiceEpochs;
-  readonly #viewTopics: readonly string[];
+  readonly #versions: ViewVersionLog;
   readonly #intervalMs: number;
   #topicId: string | undefined;
   /** The newest epoch and steps at the last `notify`. */
   #news: readonly unknown[] = [];
 
-  constructor(running: RunningQuery, query: PersistentQuery, epochs: ServiceEpochs) {
-    const { target, applicationId, problems } = running;
-    const progressTopic = applicationId + progressTopicSuffix(target.topic);
+  constructor(running: RunningQuery, query: PersistentQuery, epochs: ServiceEpochs, versions: ViewVersionLog) {
+    const { target, problems } = running;
+    const progressTopic =
+      running.applicationIdOf(query.lineage?.progressOwnerId ?? query.id) + progressTopicSuffix(target.topic);
     this.running = running;
     this.topic = target.topic;
     this.graph = buildWholeTopology(query, target, progressTopic, problems.note);
-    const { sources } = this.graph.view.plan;
-    this.sourceTopics = sources.flatMap(({ topic, view }) => (view?.hasEpochs ? [] : [topic]));
-    this.#viewTopics = sources.flatMap(({ topic, view }) => (view?.hasEpochs ? [topic] : []));
+    this.#versions = versions;
     this.#intervalMs = Number(settingValueOf(query.properties, "commit.interval.ms"));
     this.#epochs = epochs;
     this.tail = epochs.tails.follow(progressTopic, {
@@ -61,13 +63,43 @@ export class TrackedView implements CutSource {
       },
       take: ({ value, offset }) => {
         const progress = decodeViewProgress(value);
+        // All versions of a view share the topic. The first one does not name itself.
+        if (progress !== undefined && JSON.parse(String(value)).writer !== (query.lineage && query.id)) return true;
         // The offsets in a restored backup are those of the original.
         if (progress !== undefined && (isLoaded(this.tail) || progress.topicId === this.#topicId))
           this.#add(progress, offset);
         return progress !== undefined;
       },
     });
-    epochs.views.set(this.topic, this);
+    epochs.versions.add(this);
+    if (query.replacement === undefined) epochs.views.set(this.topic, this);
+  }
+
+  /** The topics that it reads directly, without those of consistent views. */
+  get sourceTopics(): string[] {
+    return this.graph.view.plan.sources.flatMap((source) => (this.#isConsistent(source) ? [] : [source.topic]));
+  }
+
+  get #viewTopics(): string[] {
+    return this.graph.view.plan.sources.flatMap((source) => (this.#isConsistent(source) ? [source.topic] : []));
+  }
+
+  /** A replacement can have made it consistent since this view was planned. */
+  #isConsistent({ topic, view }: DataSource): boolean {
+    return view !== undefined && (view.hasEpochs || this.#epochs.views.has(topic));
+  }
+
+  /** False until it is known whether the view has a step. Around a replacement it has one, if of the other version. */
+  get isKnown(): boolean {
+    const { lineage, retirement } = this.running.query;
+    return isLoaded(this.tail) && (this.steps.length > 0 || (lineage ?? retirement) === undefined);
+  }
+
+  /** Called when its query has changed in the catalogue. */
+  follow(): void {
+    if (this.running.query.replacement === undefined) this.#epochs.views.set(this.topic, this);
+    this.task?.notify();
+    this.#epochs.notify();
   }
 
   /** The consistent views that it reads directly. */
@@ -84,10 +116,10 @@ export class TrackedView implements CutSource {
     return ensureInternalTopic(this.#epochs.kafka, this.tail.topic, { "cleanup.policy": "compact", ...smallSegments });
   }
 
-  readonly openTask = async (context: WholeTaskContext): Promise<ViewTask> => {
-    const firstEpoch = await this.#epochs.sampleNow(
-      new Deadline(context.kafka.cluster.world.clock, openTimeoutMs, context.signal),
-    );
+  readonly openTask = async (context: WholeTaskContext): Promise<WholeTaskProcessor> => {
+    const deadline = new Deadline(context.kafka.cluster.world.clock, openTimeoutMs, context.signal);
+    const [firstEpoch] = await Promise.all([this.#epochs.sampleNow(deadline), this.#versions.catchUp(deadline)]);
+    const succession = this.running.query.lineage && createSuccession(this, this.#epochs, this.#versions);
     const watermarks = watermarkOptionsOf(this.running.query.properties);
     const stepIntervalMs = this.#intervalMs > epochIntervalMs ? this.#intervalMs : 0;
     this.task = await ViewTask.open(
@@ -99,10 +131,11 @@ export class TrackedView implements CutSource {
         watermarks,
         stepIntervalMs,
         firstEpoch,
+        succession,
       },
       context,
     );
-    return this.task;
+    return withRetirement(this.task, context, this.running, this.#versions);
   };
 
   cutsFrom(first: number): Cut[] {
@@ -168,6 +201,7 @@ export class TrackedView implements CutSource {
 
   close(): void {
     this.#epochs.tails.remove(this.tail);
+    this.#epochs.versions.delete(this);
     if (this.#epochs.views.get(this.topic) === this) this.#epochs.views.delete(this.topic);
     this.#epochs.notify();
   }
@@ -177,6 +211,7 @@ export class TrackedView implements CutSource {
     if (progress.topicId !== this.#topicId) this.steps = [];
     this.#topicId = progress.topicId;
     const { steps } = this;
+    if (steps.length === 0 && this.running.query.lineage) void this.#versions.advance(this.running.query, "complete");
     const before = steps.findLastIndex((step) => step.offset <= offset);
     if (steps[before]?.offset !== offset) steps.splice(before + 1, 0, { ...progress, offset });
     if (steps.length <= keptSteps.max) return;

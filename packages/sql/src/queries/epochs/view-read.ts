@@ -38,6 +38,7 @@ export class ViewRead {
 
   constructor(view: TrackedView, needs: ViewNeeds, options: SourceRowsOptions) {
     this.view = view;
+    view.reads.add(this);
     this.#needs = needs;
     this.#options = options;
     this.#stored = needs.needsPosition ? undefined : view.graph.rows;
@@ -97,6 +98,7 @@ export class ViewRead {
   }
 
   close(): void {
+    this.view.reads.delete(this);
     this.#snapshot?.close();
     this.#records?.close();
   }

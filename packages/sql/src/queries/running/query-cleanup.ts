@@ -16,6 +16,8 @@ export interface QueryCleanupOptions {
   readonly statusTopic: StatusTopic;
   readonly prefix: string;
   readonly stateDirectory: string;
+  /** A progress topic outlives its query if the view was replaced. */
+  readonly isInUse: (topic: string) => boolean;
 }
 
 /** Retries cover the session timeout of a server that died while it ran the query. */
@@ -94,8 +96,8 @@ export class QueryCleanup {
 
   /** Returns the application id of an internal topic; the name itself for any other topic. */
   #ownerOf(topic: string): string {
-    const { prefix } = this.#options;
-    return topic.startsWith(prefix) ? topic.slice(0, topic.indexOf("-", prefix.length)) : topic;
+    const { prefix, isInUse } = this.#options;
+    return topic.startsWith(prefix) && !isInUse(topic) ? topic.slice(0, topic.indexOf("-", prefix.length)) : topic;
   }
 
   #pause(ms: number): Promise<void> {

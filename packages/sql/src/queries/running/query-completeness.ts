@@ -66,7 +66,8 @@ export class QueryCompleteness {
 
   #writersOf(topics: readonly string[]): RunningQuery[] {
     return [...this.#epochs.queries].filter(
-      (each) => each !== this.#running && !each.query.isKeeper && topics.includes(each.target.topic),
+      (each) =>
+        each !== this.#running && !each.query.isKeeper && !each.query.replacement && topics.includes(each.target.topic),
     );
   }
 

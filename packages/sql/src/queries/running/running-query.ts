@@ -1,18 +1,21 @@
 /** A running persistent query: a streams application that is restarted after a failure. */
 
 import type { Kafka, KafkaOptions } from "@samsa/client";
-import { backoffMs, type Logger, messageOf, type Timer, type World } from "@samsa/env";
+import { KafkaError } from "@samsa/client";
+import { backoffMs, type Logger, messageOf, sleep, type Timer, type World } from "@samsa/env";
 import { mergeProblems, type Problem, problemIfAny } from "@samsa/health/problems";
 import type { Application, RunOptions, TaskStatus } from "@samsa/streams";
 import { runWithStateStorage, type StateStorage } from "@samsa/streams/internals";
 import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
+import type { ProcessingError } from "../../records/graph-context.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
 import { fetchWriterSchemas } from "../../sources/writer-schemas.ts";
 import { topicsAccessedByQuery } from "../../users/authorship.ts";
 import type { AclLoader, TopicAccessAuthorizer } from "../../users/user.ts";
 import { hasAmbiguousJsonForm } from "../../values/sql-type.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
+import type { ViewVersionLog } from "../epochs/succession.ts";
 import { TrackedView } from "../epochs/tracked-view.ts";
 import { buildQueryTopology, type QueryTopology } from "../query-graph.ts";
 import type { StatusTopic } from "../status/status-topic.ts";
@@ -69,10 +72,15 @@ const restartMs = { min: 1000, max: 60_000 };
  */
 const startTimeoutMs = 10_000;
 
+/** A retiring view that is not sealed after this time leaves its group, which also lets the next version write. */
+const sealWaitMs = 5000;
+
 export class RunningQuery {
   #query: PersistentQuery;
   /** The stream or table that the query writes to. */
-  readonly target: DataSource;
+  target: DataSource;
+  /** Aborts when the next version of its view has taken its place. */
+  readonly replaced: AbortController = new AbortController();
   readonly graph: QueryTopology;
   /** Set for a consistent view. */
   readonly view: TrackedView | undefined;
@@ -83,24 +91,33 @@ export class RunningQuery {
   /** True if the query is not new, so that its group should have offsets. */
   expectsOffsets = false;
   readonly #environment: QueryEnvironment;
+  readonly #versions: ViewVersionLog;
   readonly #problemFile: ProblemFile;
   readonly #progress = new ProgressCheck();
   #sampling: Timer | undefined;
   #application: Application | undefined;
   #failure: QueryFailure | undefined;
+  #hasLeft = false;
   #restarts = 0;
   #startedMs = 0;
   #restart: Timer | undefined;
   readonly #closing = new AbortController();
   #work: Promise<void>;
 
-  constructor(query: PersistentQuery, target: DataSource, environment: QueryEnvironment, before: Promise<void>) {
+  constructor(
+    query: PersistentQuery,
+    target: DataSource,
+    environment: QueryEnvironment,
+    before: Promise<void>,
+    versions: ViewVersionLog,
+  ) {
+    this.#versions = versions;
     this.#query = query;
     this.target = target;
     this.#environment = environment;
     this.problems = new QueryErrorLog(query.id, { clock: environment.world.clock, logger: environment.logger });
     this.watch = watchView(this, environment, this.#closing.signal);
-    this.view = target.view?.hasEpochs ? new TrackedView(this, query, environment.epochs) : undefined;
+    this.view = target.view?.hasEpochs ? new TrackedView(this, query, environment.epochs, versions) : undefined;
     this.graph =
       this.view?.graph ??
       buildQueryTopology(
@@ -118,6 +135,7 @@ export class RunningQuery {
     this.#problemFile = new ProblemFile(environment.world.files, environment.logger, directory);
     this.#work = before.then(() => this.#restoreProblems()).then(() => this.#start());
     this.#sampleProgress();
+    if (query.retirement) void this.#retire();
   }
 
   get application(): Application | undefined {
@@ -130,7 +148,11 @@ export class RunningQuery {
   }
 
   get applicationId(): string {
-    return applicationIdOf(this.#environment.prefix, this.#query.id);
+    return this.applicationIdOf(this.#query.id);
+  }
+
+  applicationIdOf(queryId: string): string {
+    return applicationIdOf(this.#environment.prefix, queryId);
   }
 
   get state(): QueryState {
@@ -174,11 +196,28 @@ export class RunningQuery {
     return viewStatistics(this, this.#environment.admin);
   }
 
-  /** Pauses or resumes the query, according to `query.isPaused`. */
-  pause(query: PersistentQuery): void {
+  /** Takes a change in the catalogue that keeps the plan, such as PAUSE. */
+  follow(query: PersistentQuery, target: DataSource): void {
+    const before = this.#query;
+    if (target.view !== undefined) this.target = target;
+    if (query === before) return;
     this.#query = query;
     if (query.isPaused) this.#application?.pause();
-    else this.#application?.resume();
+    else if (before.isPaused) this.#application?.resume();
+    if (query.retirement && !before.retirement) void this.#retire();
+    this.view?.follow();
+  }
+
+  async #retire(): Promise<void> {
+    if (this.view !== undefined && !this.#query.isPaused && this.#failure === undefined)
+      await sleep(this.#environment.world.clock, sealWaitMs, { signal: this.#closing.signal });
+    if (this.#isClosed || this.#query.retirement === "sealed") return;
+    this.#hasLeft = true;
+    this.#work = this.#work.then(() => {
+      const application = this.#application;
+      this.#application = undefined;
+      return application && this.#end(application);
+    });
   }
 
   /** Stops the query if its author lacks a permission. It is retried like after any failure. */
@@ -320,7 +359,7 @@ export class RunningQuery {
   }
 
   async #start(): Promise<void> {
-    if (this.#isClosed) return;
+    if (this.#isClosed || this.#hasLeft) return;
     const { logger, world } = this.#environment;
     try {
       await this.#requirePermissions();
@@ -342,12 +381,12 @@ export class RunningQuery {
           topicIds: this.#query.topicIds,
           onFromObsolete: (topic) => void this.graph.firstOffsets.delete(topic),
           onRecreated: (topic) => {
-            this.problems.note(recreatedTopicError(topic));
+            this.#reportLoss(recreatedTopicError(topic));
             this.watch?.input.recreated(topic);
           },
           onDeleted: (records) => {
             const error = deletedRecordsError(records);
-            this.problems.note(error);
+            this.#reportLoss(error);
             this.watch?.input.doubt(records.topic, error.reason);
           },
           onCompacted: this.watch?.input.compacted,
@@ -406,6 +445,12 @@ export class RunningQuery {
     };
   }
 
+  #reportLoss(error: ProcessingError): void {
+    this.problems.note(error);
+    if (this.#query.replacement?.allowsHistoryLoss === false)
+      void this.#versions.advance(this.#query, "cancel", error.reason);
+  }
+
   #failed(error: unknown): void {
     if (this.#isClosed) return;
     const { world, logger } = this.#environment;
@@ -417,6 +462,9 @@ export class RunningQuery {
     const reason = messageOf(error);
     this.#failure = { reason, timeMs: clock.nowMs() };
     logger.error(`${this.#query.id} failed and restarts in ${delayMs / 1000} s: ${reason}`);
+    const isPassing = KafkaError.is(error) && (error.retriable || error.code === "TIMED_OUT");
+    if (this.#query.replacement && this.#restarts > 1 && !isPassing)
+      void this.#versions.advance(this.#query, "cancel", reason);
     this.#restart = clock.setTimer(delayMs, () => {
       this.#work = this.#work.then(() => this.#start());
     });

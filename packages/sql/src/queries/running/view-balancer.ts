@@ -43,7 +43,9 @@ export async function balanceViews(options: ViewBalancerOptions): Promise<void> 
 /** The choice is random, because the group may give a view to another server that has too many. */
 async function findSurplus(options: ViewBalancerOptions): Promise<RunningQuery[]> {
   const { kafka, queries, hasEndpoint } = options;
-  const views = [...queries.values()].filter(({ view }) => view !== undefined);
+  const views = [...queries.values()].filter(
+    ({ view, query }) => view !== undefined && !query.replacement && !query.retirement,
+  );
   const own = views.filter(({ view }) => view?.task !== undefined);
   const surplus: RunningQuery[] = [];
   while (own.length > 1) {

@@ -4,6 +4,7 @@ import type { Kafka } from "@samsa/client";
 import { completenessWaitMs, eventTimeOfOffset } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
+import { printIdentifier } from "../../parser/names.ts";
 import { storeNames } from "../../postgresql/dataflow/steps.ts";
 import { formatTimestamp } from "../../values/time-text.ts";
 import { expiredStartNotice } from "../status/expired-starts.ts";
@@ -15,6 +16,14 @@ export async function viewStatistics(running: RunningQuery, kafka: Kafka): Promi
   const progress = await progressLines(running, kafka).catch((error: unknown) => [
     `progress unknown: ${messageOf(error)}`,
   ]);
+  const { id, replacement } = running.query;
+  if (replacement !== undefined) {
+    const stage =
+      replacement.stage === "building"
+        ? `is being built. TERMINATE ${printIdentifier({ name: id })} cancels it`
+        : "is being published";
+    return [`A new version ${stage}.`, ...progress].join("\n  ");
+  }
   const expired = running.watch?.status.get("start")?.expired ?? [];
   return [
     ...progress,

@@ -26,9 +26,11 @@ export async function describeSources(
     : sources.map((source) => describePlain(source, context));
   return Promise.all(
     descriptions.map(async (description, index) => {
-      const [writer] = sources[index]?.view ? description.writeQueries : [];
-      const ofView = await context.state.queries.get(writer?.id ?? "")?.describeView?.();
-      return ofView === undefined
+      const writers = sources[index]?.view ? description.writeQueries : [];
+      const ofView = (await Promise.all(writers.map(({ id }) => context.state.queries.get(id)?.describeView?.()))).join(
+        "\n",
+      );
+      return ofView === ""
         ? description
         : {
             ...description,

@@ -1,6 +1,8 @@
 /** What SHOW, DESCRIBE and EXPLAIN return about a persistent query. */
+
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
+import { targetOfQuery } from "../../catalogue/view-versions.ts";
 import { printPlanSteps } from "../../ksqldb/plan/print-steps.ts";
 import { buildViewDataflow } from "../../postgresql/dataflow/build-dataflow.ts";
 import { printDataflow } from "../../postgresql/dataflow/steps.ts";
@@ -48,7 +50,7 @@ export function describeQuery(query: PersistentQuery, { state }: WithState): Des
 /** Describes a query that is not running, as for EXPLAIN of a statement: without its id, state, errors and tasks. */
 export function describePlannedQuery(query: PersistentQuery, { sources }: Catalogue): DescribedQuery {
   const { statement, plan, into, reads, properties, isKeeper } = query;
-  const target = sources.get(into);
+  const target = targetOfQuery(query, { sources });
   if (target === undefined) throw new Error(`${query.id} writes to ${into}, which does not exist`);
   const steps =
     "relation" in plan

@@ -3,9 +3,12 @@
  * server checks a statement against its own state, and writes it with the offset up to which it has replayed the log.
  * If another statement came first, all servers ignore this one, and its server checks and writes it again.
  */
+
 import { KafkaError } from "@samsa/client";
-import { type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
+import { type Deadline, type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf, type Random } from "@samsa/env";
+import type { HistoryStart } from "../../catalogue/persistent-query.ts";
+import type { ViewTransition } from "../../catalogue/view-versions.ts";
 import { defaultSqlSemanticsVersion, type SqlSemanticsVersion } from "../../settings/statement-version.ts";
 import type { StatementAuthor } from "../../users/user.ts";
 import type { StatementTopic } from "./statement-topic.ts";
@@ -33,6 +36,10 @@ export interface StatementToLog {
   readonly overloads?: readonly string[];
   /** For a new view: that of its plan. */
   readonly fingerprint?: string | undefined;
+  /** For a new view, or its next version. */
+  readonly historyStart?: HistoryStart | undefined;
+  /** Written by a server, not by a user. The statement is only a comment then. */
+  readonly transition?: ViewTransition;
   /** The authenticated user. */
   readonly author?: StatementAuthor;
 }
@@ -99,6 +106,16 @@ export class StatementLog<Outcome> {
   /** Resolves when the log is replayed up to that offset. Rejects if that is no longer possible. */
   caughtUp(number: number): Promise<void> {
     return this.#replayed.reached(number + 1);
+  }
+
+  /** Resolves when all statements from before the call are replayed, or if the log has failed: queries outlive it. */
+  async catchUp(deadline: Deadline): Promise<void> {
+    try {
+      await this.#replayed.caughtUp(deadline);
+    } catch (error) {
+      if (this.#error === undefined && !(KafkaError.is(error) && error.code === "UNKNOWN_TOPIC_OR_PARTITION"))
+        throw error;
+    }
   }
 
   /**

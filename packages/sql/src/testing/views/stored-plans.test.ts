@@ -54,5 +54,5 @@ for (const [store, query] of [
     view.settle();
     view.loseStores(store);
     send(view, "t", 1, null);
-    assert.throws(() => view.settle(), /lacks a row that a change retracts.*DROP the view/);
+    assert.throws(() => view.settle(), /lacks a row that a change retracts.*REFRESH/);
   });

@@ -111,7 +111,7 @@ test("a view whose stored fingerprint differs is stopped with the remedy, and ca
   const statement = "CREATE MATERIALIZED VIEW other AS SELECT count(cents) FROM orders;";
   await kafka.admin().topics.create([{ name: "other" }]);
   await kafka.producer().send(topic, { value: JSON.stringify({ ...logged, after: last?.offset, statement }) });
-  await t.waitFor(async () => assert.match(await described("other"), /another plan for OTHER.*DROP the view/), waiting);
+  await t.waitFor(async () => assert.match(await described("other"), /another plan for OTHER.*REFRESH/), waiting);
   await becomes(t, "SELECT * FROM same;", ["[4]"]);
   await run("DROP MATERIALIZED VIEW other; DROP MATERIALIZED VIEW same;");
 });

@@ -1,0 +1,167 @@
+/** CREATE OR REPLACE and REFRESH of a view add its next version as a second query; see `view-versions.ts`. */
+
+import { printLiteral, printTextLiteral } from "../parser/names.ts";
+import type { SyntaxNode, WithClauseProperty } from "../parser/tree.ts";
+import type { PlanContext } from "../planning/plan-context.ts";
+import { viewTasksProperty } from "../settings/settings.ts";
+import type { DataSource } from "../sources/source.ts";
+import { StatementError } from "../statement-error.ts";
+import type { CreateView, RefreshView } from "../statements/views.ts";
+import type { ApplyStatementOptions, StatementOutcome } from "./apply-statement.ts";
+import { type Catalogue, findSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
+import { createView } from "./create-view.ts";
+import type { PersistentQuery, ViewLineage, ViewReplacement } from "./persistent-query.ts";
+import { requireNoCycle, requireSameKey } from "./replacement-checks.ts";
+import { historyLossProperty, isHistoryLossProperty, storedDefinitionOf, withoutReplacing } from "./view-definition.ts";
+import { declaredTasksOf, isTasksProperty, withDefaultTasks } from "./view-tasks.ts";
+import { appendOnlyReadersOf, versionsOfView } from "./view-versions.ts";
+
+interface Replacing {
+  readonly options: ApplyStatementOptions;
+  readonly contextOf: (catalogue: Catalogue, options: ApplyStatementOptions) => PlanContext;
+  readonly allowsHistoryLoss: boolean;
+  readonly node: SyntaxNode;
+}
+
+export function replaceView(
+  statement: CreateView | RefreshView,
+  before: Catalogue,
+  options: ApplyStatementOptions,
+  contextOf: Replacing["contextOf"],
+): StatementOutcome {
+  const node = statement.name;
+  const { name, kind, view } = findSource(node, before);
+  if (view === undefined)
+    throw new StatementError(node, `${name} is a ${kind.toLowerCase()}, not a materialized view.`, "wrong_object_type");
+  if (versionsOfView(name, before).current === undefined)
+    throw new StatementError(node, `The query of ${name} was terminated. DROP the view and create it again.`);
+  const replacing = { options, contextOf, node, allowsHistoryLoss: allowsHistoryLoss(statement) };
+  const affected = new Set([name]);
+  for (const each of affected) for (const { into } of appendOnlyReadersOf(each, before)) affected.add(into);
+  const sources = new Map(before.sources);
+  for (const each of affected) sources.set(each, withChangingRows(sources.get(each) as DataSource));
+  const outcome =
+    statement.type === "create view"
+      ? addVersion(statement, { ...before, sources }, replacing)
+      : addSameVersion(name, { ...before, sources }, replacing);
+  let { catalogue } = outcome;
+  const warnings = [...(outcome.warnings ?? [])];
+  for (const reader of [...affected].slice(1)) {
+    const refreshed = addSameVersion(reader, catalogue, replacing);
+    catalogue = refreshed.catalogue;
+    warnings.push(
+      `${reader} is refreshed too, because its plan assumed that rows of ${name} never change.`,
+      ...(refreshed.warnings ?? []),
+    );
+  }
+  return { ...outcome, catalogue, warnings };
+}
+
+function allowsHistoryLoss({ type, properties }: CreateView | RefreshView): boolean {
+  const other = properties.find((property) => !isHistoryLossProperty(property));
+  if (type === "refresh view" && other !== undefined)
+    throw new StatementError(other, `REFRESH takes only ${historyLossProperty}.`);
+  const given = properties.findLast(isHistoryLossProperty)?.value;
+  if (given === undefined) return false;
+  const text = "value" in given ? String(given.value).toLowerCase() : "";
+  if (text !== "true" && text !== "false")
+    throw new StatementError(given, `${historyLossProperty} must be true or false.`);
+  return text === "true";
+}
+
+/** The difference between two versions has updates and deletions, whatever the queries are. */
+function withChangingRows(source: DataSource): DataSource {
+  return source.view?.isAppendOnly
+    ? { ...source, view: { ...source.view, isAppendOnly: false, isStored: true } }
+    : source;
+}
+
+/** It has the dialect and the settings of the newest version. */
+function addSameVersion(name: string, catalogue: Catalogue, replacing: Replacing): StatementOutcome {
+  const { current, next = current as PersistentQuery } = versionsOfView(name, catalogue);
+  const { version, properties } = next;
+  const create = storedDefinitionOf(next);
+  try {
+    const outcome = addVersion(
+      { ...create, properties: create.properties.filter((property) => !isTasksProperty(property)) },
+      catalogue,
+      { ...replacing, options: { ...replacing.options, version, properties } },
+    );
+    return { ...outcome, message: `Refreshed ${name}. Its query has the ID ${outcome.queryId}` };
+  } catch (error) {
+    // Its position is in the stored text.
+    if (!(error instanceof StatementError)) throw error;
+    throw new StatementError(replacing.node, `${name} cannot be refreshed. ${error.message}`);
+  }
+}
+
+function addVersion(
+  given: CreateView,
+  catalogue: Catalogue,
+  { options, contextOf, allowsHistoryLoss, node }: Replacing,
+): StatementOutcome {
+  const { name } = given.name;
+  const old = catalogue.sources.get(name) as DataSource;
+  const { current, next: superseded } = versionsOfView(name, catalogue) as {
+    current: PersistentQuery;
+    next?: PersistentQuery;
+  };
+  const created = createView(
+    withKeptProperties(given, current, old),
+    { ...catalogue, sources: withoutMapEntry(catalogue.sources, name) },
+    contextOf(catalogue, options),
+    { ...options, properties: withMapEntry(options.properties, viewTasksProperty, "1") },
+  );
+  const query = created.catalogue.queries.get(created.queryId ?? "") as PersistentQuery;
+  const target = withChangingRows({ ...old, ...created.catalogue.sources.get(name), topic: old.topic });
+  requireSameKey(old, target, node);
+  requireNoCycle(query, catalogue, node);
+  // A version that was switching may have written a part of its step, so the current one cannot continue.
+  const writer = superseded?.replacement?.stage === "switching" ? superseded : undefined;
+  const lineage: ViewLineage = {
+    predecessorIds: writer ? [...(writer.lineage?.predecessorIds ?? []), writer.id] : [current.id],
+    progressOwnerId: (writer ?? current).lineage?.progressOwnerId ?? (old.view?.hasEpochs ? current.id : query.id),
+  };
+  const replacement: ViewReplacement = { stage: writer ? "switching" : "building", target, allowsHistoryLoss };
+  const queries = withoutMapEntry(catalogue.queries, superseded?.id ?? "").set(query.id, {
+    ...query,
+    lineage,
+    replacement,
+  });
+  const warnings = [...(created.warnings ?? [])];
+  if (!old.view?.hasEpochs)
+    warnings.push(`${name} ran in stages. It now runs as one task, which release 0.9 cannot continue.`);
+  return {
+    catalogue: { ...catalogue, queries },
+    message: `Replaced ${name}. Its query has the ID ${query.id}`,
+    queryId: query.id,
+    warnings,
+  };
+}
+
+/** The topic stays as it is, and so do the properties that have created it. */
+function withKeptProperties(create: CreateView, current: PersistentQuery, { topic }: DataSource): CreateView {
+  if ((declaredTasksOf(create) ?? 1) > 1)
+    throw new StatementError(
+      create.name,
+      "A replacement runs as one task. Remove TASKS, or DROP the view and create it again.",
+    );
+  const ofTopic = (view: CreateView): WithClauseProperty[] =>
+    withoutReplacing(view).properties.filter((each) => !isTasksProperty(each));
+  const kept = ofTopic(storedDefinitionOf(current)).map((property) => ({ ...property, at: create.name.at }));
+  const values = new Map(kept.map(({ name, value }) => [name.name.toUpperCase(), printLiteral(value)]));
+  values.set("KAFKA_TOPIC", printTextLiteral(topic));
+  const changed = ofTopic(create).find(
+    ({ name, value }) => values.get(name.name.toUpperCase()) !== printLiteral(value),
+  );
+  if (changed !== undefined)
+    throw new StatementError(
+      changed,
+      `A replacement keeps the topic ${topic} as it is, so it cannot add or change ${changed.name.name}.`,
+    );
+  return {
+    ...create,
+    ifNotExists: false,
+    properties: [...kept, ...withDefaultTasks({ ...create, properties: [] }).properties],
+  };
+}

@@ -1,0 +1,69 @@
+/** What the next version of a view must keep for the readers of its topic. */
+
+import { defaultSpelling } from "../parser/names.ts";
+import type { SyntaxNode } from "../parser/tree.ts";
+import { relationOfSource } from "../planning/read-source.ts";
+import { spellingOfColumn } from "../postgresql/binding/sources.ts";
+import { buildViewDataflow } from "../postgresql/dataflow/build-dataflow.ts";
+import { allSteps } from "../postgresql/dataflow/steps.ts";
+import { columnsWithRole, type DataSource, type SourceColumn } from "../sources/source.ts";
+import { StatementError } from "../statement-error.ts";
+import { formatPostgresqlType } from "../values/postgresql-types.ts";
+import { formatSqlType, isSameType, type SqlType } from "../values/sql-type.ts";
+import { type Catalogue, queriesUsingSource } from "./catalogue.ts";
+import { sourcesReadByPlan } from "./new-query.ts";
+import type { PersistentQuery } from "./persistent-query.ts";
+
+export function requireSameKey(old: DataSource, target: DataSource, node: SyntaxNode): void {
+  const keyOf = (view: DataSource, typeText: (type: SqlType) => string): string =>
+    columnsWithRole(view, "key")
+      .map(({ name, type }) => `${spellingOfColumn(view, name)} ${typeText(type)}`)
+      .join(", ");
+  // Whole numbers have the same JSON.
+  const encodingOf = (type: SqlType): string => (type.kind === "INT" ? "BIGINT" : formatSqlType(type));
+  if (keyOf(old, encodingOf) === keyOf(target, encodingOf)) return;
+  throw new StatementError(
+    node,
+    `The key of ${old.name} would change from (${keyOf(old, formatPostgresqlType)}) to (${keyOf(target, formatPostgresqlType)}), but its readers find rows by that key. Create a view with another name, move the readers to it, give each sink a new target, and DROP ${old.name}.`,
+  );
+}
+
+export function requireNoCycle({ into, reads }: PersistentQuery, { queries }: Catalogue, node: SyntaxNode): void {
+  const upstream = new Set(reads);
+  for (const name of upstream)
+    for (const query of queries.values()) if (query.into === name) for (const read of query.reads) upstream.add(read);
+  if (upstream.has(into)) throw new StatementError(node, `${into} cannot read itself, also not through other views.`);
+}
+
+/** It holds after each statement, because a view can get a reader while its next version is built. */
+export function requireReadColumns(catalogue: Catalogue, node: SyntaxNode): void {
+  for (const { replacement } of catalogue.queries.values()) {
+    if (replacement === undefined) continue;
+    const { target } = replacement;
+    const { columns } = relationOfSource(target, target.name);
+    for (const reader of queriesUsingSource(target, catalogue).readers)
+      for (const { name, type } of columnsReadBy(reader, target.name)) {
+        const kept = columns.find((column) => column.name === name);
+        if (kept !== undefined && isSameType(kept.type, type)) continue;
+        const [before, after] = [type, kept?.type ?? type].map((each) => formatPostgresqlType(each));
+        const change =
+          kept === undefined
+            ? `lacks it. Replace or DROP ${reader.into} first`
+            : `changes it from ${before} to ${after}. Cast it to ${before}, or add a column and move ${reader.into} to that first`;
+        throw new StatementError(
+          node,
+          `${reader.into} reads the column ${defaultSpelling(name)}, but the new version of ${target.name} ${change}.`,
+        );
+      }
+  }
+}
+
+/** A query in ksqlDB's dialect counts as reading all columns. */
+function columnsReadBy({ plan }: PersistentQuery, name: string): readonly Pick<SourceColumn, "name" | "type">[] {
+  if (!("relation" in plan)) return sourcesReadByPlan(plan).find((source) => source.name === name)?.columns ?? [];
+  return allSteps(buildViewDataflow(plan, 1).root).flatMap((step) => {
+    if (step.type !== "scan" || step.source.name !== name) return [];
+    const read = [...step.columns, ...(step.key ?? [])];
+    return relationOfSource(step.source, name).columns.filter((_, index) => read.includes(index));
+  });
+}
