@@ -29,8 +29,12 @@ export function decimalType(wholeDigits: number, scale: number): DecimalSqlType 
   return { kind: "DECIMAL", precision, scale };
 }
 
+type TypeName =
+  | ("boolean" | "int2" | "integer" | "bigint" | "double" | "text" | "json" | "jsonb" | "uuid" | "bytea" | "text[]")
+  | ("date" | "time" | "timestamp" | "local" | "timestamptz" | "interval");
+
 /** By their names in casts and signatures. `timestamp` is that of a column, and `local` one that is known to lack a zone. */
-export const types = {
+export const types: Readonly<Record<TypeName, SqlType> & { numeric: DecimalSqlType }> = {
   boolean: booleanType,
   int2: variant(intType, "int2"),
   integer: intType,
@@ -49,7 +53,7 @@ export const types = {
   timestamptz: variant(timestampType, "timestamptz"),
   interval: intervalType,
   "text[]": { kind: "ARRAY", items: varcharType },
-} as const satisfies Record<string, SqlType>;
+};
 
 export const typesByName: ReadonlyMap<string, SqlType> = new Map(Object.entries(types));
 

@@ -16,7 +16,7 @@ import { inOwnDialect, isAtStatementEnd } from "./parts.ts";
 
 export interface SessionControl extends SyntaxNode {
   readonly type: "session control";
-  readonly command: (typeof commands)[number];
+  readonly command: (typeof commandsWithModes | typeof otherCommands)[number];
   readonly savepoint?: string;
   readonly isReadOnly?: boolean;
   readonly text: string;
@@ -28,8 +28,7 @@ export interface ShowSetting extends SyntaxNode {
 }
 
 const commandsWithModes = ["BEGIN", "START TRANSACTION", "SET TRANSACTION", "SET SESSION CHARACTERISTICS"] as const;
-const commands = [
-  ...commandsWithModes,
+const otherCommands = [
   "COMMIT",
   "END",
   "ROLLBACK",
@@ -44,6 +43,7 @@ const commands = [
   "CLOSE ALL",
   "UNLISTEN",
 ] as const;
+const commands = [...commandsWithModes, ...otherCommands];
 
 export function tryReadSessionControl(reader: TokenReader): WithoutTextRange<SessionControl | ShowSetting> | undefined {
   if (reader.wordAhead(0) === "SHOW" && isSettingAhead(reader) && reader.advance())
