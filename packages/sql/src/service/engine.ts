@@ -53,6 +53,8 @@ export interface PreparedStatement {
   readonly parameterTypes: readonly SqlType[];
   /** Undefined if it returns no rows. Names can repeat. */
   readonly columns: readonly QueryResultColumn[] | undefined;
+  /** True if it can be used in place of preparing its text again. */
+  readonly isCurrent?: boolean;
   run(values: Row, options: StatementRunOptions): StatementRun;
 }
 

@@ -19,7 +19,7 @@ const isInstant = (type: SqlType | null): boolean =>
   type?.kind === "ARRAY" ? isInstant(type.items) : type?.kind === "TIMESTAMP" && type.variant !== "local";
 const isLocal = (type: SqlType | null): boolean =>
   type?.variant === "local" || type?.kind === "DATE" || type?.kind === "TIME";
-const lacksZone = (text: SqlValue | undefined): boolean =>
+export const lacksZone = (text: SqlValue | undefined): boolean =>
   typeof text === "string" && /^ *\d{4}[-/\d]+(?:[T ]+[\d:.]+(?: ?[ap]m)?)? *$/i.test(text);
 
 /** Moves a value between an instant and the zone's local time, if a cast to that type needs it. */

@@ -1,0 +1,8 @@
+/** What a server needs for PostgreSQL's protocol. */
+
+export { timeZoneOf } from "../settings/postgresql-settings.ts";
+export type { Row, SqlValue } from "../values/sql-value.ts";
+export { driverTypeOf, isDriverArray, modifierOfType, oidOfType, typeOfOid } from "../values/type-oids.ts";
+export { binaryFormatOf } from "./binary-format.ts";
+export { splitStatements, wordsOf } from "./split-statements.ts";
+export { textFormatOf, type ValueFormat } from "./text-format.ts";

@@ -1,0 +1,32 @@
+/** Finds the statements of a driver's text without parsing them, since each can depend on those before it. */
+import { readTokens, scanTokens } from "../parser/lexer.ts";
+import { statementsPerTextMax } from "../parser/limits.ts";
+import { SqlError } from "../parser/sql-error.ts";
+import type { TextRange } from "../parser/tree.ts";
+
+/** Each range begins with a token, and has no semicolon at its end. */
+export function splitStatements(text: string): TextRange[] {
+  const semicolon = text.indexOf(";");
+  // Most texts need no lexer.
+  if (/^\w/.test(text) && (semicolon === -1 || semicolon === text.length - 1))
+    return [{ start: 0, end: semicolon === -1 ? text.length : semicolon }];
+  const ranges: TextRange[] = [];
+  let start: number | undefined;
+  for (const token of scanTokens(text, () => true)) {
+    if (token.kind !== "end" && (token.kind !== "symbol" || token.value !== ";")) start ??= token.start;
+    else if (start !== undefined) {
+      if (ranges.length === statementsPerTextMax)
+        throw new SqlError(text, start, `the SQL text can have at most ${statementsPerTextMax} statements`);
+      ranges.push({ start, end: token.start });
+      start = undefined;
+    }
+  }
+  return ranges;
+}
+
+/** The tokens of a statement. Unquoted names are in lower case. */
+export function wordsOf(text: string): string[] {
+  return readTokens(text, true)
+    .slice(0, -1)
+    .map(({ kind, value }) => (kind === "word" ? value.toLowerCase() : value));
+}

@@ -1,0 +1,43 @@
+/** The text format of values in PostgreSQL's protocol. */
+
+import { findStandardCast } from "../postgresql/expressions/casts.ts";
+import { withoutModifiers } from "../postgresql/expressions/conversions.ts";
+import { lacksZone } from "../postgresql/expressions/session-zone.ts";
+import { jsonOf, textOf } from "../postgresql/expressions/texts.ts";
+import { findZone, instantOf } from "../postgresql/expressions/times.ts";
+import { exactType, formatPostgresqlType } from "../values/postgresql-types.ts";
+import { type SqlType, varcharType } from "../values/sql-type.ts";
+import type { SqlValue } from "../values/sql-value.ts";
+import { isDriverArray } from "../values/type-oids.ts";
+
+/** The protocol itself represents NULL. */
+export interface ValueFormat {
+  /** A string stands for its UTF-8. */
+  readonly encode: (value: SqlValue) => string | Uint8Array;
+  /** Throws for invalid bytes. The result does not refer to them. `zone` applies to a time without one; UTC by default. */
+  readonly decode: (bytes: Buffer, zone?: string) => SqlValue;
+}
+
+const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+
+export function textFormatOf(given: SqlType): ValueFormat {
+  const type = exactType(given);
+  let parse: ((text: string) => SqlValue) | undefined;
+  return {
+    encode: encoderOf(type),
+    decode(bytes, zone) {
+      // A cast to `varchar(3)` would cut the text.
+      parse ??= findStandardCast(varcharType, withoutModifiers(type));
+      if (parse === undefined) throw new Error(`A parameter cannot have the type ${formatPostgresqlType(type)}.`);
+      const text = utf8.decode(bytes);
+      const isLocal = zone !== undefined && type.variant === "timestamptz" && lacksZone(text);
+      return isLocal ? instantOf(parse(text) as number, findZone(zone)) : parse(text);
+    },
+  };
+}
+
+function encoderOf(type: SqlType): (value: SqlValue) => string {
+  if (type.kind === "VARCHAR" || type.kind === "INT" || type.kind === "BIGINT") return String;
+  const print = type.kind === "ARRAY" && !isDriverArray(type) ? jsonOf : textOf;
+  return (value) => print(value, type);
+}
