@@ -13,10 +13,14 @@ export interface RequestSession extends UserSession {
   readonly forwardedFor: string | undefined;
 }
 
+export interface LoginRequest extends Pick<FastifyRequest, "headers"> {
+  readonly socket: { readonly remoteAddress?: string | undefined };
+}
+
 /** Rejects with `HttpError`, or with the client's error if the cluster cannot be reached. */
 export async function authenticateRequest(
   sessions: UserSessions,
-  { headers, socket }: Pick<FastifyRequest, "headers" | "socket">,
+  { headers, socket }: LoginRequest,
   credentials: Credentials | undefined = parseCredentials(headers.authorization ?? ""),
 ): Promise<RequestSession> {
   if (credentials === undefined)

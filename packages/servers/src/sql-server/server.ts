@@ -57,7 +57,7 @@ export function createSqlServer(options: SqlApiOptions): FastifyInstance {
   const { engine, authenticate, certificate, limits: ownLimits = {} } = options;
   const limits = { ...defaultSqlServerLimits, ...ownLimits };
   const responses = new StreamingResponses(limits);
-  const { server, sessionOf, textOf, recordChange } = createApiServer({
+  const { server, sessionOf, textOf, recordChange } = createApiServer<Disposable & { readonly engine: SqlEngine }>({
     ...options,
     realm: "ksql",
     limits,

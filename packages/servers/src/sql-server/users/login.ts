@@ -1,10 +1,13 @@
 /** Authenticates users with HTTP Basic, as ksqlDB's clients do, against the cluster's own users. */
 
 import { describeServers } from "@samsa/commands/servers";
-import type { SqlEngine, SqlService } from "@samsa/sql";
-import type { FastifyRequest } from "fastify";
+import type { SqlService } from "@samsa/sql";
 import { createConnectAuthorizer } from "../../connect-server/permissions.ts";
-import { authenticateRequest, type RequestSession } from "../../http-security/authenticate-request.ts";
+import {
+  authenticateRequest,
+  type LoginRequest,
+  type RequestSession,
+} from "../../http-security/authenticate-request.ts";
 import type { ClusterUser } from "../../http-security/user.ts";
 import type { UserSessions } from "../../http-security/user-sessions.ts";
 import type { ConnectClientFactory } from "../connect-requester.ts";
@@ -12,12 +15,14 @@ import { createQueryForwarder, type QueryForwarderOptions } from "../sql-request
 
 export interface SqlSession extends Disposable {
   /** Runs statements as this user. */
-  readonly engine: SqlEngine;
+  readonly engine: SqlService;
   readonly userName?: string;
+  /** Aborted when the credentials are no longer valid. */
+  readonly ended?: AbortSignal;
 }
 
 /** Rejects with `HttpError`, or with the client's error if the cluster cannot be reached. */
-export type Authenticator = (request: FastifyRequest) => Promise<SqlSession>;
+export type Authenticator = (request: LoginRequest) => Promise<SqlSession>;
 
 export interface SqlForwardingOptions {
   readonly tls: QueryForwarderOptions["tls"];
@@ -50,6 +55,11 @@ export function createAuthenticator(
   return async (request) => {
     const session = await authenticateRequest(sessions, request);
     const engine = engineOf(session, request.headers.authorization ?? "");
-    return { engine, userName: session.user.name, [Symbol.dispose]: () => session[Symbol.dispose]() };
+    return {
+      engine,
+      userName: session.user.name,
+      ended: session.user.ended,
+      [Symbol.dispose]: () => session[Symbol.dispose](),
+    };
   };
 }

@@ -1,0 +1,251 @@
+/**
+ * Handles the messages of a client that has logged in, one at a time. After an error in an extended query, those up to
+ * the next Sync are skipped.
+ */
+
+import type { StatementChangeListener } from "@samsa/sql";
+import { splitStatements, timeZoneOf, typeOfOid } from "@samsa/sql/wire-formats";
+import type { Channel } from "./channel.ts";
+import { type MessageReader, requestTypes } from "./message-reader.ts";
+import { responseTypes } from "./message-writer.ts";
+import { NamedObjects } from "./named-objects.ts";
+import { prepareOwnStatement } from "./own-statements.ts";
+import { PgError } from "./pg-error.ts";
+import type { PlanCache } from "./plan-cache.ts";
+import { Portal } from "./portal.ts";
+import { type StatementSource, writeError, writeRowDescription } from "./responses.ts";
+import { type PgEngine, PgSession } from "./session.ts";
+import { Statement } from "./statement.ts";
+
+const knownTypes = new Set<string>(Object.values(requestTypes));
+const allRows = Number.POSITIVE_INFINITY;
+/** After this many messages of a pipeline, other connections and the views get their turn. */
+const messagesPerTurnMax = 256;
+
+export class Connection {
+  readonly #channel: Channel;
+  readonly #session: PgSession;
+  readonly #plans: PlanCache;
+  readonly #onChange: StatementChangeListener;
+  readonly #statements: NamedObjects<Statement>;
+  readonly #portals: NamedObjects<Portal>;
+  #running: Portal | undefined;
+  /** For the position of an error. */
+  #source: StatementSource | undefined;
+
+  constructor(channel: Channel, engine: PgEngine, plans: PlanCache, onChange: StatementChangeListener) {
+    const { limits, memory, closed } = channel;
+    this.#channel = channel;
+    this.#session = new PgSession(engine, channel);
+    this.#plans = plans;
+    this.#onChange = onChange;
+    this.#statements = new NamedObjects("prepared statement", limits.statementsMax, memory);
+    this.#portals = new NamedObjects("portal", limits.portalsMax, memory);
+    closed.addEventListener("abort", () => this.#running?.abort(closed.reason));
+  }
+
+  /** Resolves when the client has said that it leaves. Rejects with any other reason for the end. */
+  async serve(parameters: ReadonlyMap<string, string>, key: { processId: number; secret: number }): Promise<void> {
+    const { output } = this.#channel;
+    try {
+      output.begin(responseTypes.authentication).int32(0).end();
+      this.#session.start(parameters);
+      output.begin(responseTypes.backendKeyData).int32(key.processId).int32(key.secret).end();
+      this.#ready();
+      await this.#handleAll();
+    } finally {
+      this.#portals.clear();
+      this.#statements.clear();
+      this.#plans.clear();
+      this.#session.end();
+    }
+  }
+
+  /** Drivers compare the message with PostgreSQL's. */
+  cancel(cause: "user request" | "statement timeout"): void {
+    this.#running?.abort(new PgError("query_canceled", `canceling statement due to ${cause}`));
+  }
+
+  async #handleAll(): Promise<void> {
+    const channel = this.#channel;
+    const { messageBytesMax } = channel.limits;
+    let isSkipping = false;
+    for (let count = 1; ; count++) {
+      if (channel.isFull || count % messagesPerTurnMax === 0) await channel.drain();
+      let message = channel.poll(messageBytesMax);
+      if (message === undefined) [message, count] = [await this.#receive(), 0];
+      const { type } = message;
+      if (type === requestTypes.terminate) return;
+      if (!knownTypes.has(type))
+        throw new PgError("protocol_violation", `The message type ${JSON.stringify(type)} is not supported.`);
+      if (isSkipping && type !== requestTypes.sync) continue;
+      const isLast = type === requestTypes.sync || type === requestTypes.query;
+      try {
+        const pending = this.#handle(message);
+        if (pending !== undefined) await pending;
+        isSkipping = false;
+      } catch (error) {
+        writeError(channel.output, "ERROR", error, this.#source);
+        await this.#session.fail();
+        this.#portals.clear();
+        isSkipping = !isLast;
+      }
+      this.#source = undefined;
+      if (isLast) this.#ready();
+    }
+  }
+
+  #receive(): Promise<MessageReader> {
+    const next = this.#channel.receive(this.#channel.limits.messageBytesMax);
+    if (this.#session.status === "I") return next;
+    const setting = "idle_in_transaction_session_timeout";
+    const timer = this.#session.startTimer(setting, () =>
+      this.#channel.close(new PgError(setting, `The transaction was idle for longer than ${setting}.`)),
+    );
+    return next.finally(() => clearTimeout(timer));
+  }
+
+  /** A Flush needs nothing, since the channel sends all responses before it waits. */
+  #handle(message: MessageReader): Promise<void> | void {
+    switch (message.type) {
+      case requestTypes.query:
+        return this.#query(message);
+      case requestTypes.parse:
+        return this.#parse(message);
+      case requestTypes.bind:
+        return this.#bind(message);
+      case requestTypes.describe:
+        return this.#describe(message);
+      case requestTypes.execute:
+        return this.#execute(message);
+      case requestTypes.close:
+        return this.#close(message);
+      case requestTypes.sync:
+        return this.#session.endBatch();
+    }
+  }
+
+  async #query(message: MessageReader): Promise<void> {
+    const { output } = this.#channel;
+    const text = message.string();
+    message.end();
+    this.#statements.delete("");
+    this.#source = { text, start: 0 };
+    const ranges = splitStatements(text);
+    if (ranges.length === 0) output.begin(responseTypes.emptyQuery).end();
+    for (const range of ranges) {
+      const statement = await this.#prepare(text, range, []);
+      if (statement.parameterOids.length > 0)
+        throw new PgError("undefined_parameter", "The statement has parameters, but no values.");
+      const portal = new Portal(statement, [], [], 0);
+      this.#portals.add("", portal);
+      if (statement.fields !== undefined) writeRowDescription(output, statement.fields, []);
+      await this.#run(portal, allRows, range === ranges.at(-1));
+    }
+    await this.#session.endBatch();
+  }
+
+  async #parse(message: MessageReader): Promise<void> {
+    const [name, text, oids] = [message.string(), message.string(), message.list(() => message.int32())];
+    message.end();
+    if (name === "") this.#statements.delete(name);
+    const key = `${oids} ${text}`;
+    const statement = this.#plans.take(key) ?? (await this.#prepareOne(text, oids));
+    this.#plans.put(key, statement);
+    this.#statements.add(name, statement);
+    this.#channel.output.begin(responseTypes.parseComplete).end();
+  }
+
+  #prepareOne(text: string, oids: readonly number[]): Promise<Statement> {
+    this.#source = { text, start: 0 };
+    const [range = { start: 0, end: 0 }, second] = splitStatements(text);
+    if (second !== undefined) throw new PgError("syntax_error", "A prepared statement can have only one command.");
+    return this.#prepare(text, range, oids);
+  }
+
+  async #prepare(
+    whole: string,
+    { start, end }: { start: number; end: number },
+    oids: readonly number[],
+  ): Promise<Statement> {
+    const text = whole.slice(start, end);
+    this.#source = { text: whole, start };
+    const prepared =
+      prepareOwnStatement(text, this.#statements, this.#portals) ??
+      (await this.#session.prepare(text, oids.map(typeOfOid)));
+    return new Statement(prepared, this.#source, oids);
+  }
+
+  #bind(message: MessageReader): void {
+    const name = message.string();
+    const statement = this.#statements.get(message.string());
+    const parameterCodes = message.list(() => message.uint16());
+    const encoded = message.list(() => message.value());
+    const resultCodes = message.list(() => message.uint16());
+    message.end();
+    const values = statement.decodeParameters(encoded, parameterCodes, timeZoneOf(this.#session.properties));
+    this.#portals.add(name, new Portal(statement, values, resultCodes, message.sizeBytes));
+    this.#channel.output.begin(responseTypes.bindComplete).end();
+  }
+
+  #describe(message: MessageReader): void {
+    const { output } = this.#channel;
+    const { isPortal, name } = readTarget(message);
+    if (isPortal) {
+      const { statement, formatCodes } = this.#portals.get(name);
+      writeRowDescription(output, statement.fields, formatCodes);
+    } else {
+      const { parameterOids, fields } = this.#statements.get(name);
+      output.begin(responseTypes.parameterDescription).int16(parameterOids.length);
+      for (const oid of parameterOids) output.int32(oid);
+      output.end();
+      writeRowDescription(output, fields, []);
+    }
+  }
+
+  #execute(message: MessageReader): Promise<void> {
+    const [portal, rowsMax] = [this.#portals.get(message.string()), message.int32()];
+    message.end();
+    return this.#run(portal, rowsMax > 0 ? rowsMax : allRows, this.#channel.nextType === requestTypes.sync);
+  }
+
+  #close(message: MessageReader): void {
+    const { isPortal, name } = readTarget(message);
+    (isPortal ? this.#portals : this.#statements).delete(name);
+    this.#channel.output.begin(responseTypes.closeComplete).end();
+  }
+
+  async #run(portal: Portal, rowsMax: number, isLastOfBatch: boolean): Promise<void> {
+    const { output, closed } = this.#channel;
+    closed.throwIfAborted();
+    const timer = this.#session.startTimer("statement_timeout", () => this.cancel("statement timeout"));
+    this.#source = portal.statement.source;
+    this.#running = portal;
+    try {
+      await this.#session.beforeStatement(portal.statement.verb, isLastOfBatch);
+      const tag = await portal.execute(this.#channel, rowsMax, this.#onChange);
+      if (tag === "DISCARD ALL") this.#statements.clear();
+      if (tag === undefined) output.begin(responseTypes.portalSuspended).end();
+      else if (tag === "") output.begin(responseTypes.emptyQuery).end();
+      else output.begin(responseTypes.commandComplete).string(tag).end();
+    } finally {
+      clearTimeout(timer);
+      this.#running = undefined;
+    }
+  }
+
+  #ready(): void {
+    const { status } = this.#session;
+    // Portals end with their transaction.
+    if (status === "I") this.#portals.clear();
+    this.#session.reportSettings();
+    this.#channel.output.begin(responseTypes.readyForQuery).letter(status).end();
+  }
+}
+
+function readTarget(message: MessageReader): { readonly isPortal: boolean; readonly name: string } {
+  const [kind, name] = [message.letter(), message.string()];
+  message.end();
+  if (kind !== "S" && kind !== "P") throw new PgError("protocol_violation", "Expected a statement or a portal.");
+  return { isPortal: kind === "P", name };
+}

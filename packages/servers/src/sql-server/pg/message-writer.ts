@@ -1,0 +1,117 @@
+/** Collects messages for one write. A message that is begun and not ended is dropped. */
+
+/** The first byte of each message of a server. */
+export const responseTypes = {
+  authentication: "R",
+  backendKeyData: "K",
+  bindComplete: "2",
+  closeComplete: "3",
+  commandComplete: "C",
+  dataRow: "D",
+  emptyQuery: "I",
+  error: "E",
+  negotiateProtocolVersion: "v",
+  noData: "n",
+  notice: "N",
+  parameterDescription: "t",
+  parameterStatus: "S",
+  parseComplete: "1",
+  portalSuspended: "s",
+  readyForQuery: "Z",
+  rowDescription: "T",
+} as const;
+
+const slabBytes = 16 * 1024;
+/** Up to this length, a loop copies ASCII faster than a call of the encoder. */
+const shortTextLength = 40;
+
+/** Invariant: `#start` ≤ `#end` ≤ `#at`. Bytes before `#start` belong to the socket, and whole messages end at `#end`. */
+export class MessageWriter {
+  #bytes: Buffer = Buffer.alloc(0);
+  #start = 0;
+  #end = 0;
+  #at = 0;
+
+  get sizeBytes(): number {
+    return this.#end - this.#start;
+  }
+
+  begin(type: string): this {
+    this.#at = this.#end;
+    return this.letter(type).int32(0);
+  }
+
+  end(): void {
+    this.#bytes.writeInt32BE(this.#at - this.#end - 1, this.#end + 1);
+    this.#end = this.#at;
+  }
+
+  letter(letter: string): this {
+    this.#reserve(1);
+    this.#bytes[this.#at++] = letter.charCodeAt(0);
+    return this;
+  }
+
+  int16(value: number): this {
+    this.#reserve(2);
+    this.#at = this.#bytes.writeUInt16BE(value & 0xffff, this.#at);
+    return this;
+  }
+
+  int32(value: number): this {
+    this.#reserve(4);
+    this.#at = this.#bytes.writeInt32BE(value, this.#at);
+    return this;
+  }
+
+  /** A zero ends the string, so the text must not have one. */
+  string(text: string): this {
+    this.#text(text.replaceAll("\0", " "));
+    return this.letter("\0");
+  }
+
+  value(value: string | Uint8Array | null): this {
+    if (value === null) return this.int32(-1);
+    this.int32(value.length);
+    if (typeof value === "string") {
+      const sizeBytes = this.#text(value);
+      if (sizeBytes !== value.length) this.#bytes.writeInt32BE(sizeBytes, this.#at - sizeBytes - 4);
+    } else {
+      this.#reserve(value.length);
+      this.#bytes.set(value, this.#at);
+      this.#at += value.length;
+    }
+    return this;
+  }
+
+  take(): Buffer {
+    const taken = this.#bytes.subarray(this.#start, this.#end);
+    // An idle connection must not keep the buffer of a large result.
+    if (this.#bytes.length > slabBytes) [this.#bytes, this.#end] = [Buffer.alloc(0), 0];
+    this.#start = this.#end;
+    this.#at = this.#end;
+    return taken;
+  }
+
+  /** Returns the number of bytes. */
+  #text(text: string): number {
+    const isShort = text.length <= shortTextLength;
+    this.#reserve(isShort ? text.length * 3 : Buffer.byteLength(text));
+    const bytes = this.#bytes;
+    let size = 0;
+    for (; isShort && size < text.length && text.charCodeAt(size) < 0x80; size++)
+      bytes[this.#at + size] = text.charCodeAt(size);
+    if (size < text.length) size = bytes.write(text, this.#at);
+    this.#at += size;
+    return size;
+  }
+
+  #reserve(sizeBytes: number): void {
+    if (this.#at + sizeBytes <= this.#bytes.length) return;
+    const larger = Buffer.allocUnsafeSlow(Math.max(slabBytes, (this.#at - this.#start) * 2 + sizeBytes));
+    this.#at = this.#bytes.copy(larger, 0, this.#start, this.#at);
+    this.#end -= this.#start;
+    this.#start = 0;
+    this.#bytes = larger;
+  }
+}

@@ -1,0 +1,163 @@
+/** The messages, limits and costs of the PostgreSQL port. The suite `sql-drivers` compares it with PostgreSQL. */
+import assert from "node:assert/strict";
+import { Socket } from "node:net";
+import { after, before, suite, test } from "node:test";
+import { bind, execute, message, parse, query, RawPgClient, startup, sync } from "../testing/raw-pg-client.ts";
+import { startPgPorts } from "../testing/test-pg-port.ts";
+import { PgServer } from "./server.ts";
+import type { PgEngine } from "./session.ts";
+
+const endless = "SELECT a FROM generate_series(1, 30000) a, generate_series(1, 30000) b WHERE a + b < 0";
+const soon = { interval: 5, timeout: 30_000 };
+
+suite("the PostgreSQL port", () => {
+  let ports: Awaited<ReturnType<typeof startPgPorts>>;
+  let port: number;
+  before(async () => {
+    ports = await startPgPorts();
+    ({ port } = await ports.open());
+  });
+  after(() => ports.close());
+
+  test("a text's statements run in order until one fails", async () => {
+    using client = await RawPgClient.open(port);
+    assert.equal(await client.send(query("/* ; */ SELECT ';ü';; SELECT x; SELECT 3")), "T D:;ü C:SELECT 1 E:42703 Z:I");
+    assert.equal(await client.send(query("-- ping")), "I Z:I");
+    assert.equal(await client.send(query("SELECT $1")), "E:42P02 Z:I");
+    assert.equal(await client.send(message("Q", Buffer.of(0xfc, 0))), "E:22021 Z:I");
+  });
+
+  test("after an error, a pipeline is skipped up to its Sync", async () => {
+    using client = await RawPgClient.open(port);
+    const runs = ["1", Buffer.of(0, 0, 0, 2), "x", "4"].flatMap((value) => [bind("", "s", value), execute()]);
+    assert.equal(
+      await client.send(parse("s", "SELECT $1 + 1"), ...runs, sync),
+      "1 2 D:2 C:SELECT 1 2 D:3 C:SELECT 1 E:22P02 Z:I",
+    );
+    assert.equal(await client.send(bind("", "s", Buffer.of(1)), sync), "E:22P03 Z:I");
+    assert.equal(await client.send(parse("s", "SELECT 1"), sync), "E:42P05 Z:I");
+    assert.equal(await client.send(query("DEALLOCATE S")), "C:DEALLOCATE Z:I");
+    assert.equal(await client.send(bind("", "s", "1"), sync), "E:26000 Z:I");
+  });
+
+  test("portals of one statement are fetched in parts, and end with their transaction", async () => {
+    using client = await RawPgClient.open(port);
+    await client.send(query("BEGIN"));
+    await client.send(
+      parse("", "SELECT n * $1 FROM generate_series(1, 3) n"),
+      bind("a", "", "1"),
+      bind("b", "", "10"),
+      sync,
+    );
+    assert.equal(await client.send(execute("a", 2), execute("b", 1), sync), "D:1 D:2 s D:10 s Z:T");
+    assert.equal(await client.send(execute("a", 2), sync), "D:3 C:SELECT 1 Z:T");
+    await client.send(query("COMMIT"));
+    assert.equal(await client.send(execute("b"), sync), "E:34000 Z:I");
+  });
+
+  test("the responses to a pipeline of 50 runs take one write", async (t) => {
+    using client = await RawPgClient.open(port);
+    await client.send(parse("s", "SELECT $1"), sync);
+    const { mock } = t.mock.method(Socket.prototype, "write");
+    await client.send(...Array.from({ length: 50 }, () => [bind("", "s", "a"), execute()]).flat(), sync);
+    assert.equal(mock.calls.filter((call) => (call.this as Socket).localPort === port).length, 1);
+  });
+
+  test("a text that is parsed again keeps its plan until the catalogue changes", async (t) => {
+    using client = await RawPgClient.open(port);
+    const { mock } = t.mock.method(ports.engine, "prepare");
+    const run = (value: string) => client.send(parse("", "SELECT $1"), bind("", "", value), execute(), sync);
+    for (const value of ["a", "b", "c"]) assert.equal(await run(value), `1 2 D:${value} C:SELECT 1 Z:I`);
+    assert.equal(mock.callCount(), 1);
+    await client.send(query("CREATE TYPE mood AS ENUM ('fine')"));
+    await run("d");
+    assert.equal(mock.callCount(), 3);
+  });
+
+  test("a connection that is idle in a transaction ends at its timeout", async () => {
+    using client = await RawPgClient.open(port, "idle_in_transaction_session_timeout", "1");
+    assert.equal(await client.send(query("RESET ALL; BEGIN")), "C:RESET C:BEGIN Z:T");
+    assert.equal(await client.send(), "E:25P03 end");
+  });
+
+  test("a statement ends at its timeout, and at a request to cancel with the right key", async () => {
+    using client = await RawPgClient.open(port, "options", "-c statement_timeout=20ms");
+    assert.equal(await client.send(query(endless)), "T E:57014 Z:I");
+    await client.send(query("SET statement_timeout = 0"));
+    const cancel = (key: Buffer) => new RawPgClient(port).send(message("", 80_877_102, key));
+    const result = client.send(query(endless));
+    for (const byte of [1, 2])
+      assert.equal(await Promise.race([result, cancel(Buffer.from(client.key).fill(byte, 4))]), "end");
+    await cancel(client.key);
+    assert.equal(await result, "T E:57014 Z:I");
+    assert.equal(await client.send(query("SELECT 1")), "T D:1 C:SELECT 1 Z:I");
+  });
+
+  test("a client that reads nothing pauses its statement, and is disconnected", async (t) => {
+    let [rows, isReleased] = [0, false];
+    async function* run() {
+      try {
+        for (; rows < 1000; rows++) yield [["x".repeat(100_000)]];
+        return "SELECT 1000";
+      } finally {
+        isReleased = true;
+      }
+    }
+    const columns = [{ name: "x", type: { kind: "VARCHAR" }, isKey: false }] as const;
+    const engine: PgEngine = { prepare: async () => ({ parameterTypes: [], columns, run }) };
+    using client = await RawPgClient.open((await ports.open({ engine, limits: { slowClientMs: 20 } })).port);
+    client.socket.write(query("SELECT x"));
+    await t.waitFor(() => assert(isReleased), soon);
+    assert(rows < 300, `${rows} rows`);
+  });
+
+  test("connections are limited, and silent ones lock nobody out", async (t) => {
+    const { port, server } = await ports.open({ limits: { connectionsMax: 1, loginsMax: 1 } });
+    using silent = new RawPgClient(port);
+    await t.waitFor(() => assert.equal(server.usage.connections, 1), soon);
+    using client = await RawPgClient.open(port);
+    assert.equal(await silent.send(), "E:53300 end");
+    assert.equal(await new RawPgClient(port).send(startup()), "E:53300 end");
+    assert.equal(await new RawPgClient(port).send(Buffer.from("POST / HTTP/1.1\r\n")), "E:08P01 end");
+    assert.deepEqual(await Promise.all([client.send(), server.close()]), ["E:57P01 end", undefined]);
+    assert.equal(await new RawPgClient((await ports.open({ limits: { loginMs: 1 } })).port).send(), "E:57014 end");
+  });
+
+  test("statements, portals and memory are limited, and a small connection works when the memory is used up", async () => {
+    const { port } = await ports.open({ limits: { statementsMax: 2, portalsMax: 1, totalBytesMax: 1 } });
+    using client = await RawPgClient.open(port);
+    assert.equal(await client.send(parse("a", `SELECT '${"x".repeat(20_000)}'`), sync), "E:53200 Z:I");
+    assert.equal(await client.send(...["a", "b", "c"].map((name) => parse(name, "SELECT 1")), sync), "1 1 E:54000 Z:I");
+    assert.equal(await client.send(bind("p", "a"), bind("q", "a"), sync), "2 E:54000 Z:I");
+    assert.equal(await client.send(query(" ".repeat(500_000))), "E:53200 end");
+  });
+
+  test("a newer protocol is negotiated down, and required TLS cannot be skipped", async () => {
+    using newer = new RawPgClient(port);
+    assert.equal(await newer.send(message("", (3 << 16) + 2, "_pq_.x", "1", "")), "v R K Z:I");
+    const secured = await ports.open({ requiresTls: true });
+    assert.equal(await new RawPgClient(secured.port).send(startup()), "E:28000 end");
+    assert.equal(await new RawPgClient(secured.port).send(message("", 80_877_103), startup()), "E:08P01 end");
+  });
+
+  test("a connection ends when its login is no longer valid, and a JWT is a token", async () => {
+    const ending = new AbortController();
+    const { port } = await ports.open({
+      async authenticate({ headers }) {
+        assert.equal(headers.authorization, "Bearer eyJa.b.c");
+        return { engine: {} as never, ended: ending.signal, [Symbol.dispose]() {} };
+      },
+    });
+    assert.equal(await new RawPgClient(port).send(startup(), query("SELECT 1")), "R E:08P01 end");
+    using client = new RawPgClient(port);
+    assert.equal(await client.send(startup(), message("p", "eyJa.b.c")), "R R K Z:I");
+    ending.abort();
+    assert.equal(await client.send(), "E:28000 end");
+  });
+
+  test("without logins, a port for all addresses listens only on loopback", async (t) => {
+    const server = new PgServer({ engine: {} as never });
+    t.after(() => server.close());
+    assert.equal((await server.listen({ host: "0.0.0.0", port: 0 })).host, "127.0.0.1");
+  });
+});

@@ -1,0 +1,120 @@
+/**
+ * The engine's session of a connection: its settings, and the implicit transaction of a batch. A batch is the text of a
+ * simple query, or the messages up to a Sync.
+ */
+import {
+  changeSetting,
+  durationSettingMs,
+  endSession,
+  failTransaction,
+  type PreparedStatement,
+  postgresqlSettingOf,
+  type Session,
+  type SqlEngine,
+  type SqlType,
+  transactionStatusOf,
+} from "@samsa/sql";
+import { dialectSetting, isDialectSetting } from "@samsa/sql/settings";
+import type { Channel } from "./channel.ts";
+import { responseTypes } from "./message-writer.ts";
+import { PgError } from "./pg-error.ts";
+
+export type PgEngine = Required<Pick<SqlEngine, "prepare">>;
+
+/** The client gets these at its start, and those that can change after each change. */
+const fixedSettings = [
+  "client_encoding",
+  "DateStyle",
+  "in_hot_standby",
+  "integer_datetimes",
+  "IntervalStyle",
+  "is_superuser",
+  "server_encoding",
+  "server_version",
+  "standard_conforming_strings",
+];
+const changingSettings = ["application_name", "default_transaction_read_only", "TimeZone"];
+const writingVerbs = ["INSERT", "UPDATE", "DELETE", "TRUNCATE"];
+const transactionVerbs = ["BEGIN", "START", "COMMIT", "END", "ROLLBACK", "ABORT"];
+
+export class PgSession {
+  readonly #engine: PgEngine;
+  readonly #channel: Channel;
+  readonly #defaults = new Map<string, string>();
+  readonly #session: Session = {
+    properties: new Map([[dialectSetting, "postgresql"]]),
+    variables: new Map(),
+    defaults: this.#defaults,
+  };
+  readonly #reported = new Map<string, string>();
+  #isInImplicitTransaction = false;
+
+  constructor(engine: PgEngine, channel: Channel) {
+    this.#engine = engine;
+    this.#channel = channel;
+  }
+
+  get status(): "I" | "T" | "E" {
+    return transactionStatusOf(this.#session);
+  }
+
+  get properties(): ReadonlyMap<string, string> {
+    return this.#session.properties;
+  }
+
+  /** Undefined if the setting has no limit. */
+  startTimer(setting: string, expire: () => void): NodeJS.Timeout | undefined {
+    const ms = this.properties.has(setting) ? durationSettingMs(this.properties, setting) : 0;
+    return ms > 0 ? setTimeout(expire, ms) : undefined;
+  }
+
+  /** Throws if a setting is refused. RESET returns to these values. */
+  start(parameters: ReadonlyMap<string, string>): void {
+    for (const [name, value] of parameters) {
+      if (name === "replication" || isDialectSetting(name))
+        throw new PgError("feature_not_supported", `This port does not support the parameter ${name}.`);
+      if (name !== "user" && name !== "database") changeSetting(name, value, { session: this.#session });
+    }
+    for (const [name, value] of this.properties) this.#defaults.set(name, value);
+    this.reportSettings(fixedSettings);
+  }
+
+  reportSettings(names: readonly string[] = changingSettings): void {
+    for (const name of names) {
+      const value = postgresqlSettingOf(this.properties, name.toLowerCase()) ?? "";
+      if (this.#reported.get(name) === value) continue;
+      this.#reported.set(name, value);
+      this.#channel.output.begin(responseTypes.parameterStatus).string(name).string(value).end();
+    }
+  }
+
+  prepare(text: string, types: readonly (SqlType | undefined)[] = []): Promise<PreparedStatement> {
+    return this.#engine.prepare(text, this.#session, types);
+  }
+
+  /** Consecutive writes share a transaction. Another statement commits it first, since a view has only committed rows. */
+  beforeStatement(verb: string, isLastOfBatch: boolean): Promise<void> | undefined {
+    // The client's own statement takes the transaction over.
+    if (transactionVerbs.includes(verb)) this.#isInImplicitTransaction = false;
+    if (!writingVerbs.includes(verb)) return this.endBatch();
+    return isLastOfBatch || this.status !== "I" ? undefined : this.#control("BEGIN");
+  }
+
+  endBatch(): Promise<void> | undefined {
+    return this.#isInImplicitTransaction ? this.#control("COMMIT") : undefined;
+  }
+
+  async fail(): Promise<void> {
+    failTransaction(this.#session);
+    if (this.#isInImplicitTransaction) await this.#control("ROLLBACK");
+  }
+
+  end(): void {
+    endSession(this.#session);
+  }
+
+  async #control(command: "BEGIN" | "COMMIT" | "ROLLBACK"): Promise<void> {
+    this.#isInImplicitTransaction = command === "BEGIN";
+    await (await this.prepare(command)).run([], { signal: this.#channel.closed }).next();
+  }
+}
