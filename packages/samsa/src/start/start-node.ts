@@ -59,6 +59,8 @@ export interface StartNodeOptions {
   readonly connect?: boolean;
   /** Start a SQL server on a free port, at `sqlAddress`. False by default. */
   readonly sql?: boolean;
+  /** Start a SQL server that also serves PostgreSQL's drivers on a free port, at `pgAddress`. False by default. */
+  readonly pg?: boolean;
   /**
    * Write the tables of topics, and serve their Iceberg catalog on a free port, at `tablesAddress`. False by default.
    */
@@ -108,6 +110,8 @@ export interface RunningNode extends AsyncDisposable {
   readonly connectAddress: string | undefined;
   /** The URL of the SQL server; undefined if there is none. */
   readonly sqlAddress: string | undefined;
+  /** The connection string for PostgreSQL's drivers, without a user; undefined if there is no such port. */
+  readonly pgAddress: string | undefined;
   /** The URL of the tables' catalog; undefined if there is none. */
   readonly tablesAddress: string | undefined;
   /** The WebSocket URL for web pages; undefined if there is none. */
@@ -129,10 +133,11 @@ export interface RunningNode extends AsyncDisposable {
 function requestedServers(options: StartNodeOptions): readonly string[] {
   const { properties = {}, consolePort = -1 } = options;
   const flags = new Map(Object.entries({ ...options, ...(consolePort >= 0 && { console: true }) }));
+  const isRequested = (port: { readonly name: string } | undefined): boolean =>
+    port !== undefined &&
+    (flags.get(port.name) === true || Number(properties[serverAddressKeys(port).port] ?? -1) >= 0);
   return serverDefinitions
-    .filter(
-      (server) => flags.get(server.name) === true || Number(properties[serverAddressKeys(server).port] ?? -1) >= 0,
-    )
+    .filter((server) => isRequested(server) || isRequested(server.secondPort))
     .map(({ name }) => name);
 }
 
@@ -167,6 +172,7 @@ function settingsOf(
     ["samsa.balancer.enable", "false"],
     ...serverDefinitions.map((server) => [serverAddressKeys(server).port, hasPort(server.name) ? "0" : "-1"] as const),
     ...(consolePort === undefined ? [] : [[serverAddressKeys({ name: "console" }).port, String(consolePort)] as const]),
+    ...(options.pg === true ? [[serverAddressKeys({ name: "pg" }).port, "0"] as const] : []),
     [metricsSettingKeys.port, String(metricsPort)],
     ...replicationFactorOneSettings,
     ...(certificate === undefined ? [] : [...tlsListenerSettings(port), ...certificate.settings]),
@@ -286,6 +292,7 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
       registryAddress: urls.registry,
       connectAddress: urls.connect,
       sqlAddress: urls.sql,
+      pgAddress: urls.pg,
       tablesAddress: urls.tables,
       webAddress: urls.web,
       consoleAddress: urls.console,

@@ -22,6 +22,8 @@ export interface ServerDefinition<Settings = unknown> {
   readonly defaultPort: number;
   /** The description of `samsa start --NAME`. A server without a flag runs by default. */
   readonly flag?: string;
+  /** A port with another protocol. Its flag or its key starts the server, but neither `--NAME` nor `--all` opens it. */
+  readonly secondPort?: { readonly name: string; readonly defaultPort: number; readonly protocol: string };
   /** Further options of `samsa start`. Each sets a key, and starts the server. */
   readonly options?: readonly ServerStartOption[];
   /** Its keys besides `port`, `host`, `hosts` and those of `options`. */
@@ -67,6 +69,8 @@ export interface ServerAddress {
   readonly host: string;
   /** 0 for a free port, -1 for none. */
   readonly port: number;
+  /** 0 for a free port, undefined for none. */
+  readonly secondPort?: number | undefined;
   /** The host names that requests may have, besides `localhost` and IP addresses. */
   readonly hosts: readonly string[];
   /** The host that its node advertises to other brokers, if one is configured. */

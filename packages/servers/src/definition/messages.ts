@@ -75,6 +75,7 @@ export type MessageFromServer =
   /** The process has loaded its code, and waits for the setup. */
   | { readonly kind: "loaded" }
   | { readonly kind: "listening"; readonly port: number }
+  | { readonly kind: "second port"; readonly port: number; readonly url: string }
   | { readonly kind: "audit"; readonly event: ServerAuditEvent }
   /** One line of the log, in JSON. */
   | { readonly kind: "log"; readonly line: string }

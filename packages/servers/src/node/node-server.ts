@@ -56,6 +56,7 @@ export class SidecarServer {
   #state: ServerState = "starting";
   /** The bound port, once it is known. */
   #port: number;
+  #secondPort: { readonly port: number; readonly url: string } | undefined;
   #isListening = false;
   #isClosed = false;
   #certificates: NodeCertificatePublisher | undefined;
@@ -75,6 +76,13 @@ export class SidecarServer {
   /** Undefined unless the server listens. */
   get url(): string | undefined {
     return this.#isListening ? this.#urlAt(locallyReachableHost(this.#planned.address.host)) : undefined;
+  }
+
+  /** Those of its ports that listen, each with its name. */
+  get urls(): readonly (readonly [string, string])[] {
+    const { name, secondPort } = this.#planned.definition;
+    const second = secondPort && this.#secondPort ? [[secondPort.name, this.#secondPort.url] as const] : [];
+    return this.url === undefined ? [] : [[name, this.url], ...second];
   }
 
   get metrics(): string | undefined {
@@ -195,6 +203,9 @@ export class SidecarServer {
       // In a cluster, the server's topics may have no leader until other nodes have started.
       retries: ({ isOfCluster }) => isRequired && isOfCluster && (node.inspect()?.image.cluster.brokers.size ?? 0) > 1,
       listening: ifCurrent((port: number) => this.#listening(port)),
+      listeningOnSecondPort: (address) => {
+        this.#secondPort = address;
+      },
       receive: ifCurrent((message: unknown) => this.#attachment.receive?.(message as never)),
       receivePeerMessage: (message) => void this.#peerRequests.receive(message),
       ready: ifCurrent<void>(() => {
@@ -255,7 +266,7 @@ export class SidecarServer {
       settings,
       isHttps,
       memoryScale: this.#environment.world.memoryScale,
-      address: { ...address, port: this.#port },
+      address: { ...address, port: this.#port, secondPort: this.#secondPort?.port ?? address.secondPort },
       isPortOptional: definition.runsWithoutPort === true && (!isRequired || this.#state === "restarting"),
       siblings: await this.#siblings(),
       ...(await nodeConnectionOptions(this.#environment, listener, definition.actsAsNode)),

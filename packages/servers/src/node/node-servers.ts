@@ -136,9 +136,7 @@ export class SidecarServers {
 
   /** The URLs of the servers that listen, by name. */
   get urls(): Readonly<Record<string, string>> {
-    return Object.fromEntries(
-      [...this.#servers].flatMap(([name, { url }]) => (url === undefined ? [] : [[name, url]])),
-    );
+    return Object.fromEntries([...this.#servers.values()].flatMap(({ urls }) => urls));
   }
 
   /** What the node needs to respond to clients, and to the servers of other nodes. */

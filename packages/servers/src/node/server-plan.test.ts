@@ -98,3 +98,16 @@ test("an HTTP server that would receive passwords unencrypted binds to loopback,
   assert.equal(shown(container, "sql", "tables"), "sql 0.0.0.0:8088!, tables 8181, console 0.0.0.0:9080");
   assert.match(shown({ ...container, "samsa.tables.host": "0.0.0.0" }), /^tables 0\.0\.0\.0:8181/);
 });
+
+test("only --pg and samsa.pg.port open the PostgreSQL port, and both start the SQL server", () => {
+  const portsOf = (...args: Parameters<typeof plan>) =>
+    plan(...args).flatMap(({ address }) =>
+      address.secondPort === undefined ? [] : [address.port, address.secondPort],
+    );
+  assert.deepEqual(portsOf({ "samsa.servers": "all" }, "all", "sql"), []);
+  assert.deepEqual(portsOf({}, "pg"), [8088, 9432]);
+  assert.deepEqual(portsOf({ "samsa.pg.port": "5" }), [8088, 5]);
+  assert.deepEqual(portsOf({ "samsa.pg.port": "-1" }, "sql", "pg"), []);
+  assert.deepEqual(portsOf({ "samsa.pg.port": "5", "samsa.sql.port": "-1" }), []);
+  assert.deepEqual(formatServerFlags(parseRequestedServers({ pg: true })), ["--sql", "--pg"]);
+});

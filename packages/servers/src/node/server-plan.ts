@@ -49,6 +49,11 @@ export function settingKeysOfServer(server: ServerDefinition): readonly SettingD
       key,
       description: `${description}. ${details ? `${details} ` : ""}${isList ? "The value is a comma-separated list. " : ""}Option: \`${flags}\`.`,
     })),
+    ...(server.secondPort === undefined ? [] : [server.secondPort]).map(({ name, defaultPort, protocol }) => ({
+      key: serverAddressKeys({ name }).port,
+      defaultValue: defaultPort,
+      description: `The port with ${protocol}; 0 selects a free one, and -1 disables it. Only this key or \`--${name}\` opens it. Both start the server.`,
+    })),
     ...(server.keys ?? []),
   ];
 }
@@ -71,8 +76,13 @@ export function planServers(config: BrokerConfig, flags: readonly string[], fold
   const { advertisedBroker, interBrokerListenerName } = readListeners(config);
   const nodeHost = advertisedBroker.find(({ name }) => name === interBrokerListenerName)?.host || undefined;
   const planned = serverDefinitions.flatMap((definition) => {
-    const isRequested = names.has(definition.name) || names.has(allServersKeyword);
-    const address = { ...addressOf(definition, properties, isRequested), nodeHost };
+    const secondPort = secondPortOf(definition, properties, names);
+    const isRequested = names.has(definition.name) || names.has(allServersKeyword) || secondPort >= 0;
+    const address = {
+      ...addressOf(definition, properties, isRequested),
+      nodeHost,
+      ...(secondPort >= 0 && { secondPort }),
+    };
     const settings = definition.settings(properties, {
       folder,
       logDirectories: configuredLogDirectories(config),
@@ -158,4 +168,11 @@ function addressOf(definition: ServerDefinition, properties: Properties, isReque
     host: (properties.get(keys.host) ?? properties.get(defaultHostKey))?.trim() ?? defaultHost,
     hosts: splitCommaList(properties.get(keys.hosts)),
   };
+}
+
+/** Returns -1 for none. */
+function secondPortOf({ secondPort }: ServerDefinition, properties: Properties, names: ReadonlySet<string>): number {
+  if (secondPort === undefined) return -1;
+  const defaultPort = names.has(secondPort.name) ? secondPort.defaultPort : -1;
+  return readPortSetting(properties, serverAddressKeys(secondPort).port, defaultPort);
 }

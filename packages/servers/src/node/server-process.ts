@@ -37,6 +37,7 @@ export interface ServerProcessOptions {
   /** Whether the first start is repeated after this failure. */
   retries(failure: ServerFailureMessage): boolean;
   listening(port: number): void;
+  listeningOnSecondPort(address: { readonly port: number; readonly url: string }): void;
   receive(message: unknown): void;
   receivePeerMessage(message: PeerMessage): void;
   ready(): void;
@@ -153,6 +154,7 @@ export class ServerProcess {
       ready();
     } else if (message.kind === "loaded") void this.#sendSetup(child);
     else if (message.kind === "listening") listening(message.port);
+    else if (message.kind === "second port") this.#options.listeningOnSecondPort(message);
     else if (message.kind === "log") logLine(world.logger, message.line);
     else if (message.kind === "audit") this.#options.audit(message.event);
     else if (message.kind === "failed") this.#failure = message;

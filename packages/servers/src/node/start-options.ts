@@ -14,8 +14,14 @@ export interface RequestedServers {
 
 export function addServerStartOptions(start: Command): void {
   start.option(`--${allServersKeyword}`, "also start all servers, and print their addresses when they are ready");
-  for (const { name, flag, defaultPort } of serverDefinitions)
+  for (const { name, flag, defaultPort, secondPort: second } of serverDefinitions) {
     if (flag !== undefined) start.option(`--${name}`, `${flag}, on port ${defaultPort}`);
+    if (second !== undefined)
+      start.option(
+        `--${second.name}`,
+        `like --${name}, and also serve ${second.protocol}, on port ${second.defaultPort}`,
+      );
+  }
   for (const option of serverDefinitions.flatMap(({ options = [] }) => options)) {
     const description = `${option.description}${option.isList ? "; may be repeated" : ""}`;
     start.option(option.flags, description, (text, previous?: string) => parsed(option, text, previous));
@@ -27,10 +33,11 @@ export function parseRequestedServers(options: object): RequestedServers {
   const values = new Map(Object.entries(options));
   const names = values.get(allServersKeyword) === true ? [allServersKeyword] : [];
   const overrides: string[] = [];
-  for (const { name, options: own = [] } of serverDefinitions) {
+  for (const { name, secondPort, options: own = [] } of serverDefinitions) {
     const given = own.filter((option) => values.has(attributeOf(option)));
     overrides.push(...given.map((option) => `${option.key}=${values.get(attributeOf(option))}`));
-    if (values.get(name) === true || given.length > 0) names.push(name);
+    if (secondPort !== undefined && values.get(secondPort.name) === true) names.push(name, secondPort.name);
+    else if (values.get(name) === true || given.length > 0) names.push(name);
   }
   return { names, overrides };
 }
@@ -38,7 +45,9 @@ export function parseRequestedServers(options: object): RequestedServers {
 /** Returns the flags that request the same servers from another `samsa start`, if it gets the overrides, too. */
 export function formatServerFlags({ names }: RequestedServers): readonly string[] {
   const hasFlag = (name: string) =>
-    serverDefinitions.some((server) => server.name === name && server.flag !== undefined);
+    serverDefinitions.some(
+      (server) => (server.name === name && server.flag !== undefined) || server.secondPort?.name === name,
+    );
   return names.filter((name) => name === allServersKeyword || hasFlag(name)).map((name) => `--${name}`);
 }
 

@@ -1,10 +1,12 @@
 /**
  * `samsa sql server`: runs SQL statements on a Kafka cluster for clients of ksqlDB's HTTP API, until a signal stops it.
  */
+
 import { resolveFromCallerDirectory } from "@samsa/commands/calling";
+import { parseWholeNumber } from "@samsa/commands/connection";
 import { type Command, Option } from "commander";
 import { defineServerCommand, type ServerCommandOptions } from "../server-setup/server-command.ts";
-import { defaultServiceId, type SqlSettings, sqlDialects, sqlServer } from "./definition.ts";
+import { defaultPgPort, defaultServiceId, type SqlSettings, sqlDialects, sqlServer } from "./definition.ts";
 
 export interface SqlServerOptions
   extends SqlSettings,
@@ -12,6 +14,8 @@ export interface SqlServerOptions
     Partial<Pick<ServerCommandOptions, "bootstrapServer">> {
   readonly registry?: string;
   readonly connect?: string;
+  /** The port with PostgreSQL's protocol. */
+  readonly pg?: number;
 }
 
 export function defineCommand(command: Command): void {
@@ -27,6 +31,11 @@ export function defineCommand(command: Command): void {
       "the URL of this server for other servers of the service, which request rows from it",
     )
     .addOption(new Option("--dialect <name>", "the dialect of sessions that choose none").choices(sqlDialects))
+    .addOption(
+      new Option("--pg [port]", "also serve PostgreSQL's protocol")
+        .preset(String(defaultPgPort))
+        .argParser(parseWholeNumber),
+    )
     .option("--registry <url>", "the URL of the schema registry, for the formats AVRO, JSON_SR and PROTOBUF")
     .option("--connect <url>", "the URL of the Connect worker, for CREATE CONNECTOR and SHOW CONNECTORS")
     .option("--functions <directory>", "a directory with user-defined functions", (path) =>

@@ -19,6 +19,7 @@ export interface SqlSettings {
 }
 
 export const defaultServiceId = "default_";
+export const defaultPgPort = 9432;
 export const sqlDialects = ["auto", "standard", "postgresql"] as const;
 const dialectKey = "samsa.sql.dialect";
 const functionsKey = "samsa.sql.functions";
@@ -30,6 +31,7 @@ export const sqlServer = defineServer<SqlSettings>({
   processTitle: "samsa sql server",
   defaultPort: 8088,
   flag: "also start a SQL server for clients of ksqlDB",
+  secondPort: { name: "pg", defaultPort: defaultPgPort, protocol: "PostgreSQL's protocol" },
   options: [
     {
       flags: "--functions <directory>",

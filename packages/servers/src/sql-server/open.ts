@@ -12,6 +12,7 @@ import { type MetricSample, problemSamples } from "../watching/server-metrics.ts
 import type { SqlServerOptions } from "./command.ts";
 import { createConnectClientFactory } from "./connect-requester.ts";
 import { setV8FlagsForSqlServer } from "./engine-flags.ts";
+import { type OpenedPgPort, openPgPort } from "./pg/open.ts";
 import { resolveRegistryOptions } from "./registry-options.ts";
 import { createSqlServer } from "./server.ts";
 import { createQueryForwarder } from "./sql-requester.ts";
@@ -44,15 +45,22 @@ export async function openServer(context: ServerContext, options: SqlServerOptio
   );
   // A node announces its own server to `samsa health`.
   if (options.bootstrapServer !== undefined) engine.reportProblems();
-  const server = createSqlServer({
-    ...http,
-    engine,
-    authenticate: sessions && createAuthenticator(engine, sessions, { tls, connectRequesterFor }),
-  });
+  const authenticate = sessions && createAuthenticator(engine, sessions, { tls, connectRequesterFor });
+  const server = createSqlServer({ ...http, engine, authenticate });
+  const pgPort = options.pg ?? context.secondPort;
+  let pg: OpenedPgPort | undefined;
   setV8FlagsForSqlServer();
   return {
-    listen: (address) => listenOnAddress(server, address),
-    ready: async () => ({ message: "The SQL server is ready", service: serviceId, signIn: sessions !== undefined }),
+    async listen(address) {
+      if (pgPort !== undefined) pg ??= await openPgPort(context, pgPort, { engine, authenticate });
+      return listenOnAddress(server, address);
+    },
+    ready: async () => ({
+      message: "The SQL server is ready",
+      ...(pg && { pg: pg.url }),
+      service: serviceId,
+      signIn: sessions !== undefined,
+    }),
     metrics: async () => [
       ...problemSamples(await engine.problems.list()),
       ...[...engine.runningQueries].flatMap(([query, { state, tasks, problems }]): MetricSample[] => [
@@ -63,7 +71,7 @@ export async function openServer(context: ServerContext, options: SqlServerOptio
       ...(await viewSamples(engine.runningQueries)),
     ],
     async close() {
-      await server.close();
+      await Promise.all([server.close(), pg?.close()]);
       await engine[Symbol.asyncDispose]();
     },
   };
