@@ -19,6 +19,8 @@ export interface ViewProgress {
   readonly sources: TopicEnds;
   /** The `ends` of those other views. */
   readonly views: TopicEnds;
+  /** Set if the rows depend on `now()`: its values for which they hold. */
+  readonly clock?: readonly [fromMs: number, untilMs: number] | undefined;
 }
 
 export const progressKeys = { step: "step", pending: "pending" } as const;
@@ -41,10 +43,14 @@ export function encodeViewProgress({ sources, views, ...others }: ViewProgress):
 /** Returns undefined for any other record. */
 export function decodeViewProgress(value: Buffer | string | null): ViewProgress | undefined {
   try {
-    const { version: given, step, epoch, completeMs, topicId, ends, sources, views } = JSON.parse(String(value));
-    if (given !== version || typeof topicId !== "string" || ![ends, [step, epoch, completeMs]].every(areOffsets))
+    const { version: given, step, epoch, completeMs, topicId, ends, sources, views, clock } = JSON.parse(String(value));
+    if (
+      given !== version ||
+      typeof topicId !== "string" ||
+      ![ends, clock ?? [], [step, epoch, completeMs]].every(areOffsets)
+    )
       return undefined;
-    return { step, epoch, completeMs, topicId, ends, sources: topicEndsOf(sources), views: topicEndsOf(views) };
+    return { step, epoch, completeMs, topicId, ends, sources: topicEndsOf(sources), views: topicEndsOf(views), clock };
   } catch {
     return undefined;
   }

@@ -64,6 +64,8 @@ export interface ApplyStatementOptions {
   readonly keepsAllWindows?: boolean | undefined;
   /** The new topic of a declared table has the broker's defaults, as up to 0.9. */
   readonly leavesTablesUncompacted?: boolean | undefined;
+  /** A view without TASKS runs in stages, as up to 0.9. */
+  readonly keepsStages?: boolean | undefined;
 }
 
 export interface StatementOutcome {

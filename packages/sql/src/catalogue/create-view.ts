@@ -5,7 +5,7 @@ import { pseudoColumnNames, relationOfSource } from "../planning/read-source.ts"
 import { planEventTime } from "../postgresql/binding/event-time.ts";
 import { spelling } from "../postgresql/binding/scope.ts";
 import { buildViewDataflow, storesResult } from "../postgresql/dataflow/build-dataflow.ts";
-import { storeNames } from "../postgresql/dataflow/steps.ts";
+import { hasClock, storeNames } from "../postgresql/dataflow/steps.ts";
 import { planStandardQuery, type ResultField, type StandardPlan } from "../postgresql/plan-query.ts";
 import { crossProductWarnings } from "../postgresql/relations/cross-products.ts";
 import { outputTopicPrefixOf, viewTasksOf } from "../settings/settings.ts";
@@ -22,7 +22,7 @@ import { checkSourceFormats } from "./define-source.ts";
 import { createPersistentQuery } from "./new-query.ts";
 import type { PlannedView } from "./persistent-query.ts";
 import { changedDefinitionWarnings, withoutReplacing } from "./view-definition.ts";
-import { declaredTasksOf, isTasksProperty } from "./view-tasks.ts";
+import { declaredTasksOf, isTasksProperty, withDefaultTasks } from "./view-tasks.ts";
 
 const viewProperties = ["KAFKA_TOPIC", "PARTITIONS", "REPLICAS", "RETENTION_MS", "TASKS"];
 /** Each has a changelog, and all may be in one task. */
@@ -59,7 +59,14 @@ export function createView(
       `The topic ${topic} is in use, but a view needs its own. Add WITH (KAFKA_TOPIC = '…').`,
     );
   const plan = planView(create, context);
-  if (storeNames(buildViewDataflow(plan, viewTasksOf(options.properties)).root).size > storesMax)
+  const { root } = buildViewDataflow(plan, viewTasksOf(options.properties));
+  if (hasClock(root) && declaredTasksOf(options.keepsStages ? create : withDefaultTasks(create)) !== 1)
+    throw new StatementError(
+      name,
+      "A view in stages cannot use now() or CURRENT_DATE. Create it WITH (TASKS = 1).",
+      "feature_not_supported",
+    );
+  if (storeNames(root).size > storesMax)
     throw new StatementError(
       name,
       `A view can have at most ${storesMax} operators with state. Make a part of it another view.`,

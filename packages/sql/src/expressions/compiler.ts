@@ -23,6 +23,8 @@ export interface CompilerContext {
   /** The session's TimeZone, unless it is UTC. */
   readonly timeZone?: string | undefined;
   readonly version?: SqlSemanticsVersion;
+  /** Replaces the clock in a test. */
+  readonly nowMs?: number | undefined;
 }
 
 /** A lambda parameter. Its value changes with each call. */

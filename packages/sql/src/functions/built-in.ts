@@ -19,7 +19,7 @@ import { urlFunctions } from "./text/url.ts";
 import { timeFunctions } from "./time/time.ts";
 import { timeUnitFunctions } from "./time/time-units.ts";
 
-export function builtInFunctions(world: Pick<World, "clock" | "random">): readonly SqlFunction[] {
+export function builtInFunctions(world: Pick<World, "clock" | "random">, nowMs?: () => number): readonly SqlFunction[] {
   return [
     numberFunctions(world),
     arrayFunctions,
@@ -35,7 +35,7 @@ export function builtInFunctions(world: Pick<World, "clock" | "random">): readon
     urlFunctions,
     timeFunctions,
     timeUnitFunctions,
-    nondeterministicFunctions(world),
+    nondeterministicFunctions(world, nowMs),
     aggregateFunctions(world),
     tableFunctions,
   ].flat();

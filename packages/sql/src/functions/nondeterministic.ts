@@ -5,12 +5,15 @@ import { formatUuid } from "./text/bytes-encodings.ts";
 
 const dayMs = 86_400_000;
 
-export function nondeterministicFunctions({ clock, random }: Pick<World, "clock" | "random">): readonly SqlFunction[] {
+export function nondeterministicFunctions(
+  { clock, random }: Pick<World, "clock" | "random">,
+  nowMs: () => number = () => clock.nowMs(),
+): readonly SqlFunction[] {
   return [
-    scalar("UNIX_DATE", [], "INT", () => Math.floor(clock.nowMs() / dayMs), {
+    scalar("UNIX_DATE", [], "INT", () => Math.floor(nowMs() / dayMs), {
       description: "The current date as the number of days since 1970-01-01, in UTC.",
     }),
-    scalar("UNIX_TIMESTAMP", [], "BIGINT", () => clock.nowMs(), {
+    scalar("UNIX_TIMESTAMP", [], "BIGINT", () => nowMs(), {
       description: "The current time as the number of milliseconds since 1970-01-01, in UTC.",
     }),
     scalar("UUID", [], "VARCHAR", () => randomUuid(random.bytes(16)), {

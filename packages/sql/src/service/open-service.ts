@@ -29,13 +29,14 @@ export async function openSqlService(
 ): Promise<SqlService> {
   const { serviceId = "default_", stateDirectory = "samsa-sql", functions: userDefined = [], ...others } = options;
   const { askServer, askConnect, forwardQuery = askServer, sendToConnect = askConnect, ...rest } = others;
-  const { endpoint, readRules, compatibility, dialect, queryBytesMax, registry: registryOptions, ...given } = rest;
+  const { endpoint, readRules, compatibility, dialect, queryBytesMax, now, registry: registryOptions, ...given } = rest;
   const logger = loggerFromOptions(given);
   const world = given.world ?? createRealWorld({ logger });
   // Otherwise a deleted topic would be created again with default settings, even that of the statements.
   const kafkaOptions: KafkaOptions = { allowAutoTopicCreation: false, ...given, world, logger };
   const kafka = new Kafka({ clientId: `samsa-sql-${serviceId}`, ...kafkaOptions });
-  const functions = createFunctionRegistry(world, userDefined);
+  const nowMs = (): number => Math.floor(now?.() ?? world.clock.nowMs());
+  const functions = createFunctionRegistry(world, userDefined, nowMs);
   let directory: ClaimedStateDirectory | undefined;
   try {
     const { clusterId } = await kafka.admin().cluster.describe();
@@ -61,7 +62,7 @@ export async function openSqlService(
         openStorage,
         prefix,
         statusTopic: new StatusTopic(kafka, sqlStatusTopic(serviceId), logger),
-        epochs: new ServiceEpochs(kafka, `${prefix}epochs`, logger),
+        epochs: new ServiceEpochs(kafka, `${prefix}epochs`, logger, nowMs),
         endpoint,
         readRules,
       },

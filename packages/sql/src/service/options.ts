@@ -41,6 +41,11 @@ export interface SqlOptions extends KafkaOptions {
   readonly dialect?: "auto" | "standard" | "postgresql" | undefined;
   /** The memory that all pull and push queries may use together; by default a third of the heap's limit. */
   readonly queryBytesMax?: number;
+  /**
+   * For tests: returns the time of `now()` and `CURRENT_DATE`, in milliseconds since 1970. After it has moved forward,
+   * `wait` resolves when a view has followed. By default it is the real time.
+   */
+  readonly now?: () => number;
   /** User-defined functions. */
   readonly functions?: readonly SqlFunction[];
 }

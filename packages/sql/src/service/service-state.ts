@@ -160,10 +160,10 @@ export class SqlServiceState {
   }
 
   applyOptions(properties: ReadonlyMap<string, string>, number = this.#log.last + 1): ApplyStatementOptions {
-    const { functions, registry, keepsAllWindows, leavesTablesUncompacted } = this.#options;
+    const { functions, registry, keepsAllWindows, leavesTablesUncompacted, keepsStages } = this.#options;
     const version = versionOfSession(properties, this.version);
     const formats = { ...defaultFormats(properties), registry };
-    return { functions, version, number, formats, properties, keepsAllWindows, leavesTablesUncompacted };
+    return { functions, version, number, formats, properties, keepsAllWindows, leavesTablesUncompacted, keepsStages };
   }
 
   /**

@@ -14,6 +14,7 @@ export {
   runReferenceCase,
 } from "./recorded-queries.ts";
 export type { TestService } from "./test-service.ts";
+export { clockQueries, clockSteps, runClockView } from "./views/clock-cases.ts";
 export { digestOfResults, randomViewCase, runViewCase, type ViewCase, viewCaseSources } from "./views/random-cases.ts";
 export { toPostgres } from "./views/random-queries.ts";
 export { SimulatedView } from "./views/simulated-view.ts";

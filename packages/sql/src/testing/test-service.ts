@@ -13,8 +13,13 @@ import { type Catalogue, emptyCatalogue, findSource } from "../catalogue/catalog
 import { sourcesReadByPlan } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
+import type { CompilerContext } from "../expressions/compiler.ts";
+import type { SyntaxNode } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
+import { buildViewDataflow } from "../postgresql/dataflow/build-dataflow.ts";
+import { hasClock } from "../postgresql/dataflow/steps.ts";
 import { refusingAt } from "../postgresql/expressions/evaluation.ts";
+import { timestampOfText } from "../postgresql/expressions/times.ts";
 import { insertStatementToRecord, type RecordToInsert } from "../queries/insert-values.ts";
 import type { SampleRecord } from "../queries/newest-records.ts";
 import { buildQueryTopology } from "../queries/query-graph.ts";
@@ -52,6 +57,8 @@ interface RunningQuery {
 
 const raw = { key: bytes as ValueType<Uint8Array>, value: bytes as ValueType<Uint8Array> };
 
+const testClockSetting = "samsa.test.now";
+
 export class TestService {
   catalogue: Catalogue = emptyCatalogue;
   /** Rows that could not be read or written. */
@@ -63,6 +70,8 @@ export class TestService {
   readonly #topics = new Map<string, TestTopicRecord[]>();
   readonly properties: Map<string, string> = new Map();
   #number = 0;
+  /** Undefined until a test sets its clock. */
+  #nowMs: number | undefined;
 
   constructor(functions: FunctionRegistry) {
     this.#functions = functions;
@@ -78,8 +87,8 @@ export class TestService {
   }
 
   /** The context for planning statements. */
-  get context(): PlanContext {
-    return createPlanContext(this.catalogue, this.#functions, this.version);
+  get context(): PlanContext & Pick<CompilerContext, "nowMs"> {
+    return { ...createPlanContext(this.catalogue, this.#functions, this.version), nowMs: this.#nowMs };
   }
 
   set(name: string, value: string): void {
@@ -113,7 +122,9 @@ export class TestService {
   run(given: Statement): StatementOutcome | undefined {
     const statement = resolveInsert(given, this.catalogue);
     if (isCatalogueStatement(statement)) return this.#apply(statement);
-    if (statement.type === "set" || statement.type === "unset") applySetting(statement, this.properties);
+    if (statement.type === "set" && statement.name.value.toLowerCase() === testClockSetting)
+      this.#moveClock(statement.value);
+    else if (statement.type === "set" || statement.type === "unset") applySetting(statement, this.properties);
     else if (statement.type === "insert values") {
       const source = findSource(statement.into, this.catalogue);
       this.#insert(source, insertStatementToRecord(statement, source, this.context));
@@ -157,7 +168,18 @@ export class TestService {
 
   #insert({ topic }: DataSource, { losses, ...record }: RecordToInsert): void {
     for (const reason of losses) this.problems.push({ doing: `writing a row to ${topic}`, reason });
-    this.write(topic, { ...record, timestamp: record.timestamp ?? 0 });
+    this.write(topic, { ...record, timestamp: record.timestamp ?? this.#nowMs ?? 0 });
+  }
+
+  #moveClock(given: SyntaxNode & { readonly value: string }): void {
+    const timeMs = Math.floor(refusingAt(given, () => timestampOfText(given.value, "applied", 3)));
+    if (timeMs < (this.#nowMs ?? 0)) throw new StatementError(given, "The clock of a test cannot go back.");
+    this.#nowMs = timeMs;
+    for (const [id, query] of this.#queries) {
+      if (!("relation" in (this.catalogue.queries.get(id)?.plan ?? {}))) continue;
+      query.driver.advance(0);
+      this.#passOn(query);
+    }
   }
 
   #rowsOf(source: DataSource): Row[] {
@@ -190,6 +212,13 @@ export class TestService {
     const applied = applyStatement(statement, this.catalogue, options);
     if (applied.catalogue.queries.get(applied.queryId ?? "")?.replacement !== undefined)
       throw new StatementError(statement, "A test cannot replace or refresh a view. DROP it and create it again.");
+    const { plan } = applied.catalogue.queries.get(applied.queryId ?? "") ?? {};
+    // With the real time, a test would pass today and fail next week.
+    if (this.#nowMs === undefined && plan && "relation" in plan && hasClock(buildViewDataflow(plan, 1).root))
+      throw new StatementError(
+        statement,
+        `This view reads the clock. Set it first, as in SET '${testClockSetting}' = '2026-03-01 12:00';`,
+      );
     this.#number++;
     for (const topic of applied.cascadedTopics ?? []) this.#topics.delete(topic);
     if (applied.deletedTopic !== undefined) this.#topics.delete(applied.deletedTopic);
@@ -203,7 +232,13 @@ export class TestService {
   #start(query: PersistentQuery): void {
     const target = this.catalogue.sources.get(query.into);
     if (target === undefined) throw new Error(`${query.id} writes to ${query.into}, which does not exist`);
-    const { builder } = buildQueryTopology(query, target, (problem) => this.problems.push(problem));
+    const { builder } = buildQueryTopology(
+      query,
+      target,
+      (problem) => this.problems.push(problem),
+      {},
+      { nowMs: () => this.#nowMs ?? 0 },
+    );
     const reads = new Set(sourcesReadByPlan(query.plan).map(({ topic }) => topic));
     const old = this.#queries.get(query.id)?.driver;
     const driver = test(builder, { applicationId: query.id, ...(old === undefined ? {} : { continues: old }) });

@@ -2,7 +2,15 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { after, test } from "node:test";
-import { digestOfResults, randomViewCase, runViewCase, type ViewCase } from "@samsa/sql/testing";
+import {
+  clockQueries,
+  clockSteps,
+  digestOfResults,
+  randomViewCase,
+  runClockView,
+  runViewCase,
+  type ViewCase,
+} from "@samsa/sql/testing";
 import { chosenSeed } from "../../../crash/src/random.ts";
 import { applyInputs, expectedRows, openViewOracle } from "./view-oracle.ts";
 
@@ -57,3 +65,29 @@ for (const [dialect, file] of [
     await compare(dialect, firstSeed, count);
   });
 }
+
+test(`random views with the clock equal PostgreSQL at each time (seed ${firstSeed})`, async (t) => {
+  await postgres.rows("CREATE TEMP TABLE s (id int, n int, at timestamptz, due date)");
+  await postgres.rows(
+    "CREATE TEMP VIEW t AS SELECT DISTINCT ON (s.id % 8) s.id % 8 AS id, n, at, due FROM s ORDER BY s.id % 8, s.id DESC",
+  );
+  t.after(() => postgres.rows("DISCARD TEMP"));
+  const time = (ms: number | null): string => `to_timestamp(${ms} / 1000.0)`;
+  for (let seed = firstSeed; seed < firstSeed + count / 50; seed++) {
+    const steps = clockSteps(seed, 16);
+    const results = clockQueries.map((query) => runClockView(query, steps));
+    await postgres.rows("TRUNCATE s");
+    for (const [step, { nowMs, rows }] of steps.entries()) {
+      for (const [id, n, atMs, day] of rows)
+        await postgres.rows(`INSERT INTO s VALUES (${id}, ${n}, ${time(atMs)}, date '1970-01-01' + ${day})`);
+      for (const [index, query] of clockQueries.entries()) {
+        const fixed = query
+          .replaceAll("CURRENT_DATE", "now()::date")
+          .replaceAll("LOCALTIMESTAMP", "now()::timestamp")
+          .replaceAll(/now\(\)|CURRENT_TIMESTAMP/g, time(nowMs));
+        const expected = (await postgres.rows(fixed)).map((row) => row.join()).sort();
+        assert.deepEqual(results[index]?.[step], expected, `seed ${seed}, step ${step}: ${query}`);
+      }
+    }
+  }
+});

@@ -24,8 +24,9 @@ import {
 export function createFunctionRegistry(
   world: Pick<World, "clock" | "random">,
   userDefined: readonly SqlFunction[] = [],
+  nowMs?: () => number,
 ): FunctionRegistry {
-  return new FunctionRegistry(builtInFunctions(world), userDefined.map(withResultTypeCheck));
+  return new FunctionRegistry(builtInFunctions(world, nowMs), userDefined.map(withResultTypeCheck));
 }
 
 export class FunctionRegistry {

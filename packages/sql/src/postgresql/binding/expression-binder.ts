@@ -9,9 +9,11 @@ import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
 import { exactType } from "../../values/postgresql-types.ts";
 import { booleanType, varcharType } from "../../values/sql-type.ts";
+import { clockColumns } from "../clock/clock-columns.ts";
+import { continuousClockError, withClockUse } from "../clock/clock-use.ts";
 import { compileStandardExpression, constantInterval } from "../expressions/compile.ts";
 import { cast } from "../expressions/conversions.ts";
-import { isVolatile } from "../expressions/volatile.ts";
+import { clockTypeOf, isVolatile } from "../expressions/volatile.ts";
 import { conjunctsOf, disjunctsOf, isRow } from "../parser/nodes.ts";
 import type { Query, SortItem } from "../parser/query-tree.ts";
 import { withColumn } from "../relations/build.ts";
@@ -80,7 +82,12 @@ export class ExpressionBinder {
   }
 
   bind(expression: Expression): Scalar {
-    return this.requireOwn(this.#bind(this.resolveNames(expression)), expression);
+    const node = this.resolveNames(expression);
+    const scalar = this.requireOwn(this.#withClockUse(this.#bind(node), node), expression);
+    if (scalar.clock === undefined) return scalar;
+    const column = this.add(scalar);
+    this.remember(expression, column);
+    return this.#scalarOf(column);
   }
 
   /** Returns a column with the value. */
@@ -123,13 +130,15 @@ export class ExpressionBinder {
         throw new StatementError(node, `${scalar.text} is not a condition.`, "datatype_mismatch");
       const isNotNull = node.type === "prefix" && node.operand.type === "is null";
       const strictIn = isNotNull ? this.#bind(node.operand.value).strictIn : scalar.strictIn;
-      yield {
-        ...convertScalar(node, scalar, booleanType),
-        strictIn,
-        comparison: this.#comparisonOf(node),
-        restriction: this.#restrictionOf(node),
-        branches: isPostgresql(this.context.plan) ? this.#branchesOf(node) : undefined,
-      };
+      const bound = this.#withClockUse({ ...convertScalar(node, scalar, booleanType), strictIn }, node);
+      yield bound.clock !== undefined
+        ? bound
+        : {
+            ...bound,
+            comparison: this.#comparisonOf(node),
+            restriction: this.#restrictionOf(node),
+            branches: isPostgresql(this.context.plan) ? this.#branchesOf(node) : undefined,
+          };
     }
   }
 
@@ -224,6 +233,10 @@ export class ExpressionBinder {
     };
   }
 
+  #withClockUse(scalar: Scalar, node: Expression): Scalar {
+    return withClockUse(scalar, node, { bind: (part) => this.#bind(part), columnOf: (part) => this.#columnOf(part) });
+  }
+
   #columnOf(node: Expression): Column | undefined {
     if (node.type === "column") return this.fieldOf(node)?.column;
     const known = this.#known.size === 0 ? undefined : this.#known.get(this.idOf(node));
@@ -231,6 +244,12 @@ export class ExpressionBinder {
     const aggregated = node.type === "call" ? this.context.outerAggregates.get(node.at) : undefined;
     if (aggregated !== undefined) return aggregated;
     if (node.type === "call") this.#requireScalarCall(node);
+    const clockType = node.type === "call" && this.context.kind === "view" ? clockTypeOf(node) : undefined;
+    if (clockType !== undefined) {
+      const clock = clockColumns.find(({ type }) => type === clockType);
+      if (clock === undefined) throw continuousClockError(node, this.context.textOf(node));
+      return clock;
+    }
     if (node.type !== "subquery") return undefined;
     const column = bindSubquery(node, this, "null");
     this.remember(node, column);
@@ -257,7 +276,13 @@ export class ExpressionBinder {
         "COLLATE with a language is not supported in a query that keeps running. Use it in the SELECT that reads a view.",
         "feature_not_supported",
       );
-    if (kind !== "pull" && isVolatile(call))
+    if (kind === "push" && clockTypeOf(call) !== undefined)
+      throw new StatementError(
+        call,
+        `${textOf(call)} is not supported with EMIT CHANGES. Use it in a materialized view, and follow that view.`,
+        "feature_not_supported",
+      );
+    if (kind !== "pull" && isVolatile(call) && clockTypeOf(call) === undefined)
       throw new StatementError(
         call,
         `${textOf(call)} is not supported in a query that keeps running, because its value changes without new input. Use it in the SELECT that reads a view.`,

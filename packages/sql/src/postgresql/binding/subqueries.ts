@@ -185,10 +185,10 @@ function onlyValue([first, second]: CountedValues): SqlValue {
 function emptyGroupRow(relation: Relation, node: SubqueryExpression): Row {
   if (relation.type === "aggregate")
     return [...relation.groupBy.map(() => null), ...relation.calls.map(({ accumulator }) => emptyResult(accumulator))];
-  if (relation.type !== "extend")
+  if (relation.type !== "extend" || relation.definition.clock !== undefined)
     throw new StatementError(
       node,
-      "A correlated aggregate without GROUP BY is not supported with HAVING, LIMIT, OVER or a further subquery.",
+      "A correlated aggregate without GROUP BY is not supported with HAVING, LIMIT, OVER, the clock or a further subquery.",
       "feature_not_supported",
     );
   const row = emptyGroupRow(relation.input, node);

@@ -3,11 +3,12 @@
 import { finalRowsOperator } from "../operators/final-rows.ts";
 import { type ResultKey, resultRowsOperator } from "../operators/result-rows.ts";
 import type { StandardPlan } from "../plan-query.ts";
-import { areFixedByKey } from "../relations/facts.ts";
+import { areFixedByKey, followsClock } from "../relations/facts.ts";
 import type { Relation } from "../relations/relation.ts";
 import { type Column, distinctColumns } from "../relations/scalar.ts";
 import { stepsMax, tooManyStepsError } from "../relations/traverse.ts";
 import { aggregateFlow } from "./aggregate-flow.ts";
+import { clockExtendFlow, clockFilterFlow } from "./clock-flow.ts";
 import { timeSignature } from "./fingerprint.ts";
 import {
   type Demand,
@@ -128,11 +129,11 @@ function flowOf(relation: Relation, demand: Demand, context: FlowContext): Flow 
     case "scan":
       return scanFlow(relation, demand, context);
     case "extend":
-      return extendFlow(relation, demand, context);
+      return (followsClock(relation) ? clockExtendFlow : extendFlow)(relation, demand, context);
     case "rename":
       return renameFlow(relation, demand, context);
     case "filter":
-      return filterFlow(relation, demand, context);
+      return (followsClock(relation) ? clockFilterFlow : filterFlow)(relation, demand, context);
     case "expand":
       return expandFlow(relation, demand, context);
     case "union":
@@ -140,7 +141,7 @@ function flowOf(relation: Relation, demand: Demand, context: FlowContext): Flow 
     case "aggregate":
       return aggregateFlow(relation, demand, context);
     case "join":
-      return joinFlow(relation, demand, context);
+      return (followsClock(relation) ? clockFilterFlow : joinFlow)(relation, demand, context);
     case "ordered":
       return orderedFlow(relation, demand, context);
   }

@@ -34,6 +34,8 @@ export class Circuit {
   readonly stores: OperatorStore[] = [];
   /** Since the last flush began. */
   bufferedBytes = 0;
+  /** The value of `now()` in the next flush. */
+  nowMs = 0;
   readonly #host: CircuitHost;
   /** Each operator comes after its inputs. */
   readonly #operators: FlushedOperator[] = [];
@@ -58,6 +60,7 @@ export class Circuit {
         isFinal,
         reportLate,
         buffer: this.#buffer,
+        nowMs: () => this.nowMs,
         openBacklog: () => {
           backlog = budget && new Backlog(budget, this.#backlogs.length);
           if (backlog !== undefined) this.#backlogs.push(backlog);
@@ -72,6 +75,12 @@ export class Circuit {
 
   get isFull(): boolean {
     return this.bufferedBytes > this.#host.bufferBytesMax();
+  }
+
+  /** The values of `now()` for which the results of the last flush hold. */
+  get validity(): readonly [fromMs: number, untilMs: number] {
+    const all = this.#operators.flatMap(({ operator: { validity } }) => (validity ? [validity] : []));
+    return [Math.max(0, ...all.map(([fromMs]) => fromMs)), Math.min(...all.map(([, untilMs]) => untilMs))];
   }
 
   /** Whether the last flush has left work. No input may be added until that is done. */

@@ -82,7 +82,7 @@ export function orderedFlow(node: Ordered & RelationFacts, demand: Demand, conte
 /** Whether the groups of a stream are sorted by their counts, the greatest first. Dense ranks can move up by a tie. */
 function isByGrowingCount({ input, partitionBy, order, calls }: Ordered): boolean {
   let groups = input;
-  while (groups.type === "extend") groups = groups.input;
+  while (groups.type === "extend" && groups.definition.clock === undefined) groups = groups.input;
   if (groups.type !== "aggregate" || !groups.input.isAppendOnly) return false;
   const counts = groups.calls.filter(({ accumulator }) => accumulator === countFold).map(({ column }) => column);
   const others = order.filter(({ column, isDescending }) => !isDescending || !counts.includes(column));

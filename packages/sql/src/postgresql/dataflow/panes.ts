@@ -4,7 +4,7 @@
  */
 import { intType } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { withFacts } from "../relations/facts.ts";
+import { followsClock, withFacts } from "../relations/facts.ts";
 import type { Relation } from "../relations/relation.ts";
 import type { Column } from "../relations/scalar.ts";
 import { type Flow, withRowStep } from "./flow.ts";
@@ -19,6 +19,7 @@ export interface Panes {
 
 /** Undefined without hopping windows, or if an expression needs their bounds. Those above `relation` read `read`. */
 export function findPanes(relation: Relation, read: readonly Column[]): Panes | undefined {
+  if (followsClock(relation)) return undefined;
   if (relation.type === "extend" || relation.type === "filter") {
     const scalars = relation.type === "extend" ? [relation.definition] : relation.conditions;
     const panes = findPanes(relation.input, [...read, ...scalars.flatMap(({ inputs }) => inputs)]);

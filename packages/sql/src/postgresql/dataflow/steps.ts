@@ -44,6 +44,8 @@ export interface OperatorStep extends Described {
 }
 
 export interface StepContext extends ChangeContext {
+  /** The value of `now()`. */
+  readonly nowMs: () => number;
   /** Whether the watermark of the current row is above this time. */
   readonly isFinal: (finalAfterMs: number) => boolean;
   readonly reportLate: (finalAfterMs: number) => void;
@@ -52,6 +54,10 @@ export interface StepContext extends ChangeContext {
 /** Each step comes after its inputs. */
 export function allSteps(step: DataflowStep): DataflowStep[] {
   return [...step.inputs.flatMap(allSteps), step];
+}
+
+export function hasClock(root: DataflowStep): boolean {
+  return allSteps(root).some((step) => step.type === "operator" && step.state?.kind === "clock");
 }
 
 /** Names the stores, such as `join-2`. The names are in those of changelogs, so a stored view must keep its steps. */

@@ -11,6 +11,8 @@ import { areSameEnds, type TopicEnds, type ViewProgress } from "@samsa/client/in
 export interface Epoch {
   readonly number: number;
   readonly timeMs: number;
+  /** The value of `now()`. */
+  readonly clockMs: number;
   /** It lacks a table whose first snapshot is not complete. */
   readonly ends: TopicEnds;
   /** Replaces `timeMs` for the tables of a database. */
@@ -23,15 +25,25 @@ export interface PublishedView {
   readonly steps: readonly ViewProgress[];
 }
 
-export type Cut = Pick<ViewProgress, "epoch" | "completeMs" | "sources" | "views">;
+export type Cut = Pick<ViewProgress, "epoch" | "completeMs" | "sources" | "views" | "clock">;
+
+/** The clocks of servers may differ by this much. `now()` stands still instead of going back so little. */
+export const clockSkewMsMax = 60_000;
 
 /** Returns undefined if the epoch lacks one of the topics, or a view has no step for it. */
-export function cutAt(epoch: Epoch, topics: readonly string[], views: readonly PublishedView[]): Cut | undefined {
+export function cutAt(
+  epoch: Epoch,
+  topics: readonly string[],
+  views: readonly PublishedView[],
+  followsClock: boolean,
+): Cut | undefined {
   const steps = topics.every((topic) => epoch.ends.has(topic)) ? stepsAt(epoch, views) : undefined;
   if (steps === undefined) return undefined;
   const all = [...topics, ...steps.flatMap(({ sources }) => [...sources.keys()])];
+  const untilMs = Math.min(Number.MAX_SAFE_INTEGER, ...steps.flatMap(({ clock }) => clock?.[1] ?? []));
   return {
     epoch: epoch.number,
+    clock: followsClock || steps.some(({ clock }) => clock) ? [epoch.clockMs, untilMs] : undefined,
     completeMs: Math.min(...all.map((topic) => epoch.completeMs.get(topic) ?? epoch.timeMs)),
     sources: new Map(all.map((topic) => [topic, epoch.ends.get(topic) ?? []])),
     views: new Map(steps.flatMap((step, index) => viewEndsOf(views[index] as PublishedView, step))),
@@ -49,7 +61,7 @@ export function stepsAt(epoch: Epoch, views: readonly PublishedView[]): ViewProg
   for (const view of views.toSorted((one, other) => depthOf(other) - depthOf(one))) {
     const step = view.steps.findLast(
       (each) =>
-        isPartOf(each.sources, epoch.ends) &&
+        fitsEpoch(each, epoch) &&
         viewEndsOf(view, each).every(([topic, ends]) => areSameEnds(ends, agreed.get(topic) ?? ends)),
     );
     if (step === undefined) return undefined;
@@ -64,9 +76,20 @@ export function isPartOf(some: TopicEnds, all: TopicEnds): boolean {
   return true;
 }
 
+export function holdsAt({ clock }: Pick<Cut, "clock">, clockMs: number): boolean {
+  return clock === undefined || (clockMs >= clock[0] && clockMs < clock[1]);
+}
+
+export function fitsEpoch(step: Cut, { ends, clockMs }: Epoch): boolean {
+  return isPartOf(step.sources, ends) && holdsAt(step, clockMs);
+}
+
 export function isSameCut(one: Cut, other: Cut): boolean {
   // A replaced view can have fewer sources.
   if (one.sources.size !== other.sources.size || one.views.size !== other.views.size) return false;
+  // It can also follow the clock in another way.
+  const [fromMs, untilMs] = one.clock ?? [0, Number.POSITIVE_INFINITY];
+  if (!holdsAt(other, fromMs) || untilMs < (other.clock?.[1] ?? Number.POSITIVE_INFINITY)) return false;
   return isPartOf(one.sources, other.sources) && isPartOf(one.views, other.views);
 }
 

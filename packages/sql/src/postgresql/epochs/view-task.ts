@@ -167,7 +167,7 @@ export class ViewTask implements WholeTaskProcessor {
       const isComplete = cut !== undefined && inputs.isAtEnd && inputs.isWithin(endsOf(cut));
       const isAccepted = isComplete && (!this.isInFirstStep || this.#options.cuts.acceptsFirstStep(cut));
       if (isAccepted) this.#enter({ name: "publishing", cut, afterKey: "" });
-      await circuit.flush();
+      await circuit.flush(cut?.clock?.[0]);
       if (isComplete && circuit.hasBacklog) this.#enter({ name: "reading", cut });
       else if (isAccepted && this.#handover !== undefined && !(await this.#handover.catchUp()))
         this.#enter({ name: "reading", cut: undefined });
@@ -257,7 +257,9 @@ export class ViewTask implements WholeTaskProcessor {
     return later.at(-1) ?? (hasChanges ? possible[sameIndex] : undefined);
   }
 
-  async #endStep({ epoch, completeMs, sources, views }: Cut): Promise<void> {
+  async #endStep(cut: Cut): Promise<void> {
+    const { epoch, completeMs, sources, views } = cut;
+    const clock = this.circuit.validityAt(cut);
     const { writtenBytes } = this.circuit;
     this.#step = (this.#handover?.end() ?? this.#step) + 1;
     this.#handover = undefined;
@@ -266,7 +268,7 @@ export class ViewTask implements WholeTaskProcessor {
     const { topicId, ends } =
       this.#last?.writtenBytes === writtenBytes ? this.#last.progress : await this.#fetchOwnEnds();
     const writer = this.#options.succession?.queryId;
-    const progress = { writer, step: this.#step, epoch, completeMs, topicId, ends, sources, views };
+    const progress = { writer, step: this.#step, epoch, completeMs, topicId, ends, sources, views, clock };
     const offset = await this.#context.announce(progressKeys.step, encodeViewProgress(progress), true);
     this.#last = { progress, writtenBytes };
     if (offset !== undefined) this.#committing = { offset, ended: Promise.withResolvers() };

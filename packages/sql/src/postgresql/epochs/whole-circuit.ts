@@ -9,6 +9,7 @@ import type { Row } from "../../values/sql-value.ts";
 import type { ViewDataflow } from "../dataflow/build-dataflow.ts";
 import { Circuit } from "../dataflow/circuit.ts";
 import { storeNames } from "../dataflow/steps.ts";
+import { timestampText } from "../expressions/times.ts";
 import { CommitWork } from "../graph/commit-work.ts";
 import {
   createSourceFeeder,
@@ -26,6 +27,7 @@ import { currentResult } from "../operators/result-rows.ts";
 import type { TransactionBudget } from "../state/backlog.ts";
 import { OperatorStore } from "../state/operator-store.ts";
 import { isIdentical } from "../state/row-map.ts";
+import { type Cut, clockSkewMsMax } from "./cuts.ts";
 import { ResultStore } from "./result-store.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
 
@@ -126,7 +128,21 @@ export class WholeCircuit {
     return Array.from(byTopic, ([topic, sources]) => this.#createSource(topic, sources));
   }
 
-  async flush(): Promise<void> {
+  /** Narrows the times of a cut that was flushed to those for which the rows hold. */
+  validityAt({ clock }: Cut): Cut["clock"] {
+    if (clock === undefined) return undefined;
+    const [fromMs, untilMs] = this.#circuit.validity;
+    if (fromMs > clock[0] + clockSkewMsMax)
+      this.#view.log({
+        doing: "following the clock",
+        reason: `The clock has gone back, but now() stays at ${timestampText(fromMs)} UTC. REFRESH MATERIALIZED VIEW computes the view again.`,
+      });
+    return [clock[0], Math.min(clock[1], untilMs)];
+  }
+
+  /** `nowMs` is the value of `now()`, by default that of the last flush. */
+  async flush(nowMs: number = this.#circuit.nowMs): Promise<void> {
+    this.#circuit.nowMs = nowMs;
     const watermarkMs = Math.max(this.watermarkMs, this.#context.inputs.watermarkMs);
     for (const store of [...this.stores.values(), this.#budget.store]) store.timestamp = this.timestamp;
     await this.run(this.#circuit.flush(watermarkMs < 0 ? undefined : watermarkMs));

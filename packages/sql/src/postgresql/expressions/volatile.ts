@@ -25,6 +25,11 @@ export function isVolatile({ name: { name }, arguments: given }: FunctionCall): 
   return (given === "*" || given.length === 0) && (clockTypes.has(name) || otherNames.includes(name));
 }
 
+/** Undefined unless the call returns the current date or time. */
+export function clockTypeOf(call: FunctionCall): SqlType | undefined {
+  return isVolatile(call) ? clockTypes.get(call.name.name) : undefined;
+}
+
 /** Each query has its own context, and so one time. */
 const startTimes = new WeakMap<CompilerContext, CompiledExpression>();
 
@@ -37,7 +42,7 @@ export function compileVolatile(call: FunctionCall, compiler: ExpressionCompiler
   const now =
     compiler.context.parameters?.perRun("now", types.timestamp, () => callOf("UNIX_TIMESTAMP").evaluate([])) ??
     startTimes.get(compiler.context) ??
-    compiledLiteral(types.timestamp, callOf("UNIX_TIMESTAMP").evaluate([]));
+    compiledLiteral(types.timestamp, compiler.context.nowMs ?? callOf("UNIX_TIMESTAMP").evaluate([]));
   startTimes.set(compiler.context, now);
   return cast(now, type);
 }

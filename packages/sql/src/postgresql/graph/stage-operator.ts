@@ -21,6 +21,8 @@ import type { ViewStore } from "./view-store.ts";
 export interface ViewHost {
   /** Aborts when the view is dropped, or its server stops. */
   readonly closing?: AbortSignal;
+  /** Only a test runs a view with `now()` in stages. */
+  readonly nowMs?: () => number;
 }
 
 export interface ViewParts extends ViewHost {
@@ -109,6 +111,10 @@ export class StageOperator implements Operator {
 
   /** After a pause it is called again. */
   beforeCommit(): void {
+    if (this.#parts.nowMs !== undefined && this.#flush === undefined) {
+      this.#circuit.nowMs = this.#parts.nowMs();
+      this.#needsFlush ||= this.#circuit.nowMs >= this.#circuit.validity[1];
+    }
     if (this.#flush === undefined && !this.#needsFlush) return;
     const { clock, outputRoom, hold } = this.#context;
     const { log, closing } = this.#parts;

@@ -21,6 +21,8 @@ export type Work = Generator<void, void, undefined>;
 export interface ChangeOperator {
   /** One function for each input. */
   readonly inputs: readonly Emit[];
+  /** Set if it follows the clock: the times for which its results hold. */
+  readonly validity?: readonly [fromMs: number, untilMs: number];
   /** Processes the changes that it has buffered. */
   flush?(): Work;
   /** Releases the state that no change after the watermark can need. It follows a flush. */

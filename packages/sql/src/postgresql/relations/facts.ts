@@ -12,7 +12,7 @@ import type {
   Union,
   UniqueKey,
 } from "./relation.ts";
-import { type Column, distinctColumns, isSubset, type Scalar } from "./scalar.ts";
+import { type Column, distinctColumns, isSubset, readsClock, type Scalar } from "./scalar.ts";
 
 export type DerivedFacts = Omit<RelationFacts, "keys"> & { readonly keys: readonly UniqueKey[] };
 
@@ -20,11 +20,22 @@ export type DerivedFacts = Omit<RelationFacts, "keys"> & { readonly keys: readon
 const keysMax = 8;
 
 export function withFacts(node: RelationNode): Relation {
-  const { columns, keys: all, isAppendOnly, times } = factsOf(node);
+  const {
+    columns,
+    keys: all,
+    isAppendOnly,
+    times,
+  } = followsClock(node) ? { ...factsOf(node), isAppendOnly: false, times: new Map() } : factsOf(node);
   const keys = all
     .toSorted((one, other) => one.length - other.length)
     .filter((key, index, sorted) => !sorted.slice(0, index).some((shorter) => isSubset(shorter, key)));
   return { ...node, columns, keys: [keys[0] as UniqueKey, ...keys.slice(1, keysMax)], isAppendOnly, times };
+}
+
+/** Whether this step changes its rows without input. No watermark makes them final. */
+export function followsClock(node: RelationNode): boolean {
+  if (node.type === "extend") return readsClock(node.definition);
+  return (node.type === "filter" || node.type === "join") && node.conditions.some(readsClock);
 }
 
 /** Returns the column among these by which their windows close first. */

@@ -6,6 +6,7 @@ import { newRow } from "../../values/new-row.ts";
 import { hasExactType } from "../../values/postgresql-types.ts";
 import { booleanType, isSameType, type SqlType, varcharType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
+import type { ClockUse } from "../clock/clock-columns.ts";
 import { findStandardCast } from "../expressions/casts.ts";
 import { compareStandard } from "../expressions/comparisons.ts";
 import { commonType, convertTo } from "../expressions/conversions.ts";
@@ -41,6 +42,8 @@ export interface Scalar {
   /** Set for a condition that only these values of a column satisfy. */
   readonly restriction?: { readonly column: Column; readonly values: readonly SqlValue[] } | undefined;
   readonly comparison?: Comparison<Scalar> | undefined;
+  /** Set if it also reads `clockColumns`. It is then a whole condition, or the whole definition of a column. */
+  readonly clock?: ClockUse | undefined;
   /** Set for a short OR or IN: the equalities in each of its branches. */
   readonly branches?: readonly (readonly Scalar[])[] | undefined;
 }
@@ -76,6 +79,10 @@ export function isEquality({ operator }: Comparison<unknown>): boolean {
 
 export function mirrored<Operand>({ operator, left, right }: Comparison<Operand>): Comparison<Operand> {
   return { operator: comparisons[operator].mirror, left: right, right: left };
+}
+
+export function readsClock({ clock }: Scalar): boolean {
+  return clock !== undefined;
 }
 
 export function columnScalar(column: Column): Scalar {

@@ -13,10 +13,12 @@ import { withFacts } from "../relations/facts.ts";
 import type { Join, Relation } from "../relations/relation.ts";
 import {
   type Column,
+  columnScalar,
   comparisonAcross,
   constantScalar,
   isEquality,
   isSubset,
+  readsClock,
   type Scalar,
 } from "../relations/scalar.ts";
 import { postponeCrossJoin } from "./postpone-cross-join.ts";
@@ -40,6 +42,12 @@ export function placeJoinCondition(node: Join, condition: Scalar): Join {
   if (node.kind === "inner" && isLeft) return { ...node, left: filter(node.left, condition) };
   if (node.kind !== "full" && isSubset(inputs, node.right.columns))
     return { ...node, right: filter(node.right, condition) };
+  // A side that keeps its unmatched rows follows the clock with a column.
+  if (readsClock(condition) && (isLeft || isSubset(inputs, node.right.columns))) {
+    const side = isLeft ? "left" : "right";
+    const [input, column] = extend(node[side], condition);
+    return { ...node, [side]: input, conditions: [...node.conditions, columnScalar(column)] };
+  }
   const isCorrelated = !isSubset(inputs, [...node.left.columns, ...node.right.columns]);
   const across = isLeft || isCorrelated ? undefined : comparisonAcross(condition, node.left.columns);
   if (across === undefined) return { ...node, conditions: [...node.conditions, condition] };

@@ -18,6 +18,7 @@ import {
   distinctColumns,
   isEquality,
   overlap,
+  readsClock,
   type Scalar,
 } from "../relations/scalar.ts";
 import { columnsReadBy, dependsOn } from "../relations/traverse.ts";
@@ -27,6 +28,9 @@ import { removeSingleRowRanking } from "./remove-single-row-ranking.ts";
 /** Returns undefined if the subquery needs the outer values themselves. */
 export function pullUpCorrelation(node: Relation, outer: Relation): Decorrelated | undefined {
   if (!dependsOn(node, outer)) return { relation: node, conditions: [] };
+  // Only an inner join can follow the clock with the columns of both sides.
+  if ("conditions" in node && node.conditions.some((each) => readsClock(each) && overlap(each.inputs, outer.columns)))
+    return undefined;
   if (node.type === "join") return throughJoin(node, outer);
   if (node.type === "scan" || node.type === "union" || node.type === "rename") return undefined;
   const below = pullUpCorrelation(node.input, outer);

@@ -7,8 +7,9 @@
  */
 
 import { withFacts } from "../relations/facts.ts";
+import { releaseOf, sidesOf } from "../relations/join-facts.ts";
 import type { Join, Relation } from "../relations/relation.ts";
-import { type Column, isSubset, type Scalar } from "../relations/scalar.ts";
+import { type Column, isSubset, readsClock, type Scalar } from "../relations/scalar.ts";
 import { filterDomain } from "./filter-domain.ts";
 import { placeJoinCondition } from "./place-join-condition.ts";
 import { rankFilterToTopN } from "./rank-filter-to-top-n.ts";
@@ -28,6 +29,7 @@ function pushDown(node: Relation, condition: Scalar): Relation | undefined {
     allowed.length > 0 && isSubset(condition.inputs, allowed)
       ? withFacts({ ...step, input: filter(step.input, condition) } as Relation)
       : undefined;
+  if (readsClock(condition) && !takesClock(node)) return undefined;
   switch (node.type) {
     case "filter": {
       // An earlier condition may guard this one, as in `b <> 0 AND a / b > 1`. So only those that cannot fail pass it.
@@ -50,6 +52,12 @@ function pushDown(node: Relation, condition: Scalar): Relation | undefined {
     default:
       return undefined;
   }
+}
+
+/** Groups and orders may have been planned for rows that are never retracted, and a join for a watermark. */
+function takesClock(node: Relation): boolean {
+  if (node.type === "join") return !sidesOf(node).some(releaseOf);
+  return node.type !== "aggregate" && node.type !== "ordered";
 }
 
 function intoJoin(node: Join, condition: Scalar): Relation | undefined {

@@ -2,7 +2,7 @@
 
 import { KafkaError } from "@samsa/client";
 import { Deadline, fetchAvailableEnds, type ViewProgress } from "@samsa/client/internals";
-import { isPartOf } from "../../postgresql/epochs/cuts.ts";
+import { fitsEpoch } from "../../postgresql/epochs/cuts.ts";
 import { waitTimeoutOf } from "../../settings/settings.ts";
 import { isPostgresql, versionOfSession } from "../../settings/statement-version.ts";
 import type { DataSource } from "../../sources/source.ts";
@@ -130,10 +130,10 @@ function forwardedStep({ steps }: TrackedView, properties: ReadonlyMap<string, s
 }
 
 function explainLag(views: readonly TrackedView[], epochs: ServiceEpochs): string {
-  const newest = epochs.log.recent.at(-1)?.ends ?? new Map();
+  const newest = epochs.log.recent.at(-1);
   const lastEpochOf = ({ steps }: TrackedView): number => steps.at(-1)?.epoch ?? -1;
   const sorted = views.toSorted((one, other) => lastEpochOf(one) - lastEpochOf(other));
-  return explainWait(sorted, epochs, ({ steps }) => !steps.slice(-1).some(({ sources }) => isPartOf(sources, newest)));
+  return explainWait(sorted, epochs, ({ steps }) => !steps.slice(-1).some((step) => newest && fitsEpoch(step, newest)));
 }
 
 function timeoutError(deadline: Deadline, reason: string): KafkaError {

@@ -22,7 +22,7 @@ test("an epoch goes back for a source that has lost records, but not for boundar
     const boundary = { connector: "shop", ends: [end], completeMs: 0 };
     boundaries.latest = async () => new Map(topics.map((topic) => [topic, boundary]));
     boundaries.mayBeOutdated = () => pace === "slow";
-    await log.update(topics, signal);
+    await log.update(topics, { clockMs: 0, isDue: false, dueInMs: 1 }, signal);
     return Object.fromEntries(log.recent.at(-1)?.ends ?? []);
   }
   assert.deepEqual(await epochAfter("prompt", ["a"], 5), { a: [5] });

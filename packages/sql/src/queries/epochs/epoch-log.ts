@@ -18,6 +18,7 @@ import { type Epoch, isPartOf, rankOf } from "../../postgresql/epochs/cuts.ts";
 import { smallSegments } from "../../postgresql/epochs/shared-store.ts";
 import { Turns } from "../turns.ts";
 import type { LogTail, LogTails } from "./log-tails.ts";
+import type { ClockSample } from "./view-clock.ts";
 
 /** The sources as this server last saw them. It lacks those that were unavailable. */
 export interface SourceSample {
@@ -64,8 +65,8 @@ export class EpochLog {
     });
   }
 
-  /** Appends an epoch if one of the topics has changed. Returns false if another server's record came first. */
-  async update(topics: readonly string[], signal: AbortSignal): Promise<boolean> {
+  /** Appends an epoch if one of the topics has changed, or the clock `isDue`. Returns false if another server's record came first. */
+  async update(topics: readonly string[], { clockMs, isDue }: ClockSample, signal: AbortSignal): Promise<boolean> {
     const { cluster } = this.#kafka;
     const { clock } = cluster.world;
     const offset = Math.max(this.#nextOffset, this.tail.state?.fetchOffset ?? 0);
@@ -94,7 +95,7 @@ export class EpochLog {
       completeMs.set(topic, Math.max(0, Math.floor(boundary.completeMs)));
     }
     this.sample = { timeMs, boundaries, ends: new Map([...ends].filter(([topic]) => available.has(topic))) };
-    if (newest !== undefined && isPartOf(ends, newest.ends)) return true;
+    if (newest !== undefined && !isDue && isPartOf(ends, newest.ends)) return true;
     if (offset < this.#nextOffset) return false;
     const number = newest === undefined ? offset : newest.number + 1;
     const value = JSON.stringify({
@@ -102,6 +103,7 @@ export class EpochLog {
       offset,
       number,
       timeMs,
+      clockMs,
       ends: Object.fromEntries(ends),
       completeMs: Object.fromEntries(completeMs),
     });
@@ -151,12 +153,12 @@ function decodeEpoch(value: string, offset: number): Epoch | undefined {
   try {
     const json = JSON.parse(value);
     const completeMs = new Map<string, number>(Object.entries(json.completeMs));
-    const { number, timeMs } = json;
+    const { number, timeMs, clockMs } = json;
     const isValid =
       json.version === version &&
       json.offset === offset &&
-      [number, timeMs, ...completeMs.values()].every((each) => Number.isSafeInteger(each) && each >= 0);
-    return isValid ? { number, timeMs, completeMs, ends: topicEndsOf(json.ends) } : undefined;
+      [number, timeMs, clockMs, ...completeMs.values()].every((each) => Number.isSafeInteger(each) && each >= 0);
+    return isValid ? { number, timeMs, clockMs, completeMs, ends: topicEndsOf(json.ends) } : undefined;
   } catch {
     return undefined;
   }

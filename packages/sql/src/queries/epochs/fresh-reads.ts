@@ -45,6 +45,7 @@ async function awaitCurrentVersions(
   path: readonly RunningQuery[],
 ): Promise<void> {
   const { epochs, queries, deadline } = context;
+  const nowMs = epochs.nowMs();
   const views = [...new Set(sources.flatMap(({ topic }) => epochs.views.get(topic) ?? []))];
   const upstream = new Set(views);
   for (const view of upstream) for (const input of view.inputViews) upstream.add(input);
@@ -74,6 +75,7 @@ async function awaitCurrentVersions(
     step !== undefined &&
     !isOutdated(step) &&
     [...step.views].every(([topic, ends]) => hasVersion(epochs.views.get(topic), ends)) &&
+    (step.clock === undefined || nowMs < step.clock[1]) &&
     [...step.sources].every(([topic, ends]) => coversEnds(ends, needed.get(topic)));
   const areFresh = (): true | undefined => {
     // Another version can have sources that `needed` lacks.

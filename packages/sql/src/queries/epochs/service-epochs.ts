@@ -10,6 +10,7 @@ import type { RunningQuery } from "../running/running-query.ts";
 import { EpochLog } from "./epoch-log.ts";
 import { isLoaded, LogTails } from "./log-tails.ts";
 import type { TrackedView } from "./tracked-view.ts";
+import { type ClockSample, sampleClock } from "./view-clock.ts";
 
 /** The least time between two epochs, unless a reader waits for one. */
 export const epochIntervalMs = 100;
@@ -25,6 +26,8 @@ export class ServiceEpochs {
   /** Also those in stages, which can be between a view and its original sources. */
   readonly queries: Set<RunningQuery> = new Set();
   readonly kafka: Kafka;
+  /** The clock of `now()`. */
+  readonly nowMs: () => number;
   readonly tails: LogTails;
   readonly boundaries: SourceBoundaries;
   readonly #topic: string;
@@ -38,9 +41,12 @@ export class ServiceEpochs {
   #begunCount = 0;
   /** The number of the last sample that the newest epoch includes. */
   #confirmedCount = 0;
+  /** The number of the last sample that must have the current time. */
+  #timedCount = 0;
   #problem: string | undefined;
 
-  constructor(kafka: Kafka, topic: string, logger: Logger) {
+  constructor(kafka: Kafka, topic: string, logger: Logger, nowMs: () => number) {
+    this.nowMs = nowMs;
     this.kafka = kafka;
     this.#topic = topic;
     this.#logger = logger;
@@ -70,10 +76,11 @@ export class ServiceEpochs {
     this.#wakeWaiters();
   }
 
-  /** Returns the number of an epoch that has all stable records and boundaries from before the call. */
-  async sampleNow(deadline: Deadline): Promise<number> {
+  /** Returns the number of an epoch that has all stable records and boundaries from before the call, and with `needsClock` its time. */
+  async sampleNow(deadline: Deadline, needsClock = false): Promise<number> {
     const { log } = this;
     const needed = this.#begunCount + 1;
+    if (needsClock) this.#timedCount = needed;
     this.request(0);
     const epoch = await this.until(() => (this.#confirmedCount >= needed ? log.recent.at(-1) : undefined), deadline);
     if (epoch === undefined) throw deadline.endError(`waiting for an epoch${this.problem ? ` (${this.problem})` : ""}`);
@@ -137,7 +144,11 @@ export class ServiceEpochs {
     for (let lastMs = 0, retryAtMs = 0; !this.#closing.signal.aborted; ) {
       const requestedAtMs =
         this.#requestedMs === 0 ? 0 : Math.max(log.arrivedMs + this.#requestedMs, lastMs + sampleIntervalMsMin);
-      const dueMs = Math.max(retryAtMs, Math.min(requestedAtMs, lastMs + quietIntervalMs));
+      const clockAtMs = Math.max(
+        clock.monotonicMs() + this.#sampleClock(log).dueInMs,
+        Math.max(lastMs, log.arrivedMs) + epochIntervalMs,
+      );
+      const dueMs = Math.max(retryAtMs, Math.min(requestedAtMs, clockAtMs, lastMs + quietIntervalMs));
       const waitMs = isLoaded(log.tail) && this.versions.size > 0 ? dueMs - clock.monotonicMs() : quietIntervalMs;
       if (waitMs > 0) await this.#nextChange(new Deadline(clock, Math.ceil(waitMs)));
       else {
@@ -148,13 +159,18 @@ export class ServiceEpochs {
     }
   }
 
+  #sampleClock({ recent }: EpochLog): ClockSample {
+    const sample = sampleClock(this.nowMs(), recent.at(-1), this.views.values());
+    return this.#confirmedCount < this.#timedCount ? { ...sample, isDue: true } : sample;
+  }
+
   /** Returns the least time until the next one. */
   async #sample(log: EpochLog): Promise<number> {
     const [number, requestedMs] = [++this.#begunCount, this.#requestedMs];
     const topics = new Set([...this.versions].flatMap(({ sourceTopics }) => sourceTopics));
     this.#requestedMs = Number.POSITIVE_INFINITY;
     try {
-      const isCurrent = await log.update([...topics], this.#closing.signal);
+      const isCurrent = await log.update([...topics], this.#sampleClock(log), this.#closing.signal);
       this.#problem = undefined;
       if (isCurrent) this.#confirmedCount = number;
       else this.request(Math.min(requestedMs, epochIntervalMs));

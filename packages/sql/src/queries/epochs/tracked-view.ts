@@ -10,7 +10,8 @@ import {
 } from "@samsa/client/internals";
 import type { WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
-import { type Cut, cutAt, isPartOf } from "../../postgresql/epochs/cuts.ts";
+import { hasClock } from "../../postgresql/dataflow/steps.ts";
+import { type Cut, cutAt, fitsEpoch, holdsAt } from "../../postgresql/epochs/cuts.ts";
 import { smallSegments } from "../../postgresql/epochs/shared-store.ts";
 import { type CutSource, ViewTask } from "../../postgresql/epochs/view-task.ts";
 import { buildWholeTopology } from "../../postgresql/epochs/whole-topology.ts";
@@ -41,6 +42,7 @@ export class TrackedView implements CutSource {
   readonly #epochs: ServiceEpochs;
   readonly #versions: ViewVersionLog;
   readonly #intervalMs: number;
+  readonly #hasClock: boolean;
   #topicId: string | undefined;
   /** The newest epoch and steps at the last `notify`. */
   #news: readonly unknown[] = [];
@@ -55,6 +57,7 @@ export class TrackedView implements CutSource {
     this.#versions = versions;
     this.#intervalMs = Number(settingValueOf(query.properties, "commit.interval.ms"));
     this.#epochs = epochs;
+    this.#hasClock = hasClock(this.graph.view.dataflow.root);
     this.tail = epochs.tails.follow(progressTopic, {
       prepare: async () => {
         await this.createProgressTopic();
@@ -118,7 +121,10 @@ export class TrackedView implements CutSource {
 
   readonly openTask = async (context: WholeTaskContext): Promise<WholeTaskProcessor> => {
     const deadline = new Deadline(context.kafka.cluster.world.clock, openTimeoutMs, context.signal);
-    const [firstEpoch] = await Promise.all([this.#epochs.sampleNow(deadline), this.#versions.catchUp(deadline)]);
+    const [firstEpoch] = await Promise.all([
+      this.#epochs.sampleNow(deadline, this.#hasClock),
+      this.#versions.catchUp(deadline),
+    ]);
     const succession = this.running.query.lineage && createSuccession(this, this.#epochs, this.#versions);
     const watermarks = watermarkOptionsOf(this.running.query.properties);
     const stepIntervalMs = this.#intervalMs > epochIntervalMs ? this.#intervalMs : 0;
@@ -142,7 +148,7 @@ export class TrackedView implements CutSource {
     const { inputViews } = this;
     if (inputViews.length < this.#viewTopics.length) return [];
     return this.#epochs.log.recent.flatMap((epoch) =>
-      epoch.number < first ? [] : (cutAt(epoch, this.sourceTopics, inputViews) ?? []),
+      epoch.number < first ? [] : (cutAt(epoch, this.sourceTopics, inputViews, this.#hasClock) ?? []),
     );
   }
 
@@ -196,6 +202,7 @@ export class TrackedView implements CutSource {
         ? (sample.boundaries.get(topic)?.completeMs ?? sample.timeMs)
         : step.completeMs,
     );
+    if (!holdsAt(step, this.#epochs.nowMs())) times.push(step.completeMs);
     this.completeMs = Math.max(this.completeMs ?? 0, step.completeMs, Math.min(...times));
   }
 
@@ -215,9 +222,7 @@ export class TrackedView implements CutSource {
     const before = steps.findLastIndex((step) => step.offset <= offset);
     if (steps[before]?.offset !== offset) steps.splice(before + 1, 0, { ...progress, offset });
     if (steps.length <= keptSteps.max) return;
-    const needed = new Set(
-      this.#epochs.log.recent.map(({ ends }) => steps.findLast(({ sources }) => isPartOf(sources, ends))),
-    );
+    const needed = new Set(this.#epochs.log.recent.map((epoch) => steps.findLast((step) => fitsEpoch(step, epoch))));
     this.steps = steps.filter((step, index) => needed.has(step) || index >= steps.length - keptSteps.recent);
   }
 }

@@ -44,6 +44,19 @@ test("a cross join and nested series have few results between two pauses, and a 
   }
 });
 
+test("the watermark releases the state of a join only after its deferred changes", () => {
+  const stream =
+    "CREATE STREAM s (id int, at timestamptz, WATERMARK FOR at AS at) WITH (KAFKA_TOPIC = 's', FORMAT = 'JSON');";
+  const circuit = new TestCircuit(
+    stream,
+    "SELECT a.id, b.id FROM s a JOIN s b ON b.at BETWEEN a.at AND a.at + interval '1 second'",
+    5,
+  );
+  for (let id = 0; id < 10; id++) circuit.write("s", [id, id]);
+  assert.equal(circuit.settle(0, 5000).length, 55);
+  assert.equal(circuit.stateSize, 0);
+});
+
 test("a sort in steps is stable, and yields", () => {
   const items = Array.from({ length: 3000 }, (_, index) => ({ index, key: String((index * 7) % 10) }));
   const sorting = sortInSteps(items, (item) => item);

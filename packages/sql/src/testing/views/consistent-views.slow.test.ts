@@ -6,6 +6,7 @@ import { json } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { startTestNodeFixture } from "../../../tools/node-fixture.ts";
 import { ViewTaskMoved } from "../../postgresql/epochs/view-task.ts";
+import { openSql } from "../../program/open-sql.ts";
 import { countTopicOffsets } from "../../queries/topic-records.ts";
 import { openSqlService } from "../../service/open-service.ts";
 import type { SqlService } from "../../service/sql-service.ts";
@@ -78,6 +79,32 @@ test("a SELECT starts again if its view's task closes before the first row", asy
   const { mock } = t.mock.method(result, "snapshot", failing, { times: 1 });
   assert.equal(await select("SELECT * FROM balance"), "0,40");
   assert.equal(mock.callCount(), 1);
+});
+
+test("a program moves the clock of its views, is told if it goes back, and then refreshes them", async (t) => {
+  let nowMs = 1_700_000_000_000;
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (text: string) => void warnings.push(text) };
+  const options = { brokers, logger, serviceId: "clock_", stateDirectory: `${directory}/clock` };
+  await using sql = await openSql({ ...options, dialect: "postgresql", now: () => nowMs });
+  await sql.run`CREATE TABLE logins (id int PRIMARY KEY, at timestamptz DEFAULT now());
+    INSERT INTO logins (id) VALUES (1);
+    CREATE MATERIALIZED VIEW active AS SELECT id FROM logins WHERE at > now() - interval '1 hour';`;
+  for (const [laterMs, rows] of [
+    [3_599_999, [{ id: 1 }]],
+    [1, []],
+  ] as const) {
+    nowMs += laterMs;
+    await sql.wait("active");
+    assert.deepEqual(await sql.all`SELECT id FROM active;`, rows);
+  }
+  nowMs -= 3_600_000;
+  await t.waitFor(() => assert.match(warnings.join(), /The clock has gone back/), waiting);
+  await sql.run`REFRESH MATERIALIZED VIEW active;`;
+  await t.waitFor(async () => assert.deepEqual(await sql.all`SELECT id FROM active;`, [{ id: 1 }]), waiting);
+  nowMs += 3_600_000;
+  await sql.wait("active");
+  assert.deepEqual(await sql.all`SELECT id FROM active;`, []);
 });
 
 test("a quiet view is current, and writes no progress while other views change", async (t) => {

@@ -16,6 +16,7 @@ import { openTestService, runStatements } from "../open-test-service.ts";
 
 export class TestCircuit {
   transactions = 0;
+  steps = 0;
   /** The most results between two yields. */
   resultsInStepMax = 0;
   readonly #root: DataflowStep;
@@ -52,10 +53,20 @@ export class TestCircuit {
     }
   }
 
-  /** Returns the rows as sorted texts. */
-  settle(): string[] {
+  /** The entries of all stores. */
+  get stateSize(): number {
+    return this.#circuit.stores.reduce((sum, { size }) => sum + size, 0);
+  }
+
+  /** Returns the rows at that time, as sorted texts. */
+  settle(nowMs = 0, watermarkMs?: number): string[] {
     for (let hasBacklog = true; hasBacklog; this.transactions++) {
-      for (const _ of this.#circuit.flush()) this.#resultsInStep = 0;
+      this.#circuit.nowMs = nowMs;
+      for (const _ of this.#circuit.flush(watermarkMs)) {
+        this.#resultsInStep = 0;
+        this.steps++;
+      }
+      for (const { reason } of this.#circuit.takeErrors()) throw new Error(reason);
       hasBacklog = this.#circuit.hasBacklog;
       this.#circuit = this.#open();
     }

@@ -206,7 +206,7 @@ test("a day in a time zone has 25 hours when summer time ends", () => {
 
 test("what a view cannot do is refused with its name", () => {
   for (const [query, message] of [
-    ["SELECT a FROM s WHERE ts > now()", /now\(\) is not supported/],
+    ["SELECT a, now() - ts FROM s", /now\(\) is not supported/],
     ["SELECT a, count(*) FROM s", /a must be in GROUP BY/],
     ["SELECT a FROM s, t", /a is ambiguous/],
     ["SELECT s.a, t.a FROM s, t", /column a twice/],
