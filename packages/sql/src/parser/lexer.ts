@@ -38,7 +38,7 @@ export function* scanTokens(text: string, isPostgresql: () => boolean): Generato
   }
   let at = behindBlanks(text, 0, isPostgresql());
   while (at < text.length) {
-    const token = (isPostgresql() && tryReadPostgresqlToken(text, at)) || readToken(text, at);
+    const token = (isPostgresql() && tryReadPostgresqlToken(text, at)) || readToken(text, at, isPostgresql());
     yield token;
     at = behindBlanks(text, token.end, isPostgresql());
   }
@@ -60,7 +60,7 @@ function behindBlanks(text: string, start: number, nestsComments: boolean): numb
   }
 }
 
-function readToken(text: string, start: number): Token {
+function readToken(text: string, start: number, isPostgresql: boolean): Token {
   const first = text.charAt(start);
   const kind = quotes.get(first);
   if (kind !== undefined) return readQuoted(text, start, first, kind);
@@ -77,6 +77,7 @@ function readToken(text: string, start: number): Token {
   const end = endOf(symbol, text, start);
   if (text.startsWith("/*", start)) throw new SqlError(text, start, "this comment is not closed");
   if (end > start) return { kind: "symbol", value: text.slice(start, end), start, end };
+  if (isPostgresql && "&|#@!".includes(first)) return { kind: "symbol", value: first, start, end: start + 1 };
   throw new SqlError(text, start, reasonAgainst(text, start));
 }
 

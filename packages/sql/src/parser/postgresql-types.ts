@@ -17,7 +17,7 @@ const aliases = {
   "double precision": "double,float8",
   float: "",
   numeric: "decimal,dec",
-  text: "string",
+  text: "string,regconfig",
   varchar: "character varying,char varying",
   char: "character",
   bpchar: "",

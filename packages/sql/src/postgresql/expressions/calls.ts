@@ -13,6 +13,7 @@ import type { SqlValue } from "../../values/sql-value.ts";
 import { parameterIndexOf } from "../parser/nodes.ts";
 import { collated } from "./collation.ts";
 import { arrayFunctions } from "./functions/arrays.ts";
+import { bitOperators } from "./functions/bits.ts";
 import { conditionalFunctions } from "./functions/conditionals.ts";
 import { formattingFunctions } from "./functions/formatting.ts";
 import { jsonFunctions } from "./functions/json.ts";
@@ -20,6 +21,7 @@ import { numberFunctions } from "./functions/numbers.ts";
 import { patternFunctions } from "./functions/patterns.ts";
 import { setFunctions } from "./functions/sets.ts";
 import { textFunctions } from "./functions/text.ts";
+import { textSearchFunctions } from "./functions/text-search.ts";
 import { timeFunctions } from "./functions/time.ts";
 import { applyOverloads, argumentsMax, type Overload } from "./overloads.ts";
 import { typeName } from "./types.ts";
@@ -36,6 +38,8 @@ for (const overload of [
   arrayFunctions,
   conditionalFunctions,
   setFunctions,
+  bitOperators,
+  textSearchFunctions,
 ].flat())
   for (const name of overload.names) standardFunctions.set(name, [...(standardFunctions.get(name) ?? []), overload]);
 
@@ -88,6 +92,8 @@ export function compileStandardCall(call: FunctionCall, compiler: ExpressionComp
   const system = compiler.context.findSystemFunction?.(name);
   if (system !== undefined) return applyOperator(name, compileArguments(), compiler.context, [system]);
   if (isSetFunction(name, compiler.context)) throw new Error(`${name} returns several rows. Call it in FROM.`);
+  if (name.startsWith("TS_") && isPostgresql(compiler.context))
+    throw conditionError("feature_not_supported", `${name} is not supported.`);
   if (name === "ROW")
     throw conditionError("feature_not_supported", "A row is only supported in comparisons. Use STRUCT(a := …).");
   const nearest = findClosestName(name, [...standardFunctions.keys(), ...functions.names()]);

@@ -178,7 +178,10 @@ class StandardCompiler implements ExpressionCompiler {
         return like("LIKE", this.compile(node.value), this.compile(node.pattern), node.escape);
       case "lambda":
       case "subquery":
-        throw new StatementError(node, `A ${node.type} is not allowed here.`);
+        throw new StatementError(
+          node,
+          `A ${node.type}${node.type === "lambda" && isPostgresql(this.context) ? " or a named argument" : ""} is not allowed here.`,
+        );
       case "number":
         return numberOf(node, "");
       default:

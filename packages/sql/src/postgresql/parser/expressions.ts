@@ -49,7 +49,7 @@ const operatorRows: readonly (readonly [string, number, OperationReader])[] = [
   ["IS ISNULL NOTNULL", precedences.is, readIs],
   ["= <> != < <= > >=", precedences.comparison, readComparison],
   ["NOT BETWEEN IN LIKE ILIKE", precedences.test, readTest],
-  ["|| -> ->> #> #>> ~ ~* !~ !~* @> <@ && ? ?| ?&", precedences.other, readInfix],
+  ["|| -> ->> #> #>> ~ ~* !~ !~* @> <@ && ? ?| ?& & | # << >> @@", precedences.other, readInfix],
   ["OPERATOR", precedences.other, readQualifiedOperator],
   ["+ -", precedences.sum, readInfix],
   ["* / %", precedences.product, readInfix],
@@ -82,7 +82,7 @@ export function readStandardExpression(reader: TokenReader, precedenceMin = 0): 
       const found = operators.get(operator);
       if (found === undefined || found.precedence < precedenceMin) return left;
       if (count > 0) reader.countChainedOperator();
-      reader.advance();
+      for (let tokens = operatorSigns(reader).length || 1; tokens > 0; tokens--) reader.advance();
       left = found.read(reader, { operator, precedence: found.precedence, left, start });
       // Only the chains of plain operators are compiled without recursion.
       if (left.type !== "infix" && ++depth > nestingDepthMax)
@@ -98,7 +98,9 @@ export function readExpressions(reader: TokenReader): Expression[] {
 function nextOperator(reader: TokenReader, left: Expression): string {
   if (reader.next.kind === "word") refuseUnsupported(reader, ["SIMILAR TO", "NOT SIMILAR TO", "OVERLAPS"]);
   reader.expecting("an operator", operatorWords);
-  const operator = reader.symbolAhead(0) ?? reader.wordAhead(0);
+  const signs = operatorSigns(reader).join("");
+  if (!["", "!=", "=>"].includes(signs) && !operators.has(signs)) refuseOperator(reader);
+  const operator = signs || (reader.symbolAhead(0) ?? reader.wordAhead(0));
   if (operator === "AT" && reader.wordAhead(1) !== "TIME") return "";
   if (operator === "OPERATOR" && !(reader.isPostgresql && reader.symbolAhead(1) === "(")) return "";
   if (operator !== "->") return operator === "!=" ? "<>" : operator;
@@ -108,9 +110,37 @@ function nextOperator(reader: TokenReader, left: Expression): string {
   return isField && left.type !== "text" && left.type !== "number" ? "." : operator;
 }
 
+/** That of a name in PostgreSQL. */
+const operatorLengthMax = 63;
+
+/** The tokens of the next operator in the dialect `postgresql`. The lexer cannot join them, since `>>` also ends two types. */
+function operatorSigns(reader: TokenReader): string[] {
+  const signs: string[] = [];
+  for (let end = reader.next.start; reader.isPostgresql && signs.length < operatorLengthMax; ) {
+    const token = reader.peek(signs.length);
+    if (token.kind !== "symbol" || token.start !== end || !/^[-+*/<>=~!@#%^&|?]/.test(token.value)) break;
+    signs.push(token.value);
+    end = token.end;
+  }
+  // These are the signs of the operand.
+  while (signs.length > 1 && signs[0] !== "#" && /^[+-]$/.test(signs.at(-1) ?? "")) signs.pop();
+  return signs;
+}
+
+function refuseOperator(reader: TokenReader): never {
+  return reader.refuse(
+    `the operator ${operatorSigns(reader).join("")} is not supported`,
+    undefined,
+    "undefined_function",
+  );
+}
+
 function readPrefixed(reader: TokenReader): Expression {
   const { start } = reader.next;
   const operator = reader.symbolAhead(0) ?? reader.wordAhead(0);
+  if (reader.isPostgresql && operator === "~" && reader.advance())
+    return operatorCall("~", [readStandardExpression(reader, precedences.sum)], reader.since(start));
+  if (reader.isPostgresql && /^[@|!#]/.test(operator)) refuseOperator(reader);
   if (operator !== "NOT" && operator !== "-" && operator !== "+") return readStandardOperand(reader);
   reader.advance();
   const operand = readStandardExpression(reader, operator === "NOT" ? precedences.not : precedences.sign);

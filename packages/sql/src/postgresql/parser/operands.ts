@@ -126,9 +126,44 @@ function readAfter(reader: TokenReader, word: string): Expression | undefined {
 
 type Arguments = Pick<FunctionCall, "arguments" | "isDistinct" | "orderBy"> & { readonly name?: Identifier };
 
-function readArguments(reader: TokenReader): Arguments {
+/** Any other function reads `name => value` as ksqlDB's lambda. */
+const parameterNames: ReadonlyMap<string, readonly string[]> = new Map(
+  Object.entries({
+    MAKE_INTERVAL: "YEARS MONTHS WEEKS DAYS HOURS MINS SECS",
+    MAKE_DATE: "YEAR MONTH DAY",
+    MAKE_TIME: "HOUR MIN SEC",
+    MAKE_TIMESTAMP: "YEAR MONTH MDAY HOUR MIN SEC",
+  }).map(([name, list]) => [name, list.split(" ")]),
+);
+
+/** Puts `name => value` at its position. Only make_interval has defaults. */
+function readNamedArguments(
+  reader: TokenReader,
+  { name, written, at }: Identifier,
+  names: readonly string[],
+): Expression[] {
+  const given: (Expression | undefined)[] = [];
+  let hasNames = false;
+  reader.list(() => {
+    const label = ["=>", ":="].includes(reader.symbolAhead(1) ?? "") ? reader.readLabel() : undefined;
+    if (label !== undefined) hasNames = reader.advance();
+    else if (hasNames) reader.refuse("an argument after a named one needs a name too");
+    const index = label === undefined ? given.length : names.indexOf(label.name);
+    if (index === -1)
+      reader.refuse(`${written} has no parameter ${label?.written}`, label?.at.start, "undefined_function");
+    if (given[index] !== undefined) reader.refuse(`${label?.written} is specified twice`, label?.at.start);
+    given[index] = readStandardExpression(reader);
+  });
+  return Array.from(given).flatMap(
+    (value) => value ?? (name === "MAKE_INTERVAL" ? { type: "number", digits: "0", at } : []),
+  );
+}
+
+function readArguments(reader: TokenReader, name: Identifier): Arguments {
   if (reader.takeSymbol("*")) return { arguments: "*" };
   if (reader.isSymbol(")")) return { arguments: [] };
+  const names = reader.isPostgresql ? parameterNames.get(name.name) : undefined;
+  if (names !== undefined) return { arguments: readNamedArguments(reader, name, names) };
   const isDistinct = !takePhrase(reader, "ALL") && takePhrase(reader, "DISTINCT");
   return {
     arguments: readExpressions(reader),

@@ -167,6 +167,16 @@ export const timeFunctions: readonly Overload[] = [
   ...typesWithFields.flatMap(extracting),
   prepared("date", "any", (value) => cast(value, types.date)),
   simple("make_date", "integer integer integer", "date", makeDate),
+  ...onlyPostgresql([
+    simple("make_interval", `${"integer? ".repeat(6)}double?`, "interval", (...parts: number[]) => {
+      const [years = 0, months = 0, weeks = 0, days = 0, hours = 0, minutes = 0, seconds = 0] = parts;
+      return intervalOf({
+        months: 12 * years + months,
+        days: 7 * weeks + days,
+        ms: addMs((60 * hours + minutes) * 60_000, seconds * 1000),
+      });
+    }),
+  ]),
   ...onlyPostgresql(rounding(6)),
   ...rounding(3),
 ];

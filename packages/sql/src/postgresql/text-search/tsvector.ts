@@ -1,0 +1,58 @@
+/** A tsvector: the lexemes of a document with their positions. Rows have it as PostgreSQL's text. */
+import { compareStandard } from "../expressions/comparisons.ts";
+import { quoteLexeme, unquoteLexeme } from "./lexemes.ts";
+
+export interface Occurrence {
+  readonly position: number;
+  /** From A to D. */
+  readonly weight: string;
+}
+
+export type SearchVector = Map<string, Occurrence[]>;
+
+/** PostgreSQL's limits. */
+const positionMax = 16_383;
+const occurrencesMax = 255;
+
+function addOccurrences(vector: SearchVector, lexeme: string, added: readonly Occurrence[], shift = 0): void {
+  const known = vector.get(lexeme) ?? [];
+  vector.set(lexeme, known);
+  for (const { position, weight } of added)
+    if (known.length < occurrencesMax && known.at(-1)?.position !== positionMax)
+      known.push({ position: Math.min(position + shift, positionMax), weight });
+}
+
+export function vectorOfLexemes(lexemes: readonly (string | undefined)[]): SearchVector {
+  const vector: SearchVector = new Map();
+  for (const [index, lexeme] of lexemes.entries())
+    if (lexeme !== undefined) addOccurrences(vector, lexeme, [{ position: index + 1, weight: "D" }]);
+  return vector;
+}
+
+export function parseVector(text: string, vector: SearchVector = new Map()): SearchVector {
+  // The positions continue after those that the vector has.
+  const shift = lastPosition(vector);
+  for (const [, lexeme = "", list] of text.matchAll(/('(?:[^'\\]|''|\\.)+'|[^\s:]+)(?::([\dA-D,]+))?/gis)) {
+    const occurrences = list
+      ?.toUpperCase()
+      .split(",")
+      .map((each) => ({ position: Number.parseInt(each, 10), weight: /[A-C]/.exec(each)?.[0] ?? "D" }));
+    addOccurrences(vector, unquoteLexeme(lexeme), occurrences ?? [], shift);
+  }
+  return vector;
+}
+
+function lastPosition(vector: SearchVector): number {
+  return [...vector.values()].flat().reduce((last, { position }) => Math.max(last, position), 0);
+}
+
+/** `newWeight` replaces all weights. */
+export function printVector(vector: SearchVector, newWeight?: string): string {
+  return [...vector]
+    .sort(([one], [other]) => compareStandard(one, other))
+    .map(([lexeme, occurrences]) => {
+      const list = occurrences.map(({ position, weight }) => position + (newWeight ?? weight).replace("D", "")).join();
+      return quoteLexeme(lexeme) + (list && `:${list}`);
+    })
+    .join(" ");
+}
