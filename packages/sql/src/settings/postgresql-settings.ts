@@ -90,7 +90,10 @@ export const postgresqlSettings: ReadonlyMap<string, PostgresqlSetting> = new Ma
 
 /** The value of the session, or else the default. `name` is in lower case. */
 export function postgresqlSettingOf(properties: ReadonlyMap<string, string>, name: string): string | undefined {
-  return properties.get(name) ?? properties.get(`default_${name}`) ?? postgresqlSettings.get(name)?.default;
+  const setting = postgresqlSettings.get(name);
+  // The properties of a request have not passed through SET.
+  const given = properties.get(name) ?? properties.get(`default_${name}`);
+  return given === undefined ? setting?.default : (setting?.normalize?.(given) ?? given);
 }
 
 /** Zero stands for no limit. */

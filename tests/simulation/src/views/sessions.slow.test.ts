@@ -65,6 +65,7 @@ test("a session reads its commits through views, and is refused a view that lack
     const [sql, other] = [connect(), connect()];
     await sql("CREATE MATERIALIZED VIEW total AS SELECT sum(n) FROM a");
     await sql("CREATE MATERIALIZED VIEW top AS SELECT sum FROM total");
+    assert.equal(await sql("REFRESH MATERIALIZED VIEW total"), "REFRESH MATERIALIZED VIEW");
     for (const sum of [1, 2, 3]) {
       await sql("INSERT INTO a (n, note) VALUES ($1, $2)", 1, "x");
       assert.equal(await sql("SELECT * FROM top"), `SELECT 1 | sum | ${sum}`);

@@ -70,7 +70,7 @@ export class TableCache {
   }
 }
 
-export class CachedTable {
+class CachedTable {
   /** Undefined for a stream, for keys with a schema, and beyond the limit of the memory. */
   latest: LatestByKey<PackedRecord> | undefined;
   readonly #source: DataSource;

@@ -25,6 +25,8 @@ export class TableWriter {
   readonly #prefix: string;
   readonly #sampling: Turns;
   readonly #commits = new Turns();
+  /** The Kafka transaction that is under way. */
+  #open: { readonly topics: ReadonlySet<string>; readonly end: Promise<void> } | undefined;
   #transactionalId: string | undefined;
   #producer: Producer<Uint8Array | null, Uint8Array | null> | undefined;
 
@@ -44,7 +46,7 @@ export class TableWriter {
     const { partition, offset } = await producer.send(source.topic, { key, value, timestamp });
     await this.tables.append(source, { ...first, partition, offset });
     // The record is hidden while an earlier commit is open.
-    await this.#commits.run(async () => {});
+    if (this.#open?.topics.has(source.topic)) await this.#open.end;
   }
 
   async #commitSeveral(records: readonly PendingRecord[]): Promise<void> {
@@ -56,6 +58,7 @@ export class TableWriter {
     );
     const producer = this.#producer;
     const done = Promise.withResolvers<void>();
+    this.#open = { topics: new Set(records.map(({ source }) => source.topic)), end: done.promise };
     let ends: TopicEnds | undefined;
     try {
       await producer.transaction(async (transaction) => {
@@ -81,6 +84,7 @@ export class TableWriter {
         { cause },
       );
     } finally {
+      this.#open = undefined;
       done.resolve();
     }
   }
