@@ -15,6 +15,7 @@ import type { CreateSource } from "../statements/create-source.ts";
 import type { AlterType, CreateType, DropType } from "../statements/custom-types.ts";
 import type { InsertSelect } from "../statements/insert.ts";
 import type { AlterTable } from "../statements/postgresql/alter-table.ts";
+import type { CreateIndex, DropIndex } from "../statements/postgresql/indexes.ts";
 import { printStatement } from "../statements/print-statement.ts";
 import type { QueryControlStatement } from "../statements/running-queries.ts";
 import type { Statement } from "../statements/statement.ts";
@@ -30,6 +31,7 @@ import { createSource } from "./create-source.ts";
 import { createView } from "./create-view.ts";
 import type { DefaultFormats } from "./define-source.ts";
 import { planInsert } from "./derive-source.ts";
+import { createIndex, dropIndex } from "./indexes.ts";
 import { createPersistentQuery } from "./new-query.ts";
 import type { HistoryStart, StartOffsets } from "./persistent-query.ts";
 import { replaceView } from "./replace-view.ts";
@@ -43,6 +45,8 @@ export type CatalogueStatement =
   | AlterSource
   | AlterTable
   | AlterType
+  | CreateIndex
+  | DropIndex
   | DropSource
   | CreateType
   | DropType
@@ -104,6 +108,8 @@ const types: ReadonlySet<string> = new Set<CatalogueStatement["type"]>([
   "alter source",
   "alter table",
   "alter type",
+  "create index",
+  "drop index",
   "drop source",
   "create type",
   "drop type",
@@ -166,6 +172,10 @@ function applyByType(
       return alterSource(statement, catalogue, context);
     case "alter table":
       return alterTable(statement, catalogue, context, options.formats);
+    case "create index":
+      return createIndex(statement, catalogue, options.number);
+    case "drop index":
+      return dropIndex(statement, catalogue);
     case "alter type":
       return alterType(statement, catalogue, context, options.formats);
     case "drop source":

@@ -1,5 +1,7 @@
 /** CREATE MATERIALIZED VIEW: a read-only table, and the query that writes its topic. */
 
+import { printLiteral } from "../parser/names.ts";
+import type { WithClauseProperty } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { pseudoColumnNames, relationOfSource } from "../planning/read-source.ts";
 import { planEventTime } from "../postgresql/binding/event-time.ts";
@@ -24,7 +26,7 @@ import type { PlannedView } from "./persistent-query.ts";
 import { changedDefinitionWarnings, withoutReplacing } from "./view-definition.ts";
 import { declaredTasksOf, isTasksProperty, withDefaultTasks } from "./view-tasks.ts";
 
-const viewProperties = ["KAFKA_TOPIC", "PARTITIONS", "REPLICAS", "RETENTION_MS", "TASKS"];
+const viewProperties = ["KAFKA_TOPIC", "PARTITIONS", "REPLICAS", "RETENTION_MS", "STORED", "TASKS"];
 /** Each has a changelog, and all may be in one task. */
 const storesMax = 100;
 
@@ -51,7 +53,9 @@ export function createView(
       other,
       `A view does not support ${other.name.name}. Its topic has JSON, and it takes ${viewProperties.join(", ")}.`,
     );
-  const properties = readSourceProperties(create.properties.filter((property) => !isTasksProperty(property)));
+  const properties = readSourceProperties(
+    create.properties.filter((property) => !isTasksProperty(property) && !isStoredProperty(property)),
+  );
   const topic = properties.topic ?? outputTopicPrefixOf(options.properties) + spelling(name).written;
   if ([...catalogue.sources.values()].some((each) => each.topic === topic))
     throw new StatementError(
@@ -121,7 +125,7 @@ function planView(create: CreateView, context: PlanContext): PlannedView {
       ? []
       : [[source, planEventTime(column, relationOfSource(source, source.name), context)] as const];
   });
-  return { ...plan, eventTimes: new Map(eventTimes) };
+  return { ...plan, isStored: isDeclaredStored(create), eventTimes: new Map(eventTimes) };
 }
 
 function defineView(create: CreateView, plan: StandardPlan, topic: string): DataSource {
@@ -136,10 +140,12 @@ function defineView(create: CreateView, plan: StandardPlan, topic: string): Data
     fieldNames.push(generatedKeyName.toLowerCase());
   }
   const format = { name: "JSON", fieldNames } as const;
+  const keyNames = plan.key.map((key) => fields.find(({ column }) => column === key)?.name ?? "");
   const view = {
     isAppendOnly: plan.isAppendOnly,
     isStored: storesResult(plan),
     hasEpochs: declaredTasksOf(create) === 1,
+    sortedBy: keyNames.slice(0, [...keyNames, ""].indexOf("")),
   };
   const source: DataSource = {
     name: create.name.name,
@@ -174,4 +180,13 @@ function namedFields({ name, columns }: CreateView, plan: StandardPlan): ResultF
     taken.add(own);
   }
   return fields;
+}
+
+const isStoredProperty = ({ name }: WithClauseProperty): boolean => name.name.toUpperCase() === "STORED";
+
+function isDeclaredStored({ properties }: CreateView): boolean {
+  const property = properties.find(isStoredProperty);
+  if (property === undefined) return false;
+  if (!/^'?true'?$/i.test(printLiteral(property.value))) throw new StatementError(property, "STORED can only be true.");
+  return true;
 }

@@ -38,6 +38,8 @@ export interface StandardPlan extends SyntaxNode {
   readonly final: Column | undefined;
   /** Each row is emitted once, and never retracted. */
   readonly isAppendOnly: boolean;
+  /** The view has a store, even if its rows only accumulate. */
+  readonly isStored?: boolean;
   readonly sources: readonly DataSource[];
 }
 

@@ -15,6 +15,7 @@ import { SchemaNotReady } from "../formats/registry/subject.ts";
 import { refusingAt } from "../postgresql/expressions/evaluation.ts";
 import { insertStatementToRecord } from "../queries/insert-values.ts";
 import type { SelectContext } from "../queries/postgresql/plan-select.ts";
+import type { QueryForwarder } from "../queries/pull/forward-query.ts";
 import { type PlannedWrite, planWrite, resolveInsert } from "../queries/writes/plan-write.ts";
 import { dialectOf, isSettingEffective, settingValueError, waitTimeoutOf } from "../settings/settings.ts";
 import { postgresqlVersion } from "../settings/statement-version.ts";
@@ -28,6 +29,7 @@ import { isQueryStatement, type Statement } from "../statements/statement.ts";
 import type { RecordProducer } from "../users/user-producer.ts";
 import type { CatalogueAndQueries } from "../users/visible-state.ts";
 import { assertTopic } from "./assert-topic.ts";
+import { awaitIndex } from "./await-index.ts";
 import { createConnector, dropConnector } from "./change-connectors.ts";
 import type { StatementChangeListener } from "./engine.ts";
 import type { CommandStatusEntity, Entity, KsqlEntityBody } from "./entities.ts";
@@ -48,6 +50,7 @@ export interface StatementContext extends IntrospectionContext {
   readonly writing: WriteContext;
   readonly state: CatalogueAndQueries;
   readonly shown: TransientQueries;
+  readonly forwardQuery?: QueryForwarder | undefined;
   readonly onChange?: StatementChangeListener | undefined;
   readonly defaultDialect?: string | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -142,9 +145,14 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
       notify(true);
       throw error;
     });
+    if (done.number === -1 && statement.type.endsWith(" index"))
+      return { ...succeeded("statement/skip", "Skipped."), losses: done.warnings ?? [done.message] };
     if (done.number === -1) return { "@type": "warning_entity", message: done.message, losses: done.warnings ?? [] };
     notify(false);
-    const ofQuery = await findNewQueryWarnings(done.queryId, context, before);
+    const ofQuery =
+      statement.type === "create index"
+        ? await awaitIndex(done.number, state.queries, context)
+        : await findNewQueryWarnings(done.queryId, context, before);
     return { ...statusOf(statement, done), losses: [...(done.warnings ?? []), ...ofQuery, ...readers] };
   }
   if (isIntrospectionStatement(statement)) return executeIntrospection(statement, context);
@@ -283,6 +291,10 @@ function commandIdOf(statement: CatalogueStatement): string {
       return `table/${statement.name.name}/create`;
     case "refresh view":
       return `table/${statement.name.name}/execute`;
+    case "create index":
+      return `index/${statement.name?.name ?? statement.on.name}/create`;
+    case "drop index":
+      return `index/${statement.names[0]?.name}/drop`;
     case "alter type":
       return `type/${statement.name.name}/alter`;
     case "alter table":

@@ -14,8 +14,11 @@ const service = await openSqlService({ brokers, stateDirectory: `${directory}/sq
 const session = { properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() };
 const { signal } = new AbortController();
 const prepare = (text: string) => service.prepare(text, session);
-const run = async (statement: PreparedStatement, ...values: Row) =>
-  (await Array.fromAsync(statement.run(values, { signal }))).flat().join(" ");
+async function run(statement: PreparedStatement, ...values: Row): Promise<string> {
+  const rows: Row[] = [];
+  for await (const batch of statement.run(values, { signal })) rows.push(...batch);
+  return rows.join(" ");
+}
 await service.execute(
   `CREATE TABLE t (id int PRIMARY KEY, u uuid, price numeric(6,2), at timestamptz, name text, j jsonb);
   INSERT INTO t (id, name) VALUES (1, 'a'), (2, 'b'), (3, 'c');`,

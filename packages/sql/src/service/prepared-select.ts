@@ -9,7 +9,7 @@ import { QueryParameters } from "../expressions/parameters.ts";
 import { conditionError } from "../parser/sql-state.ts";
 import { awaitFresh } from "../queries/epochs/fresh-reads.ts";
 import { type PlannedStandardSelect, planStandardSelect } from "../queries/postgresql/plan-select.ts";
-import { runStandardPull } from "../queries/postgresql/pull.ts";
+import { pullBatches } from "../queries/postgresql/pull.ts";
 import { withScanReader } from "../queries/postgresql/scan-rows.ts";
 import type { QueryForwarder } from "../queries/pull/forward-query.ts";
 import type { QueryMemory } from "../queries/query-memory.ts";
@@ -134,9 +134,9 @@ export class PreparedSelect implements PreparedStatement {
           deadline: new Deadline(clock, waitTimeoutOf(properties), signal),
         });
       let count = 0;
-      for await (const row of withScanReader(select, options, (read) => runStandardPull(select, read, options))) {
-        count++;
-        yield [row];
+      for await (const rows of withScanReader(select, options, (read) => pullBatches(select, read, options))) {
+        count += rows.length;
+        yield rows;
       }
       signal.throwIfAborted();
       return `SELECT ${count}`;

@@ -16,6 +16,7 @@ import {
 } from "../catalogue/apply-statement.ts";
 import { type Catalogue, emptyCatalogue } from "../catalogue/catalogue.ts";
 import { withDefaultGuarantee } from "../catalogue/default-guarantee.ts";
+import { requireOneTask } from "../catalogue/indexes.ts";
 import { UnavailableSources } from "../catalogue/outdated-sources.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { checkStoredPlan, viewFingerprintOf } from "../catalogue/stored-plan.ts";
@@ -187,6 +188,7 @@ export class SqlServiceState {
       if (checked.catalogue === before) return undefined;
       this.#outdated.check(statement);
       if (this.#options.keepsStages) requireKeptStages(statement, checked);
+      if (statement.type === "create index") requireOneTask(statement, before);
       const { viewPartitions, ...prepared } = await prepareStatement(checked, {
         kafka,
         readRules: environment.readRules,
@@ -331,6 +333,8 @@ export class SqlServiceState {
       this.#running.set(id, started);
       this.#reportUnloggedOverloads(started);
     }
+    for (const { view, target } of this.#running.values())
+      view?.setIndexes(sources.get(target.name)?.view?.indexes ?? []);
   }
 
   #reportUnloggedOverloads({ query, problems }: RunningQuery): void {

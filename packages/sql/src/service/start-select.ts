@@ -10,6 +10,7 @@ import type { PlanContext } from "../planning/plan-context.ts";
 import type { ReadStep } from "../planning/steps.ts";
 import type { EpochReadOptions } from "../queries/epochs/common-epoch.ts";
 import { awaitFresh } from "../queries/epochs/fresh-reads.ts";
+import { isRangeRequest, serveRanges } from "../queries/epochs/remote-view.ts";
 import type { PlannedStandardSelect } from "../queries/postgresql/plan-select.ts";
 import { runStandardPull } from "../queries/postgresql/pull.ts";
 import { runStandardPush, type SharedChanges } from "../queries/postgresql/push.ts";
@@ -28,6 +29,7 @@ import {
 } from "../settings/settings.ts";
 import type { DataSource } from "../sources/source.ts";
 import { formatPostgresqlType } from "../values/postgresql-types.ts";
+import { varcharType } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { QueryResult, ResultRow } from "./engine.ts";
 
@@ -65,6 +67,12 @@ export function startStandardSelect(
   shared?: SharedChanges,
 ): Started {
   const { kind, fields, limit, isAppendOnly } = plan;
+  if (isRangeRequest(options.properties))
+    return {
+      columns: [{ name: "list", type: varcharType, isKey: false }],
+      isTable: false,
+      rows: serveRanges(plan.sources[0], options),
+    };
   if (kind === "pull" && !isTableScanEnabled(options.properties)) requireKeyLookups(plan);
   // Without a key, a deletion names its row by all columns.
   const areAllKeys = kind === "push" && !isAppendOnly && !fields.some(({ isKey }) => isKey);

@@ -32,7 +32,14 @@ export interface DataSource {
   /** Views close the windows of this column once it has advanced `delayMs` beyond them. */
   readonly watermark?: { readonly column: string; readonly delayMs: number };
   /** Set for a materialized view. `isStored`: its query keeps the rows for lookups. `hasEpochs`: it is one task, and publishes whole steps. */
-  readonly view?: { readonly isAppendOnly: boolean; readonly isStored: boolean; readonly hasEpochs: boolean };
+  readonly view?: {
+    readonly isAppendOnly: boolean;
+    readonly isStored: boolean;
+    readonly hasEpochs: boolean;
+    /** The columns by which its stored rows are sorted, as far as it shows them. */
+    readonly sortedBy?: readonly string[];
+    readonly indexes?: readonly ViewIndex[];
+  };
   /** Set if it was declared in the dialect `postgresql`. It includes the changes of ALTER. */
   readonly declaration?: CreateSource;
   /** The table was declared without a topic. INSERT enforces its key, and DROP deletes its rows. */
@@ -87,4 +94,17 @@ export function eventTimeColumnOf({ timestamp, watermark }: DataSource): Timesta
 /** Why a source with `isReadOnly` cannot be changed, as the end of a sentence. */
 export function readOnlyReason({ view }: Pick<DataSource, "view">): string {
   return view === undefined ? "it was created with CREATE SOURCE" : "it is a materialized view";
+}
+
+export interface ViewIndex {
+  /** The number of its statement, so that an index with a reused name is built again. */
+  readonly id: number;
+  readonly name: string;
+  readonly columns: readonly IndexColumn[];
+}
+
+export interface IndexColumn {
+  readonly name: string;
+  readonly isDescending: boolean;
+  readonly areNullsFirst: boolean;
 }

@@ -32,6 +32,8 @@ const printers: Printers = {
   "create source": printCreateSource,
   "alter source": printAlterSource,
   "alter table": ({ text }) => text,
+  "create index": ({ text }) => text,
+  "drop index": ({ text }) => text,
   "alter type": ({ text }) => text,
   "import schema": ({ text }) => text,
   "session control": ({ text }) => text,

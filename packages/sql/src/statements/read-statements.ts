@@ -17,6 +17,7 @@ import { readRunScript, readSpool } from "./files.ts";
 import { readInsert } from "./insert.ts";
 import { readAlterTable } from "./postgresql/alter-table.ts";
 import { readImportSchema } from "./postgresql/import-schema.ts";
+import { tryReadIndexStatement } from "./postgresql/indexes.ts";
 import { inOwnDialect, readCatalogueName } from "./postgresql/parts.ts";
 import { tryReadSessionControl } from "./postgresql/session-control.ts";
 import { tryReadWithoutEffect } from "./postgresql/without-effect.ts";
@@ -118,7 +119,7 @@ function tryReadPostgresqlStatement(reader: TokenReader): WithoutTextRange<State
   if (reader.wordAhead(0) === "IMPORT") return inOwnDialect(reader, readImportSchema);
   if (takePhrase(reader, "DO")) return readGuardedStatement(reader.readBlock());
   if (takePhrase(reader, "RESET")) return { type: "unset", name: readSettingName(reader) };
-  return tryReadWithoutEffect(reader);
+  return tryReadIndexStatement(reader) ?? tryReadWithoutEffect(reader);
 }
 
 /** The only block that is supported is the one with which migrations say IF NOT EXISTS. */

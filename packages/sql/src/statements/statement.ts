@@ -13,6 +13,7 @@ import type { RunScriptStatement, SpoolStatement } from "./files.ts";
 import type { InsertSelect, InsertValues } from "./insert.ts";
 import type { AlterTable } from "./postgresql/alter-table.ts";
 import type { ImportSchema } from "./postgresql/import-schema.ts";
+import type { CreateIndex, DropIndex } from "./postgresql/indexes.ts";
 import type { SessionControl, ShowSetting } from "./postgresql/session-control.ts";
 import type { StatementWithoutEffect } from "./postgresql/without-effect.ts";
 import type { WriteRows } from "./postgresql/write-rows.ts";
@@ -31,6 +32,8 @@ export type Statement =
   | AlterSource
   | AlterTable
   | AlterType
+  | CreateIndex
+  | DropIndex
   | ImportSchema
   | WriteRows
   | SessionControl

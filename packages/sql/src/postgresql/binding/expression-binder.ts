@@ -1,5 +1,7 @@
 /** Binds the expressions of one SELECT to columns. Its relation grows with the subqueries and columns that they need. */
 
+import type { CompiledExpression } from "../../expressions/compiled.ts";
+import type { CompilerContext } from "../../expressions/compiler.ts";
 import type { ColumnScope } from "../../expressions/scope.ts";
 import type { DataType } from "../../parser/data-types.ts";
 import type { ColumnReference, Expression, FunctionCall } from "../../parser/expression-tree.ts";
@@ -35,6 +37,7 @@ import { factorDisjunction } from "../rules/factor-disjunction.ts";
 import { branchesMax } from "../rules/split-disjunction.ts";
 import { isAggregateCall } from "./aggregate-calls.ts";
 import { comparedScalars, keyFunctionOf, keyScalar } from "./comparable.ts";
+import { conditionBounds } from "./condition-bounds.ts";
 import { isGroupingCall } from "./groups.ts";
 import { findOuterAggregates } from "./outer-aggregates.ts";
 import {
@@ -137,6 +140,10 @@ export class ExpressionBinder {
             ...bound,
             comparison: this.#comparisonOf(node),
             restriction: this.#restrictionOf(node),
+            bounds:
+              this.context.kind === "pull" && !hasSubquery(node)
+                ? conditionBounds(node, (part) => this.#bind(part))
+                : undefined,
             branches: isPostgresql(this.context.plan) ? this.#branchesOf(node) : undefined,
           };
     }
@@ -217,16 +224,26 @@ export class ExpressionBinder {
     );
     const whole = columns.get(expression);
     if (whole !== undefined) return this.#scalarOf(whole);
+    const inputs = [...new Set(columns.values())];
+    let last: { readonly positions: string | undefined; readonly compiled: CompiledExpression } | undefined;
     return {
       text: textOf(expression),
       type: type ?? varcharType,
-      inputs: [...new Set(columns.values())],
-      compile: (indexOf) =>
-        compileStandardExpression(
-          expression,
-          scopeOf((node) => columns.get(node), indexOf),
-          plan,
-        ),
+      inputs,
+      compile(indexOf) {
+        // Each run of a prepared statement has new operators.
+        const positions = (plan as CompilerContext).parameters && inputs.map(indexOf).join();
+        if (last === undefined || positions === undefined || positions !== last.positions)
+          last = {
+            positions,
+            compiled: compileStandardExpression(
+              expression,
+              scopeOf((node) => columns.get(node), indexOf),
+              plan,
+            ),
+          };
+        return last.compiled;
+      },
       shift: ["TIMESTAMP", "BIGINT", "INT"].includes(type?.kind ?? "") ? shiftOf(expression, columns) : undefined,
       isNotNull: nullProofOf(expression, columns),
       strictIn: strictColumnsOf(expression, columns),

@@ -35,14 +35,18 @@ export interface ViewDataflow {
   readonly storedBy: ResultKey | undefined;
 }
 
-/** The steps of a query that runs in one process. Its rows have these columns. */
-export function buildQueryDataflow(plan: StandardPlan, columns: readonly Column[]): RepartitionStep {
-  return resultStep(project(createContext(plan, 1).flowOf(plan.relation, { columns, times: [] }), columns));
+/** The steps of a query that runs in one process. Its rows have these columns. `flows` gets that of each relation. */
+export function buildQueryDataflow(
+  plan: StandardPlan,
+  columns: readonly Column[],
+  flows?: Map<Relation, Flow>,
+): RepartitionStep {
+  return resultStep(project(createContext(plan, 1, flows).flowOf(plan.relation, { columns, times: [] }), columns));
 }
 
 /** A view whose rows only accumulate needs no store, unless they can be looked up by a key and no window bounds them. */
-export function storesResult({ isAppendOnly, final, fields }: StandardPlan): boolean {
-  return !isAppendOnly || (final === undefined && fields.some(({ isKey }) => isKey));
+export function storesResult({ isAppendOnly, isStored, final, fields }: StandardPlan): boolean {
+  return isStored === true || !isAppendOnly || (final === undefined && fields.some(({ isKey }) => isKey));
 }
 
 export function buildViewDataflow(plan: StandardPlan, partitions: number): ViewDataflow {
@@ -62,7 +66,8 @@ export function buildViewDataflow(plan: StandardPlan, partitions: number): ViewD
       signature: timeSignature(closing),
       create: (own) => finalRowsOperator(closing, own),
     });
-  } else if (storesResult(plan)) {
+  }
+  if (storesResult(plan)) {
     // A lookup finds the task by the key. Without lookups it is enough that the rows of a key stay in one task.
     const stays =
       !fields.some(({ isKey }) => isKey) && flow.partitionedBy.some((by) => areFixedByKey(by, key, relation));
@@ -87,7 +92,7 @@ function resultStep({ branches }: Flow): RepartitionStep {
   return { type: "repartition", text: "", inputs: branches, partitions: 1, groupOf: () => "" };
 }
 
-function createContext(plan: StandardPlan, partitions: number): FlowContext {
+function createContext(plan: StandardPlan, partitions: number, flows?: Map<Relation, Flow>): FlowContext {
   let count = 0;
   const ownDemand = (relation: Relation, { columns, times }: Demand): Demand => {
     if (++count > stepsMax) throw tooManyStepsError(plan);
@@ -104,7 +109,11 @@ function createContext(plan: StandardPlan, partitions: number): FlowContext {
     partitions,
     flowOf(relation, given) {
       const { columns, times } = ownDemand(relation, given);
-      if (times.length === 0 || !runsWithSource(relation)) return flowOf(relation, { columns, times }, context);
+      if (times.length === 0 || !runsWithSource(relation)) {
+        const own = flowOf(relation, { columns, times }, context);
+        flows?.set(relation, own);
+        return own;
+      }
       // Only the source's task knows the time of a row's own partition, which is the same in every replay.
       const flow = belowLateRows.flowOf(relation, { columns: [...columns, ...times], times });
       return withoutLateRows(

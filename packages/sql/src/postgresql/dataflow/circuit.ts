@@ -8,6 +8,8 @@ export interface CircuitHost extends Pick<StepContext, "isFinal" | "reportLate">
   readonly openStore: (step: OperatorStep) => OperatorStore;
   /** Whether the inputs of a repartition are in this circuit too. */
   readonly isWhole: boolean;
+  /** They also get what a step emits. */
+  readonly observers?: ReadonlyMap<DataflowStep, Emit> | undefined;
   /** The buffered bytes above which a flush is due. */
   readonly bufferBytesMax: () => number;
   /** Set if a flush may leave work to the next one. */
@@ -47,7 +49,15 @@ export class Circuit {
   }
 
   /** Adds a step and its inputs. */
-  add(step: DataflowStep, emit: Emit): void {
+  add(step: DataflowStep, next: Emit): void {
+    const observe = this.#host.observers?.get(step);
+    const emit: Emit =
+      observe === undefined
+        ? next
+        : (row, weight) => {
+            observe(row, weight);
+            next(row, weight);
+          };
     const { isWhole, openStore, isFinal, reportLate, budget } = this.#host;
     if (step.type === "operator") {
       const store = step.state && openStore(step);

@@ -41,9 +41,7 @@ export function scanFlow(scan: Scan, demand: Demand, context: FlowContext, condi
     source,
     columns: layout.map(indexOf),
     key: isAppendOnly ? undefined : key.map(indexOf),
-    restrictions: new Map(
-      conditions.flatMap(({ restriction }) => (restriction ? [[indexOf(restriction.column), restriction.values]] : [])),
-    ),
+    restrictionOf: (index) => restrictedValues(scan.columns[index] as Column, conditions),
     isTimed: demand.times.length > 0,
   };
   const read: Flow = { branches: [step], layout, partitionedBy: [] };
@@ -54,6 +52,17 @@ export function scanFlow(scan: Scan, demand: Demand, context: FlowContext, condi
     state: { kind: "table", keeps: "all rows" },
     create: (own) => latestRowsOperator({ table: source.name, keepsDeletions: source.view === undefined }, own),
   });
+}
+
+function restrictedValues(column: Column, conditions: readonly Scalar[]): Row | undefined {
+  const constants = conditions.findLast(({ restriction }) => restriction?.column === column)?.restriction?.values;
+  if (constants !== undefined || column.type.kind === "DOUBLE" || column.type.kind === "BYTES") return constants;
+  const bounds = conditions.find((each) => (each.bounds?.kinds.get(column) ?? "range") !== "range")?.bounds;
+  const values = bounds
+    ?.alternatives()
+    .map((all) => all.find((each) => each.column === column && each.operator === "=")?.value ?? null);
+  // A lookup by key does not find NULL.
+  return values === undefined || values.includes(null) ? undefined : [...new Set(values)];
 }
 
 export function extendFlow({ input, column, definition }: Extend, demand: Demand, { flowOf }: FlowContext): Flow {

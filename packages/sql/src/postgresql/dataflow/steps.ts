@@ -22,8 +22,8 @@ export interface ScanStep extends Described {
   readonly columns: readonly number[];
   /** Set if the step emits a `TableRecord` for each record, instead of a row. */
   readonly key: readonly number[] | undefined;
-  /** The values to which conditions restrict columns, by position. */
-  readonly restrictions: ReadonlyMap<number, readonly SqlValue[]>;
+  /** The values to which conditions restrict the column at this position. */
+  readonly restrictionOf: (index: number) => readonly SqlValue[] | undefined;
   /** Whether an operator relies on the source's watermark. */
   readonly isTimed: boolean;
 }
@@ -68,12 +68,15 @@ export function storeNames(root: DataflowStep): Map<DataflowStep, string> {
   return new Map(stateful.map(([step, kind], index) => [step, `${kind}-${index + 1}`]));
 }
 
-export function printDataflow(root: DataflowStep, depth = 0): string {
+export function printDataflow(root: DataflowStep, depth = 0, notes?: ReadonlyMap<DataflowStep, string>): string {
   const names = storeNames(root);
   const print = (step: DataflowStep, indent: string): string[] => {
     const state = step.type === "operator" && step.state ? ` [${names.get(step)} keeps ${step.state.keeps}]` : "";
     if (step.text === "") return step.inputs.flatMap((input) => print(input, indent));
-    return [indent + step.text + state, ...step.inputs.flatMap((input) => print(input, `${indent}  `))];
+    return [
+      indent + step.text + state + (notes?.get(step) ?? ""),
+      ...step.inputs.flatMap((input) => print(input, `${indent}  `)),
+    ];
   };
   return print(root, "  ".repeat(depth)).join("\n");
 }

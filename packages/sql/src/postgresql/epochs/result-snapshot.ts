@@ -1,9 +1,11 @@
 /** The rows of a view as of one step, while later steps change them. */
 
+import { KafkaError } from "@samsa/client";
 import type { Row } from "../../values/sql-value.ts";
 import { estimateBytes } from "../../values/value-bytes.ts";
-import type { OperatorStore } from "../state/operator-store.ts";
-import { afterAllKeys, compareKeys } from "../state/sort-keys.ts";
+import { type KeyRange, rangeBeyond } from "../state/key-ranges.ts";
+import type { OperatorStore, StoreEntry } from "../state/operator-store.ts";
+import { compareKeys } from "../state/sort-keys.ts";
 
 /** Entries of `resultRowsOperator`; undefined if the key has no row. */
 export interface ResultChange {
@@ -23,8 +25,24 @@ interface SnapshotSource {
     readonly changes: ReadonlyMap<string, ResultChange>;
     readonly rows: OperatorStore;
   };
+  readonly readyIndexes: () => readonly number[];
   readonly closed: () => void;
 }
+
+export interface RangeRequest {
+  /** The id of an index; undefined for the view's key. */
+  readonly index: number | undefined;
+  /** Ascending, without overlaps, and with the prefix of the index. */
+  readonly ranges: readonly KeyRange[];
+  readonly isBackward: boolean;
+  /** Set if the reader will probably stop after so many entries. */
+  readonly count: number | undefined;
+}
+
+type Layers = ReturnType<SnapshotSource["layers"]>;
+
+/** The query can start again: the view's task has moved, or an index was dropped. */
+export class ViewTaskMoved extends KafkaError {}
 
 const batchLength = 500;
 
@@ -34,8 +52,6 @@ export class ResultSnapshot {
   readonly #source: SnapshotSource;
   /** The entries that committed steps have replaced. */
   readonly #preserved = new Map<string, Row | undefined>();
-  /** The scan has returned the keys up to this one. */
-  #scannedKey = "";
   #failure: { readonly error: unknown } | undefined;
 
   constructor(step: number, memory: SnapshotMemory, source: SnapshotSource) {
@@ -44,22 +60,29 @@ export class ResultSnapshot {
     this.#source = source;
   }
 
-  get(key: string): Row | undefined {
-    const { undo, changes, rows } = this.#layers();
-    if (this.#preserved.has(key)) return this.#preserved.get(key);
-    const stored = undo?.get(key);
-    if (stored !== undefined) return (stored[0] as Row | null) ?? undefined;
-    return changes.has(key) ? changes.get(key)?.before : rows.get(key);
+  get readyIndexes(): readonly number[] {
+    return this.#source.readyIndexes();
   }
 
-  /** Yields all entries in the order of their keys. A snapshot can be scanned once. */
-  *scan(): Generator<Row[], void, undefined> {
-    while (this.#scannedKey < afterAllKeys) yield this.#nextBatch();
+  /** Yields the entries in the requested order. */
+  *read({ index, ranges, isBackward, count = batchLength }: RangeRequest): Generator<StoreEntry[], void, undefined> {
+    let [layers, batch, length] = [this.#layers(index), [] as StoreEntry[], Math.max(1, Math.min(count, batchLength))];
+    let reads = 0;
+    for (const range of isBackward ? ranges.toReversed() : ranges)
+      for (let rest: KeyRange | undefined = range; rest !== undefined; ) {
+        rest = this.#readPart(layers, rest, isBackward, length, batch);
+        if (rest === undefined && batch.length < length && ++reads % batchLength > 0) continue;
+        yield batch;
+        [layers, batch] = [this.#layers(index), []];
+        // Each part looks at all keys in memory, so it grows with them.
+        length = Math.min(2 * length, Math.max(batchLength, (layers.changes.size + this.#preserved.size) >>> 4));
+      }
+    if (batch.length > 0) yield batch;
   }
 
   /** Called by the writer, so it never throws. */
   preserve(key: string, entry: Row | undefined): void {
-    if (key <= this.#scannedKey || this.#preserved.has(key) || this.#failure !== undefined) return;
+    if (this.#preserved.has(key) || this.#failure !== undefined) return;
     this.#preserved.set(key, entry);
     try {
       this.#memory.add(bytesOf(key, entry));
@@ -75,49 +98,55 @@ export class ResultSnapshot {
 
   close(): void {
     this.#source.closed();
-    for (const key of this.#preserved.keys()) this.#release(key);
+    for (const [key, entry] of this.#preserved) this.#memory.add(-bytesOf(key, entry));
+    this.#preserved.clear();
   }
 
-  #layers(): ReturnType<SnapshotSource["layers"]> {
+  #layers(index: number | undefined): Layers {
     if (this.#failure !== undefined) throw this.#failure.error;
+    if (index !== undefined && !this.readyIndexes.includes(index))
+      throw new ViewTaskMoved("REBALANCE_IN_PROGRESS", "An index was dropped during the query. Try again.", {
+        retriable: true,
+      });
     return this.#source.layers();
   }
 
-  #nextBatch(): Row[] {
-    const { undo, changes, rows } = this.#layers();
-    const after = this.#scannedKey;
-    // Each batch looks at all keys in memory, so it grows with them.
-    const length = Math.max(batchLength, (changes.size + this.#preserved.size) >>> 4);
-    const [current = [], undone = []] = [rows, undo].map((store) => takeEntries(store, after, length));
-    const [upTo = ""] = [current, undone].map((entries) => entries[length - 1]?.[0] ?? afterAllKeys).sort(compareKeys);
-    const batch = new Map<string, Row | undefined>();
-    const set = (key: string, entry: Row | undefined): void => {
-      if (key > after && key <= upTo) batch.set(key, entry);
-    };
-    for (const [key, entry] of current) set(key, entry);
-    for (const [key, { before }] of changes) set(key, before);
-    for (const [key, [before]] of undone) set(key, (before as Row | null) ?? undefined);
-    for (const [key, entry] of this.#preserved) {
-      set(key, entry);
-      if (key <= upTo) this.#release(key);
+  /** Appends entries from one end of the range. Returns the rest of the range, if it may have more. */
+  #readPart(
+    { undo, changes, rows }: Layers,
+    range: KeyRange,
+    isBackward: boolean,
+    length: number,
+    batch: StoreEntry[],
+  ): KeyRange | undefined {
+    const [current, undone] = [rows.take(range, isBackward, length), undo?.take(range, isBackward, length)];
+    let [first, end] = range;
+    let rest: KeyRange | undefined;
+    const isInside = (key: string): boolean => key >= first && key < end;
+    for (const taken of [current, undone]) {
+      const key = taken?.isAll ? undefined : taken?.entries.at(-1)?.[0];
+      if (key === undefined || !isInside(key)) continue;
+      rest = rangeBeyond(range, key, isBackward);
+      [first, end] = isBackward ? [key, end] : [first, rest[0]];
     }
-    this.#scannedKey = upTo;
-    return [...batch.keys()]
-      .sort(compareKeys)
-      .map((key) => batch.get(key))
-      .filter((entry) => entry !== undefined);
-  }
-
-  #release(key: string): void {
-    this.#memory.add(-bytesOf(key, this.#preserved.get(key)));
-    this.#preserved.delete(key);
+    const older = new Map<string, Row | undefined>();
+    for (const key of changes.keys()) if (isInside(key)) older.set(key, changes.get(key)?.before);
+    for (const [key, [before]] of undone?.entries ?? [])
+      if (isInside(key)) older.set(key, (before as Row | null) ?? undefined);
+    for (const key of this.#preserved.keys()) if (isInside(key)) older.set(key, this.#preserved.get(key));
+    for (const entry of older.size === 0 ? current.entries : withOlder(current.entries, older, isBackward))
+      if (isInside(entry[0])) batch.push(entry);
+    return rest;
   }
 }
 
-function takeEntries(store: OperatorStore | undefined, after: string, count: number): (readonly [string, Row])[] {
-  const entries: (readonly [string, Row])[] = [];
-  for (const entry of store?.scan(`${after}\0`, "") ?? []) if (entries.push(entry) === count) break;
-  return entries;
+function withOlder(
+  current: readonly StoreEntry[],
+  older: ReadonlyMap<string, Row | undefined>,
+  isBackward: boolean,
+): StoreEntry[] {
+  const entries = [...new Map([...current, ...older])].filter((each): each is [string, Row] => each[1] !== undefined);
+  return entries.sort((one, other) => compareKeys(one[0], other[0]) * (isBackward ? -1 : 1));
 }
 
 function bytesOf(key: string, entry: Row | undefined): number {

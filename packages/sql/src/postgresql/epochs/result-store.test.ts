@@ -1,9 +1,13 @@
 /** A map of each step's rows is the reference. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { InMemoryStoreRows } from "@samsa/streams/internals";
+import { intType } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
+import { ascending } from "../state/sort-keys.ts";
+import { indexPrefix, rowsPrefix } from "./result-indexes.ts";
 import { ResultStore } from "./result-store.ts";
 import { openSection, sharedStoreDefinition } from "./shared-store.ts";
 
@@ -15,10 +19,10 @@ function opener(): (step: number, isInStep: boolean) => ResultStore {
 const sorted = (rows: ReadonlyMap<string, Row>): Row[] => [...rows.keys()].sort().map((key) => rows.get(key) as Row);
 
 for (const seed of [1, 2, 3])
-  test(`snapshots keep their step while later ones are written, stored, published and cleared (seed ${seed})`, () => {
+  test(`snapshots of rows and indexes keep their step while later ones are written, stored, published and cleared (seed ${seed})`, () => {
     const { random } = createSimulation({ seed }).world("rows");
     const open = opener();
-    const someKey = (): string => `k${random.integer(2000)}`;
+    const someKey = (): string => `\0k${random.integer(2000)}`;
     const [rows, topic] = [new Map<string, Row>(), new Map<string, Row>()];
     const states = [new Map(rows)];
     let store = open(0, false);
@@ -35,31 +39,44 @@ for (const seed of [1, 2, 3])
       const [snapshot, expected] = [step > 0 ? store.snapshot(step, memory) : undefined, states[step]];
       assert(snapshot !== undefined || step < states.length - 1 || step === 0);
       if (snapshot === undefined || expected === undefined) return;
-      for (const key of Array.from({ length: 10 }, someKey)) assert.deepEqual(snapshot.get(key), expected.get(key));
-      const [batches, found] = [snapshot.scan(), [] as Row[]];
+      const [index] = random.integer(2) === 0 ? snapshot.readyIndexes : [];
+      const prefix = index === undefined ? rowsPrefix : indexPrefix(index);
+      const [first, isBackward] = [index === undefined ? someKey() : prefix, random.integer(2) === 0];
+      const wanted = sorted(expected).filter(([key]) => index !== undefined || String(key) >= first);
+      if (index !== undefined) wanted.sort((one, other) => Number(one[3]) - Number(other[3]));
+      const [batches, found] = [
+        snapshot.read({ index, ranges: [[first, `${prefix}\xff`]], isBackward, count: 200 }),
+        [] as Row[],
+      ];
       scans.push(() => {
         const { value } = batches.next();
-        if (value !== undefined) return found.push(...value) >= 0;
-        assert.equal(found.join(), sorted(expected).join());
+        if (value !== undefined) return found.push(...value.map(([, entry]) => entry)) >= 0;
+        assert.equal(found.join(), (isBackward ? wanted.reverse() : wanted).join());
         snapshot.close();
         finished++;
         return false;
       });
     }
+    function wantIndex(): void {
+      const column = { name: "N", type: intType, role: "value", ...ascending } as const;
+      store.indexes.want(states.length >= seed ? [{ id: 7, name: "I", columns: [column] }] : [], { columns: [column] });
+    }
     function restart(isInStep: boolean): void {
       store.close(new Error("closed"));
       assert.equal(bytes, 0);
       [store, scans] = [open(states.length - 1, isInStep), []];
+      wantIndex();
     }
     for (let step = 1; step <= 15; step++) {
+      wantIndex();
       for (let commits = random.integer(3) > 0 ? 1 : 3; commits > 0; commits--) {
         for (const key of Array.from({ length: step === 1 ? 2000 : 150 }, someKey)) {
           if (random.integer(3) === 0) rows.delete(key);
-          else rows.set(key, [key, step, commits]);
+          else rows.set(key, [key, step, commits, [random.integer(50)]]);
           store.put(key, rows.get(key));
         }
         read();
-        store.save();
+        Array.from(store.indexes.update(step));
         if (commits === 1) break;
         store.storeUndoLog();
         if (random.integer(6) === 0) restart(true);
@@ -84,9 +101,16 @@ for (const seed of [1, 2, 3])
 test("a snapshot that needs too much memory fails, and the view continues", () => {
   const store = opener()(1, false);
   const snapshot = store.snapshot(1, { add: (bytes) => assert(bytes < 0, "too much memory") });
-  store.put("a", [1]);
+  store.put("\0a", [1]);
   store.save();
   store.published();
-  assert.throws(() => snapshot?.get("a"), /too much memory/);
-  assert.deepEqual(store.snapshot(2, { add: () => {} })?.get("a"), [1]);
+  const all = { index: undefined, ranges: [["\0", "\x01"]], isBackward: false, count: undefined } as const;
+  assert.throws(() => snapshot?.read(all).next(), /too much memory/);
+  assert.deepEqual(
+    store
+      .snapshot(2, { add: () => {} })
+      ?.read(all)
+      .next().value,
+    [["\0a", [1]]],
+  );
 });

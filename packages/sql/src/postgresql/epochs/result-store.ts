@@ -8,6 +8,7 @@ import type { Row } from "../../values/sql-value.ts";
 import { estimateBytes } from "../../values/value-bytes.ts";
 import { OperatorStore, type PageStorage } from "../state/operator-store.ts";
 import { compareKeys } from "../state/sort-keys.ts";
+import { ResultIndexes, rowsPrefix } from "./result-indexes.ts";
 import { type ResultChange, ResultSnapshot, type SnapshotMemory } from "./result-snapshot.ts";
 
 /** The undo log of a step in memory. */
@@ -17,6 +18,7 @@ const history = { bytesMax: 2 * 1024 * 1024, stepsMax: 64 };
 const changeOverheadBytes = 100;
 
 export class ResultStore extends OperatorStore {
+  readonly indexes: ResultIndexes;
   readonly #storage: { readonly rows: PageStorage; readonly undo: PageStorage };
   /** Its values have one item, which is null for a new row. */
   readonly #undo: OperatorStore;
@@ -35,6 +37,10 @@ export class ResultStore extends OperatorStore {
     this.#storage = { rows, undo };
     this.#undo = new OperatorStore(undo);
     this.#step = step;
+    this.indexes = new ResultIndexes(this, (key, entry) => {
+      this.#remember(key, entry);
+      this.write(key, entry);
+    });
     if (this.#undo.size > 0) this.#undoStep = isInStep ? step + 1 : step;
   }
 
@@ -49,14 +55,18 @@ export class ResultStore extends OperatorStore {
   }
 
   override put(key: string, entry: Row | undefined): void {
-    if (this.#step > 0) {
-      const known = this.#changes.get(key);
-      const before = known === undefined ? this.get(key) : known.before;
-      this.#changes.set(key, { before, after: entry });
-      this.#changesBytes +=
-        changeOverheadBytes + key.length + estimateBytes(before ?? null) + estimateBytes(entry ?? null);
-    }
+    this.indexes.rowChanges(key, entry);
+    this.#remember(key, entry);
     super.put(key, entry);
+  }
+
+  #remember(key: string, entry: Row | undefined): void {
+    if (this.#step === 0) return;
+    const known = this.#changes.get(key);
+    const before = known === undefined ? this.get(key) : known.before;
+    this.#changes.set(key, { before, after: entry });
+    this.#changesBytes +=
+      changeOverheadBytes + key.length + estimateBytes(before ?? null) + estimateBytes(entry ?? null);
     if (this.#changesBytes > changesBytesMax) this.storeUndoLog();
   }
 
@@ -74,12 +84,12 @@ export class ResultStore extends OperatorStore {
 
   /** Yields what the step has changed. Stored changes begin after this key. */
   *changes(afterKey: string): Generator<readonly [string, ResultChange], void, undefined> {
-    if (!this.areChangesStored) return yield* this.#changes;
+    if (!this.areChangesStored) return yield* [...this.#changes].filter(([key]) => key.startsWith(rowsPrefix));
     this.storeUndoLog();
     if (this.#step === 0)
-      for (const [key, after] of this.scan(`${afterKey}\0`, "")) yield [key, { before: undefined, after }];
+      for (const [key, after] of this.scan(`${afterKey}\0`, rowsPrefix)) yield [key, { before: undefined, after }];
     else
-      for (const [key, [before]] of this.#undo.scan(`${afterKey}\0`, ""))
+      for (const [key, [before]] of this.#undo.scan(`${afterKey}\0`, rowsPrefix))
         yield [key, { before: (before as Row | null) ?? undefined, after: this.get(key) }];
   }
 
@@ -123,6 +133,7 @@ export class ResultStore extends OperatorStore {
         changes: this.#changes,
         rows: new OperatorStore(this.#storage.rows),
       }),
+      readyIndexes: () => this.indexes.readyAt(step),
       closed: () => this.#snapshots.delete(snapshot),
     });
     this.#snapshots.add(snapshot);

@@ -5,7 +5,6 @@
  *     published ─▶ reading: up to a cut ─▶ publishing: the changed rows, then the progress ─▶ published
  */
 
-import { KafkaError } from "@samsa/client";
 import {
   Deadline,
   decodeViewProgress,
@@ -17,11 +16,13 @@ import {
 } from "@samsa/client/internals";
 import type { WatermarkOptions } from "@samsa/streams";
 import type { StoreContext, StoredInput, WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
+import type { ViewIndex } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { OperatorStore } from "../state/operator-store.ts";
 import { isIdentical } from "../state/row-map.ts";
 import { type Cut, endsOf, isSameCut, rankOf } from "./cuts.ts";
 import { Handover, type Succession } from "./handover.ts";
+import { ViewTaskMoved } from "./result-snapshot.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
 import { type ViewDefinition, WholeCircuit } from "./whole-circuit.ts";
 
@@ -65,9 +66,6 @@ type StoredPhase = readonly [step: number, watermarkMs: number, name: Phase["nam
 /** No name of a partition has this character. */
 const phaseKey = "!";
 const endsTimeoutMs = 30_000;
-
-/** The error of a snapshot whose store was closed. */
-export class ViewTaskMoved extends KafkaError {}
 
 export class ViewTask implements WholeTaskProcessor {
   readonly circuit: WholeCircuit;
@@ -138,7 +136,7 @@ export class ViewTask implements WholeTaskProcessor {
     if (inputs.endsSum !== this.#endsSum) this.#options.cuts.requestEpoch();
     this.#endsSum = inputs.endsSum;
     this.#chooseCut();
-    return this.#needsCommit || inputs.hasRecord;
+    return this.#needsCommit || this.#buildsIndexes || inputs.hasRecord;
   }
 
   /** Called for new epochs and steps, and with the ends of each sample of the sources. */
@@ -147,10 +145,15 @@ export class ViewTask implements WholeTaskProcessor {
     this.#context.wake();
   }
 
+  setIndexes(indexes: readonly ViewIndex[]): void {
+    this.circuit.result?.indexes.want(indexes, this.#options.target);
+    this.#context.wake();
+  }
+
   process(): boolean {
     if (this.#options.guard?.isStopped) return false;
     const { inputs, requestCommit } = this.#context;
-    if (!this.#needsCommit) return inputs.processSome(this.circuit.isFull);
+    if (!this.#needsCommit && !this.#buildsIndexes) return inputs.processSome(this.circuit.isFull);
     requestCommit();
     return false;
   }
@@ -161,6 +164,8 @@ export class ViewTask implements WholeTaskProcessor {
     if (this.#options.guard?.isStopped) return;
     const { circuit } = this;
     const { inputs, announce } = this.#context;
+    // An index of an empty view is complete at once.
+    if (this.isInFirstStep) await circuit.run(circuit.updateIndexes(1));
     if (circuit.result?.needsClearing) await circuit.run(circuit.clearUndoLog());
     if (this.#phase.name === "reading") {
       const { cut } = this.#phase;
@@ -173,6 +178,7 @@ export class ViewTask implements WholeTaskProcessor {
         this.#enter({ name: "reading", cut: undefined });
       if (this.#handover !== undefined) await circuit.run(this.#handover.save());
     }
+    await circuit.run(circuit.updateIndexes(this.#step + Number(this.#phase.name !== "published")));
     if (this.#phase.name === "publishing") {
       const { cut } = this.#phase;
       const afterKey = await circuit.run((this.#handover ?? circuit).publish(this.#phase.afterKey));
@@ -202,6 +208,11 @@ export class ViewTask implements WholeTaskProcessor {
     this.#handover?.close();
     this.#options.cuts.closed(this);
     this.#committing?.ended.resolve();
+  }
+
+  /** A busy view does that work with its steps. */
+  get #buildsIndexes(): boolean {
+    return this.#phase.name === "published" && this.circuit.result?.indexes.hasWork === true;
   }
 
   get #needsCommit(): boolean {

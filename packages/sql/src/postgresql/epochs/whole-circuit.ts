@@ -170,6 +170,13 @@ export class WholeCircuit {
     return undefined;
   }
 
+  /** `step` is the one that the stored rows belong to. */
+  *updateIndexes(step: number): Work {
+    if (this.result === undefined) return;
+    this.result.timestamp = this.timestamp;
+    yield* this.result.indexes.update(step);
+  }
+
   *clearUndoLog(): Work {
     if (this.result === undefined) return;
     this.result.timestamp = this.timestamp;

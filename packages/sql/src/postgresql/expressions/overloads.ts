@@ -93,6 +93,7 @@ function parameterType(value: CompiledExpression, parameter: string, isExact: bo
     // A result can have the type of its argument, but neither its length nor its precision.
     return parameter === "text" || parameter === "double" ? types[parameter] : withoutModifiers(type);
   }
+  if (parameter === "json" && value.infer !== undefined) return types.jsonb;
   if (parameter === "numeric") return numericTypeOf(value, isExact);
   if (parameter === "timestamp") return types.timestamptz;
   if (parameter === "array") return types["text[]"];

@@ -46,3 +46,7 @@ export function compileVolatile(call: FunctionCall, compiler: ExpressionCompiler
   startTimes.set(compiler.context, now);
   return cast(now, type);
 }
+
+export function isClockCall(call: FunctionCall): boolean {
+  return isVolatile(call) && clockTypes.has(call.name.name);
+}

@@ -1,4 +1,5 @@
 /** Columns, and expressions over them. A column is known by its identity, so steps can move without renumbering. */
+
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { SyntaxNode } from "../../parser/tree.ts";
 import { identityConversion } from "../../values/casts.ts";
@@ -10,6 +11,7 @@ import type { ClockUse } from "../clock/clock-columns.ts";
 import { findStandardCast } from "../expressions/casts.ts";
 import { compareStandard } from "../expressions/comparisons.ts";
 import { commonType, convertTo } from "../expressions/conversions.ts";
+import type { Bounds } from "./bounds.ts";
 
 export interface Column {
   /** For EXPLAIN and messages. */
@@ -41,6 +43,8 @@ export interface Scalar {
   readonly isNotNull?: NullProof | undefined;
   /** Set for a condition that only these values of a column satisfy. */
   readonly restriction?: { readonly column: Column; readonly values: readonly SqlValue[] } | undefined;
+  /** Set for a condition of a one-off SELECT. */
+  readonly bounds?: Bounds | undefined;
   readonly comparison?: Comparison<Scalar> | undefined;
   /** Set if it also reads `clockColumns`. It is then a whole condition, or the whole definition of a column. */
   readonly clock?: ClockUse | undefined;

@@ -2,10 +2,12 @@
  * The state of one operator in one task: rows by sorted keys. A key is a group and a suffix. The pages in use are kept
  * in memory until `save`, so an idle view keeps none.
  */
+
 import type { StoreContext } from "@samsa/streams/internals";
 import { decodeRowBytes } from "../../formats/read-row.ts";
 import { encodeRowBytes } from "../../formats/write-row.ts";
 import type { Row } from "../../values/sql-value.ts";
+import type { KeyRange } from "./key-ranges.ts";
 import { Page } from "./page.ts";
 import { afterAllKeys, hashKey } from "./sort-keys.ts";
 
@@ -106,6 +108,28 @@ export class OperatorStore {
         if (page.keys[this.#index] === key) this.#index++;
         this.#key = undefined;
       }
+    }
+  }
+
+  /** Returns the entries at one end of a range, the outermost first. It stops early after a cache full of large ones. */
+  take(
+    [first, end]: KeyRange,
+    isBackward: boolean,
+    countMax: number,
+  ): { readonly entries: StoreEntry[]; readonly isAll: boolean } {
+    const entries: StoreEntry[] = [];
+    const direction = isBackward ? -1 : 1;
+    let page = this.#seek(isBackward ? end : first);
+    for (let index = this.#index - Number(isBackward), bytes = 0; ; index = isBackward ? page.keys.length - 1 : 0) {
+      for (; index >= 0 && index < page.keys.length; index += direction) {
+        const key = page.keys[index] as string;
+        if (key < first || key >= end) return { entries, isAll: true };
+        if (entries.push([key, page.valueAt(index)]) >= countMax) return { entries, isAll: false };
+      }
+      if (isBackward ? page.after < first : page.upTo >= end) return { entries, isAll: true };
+      bytes += page.storedBytes;
+      if (bytes > cacheBytesMax && entries.length > 0) return { entries, isAll: false };
+      page = this.#seek(isBackward ? page.after : `${page.upTo}\0`);
     }
   }
 

@@ -26,6 +26,8 @@ export const descending: SortOrder = { isDescending: true, areNullsFirst: true }
 export const afterAllKeys = "\xff";
 
 const [nullFirst, nullLast] = ["\x02", "\xfd"];
+/** The keys of all other values are between these. */
+export const nonNullKeys: readonly [string, string] = ["\x03", nullLast];
 const float = new DataView(new ArrayBuffer(8));
 const scratch = new ByteWriter();
 /** Longer rows are identified by their hash. */

@@ -7,7 +7,6 @@ import { waitTimeoutOf } from "../../settings/settings.ts";
 import { isPostgresql, versionOfSession } from "../../settings/statement-version.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { RowBatches } from "../pull/execute-step.ts";
-import { forwardedStepOf } from "../pull/forward-query.ts";
 import type { LookupKey } from "../pull/key-lookup.ts";
 import { restorePollIntervalMs, restoreWaitMsMax } from "../pull/restoring-table.ts";
 import type { SourceRowsOptions } from "../pull/source-rows.ts";
@@ -26,8 +25,9 @@ export interface EpochReadOptions extends SourceRowsOptions {
       ) => RowBatches | undefined)
     | undefined;
   readonly epochs: ServiceEpochs;
+  /** Gets the step of each view before its rows are read, and again if the query starts again. */
+  readonly onPinned?: ((steps: Steps) => void) | undefined;
   readonly properties: ReadonlyMap<string, string>;
-  readonly onPinned?: (steps: Steps) => void;
 }
 
 /** By view; undefined for one that has published nothing. */
@@ -41,6 +41,10 @@ export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochR
   const { epochs, properties, signal, isForwarded } = options;
   const within = (timeoutMs: number): Deadline => new Deadline(epochs.kafka.cluster.world.clock, timeoutMs, signal);
   const views = reads.map(({ view }) => view);
+  // The usual case needs no timer.
+  const areHere = views.every(({ task, isKnown }) => task !== undefined && task.commitEnded === undefined && isKnown);
+  const newest = areHere ? epochs.commonSteps(views) : undefined;
+  if (newest && reads.every((read, index) => read.pin(newest[index]) && read.store)) return options.onPinned?.(newest);
   const loading = within(restoreWaitMsMax);
   if (!(await epochs.until(() => views.every(({ isKnown }) => isKnown) || undefined, loading, views)))
     throw timeoutError(
@@ -48,10 +52,7 @@ export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochR
       explainWait(views, epochs, ({ isKnown }) => !isKnown),
     );
   await learnLastSteps(views, epochs, within(briefMs));
-  const choose =
-    forwardedStepOf(properties) === undefined
-      ? await chooserOf(views, options, within)
-      : () => views.map((view) => forwardedStep(view, properties));
+  const choose = await chooserOf(views, options, within);
   const fitting = (): Steps | undefined => {
     const steps = choose();
     return steps?.every((step, index) => reads[index]?.fits(step)) ? steps : undefined;
@@ -121,12 +122,6 @@ function isStopped({ running, inputViews }: TrackedView): boolean {
 
 function waitsForReplacement({ running, inputViews }: TrackedView): boolean {
   return running.stopReason !== undefined || inputViews.some(waitsForReplacement);
-}
-
-function forwardedStep({ steps }: TrackedView, properties: ReadonlyMap<string, string>): ViewProgress {
-  const found = steps.findLast(({ step }) => step === forwardedStepOf(properties));
-  if (found === undefined) throw new Error("This server does not have the requested step of the view.");
-  return found;
 }
 
 function explainLag(views: readonly TrackedView[], epochs: ServiceEpochs): string {

@@ -9,7 +9,7 @@ import {
   type ViewProgress,
 } from "@samsa/client/internals";
 import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
-import { ViewTaskMoved } from "../../postgresql/epochs/view-task.ts";
+import { ViewTaskMoved } from "../../postgresql/epochs/result-snapshot.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { RunningQuery } from "../running/running-query.ts";
 import type { ServiceEpochs } from "./service-epochs.ts";

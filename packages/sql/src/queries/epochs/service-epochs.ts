@@ -4,7 +4,7 @@ import type { Kafka } from "@samsa/client";
 import { Deadline, SourceBoundaries, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf } from "@samsa/env";
 import { stepsAt } from "../../postgresql/epochs/cuts.ts";
-import { ViewTaskMoved } from "../../postgresql/epochs/view-task.ts";
+import { ViewTaskMoved } from "../../postgresql/epochs/result-snapshot.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { RunningQuery } from "../running/running-query.ts";
 import { EpochLog } from "./epoch-log.ts";

@@ -16,7 +16,7 @@ import { smallSegments } from "../../postgresql/epochs/shared-store.ts";
 import { type CutSource, ViewTask } from "../../postgresql/epochs/view-task.ts";
 import { buildWholeTopology } from "../../postgresql/epochs/whole-topology.ts";
 import { settingValueOf, watermarkOptionsOf } from "../../settings/settings.ts";
-import type { DataSource } from "../../sources/source.ts";
+import type { DataSource, ViewIndex } from "../../sources/source.ts";
 import type { RunningQuery } from "../running/running-query.ts";
 import { ensureInternalTopic } from "./epoch-log.ts";
 import { isLoaded, type LogTail } from "./log-tails.ts";
@@ -37,6 +37,8 @@ export class TrackedView implements CutSource {
   /** In the order of their offsets. */
   steps: (ViewProgress & { readonly offset: number })[] = [];
   task: ViewTask | undefined;
+  /** Those of the catalogue, which can be newer than the query's target. */
+  indexes: readonly ViewIndex[] = [];
   /** Its rows have all that the original sources had committed at this time; undefined during the first read. */
   completeMs: number | undefined;
   readonly #epochs: ServiceEpochs;
@@ -141,8 +143,14 @@ export class TrackedView implements CutSource {
       },
       context,
     );
+    this.task.setIndexes(this.indexes);
     return withRetirement(this.task, context, this.running, this.#versions);
   };
+
+  setIndexes(indexes: readonly ViewIndex[]): void {
+    this.indexes = indexes;
+    this.task?.setIndexes(indexes);
+  }
 
   cutsFrom(first: number): Cut[] {
     const { inputViews } = this;

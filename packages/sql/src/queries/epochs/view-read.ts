@@ -1,17 +1,18 @@
 /** The rows of one step of a view, for a SELECT: from this server's store, from the server with the task, or from the topic. */
+
 import { coversEnds, type ViewProgress } from "@samsa/client/internals";
 import type { ResultSnapshot } from "../../postgresql/epochs/result-snapshot.ts";
 import { currentResult } from "../../postgresql/operators/result-rows.ts";
 import type { Row } from "../../values/sql-value.ts";
+import type { StoreReader } from "../postgresql/feed-runner.ts";
 import { flatMapInBatches, type RowBatches } from "../pull/execute-step.ts";
-import { createRemoteKeyLookup } from "../pull/forward-query.ts";
 import type { LookupKey } from "../pull/key-lookup.ts";
 import { LatestByKey, type PackedRecord, packedBytes, unpackRecord } from "../pull/latest-records.ts";
 import { collectLatestRecords, decodeRecordsToRows } from "../pull/record-rows.ts";
 import { hasSmallTopic, restoreErrorOf, TableRestoring } from "../pull/restoring-table.ts";
 import type { SourceRowsOptions } from "../pull/source-rows.ts";
-import { forwardedKeysMax } from "../pull/store-rows.ts";
 import type { MaterializedRows } from "../query-graph.ts";
+import { RemoteView } from "./remote-view.ts";
 import { StepRecords } from "./step-records.ts";
 import type { TrackedView } from "./tracked-view.ts";
 
@@ -26,14 +27,15 @@ const noKey = Buffer.alloc(0);
 
 export class ViewRead {
   readonly view: TrackedView;
+  /** Undefined if the rows come from the topic. */
+  store: StoreReader | undefined;
   readonly #needs: ViewNeeds;
   readonly #options: SourceRowsOptions;
   /** Undefined if the rows must come from the topic. */
   readonly #stored: MaterializedRows | undefined;
-  readonly #latest: LatestByKey<PackedRecord>;
+  #latest: LatestByKey<PackedRecord> | undefined;
   #step: ViewProgress | undefined;
   #snapshot: ResultSnapshot | undefined;
-  #remoteRows: readonly Row[] | undefined;
   #records: StepRecords | undefined;
 
   constructor(view: TrackedView, needs: ViewNeeds, options: SourceRowsOptions) {
@@ -42,7 +44,6 @@ export class ViewRead {
     this.#needs = needs;
     this.#options = options;
     this.#stored = needs.needsPosition ? undefined : view.graph.rows;
-    this.#latest = new LatestByKey(view.running.target.name, options.memory, packedBytes);
   }
 
   /** False if records of a later step were read already. */
@@ -55,7 +56,7 @@ export class ViewRead {
     const result = this.#stored && this.view.task?.circuit.result;
     this.#snapshot?.close();
     this.#snapshot = step && result?.snapshot(step.step, this.#options.memory);
-    this.#remoteRows = undefined;
+    this.store = this.#snapshot && this.#readerOf(this.#snapshot, this.#snapshot.readyIndexes);
     this.#step = step;
     return step === undefined || result === undefined || this.#snapshot !== undefined;
   }
@@ -67,11 +68,12 @@ export class ViewRead {
     const step = this.#step;
     if (step === undefined || this.#snapshot !== undefined || !target.view?.isStored) return undefined;
     if (this.#records === undefined && this.#stored !== undefined && this.view.task === undefined) {
-      const restoring = (await this.#forward(step, this.#stored)) ?? restoreErrorOf(target, queries);
-      if (this.#remoteRows !== undefined) return undefined;
+      const restoring = (await this.#forward(step)) ?? restoreErrorOf(target, queries);
+      if (this.store !== undefined) return undefined;
       if (restoring !== undefined && (isForwarded || !(await hasSmallTopic(kafka, target)))) return restoring;
     }
     this.#records ??= new StepRecords(kafka, target.topic);
+    this.#latest ??= new LatestByKey(target.name, this.#options.memory, packedBytes);
     await collectLatestRecords(
       target,
       this.#records.upTo(step.ends, signal),
@@ -81,17 +83,15 @@ export class ViewRead {
     return undefined;
   }
 
-  /** They are laid out as in `ReadStep`. */
+  /** Those of the topic. They are laid out as in `ReadStep`. */
   async *rows(): RowBatches {
     const { kafka, signal } = this.#options;
     const { target } = this.view.running;
-    if (this.#snapshot !== undefined) yield* this.#snapshotRows(this.#snapshot, this.#stored as MaterializedRows);
-    else if (this.#remoteRows !== undefined) yield this.#remoteRows;
-    else if (this.#step !== undefined) {
+    if (this.#step !== undefined) {
       this.#records ??= new StepRecords(kafka, target.topic);
       // A view without a store has each key once, so its records need not be collected.
       const records = target.view?.isStored
-        ? flatMapInBatches(this.#latest.take(), (packed) => [unpackRecord(packed)])
+        ? flatMapInBatches(this.#latest?.take() ?? [], (packed) => [unpackRecord(packed)])
         : recordsBefore(this.#step.ends, this.#records.upTo(this.#step.ends, signal));
       yield* decodeRecordsToRows({ type: "read", source: { ...target, kind: "STREAM" } }, records, this.#options);
     }
@@ -103,24 +103,20 @@ export class ViewRead {
     this.#records?.close();
   }
 
-  *#snapshotRows(snapshot: ResultSnapshot, { keyOf, rowOf }: MaterializedRows): Generator<Row[], void, undefined> {
-    const keys = keyOf && this.#needs.keys?.map(({ values }) => Buffer.from(keyOf(values) ?? noKey).toString("latin1"));
-    for (const entries of keys === undefined ? snapshot.scan() : [[...new Set(keys)].map((key) => snapshot.get(key))])
-      yield entries.flatMap((entry) => (entry === undefined ? [] : [rowOf(noKey, currentResult(entry)) as Row]));
+  #readerOf(source: Pick<StoreReader, "read">, readyIndexes: readonly number[]): StoreReader {
+    const { rowOf } = this.#stored as MaterializedRows;
+    return {
+      indexes: this.view.indexes.filter(({ id }) => readyIndexes.includes(id)),
+      read: (request) => source.read(request),
+      rowOf: ([, entry]) => rowOf(noKey, currentResult(entry)) as Row,
+    };
   }
 
   /** After any other failure of that server, the topic is read. */
-  async #forward({ step }: ViewProgress, { view, keyOf }: MaterializedRows): Promise<TableRestoring | undefined> {
-    const { forwardQuery, signal } = this.#options;
-    const { application, target } = this.view.running;
-    const { keys } = this.#needs;
-    const endpoint = application?.locate(view, noKey);
-    if (!endpoint || !forwardQuery || !keyOf || !keys || keys.length > forwardedKeysMax) return undefined;
-    const lookUp = createRemoteKeyLookup(forwardQuery, signal, step);
+  async #forward({ step }: ViewProgress): Promise<TableRestoring | undefined> {
+    const remote = RemoteView.of(this.view, step, this.#options.forwardQuery, this.#options.signal);
     try {
-      const rows: Row[] = [];
-      for (const key of keys) rows.push(...(await lookUp(target, endpoint, key)));
-      this.#remoteRows = rows;
+      this.store = remote && this.#readerOf(remote, await remote.fetchReadyIndexes());
       return undefined;
     } catch (error) {
       return error instanceof TableRestoring ? error : undefined;

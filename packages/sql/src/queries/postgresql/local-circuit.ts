@@ -1,7 +1,8 @@
 /** All operators of a pull or push query in standard SQL, with their state in memory. */
+
 import { type Clock, foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { InMemoryStoreRows } from "@samsa/streams/internals";
-import { Circuit } from "../../postgresql/dataflow/circuit.ts";
+import { Circuit, type CircuitHost } from "../../postgresql/dataflow/circuit.ts";
 import type { RepartitionStep } from "../../postgresql/dataflow/steps.ts";
 import type { Work } from "../../postgresql/operators/operator.ts";
 import type { Change } from "../../postgresql/state/change-set.ts";
@@ -32,10 +33,16 @@ export class LocalCircuit {
   #resultBytes = 0;
   #accountedBytes = 0;
 
-  constructor(root: RepartitionStep, isAppendOnly: boolean, context: LocalQueryContext) {
+  constructor(
+    root: RepartitionStep,
+    isAppendOnly: boolean,
+    context: LocalQueryContext,
+    observers?: CircuitHost["observers"],
+  ) {
     this.#context = context;
     this.circuit = new Circuit({
       isWhole: true,
+      observers,
       isFinal: () => false,
       reportLate: () => {},
       // A flush can change all stored rows. With a growing buffer, all flushes together take linear time.

@@ -7,7 +7,7 @@ import { planSelect } from "../../ksqldb/plan/plan-select.ts";
 import type { Token } from "../../parser/lexer.ts";
 import { SqlError } from "../../parser/sql-error.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
-import { plannedRowCount } from "../../postgresql/binding/row-counts.ts";
+import { compileRowCount } from "../../postgresql/binding/row-counts.ts";
 import { buildQueryDataflow } from "../../postgresql/dataflow/build-dataflow.ts";
 import type { RepartitionStep } from "../../postgresql/dataflow/steps.ts";
 import { planStandardQuery, type StandardPlan } from "../../postgresql/plan-query.ts";
@@ -25,6 +25,8 @@ export interface PlannedStandardSelect extends StandardPlan {
   readonly root: RepartitionStep;
   /** The number of results after which the query ends. */
   readonly limit: number | undefined;
+  /** The results that a pull query skips. Neither this nor its limit is in `relation`, and both can be parameters. */
+  readonly offset: number;
 }
 
 export interface SelectContext {
@@ -81,18 +83,21 @@ export function planStandardSelect(
     kind === "pull" && isPostgresql(given)
       ? withSystemCatalog(given, catalogue, { properties, principal, changeSetting })
       : given;
-  const { limit, ...unlimited } = statement.query;
-  // Without an order any rows will do, so reading can stop early.
-  const takesAny =
-    kind === "pull" && unlimited.body.type !== "query" && unlimited.orderBy.length === 0 && !unlimited.offset;
-  const query = takesAny ? unlimited : statement.query;
+  const { limit, offset, ...unlimited } = statement.query;
+  const query = kind === "pull" ? unlimited : statement.query;
   const plan = planStandardQuery({ ...statement, query, queryText: text.slice(query.at.start) }, context, kind);
   const columns = [...plan.fields, ...(kind === "pull" ? plan.order : [])].map(({ column }) => column);
+  const [limitOf, offsetOf] = [compileRowCount(limit, context), compileRowCount(offset, context)];
   return {
     ...plan,
     statement,
     kind,
     root: buildQueryDataflow(plan, columns),
-    limit: kind === "pull" ? plannedRowCount(limit, context) : statement.changesMax,
+    get limit() {
+      return kind === "pull" ? limitOf() : statement.changesMax;
+    },
+    get offset() {
+      return (kind === "pull" && offsetOf()) || 0;
+    },
   };
 }

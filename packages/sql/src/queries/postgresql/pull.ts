@@ -2,35 +2,54 @@
 
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import type { ScanStep } from "../../postgresql/dataflow/steps.ts";
-import { scansBySource } from "../../postgresql/graph/source-feeder.ts";
-import { pickColumns, type Work } from "../../postgresql/operators/operator.ts";
+import type { Work } from "../../postgresql/operators/operator.ts";
 import type { Change } from "../../postgresql/state/change-set.ts";
 import { sortInSteps } from "../../postgresql/state/sort-in-steps.ts";
 import { orderedKeyOfColumns } from "../../postgresql/state/sort-keys.ts";
+import type { DataSource } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { LocalCircuit, type LocalQueryContext } from "./local-circuit.ts";
+import { FeedRunner, type StoreReader } from "./feed-runner.ts";
+import type { LocalQueryContext } from "./local-circuit.ts";
+import { planReads } from "./plan-reads.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
 
-/** Returns the rows that the scans of one source need, laid out as in `ReadStep`. */
-export type ScanReader = (scans: readonly [ScanStep, ...ScanStep[]]) => AsyncIterable<readonly Row[]>;
+export interface ScanReader {
+  /** Returns the rows that the scans of one source need, laid out as in `ReadStep`. */
+  (scans: readonly [ScanStep, ...ScanStep[]]): AsyncIterable<readonly Row[]>;
+  /** Returns undefined unless the source can be read by ranges. */
+  readonly storeOf?: (source: DataSource) => StoreReader | undefined;
+}
 
-export async function* runStandardPull(
+const batchLengthMax = 1000;
+
+export async function* runStandardPull(...query: Parameters<typeof pullBatches>): AsyncGenerator<Row, void, undefined> {
+  for await (const rows of pullBatches(...query)) yield* rows;
+}
+
+/** No batch is empty. */
+export async function* pullBatches(
   plan: PlannedStandardSelect,
   read: ScanReader,
   context: LocalQueryContext,
-): AsyncGenerator<Row, void, undefined> {
-  let left = plan.limit ?? Number.POSITIVE_INFINITY;
-  if (left === 0) return;
+): AsyncGenerator<Row[], void, undefined> {
+  const { offset, limit = Number.POSITIVE_INFINITY, fields } = plan;
+  let [position, rows] = [0, [] as Row[]];
+  if (limit === 0) return;
   const slice = new TimeSlice(context.clock, foregroundSliceMs);
-  for await (const changes of resultsOf(plan, read, context))
+  for await (const changes of resultsOf(plan, read, context)) {
+    if (context.signal.aborted) return;
     for (const { row, weight } of changes)
       for (let copy = 0; copy < weight; copy++) {
-        yield plan.order.length === 0 ? row : row.slice(0, plan.fields.length);
-        if (--left === 0) return;
-        if (!slice.isOverAfterStep()) continue;
-        await slice.pause();
+        if (++position > offset) rows.push(row.length === fields.length ? row : row.slice(0, fields.length));
+        if (position === offset + limit) return yield rows;
+        if (position % batchLengthMax > 0) continue;
+        if (rows.length > 0) yield rows.splice(0);
+        if (slice.isOver) await slice.pause();
         if (context.signal.aborted) return;
       }
+    if (rows.length > 0) yield rows;
+    rows = [];
+  }
 }
 
 async function* resultsOf(
@@ -38,34 +57,27 @@ async function* resultsOf(
   read: ScanReader,
   context: LocalQueryContext,
 ): AsyncGenerator<readonly Change[], void, undefined> {
-  const { root, isAppendOnly, fields, order } = plan;
-  const local = new LocalCircuit(root, isAppendOnly, context);
-  const early = (): Change[] => (isAppendOnly && order.length === 0 ? local.takeResults() : []);
-  // The right sides of joins come first, so that few rows are padded and retracted again.
-  for (const scans of [...scansBySource(local.circuit).values()].reverse())
-    for await (const rows of read(scans.map(({ step }) => step) as [ScanStep])) {
-      for (const row of rows)
-        for (const {
-          step: { columns },
-          emit,
-        } of scans)
-          emit(pickColumns(row, columns), 1);
-      local.account();
-      if (local.circuit.isFull) for await (const _ of local.flush()) yield early();
-      if (context.signal.aborted) return;
+  const storeOf = (source: DataSource): StoreReader | undefined => read.storeOf?.(source);
+  const reads = planReads(plan, (source) => storeOf(source)?.indexes);
+  const { isStreamed, hasState, order } = reads;
+  const runner = new FeedRunner(reads, storeOf, context);
+  const early = (): Change[] => (isStreamed ? runner.local.takeResults() : []);
+  for (const scans of reads.wholeScans)
+    for await (const rows of read(scans)) {
+      for await (const _ of runner.emit(scans, rows)) yield early();
       yield early();
     }
-  for await (const _ of local.flush()) yield early();
-  if (context.signal.aborted) return;
-  const indexes = order.map((each, index) => ({ ...each, index: fields.length + index }));
-  let results = local.takeResults();
-  function* sort(): Work {
-    results = yield* sortInSteps(results, ({ row, weight }) => ({
-      row,
-      weight,
-      key: orderedKeyOfColumns(row, indexes),
-    }));
+  const count = isStreamed && plan.limit !== undefined ? plan.limit + plan.offset : undefined;
+  for await (const isComplete of runner.run(reads.feed, undefined, count)) {
+    if (isComplete && hasState) for await (const _ of runner.flush()) yield early();
+    yield early();
   }
-  if (order.length > 0) for await (const _ of local.run(sort()));
-  if (!context.signal.aborted) yield results;
+  if (hasState) for await (const _ of runner.flush()) yield early();
+  if (context.signal.aborted) return;
+  let results = runner.local.takeResults();
+  function* sort(): Work {
+    results = yield* sortInSteps(results, ({ row, weight }) => ({ row, weight, key: orderedKeyOfColumns(row, order) }));
+  }
+  if (order.length > 0) for await (const _ of runner.local.run(sort()));
+  if (results.length > 0) yield results;
 }

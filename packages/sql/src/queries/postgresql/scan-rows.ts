@@ -4,10 +4,9 @@ import { printIdentifier, printTextLiteral } from "../../parser/names.ts";
 import { relationOfSource } from "../../planning/read-source.ts";
 import type { ReadStep } from "../../planning/steps.ts";
 import { allSteps, type ScanStep } from "../../postgresql/dataflow/steps.ts";
-import { ViewTaskMoved } from "../../postgresql/epochs/view-task.ts";
+import { ViewTaskMoved } from "../../postgresql/epochs/result-snapshot.ts";
 import type { DataSource } from "../../sources/source.ts";
 import { StatementError } from "../../statement-error.ts";
-import type { Row } from "../../values/sql-value.ts";
 import { formatSqlValue } from "../../values/value-text.ts";
 import { type EpochReadOptions, pinCommonEpoch } from "../epochs/common-epoch.ts";
 import { type ViewNeeds, ViewRead } from "../epochs/view-read.ts";
@@ -18,35 +17,53 @@ import { withEventLoopYields } from "../pull/time-slices.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
 import type { ScanReader } from "./pull.ts";
 
-/** A query starts again if the task of a view moves before its first row. */
+/** A query starts again if the task of a view moves before its first row. The last try asks no other server. */
 const triesMax = 3;
 
 /** Runs the query with a reader that has all its consistent views at one epoch. */
-export async function* withScanReader(
-  ...query: Parameters<typeof runAtOneEpoch>
-): AsyncGenerator<Row, void, undefined> {
-  for (let tries = 1, hasBegun = false; ; tries++)
+export async function* withScanReader<Item>(
+  plan: PlannedStandardSelect,
+  options: EpochReadOptions,
+  run: (read: ScanReader) => AsyncIterable<Item>,
+): AsyncGenerator<Item, void, undefined> {
+  for (let tries = 1, hasBegun = false; ; tries++) {
+    const views = openViews(plan, tries < triesMax ? options : { ...options, forwardQuery: undefined });
     try {
-      for await (const row of runAtOneEpoch(...query)) {
+      if (views.size > 0) await pinCommonEpoch([...views.values()], options);
+      for await (const item of run(createScanReader(views, options))) {
         hasBegun = true;
-        yield row;
+        yield item;
       }
       return;
     } catch (error) {
+      if (options.signal.aborted) return;
       if (hasBegun || tries === triesMax || !(error instanceof ViewTaskMoved)) throw error;
+    } finally {
+      for (const view of views.values()) view.close();
     }
+  }
 }
 
-async function* runAtOneEpoch(
-  plan: PlannedStandardSelect,
-  options: EpochReadOptions,
-  run: (read: ScanReader) => AsyncIterable<Row>,
-): AsyncGenerator<Row, void, undefined> {
+function openViews(plan: PlannedStandardSelect, options: EpochReadOptions): Map<DataSource, ViewRead> {
   const views = new Map<DataSource, ViewRead>();
-  for (const [source, scans] of scansOf(plan)) {
-    const view = source.view && options.epochs.views.get(source.topic);
-    if (view !== undefined) views.set(source, new ViewRead(view, needsOf(source, scans), options));
+  for (const [source, needs] of needsOfViews(plan)) {
+    const view = options.epochs.views.get(source.topic);
+    if (view !== undefined) views.set(source, new ViewRead(view, needs, options));
   }
+  return views;
+}
+
+const knownNeeds = new WeakMap<PlannedStandardSelect, readonly (readonly [DataSource, ViewNeeds])[]>();
+
+function needsOfViews(plan: PlannedStandardSelect): readonly (readonly [DataSource, ViewNeeds])[] {
+  const needs =
+    knownNeeds.get(plan) ??
+    [...scansOf(plan)].flatMap(([source, scans]) => (source.view ? [[source, needsOf(source, scans)] as const] : []));
+  knownNeeds.set(plan, needs);
+  return needs;
+}
+
+function createScanReader(views: ReadonlyMap<DataSource, ViewRead>, options: EpochReadOptions): ScanReader {
   const rowsOf: ScanReader = (scans) => {
     const [{ source }] = scans;
     // Such a view has each key once, so its rows need not be collected.
@@ -60,14 +77,7 @@ async function* runAtOneEpoch(
       readSourceRows(step, needsOf(source, scans), options);
     return withEventLoopYields(rows, options.kafka.cluster.world.clock);
   };
-  try {
-    if (views.size > 0) await pinCommonEpoch([...views.values()], options);
-    yield* run(rowsOf);
-  } catch (error) {
-    if (!options.signal.aborted) throw error;
-  } finally {
-    for (const view of views.values()) view.close();
-  }
+  return Object.assign(rowsOf, { storeOf: (source: DataSource) => views.get(source)?.store });
 }
 
 function scansOf({ root }: PlannedStandardSelect): Map<DataSource, ScanStep[]> {
@@ -80,7 +90,9 @@ function scansOf({ root }: PlannedStandardSelect): Map<DataSource, ScanStep[]> {
 function needsOf(source: DataSource, scans: readonly ScanStep[]): ViewNeeds {
   const { columns } = relationOfSource(source, source.name);
   return {
-    keys: scans.length === 1 ? lookupKeysOf(scans[0] as ScanStep) : undefined,
+    get keys() {
+      return scans.length === 1 ? lookupKeysOf(scans[0] as ScanStep) : undefined;
+    },
     needsPosition: scans.some((scan) =>
       scan.columns.some((index) => recordPositionColumns.has(columns[index]?.name ?? "")),
     ),
@@ -94,11 +106,11 @@ export function requireKeyLookups(plan: PlannedStandardSelect): void {
       throw new StatementError(plan, tableScanRefusal(source.name));
 }
 
-function lookupKeysOf({ source, restrictions }: ScanStep): readonly LookupKey[] | undefined {
+function lookupKeysOf({ source, restrictionOf }: ScanStep): readonly LookupKey[] | undefined {
   const keys = [...relationOfSource(source, source.name).columns.entries()].filter(([, { isKey }]) => isKey);
   return combineLookupKeys(
     keys.map(([index, { name, type }]) =>
-      restrictions.get(index)?.map((value) => {
+      restrictionOf(index)?.map((value) => {
         const text = formatSqlValue(value, type);
         const isBare = ["INT", "BIGINT", "DECIMAL", "BOOLEAN"].includes(type.kind);
         return {

@@ -25,17 +25,10 @@ export type QueryForwarder = (request: {
 export type RemoteKeyLookup = (source: DataSource, endpoint: string, key: LookupKey) => Promise<readonly Row[]>;
 
 /** Marks a forwarded request, so that it is not forwarded again. ksqlDB uses the same name. */
-const skipForwarding = "request.ksql.query.pull.skip.forwarding";
+export const skipForwarding = "request.ksql.query.pull.skip.forwarding";
 
 export function isForwardedRequest(properties: ReadonlyMap<string, string>): boolean {
   return properties.get(skipForwarding) === "true";
-}
-
-/** The step of a view that all forwarded requests of one query read. */
-const stepProperty = "request.samsa.view.step";
-
-export function forwardedStepOf(properties: ReadonlyMap<string, string>): number | undefined {
-  return properties.has(stepProperty) ? Number(properties.get(stepProperty)) : undefined;
 }
 
 /** Columns that a store does not have. */
@@ -44,7 +37,7 @@ export const recordPositionColumns: ReadonlySet<string> = new Set(["ROWPARTITION
 /** The server responds with this code if a retry may succeed. */
 const unavailableCode = 50_300;
 
-function errorOfResponse(endpoint: string, line: string): Error {
+export function errorOfResponse(endpoint: string, line: string): Error {
   const { error_code: code, message } = JSON.parse(line) as {
     readonly error_code?: unknown;
     readonly message?: unknown;
@@ -52,7 +45,7 @@ function errorOfResponse(endpoint: string, line: string): Error {
   return code === unavailableCode ? new TableRestoring(String(message)) : new Error(`${endpoint} responded: ${line}`);
 }
 
-export function createRemoteKeyLookup(send: QueryForwarder, signal: AbortSignal, step?: number): RemoteKeyLookup {
+export function createRemoteKeyLookup(send: QueryForwarder, signal: AbortSignal): RemoteKeyLookup {
   return async (source, endpoint, { condition }) => {
     const { columns } = relationOfSource(source, source.name);
     const selected = columns.filter(({ name }) => !recordPositionColumns.has(name));
@@ -67,7 +60,6 @@ export function createRemoteKeyLookup(send: QueryForwarder, signal: AbortSignal,
         [skipForwarding]: "true",
         [variableSubstitutionSetting]: "false",
         [dialectSetting]: dialect,
-        ...(step !== undefined && { [stepProperty]: String(step), "samsa.fresh": "off" }),
       },
     });
     const readers = new Map(selected.map(({ name, type }) => [name, jsonValueReader(type, name)]));

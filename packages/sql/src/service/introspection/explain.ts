@@ -1,4 +1,5 @@
 /** EXPLAIN of a running query, by its id or its view's name, or of a statement as if it were executed now. */
+
 import { Builder } from "@samsa/streams";
 import { applyStatement, createPlanContext, isCatalogueStatement } from "../../catalogue/apply-statement.ts";
 import { findQuery } from "../../catalogue/catalogue.ts";
@@ -11,6 +12,7 @@ import { printPlanSteps } from "../../ksqldb/plan/print-steps.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
 import type { PlanStep } from "../../planning/steps.ts";
 import { printDataflow } from "../../postgresql/dataflow/steps.ts";
+import { printReads } from "../../queries/postgresql/plan-reads.ts";
 import { chooseDialect, type PlannedStandardSelect } from "../../queries/postgresql/plan-select.ts";
 import { processorNameGenerator } from "../../records/graph-context.ts";
 import { autoOffsetResetSetting } from "../../settings/settings.ts";
@@ -87,7 +89,8 @@ function describeSelect(
   };
 }
 
-function describeStandardSelect({ statement, fields, sources, root }: PlannedStandardSelect): DescribedPlan {
+function describeStandardSelect(plan: PlannedStandardSelect): DescribedPlan {
+  const { statement, fields, sources, root, kind } = plan;
   return {
     statementText: `${printStatement(statement)};`,
     windowType: null,
@@ -95,7 +98,7 @@ function describeStandardSelect({ statement, fields, sources, root }: PlannedSta
     sources: sources.map(({ name }) => name),
     sinks: [],
     topology: "",
-    executionPlan: printDataflow(root),
+    executionPlan: kind === "pull" ? printReads(plan) : printDataflow(root),
   };
 }
 

@@ -12,8 +12,7 @@ export interface StatementWithoutEffect extends SyntaxNode {
 
 /** The first words of statements, and why these have no effect. */
 const reasons = Object.entries({
-  "CREATE UNIQUE INDEX": "uniqueness is not enforced",
-  "CREATE INDEX,ALTER INDEX,DROP INDEX": "a table has no indexes",
+  "ALTER INDEX": "an index can only be created and dropped",
   "CREATE EXTENSION": "there are no extensions",
   "CREATE SCHEMA": "public is the only schema",
   "CREATE SEQUENCE,ALTER SEQUENCE,DROP SEQUENCE": "a serial column continues after its highest value",
@@ -43,11 +42,15 @@ export function tryReadWithoutEffect(reader: TokenReader): StatementWithoutEffec
   refuseUnsupported(reader, unsupported);
   const [found, text] = reader.withText(() => {
     const match = reasons.find(({ phrase }) => takePhrase(reader, phrase));
-    // After a forgotten semicolon, the next statement must not be skipped too.
-    while (match && !isAtStatementEnd(reader) && !statementWords.has(reader.wordAhead(0))) reader.advance();
+    if (match) skipStatement(reader);
     return match;
   });
   if (found === undefined) return undefined;
   const notice = `${text.replaceAll(/\s+/g, " ")} has no effect: ${found.reason}.`;
   return { type: "without effect", text, notices: [notice], at: reader.since(start) };
+}
+
+/** After a forgotten semicolon, the next statement must not be skipped too. */
+export function skipStatement(reader: TokenReader): void {
+  while (!isAtStatementEnd(reader) && !statementWords.has(reader.wordAhead(0))) reader.advance();
 }

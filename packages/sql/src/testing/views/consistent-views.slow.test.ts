@@ -5,7 +5,7 @@ import { after, test } from "node:test";
 import { json } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { startTestNodeFixture } from "../../../tools/node-fixture.ts";
-import { ViewTaskMoved } from "../../postgresql/epochs/view-task.ts";
+import { ViewTaskMoved } from "../../postgresql/epochs/result-snapshot.ts";
 import { openSql } from "../../program/open-sql.ts";
 import { countTopicOffsets } from "../../queries/topic-records.ts";
 import { openSqlService } from "../../service/open-service.ts";

@@ -1,0 +1,119 @@
+/** CREATE INDEX and DROP INDEX. The task of a view builds and removes the entries by itself. */
+
+import { defaultSpelling } from "../parser/names.ts";
+import { isIndexable } from "../postgresql/binding/condition-bounds.ts";
+import {
+  columnsWithRole,
+  type DataSource,
+  type IndexColumn,
+  isGeneratedKey,
+  type ViewIndex,
+} from "../sources/source.ts";
+import { StatementError } from "../statement-error.ts";
+import type { CreateIndex, DropIndex } from "../statements/postgresql/indexes.ts";
+import { formatPostgresqlType } from "../values/postgresql-types.ts";
+import type { StatementOutcome } from "./apply-statement.ts";
+import { type Catalogue, findSource, withMapEntry } from "./catalogue.ts";
+
+/** Each has a copy of all rows. */
+const indexesMax = 32;
+/** As in PostgreSQL. */
+const indexColumnsMax = 32;
+
+export function createIndex(create: CreateIndex, catalogue: Catalogue, id: number): StatementOutcome {
+  const source = findSource(create.on, catalogue);
+  if (source.view === undefined) {
+    const reason = create.isUnique
+      ? "uniqueness is not enforced"
+      : "a table has no indexes. A materialized view of it can have them";
+    return withoutEffect(create, catalogue, reason);
+  }
+  const { indexes = [] } = source.view;
+  const columns = indexColumnsOf(create, source);
+  // Without a name, a second index of the same columns would only cost.
+  const same = indexes.find((index) => JSON.stringify(index.columns) === JSON.stringify(columns));
+  const name = create.name?.name ?? same?.name ?? unusedName([source, ...columns], catalogue);
+  if (viewOfIndex(name, catalogue) !== undefined) {
+    const message = `The index ${defaultSpelling(name)} already exists.`;
+    if (create.ifNotExists || create.name === undefined) return { catalogue, message };
+    throw new StatementError(create.name, message);
+  }
+  if (indexes.length >= indexesMax) throw new StatementError(create, `A view can have at most ${indexesMax} indexes.`);
+  const hasKey = columnsWithRole(source, "key").every((key) => columns.some((each) => each.name === key.name));
+  return {
+    catalogue: withIndexes(catalogue, source, [...indexes, { id, name, columns }]),
+    message: "Index created",
+    warnings: [
+      ...(create.isUnique && !hasKey ? ["UNIQUE is not enforced."] : []),
+      ...(create.isPartial ? ["WHERE has no effect: an index has all rows."] : []),
+    ],
+  };
+}
+
+/** It is no part of `createIndex`, because a view gets its default TASKS only when it is logged. */
+export function requireOneTask(create: CreateIndex, catalogue: Catalogue): void {
+  if (findSource(create.on, catalogue).view?.hasEpochs === false)
+    throw new StatementError(
+      create,
+      "A view that runs in stages cannot have an index. CREATE OR REPLACE it WITH (TASKS = 1).",
+    );
+}
+
+/** An unknown name is no error, because it can be that of a table's index. */
+export function dropIndex(drop: DropIndex, before: Catalogue): StatementOutcome {
+  let catalogue = before;
+  for (const { name } of drop.names) {
+    const source = viewOfIndex(name, catalogue);
+    if (source?.view?.indexes !== undefined)
+      catalogue = withIndexes(
+        catalogue,
+        source,
+        source.view.indexes.filter((index) => index.name !== name),
+      );
+  }
+  return catalogue === before
+    ? withoutEffect(drop, before, "no view has that index")
+    : { catalogue, message: "Index dropped" };
+}
+
+function indexColumnsOf(create: CreateIndex, source: DataSource): IndexColumn[] {
+  const refuse = (reason: string): never => {
+    throw new StatementError(create, reason);
+  };
+  if (!source.view?.isStored)
+    refuse(
+      "This view keeps its rows only in its topic, so it cannot have an index. CREATE OR REPLACE it WITH (STORED = true).",
+    );
+  const columns =
+    create.columns ??
+    refuse("An index takes only columns and the method btree. Make the expression a column of the view.");
+  if (columns.length > indexColumnsMax) refuse(`An index can have at most ${indexColumnsMax} columns.`);
+  return columns.map(({ name, isDescending, areNullsFirst }) => {
+    const column = source.columns.find((each) => each.name.toUpperCase() === name.name.toUpperCase());
+    if (column === undefined || isGeneratedKey(source, column.name))
+      throw new StatementError(name, `The view has no column ${defaultSpelling(name.name)}.`);
+    if (!isIndexable(column.type))
+      throw new StatementError(name, `An index cannot have a column of the type ${formatPostgresqlType(column.type)}.`);
+    return { name: column.name, isDescending, areNullsFirst };
+  });
+}
+
+function unusedName(parts: readonly { readonly name: string }[], catalogue: Catalogue): string {
+  const stem = `${parts.map(({ name }) => name.toUpperCase()).join("_")}_IDX`;
+  let name = stem;
+  for (let number = 1; viewOfIndex(name, catalogue) !== undefined; number++) name = stem + number;
+  return name;
+}
+
+function viewOfIndex(name: string, { sources }: Catalogue): DataSource | undefined {
+  return [...sources.values()].find(({ view }) => view?.indexes?.some((index) => index.name === name));
+}
+
+function withIndexes(catalogue: Catalogue, source: DataSource, indexes: readonly ViewIndex[]): Catalogue {
+  const changed = { ...source, ...(source.view && { view: { ...source.view, indexes } }) };
+  return { ...catalogue, sources: withMapEntry(catalogue.sources, source.name, changed) };
+}
+
+function withoutEffect({ text }: CreateIndex | DropIndex, catalogue: Catalogue, reason: string): StatementOutcome {
+  return { catalogue, message: "Skipped.", warnings: [`${text.replaceAll(/\s+/g, " ")} has no effect: ${reason}.`] };
+}

@@ -1,0 +1,169 @@
+/** Indexes on a node with two servers. The same SELECT over the tables, which are read whole, is the reference. */
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { json, nullable } from "@samsa/client";
+import { silentLogger } from "@samsa/env";
+import { createSimulation } from "@samsa/env/simulated";
+import { startTestNodeFixture } from "../../../tools/node-fixture.ts";
+import { OperatorStore } from "../../postgresql/state/operator-store.ts";
+import type { QueryForwarder } from "../../queries/pull/forward-query.ts";
+import { openSqlService } from "../../service/open-service.ts";
+import type { SqlService } from "../../service/sql-service.ts";
+import { randomRead } from "./random-reads.ts";
+
+const servers = new Map<string, SqlService>();
+after(() => Promise.all([...servers.values()].map((each) => each[Symbol.asyncDispose]())));
+const { brokers, kafka, directory } = await startTestNodeFixture();
+const sessionOf = (settings: object) => ({
+  properties: new Map(Object.entries({ "samsa.sql.dialect": "postgresql", ...settings })),
+  variables: new Map(),
+});
+let forwarded = 0;
+const forwardQuery: QueryForwarder = async function* ({ endpoint, body, signal }) {
+  const { sql, properties } = JSON.parse(body);
+  const result = await servers.get(endpoint)?.query(sql, sessionOf(properties), { signal });
+  assert(result?.type === "rows");
+  forwarded++;
+  for await (const { columns } of result.rows) yield JSON.stringify(columns);
+};
+async function open(name: string): Promise<SqlService> {
+  const endpoint = `${name}:1`;
+  const server = await openSqlService({
+    brokers,
+    stateDirectory: `${directory}/${name}`,
+    logger: silentLogger,
+    endpoint,
+    forwardQuery,
+  });
+  servers.set(endpoint, server);
+  return server;
+}
+const service = await open("first");
+const run = async (text: string) => JSON.stringify(await service.execute(text, sessionOf({})));
+const { random } = createSimulation({ seed: 1 }).world("reads");
+const producer = kafka.producer({ key: json(), value: nullable(json()) });
+
+async function select(text: string, on = service, fresh = "off"): Promise<string> {
+  const result = await on.query(text, sessionOf({ "samsa.fresh": fresh }), new AbortController());
+  assert(result.type === "rows");
+  const rows: string[] = [];
+  for await (const { columns } of result.rows) rows.push(columns.join());
+  return [...rows, result.problems?.summary ?? []].flat().join(" ");
+}
+
+function changeOrders(count: number): Promise<unknown> {
+  const orNull = (value: unknown): unknown => (random.integer(8) === 0 ? null : value);
+  const order = () => ({
+    customer: orNull(random.integer(12)),
+    day: orNull(`2026-01-0${1 + random.integer(5)}`),
+    price: orNull((random.integer(32) - 8) / 4),
+    name: orNull(["", "a", "ab", "abc", "b", "éa"][random.integer(6)]),
+    paid: orNull(random.integer(2) === 0),
+  });
+  return Promise.all(
+    Array.from({ length: count }, () => producer.send("orders", { key: random.integer(200), value: orNull(order()) })),
+  );
+}
+
+await run(`CREATE TABLE orders (id int PRIMARY KEY, customer int, day date, price numeric(6,2), name text, paid boolean);
+  CREATE TABLE customers (id bigint PRIMARY KEY, city int);
+  INSERT INTO customers VALUES ${Array.from({ length: 10 }, (_, id) => `(${id + 1}, ${id % 3})`)};
+  CREATE MATERIALIZED VIEW vo AS SELECT * FROM orders; CREATE MATERIALIZED VIEW vc AS SELECT * FROM customers;
+  CREATE INDEX newest ON vo (customer, day DESC);`);
+await changeOrders(300);
+const from = (text: string, orders: string, customers: string) =>
+  text.replaceAll("@o", orders).replaceAll("@c", customers);
+
+test("random reads have the same rows with and without indexes on either server, while the view changes", async () => {
+  await select("SELECT 1 FROM vo, vc LIMIT 1", service, "on");
+  const second = await open("second");
+  // A subquery with a limit hides the conditions and the order from the scan.
+  const unindexed = (view: string): string => `(SELECT * FROM ${view} ORDER BY id + 0 LIMIT 1000)`;
+  for (const columns of ["price", "name DESC", "paid, day NULLS FIRST", "day, id DESC"]) {
+    const changing = Promise.all([run(`CREATE INDEX ON vo (${columns})`), changeOrders(30)]);
+    for (let count = 0; count < 8; count++) {
+      const text = randomRead(random);
+      const [one, other] = [from(text, "vo", "vc"), from(text, unindexed("vo"), unindexed("vc"))];
+      await changeOrders(5);
+      assert.equal(
+        await select(
+          `((${one}) EXCEPT ALL (${other})) UNION ALL ((${other}) EXCEPT ALL (${one}))`,
+          count % 2 ? service : second,
+        ),
+        "",
+        one,
+      );
+    }
+    await changing;
+    await select("SELECT 1 FROM vo, vc LIMIT 1", service, "on");
+    for (let count = 0; count < 30; count++) {
+      const text = randomRead(random);
+      assert.equal(
+        await select(from(text, "vo", "vc"), count % 4 ? service : second),
+        await select(from(text, "orders", "customers")),
+        text,
+      );
+    }
+  }
+  assert(forwarded > 0);
+  await second[Symbol.asyncDispose]();
+  servers.delete("second:1");
+});
+
+test("a read takes the same entries at ten times the rows, and EXPLAIN names its index", async (t) => {
+  await run(`CREATE STREAM events (id int, customer int) WITH (KAFKA_TOPIC = 'events', FORMAT = 'JSON', PARTITIONS = 1);
+    CREATE MATERIALIZED VIEW ve WITH (STORED = true) AS SELECT * FROM events;
+    CREATE INDEX by_customer ON ve (customer, id DESC);`);
+  const reads = [
+    "SELECT * FROM ve WHERE customer = 3 ORDER BY id DESC LIMIT 20",
+    "SELECT * FROM ve WHERE (customer, id) < (3, 900) AND customer = 3 ORDER BY id LIMIT 20 OFFSET 20",
+    "SELECT * FROM ve WHERE id IN (5, 700) OR id BETWEEN 10 AND 20",
+    "SELECT * FROM ve LEFT JOIN vc ON vc.id = customer ORDER BY ve.id DESC LIMIT 20",
+    "SELECT * FROM vc, LATERAL (SELECT * FROM ve WHERE customer = vc.id ORDER BY id DESC LIMIT 3) e WHERE city = 1",
+    "SELECT (SELECT json_agg(e) FROM (SELECT * FROM ve WHERE customer = vc.id ORDER BY id LIMIT 3) e) FROM vc WHERE id = 2",
+  ];
+  const costs: number[][] = [];
+  for (const [first, end] of [
+    [0, 1200],
+    [1200, 12_000],
+  ] as const) {
+    await Promise.all(
+      Array.from({ length: end - first }, (_, at) =>
+        producer.send("events", { key: 0, value: { id: first + at, customer: at % 10 } }),
+      ),
+    );
+    assert.equal(await select("SELECT count(*) FROM ve, vc WHERE vc.id = 1", service, "on"), String(end));
+    await run("DROP INDEX IF EXISTS by_id; CREATE INDEX by_id ON ve (id);");
+    assert.equal(await select("SELECT count(*) FROM ve WHERE id >= 0"), String(end));
+    await t.waitFor(() => assert([...service.runningQueries.values()].every(({ view }) => view?.task)), {
+      timeout: 60_000,
+    });
+    const { mock } = t.mock.method(OperatorStore.prototype, "take");
+    costs.unshift([]);
+    for (const text of reads) {
+      mock.resetCalls();
+      assert.notEqual(await select(text), "");
+      costs[0]?.push(mock.calls.reduce((sum, { result }) => sum + (result?.entries.length ?? 0), 0));
+    }
+    mock.restore();
+  }
+  assert.deepEqual(costs[0], costs[1]);
+  assert(
+    costs.flat().every((entries) => entries > 0 && entries <= 40),
+    String(costs),
+  );
+  assert.match(await run(`EXPLAIN ${reads[0]}`), /USING INDEX by_customer \(customer\) IN ORDER/);
+});
+
+test("CREATE INDEX names the remedy for what it refuses, and has no effect on a table", async () => {
+  await run("CREATE MATERIALIZED VIEW passed AS SELECT * FROM events");
+  await assert.rejects(run("CREATE INDEX ON passed (id)"), /STORED = true/);
+  await assert.rejects(run("CREATE INDEX ON vo (lower(name))"), /Make the expression a column/);
+  await assert.rejects(run("CREATE INDEX ON vo (nope)"), /no column nope/);
+  await assert.rejects(run("CREATE INDEX newest ON vc (city)"), /already exists/);
+  assert.match(
+    await run('CREATE INDEX ON public.orders USING gin (lower("name") gin_trgm_ops) WHERE paid'),
+    /has no effect/,
+  );
+});

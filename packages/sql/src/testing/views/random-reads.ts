@@ -1,0 +1,45 @@
+/** Seeded SELECTs that indexes can serve. Each has a total order. `@o` and `@c` stand for orders and customers. */
+import type { Random } from "@samsa/env";
+
+export function randomRead(random: Random): string {
+  const pick = (...choices: string[]): string => choices[random.integer(choices.length)] as string;
+  const customer = (): string =>
+    pick(String(random.integer(12)), String(random.integer(12)), "3.5", "NULL", "9999999999");
+  const price = (): string => pick(String(random.integer(9) - 2), `${random.integer(7)}.255`, "1.5", "1e9");
+  const day = (): string =>
+    pick("DATE ", "", "TIMESTAMP ").replace(
+      /.*/,
+      (type) => `${type}'2026-01-0${1 + random.integer(5)}${type.length > 5 ? " 10:00" : ""}'`,
+    );
+  const operator = (): string => pick("=", "<", "<=", ">", ">=");
+  const condition = (): string =>
+    pick(
+      `o.customer = ${random.integer(12)}`,
+      `o.customer ${operator()} ${customer()}`,
+      `o.customer IN (${customer()}, ${customer()}, 2)`,
+      `o.customer = ANY(${pick("'{1,4,4}'", "ARRAY[2, NULL, 7]")})`,
+      `${price()} ${operator()} o.price`,
+      `o.price BETWEEN ${price()} AND ${price()}`,
+      `o.day ${operator()} ${day()}`,
+      `(o.customer, o.day) ${operator()} (${customer()}, ${day()})`,
+      `(o.price < 2 OR o.price = 2 AND o.id < ${random.integer(200)})`,
+      `o.id ${operator()} ${random.integer(200)}`,
+      `o.name ${pick("LIKE", "LIKE", operator())} '${pick("a%", "ab%", "a", "é_", "", "%b")}'`,
+      `o.${pick("customer", "price", "name")} IS ${pick("", "NOT ")}NULL`,
+      pick("o.paid", "NOT o.paid", "TRUE", "o.id % 7 = 0"),
+    );
+  const where = pick(condition(), `${condition()} AND ${condition()}`, `(${condition()} OR ${condition()})`);
+  const direction = (): string => pick("", " DESC", "", " DESC", " NULLS FIRST", " DESC NULLS LAST");
+  const order = `${pick("", `o.${pick("day", "price", "name")}${direction()}, `, `o.customer${direction()}, o.day${direction()}, `)}o.id${direction()}`;
+  const limit = pick("", "LIMIT 1", "LIMIT 5", "LIMIT 4 OFFSET 3");
+  const some = `c.id ${operator()} ${random.integer(12)}`;
+  return pick(
+    `SELECT o.* FROM @o o WHERE ${where} ORDER BY ${order} ${limit}`,
+    `SELECT o.id FROM @o o WHERE ${condition()} ORDER BY ${order} ${limit}`,
+    `SELECT o.id, c.city FROM @o o ${pick("", "LEFT", "RIGHT", "FULL")} JOIN @c c ON c.id = o.customer WHERE ${pick(where, some, `${where} AND c.city = 1`)} ORDER BY ${order}, c.id ${limit}`,
+    `SELECT c.id AS c, o.id FROM @c c LEFT JOIN LATERAL (SELECT * FROM @o o WHERE o.customer = c.id AND ${condition()} ORDER BY ${order} ${limit}) o ON TRUE WHERE ${some} ORDER BY 1, 2`,
+    `SELECT c.id, (SELECT count(*) FROM @o o WHERE o.customer ${pick("=", "=", "<")} c.id AND ${where}) FROM @c c ORDER BY c.id DESC ${limit}`,
+    `SELECT c.id FROM @c c WHERE ${some} AND c.id ${pick("", "NOT")} IN (SELECT o.customer FROM @o o WHERE ${where}) ORDER BY 1 ${limit}`,
+    `SELECT o.id, p.id AS p FROM (SELECT * FROM @o o ORDER BY ${order} LIMIT 3) o JOIN @o p ON p.customer IS NOT DISTINCT FROM o.customer AND p.day = o.day JOIN @c c ON c.city = p.id % 3 AND ${some} ORDER BY 1, 2`,
+  );
+}
