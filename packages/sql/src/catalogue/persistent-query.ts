@@ -20,6 +20,8 @@ export interface ViewReplacement {
   /** The view as it will be. */
   readonly target: DataSource;
   readonly allowsHistoryLoss: boolean;
+  /** Why it has failed when it was too late to cancel. */
+  readonly failure?: string | undefined;
 }
 
 export interface ViewLineage {

@@ -33,8 +33,11 @@ export function replaceView(
   const { name, kind, view } = findSource(node, before);
   if (view === undefined)
     throw new StatementError(node, `${name} is a ${kind.toLowerCase()}, not a materialized view.`, "wrong_object_type");
-  if (versionsOfView(name, before).current === undefined)
+  const { current, next } = versionsOfView(name, before);
+  if (current === undefined)
     throw new StatementError(node, `The query of ${name} was terminated. DROP the view and create it again.`);
+  if (statement.type === "create view" && next === undefined && hasSameStages(statement, current))
+    return { catalogue: before, message: `${name} has this definition already.` };
   const replacing = { options, contextOf, node, allowsHistoryLoss: allowsHistoryLoss(statement) };
   const affected = new Set([name]);
   for (const each of affected) for (const { into } of appendOnlyReadersOf(each, before)) affected.add(into);
@@ -55,6 +58,12 @@ export function replaceView(
     );
   }
   return { ...outcome, catalogue, warnings };
+}
+
+/** Stages cannot replace a view, but the statement that has created them can be repeated. */
+function hasSameStages(create: CreateView, current: PersistentQuery): boolean {
+  const tasks = declaredTasksOf(create) ?? 1;
+  return tasks > 1 && tasks === viewTasksOf(current.properties) && hasSameQuery(create, current);
 }
 
 function allowsHistoryLoss({ type, properties }: CreateView | RefreshView): boolean {

@@ -18,7 +18,7 @@ export interface ViewTransition {
   readonly view: string;
   /** The current version for `seal`, and otherwise the next one. */
   readonly queryId: string;
-  /** Why it is cancelled. */
+  /** The failure that cancels it. */
   readonly reason?: string | undefined;
 }
 
@@ -46,7 +46,7 @@ export function appendOnlyReadersOf(name: string, { queries }: Pick<Catalogue, "
 }
 
 /** Returns the same catalogue if the transition is done already, or is not possible now. */
-export function applyTransition({ action, view, queryId }: ViewTransition, catalogue: Catalogue): Catalogue {
+export function applyTransition({ action, view, queryId, reason }: ViewTransition, catalogue: Catalogue): Catalogue {
   const { current, next } = versionsOfView(view, catalogue);
   if (current === undefined || next?.replacement === undefined) return catalogue;
   if (queryId !== (action === "seal" ? current : next).id) return catalogue;
@@ -54,7 +54,9 @@ export function applyTransition({ action, view, queryId }: ViewTransition, catal
   const queries = new Map(catalogue.queries);
   switch (action) {
     case "cancel":
-      return replacement.stage === "building" ? withoutQueries([next], catalogue) : catalogue;
+      if (replacement.stage === "building") return withoutQueries([next], catalogue);
+      if (reason === undefined || replacement.failure !== undefined) return catalogue;
+      return { ...catalogue, queries: queries.set(next.id, { ...next, replacement: { ...replacement, failure: reason } }) };
     case "switch":
       if (replacement.stage !== "building" || appendOnlyReadersOf(view, catalogue).length > 0) return catalogue;
       queries.set(next.id, { ...next, replacement: { ...replacement, stage: "switching" } });

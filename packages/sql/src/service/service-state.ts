@@ -184,7 +184,7 @@ export class SqlServiceState {
       const { result, overloads } = functions.recordOverloads(() =>
         applyStatement(statement, before, this.applyOptions(properties)),
       );
-      checked = withoutNeedlessReplacement(statement, result, before);
+      checked = withoutNeedlessReplacement(statement, result, this);
       if (checked.catalogue === before) return undefined;
       this.#outdated.check(statement);
       if (this.#options.keepsStages) requireKeptStages(statement, checked);

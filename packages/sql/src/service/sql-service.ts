@@ -119,6 +119,7 @@ export class SqlService implements SqlEngine {
     { text, tokens, statements: given }: Written,
     session: Session,
     onChange?: StatementChangeListener,
+    signal?: AbortSignal,
   ): Promise<readonly Entity[]> {
     const entities: Entity[] = [];
     const state = await this.#state();
@@ -137,6 +138,7 @@ export class SqlService implements SqlEngine {
       shown: this.#shown,
       writing: { ...this.#parts, session },
       onChange,
+      signal,
     };
     withSqlErrors(text, () => validateStatements(statements, context));
     for (const statement of statements) entities.push(await executeStatement(statement, context));
@@ -165,7 +167,7 @@ export class SqlService implements SqlEngine {
     if (statement.type === "standard select") return PreparedSelect.create(statement, parameterTypes, context);
     return prepareCommand(statement, parameterTypes, {
       ...context,
-      execute: (onChange) => this.#execute({ text, statements: [statement] }, session, onChange),
+      execute: ({ onChange, signal }) => this.#execute({ text, statements: [statement] }, session, onChange, signal),
     });
   }
 

@@ -78,12 +78,14 @@ export class ViewReplacements implements ViewVersionLog {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const listener = (reason = "It was cancelled, or a later statement has dropped or replaced the view."): void => {
       const now = this.catalogue.queries.get(id);
-      if (now === undefined) reject(new Error(`The new version of ${into} was not published. ${reason}`));
+      if (now === undefined) reject(signal?.reason ?? new Error(`The new version of ${into} was not published. ${reason}`));
       else if (now.replacement === undefined) resolve();
+      else if (now.replacement.failure !== undefined)
+        reject(new Error(`The new version of ${into} has failed at the switch. The view stands still until that succeeds, or it is replaced again. ${now.replacement.failure}`));
       else if (this.#options.signal.aborted)
         reject(new Error(`This server is stopping. The service continues to replace ${into}.`));
     };
-    const cancel = (): void => void this.advance(query, "cancel", "The statement was cancelled.");
+    const cancel = (): void => void this.advance(query, "cancel");
     const timeOut = (): void =>
       reject(
         new KafkaError(
@@ -131,7 +133,7 @@ export class ViewReplacements implements ViewVersionLog {
             fingerprint,
           };
         });
-        if (written !== undefined && reason !== undefined) logger.warn(`${queryId} is cancelled. ${reason}`);
+        if (written !== undefined && reason !== undefined) logger.warn(`${queryId} has failed. ${reason}`);
         return;
       } catch (error) {
         if (tries === 0 && !signal.aborted)
@@ -145,12 +147,13 @@ export class ViewReplacements implements ViewVersionLog {
 export function withoutNeedlessReplacement(
   statement: CatalogueStatement,
   outcome: StatementOutcome,
-  before: Catalogue,
+  { catalogue: before, queries }: { readonly catalogue: Catalogue; readonly queries: ReadonlyMap<string, RunningQuery> },
 ): StatementOutcome {
   const query = outcome.catalogue.queries.get(outcome.queryId ?? "");
   if (statement.type !== "create view" || query?.replacement === undefined) return outcome;
   const { current, next: newest = current } = versionsOfView(query.into, before);
-  if (newest === undefined || newest.outdatedBecause !== undefined || !hasSameQuery(statement, newest)) return outcome;
+  if (newest === undefined || !hasSameQuery(statement, newest)) return outcome;
+  if (newest.outdatedBecause ?? newest.replacement?.failure ?? queries.get(newest.id)?.stopReason) return outcome;
   const shapeOf = (source: DataSource | undefined): unknown =>
     source && [
       source.view?.hasEpochs,

@@ -102,6 +102,10 @@ export function withRetirement(
 ): WholeTaskProcessor {
   const isRetiring = (): boolean => running.query.retirement !== undefined;
   let stage: "working" | "sealing" | "sealed" = isRetiring() ? "sealing" : "working";
+  const cancelIfStopped = (): void => {
+    if (running.query.replacement && running.stopReason) void log.advance(running.query, "cancel", running.stopReason);
+  };
+  cancelIfStopped();
   return {
     get hasWork() {
       return isRetiring() ? stage !== "sealed" : task.hasWork;
@@ -117,6 +121,7 @@ export function withRetirement(
       await task.prepareCommit();
     },
     committed() {
+      cancelIfStopped();
       task.committed();
       if (stage !== "sealing") return;
       stage = "sealed";

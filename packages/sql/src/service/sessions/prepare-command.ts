@@ -28,7 +28,7 @@ import { requireUsableSession } from "./session-state.ts";
 interface CommandContext extends WriteContext {
   /** What the statement was parsed from. */
   readonly text: string;
-  readonly execute: (onChange: StatementRunOptions["onChange"]) => Promise<readonly Entity[]>;
+  readonly execute: (options: StatementRunOptions) => Promise<readonly Entity[]>;
 }
 
 interface Command extends Partial<Omit<PreparedStatement, "run">> {
@@ -119,8 +119,9 @@ function commandOf(statement: Statement, context: CommandContext): Command {
   const table = isIntrospectionStatement(statement) ? entityTableOf(statement) : undefined;
   return {
     columns: table?.names.map(textColumn),
-    async execute({ onNotice, onChange }) {
-      const entities = await context.execute(onChange);
+    async execute(options) {
+      const { onNotice } = options;
+      const entities = await context.execute(options);
       for (const entity of entities) {
         if (entity["@type"] === "warning_entity") onNotice?.(entity.message);
         for (const { message } of entity.warnings) onNotice?.(message);
