@@ -182,7 +182,7 @@ function namedFields({ name, columns }: CreateView, plan: StandardPlan): ResultF
   return fields;
 }
 
-const isStoredProperty = ({ name }: WithClauseProperty): boolean => name.name.toUpperCase() === "STORED";
+export const isStoredProperty = ({ name }: WithClauseProperty): boolean => name.name.toUpperCase() === "STORED";
 
 function isDeclaredStored({ properties }: CreateView): boolean {
   const property = properties.find(isStoredProperty);

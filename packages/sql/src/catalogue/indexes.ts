@@ -109,7 +109,15 @@ function viewOfIndex(name: string, { sources }: Catalogue): DataSource | undefin
   return [...sources.values()].find(({ view }) => view?.indexes?.some((index) => index.name === name));
 }
 
-function withIndexes(catalogue: Catalogue, source: DataSource, indexes: readonly ViewIndex[]): Catalogue {
+/** For another version of the index's view. */
+export function canHaveIndex({ view, columns }: DataSource, index: ViewIndex): boolean {
+  return (
+    view?.isStored === true &&
+    index.columns.every(({ name }) => columns.some((each) => each.name === name && isIndexable(each.type)))
+  );
+}
+
+export function withIndexes(catalogue: Catalogue, source: DataSource, indexes: readonly ViewIndex[]): Catalogue {
   const changed = { ...source, ...(source.view && { view: { ...source.view, indexes } }) };
   return { ...catalogue, sources: withMapEntry(catalogue.sources, source.name, changed) };
 }

@@ -1,18 +1,25 @@
 /** CREATE OR REPLACE and REFRESH of a view add its next version as a second query; see `view-versions.ts`. */
 
-import { printLiteral, printTextLiteral } from "../parser/names.ts";
+import { defaultSpelling, printLiteral, printTextLiteral } from "../parser/names.ts";
 import type { SyntaxNode, WithClauseProperty } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
-import { viewTasksProperty } from "../settings/settings.ts";
+import { viewTasksOf, viewTasksProperty } from "../settings/settings.ts";
 import type { DataSource } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import type { CreateView, RefreshView } from "../statements/views.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, findSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
-import { createView } from "./create-view.ts";
+import { createView, isStoredProperty } from "./create-view.ts";
+import { canHaveIndex } from "./indexes.ts";
 import type { PersistentQuery, ViewLineage, ViewReplacement } from "./persistent-query.ts";
 import { requireNoCycle, requireSameKey } from "./replacement-checks.ts";
-import { historyLossProperty, isHistoryLossProperty, storedDefinitionOf, withoutReplacing } from "./view-definition.ts";
+import {
+  hasSameQuery,
+  historyLossProperty,
+  isHistoryLossProperty,
+  storedDefinitionOf,
+  withoutReplacing,
+} from "./view-definition.ts";
 import { declaredTasksOf, isTasksProperty, withDefaultTasks } from "./view-tasks.ts";
 import { appendOnlyReadersOf, versionsOfView } from "./view-versions.ts";
 
@@ -80,9 +87,7 @@ function allowsHistoryLoss({ type, properties }: CreateView | RefreshView): bool
 
 /** The difference between two versions has updates and deletions, whatever the queries are. */
 function withChangingRows(source: DataSource): DataSource {
-  return source.view?.isAppendOnly
-    ? { ...source, view: { ...source.view, isAppendOnly: false, isStored: true } }
-    : source;
+  return source.view?.isAppendOnly ? { ...source, view: { ...source.view, isAppendOnly: false } } : source;
 }
 
 /** It has the dialect and the settings of the newest version. */
@@ -138,6 +143,11 @@ function addVersion(
     replacement,
   });
   const warnings = [...(created.warnings ?? [])];
+  for (const index of old.view?.indexes ?? [])
+    if (!canHaveIndex(target, index))
+      warnings.push(
+        `The index ${defaultSpelling(index.name)} is dropped, because the new version ${target.view?.isStored ? "lacks its columns" : "needs STORED = true for it"}.`,
+      );
   if (!old.view?.hasEpochs)
     warnings.push(`${name} ran in stages. It now runs as one task, which release 0.9 cannot continue.`);
   return {
@@ -156,7 +166,7 @@ function withKeptProperties(create: CreateView, current: PersistentQuery, { topi
       "A replacement runs as one task. Remove TASKS, or DROP the view and create it again.",
     );
   const ofTopic = (view: CreateView): WithClauseProperty[] =>
-    withoutReplacing(view).properties.filter((each) => !isTasksProperty(each));
+    withoutReplacing(view).properties.filter((each) => !isTasksProperty(each) && !isStoredProperty(each));
   const kept = ofTopic(storedDefinitionOf(current)).map((property) => ({ ...property, at: create.name.at }));
   const values = new Map(kept.map(({ name, value }) => [name.name.toUpperCase(), printLiteral(value)]));
   values.set("KAFKA_TOPIC", printTextLiteral(topic));
@@ -171,6 +181,10 @@ function withKeptProperties(create: CreateView, current: PersistentQuery, { topi
   return {
     ...create,
     ifNotExists: false,
-    properties: [...kept, ...withDefaultTasks({ ...create, properties: [] }).properties],
+    properties: [
+      ...kept,
+      ...create.properties.filter(isStoredProperty),
+      ...withDefaultTasks({ ...create, properties: [] }).properties,
+    ],
   };
 }

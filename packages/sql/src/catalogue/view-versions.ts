@@ -10,7 +10,8 @@
 
 import type { DataSource } from "../sources/source.ts";
 import type { StatementOutcome } from "./apply-statement.ts";
-import { type Catalogue, withMapEntry } from "./catalogue.ts";
+import type { Catalogue } from "./catalogue.ts";
+import { canHaveIndex, withIndexes } from "./indexes.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
 
 export interface ViewTransition {
@@ -56,7 +57,10 @@ export function applyTransition({ action, view, queryId, reason }: ViewTransitio
     case "cancel":
       if (replacement.stage === "building") return withoutQueries([next], catalogue);
       if (reason === undefined || replacement.failure !== undefined) return catalogue;
-      return { ...catalogue, queries: queries.set(next.id, { ...next, replacement: { ...replacement, failure: reason } }) };
+      return {
+        ...catalogue,
+        queries: queries.set(next.id, { ...next, replacement: { ...replacement, failure: reason } }),
+      };
     case "switch":
       if (replacement.stage !== "building" || appendOnlyReadersOf(view, catalogue).length > 0) return catalogue;
       queries.set(next.id, { ...next, replacement: { ...replacement, stage: "switching" } });
@@ -67,7 +71,11 @@ export function applyTransition({ action, view, queryId, reason }: ViewTransitio
     case "complete":
       queries.delete(current.id);
       queries.set(next.id, { ...next, replacement: undefined });
-      return { ...catalogue, queries, sources: withMapEntry(catalogue.sources, view, replacement.target) };
+      return withIndexes(
+        { ...catalogue, queries },
+        replacement.target,
+        catalogue.sources.get(view)?.view?.indexes?.filter((index) => canHaveIndex(replacement.target, index)) ?? [],
+      );
   }
 }
 

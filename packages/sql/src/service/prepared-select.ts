@@ -10,6 +10,7 @@ import { conditionError } from "../parser/sql-state.ts";
 import { awaitFresh } from "../queries/epochs/fresh-reads.ts";
 import { type PlannedStandardSelect, planStandardSelect } from "../queries/postgresql/plan-select.ts";
 import { pullBatches } from "../queries/postgresql/pull.ts";
+import { awaitSwitches } from "../queries/postgresql/replaced-views.ts";
 import { withScanReader } from "../queries/postgresql/scan-rows.ts";
 import type { QueryForwarder } from "../queries/pull/forward-query.ts";
 import type { QueryMemory } from "../queries/query-memory.ts";
@@ -82,6 +83,8 @@ export class PreparedSelect implements PreparedStatement {
     context: PreparedSelectContext,
   ): Promise<PreparedSelect> {
     let plan = await createPlan(statement, new QueryParameters(given), context);
+    if (await awaitSwitches(plan.select, context.state, context.session.properties))
+      return PreparedSelect.create(statement, given, context);
     const { types } = plan.parameters;
     if (types.some((type, index) => type !== given[index]))
       plan = await createPlan(statement, new QueryParameters(types), context, plan);
@@ -134,7 +137,7 @@ export class PreparedSelect implements PreparedStatement {
           deadline: new Deadline(clock, waitTimeoutOf(properties), signal),
         });
       let count = 0;
-      for await (const rows of withScanReader(select, options, (read) => pullBatches(select, read, options))) {
+      for await (const rows of withScanReader(select, options, pullBatches)) {
         count += rows.length;
         yield rows;
       }

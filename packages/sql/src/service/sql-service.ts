@@ -13,6 +13,7 @@ import { SqlError } from "../parser/sql-error.ts";
 import { awaitFresh } from "../queries/epochs/fresh-reads.ts";
 import { fetchNewestRecords } from "../queries/newest-records.ts";
 import { chooseDialect, type PlannedStandardSelect } from "../queries/postgresql/plan-select.ts";
+import { awaitSwitches } from "../queries/postgresql/replaced-views.ts";
 import { printTopic } from "../queries/print-topic.ts";
 import { isForwardedRequest, type QueryForwarder } from "../queries/pull/forward-query.ts";
 import { type QueryMemory, withAccount } from "../queries/query-memory.ts";
@@ -198,6 +199,8 @@ export class SqlService implements SqlEngine {
       const select = withSqlErrors(text, () => chooseDialect(statement, context));
       if (user !== undefined && "root" in select)
         await requirePermissions(user, { reads: select.sources.map(({ topic }) => topic) });
+      if ("root" in select && (await awaitSwitches(select, this.#parts.state, session.properties, signal)))
+        return this.runQuery({ text, statements, ...(tokens && { tokens }) }, session, signal);
       return withSqlErrors(text, () => this.#select(select, { state, session, signal, text }));
     }
     const topics = statement?.type === "print topic" ? await this.#parts.kafka.admin().topics.list() : [];

@@ -84,11 +84,7 @@ export function startStandardSelect(
   }));
   const rows =
     kind === "pull"
-      ? pullResults(
-          withScanReader(plan, options, (read) => runStandardPull(plan, read, options)),
-          plan.sources,
-          options,
-        )
+      ? pullResults(withScanReader(plan, options, runStandardPull), plan.sources, options)
       : runStandardPush(plan, { ...options, from: autoOffsetResetSetting(options.properties) }, shared);
   const isTyped = dialectOf(options.properties) === "postgresql";
   return {

@@ -31,7 +31,7 @@ interface ViewReplacementsOptions {
 
 const retryMs = { min: 100, max: 5000 };
 /** How long a replaced version stays open for the SELECTs that have begun with it. */
-const drainMs = { poll: 100, max: 600_000 };
+const drainMs = { poll: 1000, max: 600_000 };
 /** The settings that a view keeps from its session. */
 const viewSettings = ["commit.interval.ms", "samsa.types.header", "samsa.late.rows.keep"];
 
@@ -78,10 +78,15 @@ export class ViewReplacements implements ViewVersionLog {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const listener = (reason = "It was cancelled, or a later statement has dropped or replaced the view."): void => {
       const now = this.catalogue.queries.get(id);
-      if (now === undefined) reject(signal?.reason ?? new Error(`The new version of ${into} was not published. ${reason}`));
+      if (now === undefined)
+        reject(signal?.reason ?? new Error(`The new version of ${into} was not published. ${reason}`));
       else if (now.replacement === undefined) resolve();
       else if (now.replacement.failure !== undefined)
-        reject(new Error(`The new version of ${into} has failed at the switch. The view stands still until that succeeds, or it is replaced again. ${now.replacement.failure}`));
+        reject(
+          new Error(
+            `The new version of ${into} has failed at the switch. The view stands still until that succeeds, or it is replaced again. ${now.replacement.failure}`,
+          ),
+        );
       else if (this.#options.signal.aborted)
         reject(new Error(`This server is stopping. The service continues to replace ${into}.`));
     };
@@ -113,7 +118,9 @@ export class ViewReplacements implements ViewVersionLog {
     const { signal } = this.#options;
     const deadline = new Deadline(this.#clock, drainMs.max, signal);
     replaced.abort();
-    while (view?.reads.size && !deadline.hasEnded) await sleep(this.#clock, drainMs.poll, { signal });
+    // Another server can be between two requests of one SELECT.
+    do await sleep(this.#clock, drainMs.poll, { signal });
+    while (view?.reads.size && !deadline.hasEnded);
   }
 
   async #write(transition: ViewTransition): Promise<void> {
@@ -147,7 +154,10 @@ export class ViewReplacements implements ViewVersionLog {
 export function withoutNeedlessReplacement(
   statement: CatalogueStatement,
   outcome: StatementOutcome,
-  { catalogue: before, queries }: { readonly catalogue: Catalogue; readonly queries: ReadonlyMap<string, RunningQuery> },
+  {
+    catalogue: before,
+    queries,
+  }: { readonly catalogue: Catalogue; readonly queries: ReadonlyMap<string, RunningQuery> },
 ): StatementOutcome {
   const query = outcome.catalogue.queries.get(outcome.queryId ?? "");
   if (statement.type !== "create view" || query?.replacement === undefined) return outcome;

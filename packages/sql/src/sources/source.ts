@@ -108,3 +108,8 @@ export interface IndexColumn {
   readonly isDescending: boolean;
   readonly areNullsFirst: boolean;
 }
+
+/** The topic of such a view has each key once, so its records need not be collected. */
+export function isLogOfRows({ view }: DataSource): boolean {
+  return view?.isAppendOnly === true && !view.isStored;
+}

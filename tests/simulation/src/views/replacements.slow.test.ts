@@ -32,7 +32,7 @@ function scenario(title: string, play: (scene: Scene) => Promise<void>): void {
 }
 
 async function internalTopics(node: StreamsNode): Promise<string[]> {
-  await node.sleep(2000);
+  await node.sleep(3000);
   return (await node.kafka.admin().topics.list())
     .flatMap(({ name }) => /VIEW_.*(state|progress)/.exec(name)?.[1] ?? [])
     .sort();
@@ -128,3 +128,62 @@ scenario(
     assert.deepEqual([await rows("v"), await internalTopics(node)], ["[4]", ["progress", "state"]]);
   },
 );
+
+scenario(
+  "reads on each server see the old or the new columns while these change under writes",
+  async ({ node, servers, run }) => {
+    await servers.start("two");
+    await run(view("v WITH (TASKS = 2) AS SELECT id, 'old' AS x FROM t"));
+    await node.sleep(1000);
+    const seen = new Set<string>();
+    let isOver = false;
+    const repeat = async (work: () => Promise<unknown>): Promise<void> => {
+      while (!isOver) await work().then(() => node.sleep(50));
+    };
+    const read = (host: string, fresh: "on" | "off") =>
+      repeat(async () => seen.add(String(await servers.select(host, "SELECT * FROM v WHERE id = 1", fresh))));
+    const load = Promise.all([
+      read("one", "on"),
+      read("two", "on"),
+      read("two", "off"),
+      repeat(() => run("UPDATE t SET a = a + 1 WHERE id = 2")),
+    ]);
+    for (const columns of ["id, 'x' AS x", "'y' AS y, id, 'x' AS x", "id, 7 AS y"])
+      await run(view(`v AS SELECT ${columns} FROM t`));
+    await node.sleep(300);
+    isOver = true;
+    await load;
+    assert.deepEqual([...seen], ['[1,"old"]', '[1,"x"]', '["y",1,"x"]', "[1,7]"]);
+  },
+);
+
+scenario(
+  "a SELECT that has begun ends with the old version, and indexes stay with their columns",
+  async ({ node, servers, run, rows }) => {
+    await run(view("v AS SELECT g, count(*) AS n, 0 AS b FROM t, generate_series(1, 2500) g GROUP BY g"));
+    await run("CREATE INDEX by_n ON v (n); CREATE INDEX by_b ON v (b)");
+    const scan = (await servers.on("one").prepare("SELECT b FROM v", session())).run([], new AbortController());
+    let count = (await scan.next()).value.length;
+    assert.match(
+      await run(view("v AS SELECT -g AS n, g FROM t, generate_series(1, 9) g GROUP BY g")),
+      /index by_b is dropped/,
+    );
+    await node.sleep(3000);
+    for await (const { length } of scan) count += length;
+    assert.equal(count, 2500);
+    assert.match(await run("EXPLAIN SELECT * FROM v WHERE n = -2"), /by_n/);
+    assert.equal(await rows("v WHERE n = -2"), "[-2,2]");
+  },
+);
+
+scenario("a view follows the clock once its input is replaced by one with now()", async ({ node, run, rows }) => {
+  await run("CREATE TABLE e (id int PRIMARY KEY, at timestamptz)");
+  await run(`INSERT INTO e VALUES (1, to_timestamp(${node.nowMs / 1000 + 6}))`);
+  await run(view("v AS SELECT id FROM e") + view("w AS SELECT count(*) FROM v"));
+  await run(view("v AS SELECT id FROM e WHERE at > now()"));
+  assert.equal(await rows("w"), "[1]");
+  await node.sleep(7000);
+  assert.equal(await rows("w"), "[0]");
+  await run(view("v AS SELECT id FROM e"));
+  assert.equal(await rows("w, v"), "[1,1]");
+});

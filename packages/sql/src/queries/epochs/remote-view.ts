@@ -20,6 +20,7 @@ import type { Row } from "../../values/sql-value.ts";
 import { errorOfResponse, type QueryForwarder, skipForwarding } from "../pull/forward-query.ts";
 import { restoreErrorOf } from "../pull/restoring-table.ts";
 import type { SourceRowsOptions } from "../pull/source-rows.ts";
+import type { ServiceEpochs } from "./service-epochs.ts";
 import type { TrackedView } from "./tracked-view.ts";
 
 /** Unlike a local read, it ends after `count` entries. */
@@ -123,14 +124,15 @@ export async function* serveRanges(
   {
     properties,
     queries,
+    epochs,
     memory,
     kafka,
     signal,
-  }: SourceRowsOptions & { readonly properties: ReadonlyMap<string, string> },
+  }: SourceRowsOptions & { readonly properties: ReadonlyMap<string, string>; readonly epochs: ServiceEpochs },
 ): AsyncGenerator<{ readonly columns: Row }> {
   const request = decodeRequest(properties.get(requestProperty) ?? "");
   const { clock } = kafka.cluster.world;
-  const running = queries.get(request.queryId);
+  const running = queries.get(request.queryId) ?? [...epochs.queries].find(({ query }) => query.id === request.queryId);
   if (running?.view === undefined || running.target.topic !== source?.topic)
     throw new Error("This server does not have that version of the view.");
   const { task } = running.view;
@@ -145,6 +147,7 @@ export async function* serveRanges(
   const encode = (list: Row) => ({ columns: [toBufferView(encodeRowBytes(list)).toString("base64")] });
   const slice = new TimeSlice(clock, foregroundSliceMs);
   let left = request.count ?? Number.POSITIVE_INFINITY;
+  running.view.reads.add(snapshot);
   try {
     yield encode(snapshot.readyIndexes);
     for (const entries of snapshot.read(request)) {
@@ -155,6 +158,7 @@ export async function* serveRanges(
       signal.throwIfAborted();
     }
   } finally {
+    running.view.reads.delete(snapshot);
     snapshot.close();
   }
 }

@@ -100,8 +100,8 @@ export function withRetirement(
   running: RunningQuery,
   log: ViewVersionLog,
 ): WholeTaskProcessor {
-  const isRetiring = (): boolean => running.query.retirement !== undefined;
-  let stage: "working" | "sealing" | "sealed" = isRetiring() ? "sealing" : "working";
+  let stage: "working" | "sealing" | "sealed" = running.query.retirement ? "sealing" : "working";
+  const isRetiring = (): boolean => stage !== "working" || running.duty !== "writing";
   const cancelIfStopped = (): void => {
     if (running.query.replacement && running.stopReason) void log.advance(running.query, "cancel", running.stopReason);
   };

@@ -103,7 +103,6 @@ export class TrackedView implements CutSource {
   /** Called when its query has changed in the catalogue. */
   follow(): void {
     if (this.running.query.replacement === undefined) this.#epochs.views.set(this.topic, this);
-    this.task?.notify();
     this.#epochs.notify();
   }
 

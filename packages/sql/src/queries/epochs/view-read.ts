@@ -3,6 +3,7 @@
 import { coversEnds, type ViewProgress } from "@samsa/client/internals";
 import type { ResultSnapshot } from "../../postgresql/epochs/result-snapshot.ts";
 import { currentResult } from "../../postgresql/operators/result-rows.ts";
+import { isLogOfRows } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
 import type { StoreReader } from "../postgresql/feed-runner.ts";
 import { flatMapInBatches, type RowBatches } from "../pull/execute-step.ts";
@@ -66,7 +67,7 @@ export class ViewRead {
     const { kafka, queries, signal, isForwarded } = this.#options;
     const { target } = this.view.running;
     const step = this.#step;
-    if (step === undefined || this.#snapshot !== undefined || !target.view?.isStored) return undefined;
+    if (step === undefined || this.#snapshot !== undefined || isLogOfRows(target)) return undefined;
     if (this.#records === undefined && this.#stored !== undefined && this.view.task === undefined) {
       const restoring = (await this.#forward(step)) ?? restoreErrorOf(target, queries);
       if (this.store !== undefined) return undefined;
@@ -89,9 +90,8 @@ export class ViewRead {
     const { target } = this.view.running;
     if (this.#step !== undefined) {
       this.#records ??= new StepRecords(kafka, target.topic);
-      // A view without a store has each key once, so its records need not be collected.
-      const records = target.view?.isStored
-        ? flatMapInBatches(this.#latest?.take() ?? [], (packed) => [unpackRecord(packed)])
+      const records = this.#latest
+        ? flatMapInBatches(this.#latest.take(), (packed) => [unpackRecord(packed)])
         : recordsBefore(this.#step.ends, this.#records.upTo(this.#step.ends, signal));
       yield* decodeRecordsToRows({ type: "read", source: { ...target, kind: "STREAM" } }, records, this.#options);
     }

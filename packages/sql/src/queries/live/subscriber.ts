@@ -189,7 +189,7 @@ class Subscriber<Item extends SqlValue> implements FeedSubscriber {
       [step] = steps;
     };
     const options = { ...this.#options, memory, onPinned, clock: this.#options.kafka.cluster.world.clock };
-    for await (const result of withScanReader(select, options, (read) => runStandardPull(select, read, options))) {
+    for await (const result of withScanReader(select, options, runStandardPull)) {
       const row = this.#windowRowOf(keyOfColumns(result, this.#plan.key), result);
       memory.add(bytesOf(row.key, row));
       rows.push(row);

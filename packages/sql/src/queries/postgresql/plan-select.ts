@@ -13,10 +13,12 @@ import type { RepartitionStep } from "../../postgresql/dataflow/steps.ts";
 import { planStandardQuery, type StandardPlan } from "../../postgresql/plan-query.ts";
 import { isStandardDialect } from "../../settings/settings.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
+import type { DataSource } from "../../sources/source.ts";
 import { StatementError } from "../../statement-error.ts";
 import { readAsStandardSelect, type StandardSelect } from "../../statements/views.ts";
 import { withSystemCatalog } from "../../system-catalog/system-catalog.ts";
 import type { SystemSession } from "../../system-catalog/system-functions.ts";
+import { isSameType } from "../../values/sql-type.ts";
 
 export interface PlannedStandardSelect extends StandardPlan {
   readonly statement: StandardSelect;
@@ -27,6 +29,8 @@ export interface PlannedStandardSelect extends StandardPlan {
   readonly limit: number | undefined;
   /** The results that a pull query skips. Neither this nor its limit is in `relation`, and both can be parameters. */
   readonly offset: number;
+  /** Plans the same result columns over other versions of its sources. Throws StatementError if these lack one. */
+  readonly replan: (versionOf: (source: DataSource) => DataSource) => PlannedStandardSelect;
 }
 
 export interface SelectContext {
@@ -76,8 +80,10 @@ function cameFurther(standard: StatementError, ksql: StatementError): boolean {
 
 export function planStandardSelect(
   statement: StandardSelect,
-  { text, plan: given, catalogue, properties, principal, changeSetting }: SelectContext,
+  selectContext: SelectContext,
+  described?: StandardPlan["fields"],
 ): PlannedStandardSelect {
+  const { text, plan: given, catalogue, properties, principal, changeSetting } = selectContext;
   const kind = statement.emit === undefined ? "pull" : "push";
   const context =
     kind === "pull" && isPostgresql(given)
@@ -85,7 +91,8 @@ export function planStandardSelect(
       : given;
   const { limit, offset, ...unlimited } = statement.query;
   const query = kind === "pull" ? unlimited : statement.query;
-  const plan = planStandardQuery({ ...statement, query, queryText: text.slice(query.at.start) }, context, kind);
+  const whole = planStandardQuery({ ...statement, query, queryText: text.slice(query.at.start) }, context, kind);
+  const plan = described === undefined ? whole : withDescribedFields(whole, described);
   const columns = [...plan.fields, ...(kind === "pull" ? plan.order : [])].map(({ column }) => column);
   const [limitOf, offsetOf] = [compileRowCount(limit, context), compileRowCount(offset, context)];
   return {
@@ -93,6 +100,12 @@ export function planStandardSelect(
     statement,
     kind,
     root: buildQueryDataflow(plan, columns),
+    replan: (versionOf) =>
+      planStandardSelect(
+        statement,
+        { ...selectContext, plan: { ...given, source: (name) => versionOf(given.source(name)) } },
+        plan.fields,
+      ),
     get limit() {
       return kind === "pull" ? limitOf() : statement.changesMax;
     },
@@ -100,4 +113,16 @@ export function planStandardSelect(
       return (kind === "pull" && offsetOf()) || 0;
     },
   };
+}
+
+/** Leaves out the columns that `*` has gained. */
+function withDescribedFields(plan: StandardPlan, described: StandardPlan["fields"]): StandardPlan {
+  const fields = described.map((field) => {
+    const isNamesake = ({ written }: typeof field): boolean => written === field.written;
+    const [before, now] = [described.filter(isNamesake), plan.fields.filter(isNamesake)];
+    const found = now[before.indexOf(field)];
+    if (found !== undefined && now.length === before.length && isSameType(found.type, field.type)) return found;
+    throw new StatementError(plan, `The column ${field.written} has changed.`);
+  });
+  return { ...plan, fields };
 }

@@ -6,6 +6,7 @@ import type { ReadStep } from "../../planning/steps.ts";
 import { allSteps, type ScanStep } from "../../postgresql/dataflow/steps.ts";
 import { ViewTaskMoved } from "../../postgresql/epochs/result-snapshot.ts";
 import type { DataSource } from "../../sources/source.ts";
+import { isLogOfRows } from "../../sources/source.ts";
 import { StatementError } from "../../statement-error.ts";
 import { formatSqlValue } from "../../values/value-text.ts";
 import { type EpochReadOptions, pinCommonEpoch } from "../epochs/common-epoch.ts";
@@ -16,21 +17,23 @@ import { readSourceRows } from "../pull/source-rows.ts";
 import { withEventLoopYields } from "../pull/time-slices.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
 import type { ScanReader } from "./pull.ts";
+import { withCurrentVersions } from "./replaced-views.ts";
 
 /** A query starts again if the task of a view moves before its first row. The last try asks no other server. */
 const triesMax = 3;
 
 /** Runs the query with a reader that has all its consistent views at one epoch. */
-export async function* withScanReader<Item>(
-  plan: PlannedStandardSelect,
-  options: EpochReadOptions,
-  run: (read: ScanReader) => AsyncIterable<Item>,
+export async function* withScanReader<Item, Options extends EpochReadOptions>(
+  given: PlannedStandardSelect,
+  options: Options,
+  run: (plan: PlannedStandardSelect, read: ScanReader, options: Options) => AsyncIterable<Item>,
 ): AsyncGenerator<Item, void, undefined> {
   for (let tries = 1, hasBegun = false; ; tries++) {
+    const plan = withCurrentVersions(given, options.epochs);
     const views = openViews(plan, tries < triesMax ? options : { ...options, forwardQuery: undefined });
     try {
       if (views.size > 0) await pinCommonEpoch([...views.values()], options);
-      for await (const item of run(createScanReader(views, options))) {
+      for await (const item of run(plan, createScanReader(views, options), options)) {
         hasBegun = true;
         yield item;
       }
@@ -66,10 +69,9 @@ function needsOfViews(plan: PlannedStandardSelect): readonly (readonly [DataSour
 function createScanReader(views: ReadonlyMap<DataSource, ViewRead>, options: EpochReadOptions): ScanReader {
   const rowsOf: ScanReader = (scans) => {
     const [{ source }] = scans;
-    // Such a view has each key once, so its rows need not be collected.
     const step: ReadStep = {
       type: "read",
-      source: source.view?.isStored === false ? { ...source, kind: "STREAM" } : source,
+      source: isLogOfRows(source) ? { ...source, kind: "STREAM" } : source,
     };
     const rows =
       views.get(source)?.rows() ??

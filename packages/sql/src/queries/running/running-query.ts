@@ -74,6 +74,8 @@ const startTimeoutMs = 10_000;
 
 /** A retiring view that is not sealed after this time leaves its group, which also lets the next version write. */
 const sealWaitMs = 5000;
+/** It first works on for the SELECTs that only it can answer. Later ones wait for the switch. */
+const retirementGraceMs = 500;
 
 export class RunningQuery {
   #query: PersistentQuery;
@@ -90,6 +92,8 @@ export class RunningQuery {
   readonly completeness: QueryCompleteness;
   /** True if the query is not new, so that its group should have offsets. */
   expectsOffsets = false;
+  /** How far this server has followed `query.retirement`. */
+  duty: "writing" | "serving" | "left" = "writing";
   readonly #environment: QueryEnvironment;
   readonly #versions: ViewVersionLog;
   readonly #problemFile: ProblemFile;
@@ -97,7 +101,6 @@ export class RunningQuery {
   #sampling: Timer | undefined;
   #application: Application | undefined;
   #failure: QueryFailure | undefined;
-  #hasLeft = false;
   #restarts = 0;
   #startedMs = 0;
   #restart: Timer | undefined;
@@ -209,10 +212,14 @@ export class RunningQuery {
   }
 
   async #retire(): Promise<void> {
+    if (this.#application !== undefined)
+      await sleep(this.#environment.world.clock, retirementGraceMs, { signal: this.#closing.signal });
+    this.duty = "serving";
+    this.view?.task?.notify();
     if (this.view !== undefined && !this.#query.isPaused && this.#failure === undefined)
       await sleep(this.#environment.world.clock, sealWaitMs, { signal: this.#closing.signal });
     if (this.#isClosed || this.#query.retirement === "sealed") return;
-    this.#hasLeft = true;
+    this.duty = "left";
     this.#work = this.#work.then(() => {
       const application = this.#application;
       this.#application = undefined;
@@ -359,7 +366,7 @@ export class RunningQuery {
   }
 
   async #start(): Promise<void> {
-    if (this.#isClosed || this.#hasLeft) return;
+    if (this.#isClosed || this.duty === "left") return;
     const { logger, world } = this.#environment;
     try {
       await this.#requirePermissions();

@@ -201,6 +201,6 @@ async function* rowsFor(
     const others = sources.filter((source) => source !== target);
     await awaitOwnWrites(others, context, options);
     if (isFreshRead(session.properties)) await awaitFresh(others, reading);
-    yield* withScanReader(select, options, (read) => runStandardPull(select, read, options));
+    yield* withScanReader(select, options, runStandardPull);
   }
 }
