@@ -196,8 +196,11 @@ function changedRowReader(
 ): ChangedRowReader {
   const isRead = (_: unknown, index: number): boolean => watched?.includes(index) !== false;
   const unread = [...keys, ...columns.filter((column, index) => !isRead(column, index))].map(({ name }) => name);
-  // The connector replaces a table's rows after a rename, but a stream keeps them.
-  const former = isStream ? [] : (formerColumns?.keys() ?? []);
+  // Our connectors, which write the header, read a table again after a rename, or report that they do not.
+  const isReadAgain = !isStream && types?.value !== undefined;
+  const former = isReadAgain ? [...(formerColumns?.keys() ?? [])] : [];
+  // Only the order of the records shows whether such a column is gone, which the view's watch finds out.
+  if (isReadAgain && isPostgresql && watched !== undefined) former.push(...columns.map(({ name }) => name));
   const ignored = [operationColumnName, ...unread, ...former].map((name) => name.toUpperCase());
   const failures = new Map<string, string>();
   const guard = guardOf(types, notes, (index, loss) => failures.set(columns[index]?.name ?? "", loss));

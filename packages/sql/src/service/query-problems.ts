@@ -71,7 +71,7 @@ export function findViewDoubts(sources: readonly DataSource[], state: Introspect
   // The loop also visits the names that it adds. The user's catalogue can lack some of these queries.
   for (const name of names)
     for (const { query, watch } of state.queries.values()) {
-      if (query?.into !== name) continue;
+      if (query?.into !== name || query.replacement?.stage === "building") continue;
       for (const read of query.reads) names.add(read);
       for (const { code, details } of watch?.status.problems ?? []) {
         const subject = state.catalogue.sources.has(name) ? `The view ${defaultSpelling(name)}` : "An input";

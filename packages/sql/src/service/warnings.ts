@@ -5,7 +5,7 @@ import { createPlanContext } from "../catalogue/apply-statement.ts";
 import { type Catalogue, queriesUsingSource } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { fetchNewestRecords } from "../queries/newest-records.ts";
-import { expiredStartNotice, expiredTopicsOf, fetchSourceRanges } from "../queries/status/expired-starts.ts";
+import { expiredStartNotices } from "../queries/status/expired-starts.ts";
 import type { DataSource } from "../sources/source.ts";
 import type { Statement } from "../statements/statement.ts";
 import type { CreateView } from "../statements/views.ts";
@@ -26,12 +26,8 @@ export async function findNewQueryWarnings(
   const query = catalogue.queries.get(queryId ?? "");
   const target = query && catalogue.sources.get(query.into);
   if (query === undefined || target === undefined || before.queries.has(query.id)) return [];
-  const [ranges, ofResults] = await Promise.all([
-    // The view reports a source that it cannot read.
-    "relation" in query.plan ? fetchSourceRanges(kafka, query.plan.sources, { timeoutMs: 5000 }).catch(() => []) : [],
-    findExpiringResultWarnings(kafka, query, createPlanContext(catalogue, functions, query.version), target),
-  ]);
-  return [...expiredTopicsOf(ranges).map(expiredStartNotice), ...ofResults];
+  const planning = createPlanContext(catalogue, functions, query.version);
+  return [...expiredStartNotices(query), ...(await findExpiringResultWarnings(kafka, query, planning, target))];
 }
 
 /** `before` is the catalogue before the statement. */

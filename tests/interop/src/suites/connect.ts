@@ -120,6 +120,16 @@ export const connectSuites: readonly Suite[] = [
     ],
   ),
   ...covering(
+    ["packages/sql/src/queries/status", "packages/sql/src/service/schemas"],
+    [
+      {
+        name: "view-migrations",
+        needs: ["postgres-server"],
+        short: { only: /a wider type|after a rename|earlier type/ },
+      },
+    ],
+  ),
+  ...covering(
     ["packages/sql/src/postgresql/expressions", "packages/sql/src/values", "packages/sql/src/formats"],
     [
       {

@@ -92,6 +92,8 @@ for (const tasks of [1, 2]) {
     for (const text of [await sql.run("DESCRIBE v;"), await sql.select("above"), await sql.health()])
       assert.match(text, doubt);
     assert.match(await sql.health(), /also affects above/);
+    await sql.run("REFRESH MATERIALIZED VIEW v;");
+    assert.deepEqual([await sql.select("above"), await sql.health()], ["2", ""]);
   });
 
   scenario(`a view with ${tasks} tasks reads a new column, and keeps its state when that is renamed`, async (sql) => {
@@ -114,6 +116,10 @@ for (const tasks of [1, 2]) {
     assert.match(await sql.select("above, other"), /^6,\d .*last good state/s);
     assert.match(await sql.health(), /^critical view-stopped .*t.n/s);
     assert.equal(await sql.select("other"), "3");
+    await assert.rejects(sql.run("REFRESH MATERIALIZED VIEW v;"), /The column t.n/);
+    await sql.run(`ALTER TABLE t RENAME COLUMN n TO m;
+      CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT sum(m) AS total FROM t;`);
+    assert.deepEqual([await sql.select("above"), await sql.health()], ["8", ""]);
   });
 }
 

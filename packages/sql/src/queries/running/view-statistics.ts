@@ -7,7 +7,7 @@ import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
 import { printIdentifier } from "../../parser/names.ts";
 import { storeNames } from "../../postgresql/dataflow/steps.ts";
 import { formatTimestamp } from "../../values/time-text.ts";
-import { expiredStartNotice } from "../status/expired-starts.ts";
+import { expiredStartNotices } from "../status/expired-starts.ts";
 import { partitionRangesOf } from "../topic-records.ts";
 import type { RunningQuery } from "./running-query.ts";
 
@@ -24,10 +24,9 @@ export async function viewStatistics(running: RunningQuery, kafka: Kafka): Promi
         : "is being published";
     return [`A new version ${stage}.`, ...progress].join("\n  ");
   }
-  const expired = running.watch?.status.get("start")?.expired ?? [];
   return [
     ...progress,
-    ...expired.map(expiredStartNotice),
+    ...expiredStartNotices(running.query),
     ...(await sizeLines(running)),
     await completenessLine(running),
   ].join("\n");

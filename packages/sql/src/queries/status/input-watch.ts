@@ -1,10 +1,9 @@
 /** Finds the losses of a view's input that no offset out of range shows: removed deletions, and replaced topics. */
 import { type Kafka, KafkaError } from "@samsa/client";
-import { Deadline } from "@samsa/client/internals";
+import { Deadline, fetchAvailableEnds } from "@samsa/client/internals";
 import { type Logger, messageOf, sleep } from "@samsa/env";
 import type { DataSource } from "../../sources/source.ts";
 import type { RunningQuery } from "../running/running-query.ts";
-import { expiredTopicsOf, fetchSourceRanges } from "./expired-starts.ts";
 import { refreshStatementOf } from "./remedies.ts";
 import type { ViewStatus } from "./view-status.ts";
 
@@ -39,7 +38,7 @@ export class InputWatch {
     try {
       const deadline = new Deadline(kafka.cluster.world.clock, timeoutMs, signal);
       await deadline.within(status.topic.load(), "the status of the views was not read");
-      if (status.get("start") === undefined) await this.#storeStart();
+      if (status.get("start") === undefined) await this.#storeStart(deadline);
       await this.#checkpoint();
     } catch (error) {
       // Views in stages ran without this topic in 0.9.
@@ -108,17 +107,12 @@ export class InputWatch {
     }
   }
 
-  async #storeStart(): Promise<void> {
-    const { kafka, sources, status, running } = this.#options;
-    const ranges = await fetchSourceRanges(kafka, sources, this.#callOptions);
-    const ends: Record<string, number[]> = {};
-    for (const [topic, ofTopic] of Map.groupBy(ranges, (range) => range.topic))
-      ends[topic] = ofTopic.map(({ end }) => end);
-    const expired = expiredTopicsOf(ranges);
-    // A view of 0.9 may have read those records.
-    const read =
-      expired.length === 0 ? [] : await kafka.admin().groups.offsets(running.applicationId, this.#callOptions);
-    if (status.get("start") === undefined) status.set("start", { ends, expired: read.length === 0 ? expired : [] });
+  async #storeStart(deadline: Deadline): Promise<void> {
+    const { kafka, sources, status } = this.#options;
+    const topics = sources.flatMap(({ topic, envelope }) => (envelope === undefined ? [] : [topic]));
+    if (topics.length === 0) return;
+    const ends = await fetchAvailableEnds(kafka.cluster, topics, { isReadCommitted: false, deadline });
+    if (status.get("start") === undefined) status.set("start", { ends: Object.fromEntries(ends) });
   }
 
   async #checkpoint(givenMs = 0): Promise<void> {

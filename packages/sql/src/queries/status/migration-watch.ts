@@ -59,7 +59,8 @@ export class MigrationWatch implements MigrationGuard {
     for (let index = 0; index < fits.length; index++) {
       const [fit, column] = [fits[index] as ColumnFit, columns[index] as WatchedColumn];
       if (fit.state !== "missing") {
-        if (column.presentMs === undefined) this.#options.status.set(`seen:${source.name}.${column.name}`, timestamp);
+        if (column.presentOffsets.length === 0)
+          this.#options.status.set(`seen:${source.name}.${column.name}`, timestamp);
         column.presentMs = Math.max(column.presentMs ?? timestamp, timestamp);
         column.presentOffsets[partition] = offset;
         if (fit.state === "declared") column.declaredMs = Math.max(column.declaredMs, timestamp);
@@ -107,11 +108,14 @@ export class MigrationWatch implements MigrationGuard {
   }
 
   #watch(source: DataSource, fits: readonly ColumnFit[]): WatchedColumn[] {
-    const { status } = this.#options;
+    const { status, running } = this.#options;
+    // Compaction can have removed all records with a column that the replaced version has read.
+    const replacedId = running.query.lineage?.predecessorIds[0];
     // The definition of an empty table is older than all its records.
     const wasEmpty = source.declaration && status.get("start")?.ends?.[source.topic]?.every((end) => end === 0);
     const columns = fits.map(({ name, isKey }): WatchedColumn => {
-      const presentMs = status.get(`seen:${source.name}.${name}`) ?? (wasEmpty && !isKey ? -1 : undefined);
+      const entry = `seen:${source.name}.${name}` as const;
+      const presentMs = status.get(entry) ?? status.get(entry, replacedId) ?? (wasEmpty && !isKey ? -1 : undefined);
       return { source, name, presentMs, declaredMs: -1, presentOffsets: [], faults: new Map() };
     });
     this.#columns.set(source, columns);

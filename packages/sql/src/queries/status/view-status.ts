@@ -7,8 +7,8 @@ import type { StatusTopic } from "./status-topic.ts";
 type OfTopics<Value> = Readonly<Record<string, Value>>;
 
 interface Entries {
-  /** Its sources when it began. `expired`: the topics that had lost their first records. */
-  start: { readonly ends?: OfTopics<readonly number[]>; readonly expired?: readonly string[] };
+  /** The ends of its databases' topics when it began. */
+  start: { readonly ends?: OfTopics<readonly number[]> };
   /** It has missed no deletion from before `completeMs`, in the topics with these ids. */
   checkpoint: { readonly completeMs?: number; readonly topicIds?: OfTopics<string> };
   stop: string;
@@ -40,8 +40,8 @@ export class ViewStatus {
     return problems;
   }
 
-  get<Name extends keyof Entries>(name: Name): Entries[Name] | undefined {
-    return this.topic.entriesOf(this.#queryId).get(name) as Entries[Name] | undefined;
+  get<Name extends keyof Entries>(name: Name, queryId: string = this.#queryId): Entries[Name] | undefined {
+    return this.topic.entriesOf(queryId).get(name) as Entries[Name] | undefined;
   }
 
   set<Name extends keyof Entries>(name: Name, value: Entries[Name] | undefined): void {
