@@ -115,7 +115,13 @@ export async function runWithStateStorage(
     const processId = hasDirectory ? await loadProcessId(directory, world) : newProcessId(world.random);
     const storesWithoutChangelog = (task: string): string[] => storesWithoutChangelogOf(topology, task);
     const storage = hasDirectory
-      ? await openDiskStorage({ ...world, logger, directory, storesWithoutChangelog })
+      ? await openDiskStorage({
+          ...world,
+          logger,
+          directory,
+          storesWithoutChangelog,
+          isUncached: options.openWholeTask !== undefined,
+        })
       : (kept ?? createMemoryStorage());
     const lock = kept === undefined ? await lockInstance(world.files, settings, processId) : undefined;
     const application = new Application({ kafka, logger, topology, graph, settings, storage, processId, lock });

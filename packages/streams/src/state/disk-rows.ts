@@ -20,6 +20,8 @@ const scannedKeyBytes = 64;
 /** The parts that all stores share. */
 export interface DiskStoreRowsContext {
   readonly hash: KeyHashFunction;
+  /** Set if the stores have their own caches. */
+  readonly isUncached?: boolean;
   /** Counts the changed bytes. */
   readonly pace: { changedBytes: number };
 }
@@ -46,6 +48,7 @@ export class DiskStoreRows implements StoreRows {
   readonly disk: LmdbStoreTable;
   readonly #groupBytes: KeyPrefixLengthFunction;
   readonly #deletedRuns: DeletedRuns;
+  readonly #isUncached: boolean;
   readonly #hash: KeyHashFunction;
   readonly #pace: DiskStoreRowsContext["pace"];
   #changes: RowHashTable;
@@ -65,12 +68,17 @@ export class DiskStoreRows implements StoreRows {
   #uncommittedExpiry: Expiry | undefined;
   #expiry: Expiry | undefined;
 
-  constructor(disk: LmdbStoreTable, groupBytes: KeyPrefixLengthFunction, { hash, pace }: DiskStoreRowsContext) {
+  constructor(
+    disk: LmdbStoreTable,
+    groupBytes: KeyPrefixLengthFunction,
+    { hash, pace, isUncached = false }: DiskStoreRowsContext,
+  ) {
     this.disk = disk;
     this.#groupBytes = groupBytes;
     this.#bounds = disk.count === 0 ? new DiskKeyBounds(groupBytes) : undefined;
     this.#deletedRuns = new DeletedRuns(disk, (key) => this.#isDeleted(key));
     this.#hash = hash;
+    this.#isUncached = isUncached;
     this.#pace = pace;
     this.#changes = new RowHashTable(hash);
     this.#order = new SortedKeyIndex(this.#changes, groupBytes);
@@ -185,6 +193,7 @@ export class DiskStoreRows implements StoreRows {
     this.#deletedRuns.forget();
     this.#clearsOnDisk = clears;
     this.#isSealedOnDisk = true;
+    if (this.#isUncached) this.#dropSealed();
   }
 
   get #isDiskVoid(): boolean {
@@ -202,7 +211,7 @@ export class DiskStoreRows implements StoreRows {
     const sealed = this.#sealed.get(key);
     if (sealed !== undefined || isLacking) return sealed ?? undefined;
     const row = this.disk.get(key);
-    if (this.#isSealedOnDisk) {
+    if (this.#isSealedOnDisk && !this.#isUncached) {
       if (this.#sealed.bytes > readBytesMax) this.#dropSealed();
       this.#sealed.set(key, row ?? null);
     }

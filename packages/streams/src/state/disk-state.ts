@@ -26,6 +26,7 @@ export interface DiskTaskStateOptions {
   readonly logger: Logger;
   readonly hash: KeyHashFunction;
   readonly pace: StateFlushScheduler;
+  readonly isUncached?: boolean;
   readonly mergeIntervalMs: number;
   /** When changes in memory take more than this, they are merged at the next commit. */
   readonly changedBytesMax: () => number;

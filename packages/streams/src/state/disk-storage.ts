@@ -34,6 +34,8 @@ export interface DiskStorageOptions {
   readonly clock: Clock;
   readonly files: FileSystem;
   readonly random: Random;
+  /** Rows that are on disk are not kept in memory too. */
+  readonly isUncached?: boolean;
   readonly memoryScale?: number | undefined;
   /** Returns the task's stores that have no changelog. Their rows exist only here, so they never expire. */
   readonly storesWithoutChangelog?: (task: string) => readonly string[];

@@ -120,7 +120,8 @@ export class Circuit {
           if (this.isFull) yield* this.#flushFrom(index + 1);
           yield;
         }
-      store?.save();
+      if (store?.saveInSteps) yield* store.saveInSteps();
+      else store?.save();
     }
     this.bufferedBytes = 0;
   }

@@ -8,8 +8,9 @@
 import { Deadline } from "@samsa/client/internals";
 import type { StoreContext, WholeTaskContext } from "@samsa/streams/internals";
 import { encodeViewRecord } from "../graph/view-records.ts";
+import { LsmStore } from "../lsm/lsm-store.ts";
 import type { Work } from "../operators/operator.ts";
-import { OperatorStore } from "../state/operator-store.ts";
+import type { OperatorStore } from "../state/operator-store.ts";
 import { type ComparedRecord, RowDifference } from "./row-difference.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
 import { publishing, type ViewDefinition, type WholeCircuit } from "./whole-circuit.ts";
@@ -71,7 +72,7 @@ export class Handover {
     this.#succession = succession;
     this.#circuit = circuit;
     this.#context = context;
-    this.#store = new OperatorStore(openSection(context.store<StoreContext>(sharedStoreName), sections.handover));
+    this.#store = new LsmStore(openSection(context.store<StoreContext>(sharedStoreName), sections.handover));
     this.#store.timestamp = circuit.timestamp;
     this.#difference = new RowDifference(this.#store, format);
     this.#roundStartMs = context.kafka.cluster.world.clock.monotonicMs();

@@ -10,9 +10,9 @@
 import type { DataSource, ViewIndex } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { estimateBytes } from "../../values/value-bytes.ts";
+import type { LsmStore } from "../lsm/lsm-store.ts";
 import type { Work } from "../operators/operator.ts";
 import { currentResult } from "../operators/result-rows.ts";
-import type { OperatorStore } from "../state/operator-store.ts";
 import { compareKeys, orderedKeyOfColumns, type SortIndex, sortKey } from "../state/sort-keys.ts";
 
 export const rowsPrefix = "\0";
@@ -26,13 +26,13 @@ type IndexState =
 
 type EntryChange = readonly [key: string, entry: Row | undefined];
 
-/** Changes are sorted in runs of this size, so that few pages are written twice. */
+/** Changes are sorted in runs of this size, so that few blocks are read twice. */
 const pendingBytesMax = 4 * 1024 * 1024;
 /** What one transaction builds or removes. The view's next step waits for it. */
 const chunk = { entriesMax: 10_000, bytesMax: 8 * 1024 * 1024 };
 
 export class ResultIndexes {
-  readonly #store: OperatorStore;
+  readonly #store: LsmStore;
   readonly #change: (...change: EntryChange) => void;
   readonly #states = new Map<number, IndexState>();
   /** The order of each index in the catalogue, by its id. */
@@ -43,7 +43,7 @@ export class ResultIndexes {
   #pendingBytes = 0;
 
   /** `change` writes an entry through the undo log. */
-  constructor(store: OperatorStore, change: (...change: EntryChange) => void) {
+  constructor(store: LsmStore, change: (...change: EntryChange) => void) {
     this.#store = store;
     this.#change = change;
     for (const [, state] of store.scan(statesPrefix)) this.#states.set(state[0] as number, state as IndexState);
@@ -98,7 +98,7 @@ export class ResultIndexes {
       if (state[1] === "building" && this.#wanted.has(id) && !this.#outdated.has(id))
         yield* this.#build(id, state[2], step);
     }
-    this.#store.save();
+    yield* this.#store.saveInSteps();
   }
 
   #keyOf(id: number, rowKey: string, entry: Row): string {
@@ -141,7 +141,6 @@ export class ResultIndexes {
 
   #setState(id: number, state: IndexState | undefined): void {
     this.#store.write(statesPrefix + sortKey(id), state);
-    this.#store.save();
     if (state === undefined) this.#states.delete(id);
     else this.#states.set(id, state);
   }

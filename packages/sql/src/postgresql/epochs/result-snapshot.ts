@@ -3,8 +3,9 @@
 import { KafkaError } from "@samsa/client";
 import type { Row } from "../../values/sql-value.ts";
 import { estimateBytes } from "../../values/value-bytes.ts";
+import type { LsmStore } from "../lsm/lsm-store.ts";
 import { type KeyRange, rangeBeyond } from "../state/key-ranges.ts";
-import type { OperatorStore, StoreEntry } from "../state/operator-store.ts";
+import type { StoreEntry } from "../state/operator-store.ts";
 import { compareKeys } from "../state/sort-keys.ts";
 
 /** Entries of `resultRowsOperator`; undefined if the key has no row. */
@@ -21,9 +22,9 @@ export interface SnapshotMemory {
 interface SnapshotSource {
   /** The first one that has a key has its oldest entry. They are valid until the event loop runs. */
   readonly layers: () => {
-    readonly undo: OperatorStore | undefined;
+    readonly undo: LsmStore | undefined;
     readonly changes: ReadonlyMap<string, ResultChange>;
-    readonly rows: OperatorStore;
+    readonly rows: LsmStore;
   };
   readonly readyIndexes: () => readonly number[];
   readonly closed: () => void;

@@ -6,7 +6,8 @@
 
 import type { Row } from "../../values/sql-value.ts";
 import { estimateBytes } from "../../values/value-bytes.ts";
-import { OperatorStore, type PageStorage } from "../state/operator-store.ts";
+import { LsmStore } from "../lsm/lsm-store.ts";
+import type { PageStorage } from "../state/operator-store.ts";
 import { compareKeys } from "../state/sort-keys.ts";
 import { ResultIndexes, rowsPrefix } from "./result-indexes.ts";
 import { type ResultChange, ResultSnapshot, type SnapshotMemory } from "./result-snapshot.ts";
@@ -17,11 +18,10 @@ const changesBytesMax = 8 * 1024 * 1024;
 const history = { bytesMax: 2 * 1024 * 1024, stepsMax: 64 };
 const changeOverheadBytes = 100;
 
-export class ResultStore extends OperatorStore {
+export class ResultStore extends LsmStore {
   readonly indexes: ResultIndexes;
-  readonly #storage: { readonly rows: PageStorage; readonly undo: PageStorage };
   /** Its values have one item, which is null for a new row. */
-  readonly #undo: OperatorStore;
+  readonly #undo: LsmStore;
   readonly #snapshots = new Set<ResultSnapshot>();
   /** The last step that is committed. */
   #step: number;
@@ -34,8 +34,7 @@ export class ResultStore extends OperatorStore {
 
   constructor(rows: PageStorage, undo: PageStorage, step: number, isInStep: boolean) {
     super(rows);
-    this.#storage = { rows, undo };
-    this.#undo = new OperatorStore(undo);
+    this.#undo = new LsmStore(undo);
     this.#step = step;
     this.indexes = new ResultIndexes(this, (key, entry) => {
       this.#remember(key, entry);
@@ -127,11 +126,10 @@ export class ResultStore extends OperatorStore {
     const age = this.#step - step;
     if (age < 0 || age > this.#history.length) return undefined;
     const snapshot: ResultSnapshot = new ResultSnapshot(step, memory, {
-      // The saved pages suffice, because the undo log has every key whose page is not saved.
       layers: () => ({
-        undo: (this.#undoStep ?? step) > step ? new OperatorStore(this.#storage.undo) : undefined,
+        undo: (this.#undoStep ?? step) > step ? this.#undo : undefined,
         changes: this.#changes,
-        rows: new OperatorStore(this.#storage.rows),
+        rows: this,
       }),
       readyIndexes: () => this.indexes.readyAt(step),
       closed: () => this.#snapshots.delete(snapshot),

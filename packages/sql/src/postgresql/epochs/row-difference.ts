@@ -25,7 +25,7 @@ interface Change {
 
 type Entry = readonly [key: Uint8Array, hasNullKey: boolean, digest: string | null, value: Uint8Array | null];
 
-/** Changes are sorted before they are stored, so that each page is read once for this many bytes. */
+/** Changes are sorted before they are stored, so that each block is read once for this many bytes. */
 const changesBytesMax = 16 * 1024 * 1024;
 const changeOverheadBytes = 300;
 const digestLength = 22;

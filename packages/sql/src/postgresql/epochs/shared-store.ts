@@ -15,7 +15,7 @@ export const sharedStoreDefinition: StoreDefinition = {
   key: bytes,
   value: bytes,
   changelog: { cleanup: "compact", settings: smallSegments },
-  // The pages of a section are one group.
+  // The rows of one kind in a section are one group.
   groupBytes: (key) => Math.min(key.length, 2),
   open: (context) => context,
 };

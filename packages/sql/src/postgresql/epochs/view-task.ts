@@ -18,7 +18,8 @@ import type { WatermarkOptions } from "@samsa/streams";
 import type { StoreContext, StoredInput, WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
 import type { ViewIndex } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { OperatorStore } from "../state/operator-store.ts";
+import type { OperatorStore } from "../state/operator-store.ts";
+import { PagedStore } from "../state/paged-store.ts";
 import { isIdentical } from "../state/row-map.ts";
 import { type Cut, endsOf, isSameCut, rankOf } from "./cuts.ts";
 import { Handover, type Succession } from "./handover.ts";
@@ -91,7 +92,7 @@ export class ViewTask implements WholeTaskProcessor {
   private constructor(options: ViewTaskOptions, context: WholeTaskContext) {
     this.#options = options;
     this.#context = context;
-    this.#positions = new OperatorStore(openSection(context.store<StoreContext>(sharedStoreName), sections.positions));
+    this.#positions = new PagedStore(openSection(context.store<StoreContext>(sharedStoreName), sections.positions));
     const [step, watermarkMs, name, cut, afterKey] = (this.#positions.get(phaseKey) ?? [
       0,
       -1,

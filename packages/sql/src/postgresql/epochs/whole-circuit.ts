@@ -1,4 +1,5 @@
 /** All operators of a consistent view, from the records of its sources to those of its topic. */
+
 import { messageOf } from "@samsa/env";
 import type { StoreContext, WholeSource, WholeTaskContext } from "@samsa/streams/internals";
 import type { PlannedView } from "../../catalogue/persistent-query.ts";
@@ -22,10 +23,12 @@ import {
 } from "../graph/source-feeder.ts";
 import type { ViewHost } from "../graph/stage-operator.ts";
 import { encodeViewRecord, type ViewRecordFormat } from "../graph/view-records.ts";
+import { LsmStore } from "../lsm/lsm-store.ts";
 import type { Work } from "../operators/operator.ts";
 import { currentResult } from "../operators/result-rows.ts";
 import type { TransactionBudget } from "../state/backlog.ts";
-import { OperatorStore } from "../state/operator-store.ts";
+import type { OperatorStore } from "../state/operator-store.ts";
+import { PagedStore } from "../state/paged-store.ts";
 import { isIdentical } from "../state/row-map.ts";
 import { type Cut, clockSkewMsMax } from "./cuts.ts";
 import { ResultStore } from "./result-store.ts";
@@ -84,9 +87,9 @@ export class WholeCircuit {
       const section = openSection(shared, sections.firstOperator + index);
       if (storedBy !== undefined && index === names.size - 1)
         this.result = new ResultStore(section, openSection(shared, sections.undo), step, isInStep);
-      this.stores.set(name, this.result ?? new OperatorStore(section));
+      this.stores.set(name, this.result ?? new LsmStore(section));
     }
-    const store = new OperatorStore(openSection(shared, sections.backlogs));
+    const store = new PagedStore(openSection(shared, sections.backlogs));
     this.#budget = { store, rowsMax: computing.rowsMax, isSpent: false };
     this.#circuit = new Circuit({
       budget: this.#budget,

@@ -1,10 +1,12 @@
 /** An operator's state as a store of `streams`, which has its changelog and answers lookups. */
+
 import { bytes, type ValueAndTimestamp } from "@samsa/streams";
 import type { StoreContext, StoreDefinition, StoreRows } from "@samsa/streams/internals";
 import type { Row } from "../../values/sql-value.ts";
 import { currentResult } from "../operators/result-rows.ts";
-import { groupPrefixLength, keyBytes, OperatorStore } from "../state/operator-store.ts";
+import { groupPrefixLength, keyBytes, type OperatorStore } from "../state/operator-store.ts";
 import { Page } from "../state/page.ts";
+import { PagedStore } from "../state/paged-store.ts";
 import { afterAllKeys } from "../state/sort-keys.ts";
 
 /** Has the members that a `Reader` uses. Only the store of a view's result is read. */
@@ -13,7 +15,7 @@ export class ViewStore {
   readonly #rows: StoreRows;
 
   constructor(context: StoreContext) {
-    this.state = new OperatorStore(context);
+    this.state = new PagedStore(context);
     this.#rows = context.rows;
   }
 

@@ -4,10 +4,12 @@
  * Producers with different partitioners write one key to several partitions. So the last record of each partition is
  * kept, and the one with the greatest timestamp counts, in whatever order the partitions are read.
  */
+
 import type { Row } from "../../values/sql-value.ts";
 import { ChangeSet } from "../state/change-set.ts";
 import { groupPrefix } from "../state/operator-store.ts";
 import { isIdentical } from "../state/row-map.ts";
+import { sortInSteps } from "../state/sort-in-steps.ts";
 import { sortKey } from "../state/sort-keys.ts";
 import { bufferedInput } from "./buffered-input.ts";
 import type { ChangeContext, ChangeOperator, Work } from "./operator.ts";
@@ -70,30 +72,38 @@ export function latestRowsOperator(
     }
   }
 
+  /** The sort is stable, so the records of one key keep their order. */
+  function* apply(batch: readonly TableRecord[]): Work {
+    for (const { key, record } of yield* sortInSteps(batch, (each) => ({
+      key: rowsPrefix + sortKey(each[0]),
+      record: each,
+    }))) {
+      const [, partition, timestamp, given, unchanged] = record;
+      const before = (store.get(key) ?? []) as readonly Version[];
+      const row = given === null || unchanged.length === 0 ? given : completed(given, unchanged, currentRow(before));
+      const after = before.filter((version) => version[0] !== partition);
+      if (after.push([partition, timestamp, row]) > 1)
+        after.sort((one, other) => one[1] - other[1] || one[0] - other[0]);
+      yield replace(key, before, after);
+    }
+  }
   return {
     inputs: [bufferedInput(records, context)],
     *flush() {
+      const [changes, batch] = [records.take(), [] as TableRecord[]];
+      if (changes.length === 0) return;
       let truncated = store.get(truncateKey) as Version | undefined;
-      for (const change of records.take()) {
-        const [values, partition, timestamp, given, unchanged] = change.row as TableRecord;
+      for (const { row } of changes) {
+        const [values, partition, timestamp] = row as TableRecord;
         if (values === null) {
+          yield* apply(batch.splice(0));
           if (truncated === undefined || timestamp > truncated[1]) truncated = [partition, timestamp, null];
           store.write(truncateKey, truncated);
           yield* truncate(partition, timestamp);
-          continue;
-        }
-        if (truncated !== undefined && partition !== truncated[0] && timestamp < truncated[1]) continue;
-        const key = rowsPrefix + sortKey(values);
-        const before = (store.get(key) ?? []) as readonly Version[];
-        const row = given === null || unchanged.length === 0 ? given : completed(given, unchanged, currentRow(before));
-        const after = [...before.filter((version) => version[0] !== partition), [partition, timestamp, row] as const];
-        replace(
-          key,
-          before,
-          after.sort((one, other) => one[1] - other[1] || one[0] - other[0]),
-        );
-        yield;
+        } else if (truncated === undefined || partition === truncated[0] || timestamp >= truncated[1])
+          batch.push(row as TableRecord);
       }
+      yield* apply(batch);
     },
   };
 }

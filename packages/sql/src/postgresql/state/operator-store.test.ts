@@ -1,10 +1,12 @@
 /** A store with pages behaves like a sorted map, and its writes stay in proportion to its changes. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { InMemoryStoreRows } from "@samsa/streams/internals";
 import type { Row } from "../../values/sql-value.ts";
-import { groupPrefix, groupPrefixLength, OperatorStore } from "./operator-store.ts";
+import { groupPrefix, groupPrefixLength, type OperatorStore } from "./operator-store.ts";
+import { PagedStore } from "./paged-store.ts";
 import { compareKeys, sortKey } from "./sort-keys.ts";
 
 const { random } = createSimulation({ seed: 1 }).world("store");
@@ -15,7 +17,7 @@ function openStore(): { store: OperatorStore; rows: InMemoryStoreRows; written: 
     written.records++;
     written.bytes += key.length + (value?.length ?? 0);
   };
-  return { store: new OperatorStore({ rows, writeChange }), rows, written };
+  return { store: new PagedStore({ rows, writeChange }), rows, written };
 }
 
 test("a store equals a sorted map after random writes, scans that write, range deletions and saves", () => {

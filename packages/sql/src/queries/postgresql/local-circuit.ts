@@ -6,7 +6,8 @@ import { Circuit, type CircuitHost } from "../../postgresql/dataflow/circuit.ts"
 import type { RepartitionStep } from "../../postgresql/dataflow/steps.ts";
 import type { Work } from "../../postgresql/operators/operator.ts";
 import type { Change } from "../../postgresql/state/change-set.ts";
-import { groupPrefixLength, OperatorStore } from "../../postgresql/state/operator-store.ts";
+import { groupPrefixLength } from "../../postgresql/state/operator-store.ts";
+import { PagedStore } from "../../postgresql/state/paged-store.ts";
 import { rowText } from "../../postgresql/state/sort-keys.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import type { Row } from "../../values/sql-value.ts";
@@ -50,7 +51,7 @@ export class LocalCircuit {
       openStore: () => {
         const rows = new InMemoryStoreRows(groupPrefixLength);
         this.#stores.push(rows);
-        return new OperatorStore({ rows, writeChange: () => {} });
+        return new PagedStore({ rows, writeChange: () => {} });
       },
     });
     this.circuit.add(root, (row, weight) =>

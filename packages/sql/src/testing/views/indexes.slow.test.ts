@@ -6,7 +6,7 @@ import { json, nullable } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { startTestNodeFixture } from "../../../tools/node-fixture.ts";
-import { OperatorStore } from "../../postgresql/state/operator-store.ts";
+import { LsmStore } from "../../postgresql/lsm/lsm-store.ts";
 import type { QueryForwarder } from "../../queries/pull/forward-query.ts";
 import { openSqlService } from "../../service/open-service.ts";
 import type { SqlService } from "../../service/sql-service.ts";
@@ -139,7 +139,7 @@ test("a read takes the same entries at ten times the rows, and EXPLAIN names its
     await t.waitFor(() => assert([...service.runningQueries.values()].every(({ view }) => view?.task)), {
       timeout: 60_000,
     });
-    const { mock } = t.mock.method(OperatorStore.prototype, "take");
+    const { mock } = t.mock.method(LsmStore.prototype, "take");
     costs.unshift([]);
     for (const text of reads) {
       mock.resetCalls();

@@ -5,7 +5,8 @@ import { createSimulation } from "@samsa/env/simulated";
 import { InMemoryStoreRows, type Operator, type OperatorContext, type StreamRecord } from "@samsa/streams/internals";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { viewFingerprintOf } from "../../catalogue/stored-plan.ts";
-import { groupPrefixLength, OperatorStore, type StoreEntry } from "../../postgresql/state/operator-store.ts";
+import { groupPrefixLength, type StoreEntry } from "../../postgresql/state/operator-store.ts";
+import { PagedStore } from "../../postgresql/state/paged-store.ts";
 import { buildQueryTopology, type QueryTopology } from "../../queries/query-graph.ts";
 import type { ProcessingError } from "../../records/graph-context.ts";
 import { viewTasksProperty } from "../../settings/settings.ts";
@@ -38,7 +39,7 @@ interface Task {
 }
 
 /** Counts the entries that are read or written. */
-class CountingStore extends OperatorStore {
+class CountingStore extends PagedStore {
   onEntry = (): void => {};
 
   override get(key: string): Row | undefined {
@@ -123,7 +124,7 @@ export class SimulatedView {
   get stateSize(): number {
     const stores = this.#tasks.flatMap((task) => [...task.stores].filter(([name]) => !name.startsWith("result")));
     return stores.reduce(
-      (sum, [, rows]) => sum + [...new OperatorStore({ rows, writeChange: () => {} }).scan("\0", "")].length,
+      (sum, [, rows]) => sum + [...new PagedStore({ rows, writeChange: () => {} }).scan("\0", "")].length,
       0,
     );
   }
@@ -133,10 +134,7 @@ export class SimulatedView {
     const ofTasks = this.#tasks.map(({ topic, input, stores }) => [
       topic,
       input.map(({ value }) => value?.toString("hex")),
-      Array.from(stores, ([name, rows]) => [
-        name,
-        [...new OperatorStore({ rows, writeChange: () => {} }).scan("\0", "")],
-      ]),
+      Array.from(stores, ([name, rows]) => [name, [...new PagedStore({ rows, writeChange: () => {} }).scan("\0", "")]]),
     ]);
     return [ofTasks, this.written];
   }

@@ -7,7 +7,8 @@ import { Circuit } from "../../postgresql/dataflow/circuit.ts";
 import type { DataflowStep } from "../../postgresql/dataflow/steps.ts";
 import { pickColumns, requireWeight } from "../../postgresql/operators/operator.ts";
 import { planStandardQuery } from "../../postgresql/plan-query.ts";
-import { groupPrefixLength, OperatorStore } from "../../postgresql/state/operator-store.ts";
+import { groupPrefixLength, type OperatorStore } from "../../postgresql/state/operator-store.ts";
+import { PagedStore } from "../../postgresql/state/paged-store.ts";
 import { syntaxOf } from "../../settings/statement-version.ts";
 import { parseStatements } from "../../statements/read-statements.ts";
 import type { CreateView } from "../../statements/views.ts";
@@ -77,7 +78,7 @@ export class TestCircuit {
     const openStore = (owner: unknown): OperatorStore => {
       const rows = this.#stores.get(owner) ?? new InMemoryStoreRows(groupPrefixLength);
       this.#stores.set(owner, rows);
-      return new OperatorStore({ rows, writeChange: () => {} });
+      return new PagedStore({ rows, writeChange: () => {} });
     };
     const circuit = new Circuit({
       isWhole: true,

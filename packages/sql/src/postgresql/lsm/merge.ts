@@ -1,0 +1,115 @@
+/** Merges new blocks with the newest runs of a shard. A block that overlaps no other is kept, so ascending keys are written once. */
+
+import { type Block, BlockBuilder, blockBytesMax } from "./block.ts";
+import { lastBound } from "./layer.ts";
+import { type LsmRows, rowKinds } from "./lsm-rows.ts";
+import { Run, type RunContent } from "./run.ts";
+
+export interface Merge {
+  readonly blocks: readonly Block[];
+  /** The newest comes first. */
+  readonly runs: readonly Run[];
+  /** Whether these are all runs of the shard. Deletions are dropped then, and a large shard is split. */
+  readonly isWhole: boolean;
+  readonly bound: string;
+}
+
+/** The size of a shard after a split. */
+const shardBytes = 1024 * 1024;
+const entriesPerStep = 64;
+
+class Cursor {
+  block: Block;
+  index = 0;
+  /** `lastBound` at the end. */
+  key: string;
+  readonly #blocks: readonly (Block | number)[];
+  readonly #rows: LsmRows;
+  #blockIndex = 0;
+
+  /** A number is the id of a stored block. */
+  constructor(blocks: readonly (Block | number)[], rows: LsmRows) {
+    this.#blocks = blocks;
+    this.#rows = rows;
+    this.block = this.#load();
+    this.key = this.block.keyAt(0);
+  }
+
+  get blockId(): number | undefined {
+    const block = this.#blocks[this.#blockIndex];
+    return typeof block === "number" ? block : undefined;
+  }
+
+  advance(count: number): void {
+    this.index += count;
+    if (this.index === this.block.count && ++this.#blockIndex < this.#blocks.length)
+      [this.block, this.index] = [this.#load(), 0];
+    this.key = this.index < this.block.count ? this.block.keyAt(this.index) : lastBound;
+  }
+
+  #load(): Block {
+    return this.blockId === undefined ? (this.#blocks[this.#blockIndex] as Block) : this.#rows.block(this.blockId);
+  }
+}
+
+/** Returns one run for each resulting shard. The old runs can be read until it has returned. */
+export function* mergeRuns({ blocks, runs, isWhole, bound }: Merge, rows: LsmRows): Generator<void, Run[], undefined> {
+  const lists = [blocks, ...runs.map(({ content }) => content.blockIds)];
+  const cursors = lists.filter(({ length }) => length > 0).map((list) => new Cursor(list, rows));
+  const unused = new Set(runs.flatMap(({ content }) => content.blockIds));
+  const results: RunContent[] = [];
+  const add = (block: Block, id = rows.add(rowKinds.block, block.bytes)): void => {
+    unused.delete(id);
+    appendBlock(results, block, id, isWhole);
+  };
+  const builder = new BlockBuilder(add);
+  for (let count = 1, least = leastOf(cursors); least !== undefined; count++, least = leastOf(cursors)) {
+    const { block, index, key } = least;
+    if (index === 0 && !(isWhole && block.deletions > 0) && standsAlone(least, cursors)) {
+      builder.finish();
+      add(block, least.blockId);
+      yield least.advance(block.count);
+      continue;
+    }
+    if (!isWhole || !block.isDeletion(index)) builder.add(block.bytes, block.startOf(index), block.startOf(index + 1));
+    for (const cursor of cursors) if (cursor.key === key) cursor.advance(1);
+    if (count % entriesPerStep === 0) yield;
+  }
+  builder.finish();
+  const written = results.map((content, at) =>
+    Run.write(rows, at === results.length - 1 ? { ...content, bound } : content),
+  );
+  for (const { rowIds } of runs) rows.remove(rowKinds.run, rowIds);
+  rows.remove(rowKinds.block, unused);
+  return written;
+}
+
+/** Of those with equal keys, the first has the newest entry. */
+function leastOf(cursors: readonly Cursor[]): Cursor | undefined {
+  let least: Cursor | undefined;
+  for (const cursor of cursors) if (cursor.key < (least?.key ?? lastBound)) least = cursor;
+  return least;
+}
+
+/** A small block is merged with its neighbours anyway. */
+function standsAlone(own: Cursor, cursors: readonly Cursor[]): boolean {
+  const { block } = own;
+  return (
+    block.bytes.length > blockBytesMax / 2 &&
+    cursors.every((other) => other === own || block.compare(block.count - 1, other.key) < 0)
+  );
+}
+
+function appendBlock(results: RunContent[], block: Block, id: number, splits: boolean): void {
+  let run = results.at(-1);
+  if (run === undefined || (splits && run.bytes >= shardBytes)) {
+    run = { bound: "", firstKey: block.keyAt(0), lastKeys: [], blockIds: [], bytes: 0, entries: 0, deletions: 0 };
+    results.push(run);
+  }
+  run.bound = block.keyAt(block.count - 1);
+  run.lastKeys.push(run.bound);
+  run.blockIds.push(id);
+  run.bytes += block.bytes.length;
+  run.entries += block.count;
+  run.deletions += block.deletions;
+}
