@@ -119,7 +119,7 @@ function report(name: string, latencies: number[], { warmUp, p99MsMax }: typeof 
   console.log(`${name}: median ${percentile(sorted, 0.5)} ms, p99 ${p99} ms (${verdict})`);
 }
 
-async function post(port: number, path: string, body: object): Promise<string> {
+export async function post(port: number, path: string, body: object): Promise<string> {
   const request = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
   const response = await fetch(`http://127.0.0.1:${port}/${path}`, request);
   const text = await response.text();
@@ -127,7 +127,7 @@ async function post(port: number, path: string, body: object): Promise<string> {
   return text;
 }
 
-async function retry(call: () => Promise<string>): Promise<string> {
+export async function retry(call: () => Promise<string>): Promise<string> {
   for (const endMs = performance.now() + timeoutMs; ; await sleep(pollMs)) {
     try {
       return await call();

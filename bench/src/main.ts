@@ -25,6 +25,7 @@
  *   npm run bench -- sql              what a row costs a query, beside the same graph in Kafka Streams; [quick]
  *   npm run bench -- nexmark          materialized views beside Apache Flink; [--short], and see README.md
  *   npm run bench -- freshness        from a commit in PostgreSQL to a view, a fresh read, and the writes of an idle view
+ *   npm run bench -- live [--short]   many live queries on a large view, under writes and through a restart
  *   npm run bench -- restore          time, memory and writes of a restore at 30 ms, beside Kafka Streams; [KEYS]
  *   npm run bench -- lookups          the memory of a SQL server with a large table; [ROWS]
  *   npm run bench -- search           records a second that the console searches; [quick]
@@ -73,6 +74,11 @@ switch (name) {
     const { runNexmarkBench } = await import("./nexmark/nexmark.ts");
     useTemporaryDirectory();
     await runNexmarkBench(words);
+    break;
+  }
+  case "live": {
+    const { runLiveBench } = await import("./live.ts");
+    await runLiveBench(words.includes("--short"));
     break;
   }
   case "freshness": {
@@ -251,7 +257,7 @@ switch (name) {
   }
   default:
     console.error(
-      `no such bench: ${name}; there are sweep [--short], steady, nexmark [--short], freshness, zones, aged, production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick|idle|far], table [quick], cluster [quick], security [quick], client [quick], handlers COMMIT [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
+      `no such bench: ${name}; there are sweep [--short], steady, nexmark [--short], freshness, live [--short], zones, aged, production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick|idle|far], table [quick], cluster [quick], security [quick], client [quick], handlers COMMIT [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
     );
     process.exit(2);
 }
