@@ -1,6 +1,14 @@
 /** A load balancer between clients of live queries and the SQL servers. Each request goes to a random server. */
 import type { Random } from "@samsa/env";
-import { createLiveQuery, decodeRequest, eventStreamHeaders, HttpSource, OpenStreams, SharedQueries, streamHeader } from "@samsa/sql/live-internals";
+import {
+  createLiveQuery,
+  decodeRequest,
+  eventStreamHeaders,
+  HttpSource,
+  OpenStreams,
+  SharedQueries,
+  streamHeader,
+} from "@samsa/sql/live-internals";
 import type { OneNode } from "../client/one-node.ts";
 import type { SqlServers } from "./sql-servers.ts";
 
@@ -18,7 +26,12 @@ export class LiveNetwork {
     this.#node = node;
     this.#servers = servers;
     this.#random = random;
-    const source = new HttpSource(["balancer"], (_, body, signal) => this.#post(body, signal!), clock, () => random.integer(100) / 100);
+    const source = new HttpSource(
+      ["balancer"],
+      (_, body, signal) => this.#post(body, signal!),
+      clock,
+      () => random.integer(100) / 100,
+    );
     this.client = new SharedQueries(source, clock);
   }
 
@@ -31,6 +44,7 @@ export class LiveNetwork {
     signal.throwIfAborted();
     const { running } = this.#servers;
     const [host, { live }] = [...running][this.#random.integer(running.size)]!;
+    live.ended.throwIfAborted();
     const streams = this.#streams.get(live) ?? new OpenStreams(live, this.#node.simulation.world(host).clock);
     this.#streams.set(live, streams);
     const request = decodeRequest(JSON.parse(body)) as Parameters<OpenStreams["change"]>[0];

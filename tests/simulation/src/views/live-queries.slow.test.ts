@@ -13,10 +13,15 @@ type Order = { readonly id: number; readonly customer: number; readonly cents: n
 type History = { readonly rows: readonly Order[]; committedMs: number }[];
 
 const compacted = { "cleanup.policy": "compact", "segment.ms": "100", "min.cleanable.dirty.ratio": "0" };
-const nodeSettings = { "log.cleaner.backoff.ms": "500", "transaction.abort.timed.out.transaction.cleanup.interval.ms": "1000" };
-const schema = `SET 'samsa.sql.dialect' = 'postgresql';
+const nodeSettings = {
+  "log.cleaner.backoff.ms": "500",
+  "transaction.abort.timed.out.transaction.cleanup.interval.ms": "1000",
+};
+const dialect = "SET 'samsa.sql.dialect' = 'postgresql';";
+const schema = `${dialect}
   CREATE TABLE t (id int PRIMARY KEY, customer int, cents int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON');
-  CREATE MATERIALIZED VIEW v AS SELECT * FROM t;`;
+  CREATE MATERIALIZED VIEW v AS SELECT * FROM t;
+  CREATE INDEX v_by_customer ON v (customer, cents DESC);`;
 const randomOf = (seed: number): Random => createSimulation({ seed }).world("test").random;
 const pick = <Item>(random: Random, items: readonly Item[]): Item => items[random.integer(items.length)] as Item;
 
@@ -25,7 +30,10 @@ function randomQuery(random: Random): { text: string; select: (rows: readonly Or
   const limit = pick(random, [1, 3, 8, undefined]);
   const [condition, holds] = pick<[string, (row: Order) => boolean]>(random, [
     [`customer = ${customer}`, (row) => row.customer === customer],
-    [`customer IN (${customer}, 1) AND cents < ${cents}`, (row) => [customer, 1].includes(row.customer) && row.cents < cents],
+    [
+      `customer IN (${customer}, 1) AND cents < ${cents}`,
+      (row) => [customer, 1].includes(row.customer) && row.cents < cents,
+    ],
     ["cents % 2 = 0", (row) => row.cents % 2 === 0],
     ["true", () => true],
   ]);
@@ -47,7 +55,10 @@ function watchRandomQuery(network: LiveNetwork, history: History, random: Random
   const check = (): void => {
     const { rows, status, error } = query.getSnapshot();
     if (status === "loading") return;
-    const least = Math.max(seen, history.findLastIndex(({ committedMs }) => committedMs < query.completeMs!));
+    const least = Math.max(
+      seen,
+      history.findLastIndex(({ committedMs }) => committedMs < query.completeMs!),
+    );
     seen = history.findIndex((state, index) => index >= least && isDeepStrictEqual(rows, select(state.rows)));
     if (seen < 0 || status === "failed") wrong.push(`${text}: ${JSON.stringify(rows)} after state ${least}; ${error}`);
   };
@@ -62,7 +73,12 @@ function randomChanges(random: Random, rows: readonly Order[]): Map<number, Orde
   return new Map(ids.map((id) => [id, { id, customer: random.integer(4), cents: random.integer(1000) }]));
 }
 
-async function injectFault(node: StreamsNode, servers: SqlServers, network: LiveNetwork, random: Random): Promise<void> {
+async function injectFault(
+  node: StreamsNode,
+  servers: SqlServers,
+  network: LiveNetwork,
+  random: Random,
+): Promise<void> {
   const host = pick(random, ["one", "two"]);
   const fault = pick(random, ["disconnect", "disconnect", "kill", "stop", "broker"]);
   if (fault === "disconnect") return [...network.connections][0]?.abort();
@@ -88,17 +104,31 @@ async function runScenario(node: StreamsNode, random: Random): Promise<void> {
     const before = history.at(-1)!.rows;
     const changes = randomChanges(random, before);
     const rows = [...before.filter(({ id }) => !changes.has(id)), ...changes.values()].filter((row) => row !== null);
-    history.push({ rows: rows.sort((a, b) => b.cents - a.cents || a.id - b.id), committedMs: Number.POSITIVE_INFINITY });
+    history.push({
+      rows: rows.sort((a, b) => b.cents - a.cents || a.id - b.id),
+      committedMs: Number.POSITIVE_INFINITY,
+    });
     await producer.transaction((transaction) =>
-      Promise.all(Array.from(changes, ([id, row]) => transaction.send("t", { key: `${id}`, value: row && JSON.stringify(row) }))),
+      Promise.all(
+        Array.from(changes, ([id, row]) => transaction.send("t", { key: `${id}`, value: row && JSON.stringify(row) })),
+      ),
     );
     await node.sleep(random.integer(pick(random, [30, 300])));
     watched.splice(random.integer(4), 1, watch())[0]?.stop();
     if (random.integer(10) === 0) await injectFault(node, servers, network, random);
+    if (round % 30 === 2)
+      await servers.execute(
+        "one",
+        `${dialect} CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT 1 AS c${round}, * FROM t;`,
+      );
     if (round % 15 !== 0) continue;
     // The marker of a transaction follows its commit.
     history.at(-1)!.committedMs = node.nowMs + 1000;
-    await node.until("all queries are current", () => wrong.length > 0 || watched.every(({ isCurrent }) => isCurrent()), 300_000);
+    await node.until(
+      "all queries are current",
+      () => wrong.length > 0 || watched.every(({ isCurrent }) => isCurrent()),
+      300_000,
+    );
     assert.deepEqual(wrong, []);
     assert(network.connections.size <= 2, "a client has one connection for each server");
   }
@@ -108,16 +138,22 @@ async function runScenario(node: StreamsNode, random: Random): Promise<void> {
 }
 
 for (const seed of chosenSeeds([1, 2]))
-  test(`each state of a live query is its SELECT at an epoch, and never an older one, with disconnects and kills (seed ${seed})`, () =>
+  test(`each state of a live query is its SELECT at an epoch, and never an older one, with disconnects, kills and replacements (seed ${seed})`, () =>
     StreamsNode.with({ t: 1 }, (node) => runScenario(node, randomOf(seed)), nodeSettings));
 
 test("ten times the live queries and EMIT CHANGES read no more from the broker, and get only their own rows", () =>
-  assertGrowth(4, (count) =>
+  assertGrowth(
+    4,
+    (count) =>
       StreamsNode.with({ t: 1 }, async (node) => {
         const servers = new SqlServers(node);
         const write = async (cents: number): Promise<void> => {
           const producer = node.kafka.producer();
-          await Promise.all(Array.from({ length: 200 }, (_, id) => producer.send("t", { key: `${id}`, value: JSON.stringify({ customer: id, cents }) })));
+          await Promise.all(
+            Array.from({ length: 200 }, (_, id) =>
+              producer.send("t", { key: `${id}`, value: JSON.stringify({ customer: id, cents }) }),
+            ),
+          );
           await servers.select("one", "SELECT 1 FROM v LIMIT 1", "on");
         };
         await servers.start("one");
@@ -131,13 +167,19 @@ test("ten times the live queries and EMIT CHANGES read no more from the broker, 
           service.live.follow({ sql: [text], values: [] }, (update) => {
             live[id] = "rows" in update ? update.rows.join() : update.message;
           });
-          const result = await service.query(`${text} EMIT CHANGES`, { properties: new Map(), variables: new Map() }, ending);
+          const result = await service.query(
+            `${text} EMIT CHANGES`,
+            { properties: new Map(), variables: new Map() },
+            ending,
+          );
           assert(result.type === "rows");
           for await (const { columns } of result.rows) pushed[id] = `${pushed[id] ?? ""}[${columns}]`;
         });
         await node.until("all are loaded", () => readers.every((_, id) => live[id] && pushed[id]));
         await write(2);
-        await node.until("all have the change", () => readers.every((_, id) => live[id] === `[${id},2]` && pushed[id] === `[${id},1][${id},2]`));
+        await node.until("all have the change", () =>
+          readers.every((_, id) => live[id] === `[${id},2]` && pushed[id] === `[${id},1][${id},2]`),
+        );
         const costs = node.simulation.costs("one");
         ending.abort();
         await Promise.all(readers);
@@ -146,3 +188,29 @@ test("ten times the live queries and EMIT CHANGES read no more from the broker, 
       }),
     { networkBytes: "constant", connectionsOpened: "constant" },
   ).then(() => {}));
+
+test("a live query gets the columns of a replaced view at once, and survives a DROP; EMIT CHANGES keeps its columns", () =>
+  StreamsNode.with({ t: 1 }, async (node) => {
+    const servers = new SqlServers(node);
+    const run = (text: string) => servers.execute("one", dialect + text);
+    await servers.start("one");
+    await run(`${schema} INSERT INTO t VALUES (1, 7, 10);`);
+    const service = servers.on("one");
+    const seen = new Set<string>();
+    service.live.follow({ sql: ["SELECT * FROM v"], values: [] }, (update) =>
+      seen.add("rows" in update ? update.rows.join() : update.error),
+    );
+    const session = { properties: new Map(), variables: new Map() };
+    const pushed = await service.query("SELECT * FROM v EMIT CHANGES", session, new AbortController());
+    assert(pushed.type === "rows");
+    const changes = pushed.rows[Symbol.asyncIterator]();
+    assert.deepEqual((await changes.next()).value, { columns: [1, 7, 10] });
+    await run("CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT id, 0 AS added, customer, 2 * cents AS cents FROM t;");
+    assert.deepEqual((await changes.next()).value, { columns: [1, 7, 20] });
+    await run("DROP MATERIALIZED VIEW v;");
+    await assert.rejects(changes.next(), /does not exist/);
+    await run("CREATE MATERIALIZED VIEW v AS SELECT id FROM t;");
+    await node.until("it has the new view", () => seen.has("[1]"));
+    assert.deepEqual([...seen], ["[1,7,10]", "[1,0,7,20]", "invalid", "[1]"]);
+    await servers.stop("one");
+  }));
