@@ -87,6 +87,7 @@ test("a query that cannot be live fails with advice, beside one that works", asy
   }
   await becomes(t, ordersOf("bob"), "live", [{ id: 2 }]);
   await becomes(t, ordersOf("' OR true --"), "live");
+  await assert.rejects(db.all`SELECT 1 / (id - 1) FROM orders`, { code: "invalid", message: /zero/ });
   await assert.rejects(db.all`SELECT missing FROM orders`, { code: "invalid", message: /missing/i });
 });
 

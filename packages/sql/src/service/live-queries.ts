@@ -1,4 +1,5 @@
 /** The live queries and one-off reads of one user. A query is planned again after each failure, and for a replaced view. */
+
 import { KafkaError } from "@samsa/client";
 import { foregroundSliceMs, messageOf, sleep, TimeSlice } from "@samsa/env";
 import { createPlanContext } from "../catalogue/apply-statement.ts";
@@ -12,6 +13,7 @@ import {
   type Update,
 } from "../live/protocol.ts";
 import { SqlError } from "../parser/sql-error.ts";
+import { sqlStateOf } from "../parser/sql-state.ts";
 import { createRowEncoder } from "../queries/live/encode-rows.ts";
 import { isLivePlan, type LivePlan, planLiveQuery } from "../queries/live/live-plan.ts";
 import { type FollowOptions, followView, liveRowsMax } from "../queries/live/subscriber.ts";
@@ -207,11 +209,10 @@ function encoderOf(fields: LivePlan["fields"]): ReturnType<typeof createRowEncod
 
 function classify(error: unknown): Failure {
   if (error instanceof LiveError) return failureOf(error);
-  const message = messageOf(error);
-  if (/ has no permission to /.test(message)) return { error: "denied", message };
-  return {
-    error:
-      error instanceof SqlError || (KafkaError.is(error) && error.code === "BAD_OPTION") ? "invalid" : "unavailable",
-    message,
-  };
+  const [state, message] = [sqlStateOf(error), messageOf(error)];
+  if (state === "42501") return { error: "denied", message };
+  // These classes are errors of values.
+  const isInvalid =
+    error instanceof SqlError || /^2[12]/.test(state) || (KafkaError.is(error) && error.code === "BAD_OPTION");
+  return { error: isInvalid ? "invalid" : "unavailable", message };
 }

@@ -1,6 +1,5 @@
 /** Plans a live query twice: as a function of one row for the view's changes, and as a SELECT for its first rows. */
 import { plannedRowCount } from "../../postgresql/binding/row-counts.ts";
-import { buildQueryDataflow } from "../../postgresql/dataflow/build-dataflow.ts";
 import { evaluator } from "../../postgresql/dataflow/flow.ts";
 import { planStandardQuery, type ResultField, type StandardPlan } from "../../postgresql/plan-query.ts";
 import type { Extend, Filter, Relation, Scan } from "../../postgresql/relations/relation.ts";
@@ -79,29 +78,18 @@ function rowStepsOf(relation: Relation): [Relation, ...(Filter | Extend)[]] {
 }
 
 function resultColumnsOf({ relation, fields, order }: StandardPlan): Column[] {
-  let scan = relation;
-  while ("input" in scan) scan = scan.input;
+  const [scan] = rowStepsOf(relation);
   return [...[...fields, ...order].map(({ column }) => column), ...scan.keys[0]];
 }
 
 function planFirstRows(
-  { emit: _, query, ...statement }: StandardSelect,
+  { emit: _, ...statement }: StandardSelect,
   context: SelectContext,
   limit: number | undefined,
 ): PlannedStandardSelect {
-  const plan = planStandardSelect({ ...statement, query: limit === undefined ? query : { ...query, limit } }, context);
-  const columns = resultColumnsOf(plan);
-  return {
-    ...plan,
-    fields: columns.map((column) => ({
-      name: column.name,
-      written: column.name,
-      column,
-      type: column.type,
-      isKey: false,
-    })),
-    root: buildQueryDataflow(plan, [...columns, ...plan.order.map(({ column }) => column)]),
-  };
+  const plan = planStandardSelect(statement, context);
+  const fields = resultColumnsOf(plan).map((column) => ({ ...column, written: column.name, column, isKey: false }));
+  return { ...plan, fields, limit };
 }
 
 function equalitiesOf(scan: Scan, steps: readonly (Filter | Extend)[]): Equalities {
