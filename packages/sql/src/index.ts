@@ -20,6 +20,7 @@ export type {
 } from "./service/engine.ts";
 export type { CommandStatusEntity, Entity } from "./service/entities.ts";
 export { openSqlService } from "./service/open-service.ts";
+export { ChangedColumnsError } from "./service/sessions/changed-columns.ts";
 export { changeSetting } from "./service/sessions/session-settings.ts";
 export { endSession, failTransaction, transactionStatusOf } from "./service/sessions/session-state.ts";
 export type { SqlService } from "./service/sql-service.ts";

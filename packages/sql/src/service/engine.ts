@@ -55,6 +55,8 @@ export interface PreparedStatement {
   readonly columns: readonly QueryResultColumn[] | undefined;
   /** True if it can be used in place of preparing its text again. */
   readonly isCurrent?: boolean;
+  /** Rejects if a run would find other columns. Returns undefined if nothing has changed. */
+  revalidate?(values: Row): Promise<unknown> | undefined;
   run(values: Row, options: StatementRunOptions): StatementRun;
 }
 

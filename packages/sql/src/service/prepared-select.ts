@@ -6,7 +6,6 @@ import { createPlanContext } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { QueryParameters } from "../expressions/parameters.ts";
-import { conditionError } from "../parser/sql-state.ts";
 import { awaitFresh } from "../queries/epochs/fresh-reads.ts";
 import { type PlannedStandardSelect, planStandardSelect } from "../queries/postgresql/plan-select.ts";
 import { pullBatches } from "../queries/postgresql/pull.ts";
@@ -23,11 +22,12 @@ import type { StandardSelect } from "../statements/views.ts";
 import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../users/visible-state.ts";
-import { isSameType, type SqlType } from "../values/sql-type.ts";
+import type { SqlType } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { PreparedStatement, QueryResultColumn, Session, StatementRun, StatementRunOptions } from "./engine.ts";
 import { findViewErrors } from "./query-problems.ts";
 import type { SqlServiceState } from "./service-state.ts";
+import { ChangedColumnsError, isSameForDrivers } from "./sessions/changed-columns.ts";
 import { awaitOwnWrites, ownRowsReader } from "./sessions/own-writes.ts";
 import { changeSetting } from "./sessions/session-settings.ts";
 import { requireUsableSession } from "./sessions/session-state.ts";
@@ -97,6 +97,13 @@ export class PreparedSelect implements PreparedStatement {
     return this.#idle?.catalogue === state.catalogue && this.#idle.timeZone === timeZoneOf(session.properties);
   }
 
+  revalidate(values: Row): Promise<void> | undefined {
+    if (this.isCurrent) return undefined;
+    return this.#planAgain(values).then((plan) => {
+      this.#idle = plan;
+    });
+  }
+
   async *run(values: Row, { signal, onNotice }: StatementRunOptions): StatementRun {
     const {
       kafka,
@@ -160,12 +167,9 @@ export class PreparedSelect implements PreparedStatement {
     const plan = await createPlan(this.#statement, new QueryParameters(this.parameterTypes, values), this.#context);
     const { fields } = plan.select;
     const isSame = ({ name, type }: QueryResultColumn, index: number): boolean =>
-      fields[index]?.written === name && isSameType(fields[index].type, type);
+      fields[index]?.written === name && isSameForDrivers(fields[index].type, type);
     if (fields.length === this.columns.length && this.columns.every(isSame)) return plan;
-    throw conditionError(
-      "feature_not_supported",
-      "The columns of the prepared statement have changed. Prepare it again.",
-    );
+    throw new ChangedColumnsError();
   }
 }
 

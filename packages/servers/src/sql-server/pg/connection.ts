@@ -176,7 +176,7 @@ export class Connection {
     return new Statement(prepared, this.#source, oids);
   }
 
-  #bind(message: MessageReader): void {
+  async #bind(message: MessageReader): Promise<void> {
     const name = message.string();
     const statement = this.#statements.get(message.string());
     const parameterCodes = message.list(() => message.uint16());
@@ -184,6 +184,8 @@ export class Connection {
     const resultCodes = message.list(() => message.uint16());
     message.end();
     const values = statement.decodeParameters(encoded, parameterCodes, timeZoneOf(this.#session.properties));
+    // postgres.js prepares an outdated statement again only if its Bind fails.
+    await statement.prepared.revalidate?.(values);
     this.#portals.add(name, new Portal(statement, values, resultCodes, message.sizeBytes));
     this.#channel.output.begin(responseTypes.bindComplete).end();
   }

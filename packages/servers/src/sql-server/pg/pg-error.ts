@@ -26,10 +26,12 @@ const codes = {
 } as const;
 
 export class PgError extends Error {
+  readonly condition: keyof typeof codes;
   readonly code: string;
 
   constructor(condition: keyof typeof codes, message: string) {
     super(message);
+    this.condition = condition;
     this.code = codes[condition];
   }
 }

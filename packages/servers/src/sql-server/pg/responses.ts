@@ -1,6 +1,6 @@
 /** The responses that have more than a few fields. */
 import { messageOf } from "@samsa/env";
-import { type PreparedStatement, SqlError, sqlStateOf } from "@samsa/sql";
+import { ChangedColumnsError, type PreparedStatement, SqlError, sqlStateOf } from "@samsa/sql";
 import { driverTypeOf, isDriverArray, modifierOfType, oidOfType } from "@samsa/sql/wire-formats";
 import { type MessageWriter, responseTypes } from "./message-writer.ts";
 import { PgError } from "./pg-error.ts";
@@ -23,6 +23,10 @@ export function writeError(
   const code = error instanceof PgError ? error.code : sqlStateOf(error);
   const message = error instanceof SqlError ? error.reason : messageOf(error);
   writeReport(output.begin(responseTypes.error), severity, code, message);
+  // Drivers prepare a statement again if the error names one of these routines of PostgreSQL.
+  if (error instanceof ChangedColumnsError) output.string("RRevalidateCachedQuery");
+  if (error instanceof PgError && error.condition === "invalid_sql_statement_name")
+    output.string("RFetchPreparedStatement");
   if (error instanceof SqlError && source !== undefined) output.string(`P${positionOf(error, source)}`);
   output.string("").end();
 }

@@ -19,6 +19,7 @@ import type { Row } from "../../values/sql-value.ts";
 import type { PreparedStatement, QueryResultColumn, Session, StatementRunOptions } from "../engine.ts";
 import type { Entity } from "../entities.ts";
 import { isIntrospectionStatement } from "../introspection/introspect.ts";
+import { ChangedColumnsError } from "./changed-columns.ts";
 import { controlSession } from "./control-session.ts";
 import { entityTableOf } from "./entity-rows.ts";
 import { executeWrite, type WriteContext } from "./execute-write.ts";
@@ -48,12 +49,14 @@ export async function prepareCommand(
   const statement = resolveInsert(given, context.state.catalogue);
   const {
     execute,
+    revalidate = () => undefined,
     columns,
     parameterTypes = new QueryParameters(types).types,
   } = statement.type === "write rows" ? await prepareWrite(statement, types, context) : commandOf(statement, context);
   return {
     parameterTypes,
     columns,
+    revalidate,
     async *run(values, options) {
       if (!isTransactionEnd(statement)) requireUsableSession(context.session);
       const { tag, rows = [] } = await execute(options, values);
@@ -78,23 +81,22 @@ async function prepareWrite(statement: WriteRows, types: GivenTypes, context: Co
     return withSqlErrors(text, () => planWrite(statement, { text, properties, catalogue, plan }));
   };
   const columnsOf = ({ columns }: PlannedWrite) => columns?.map(({ name, type }) => ({ name, type, isKey: false }));
+  const preparedAt = state.catalogue;
   const [inferring, catalogue] = [new QueryParameters(types), await visible()];
   const first = planWith(inferring, catalogue);
   const parameterTypes = inferring.types;
   const columns = first.columns && columnsOf(planWith(new QueryParameters(parameterTypes), catalogue));
+  // Planning again costs little beside the requests of a write.
+  const planAgain = async (values: Row): Promise<PlannedWrite> => {
+    const plan = planWith(new QueryParameters(parameterTypes, values), await visible());
+    if (JSON.stringify(columnsOf(plan)) !== JSON.stringify(columns)) throw new ChangedColumnsError();
+    return plan;
+  };
   return {
     parameterTypes,
     columns,
-    // Planning again costs little beside the requests of a write.
-    async execute(options, values) {
-      const plan = planWith(new QueryParameters(parameterTypes, values), await visible());
-      if (JSON.stringify(columnsOf(plan)) === JSON.stringify(columns))
-        return executeWrite(statement, plan, context, options);
-      throw conditionError(
-        "feature_not_supported",
-        "The columns of the prepared statement have changed. Prepare it again.",
-      );
-    },
+    revalidate: (values) => (columns === undefined || state.catalogue === preparedAt ? undefined : planAgain(values)),
+    execute: async (options, values) => executeWrite(statement, await planAgain(values), context, options),
   };
 }
 
