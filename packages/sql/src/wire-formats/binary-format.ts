@@ -21,7 +21,7 @@ export function binaryFormatOf(type: SqlType): ValueFormat {
   const { name } = driverTypeOf(type);
   if (name === "numeric") return numericFormat(textFormatOf(type));
   if (name === "jsonb") return jsonbFormat(textFormatOf(type));
-  return scalarFormats[name] ?? textFormatOf(type);
+  return scalarFormats[name === "oid" ? "int4" : name] ?? textFormatOf(type);
 }
 
 function fixedFormat<Value extends SqlValue = number>(

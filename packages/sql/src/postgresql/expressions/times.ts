@@ -79,8 +79,10 @@ export function timestampOfText(text: string, zone: "applied" | "ignored", digit
 }
 
 export function timeOfText(text: string, digits: SecondDigits): number {
+  // JDBC appends its offset, which a time ignores.
+  const clock = digits === 3 ? text : text.replace(/(?:[+-]\d\d(?::?\d\d){0,2}|Z)$/, "");
   const [, hour, minute, second = "0", finer = "", half] =
-    /^(\d\d?):(\d\d)(?::(\d\d(?:\.\d{1,3})?)(\d{0,6}))? ?(?:([ap])m)?$/.exec(text.trim().toLowerCase()) ?? [];
+    /^(\d\d?):(\d\d)(?::(\d\d(?:\.\d{1,3})?)(\d{0,6}))? ?(?:([ap])m)?$/.exec(clock.trim().toLowerCase()) ?? [];
   if (hour === undefined)
     throw conditionError("invalid_datetime_format", `'${text}' is not a time. Expected for example '08:06:05'.`);
   return makeTime(
