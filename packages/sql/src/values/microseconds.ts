@@ -34,15 +34,25 @@ export function roundHalfEven(value: number): number {
 export const padded = (value: number, length = 2): string => String(value).padStart(length, "0");
 
 /** For example `36:05:06.7`. */
-export function clockText(ms: number): string {
-  return fullClockText(ms).replace(/\.?0+$/, "");
+export function clockText(time: number): string {
+  const ms = Math.floor(time);
+  let [fraction, digits] = [(ms % 1000) * 1000 + microsOf(time), 6];
+  if (fraction === 0) return wholeSecondsText(ms);
+  for (; fraction % 10 === 0; digits--) fraction /= 10;
+  return `${wholeSecondsText(ms)}.${padded(fraction, digits)}`;
+}
+
+/** A result can have a time in each of many rows. */
+const sixtieths = Array.from({ length: 60 }, (_, count) => `:${padded(count)}`);
+
+function wholeSecondsText(ms: number): string {
+  const seconds = Math.floor(ms / 1000);
+  return `${padded(Math.floor(seconds / 3600))}${sixtieths[Math.floor(seconds / 60) % 60]}${sixtieths[seconds % 60]}`;
 }
 
 function fullClockText(time: number): string {
   const [ms, micros] = [Math.floor(time), microsOf(time)];
-  const seconds = Math.floor(ms / 1000);
-  const clock = `${padded(Math.floor(seconds / 3600))}:${padded(Math.floor(seconds / 60) % 60)}:${padded(seconds % 60)}`;
-  return `${clock}.${padded(ms % 1000, 3)}${micros === 0 ? "" : padded(micros, 3)}`;
+  return `${wholeSecondsText(ms)}.${padded(ms % 1000, 3)}${micros === 0 ? "" : padded(micros, 3)}`;
 }
 
 /** For example `2026-01-31T12:00:00.000`, with three more digits if it has microseconds. */

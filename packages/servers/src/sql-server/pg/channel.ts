@@ -88,7 +88,8 @@ export class Channel {
 
   /** Sends the responses soon, in case the caller now waits for long. */
   flushSoon(): void {
-    this.#flushTimer ??= setTimeout(this.#flush, flushDelayMs);
+    // A statement that waits for nothing has ended by then, and needs no timer.
+    process.nextTick(this.#startFlushTimer);
   }
 
   /** Sends the responses, lets other connections run, and waits until the client has read enough. */
@@ -175,6 +176,10 @@ export class Channel {
       this.#wake = resolve;
     });
   }
+
+  readonly #startFlushTimer = (): void => {
+    if (this.output.sizeBytes > 0) this.#flushTimer ??= setTimeout(this.#flush, flushDelayMs);
+  };
 
   readonly #flush = (): void => {
     clearTimeout(this.#flushTimer);

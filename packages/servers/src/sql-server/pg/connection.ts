@@ -240,7 +240,7 @@ export class Connection {
     const { status } = this.#session;
     // Portals end with their transaction.
     if (status === "I") this.#portals.clear();
-    this.#session.reportSettings();
+    this.#session.reportChangedSettings();
     this.#channel.output.begin(responseTypes.readyForQuery).letter(status).end();
   }
 }

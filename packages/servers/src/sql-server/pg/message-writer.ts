@@ -66,7 +66,7 @@ export class MessageWriter {
 
   /** A zero ends the string, so the text must not have one. */
   string(text: string): this {
-    this.#text(text.replaceAll("\0", " "));
+    this.#text(text.includes("\0") ? text.replaceAll("\0", " ") : text);
     return this.letter("\0");
   }
 

@@ -33,7 +33,7 @@ const fixedSettings = [
   "server_version",
   "standard_conforming_strings",
 ];
-const changingSettings = ["application_name", "default_transaction_read_only", "TimeZone"];
+const changingSettings = new Map(["application_name", "default_transaction_read_only", "TimeZone"].map((name) => [name.toLowerCase(), name]));
 const writingVerbs = ["INSERT", "UPDATE", "DELETE", "TRUNCATE"];
 const transactionVerbs = ["BEGIN", "START", "COMMIT", "END", "ROLLBACK", "ABORT"];
 
@@ -46,7 +46,7 @@ export class PgSession {
     variables: new Map(),
     defaults: this.#defaults,
   };
-  readonly #reported = new Map<string, string>();
+  readonly #reported = new Map<string, string | undefined>();
   #isInImplicitTransaction = false;
 
   constructor(engine: PgEngine, channel: Channel) {
@@ -76,16 +76,11 @@ export class PgSession {
       if (name !== "user" && name !== "database") changeSetting(name, value, { session: this.#session });
     }
     for (const [name, value] of this.properties) this.#defaults.set(name, value);
-    this.reportSettings(fixedSettings);
+    for (const name of [...fixedSettings, ...changingSettings.values()]) this.#report(name);
   }
 
-  reportSettings(names: readonly string[] = changingSettings): void {
-    for (const name of names) {
-      const value = postgresqlSettingOf(this.properties, name.toLowerCase()) ?? "";
-      if (this.#reported.get(name) === value) continue;
-      this.#reported.set(name, value);
-      this.#channel.output.begin(responseTypes.parameterStatus).string(name).string(value).end();
-    }
+  reportChangedSettings(): void {
+    for (const [key, name] of changingSettings) if (this.#reported.get(key) !== this.properties.get(key)) this.#report(name);
   }
 
   prepare(text: string, types: readonly (SqlType | undefined)[] = []): Promise<PreparedStatement> {
@@ -111,6 +106,13 @@ export class PgSession {
 
   end(): void {
     endSession(this.#session);
+  }
+
+  #report(name: string): void {
+    const key = name.toLowerCase();
+    const value = postgresqlSettingOf(this.properties, key) ?? "";
+    this.#reported.set(key, this.properties.get(key));
+    this.#channel.output.begin(responseTypes.parameterStatus).string(name).string(value).end();
   }
 
   async #control(command: "BEGIN" | "COMMIT" | "ROLLBACK"): Promise<void> {
