@@ -14,6 +14,7 @@ const codes = {
   substring_error: "22011",
   division_by_zero: "22012",
   invalid_regular_expression: "2201B",
+  character_not_in_repertoire: "22021",
   invalid_parameter_value: "22023",
   invalid_text_representation: "22P02",
   not_null_violation: "23502",

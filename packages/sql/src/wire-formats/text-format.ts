@@ -1,5 +1,6 @@
 /** The text format of values in PostgreSQL's protocol. */
 
+import { conditionError } from "../parser/sql-state.ts";
 import { findStandardCast } from "../postgresql/expressions/casts.ts";
 import { withoutModifiers } from "../postgresql/expressions/conversions.ts";
 import { lacksZone } from "../postgresql/expressions/session-zone.ts";
@@ -18,7 +19,6 @@ export interface ValueFormat {
   readonly decode: (bytes: Buffer, zone?: string) => SqlValue;
 }
 
-const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 export function textFormatOf(given: SqlType): ValueFormat {
   const type = exactType(given);
@@ -29,7 +29,7 @@ export function textFormatOf(given: SqlType): ValueFormat {
       // A cast to `varchar(3)` would cut the text.
       parse ??= findStandardCast(varcharType, withoutModifiers(type));
       if (parse === undefined) throw new Error(`A parameter cannot have the type ${formatPostgresqlType(type)}.`);
-      const text = utf8.decode(bytes);
+      const text = decodeText(bytes);
       const isLocal = zone !== undefined && type.variant === "timestamptz" && lacksZone(text);
       return isLocal ? instantOf(parse(text) as number, findZone(zone)) : parse(text);
     },
@@ -40,4 +40,12 @@ function encoderOf(type: SqlType): (value: SqlValue) => string {
   if (type.kind === "VARCHAR" || type.kind === "INT" || type.kind === "BIGINT") return String;
   const print = type.kind === "ARRAY" && !isDriverArray(type) ? jsonOf : textOf;
   return (value) => print(value, type);
+}
+
+/** PostgreSQL has no text with a zero, so a sink could not write one. */
+function decodeText(bytes: Buffer): string {
+  const text = bytes.toString();
+  if (text.includes("\0") || (text.includes("\ufffd") && !bytes.equals(Buffer.from(text))))
+    throw conditionError("character_not_in_repertoire", "A parameter is not valid UTF-8, or has a zero byte.");
+  return text;
 }
