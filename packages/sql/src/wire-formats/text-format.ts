@@ -19,7 +19,6 @@ export interface ValueFormat {
   readonly decode: (bytes: Buffer, zone?: string) => SqlValue;
 }
 
-
 export function textFormatOf(given: SqlType): ValueFormat {
   const type = exactType(given);
   let parse: ((text: string) => SqlValue) | undefined;

@@ -27,21 +27,24 @@ export function bindFunctionTable(
     );
   const { item, position } = expand(call, binder, isPadded, hasOrdinality);
   const own: Field = { ...spelling(alias?.name ?? { name, written: item.name }), column: item };
-  const fields = [...fieldsOfItem(name, own, binder), ...(hasOrdinality ? [namedField("ordinality", position)] : [])];
+  const fields = [...fieldsOfItem(call, own, binder), ...(hasOrdinality ? [namedField("ordinality", position)] : [])];
   const { relation } = binder;
   return { relation, fields: [...binder.fields, ...withAlias({ relation, fields }, alias).fields] };
 }
 
 const namedField = (written: string, column: Column): Field => ({ name: written.toUpperCase(), written, column });
 
-function fieldsOfItem(functionName: string, own: Field, binder: ExpressionBinder): Field[] {
+const isZip = (call: FunctionCall): boolean => call.name.name === "UNNEST" && call.arguments.length > 1;
+
+function fieldsOfItem(call: FunctionCall, own: Field, binder: ExpressionBinder): Field[] {
+  const functionName = call.name.name;
   const { column } = own;
   // The elements of JSON are named `value`, and the table's name stands for them too.
   if (functionName.includes("_ELEMENTS")) return [namedField("value", column), { ...own, visibility: "pseudo" }];
-  if (!functionName.includes("_EACH") || column.type.kind !== "STRUCT") return [own];
+  if (!(functionName.includes("_EACH") || isZip(call)) || column.type.kind !== "STRUCT") return [own];
   return column.type.fields.map(({ name, type }, index) => {
     const part = computedScalar(
-      name,
+      isZip(call) ? `${name} ${index + 1}` : name,
       type,
       [columnScalar(column)],
       ([entry]) => (entry as Row | null)?.[index] ?? null,
@@ -56,6 +59,8 @@ export function createResultExpander(binder: ExpressionBinder): (value: Expressi
   return (value) =>
     visitExpression(value, (part) => {
       if (part.type !== "call" || !isSetFunction(part.name.name, binder.context.plan)) return true;
+      if (isZip(part))
+        throw new StatementError(part, "UNNEST takes several arrays only in FROM.", "undefined_function");
       if (expanded === undefined) binder.remember(part, expand(part, binder, false).item);
       expanded ??= binder.idOf(part);
       if (expanded === binder.idOf(part)) return false;

@@ -7,7 +7,7 @@ import { splitJsonArray, splitJsonObject } from "../../../values/json-parts.ts";
 import type { SqlType } from "../../../values/sql-type.ts";
 import type { SqlValue } from "../../../values/sql-value.ts";
 import { cast } from "../conversions.ts";
-import { strict } from "../evaluation.ts";
+import { lenient, strict } from "../evaluation.ts";
 import { shiftTimestamp } from "../intervals.ts";
 import { type Argument, type Overload, onlyPostgresql, prepared } from "../overloads.ts";
 import { types } from "../types.ts";
@@ -65,11 +65,27 @@ function jsonEntries(name: "json" | "jsonb"): Overload[] {
   ]);
 }
 
+/** Each item is a struct with those of the arrays. The shorter arrays are padded with NULL. */
+function zippedArrays(...arrays: Argument[]): CompiledExpression {
+  const fields = arrays.map((array) => ({ name: "unnest", type: itemTypeOf(array) }));
+  return lenient({ kind: "ARRAY", items: { kind: "STRUCT", fields } }, arrays, (values) => {
+    const lists = values.map((value) => (value ?? []) as readonly SqlValue[]);
+    const length = Math.max(...lists.map((list) => list.length));
+    return Array.from({ length }, (_, index) => lists.map((list) => list[index] ?? null));
+  });
+}
+
+function itemTypeOf({ type }: Argument): SqlType {
+  if (type.kind === "ARRAY") return type.items;
+  throw new Error(`UNNEST takes an ARRAY, not ${type.kind}. For JSON, use jsonb_array_elements.`);
+}
+
 export const setFunctions: readonly Overload[] = [
   prepared("SETOF unnest", "any", (value) => {
-    if (value.type.kind === "ARRAY") return value;
-    throw new Error(`UNNEST takes an ARRAY, not ${value.type.kind}. For JSON, use jsonb_array_elements.`);
+    itemTypeOf(value);
+    return value;
   }),
+  ...onlyPostgresql([prepared("SETOF unnest", "any any any*", zippedArrays)]),
   ...jsonElements("json"),
   ...jsonElements("jsonb"),
   ...jsonEntries("json"),
