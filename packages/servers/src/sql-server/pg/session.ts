@@ -33,7 +33,9 @@ const fixedSettings = [
   "server_version",
   "standard_conforming_strings",
 ];
-const changingSettings = new Map(["application_name", "default_transaction_read_only", "TimeZone"].map((name) => [name.toLowerCase(), name]));
+const changingSettings = new Map(
+  ["application_name", "default_transaction_read_only", "TimeZone"].map((name) => [name.toLowerCase(), name]),
+);
 const writingVerbs = ["INSERT", "UPDATE", "DELETE", "TRUNCATE"];
 const transactionVerbs = ["BEGIN", "START", "COMMIT", "END", "ROLLBACK", "ABORT"];
 
@@ -80,7 +82,8 @@ export class PgSession {
   }
 
   reportChangedSettings(): void {
-    for (const [key, name] of changingSettings) if (this.#reported.get(key) !== this.properties.get(key)) this.#report(name);
+    for (const [key, name] of changingSettings)
+      if (this.#reported.get(key) !== this.properties.get(key)) this.#report(name);
   }
 
   prepare(text: string, types: readonly (SqlType | undefined)[] = []): Promise<PreparedStatement> {
