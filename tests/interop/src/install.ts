@@ -51,6 +51,10 @@ export const paths = {
   mongodb: join(cacheDirectory, "mongodb"),
   pgbouncer: "/usr/sbin/pgbouncer",
   postgres: join(cacheDirectory, "postgres"),
+  nodeDrivers: join(cacheDirectory, "node-drivers"),
+  driversPython: join(cacheDirectory, "python-drivers", "bin", "python"),
+  jdbc: join(cacheDirectory, "jdbc"),
+  pgx: join(cacheDirectory, "pgx", "pgx"),
   bullmq: join(cacheDirectory, "bullmq"),
   registryClients: join(cacheDirectory, "registry-clients"),
   flink: join(cacheDirectory, "flink"),
@@ -268,13 +272,22 @@ function installStreamsTests(): void {
   });
 }
 
-function installFranz(): void {
+/** Builds the program in a folder of `clients`. */
+function installGoProgram(program: string, name: string): void {
   debian("go", ["golang-go"]);
-  const source = join(sourceDirectory, "go");
-  const directory = join(cacheDirectory, "franz");
-  once(directory, digestOf(source), () =>
-    sh("go", ["build", "-mod=readonly", "-o", paths.franz, "."], { cwd: source }),
+  const source = join(sourceDirectory, name);
+  once(dirname(program), digestOf(source), () =>
+    sh("go", ["build", "-mod=readonly", "-o", program, "."], { cwd: source }),
   );
+}
+
+function installPostgresDrivers(): void {
+  const packages = ["pg@8.23.1", "postgres@4.4.0", "kysely@0.29.10", "drizzle-orm@0.45.4"];
+  const options = ["install", "--silent", "--ignore-scripts", "--prefix", paths.nodeDrivers];
+  once(paths.nodeDrivers, packages.join(), () => sh("npm", [...options, ...packages]));
+  installPython(paths.driversPython, "drivers/requirements.txt");
+  installJavaProgram(paths.jdbc, "jdbc", [dependency("org.postgresql", "postgresql", "42.7.8")]);
+  installGoProgram(paths.pgx, "pgx");
 }
 
 /** An S3 server whose buckets are folders. */
@@ -462,6 +475,7 @@ export type Prerequisite =
   | "pgbouncer"
   | "postgres"
   | "registry-clients"
+  | "postgres-drivers"
   | "postgres-server"
   | "redis"
   | "search"
@@ -494,7 +508,8 @@ export function install(needs: readonly Prerequisite[], log: (line: string) => v
     if (need === "tables") installPython(paths.tablesPython, "tables-requirements.txt");
     if (need === "tpch") installPython(paths.tpchPython, "tpch-requirements.txt");
     if (need === "flink") installFlink();
-    if (need === "franz") installFranz();
+    if (need === "franz") installGoProgram(paths.franz, "go");
+    if (need === "postgres-drivers") installPostgresDrivers();
     if (need === "s3-server") installS3Server();
     if (need === "java-clients") installJavaClients();
     if (need === "streams-tests") installStreamsTests();

@@ -84,6 +84,7 @@ export const clientSuites: readonly Suite[] = [
     [
       { name: "sql-kills", needs: ["kafka"], brokers: both },
       { name: "sql-clients", needs: ["kafka", "python"], brokers: both, core: true },
+      { name: "sql-drivers", needs: ["postgres-server", "psql", "postgres-drivers"], core: true },
       { name: "sql-postgres", needs: ["postgres"] },
       {
         name: "sql-expressions",
