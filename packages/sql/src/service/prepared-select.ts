@@ -56,6 +56,8 @@ interface Plan {
   readonly visible: CatalogueAndQueries;
   /** When the user's permissions were checked, by the monotonic clock. */
   checkedMs: number;
+  /** Set if the plan can have the rows of `pg_catalog` that a user may see, which change with the ACLs. */
+  readonly expiresMs: number | undefined;
 }
 
 /** A check costs a request to a broker, which is several times the work of a lookup. */
@@ -93,7 +95,9 @@ export class PreparedSelect implements PreparedStatement {
 
   /** Whether preparing the text again would have the same result. */
   get isCurrent(): boolean {
-    const { state, session } = this.#context;
+    const { state, session, kafka } = this.#context;
+    if (this.#idle?.expiresMs !== undefined && this.#idle.expiresMs < kafka.cluster.world.clock.monotonicMs())
+      return false;
     return this.#idle?.catalogue === state.catalogue && this.#idle.timeZone === timeZoneOf(session.properties);
   }
 
@@ -201,5 +205,17 @@ async function createPlan(
       changeSetting: (name, value, isLocal) => changeSetting(name, value, { session, isLocal }),
     });
   });
-  return { select, parameters, catalogue, visible, timeZone: plan.timeZone, checkedMs: Number.NEGATIVE_INFINITY };
+  const expiresMs =
+    user && select.sources.length === 0
+      ? state.kafka.cluster.world.clock.monotonicMs() + permissionsValidMs
+      : undefined;
+  return {
+    expiresMs,
+    select,
+    parameters,
+    catalogue,
+    visible,
+    timeZone: plan.timeZone,
+    checkedMs: Number.NEGATIVE_INFINITY,
+  };
 }

@@ -6,7 +6,7 @@ import { defaultSpelling } from "../parser/names.ts";
 import { relationOfSource, windowColumnNames } from "../planning/read-source.ts";
 import { spellingOfColumn } from "../postgresql/binding/sources.ts";
 import { notNullColumns } from "../postgresql/relations/not-null.ts";
-import { type DataSource, isGeneratedKey } from "../sources/source.ts";
+import { type DataSource, type IndexColumn, isGeneratedKey } from "../sources/source.ts";
 import { bigintType, type SqlType } from "../values/sql-type.ts";
 
 export interface Class {
@@ -33,7 +33,9 @@ export interface Attribute {
 }
 
 export function classesOf({ sources, queries }: Catalogue): Class[] {
-  const writers = new Map([...queries.values()].map((query) => [query.into, query]));
+  const writers = new Map(
+    [...queries.values()].filter(({ replacement }) => !replacement).map((query) => [query.into, query]),
+  );
   const known = new Map<string, readonly string[]>();
   const notNullNamesOf = (name: string): readonly string[] => {
     const source = sources.get(name);
@@ -103,5 +105,17 @@ function indexesOf(table: Class, source: DataSource): Class[] {
   const keyNames = source.columns.filter(({ role }) => role === "key").map(({ name }) => name);
   const key = [...keyNames, ...windowNamesOf(source)].flatMap((name) => attributeOf(name));
   if (source.view === undefined) return index(`${table.name}_pkey`, "primary", key);
-  return index(`${table.name}_key`, "unique", key);
+  const created = (source.view.indexes ?? []).flatMap(({ name, columns }) =>
+    index(
+      defaultSpelling(name),
+      "plain",
+      columns.flatMap((each) => attributeOf(each.name, orderOf(each))),
+    ),
+  );
+  return [...index(`${table.name}_key`, "unique", key), ...created];
+}
+
+function orderOf({ isDescending, areNullsFirst }: IndexColumn): string {
+  const nulls = isDescending === areNullsFirst ? "" : ` NULLS ${areNullsFirst ? "FIRST" : "LAST"}`;
+  return (isDescending ? " DESC" : "") + nulls;
 }
