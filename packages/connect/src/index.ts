@@ -6,6 +6,7 @@ export {
   describePlugin,
 } from "./configuration/describe-settings.ts";
 export { hasSecretName, isSecretReference, withoutSecrets } from "./configuration/hidden-secrets.ts";
+export { keptDefaultsOf } from "./configuration/new-connectors.ts";
 export { type ConnectorPlugin, type ListedPlugin, PluginRegistry } from "./configuration/plugins.ts";
 export { noSecretProviders, type SecretProviders } from "./configuration/secrets.ts";
 export { ConnectError, messageWithCauses } from "./connect-error.ts";

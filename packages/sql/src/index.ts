@@ -5,6 +5,7 @@ export { isSqlFunction, type SqlFunction } from "./functions/sql-function.ts";
 export { SqlError } from "./parser/sql-error.ts";
 export { sqlStateOf } from "./parser/sql-state.ts";
 export type { QueryForwarder } from "./queries/pull/forward-query.ts";
+export type { AppliedChange, ApplyEvent } from "./service/apply/changes.ts";
 export type { ConnectRequestSender } from "./service/connect-api.ts";
 export type {
   PreparedStatement,

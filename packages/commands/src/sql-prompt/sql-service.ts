@@ -1,5 +1,7 @@
 /** A client for the HTTP API of SQL servers, Samsa's or ksqlDB's: one statement per request, with streamed rows. */
+
 import { createRealWorld, type HttpStreamResponse, readHttpResponse, silentLogger } from "@samsa/env";
+import type { ApplyEvent } from "@samsa/sql";
 import { parseExactJson, printUnquotedJson } from "@samsa/values";
 import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -15,6 +17,7 @@ export interface SqlSessionState {
 
 /** The maximum length of a complete response, or of one row of a streamed one. */
 const partLengthMax = 64 * 1024 * 1024;
+const queryPath = "query?warnings=true&heartbeats=true";
 const greetingTimeoutMs = 10_000;
 const tokenCheckIntervalMs = 2000;
 
@@ -77,17 +80,30 @@ export class SqlRestClient {
     await this.#requestJson("samsa/wait", JSON.stringify({ name, timeoutMs }), signal);
   }
 
+  /** Ends when the service equals the statements of the request. Errors name their `file`. */
+  async *apply(request: object, file: string): AsyncGenerator<ApplyEvent> {
+    const { signal } = new AbortController();
+    for await (const lines of this.#lines("samsa/apply?heartbeats=true", JSON.stringify(request), signal, () => false))
+      for (const event of lines.map(objectIn)) {
+        const failure = getJsonField(event, "error");
+        if (failure !== undefined) throw new StartError(`${file}: ${failure}`);
+        if (getJsonField(event, "done")) return;
+        if (event !== undefined) yield event as ApplyEvent;
+      }
+    throw new StartError(`${this.address} closed the connection. Apply ${file} again.`);
+  }
+
   /** Runs a SELECT. Yields the header, the rows and possibly a final message, grouped as they arrive. */
   async *query(ksql: string, state: SqlSessionState, signal: AbortSignal): AsyncGenerator<readonly unknown[]> {
     // Some servers send the end of a row's line together with the next row, which may take long.
     const isWhole = (rest: string) => rest.endsWith("}") && objectIn(rest) !== undefined;
-    for await (const lines of this.#lines(ksql, state, signal, isWhole))
+    for await (const lines of this.#lines(queryPath, bodyOf(ksql, state), signal, isWhole))
       yield lines.map(objectIn).filter((object) => object !== undefined);
   }
 
   /** Runs a PRINT and yields its lines. */
   async *print(ksql: string, state: SqlSessionState, signal: AbortSignal): AsyncGenerator<string> {
-    for await (const lines of this.#lines(ksql, state, signal, () => false))
+    for await (const lines of this.#lines(queryPath, bodyOf(ksql, state), signal, () => false))
       for (const line of lines) {
         // Later errors are sent as JSON; no other line begins with a brace.
         const failure = line.startsWith("{") ? getJsonField(objectIn(line), "message") : undefined;
@@ -98,12 +114,12 @@ export class SqlRestClient {
 
   /** Ends when the signal is aborted. `isWhole`: whether an unfinished line already contains everything. */
   async *#lines(
-    ksql: string,
-    state: SqlSessionState,
+    path: string,
+    body: string,
     signal: AbortSignal,
     isWhole: (rest: string) => boolean,
   ): AsyncGenerator<readonly string[]> {
-    const response = await this.#request("query?warnings=true&heartbeats=true", bodyOf(ksql, state), signal);
+    const response = await this.#request(path, body, signal);
     if (response.status !== 200) await this.#contentOf(response);
     using _renewal = this.#sendRenewedTokens();
     const decoder = new TextDecoder();

@@ -8,6 +8,7 @@ import { collectRepeatedOption } from "../cluster-command/connection.ts";
 import { addServerOptions, type ServerOptions, sidecarServerKinds } from "../servers/find-server.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { runSqlSession } from "./run-session.ts";
+import { defineCommand as defineApply } from "./sql-apply.ts";
 import { defineCommand as defineTest } from "./sql-test.ts";
 import { defineCommand as defineTypes } from "./sql-types.ts";
 
@@ -30,6 +31,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     )
     .addOption(new Option("-p, --password <password>", "the password, as in ksqlDB's CLI").hideHelp())
     .option("--json", "print one JSON value per line");
+  defineApply(command.command("apply").description("make the service equal to a file of statements"), terminal);
   defineTypes(command.command("types").description("write the TypeScript types of all tables and views"), terminal);
   defineTest(command.command("test").description("run ksqlDB's test files, without a broker"), terminal);
   setUsage(command, { example: 'samsa sql --execute "SHOW TOPICS;"', changes: true });

@@ -47,6 +47,12 @@ export function withCreationDefaults(config: StringMap, stored: StringMap | unde
   return { ...config, ...Object.fromEntries(added) };
 }
 
+/** The settings of a stored configuration that remain if its replacement leaves them out. */
+export function keptDefaultsOf(stored: StringMap): string[] {
+  const base: StringMap = { "connector.class": stored["connector.class"] ?? "", profile: stored.profile ?? "" };
+  return Object.keys(withCreationDefaults(base, stored)).filter((setting) => !(setting in base));
+}
+
 const kafkaConverter = "org.apache.kafka.connect.json.JsonConverter";
 
 /**

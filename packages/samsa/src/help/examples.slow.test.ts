@@ -34,6 +34,7 @@ const files = {
     "node.id=1\nprocess.roles=controller\nlisteners=CONTROLLER://127.0.0.1:9093\ncontroller.listener.names=CONTROLLER\ncontroller.quorum.bootstrap.servers=127.0.0.1:9093\nlog.dirs=data",
   "orders.txt": "a book\na lamp\n",
   "password.txt": "secret\n",
+  "views.sql": "CREATE TABLE notes (id int PRIMARY KEY, note text);",
   "order.avsc": '"string"',
   "cluster.yaml": "topics:\n  applied:\n    partitions: 1\n",
   "plan.json": '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1]}]}',

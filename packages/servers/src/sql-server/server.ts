@@ -6,6 +6,7 @@ import type { FastifyInstance, FastifyRequest } from "fastify";
 import { describeSqlChange } from "../audit/sql-changes.ts";
 import { createApiServer, type HttpSecurityOptions } from "../http-security/api-server.ts";
 import type { SqlCallerContext, SqlServerContext } from "./context.ts";
+import { serveApply } from "./endpoints/apply.ts";
 import { serveCloseQuery } from "./endpoints/close-query.ts";
 import { serveClusterStatus } from "./endpoints/cluster-status.ts";
 import { serveHealthcheck } from "./endpoints/healthcheck.ts";
@@ -51,6 +52,7 @@ const endpoints = [
   serveProblems,
   serveWait,
   serveLive,
+  serveApply,
 ];
 
 export function createSqlServer(options: SqlApiOptions): FastifyInstance {

@@ -14,6 +14,7 @@ import { realTimers } from "../live/protocol.ts";
 import { SharedQueries } from "../live/shared-queries.ts";
 import { sqlTextOf } from "../live/values.ts";
 import { printTextLiteral } from "../parser/names.ts";
+import type { AppliedChange } from "../service/apply/changes.ts";
 import type { Session } from "../service/engine.ts";
 import type { Entity } from "../service/entities.ts";
 import { openSqlService } from "../service/open-service.ts";
@@ -39,6 +40,16 @@ export interface ResultChange<Row> {
   readonly row: Row;
   /** Whether the row has left the result. */
   readonly isDeletion: boolean;
+}
+
+/** The options of `apply`. */
+export interface ApplyOptions {
+  /** Only checks the statements, and returns the changes. False by default. */
+  readonly dryRun?: boolean;
+  /** Also drops the views, indexes, streams, tables and types that the text lacks. False by default. */
+  readonly drop?: boolean;
+  /** Gets each warning, and what is waited for. By default these are not reported. */
+  readonly onNotice?: (message: string) => void;
 }
 
 /** The options of `print`. */
@@ -93,6 +104,19 @@ export class Sql implements AsyncDisposable {
       parseSqlTemplate(pieces, values, this.#service.resolveDialect(session)),
       session,
     );
+  }
+
+  /**
+   * Makes the service equal to a text of CREATE statements in PostgreSQL's dialect, and waits for the views. Returns
+   * the changes, so a second call returns none.
+   */
+  async apply(text: string, { dryRun = false, drop = false, onNotice }: ApplyOptions = {}): Promise<AppliedChange[]> {
+    const { signal = new AbortController().signal } = this.#options;
+    const changes: AppliedChange[] = [];
+    for await (const event of this.#service.apply(text, this.#session(), { dryRun, drop, signal }))
+      if ("change" in event) changes.push(event.change);
+      else onNotice?.("warning" in event ? event.warning : event.progress);
+    return changes;
   }
 
   /**

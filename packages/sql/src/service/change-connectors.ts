@@ -33,7 +33,7 @@ export async function dropConnector(
   return { "@type": "drop_connector", connectorName: name.name };
 }
 
-function configOf(properties: readonly WithClauseProperty[]): Readonly<Record<string, string>> {
+export function configOf(properties: readonly WithClauseProperty[]): Readonly<Record<string, string>> {
   return Object.fromEntries(
     properties.flatMap(({ name: { name }, value }) => {
       const text = textOf(value);

@@ -6,7 +6,7 @@ import type { ConnectorInfo, ConnectorStateInfo } from "./entities.ts";
 
 /** Sends a request to a Connect worker. Rejects with an Error that has the worker's message. */
 export type ConnectRequestSender = (
-  method: "GET" | "POST" | "DELETE",
+  method: "GET" | "POST" | "PUT" | "DELETE",
   path: string,
   body?: unknown,
 ) => Promise<unknown>;
@@ -59,12 +59,22 @@ export class ConnectApi {
     return Object.values(all as Readonly<Record<string, ExpandedConnector>>);
   }
 
+  /** `defaults` names the settings that the worker has added. Kafka Connect adds none. */
+  async configurations(): Promise<readonly { readonly info: ConnectorInfo; readonly defaults?: readonly string[] }[]> {
+    return Object.values((await this.#send("GET", "/connectors?expand=info&expand=defaults")) as object);
+  }
+
   async plugins(): Promise<readonly { readonly class: string; readonly type: string; readonly version: string }[]> {
     return (await this.#send("GET", "/connector-plugins")) as Awaited<ReturnType<ConnectApi["plugins"]>>;
   }
 
   async create(name: string, config: Readonly<Record<string, string>>): Promise<ConnectorInfo> {
     return (await this.#send("POST", "/connectors", { name, config })) as ConnectorInfo;
+  }
+
+  /** Also creates the connector. */
+  async configure(name: string, config: Readonly<Record<string, string>>): Promise<void> {
+    await this.#send("PUT", `${pathOf(name)}/config`, config);
   }
 
   async delete(name: string): Promise<void> {

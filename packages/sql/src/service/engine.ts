@@ -4,6 +4,7 @@ import type { ProblemSource } from "@samsa/health/problems";
 import type { LiveSource } from "../live/protocol.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
+import type { ApplyEvent, ApplyRequest } from "./apply/changes.ts";
 import type { Entity } from "./entities.ts";
 
 /** The state that SET and DEFINE change. */
@@ -39,6 +40,8 @@ export interface SqlEngine extends AsyncDisposable {
   ): Promise<void>;
   /** Live queries. `ended` aborts when the engine closes. */
   readonly live?: LiveSource & { readonly ended: AbortSignal };
+  /** Makes the service equal to the CREATE statements of the text, and waits for the views. */
+  apply?(text: string, session: Session, request: ApplyRequest): AsyncIterable<ApplyEvent>;
   /** Ends a query that `query` has started. Returns false if there is none with that id. */
   closeQuery(queryId: string): boolean;
   /** Those of the persistent queries on this server. */

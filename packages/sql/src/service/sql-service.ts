@@ -3,6 +3,7 @@
 import type { Kafka } from "@samsa/client";
 import { Deadline, waitForSink } from "@samsa/client/internals";
 import type { FileLock, Logger, World } from "@samsa/env";
+import { withLineFeeds } from "@samsa/env";
 import type { ProblemSource } from "@samsa/health/problems";
 import { createPlanContext } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
@@ -35,6 +36,8 @@ import type { AuthenticatedUser } from "../users/user.ts";
 import { createUserProducer, type RecordProducer } from "../users/user-producer.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../users/visible-state.ts";
 import type { SqlType } from "../values/sql-type.ts";
+import { applyStatements } from "./apply/apply-statements.ts";
+import type { ApplyEvent, ApplyRequest } from "./apply/changes.ts";
 import type { ConnectRequestSender } from "./connect-api.ts";
 import type {
   PreparedStatement,
@@ -144,6 +147,31 @@ export class SqlService implements SqlEngine {
     withSqlErrors(text, () => validateStatements(statements, context));
     for (const statement of statements) entities.push(await executeStatement(statement, context));
     return entities;
+  }
+
+  async *apply(given: string, session: Session, request: ApplyRequest): AsyncGenerator<ApplyEvent> {
+    if (dialectOf(session.properties) === undefined) session.properties.set(dialectSetting, "postgresql");
+    const { text, statements } = this.#parse(withLineFeeds(given), session);
+    const state = await this.#state();
+    try {
+      yield* applyStatements(statements, {
+        ...this.#parts,
+        ...request,
+        state,
+        session,
+        written: text,
+        entities: [],
+        shown: this.#shown,
+        writing: { ...this.#parts, session },
+        principal: this.#parts.user?.principal,
+        epochs: this.#parts.state.epochs,
+        infer: ({ statement, properties }) => this.#inferred([statement], state, { ...session, properties }),
+      });
+    } catch (error) {
+      withSqlErrors(text, () => {
+        throw error;
+      });
+    }
   }
 
   async query(

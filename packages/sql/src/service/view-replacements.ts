@@ -32,8 +32,16 @@ interface ViewReplacementsOptions {
 const retryMs = { min: 100, max: 5000 };
 /** How long a replaced version stays open for the SELECTs that have begun with it. */
 const drainMs = { poll: 1000, max: 600_000 };
+
 /** The settings that a view keeps from its session. */
-const viewSettings = ["commit.interval.ms", "samsa.types.header", "samsa.late.rows.keep"];
+export function viewSettingsOf(properties: ReadonlyMap<string, string>): unknown[] {
+  const names = ["commit.interval.ms", "samsa.types.header", "samsa.late.rows.keep"];
+  return [
+    timeZoneOf(properties),
+    watermarkOptionsOf(properties),
+    ...names.map((name) => settingValueOf(properties, name)),
+  ];
+}
 
 export class ViewReplacements implements ViewVersionLog {
   readonly #options: ViewReplacementsOptions;
@@ -173,11 +181,9 @@ export function withoutNeedlessReplacement(
   const signatureOf = (each: PersistentQuery, catalogue: Catalogue): string =>
     JSON.stringify([
       each.version,
-      timeZoneOf(each.properties),
       shapeOf(targetOfQuery(each, catalogue)),
       viewFingerprintOf({ catalogue, queryId: each.id }),
-      watermarkOptionsOf(each.properties),
-      viewSettings.map((name) => settingValueOf(each.properties, name)),
+      viewSettingsOf(each.properties),
     ]);
   if (signatureOf(newest, before) !== signatureOf(query, outcome.catalogue)) return outcome;
   const message = `${query.into} has this definition already. REFRESH MATERIALIZED VIEW computes it again.`;

@@ -130,6 +130,10 @@ export const connectSuites: readonly Suite[] = [
     ],
   ),
   ...covering(
+    ["packages/sql/src/service/apply", "packages/sql/src/system-catalog", "packages/commands/src/sql"],
+    [{ name: "sql-apply", needs: ["postgres-server"], core: true }],
+  ),
+  ...covering(
     ["packages/sql/src/postgresql/expressions", "packages/sql/src/values", "packages/sql/src/formats"],
     [
       {

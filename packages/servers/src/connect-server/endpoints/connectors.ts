@@ -1,6 +1,6 @@
 /** `/connectors`: what there is, and its configurations. */
 import { completenessWaitMs } from "@samsa/client/internals";
-import { ConnectError, type TargetState, toStringMap } from "@samsa/connect";
+import { ConnectError, keptDefaultsOf, type TargetState, toStringMap } from "@samsa/connect";
 import { type ConnectRouteRegistration, noContentResponse, okResponse } from "../call.ts";
 import {
   buildConnectorInfo,
@@ -33,6 +33,7 @@ export const serveConnectors: ConnectRouteRegistration = (route) => {
         ...(probed.has(name) && {
           complete_ms: (await worker.completeness.completeMs(name, completenessWaitMs.list)) ?? null,
         }),
+        ...(expanded.has("defaults") && { defaults: keptDefaultsOf(buildConnectorInfo(worker, name).config) }),
         // For other workers, which add up those of all.
         ...(expanded.has("counts") ? { counts: worker.counts(name) } : {}),
       },

@@ -41,7 +41,7 @@ async function completenessLine({ completeness }: RunningQuery): Promise<string>
   return `complete up to: ${timeMs === undefined ? "not known yet" : `${formatTimestamp(timeMs)}Z`}${waiting}`;
 }
 
-async function progressLines({ query, applicationId, graph }: RunningQuery, kafka: Kafka): Promise<string[]> {
+export async function progressLines({ query, applicationId, graph }: RunningQuery, kafka: Kafka): Promise<string[]> {
   const committed = await kafka.admin().groups.offsets(applicationId);
   const sources = sourcesReadByPlan(query.plan);
   // The group creates its topics before its first commit.

@@ -1,0 +1,82 @@
+/** Successive versions of a file, on a node. */
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { silentLogger as logger } from "@samsa/env";
+import { startTestNodeFixture } from "../../../tools/node-fixture.ts";
+import { type ApplyOptions, openSql } from "../../program/open-sql.ts";
+
+after(() => db.close());
+const { brokers, directory } = await startTestNodeFixture();
+const properties = { "samsa.sql.dialect": "postgresql" };
+const db = (await openSql({ brokers, stateDirectory: `${directory}/sql`, logger })).with({ properties });
+const apply = async (text: string, options: ApplyOptions = {}): Promise<string> =>
+  (await db.apply(text, options)).map((change) => Object.values(change).join(" ")).join(", ");
+const dryRun = true;
+
+const first = `CREATE INDEX by_n ON b (n DESC); CREATE INDEX ON b (m);
+  CREATE MATERIALIZED VIEW b AS SELECT id, m, n, twice FROM a;
+  CREATE MATERIALIZED VIEW a AS SELECT id, m, n, n * 2 AS twice FROM t;
+  CREATE TABLE t (id int PRIMARY KEY, m mood, n int DEFAULT 1 + 1);
+  CREATE TYPE mood AS ENUM ('sad', 'ok'); CREATE STREAM s;`;
+
+test("a file is applied in the order of its dependencies, and another layout of it changes nothing", async () => {
+  await using kafka = new Kafka({ brokers, logger });
+  await kafka.admin().topics.create([{ name: "s" }]);
+  await kafka.producer().send("s", { value: '{"a":1}' });
+  const all = "type mood,table t,view a,view b,stream s,index by_n,index b_m_idx"
+    .split(",")
+    .map((each) => `create ${each}`);
+  assert.equal(await apply(first, { dryRun }), all.join(", "));
+  assert.equal(await apply(first), all.join(", "));
+  await kafka.producer().send("s", { value: '{"a":1,"b":2}' });
+  const other = first
+    .toLowerCase()
+    .replace("from t", 'from public."t"')
+    .replace("n * 2 as", "(N*2)")
+    .replace("n int", "n integer");
+  assert.equal(await apply(`\ufeff${other.replaceAll(" ", " -- a comment\r\n")}`, { drop: true }), "");
+});
+
+test("a dry run has the changes of each kind of edit", async () => {
+  for (const [from, to, expected] of [
+    [/, (n \* 2 AS )?twice/g, "", "replace view b, replace view a"],
+    ["twice FROM", "twice, 1 AS one FROM", "replace view b"],
+    ["m mood", "note text, m mood", "replace table t"],
+    ["1 + 1", "3", "replace table t"],
+    ["n DESC", "n", "drop index by_n, create index by_n"],
+    ["CREATE STREAM", "CREATE OR REPLACE STREAM", "replace stream s"],
+    ["CREATE STREAM s;", "", ""],
+  ] as const)
+    assert.equal(await apply(first.replace(from, to), { dryRun }), expected, to);
+});
+
+test("a file with an error names it, and changes nothing", async () => {
+  for (const [text, message] of [
+    [first.replace(", n * 2 AS twice", ""), /line 2.*twice does not exist/is],
+    [first.replace("FROM t", "FROM b"), /does not exist/],
+    [first.replace("'sad', ", ""), /only get new labels/],
+    [`${first} CREATE TABLE a (id int)`, /a is declared twice/],
+    ["INSERT INTO t VALUES (1)", /Only CREATE/],
+  ] as const)
+    await assert.rejects(apply(`CREATE TABLE early (id int); ${text}`), message);
+  await assert.rejects(apply("-- nothing", { drop: true }), /drop everything/);
+  await assert.rejects(apply(first.replace(/CREATE TABLE.*/, ""), { drop: true }), /lacks the table t.*used by A/s);
+  assert.equal(await apply(first, { drop: true }), "");
+});
+
+test("one run renames a column of a view and its reader, and SELECT * follows a removed one", async () => {
+  await db.run`INSERT INTO t VALUES (1, 'ok', 4)`;
+  const second = `${first.replaceAll("twice", "doubled")} CREATE MATERIALIZED VIEW c AS SELECT * FROM b`;
+  assert.equal(await apply(second), "replace view a, replace view b, replace view a, create view c");
+  assert.deepEqual(await db.all`SELECT * FROM c`, [{ id: 1, m: "ok", n: 4, doubled: 8 }]);
+  assert.equal(await apply(second), "");
+  const third = second.replace(", doubled", "");
+  assert.equal(await apply(third, { dryRun }), "replace view c, replace view b, replace view c");
+});
+
+test("drop removes readers before their sources, and an enum gets its new labels", async () => {
+  const last = "CREATE TYPE mood AS ENUM ('sad', 'fine', 'ok')";
+  assert.match(await apply(last, { drop: true }), /^replace type mood.*view c.*view b.*view a, drop table t$/);
+  assert.equal(await apply(last, { drop: true }), "");
+});

@@ -1,0 +1,171 @@
+/**
+ * Makes a service equal to a text of declarations:
+ *
+ *     source connectors ─▶ columns of tables ─▶ plan ─▶ its steps ─▶ the views catch up ─▶ sink connectors ─▶ drops
+ *
+ * Nothing is kept about a run. One that was interrupted is continued by the next.
+ */
+
+import { Deadline } from "@samsa/client/internals";
+import { messageOf } from "@samsa/env";
+import { awaitFresh, type FreshContext } from "../../queries/epochs/fresh-reads.ts";
+import { waitTimeoutOf } from "../../settings/settings.ts";
+import { StatementError } from "../../statement-error.ts";
+import type { CreateConnector } from "../../statements/connectors.ts";
+import type { Statement } from "../../statements/statement.ts";
+import { configOf } from "../change-connectors.ts";
+import { ConnectApi } from "../connect-api.ts";
+import { executeStatement, type StatementContext } from "../execute-statement.ts";
+import { declareConnectorTables } from "../schemas/connector-tables.ts";
+import type { ApplyEvent, ApplyRequest } from "./changes.ts";
+import { changeOf, type InSession, isCreate, readDeclarations, withType } from "./declarations.ts";
+import { listsValues, withEarlierParts } from "./declared-sources.ts";
+import { planChanges, type Step } from "./plan-changes.ts";
+import { reportProgress } from "./progress.ts";
+
+export type ApplyContext = StatementContext &
+  ApplyRequest & {
+    readonly principal: string | undefined;
+    readonly epochs: FreshContext["epochs"];
+    /** Expands an import, and adds the columns and formats that a CREATE leaves out. */
+    readonly infer: (each: InSession) => Promise<Statement[]>;
+  };
+
+export async function* applyStatements(
+  statements: readonly Statement[],
+  context: ApplyContext,
+): AsyncGenerator<ApplyEvent> {
+  const { state, dryRun, drop, principal } = context;
+  const all = readDeclarations(statements, context.session.properties, context.defaultDialect);
+  if (drop && all.length === 0) throw new Error("The text declares nothing, so it would drop everything.");
+  const { SOURCE: sources = [], SINK: sinks = [] } = Object.groupBy(
+    await findChangedConnectors(all, context),
+    ({ statement }) => statement.kind,
+  );
+  yield* configureConnectors(sources, context);
+  let steps: Step[];
+  try {
+    const completed: InSession[] = [];
+    for (const each of all)
+      for (const statement of await complete(each, context)) completed.push({ ...each, statement });
+    steps = planChanges(completed, {
+      catalogue: state.catalogue,
+      drop,
+      principal,
+      optionsOf: (each) => state.applyOptions(each),
+    });
+    for (const { statement } of completed)
+      if ("notices" in statement) yield* statement.notices.map((warning) => ({ warning }));
+  } catch (error) {
+    const needsDatabase = ({ statement }: InSession): boolean =>
+      statement.type === "import schema" || (statement.type === "create source" && statement.columns.length === 0);
+    if (!(dryRun && sources.length > 0 && all.some(needsDatabase) && error instanceof StatementError)) throw error;
+    yield { warning: `Tables and views can only be checked once their connector runs: ${messageOf(error)}` };
+    for (const { statement } of all.filter(isCreate))
+      if (/source|view/.test(statement.type) && !state.catalogue.sources.has(statement.name.name))
+        yield { change: changeOf("create", statement) };
+    steps = [];
+  }
+  // A view is only dropped when those that take its place have their rows and their sinks.
+  const drops = steps.splice(steps.findLastIndex(({ change }) => change.action !== "drop") + 1);
+  yield* runSteps(steps, context);
+  if (!dryRun) yield* awaitViews(all, steps, context);
+  yield* configureConnectors(sinks, context);
+  yield* runSteps(drops, context);
+}
+
+/** Records are only sampled again with OR REPLACE, since they would change what an unchanged statement means. */
+async function complete({ statement, properties }: InSession, context: ApplyContext): Promise<Statement[]> {
+  const {
+    state: { catalogue },
+    sendToConnect,
+    kafka,
+    world: { clock },
+    infer,
+  } = context;
+  if (statement.type === "import schema") return [statement, ...(await infer({ statement, properties }))];
+  if (statement.type !== "create source") return [statement];
+  const old = catalogue.sources.get(statement.name.name);
+  if (old === undefined) return infer({ statement, properties });
+  const create = { ...statement, isReplacing: true, isIfNotExists: false };
+  const listTopics = () => kafka.admin().topics.list();
+  const found =
+    statement.isReplacing && !listsValues(statement)
+      ? await infer({ statement: create, properties })
+      : await declareConnectorTables(create, {
+          catalogue,
+          clock,
+          listTopics,
+          sendToConnect: old.declaration && sendToConnect,
+        });
+  return found.map((each) => (each.type === "create source" ? withEarlierParts(each, old) : each));
+}
+
+async function* runSteps(steps: readonly Step[], context: ApplyContext): AsyncGenerator<ApplyEvent> {
+  for (const { change, statement, properties } of steps) {
+    context.signal.throwIfAborted();
+    yield { change };
+    if (context.dryRun) continue;
+    const running = executeStatement(statement, { ...context, session: { ...context.session, properties } });
+    const { warnings } = yield* reportProgress(
+      running,
+      statement.type === "create view" ? statement.name.name : change.name,
+      context,
+    );
+    const reported = "notices" in statement ? statement.notices : [];
+    for (const { message } of warnings) if (!reported.includes(message)) yield { warning: message };
+  }
+}
+
+async function* awaitViews(
+  all: readonly InSession[],
+  steps: readonly Step[],
+  context: ApplyContext,
+): AsyncGenerator<ApplyEvent> {
+  const { state, epochs, world, signal } = context;
+  for (const { statement, properties } of withType("create view", all)) {
+    const view = state.catalogue.sources.get(statement.name.name);
+    const isChanged = withType("create view", steps).some((step) => step.statement.name === statement.name);
+    const tracked = epochs.views.get(view?.topic ?? "");
+    // An interrupted run can have left a view without its first rows.
+    if (view === undefined || !(isChanged || (tracked?.steps.length === 0 && !tracked.running.query.isPaused)))
+      continue;
+    const deadline = new Deadline(world.clock, waitTimeoutOf(properties, waitMsMax), signal);
+    yield* reportProgress(awaitFresh([view], { epochs, queries: state.queries, deadline }), view.name, context);
+  }
+}
+
+const waitMsMax = 24 * 60 * 60 * 1000;
+
+interface ChangedConnector {
+  readonly statement: CreateConnector;
+  readonly action: "create" | "replace";
+}
+
+async function findChangedConnectors(
+  all: readonly InSession[],
+  { sendToConnect }: ApplyContext,
+): Promise<ChangedConnector[]> {
+  const declared = withType("create connector", all).map(({ statement }) => statement);
+  const existing = declared[0] === undefined ? [] : await new ConnectApi(declared[0], sendToConnect).configurations();
+  return declared.flatMap((statement) => {
+    const old = existing.find(({ info }) => info.name === statement.name.name);
+    const [config, stored] = [configOf(statement.properties), old?.info.config ?? {}];
+    const isKept = (key: string): boolean => key in config || key === "name" || old?.defaults?.includes(key) === true;
+    const isSame =
+      old && Object.keys(stored).every(isKept) && Object.keys(config).every((key) => stored[key] === config[key]);
+    return isSame ? [] : { statement, action: old === undefined ? "create" : "replace" };
+  });
+}
+
+async function* configureConnectors(
+  changed: readonly ChangedConnector[],
+  { sendToConnect, dryRun, signal }: ApplyContext,
+): AsyncGenerator<ApplyEvent> {
+  for (const { statement, action } of changed) {
+    signal.throwIfAborted();
+    yield { change: changeOf(action, statement) };
+    if (!dryRun)
+      await new ConnectApi(statement, sendToConnect).configure(statement.name.name, configOf(statement.properties));
+  }
+}

@@ -1,0 +1,25 @@
+/** What `apply` takes and reports. */
+import type { StatementChangeListener } from "../engine.ts";
+
+/** A change that makes a service equal to its statements. */
+export interface AppliedChange {
+  /** What happens to the object. */
+  readonly action: "create" | "replace" | "drop";
+  /** What the object is. */
+  readonly kind: "connector" | "type" | "stream" | "table" | "view" | "index";
+  /** The name of the object. */
+  readonly name: string;
+}
+
+/** A change is reported before it begins. `progress` says what is waited for. */
+export type ApplyEvent =
+  | { readonly change: AppliedChange }
+  | { readonly progress: string }
+  | { readonly warning: string };
+
+export interface ApplyRequest {
+  readonly dryRun: boolean;
+  readonly drop: boolean;
+  readonly signal: AbortSignal;
+  readonly onChange?: StatementChangeListener;
+}

@@ -1,0 +1,90 @@
+/** The statements of a file as declarations, each after those that it needs. */
+
+import { defaultSpelling } from "../../parser/names.ts";
+import { refusingAt } from "../../postgresql/expressions/evaluation.ts";
+import { allNodes } from "../../postgresql/parser/nodes.ts";
+import { StatementError } from "../../statement-error.ts";
+import { applySetting, propertyNameOf } from "../../statements/settings.ts";
+import type { Statement } from "../../statements/statement.ts";
+import { checkedSetting } from "../sessions/session-settings.ts";
+import type { AppliedChange } from "./changes.ts";
+
+/** A statement with the settings at its place in the file. */
+export interface InSession<Own extends Statement = Statement> {
+  readonly statement: Own;
+  readonly properties: Map<string, string>;
+}
+
+/** An index is apart, because it may lack a name. */
+export type Create = Extract<Statement, { type: `create ${"connector" | "type" | "source" | "view"}` }>;
+
+export const isCreate = (each: InSession): each is InSession<Create> => /^create (?!index)/.test(each.statement.type);
+
+export function withType<Type extends Statement["type"]>(
+  type: Type,
+  all: readonly InSession[],
+): InSession<Extract<Statement, { type: Type }>>[] {
+  return all.filter((each): each is InSession<Extract<Statement, { type: Type }>> => each.statement.type === type);
+}
+
+/** Throws StatementError for a statement that would have an effect in each run. */
+export function readDeclarations(
+  statements: readonly Statement[],
+  given: ReadonlyMap<string, string>,
+  defaultDialect: string | undefined,
+): InSession[] {
+  const properties = new Map(given);
+  const all = statements.flatMap((statement) => {
+    if (statement.type === "set")
+      refusingAt(statement, () => checkedSetting(propertyNameOf(statement), statement.value.value));
+    applySetting(statement, properties, defaultDialect);
+    if (statement.type === "set" || statement.type === "unset") return [];
+    const own = { statement, properties: new Map(properties) };
+    const isIdle =
+      statement.type === "alter table" ? statement.changes.length === 0 : statement.type === "without effect";
+    if (isCreate(own) || isIdle || statement.type === "import schema" || statement.type === "create index") return own;
+    throw new StatementError(
+      statement,
+      "Only CREATE, IMPORT FOREIGN SCHEMA and SET can be applied. Change the CREATE instead, or run this with samsa psql.",
+    );
+  });
+  inDependencyOrder(all.filter(isCreate));
+  const indexes = withType("create index", all).flatMap(({ statement }) => statement.name ?? []);
+  for (const [, second] of Map.groupBy(indexes, ({ name }) => name).values())
+    if (second !== undefined) throw new StatementError(second, `${defaultSpelling(second.name)} is declared twice.`);
+  return all;
+}
+
+export function changeOf(action: AppliedChange["action"], create: Create): AppliedChange {
+  const kind = create.type === "create source" ? create.kind.toLowerCase() : create.type.replace("create ", "");
+  const { name } = create.name;
+  return { action, kind: kind as AppliedChange["kind"], name: kind === "connector" ? name : defaultSpelling(name) };
+}
+
+/** Streams, tables and views share their names. */
+export const keyOf = ({ type, name }: Create): string =>
+  `${type === "create view" ? "source" : type.replace("create ", "")} ${name.name}`;
+
+/** Throws StatementError if a name is declared twice. The planner finds a cycle, which a WITH query can feign here. */
+export function inDependencyOrder<Own extends InSession<Create>>(all: readonly Own[]): Own[] {
+  const left = new Map<string, Own>();
+  for (const each of all) {
+    const { statement } = each;
+    if (left.has(keyOf(statement)))
+      throw new StatementError(statement.name, `${defaultSpelling(statement.name.name)} is declared twice.`);
+    left.set(keyOf(statement), each);
+  }
+  const take = (key: string): Own[] => {
+    const found = left.get(key);
+    left.delete(key);
+    return found ? [...namesReadBy(found.statement).flatMap((name) => take(`source ${name}`)), found] : [];
+  };
+  return [...[...left.keys()].filter((key) => key.startsWith("type ")), ...left.keys()].flatMap(take);
+}
+
+function namesReadBy(create: Create): string[] {
+  if (create.type === "create view")
+    return allNodes(create.query).flatMap((node) => (node.type === "named" ? node.name.name : []));
+  if (create.type !== "create source" || create.query === undefined) return [];
+  return [create.query.from, ...create.query.joins.map(({ source }) => source)].map(({ name }) => name.name);
+}

@@ -1,0 +1,216 @@
+/**
+ * Finds the statements that make a catalogue equal to its declarations. It has no side effects.
+ *
+ * The goals are tried in the order of their dependencies, and one that is refused waits for the others. So a reader is
+ * replaced first if its source loses a column. A first round without the declared views finds their final columns,
+ * and the errors of the file itself.
+ */
+
+import {
+  type ApplyStatementOptions,
+  applyStatement,
+  type CatalogueStatement,
+} from "../../catalogue/apply-statement.ts";
+import { type Catalogue, findSource } from "../../catalogue/catalogue.ts";
+import { dropIndex } from "../../catalogue/indexes.ts";
+import { withDefaultTasks } from "../../catalogue/view-tasks.ts";
+import { versionsOfView, withCompletedReplacements } from "../../catalogue/view-versions.ts";
+import { defaultSpelling, printIdentifier } from "../../parser/names.ts";
+import { SqlError } from "../../parser/sql-error.ts";
+import { dialectOf, dialectSetting } from "../../settings/settings.ts";
+import { StatementError } from "../../statement-error.ts";
+import type { CreateIndex } from "../../statements/postgresql/indexes.ts";
+import { parseStatements } from "../../statements/read-statements.ts";
+import { type CreateView, printCreateView } from "../../statements/views.ts";
+import type { AppliedChange } from "./changes.ts";
+import { type Create, changeOf, type InSession, inDependencyOrder, isCreate, keyOf, withType } from "./declarations.ts";
+import { alterationsOfType, isSourceUnchanged } from "./declared-sources.ts";
+import { hasDefinition, haveSameColumns, narrowedQuery, widenedQuery } from "./declared-views.ts";
+import { isSameSyntax } from "./same-syntax.ts";
+
+export interface Step extends InSession<CatalogueStatement> {
+  readonly change: AppliedChange;
+}
+
+interface PlanOptions {
+  readonly catalogue: Catalogue;
+  readonly optionsOf: (properties: ReadonlyMap<string, string>) => ApplyStatementOptions;
+  readonly drop: boolean;
+  readonly principal: string | undefined;
+}
+
+const nowhere = { start: 0, end: 0 };
+
+/** Throws StatementError, and then has added no step. */
+type Goal = () => void;
+
+/** The streams and tables have all their columns. Throws StatementError if there is no way. */
+export function planChanges(all: readonly InSession[], options: PlanOptions): Step[] {
+  const creates = inDependencyOrder(all.filter(isCreate));
+  const [views, indexes] = [withType("create view", creates), withType("create index", all)];
+  const drops = options.drop ? findDrops(all, options) : [];
+  const reachGoals = (plan: Plan, target?: Catalogue): Plan => {
+    const outdated = target === undefined ? [] : findOutdatedIndexes(options, target);
+    const goals = [
+      ...creates.map((each) => () => declare(each, plan, target)),
+      ...outdated.map((step) => () => plan.add(step)),
+      ...indexes.map((each) => () => declareIndex(each, plan)),
+      ...drops.map((step) => () => addDrop(step, plan)),
+    ];
+    const detours = [narrowedQuery, widenedQuery].flatMap((queryOf) =>
+      target === undefined ? [] : views.map((view) => () => addInterimVersion(view, queryOf, plan, target)),
+    );
+    while (goals.length > 0) {
+      const refusal = reachFirst(goals);
+      if (refusal !== undefined && (detours.length === 0 || reachFirst(detours) !== undefined)) throw refusal;
+    }
+    return plan;
+  };
+  const { catalogue: target } = reachGoals(new Plan(withoutDeclared(views, indexes, options.catalogue), options));
+  return reachGoals(new Plan(options.catalogue, options), target).steps;
+}
+
+/** Removes the first goal that can be reached. Otherwise returns the first refusal. */
+function reachFirst(goals: Goal[]): Error | undefined {
+  let first: Error | undefined;
+  for (const [index, goal] of goals.entries())
+    try {
+      goal();
+      return void goals.splice(index, 1);
+    } catch (error) {
+      if (!(error instanceof StatementError || error instanceof SqlError)) throw error;
+      first ??= error;
+    }
+  return first;
+}
+
+class Plan {
+  readonly steps: Step[] = [];
+  catalogue: Catalogue;
+  readonly #optionsOf: PlanOptions["optionsOf"];
+
+  constructor(catalogue: Catalogue, { optionsOf }: PlanOptions) {
+    this.catalogue = catalogue;
+    this.#optionsOf = optionsOf;
+  }
+
+  after({ statement, properties }: InSession<CatalogueStatement>): Catalogue {
+    const options = this.#optionsOf(properties);
+    const own = statement.type === "create view" ? withDefaultTasks(statement) : statement;
+    const outcome = applyStatement(own, this.catalogue, { ...options, number: options.number + this.steps.length });
+    return withCompletedReplacements(outcome, this.catalogue);
+  }
+
+  add(step: Step, after = this.after(step)): void {
+    if (after !== this.catalogue) this.steps.push(step);
+    this.catalogue = after;
+  }
+}
+
+function withoutDeclared(
+  views: readonly InSession<CreateView>[],
+  indexes: readonly InSession<CreateIndex>[],
+  catalogue: Catalogue,
+): Catalogue {
+  const names = views.map(({ statement }) => statement.name.name).filter((name) => catalogue.sources.get(name)?.view);
+  const sources = new Map([...catalogue.sources].filter(([name]) => !names.includes(name)));
+  const queries = new Map([...catalogue.queries].filter(([, { into }]) => !names.includes(into)));
+  const named = indexes.flatMap(({ statement }) => statement.name ?? []);
+  return dropIndex({ type: "drop index", names: named, text: "", at: nowhere }, { ...catalogue, sources, queries })
+    .catalogue;
+}
+
+function declare({ statement, properties }: InSession<Create>, plan: Plan, target: Catalogue | undefined): void {
+  const { catalogue } = plan;
+  const old = catalogue.sources.get(statement.name.name);
+  const exists = statement.type === "create type" ? catalogue.types.has(statement.name.name) : old !== undefined;
+  const change = changeOf(exists ? "replace" : "create", statement);
+  if (statement.type === "create type") {
+    for (const each of exists ? alterationsOfType(statement, catalogue) : [statement])
+      plan.add({ change, properties, statement: each });
+  } else if (statement.type === "create source") {
+    if (old === undefined || !isSourceUnchanged(statement, old, catalogue))
+      plan.add({ change, properties, statement: { ...statement, isReplacing: exists, isIfNotExists: false } });
+  } else if (statement.type === "create view") {
+    const isFinal = (each: Catalogue): boolean =>
+      target === undefined || haveSameColumns(findSource(statement.name, each), findSource(statement.name, target));
+    if (hasDefinition({ statement, properties }, catalogue) && isFinal(catalogue)) return;
+    const step = { change, properties, statement: { ...statement, isReplacing: exists, ifNotExists: false } };
+    const after = plan.after(step);
+    if (!isFinal(after)) throw new StatementError(statement.name, `The sources of ${change.name} must change first.`);
+    plan.add(step, after);
+  }
+}
+
+function addInterimVersion(
+  { statement: create, properties }: InSession<CreateView>,
+  queryOf: typeof narrowedQuery,
+  plan: Plan,
+  target: Catalogue,
+): void {
+  const { name } = create;
+  const { current } = versionsOfView(name.name, plan.catalogue);
+  if (current === undefined) return;
+  const queryText = queryOf({
+    create,
+    current,
+    old: findSource(name, plan.catalogue),
+    target: findSource(name, target),
+  });
+  if (queryText === undefined) return;
+  const text = printCreateView({ ...create, queryText, isReplacing: true, ifNotExists: false });
+  const [parsed] = parseStatements(text, { dialect: dialectOf(properties) }) as [CreateView];
+  plan.add({ change: changeOf("replace", create), properties, statement: { ...parsed, name } });
+}
+
+function declareIndex({ statement: given, properties }: InSession<CreateIndex>, plan: Plan): void {
+  const own = { statement: { ...given, ifNotExists: true }, properties };
+  const after = plan.after(own);
+  const name = defaultSpelling(findSource(given.on, after).view?.indexes?.at(-1)?.name ?? "");
+  plan.add({ ...own, change: { action: "create", kind: "index", name } }, after);
+}
+
+function findOutdatedIndexes({ catalogue, drop }: PlanOptions, target: Catalogue): Step[] {
+  const indexesOf = ({ sources }: Catalogue) =>
+    [...sources].flatMap(([on, { view }]) => (view?.indexes ?? []).map(({ name, columns }) => ({ name, on, columns })));
+  const declared = new Map(indexesOf(target).map((index) => [index.name, index]));
+  return indexesOf(catalogue)
+    .filter((index) => (declared.has(index.name) ? !isSameSyntax(declared.get(index.name), index) : drop))
+    .map(({ name }) => dropStep("index", name));
+}
+
+/** An import leaves a database's table of another dialect as it is. Users see each other's types, but cannot drop them. */
+function findDrops(all: readonly InSession[], { catalogue, principal }: PlanOptions): Step[] {
+  const declared = new Set(all.filter(isCreate).map(({ statement }) => keyOf(statement)));
+  const hasImport = withType("import schema", all).length > 0;
+  const sources = [...catalogue.sources.values()].filter(
+    ({ name, envelope, declaration }) => !declared.has(`source ${name}`) && !(hasImport && envelope && !declaration),
+  );
+  const types = [...catalogue.types.keys()].filter(
+    (name) => !declared.has(`type ${name}`) && catalogue.typeAuthors?.get(name) === principal,
+  );
+  return [
+    ...sources
+      .reverse()
+      .map(({ name, kind, view }) => dropStep(view ? "view" : kind === "TABLE" ? "table" : "stream", name)),
+    ...types.map((name) => dropStep("type", name)),
+  ];
+}
+
+/** The refusal of a DROP has no place in the text. */
+function addDrop(step: Step, plan: Plan): void {
+  try {
+    plan.add(step);
+  } catch (error) {
+    if (!(error instanceof StatementError)) throw error;
+    const { kind, name } = step.change;
+    throw new StatementError({ at: nowhere }, `The text lacks the ${kind} ${name}, but ${error.message}`);
+  }
+}
+
+function dropStep(kind: AppliedChange["kind"], name: string): Step {
+  const text = `DROP ${kind === "view" ? "MATERIALIZED VIEW" : kind.toUpperCase()} ${printIdentifier({ name })}`;
+  const [statement] = parseStatements(text, { dialect: "postgresql" }) as [CatalogueStatement];
+  const properties = new Map([[dialectSetting, "postgresql"]]);
+  return { change: { action: "drop", kind, name: defaultSpelling(name) }, statement, properties };
+}

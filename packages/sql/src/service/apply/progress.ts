@@ -1,0 +1,41 @@
+/** Says what a long change waits for. */
+
+import { sleep } from "@samsa/env";
+import { versionsOfView } from "../../catalogue/view-versions.ts";
+import { defaultSpelling } from "../../parser/names.ts";
+import { explainWait, type FreshContext } from "../../queries/epochs/fresh-reads.ts";
+import { progressLines } from "../../queries/running/view-statistics.ts";
+import type { CatalogueAndQueries } from "../../users/visible-state.ts";
+import type { ApplyEvent } from "./changes.ts";
+
+interface ProgressContext extends Pick<FreshContext, "epochs"> {
+  readonly state: CatalogueAndQueries;
+}
+
+const intervalMs = 5000;
+
+export async function* reportProgress<Result>(
+  work: Promise<Result>,
+  name: string,
+  context: ProgressContext,
+): AsyncGenerator<ApplyEvent, Result> {
+  const ended = new AbortController();
+  void Promise.allSettled([work]).then(() => ended.abort());
+  for (;;) {
+    await sleep(context.epochs.kafka.cluster.world.clock, intervalMs, ended);
+    if (ended.signal.aborted) return await work;
+    yield { progress: [`Waiting for ${defaultSpelling(name)}`, ...(await detailsOf(name, context))].join("; ") };
+  }
+}
+
+async function detailsOf(name: string, { state, epochs }: ProgressContext): Promise<string[]> {
+  const { current, next } = versionsOfView(name, state.catalogue);
+  const running = state.queries.get((next ?? current)?.id ?? "");
+  if (running === undefined) return [];
+  const lines = await progressLines(running, epochs.kafka).catch(() => []);
+  const reason =
+    running.view && !next
+      ? explainWait([running.view], epochs, (view) => view === running.view)
+      : running.failure?.reason;
+  return [...lines, ...(reason === undefined ? [] : [reason])];
+}

@@ -1,0 +1,85 @@
+/** A deploy with the commands: a file with connectors and views, then psql's descriptions and the TypeScript types. */
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { eventually } from "../connect/copied-database.ts";
+import { request, startCopyingNode } from "../connect/migrations/copying-node.ts";
+import { PostgresServer } from "../connect/postgres-server.ts";
+import { run } from "../processes.ts";
+import { freePorts } from "../targets.ts";
+
+const postgres = await PostgresServer.start();
+const [sqlPort, pgPort] = await freePorts(2);
+const { node, samsa, connector, inPostgres, untilCopyHas } = await startCopyingNode(postgres, {
+  "authorizer.class.name": "",
+  "samsa.servers": "connect,sql",
+  "samsa.sql.port": String(sqlPort),
+  "samsa.pg.port": String(pgPort),
+});
+after(async () => {
+  await node[Symbol.asyncDispose]();
+  await postgres.close();
+});
+
+const views = `CREATE MATERIALIZED VIEW listed AS SELECT * FROM orders;
+  CREATE INDEX by_city ON listed (city DESC NULLS LAST, id);`;
+const first = `${views} IMPORT FOREIGN SCHEMA public FROM SERVER shop INTO public;
+  CREATE SINK CONNECTOR 'copy' WITH ('connector.class' = 'postgresql-sink', url = '${postgres.url("copy")}', topics = 'listed');
+  CREATE SOURCE CONNECTOR 'shop' WITH ('connector.class' = 'postgresql', url = '\${url}', profile = 'copy');`;
+
+async function apply(text: string, ...options: string[]): Promise<string> {
+  const path = join(node.setup.directory, "views.sql");
+  writeFileSync(path, `\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le");
+  const { exitCode, stdout, stderr } = await samsa(
+    "sql",
+    "apply",
+    path,
+    "-d",
+    `url=${postgres.url("shop")}`,
+    ...options,
+  );
+  assert.equal(exitCode, 0, stderr);
+  return String(stdout).trim().replaceAll("\n", ", ");
+}
+
+test("a file creates a whole pipeline, changes nothing the second time, and follows a migration", async () => {
+  for (const name of ["shop", "copy"]) await inPostgres("postgres", `CREATE DATABASE ${name}`);
+  await inPostgres("shop", "CREATE TABLE orders (id int PRIMARY KEY, city varchar(9) NOT NULL, at timestamptz(3))");
+  await inPostgres("shop", "INSERT INTO orders VALUES (1, 'Oslo')");
+  await eventually(() => Promise.all([connector("GET", ""), request("GET", `http://127.0.0.1:${sqlPort}/info`)]));
+  assert.match(await apply(first, "--dry-run"), /connector shop, create view listed.*Would apply/);
+  assert.equal(
+    await apply(first),
+    "create connector shop, create table orders, create view listed, create index by_city, create connector copy, Applied 5 changes.",
+  );
+  assert.deepEqual(JSON.parse(await apply(first, "--drop", "--json")).changes, []);
+  await inPostgres("shop", "ALTER TABLE orders ADD total numeric(6,2); UPDATE orders SET total = 2");
+  assert.equal(
+    await apply(first.replace("topics =", "'tasks.max' = 1, topics =")),
+    "replace table orders, replace view listed, replace connector copy, Applied 3 changes.",
+  );
+  await untilCopyHas("SELECT city, total FROM listed", ["Oslo,2.00"]);
+});
+
+test("psql describes a table and an index as it does in PostgreSQL", async () => {
+  await inPostgres("shop", views);
+  const describe = async (url: string, ...commands: string[]): Promise<string> => {
+    const { stdout, stderr } = await run("psql", ["-X", url, ...commands.flatMap((each) => ["-c", each])]);
+    assert.equal(stderr, "");
+    return String(stdout).replace(/Publications:\n.*\n|Replica Identity.*\n/g, "");
+  };
+  const [url, commands] = [`postgresql://127.0.0.1:${pgPort}/samsa`, ["\\d orders", "\\d by_city"]];
+  assert.equal(await describe(url, ...commands), await describe(postgres.url("shop"), ...commands));
+  assert.match(
+    await describe(url, "\\d", "\\di", "\\dn", "\\l", "\\d+ listed"),
+    /"by_city" btree \(city DESC NULLS LAST, id\).*SELECT \* FROM orders/s,
+  );
+});
+
+test("the types of a view have the nullability of the database", async () => {
+  assert.match(
+    String((await samsa("sql", "types")).stdout),
+    /listed: \{\s+id: number;\s+city: string;\s+at: Date \| null;/,
+  );
+});
