@@ -154,8 +154,8 @@ scenario(
     const { records, topics } = sql.node.kafka.admin();
     const putAndDelete = async () =>
       records.delete([{ topic: "t", partition: 0, offset: (await sql.put(0, { n: 1 })).offset + 1 }]);
-    const recreate = (topic: string) =>
-      topics.delete([topic]).then(() => sql.node.createTopic(topic, 0, { partitions: 2 }));
+    const recreate = (topic: string, configs = {}) =>
+      topics.delete([topic]).then(() => sql.node.createTopic(topic, 0, { partitions: 2, configs }));
     await sql.run(`CREATE STREAM t (n int) ${plain};`);
     await putAndDelete();
     assert.match(await sql.run("CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM t;"), /first records of t/);
@@ -165,6 +165,7 @@ scenario(
       [putAndDelete, /no longer has offset 1/],
       [() => recreate("t"), /topic t was deleted/],
       [() => recreate("v"), /topic v was deleted/],
+      [() => recreate("t", { "samsa.standby.state": '{"promotedMs":1,"isForced":true}' }), /promoted with --force/],
     ] as const) {
       await sql.stop();
       assert.match(await sql.health(), /^notice sql-service-stopped/);

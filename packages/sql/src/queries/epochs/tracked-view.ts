@@ -126,7 +126,6 @@ export class TrackedView implements CutSource {
       this.#epochs.sampleNow(deadline, this.#hasClock),
       this.#versions.catchUp(deadline),
     ]);
-    this.#cancelIfStopped();
     const succession = this.running.query.lineage && createSuccession(this, this.#epochs, this.#versions);
     const watermarks = watermarkOptionsOf(this.running.query.properties);
     const stepIntervalMs = this.#intervalMs > epochIntervalMs ? this.#intervalMs : 0;
@@ -172,9 +171,7 @@ export class TrackedView implements CutSource {
   }
 
   acceptsFirstStep({ sources }: Cut): boolean {
-    const isAccepted = this.running.watch?.migrations.acceptsFirstStep(sources) !== false;
-    this.#cancelIfStopped();
-    return isAccepted;
+    return this.running.watch?.migrations.acceptsFirstStep(sources) !== false;
   }
 
   doubtsStored(): Promise<void> | undefined {
@@ -221,11 +218,6 @@ export class TrackedView implements CutSource {
     this.#epochs.versions.delete(this);
     if (this.#epochs.views.get(this.topic) === this) this.#epochs.views.delete(this.topic);
     this.#epochs.notify();
-  }
-
-  #cancelIfStopped(): void {
-    const { query, stopReason } = this.running;
-    if (query.replacement && stopReason !== undefined) void this.#versions.advance(query, "cancel", stopReason);
   }
 
   /** A step of this server's task arrives twice. */
