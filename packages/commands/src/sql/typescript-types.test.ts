@@ -1,3 +1,4 @@
+/** From declarations through the system catalogue to TypeScript. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { openTestService, queryFinalRows, runStatements } from "@samsa/sql/testing";

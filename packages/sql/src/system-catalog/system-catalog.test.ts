@@ -1,3 +1,4 @@
+/** The relations and functions of the system, without a broker. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { queryFinalRows } from "../testing/final-rows.ts";

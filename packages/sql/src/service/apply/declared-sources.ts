@@ -29,7 +29,7 @@ export const listsValues = ({ columns }: CreateSource): boolean => columns.some(
 
 /** Adds what was inferred before. Existing columns keep their positions, and stay if the statement lacks them. */
 export function withEarlierParts(create: CreateSource, { declaration: old, ownsTopic }: DataSource): CreateSource {
-  if (old === undefined || create.query !== undefined) return create;
+  if (old === undefined || create.query !== undefined || create.isFromDefinition) return create;
   const added = new Map(create.columns.map((column) => [column.name.name, column]));
   const notices = [...(create.notices ?? [])];
   const kept = old.columns.flatMap((column) => {

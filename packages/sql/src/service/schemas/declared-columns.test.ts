@@ -28,13 +28,13 @@ function open() {
   };
   return {
     service,
-    define(table: string, types: Record<string, string>, key = ["id"]): void {
+    define(table: string, types: Record<string, string>, key = ["id"], notNull: string[] = []): void {
       const columns = Object.entries(types).map(([name, sqlType]) => ({
         name,
         sqlType,
         type: valueTypes[sqlType] ?? "string",
       }));
-      tables.set(table, { table, topic: `shop.${table}`, columns, key, not_null: "n" in types ? ["n"] : [] });
+      tables.set(table, { table, topic: `shop.${table}`, columns, key, not_null: notNull });
     },
     write(...values: string[]): void {
       for (const value of values) service.write("s", recordOf(value));
@@ -86,15 +86,14 @@ for (const deploy of [importAll, "CREATE OR REPLACE TABLE orders WITH (KAFKA_TOP
     await assert.rejects(run(deploy), /The key of orders has changed/);
   });
 
-test("an imported column is NOT NULL until the database drops it", async () => {
+test("an imported column is NOT NULL until the database drops that constraint", async () => {
   const { define, run, select } = open();
   const query = "SELECT is_nullable FROM information_schema.columns WHERE column_name = 'n'";
-  define("public.orders", { id: "integer", n: "integer" });
-  await run(importAll);
-  assert.equal(await select(query), '["NO"]');
-  define("public.orders", { id: "integer" });
-  await run(importAll);
-  assert.equal(await select(query), '["YES"]');
+  for (const notNull of [["n"], []]) {
+    define("public.orders", { id: "integer", n: "integer" }, ["id"], notNull);
+    await run(importAll);
+    assert.equal(await select(query), notNull.length > 0 ? '["NO"]' : '["YES"]');
+  }
 });
 
 test("IMPORT selects tables, leaves out one without a key, and refuses unknown and double names", async () => {
