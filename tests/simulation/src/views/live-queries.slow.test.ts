@@ -214,3 +214,36 @@ test("a live query gets the columns of a replaced view at once, and survives a D
     assert.deepEqual([...seen], ["[1,7,10]", "[1,0,7,20]", "invalid", "[1]"]);
     await servers.stop("one");
   }));
+
+test("a slow load delays no other subscriber, and gets the steps that passed meanwhile", (t) =>
+  StreamsNode.with({ t: 1 }, async (node) => {
+    const servers = new SqlServers(node);
+    await servers.start("one");
+    await servers.execute("one", `${schema} INSERT INTO t VALUES (1, 7, 10), (2, 7, 20);`);
+    await servers.select("one", "SELECT * FROM v", "on");
+    await servers.start("two");
+    // This server lacks the task, so a load chooses its step and then reads the topic with its user's client.
+    const kafka = node.connect();
+    const [admin, gate] = [kafka.admin(), Promise.withResolvers<void>()];
+    const offsets = admin.records.offsets.bind(admin.records);
+    t.mock.method(kafka, "admin", () => admin);
+    const held = t.mock.method(admin.records, "offsets", (...all: Parameters<typeof offsets>) =>
+      gate.promise.then(() => offsets(...all)),
+    );
+    const slowUser = servers.on("two").as({ principal: "User:slow", kafka }, () => assert.fail());
+    const [quick, slow] = [new Set<string>(), new Set<string>()];
+    const query = { sql: ["SELECT id FROM v WHERE customer = 7"], values: [] };
+    for (const [{ live }, seen] of [
+      [slowUser, slow],
+      [servers.on("two"), quick],
+    ] as const)
+      live.follow(query, (update) => seen.add("rows" in update ? update.rows.join() : update.message));
+    await node.until("the load has begun", () => held.mock.callCount() > 0 && quick.size > 0);
+    await servers.execute("one", `${dialect} UPDATE t SET customer = 8 WHERE id = 1;`);
+    await node.until("the other subscriber has the step", () => quick.has("[2]"));
+    gate.resolve();
+    await node.until("the slow subscriber has the step", () => slow.has("[2]"));
+    assert.deepEqual([...slow], ["[1],[2]", "[2]"]);
+    await Promise.all([slowUser[Symbol.asyncDispose](), kafka.close()]);
+    for (const host of ["one", "two"]) await servers.stop(host);
+  }));
