@@ -38,14 +38,16 @@ test("the PostgreSQL port runs statements over TLS as the logged-in user, and au
   const read = async () =>
     assert.deepEqual([...(await anna`SELECT id, current_user AS name FROM orders`)], [{ id: 1, name: "anna" }]);
   await t.waitFor(read, { timeout: 30_000 });
-  const tables = await anna`SELECT table_name FROM information_schema.tables WHERE table_schema = 'public'`.values();
-  assert.deepEqual([...tables], [["orders"]]);
+  const tables = async () =>
+    (await anna`SELECT table_name FROM information_schema.tables WHERE table_schema = 'public'`.values()).join();
+  assert.equal(await tables(), "orders");
   await assert.rejects(anna`SELECT * FROM secrets`, { code: "42P01" });
   for (const text of ["INSERT INTO orders VALUES (2)", "DELETE FROM orders", "DROP TABLE orders"])
     await assert.rejects(anna.unsafe(text), { code: "42501" }, text);
-  // The statement is prepared by now.
+  // The statements are prepared by now.
   await kafka.admin().acls.delete([acl]);
   await t.waitFor(() => assert.rejects(read, { code: /^42/ }), { timeout: 30_000 });
+  await t.waitFor(async () => assert.equal(await tables(), ""), { timeout: 30_000 });
 
   const events: string[] = [];
   for await (const { value } of kafka.consumer({ topics: ["_audit"], from: "earliest" })) {

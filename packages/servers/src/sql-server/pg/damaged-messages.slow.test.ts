@@ -68,7 +68,9 @@ test("damaged and unfinished messages end only their own connection, within a ca
   const assertServed = async (value: string): Promise<void> =>
     assert.equal(await bystander.send(bind("", "s", value), execute(), sync), `2 D:${value} C:SELECT 1 Z:I`);
   const [usage, startBytes] = [server.usage, process.memoryUsage.rss()];
-  assert.match(await responsesTo(port, Buffer.concat(session)), /1 t T 2 T D:\{7,NULL\} s 3 Z:T end$/);
+  const intact = new RawPgClient(port);
+  const parts = [await intact.send(...session, message("X")), await intact.send(), await intact.send()];
+  assert.deepEqual([parts[2], await intact.send()], ["1 t T 2 T D:{7,NULL} s 3 Z:T", "end"]);
 
   const codes = new Set<string>();
   for (let seed = firstSeed; seed < firstSeed + rounds; seed++) {

@@ -1,7 +1,9 @@
 /** The messages, limits and costs of the PostgreSQL port. The suite `sql-drivers` compares it with PostgreSQL. */
+
 import assert from "node:assert/strict";
 import { Socket } from "node:net";
 import { after, before, suite, test } from "node:test";
+import type { PreparedStatement } from "@samsa/sql";
 import { bind, execute, message, parse, query, RawPgClient, startup, sync } from "../testing/raw-pg-client.ts";
 import { startPgPorts } from "../testing/test-pg-port.ts";
 import { PgServer } from "./server.ts";
@@ -9,6 +11,11 @@ import type { PgEngine } from "./session.ts";
 
 const endless = "SELECT a FROM generate_series(1, 30000) a, generate_series(1, 30000) b WHERE a + b < 0";
 const soon = { interval: 5, timeout: 30_000 };
+
+function engineOf(run: PreparedStatement["run"]): PgEngine {
+  const columns = [{ name: "x", type: { kind: "VARCHAR" }, isKey: false }] as const;
+  return { prepare: async () => ({ parameterTypes: [], columns, run }) };
+}
 
 suite("the PostgreSQL port", () => {
   let ports: Awaited<ReturnType<typeof startPgPorts>>;
@@ -56,10 +63,16 @@ suite("the PostgreSQL port", () => {
   });
 
   test("the responses to a pipeline of 50 runs take one write", async (t) => {
+    const engine = engineOf(async function* (_, { onNotice }) {
+      onNotice?.("A warning");
+      yield [["a"]];
+      return "SELECT 1";
+    });
+    const { port } = await ports.open({ engine });
     using client = await RawPgClient.open(port);
-    await client.send(parse("s", "SELECT $1"), sync);
+    assert.equal(await client.send(parse("s", "SELECT x"), bind("", "s"), execute(), sync), "1 2 N D:a C:SELECT 1 Z:I");
     const { mock } = t.mock.method(Socket.prototype, "write");
-    await client.send(...Array.from({ length: 50 }, () => [bind("", "s", "a"), execute()]).flat(), sync);
+    await client.send(...Array.from({ length: 50 }, () => [bind("", "s"), execute()]).flat(), sync);
     assert.equal(mock.calls.filter((call) => (call.this as Socket).localPort === port).length, 1);
   });
 
@@ -103,8 +116,7 @@ suite("the PostgreSQL port", () => {
         isReleased = true;
       }
     }
-    const columns = [{ name: "x", type: { kind: "VARCHAR" }, isKey: false }] as const;
-    const engine: PgEngine = { prepare: async () => ({ parameterTypes: [], columns, run }) };
+    const engine = engineOf(run);
     using client = await RawPgClient.open((await ports.open({ engine, limits: { slowClientMs: 20 } })).port);
     client.socket.write(query("SELECT x"));
     await t.waitFor(() => assert(isReleased), soon);
