@@ -38,4 +38,3 @@ export type { AclLoader, StatementAuthor, TopicAccess, TopicAccessAuthorizer } f
 export { rowToJson } from "./values/json-text.ts";
 export { plainType } from "./values/plain-types.ts";
 export { formatSqlType, type SqlType } from "./values/sql-type.ts";
-export { modifierOfType, oidOfType, typeOfOid } from "./values/type-oids.ts";

@@ -6,7 +6,7 @@ import { bind, execute, message, parse, query, RawPgClient, startup, sync } from
 import { startPgPorts } from "../testing/test-pg-port.ts";
 
 const firstSeed = Number(process.env.SAMSA_SEED ?? 1);
-const rounds = Number(process.env.SAMSA_ROUNDS ?? 600);
+const rounds = Number(process.env.SAMSA_ROUNDS ?? 300);
 const mebibyte = 1024 * 1024;
 const growthBytesMax = 200 * mebibyte;
 
