@@ -6,10 +6,19 @@ const clockTicksPerSecond = Number(execFileSync("getconf", ["CLK_TCK"]).toString
 
 /** The user and system time of all threads or of one so far, in seconds. */
 export function cpuSecondsOf(pid: number, threadId?: number): number {
-  const fields = readFileSync(`/proc/${pid}${threadId === undefined ? "" : `/task/${threadId}`}/stat`, "utf8")
+  return secondsAt(`/proc/${pid}${threadId === undefined ? "" : `/task/${threadId}`}/stat`, 11);
+}
+
+export function endedChildrenSecondsOf(pid: number): number {
+  return secondsAt(`/proc/${pid}/stat`, 13);
+}
+
+/** Adds the user time in that field after the name, and the system time in the next. */
+function secondsAt(file: string, field: number): number {
+  const fields = readFileSync(file, "utf8")
     .replace(/^.*\) /, "")
     .split(" ");
-  return (Number(fields[11]) + Number(fields[12])) / clockTicksPerSecond;
+  return (Number(fields[field]) + Number(fields[field + 1])) / clockTicksPerSecond;
 }
 
 /** An option of the JVM. The time of a compiler thread that has ended could not be read. */

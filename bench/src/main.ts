@@ -28,6 +28,7 @@
  *   npm run bench -- live [--short]   many live queries on a large view, under writes and through a restart
  *   npm run bench -- restore          time, memory and writes of a restore at 30 ms, beside Kafka Streams; [KEYS]
  *   npm run bench -- lookups          the memory of a SQL server with a large table; [ROWS]
+ *   npm run bench -- reads            pgbench on a view of a million rows, beside PostgreSQL; [--short]
  *   npm run bench -- search           records a second that the console searches; [quick]
  *   npm run bench -- connect          what a changed row costs from PostgreSQL or MySQL to its topic, beside Debezium; [quick]
  *   npm run bench -- copy             the snapshot and the verification of a table, and of ten times its rows; [ROWS]
@@ -90,6 +91,11 @@ switch (name) {
     const { runZonesBench } = await import("./zones/zones.ts");
     useTemporaryDirectory();
     await runZonesBench(words);
+    break;
+  }
+  case "reads": {
+    const { runReadsBench } = await import("./reads.ts");
+    await runReadsBench(words.includes("--short"));
     break;
   }
   case "aged": {

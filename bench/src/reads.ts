@@ -1,0 +1,180 @@
+/** `npm run bench -- reads [--short]`: pgbench reads a view that changes, and a table of PostgreSQL with the same rows. */
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
+import { cpus, tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
+import { json, Kafka } from "@samsa/client";
+import { install } from "@samsa/interop-tests/install";
+import { PostgresServer } from "@samsa/interop-tests/postgres-server";
+import { startDaemon } from "@samsa/interop-tests/processes";
+import { freePorts, removeSetup, samsaCommand, setUpNode, startBroker } from "@samsa/interop-tests/targets";
+import { cpuSecondsOf, endedChildrenSecondsOf } from "./cpu.ts";
+import { median } from "./report.ts";
+
+interface Server {
+  readonly url: string;
+  readonly cpuSeconds: () => number;
+}
+
+const sizes = {
+  full: { rows: 1_000_000, seconds: 4, rounds: 3 },
+  short: { rows: 100_000, seconds: 3, rounds: 1 },
+};
+const [ordersPerCustomer, changesPerSecond, clients, ratioMax] = [50, 100, 4, 3];
+
+const table = "CREATE TABLE items (id int PRIMARY KEY, customer int, number int, reference int, cents int)";
+const query =
+  "SELECT customer, number, max(reference) AS reference, sum(cents) AS total, count(*) AS items FROM items GROUP BY 1, 2";
+const indexes = "CREATE INDEX ON totals (reference); CREATE INDEX ON totals (total DESC)";
+const reads = {
+  "by the whole key": "WHERE customer = :customer AND number = 7",
+  "a customer's newest 20": "WHERE customer = :customer ORDER BY number DESC LIMIT 20",
+  "by another column": "WHERE reference = :row",
+  "a sorted page": "WHERE total < :row ORDER BY total DESC LIMIT 20",
+};
+
+export async function runReadsBench(isShort: boolean): Promise<void> {
+  const { rows, seconds, rounds } = isShort ? sizes.short : sizes.full;
+  install(["postgres-server"]);
+  await using stack = new AsyncDisposableStack();
+  const { path } = stack.use(mkdtempDisposableSync(join(tmpdir(), "samsa-reads-")));
+  const { samsa, postgres, change } = await startServers(stack, path, rows);
+  const changing = new AbortController();
+  const changed = (async () => {
+    const changes: Promise<void>[] = [];
+    for (const startMs = performance.now(); !changing.signal.aborted; await sleep(50))
+      while (changes.length < ((performance.now() - startMs) / 1000) * changesPerSecond)
+        changes.push(change(changes.length));
+    await Promise.all(changes);
+  })();
+  stack.defer(() => changing.abort());
+  const script = join(path, "read.sql");
+  /** Returns the microseconds of CPU for a read. */
+  async function measure({ url, cpuSeconds }: Server, text: string, background: number): Promise<number> {
+    writeFileSync(
+      script,
+      `\\set customer random(0, ${rows / ordersPerCustomer - 1})\n\\set row random(100, ${rows - 1})\n${text};\n`,
+    );
+    const before = cpuSeconds();
+    const output = await runClient("pgbench", [
+      "-n",
+      "-M",
+      "prepared",
+      "-c",
+      `${clients}`,
+      "-T",
+      `${seconds}`,
+      "-f",
+      script,
+      url,
+    ]);
+    // The time of PostgreSQL's backends is known once they have ended.
+    await sleep(100);
+    return (1e6 * (cpuSeconds() - before - background)) / Number(/actually processed: (\d+)/.exec(output)?.[1]);
+  }
+  for (const clauses of Object.values(reads)) await measure(samsa, `SELECT * FROM totals ${clauses}`, 0);
+  const idleBefore = samsa.cpuSeconds();
+  await sleep(1000 * seconds);
+  const background = samsa.cpuSeconds() - idleBefore;
+  const lines = [
+    "| µs of the server's CPU | Samsa | PostgreSQL's table | ratio (range) | PostgreSQL runs the view's query |",
+    "|---|--:|--:|--:|--:|",
+  ];
+  for (const [name, clauses] of Object.entries(reads)) {
+    const [own, peer] = [[], []] as [number[], number[]];
+    for (let round = 0; round < rounds; round++) {
+      own.push(await measure(samsa, `SELECT * FROM totals ${clauses}`, background));
+      peer.push(await measure(postgres, `SELECT * FROM totals ${clauses}`, 0));
+    }
+    const computed = await measure(postgres, `SELECT * FROM (${query}) totals ${clauses}`, 0);
+    const ratios = own.map((each, round) => each / (peer[round] as number));
+    const ratio = `${median(ratios).toFixed(1)} (${Math.min(...ratios).toFixed(1)} to ${Math.max(...ratios).toFixed(1)})`;
+    lines.push(
+      `| ${[name, Math.round(median(own)), Math.round(median(peer)), ratio, Math.round(computed)].join(" | ")} |`,
+    );
+    if (median(ratios) > ratioMax) process.exitCode = 1;
+  }
+  changing.abort();
+  await changed;
+  for (const clauses of Object.values(reads)) {
+    const text = `SET samsa.fresh = on; SELECT * FROM totals ${clauses.replace(":customer", "0").replace(":row", "5000")}`;
+    assert.equal(await psql(samsa.url, text), await psql(postgres.url, text));
+  }
+  const caption = `${rows} rows, medians of ${rounds} rounds, ${cpus()[0]?.model}, Node ${process.version}. The changes alone take ${Math.round((100 * background) / seconds)} % of a core, which is subtracted.`;
+  const report = ["# Reads of a view", "", `Written by \`npm run bench -- reads\`. ${caption}`, "", ...lines, ""].join(
+    "\n",
+  );
+  console.log(report);
+  if (!isShort) writeFileSync(join(import.meta.dirname, "../results/reads.md"), report);
+}
+
+async function startServers(stack: AsyncDisposableStack, directory: string, rows: number) {
+  const database = stack.adopt(await PostgresServer.start(), (each) => each.close());
+  const sql = stack.adopt(database.connect("postgres"), (each) => each.end());
+  // The primes scatter the entries of the indexes.
+  const itemOf = (id: number) => ({
+    customer: Math.floor(id / ordersPerCustomer),
+    number: id % ordersPerCustomer,
+    reference: (id * 7919) % rows,
+    cents: (id * 104_729) % rows,
+  });
+  await sql.unsafe(`${table}; INSERT INTO items SELECT id, id / ${ordersPerCustomer}, id % ${ordersPerCustomer},
+      id * 7919 % ${rows}, id * 104729 % ${rows} FROM generate_series(0::bigint, ${rows - 1}) id;
+    CREATE INDEX ON items (customer, number); CREATE TABLE totals AS ${query};
+    ALTER TABLE totals ADD PRIMARY KEY (customer, number); ${indexes}`);
+  await sql.unsafe("VACUUM ANALYZE");
+  const [port = 0, pgPort = 0] = await freePorts(2);
+  const setup = stack.adopt(await setUpNode(), removeSetup);
+  stack.adopt(await startBroker("samsa", setup), async (each) => void (await each.stop()));
+  const options = {
+    "--bootstrap-server": setup.bootstrap,
+    "--port": `${port}`,
+    "--pg": `${pgPort}`,
+    "--state-directory": directory,
+  };
+  const server = stack.adopt(
+    startDaemon(...samsaCommand(["sql", "server", ...Object.entries(options).flat()])),
+    async (each) => void (await each.end("SIGTERM")),
+  );
+  await server.printed(/postgresql:/, 120_000);
+  const samsa: Server = {
+    url: `postgresql://127.0.0.1:${pgPort}/samsa`,
+    cpuSeconds: () => cpuSecondsOf(server.process.pid as number),
+  };
+  await psql(samsa.url, table);
+  const producer = stack.use(new Kafka({ brokers: setup.bootstrap })).producer({ key: json(), value: json() });
+  for (let id = 0; id < rows; id++) {
+    const sent = producer.send("items", { key: id, value: itemOf(id) });
+    if (id % 10_000 === 9999) await sent;
+  }
+  const before = samsa.cpuSeconds();
+  await psql(
+    samsa.url,
+    `CREATE MATERIALIZED VIEW totals AS ${query}; ${indexes}; SET samsa.wait.timeout.ms = 900000; SET samsa.fresh = on; SELECT 1 FROM totals LIMIT 1`,
+  );
+  console.log(`The view and its two indexes took ${Math.round(samsa.cpuSeconds() - before)} s of CPU.`);
+  const postmaster = Number.parseInt(readFileSync(database.pathOf("postmaster.pid"), "utf8"), 10);
+  async function change(count: number): Promise<void> {
+    const id = (count * 15_485_863) % rows;
+    const item = { ...itemOf(id), cents: rows + count };
+    await Promise.all([
+      producer.send("items", { key: id, value: item }),
+      sql.unsafe(`UPDATE items SET cents = ${item.cents} WHERE id = ${id};
+        UPDATE totals SET total = ${item.cents} WHERE customer = ${item.customer} AND number = ${item.number}`),
+    ]);
+  }
+  return {
+    samsa,
+    postgres: { url: database.url("postgres"), cpuSeconds: () => endedChildrenSecondsOf(postmaster) },
+    change,
+  };
+}
+
+const psql = (url: string, text: string): Promise<string> => runClient("psql", ["-XAqt", "-c", text, url]);
+
+async function runClient(name: string, args: readonly string[]): Promise<string> {
+  return (await promisify(execFile)(name, args)).stdout;
+}
