@@ -170,7 +170,7 @@ test("writes by key cost the same at ten times the rows", async () => {
       const tags = [
         await sql("INSERT INTO a (n) VALUES (1)"),
         await sql(add, 1, 2),
-        await sql("DELETE FROM a WHERE 1 / (id = 3)::int = 1 AND id = 3"),
+        await sql("DELETE FROM a WHERE 1 / (id = 3)::int = 1 AND id = $1", 3),
       ];
       assert.equal(tags.join(), "INSERT 0 1,UPDATE 1,DELETE 1");
       return simulation.costs("sql");

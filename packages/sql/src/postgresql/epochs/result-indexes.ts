@@ -24,9 +24,9 @@ type IndexState =
   | readonly [id: number, name: "ready", firstStep: number]
   | readonly [id: number, name: "dropping"];
 
-type EntryChange = readonly [key: string, entry: Row | undefined];
+type EntryChange = readonly [key: string, entry: Row | undefined, before?: Row | undefined];
 
-/** Changes are sorted in runs of this size, so that few blocks are read twice. */
+/** Changes are sorted in runs of this size, because the store is quickest in order. */
 const pendingBytesMax = 4 * 1024 * 1024;
 /** What one transaction builds or removes. The view's next step waits for it. */
 const chunk = { entriesMax: 10_000, bytesMax: 8 * 1024 * 1024 };
@@ -82,8 +82,8 @@ export class ResultIndexes {
     for (const id of this.#states.keys()) {
       if (this.#outdated.has(id)) continue;
       const [oldKey, newKey] = [before && this.#keyOf(id, key, before), after && this.#keyOf(id, key, after)];
-      if (oldKey !== undefined && oldKey !== newKey) this.#pending.push([oldKey, undefined]);
-      if (newKey !== undefined) this.#pending.push([newKey, after]);
+      if (oldKey !== undefined && oldKey !== newKey) this.#pending.push([oldKey, undefined, before]);
+      if (newKey !== undefined) this.#pending.push([newKey, after, oldKey === newKey ? before : undefined]);
       this.#pendingBytes += estimateBytes(after ?? before ?? null);
     }
     if (this.#pendingBytes > pendingBytesMax) for (const change of this.#takePending()) this.#change(...change);

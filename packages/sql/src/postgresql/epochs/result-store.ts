@@ -36,8 +36,8 @@ export class ResultStore extends LsmStore {
     super(rows);
     this.#undo = new LsmStore(undo);
     this.#step = step;
-    this.indexes = new ResultIndexes(this, (key, entry) => {
-      this.#remember(key, entry);
+    this.indexes = new ResultIndexes(this, (key, entry, before) => {
+      if (this.#step > 0) this.#remember(key, entry, before);
       this.write(key, entry);
     });
     if (this.#undo.size > 0) this.#undoStep = isInStep ? step + 1 : step;
@@ -55,14 +55,13 @@ export class ResultStore extends LsmStore {
 
   override put(key: string, entry: Row | undefined): void {
     this.indexes.rowChanges(key, entry);
-    this.#remember(key, entry);
+    if (this.#step > 0) this.#remember(key, entry, this.get(key));
     super.put(key, entry);
   }
 
-  #remember(key: string, entry: Row | undefined): void {
-    if (this.#step === 0) return;
+  #remember(key: string, entry: Row | undefined, current: Row | undefined): void {
     const known = this.#changes.get(key);
-    const before = known === undefined ? this.get(key) : known.before;
+    const before = known === undefined ? current : known.before;
     this.#changes.set(key, { before, after: entry });
     this.#changesBytes +=
       changeOverheadBytes + key.length + estimateBytes(before ?? null) + estimateBytes(entry ?? null);
