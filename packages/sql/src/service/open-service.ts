@@ -72,7 +72,7 @@ export async function openSqlService(
     return new SqlService({
       kafka,
       producer,
-      writer: new TableWriter(kafka, prefix, state.epochs.log.sampling),
+      writer: new TableWriter(kafka, prefix, state.epochs.sampling),
       expiringTables: new ExpiringTables(kafka),
       memory: new QueryMemory(queryBytesMax),
       world,

@@ -40,15 +40,21 @@ export class EpochLog {
   /** When the newest epoch arrived, by the monotonic clock. */
   arrivedMs: number = Number.NEGATIVE_INFINITY;
   readonly tail: LogTail;
-  /** A commit of SQL's writes takes a turn, so that no sample of this server falls between its markers. */
-  readonly sampling: Turns = new Turns();
+  readonly #sampling: Turns;
   readonly #kafka: Kafka;
   readonly #boundaries: SourceBoundaries;
   readonly #producer: Producer<string, string>;
   /** The offset after the last record that was taken. */
   #nextOffset = 0;
 
-  constructor(kafka: Kafka, topic: string, tails: LogTails, boundaries: SourceBoundaries) {
+  constructor(
+    kafka: Kafka,
+    topic: string,
+    tails: LogTails,
+    boundaries: SourceBoundaries,
+    sampling: Turns = new Turns(),
+  ) {
+    this.#sampling = sampling;
     this.#kafka = kafka;
     this.#boundaries = boundaries;
     this.#producer = kafka.producer({ lingerMs: 0 });
@@ -72,7 +78,7 @@ export class EpochLog {
     const offset = Math.max(this.#nextOffset, this.tail.state?.fetchOffset ?? 0);
     const newest = this.recent.at(-1);
     const timeMs = Math.floor(clock.nowMs());
-    const available = await this.sampling.run(() =>
+    const available = await this.#sampling.run(() =>
       fetchAvailableEnds(cluster, topics, {
         isReadCommitted: true,
         deadline: new Deadline(clock, sampleTimeoutMs, signal),

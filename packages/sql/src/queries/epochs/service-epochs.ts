@@ -7,6 +7,7 @@ import { stepsAt } from "../../postgresql/epochs/cuts.ts";
 import { ViewTaskMoved } from "../../postgresql/epochs/result-snapshot.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { RunningQuery } from "../running/running-query.ts";
+import { Turns } from "../turns.ts";
 import { EpochLog } from "./epoch-log.ts";
 import { isLoaded, LogTails } from "./log-tails.ts";
 import type { TrackedView } from "./tracked-view.ts";
@@ -30,6 +31,8 @@ export class ServiceEpochs {
   readonly nowMs: () => number;
   readonly tails: LogTails;
   readonly boundaries: SourceBoundaries;
+  /** A commit of SQL's writes takes a turn, so that no sample of this server falls between its markers. */
+  readonly sampling: Turns = new Turns();
   readonly #topic: string;
   readonly #logger: Logger;
   readonly #clock: Clock;
@@ -58,7 +61,7 @@ export class ServiceEpochs {
   /** It is opened for the first view, so a service without one has no such topic. */
   get log(): EpochLog {
     if (this.#log === undefined) {
-      this.#log = new EpochLog(this.kafka, this.#topic, this.tails, this.boundaries);
+      this.#log = new EpochLog(this.kafka, this.#topic, this.tails, this.boundaries, this.sampling);
       void this.#run(this.#log);
     }
     return this.#log;
