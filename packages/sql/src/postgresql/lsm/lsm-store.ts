@@ -38,6 +38,7 @@ const takenBytesMax = 1024 * 1024;
 
 export class LsmStore implements OperatorStore {
   timestamp = 0;
+  readonly prefersSortedKeys = true;
   readonly #rows: LsmRows;
   readonly #shards: Shard[];
   /** The highest key that each shard takes. */

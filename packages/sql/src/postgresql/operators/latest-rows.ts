@@ -74,10 +74,8 @@ export function latestRowsOperator(
 
   /** The sort is stable, so the records of one key keep their order. */
   function* apply(batch: readonly TableRecord[]): Work {
-    for (const { key, record } of yield* sortInSteps(batch, (each) => ({
-      key: rowsPrefix + sortKey(each[0]),
-      record: each,
-    }))) {
+    const withKey = (record: TableRecord) => ({ key: rowsPrefix + sortKey(record[0]), record });
+    for (const { key, record } of store.prefersSortedKeys ? yield* sortInSteps(batch, withKey) : batch.map(withKey)) {
       const [, partition, timestamp, given, unchanged] = record;
       const before = (store.get(key) ?? []) as readonly Version[];
       const row = given === null || unchanged.length === 0 ? given : completed(given, unchanged, currentRow(before));

@@ -9,6 +9,8 @@ export interface OperatorStore {
   timestamp: number;
   /** The number of entries. */
   readonly size: number;
+  /** Views in stages lack it, so their records keep the order of 0.9. */
+  readonly prefersSortedKeys?: true;
   get(key: string): Row | undefined;
   /** An undefined value deletes the entry. The value must not be changed afterwards. */
   put(key: string, value: Row | undefined): void;
