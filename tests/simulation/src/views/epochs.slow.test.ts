@@ -144,6 +144,8 @@ async function runScenario(node: StreamsNode, seed: number): Promise<void> {
     if (index % 12 !== 0) continue;
     const [host, name] = [pick(random, ["one", "two"]), index === 36 ? "v4" : pick(random, names)];
     await servers.execute(host, "RESUME ALL;");
+    // A first read of a compacted table needs the end of the open transaction.
+    await source.write([], "boundary");
     await servers.untilReplaced();
     let isRead = false;
     const reading = servers.select(host, `SELECT * FROM ${name}`, "on").finally(() => {
