@@ -72,7 +72,8 @@ export async function prepareStatement(
   const viewPartitions = isView ? topic?.properties.partitions : undefined;
   return {
     ...(viewPartitions && { viewPartitions }),
-    ...(isView && { historyStart: await fetchHistoryStart(kafka, use.reads) }),
+    // Without it the view counts from offset 0, which can only refuse a replacement.
+    ...(isView && { historyStart: await fetchHistoryStart(kafka, use.reads).catch(() => undefined) }),
     ...(starts && { starts }),
     ...(topicIds && { topicIds }),
     ...(author && { author }),
