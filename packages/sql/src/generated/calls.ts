@@ -10,11 +10,13 @@ export const functions: Readonly<Record<"aggregate" | "openSql" | "scalar" | "ta
   "typedScalar": {"caller":"typedScalar","parameters":[{"name":"name","shape":"text","isOptional":false},{"name":"parameters","shape":{"list":"text"},"isOptional":false},{"name":"result","shape":{"oneOf":["text","function"]},"isOptional":false},{"name":"create","shape":"function","isOptional":false},{"name":"options","shape":{"fields":{"description?":"text","takesNull?":"flag"}},"isOptional":true}],"isPromise":false},
 };
 
-export const methodsOfSql: Readonly<Record<"with" | "run" | "query" | "changes" | "all" | "one" | "wait" | "print" | "insert", FunctionShape>> = {
+export const methodsOfSql: Readonly<Record<"with" | "run" | "apply" | "query" | "changes" | "live" | "all" | "one" | "wait" | "print" | "insert", FunctionShape>> = {
   "with": {"caller":"sql.with","parameters":[{"name":"options","shape":{"fields":{"signal?":"signal","properties?":{"values":"text"},"bigints?":"flag"}},"isOptional":false}],"isPromise":false},
   "run": {"caller":"sql.run","parameters":[{"name":"pieces","shape":{"list":"any"},"isOptional":false}],"isPromise":true},
+  "apply": {"caller":"sql.apply","parameters":[{"name":"text","shape":"text","isOptional":false},{"name":"options","shape":{"fields":{"dryRun?":"flag","drop?":"flag","onNotice?":"function"}},"isOptional":true}],"isPromise":true},
   "query": {"caller":"sql.query","parameters":[{"name":"pieces","shape":{"list":"any"},"isOptional":false}],"isPromise":false},
   "changes": {"caller":"sql.changes","parameters":[{"name":"pieces","shape":{"list":"any"},"isOptional":false}],"isPromise":false},
+  "live": {"caller":"sql.live","parameters":[{"name":"pieces","shape":{"list":"any"},"isOptional":false}],"isPromise":false},
   "all": {"caller":"sql.all","parameters":[{"name":"pieces","shape":{"list":"any"},"isOptional":false}],"isPromise":true},
   "one": {"caller":"sql.one","parameters":[{"name":"pieces","shape":{"list":"any"},"isOptional":false}],"isPromise":true},
   "wait": {"caller":"sql.wait","parameters":[{"name":"name","shape":"text","isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number"}},"isOptional":true}],"isPromise":true},

@@ -4,7 +4,7 @@ import type { ProblemSource } from "@samsa/health/problems";
 import type { LiveSource } from "../live/protocol.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
-import type { ApplyEvent, ApplyRequest } from "./apply/changes.ts";
+import type { ApplyEvent } from "./apply/changes.ts";
 import type { Entity } from "./entities.ts";
 
 /** The state that SET and DEFINE change. */
@@ -134,3 +134,10 @@ export interface StatementChange {
 }
 
 export type StatementChangeListener = (change: StatementChange) => void;
+
+export interface ApplyRequest {
+  readonly dryRun: boolean;
+  readonly drop: boolean;
+  readonly signal: AbortSignal;
+  readonly onChange?: StatementChangeListener;
+}

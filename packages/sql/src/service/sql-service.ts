@@ -37,9 +37,10 @@ import { createUserProducer, type RecordProducer } from "../users/user-producer.
 import { type CatalogueAndQueries, stateVisibleToUser } from "../users/visible-state.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import { applyStatements } from "./apply/apply-statements.ts";
-import type { ApplyEvent, ApplyRequest } from "./apply/changes.ts";
+import type { ApplyEvent } from "./apply/changes.ts";
 import type { ConnectRequestSender } from "./connect-api.ts";
 import type {
+  ApplyRequest,
   PreparedStatement,
   PrintResult,
   QueryResult,

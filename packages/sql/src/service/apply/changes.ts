@@ -1,5 +1,4 @@
-/** What `apply` takes and reports. */
-import type { StatementChangeListener } from "../engine.ts";
+/** What `apply` reports. */
 
 /** A change that makes a service equal to its statements. */
 export interface AppliedChange {
@@ -16,10 +15,3 @@ export type ApplyEvent =
   | { readonly change: AppliedChange }
   | { readonly progress: string }
   | { readonly warning: string };
-
-export interface ApplyRequest {
-  readonly dryRun: boolean;
-  readonly drop: boolean;
-  readonly signal: AbortSignal;
-  readonly onChange?: StatementChangeListener;
-}
