@@ -84,6 +84,8 @@ export interface SourceDescription {
     readonly name: string;
     readonly columns: readonly { readonly name: string; readonly type: string; readonly details: string }[];
   };
+  /** Only for a materialized view. */
+  readonly view?: DescribedView;
   readonly name: string;
   readonly windowType: string | null;
   readonly readQueries: readonly QueryInfo[];
@@ -102,6 +104,35 @@ export interface SourceDescription {
   readonly partitions: number;
   readonly replication: number;
   readonly statement: string;
+}
+
+/** The current version of a materialized view. */
+export interface DescribedView {
+  readonly queryId: string;
+  /** What its readers can rely on, as a sentence. */
+  readonly guarantee: string;
+  /** False if it runs in stages. */
+  readonly hasLiveQueries: boolean;
+  /** Those that follow it on this server. */
+  readonly liveQueryCount: number;
+  /** For example `newest (customer, id DESC)`. */
+  readonly indexes: readonly string[];
+  /** Why it is stopped (`view-stopped`) or may be wrong (`view-in-doubt`). */
+  readonly problems: readonly { readonly code: string; readonly details: readonly string[] }[];
+  /** How far the next version has come, in several lines. */
+  readonly replacement?: string | undefined;
+  /** Lines that say how far it has read. */
+  readonly progress: readonly string[];
+  /** It has everything that the original sources had committed at this time. */
+  readonly completeMs?: number | undefined;
+  /** The connectors that it waits for. */
+  readonly silentConnectors: readonly string[];
+  /** Its plan. `inputs` are earlier positions in this list, and a `size` is a text such as `3 rows`. */
+  readonly operators: readonly {
+    readonly text: string;
+    readonly inputs: readonly number[];
+    readonly state?: { readonly keeps: string; readonly size: string };
+  }[];
 }
 
 export interface SourceDescriptions {
@@ -160,6 +191,8 @@ export interface DescribedQuery {
   readonly queryErrors?: readonly QueryError[];
   /** The tasks on this server, and the lag of each in records. */
   readonly tasksMetadata?: readonly { readonly taskId: string; readonly lag: number }[];
+  /** The materialized view that it computes, as the dialect `postgresql` spells it. */
+  readonly view?: string;
   /** A view has everything that the original sources had committed at this time. */
   readonly completeMs?: number;
 }

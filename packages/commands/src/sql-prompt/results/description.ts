@@ -29,6 +29,7 @@ export function formatSourceDescription(source: SourceDescription, room: number)
           room,
         )
       : columnsTable(fields, room, type === "TABLE" ? "PRIMARY KEY" : "KEY"),
+    titled("Indexes", source.view?.indexes.join("\n") ?? ""),
     queryList("Queries that write to it", source.writeQueries),
     queryList("Queries that read from it", source.readQueries),
     titled("Figures", source.statistics ?? ""),

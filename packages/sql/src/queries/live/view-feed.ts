@@ -43,6 +43,11 @@ export class ViewFeed {
   readonly #loadSlice: TimeSlice;
   #loads = 0;
 
+  static subscriberCountOf(view: TrackedView): number {
+    const feed = feeds.get(view);
+    return feed === undefined ? 0 : feed.#subscribers.size;
+  }
+
   static of(view: TrackedView, epochs: ServiceEpochs): ViewFeed {
     const feed = feeds.get(view) ?? new ViewFeed(view, epochs);
     feeds.set(view, feed);

@@ -35,7 +35,7 @@ import { ProgressCheck, progressSampleIntervalMs } from "./progress-check.ts";
 import { QueryCompleteness } from "./query-completeness.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
 import { toStreamsRunOptions } from "./run-settings.ts";
-import { viewStatistics } from "./view-statistics.ts";
+import { type ViewStatistics, viewStatistics } from "./view-statistics.ts";
 
 export interface QueryEnvironment {
   /** Each application opens its own connections with these options. */
@@ -195,7 +195,7 @@ export class RunningQuery {
     return this.#query;
   }
 
-  describeView(): Promise<string> {
+  describeView(): Promise<ViewStatistics> {
     return viewStatistics(this, this.#environment.admin);
   }
 

@@ -4,41 +4,34 @@ import type { Kafka } from "@samsa/client";
 import { completenessWaitMs, eventTimeOfOffset } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
-import { printIdentifier } from "../../parser/names.ts";
 import { storeNames } from "../../postgresql/dataflow/steps.ts";
 import { formatTimestamp } from "../../values/time-text.ts";
 import { expiredStartNotices } from "../status/expired-starts.ts";
 import { partitionRangesOf } from "../topic-records.ts";
 import type { RunningQuery } from "./running-query.ts";
 
+export interface ViewStatistics {
+  readonly progress: readonly string[];
+  /** By store, such as `3 rows`. */
+  readonly sizes: ReadonlyMap<string, string>;
+  readonly completeMs: number | undefined;
+  readonly silentConnectors: readonly string[];
+}
+
 /** `kafka` is the server's client, because users need no permission for a query's group. */
-export async function viewStatistics(running: RunningQuery, kafka: Kafka): Promise<string> {
+export async function viewStatistics(running: RunningQuery, kafka: Kafka): Promise<ViewStatistics> {
+  const { query, completeness } = running;
   const progress = await progressLines(running, kafka).catch((error: unknown) => [
     `progress unknown: ${messageOf(error)}`,
   ]);
-  const { id, replacement } = running.query;
-  if (replacement !== undefined) {
-    const stage =
-      replacement.stage === "building"
-        ? `is being built. TERMINATE ${printIdentifier({ name: id })} cancels it`
-        : "is being published";
-    return [`A new version ${stage}.`, ...progress].join("\n  ");
-  }
-  return [
-    ...progress,
-    ...expiredStartNotices(running.query),
-    ...(await sizeLines(running)),
-    await completenessLine(running),
-  ].join("\n");
-}
-
-async function completenessLine({ completeness }: RunningQuery): Promise<string> {
-  const [timeMs, silent] = await Promise.all([
+  if (query.replacement !== undefined)
+    return { progress, sizes: new Map(), completeMs: undefined, silentConnectors: [] };
+  const [sizes, completeMs, silentConnectors] = await Promise.all([
+    storeSizes(running),
     completeness.completeMs(completenessWaitMs.single),
     completeness.silentConnectors(),
   ]);
-  const waiting = silent.length === 0 ? "" : ` (it waits for the connector ${silent.join(", ")})`;
-  return `complete up to: ${timeMs === undefined ? "not known yet" : `${formatTimestamp(timeMs)}Z`}${waiting}`;
+  return { progress: [...progress, ...expiredStartNotices(query)], sizes, completeMs, silentConnectors };
 }
 
 export async function progressLines({ query, applicationId, graph }: RunningQuery, kafka: Kafka): Promise<string[]> {
@@ -73,23 +66,22 @@ export async function progressLines({ query, applicationId, graph }: RunningQuer
   return lines;
 }
 
-async function sizeLines({ application, graph, view }: RunningQuery): Promise<string[]> {
+async function storeSizes({ application, graph, view }: RunningQuery): Promise<Map<string, string>> {
   const rowsText = (count: number | undefined): string =>
     count === undefined ? "not open" : `${count} ${count === 1 ? "row" : "rows"}`;
-  if (view !== undefined)
-    return Array.from(
-      storeNames(view.graph.view.dataflow.root).values(),
-      (store) =>
-        `${store}: ${rowsText(view.task?.circuit.stores.get(store)?.size)}${view.task ? "" : " on this server"}`,
-    );
-  const lines: string[] = [];
+  const sizes = new Map<string, string>();
+  if (view !== undefined) {
+    for (const store of storeNames(view.graph.view.dataflow.root).values())
+      sizes.set(store, `${rowsText(view.task?.circuit.stores.get(store)?.size)}${view.task ? "" : " on this server"}`);
+    return sizes;
+  }
   for (const store of graph.builder.topology.stores.keys()) {
     const count = await application
       ?.read({ store })
       .approximateCount()
       .catch(() => undefined);
     const part = application?.hasRows({ store }) ? "" : " on this server";
-    lines.push(`${store}: ${rowsText(count)}${part}`);
+    sizes.set(store, `${rowsText(count)}${part}`);
   }
-  return lines;
+  return sizes;
 }

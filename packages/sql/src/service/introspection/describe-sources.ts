@@ -2,7 +2,6 @@
 
 import { type Catalogue, queriesUsingSource } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
-import { guaranteeOf } from "../../catalogue/view-tasks.ts";
 import { defaultSpelling } from "../../parser/names.ts";
 import { spellingOfColumn } from "../../postgresql/binding/sources.ts";
 import { dialectOf } from "../../settings/settings.ts";
@@ -11,6 +10,7 @@ import { printSourceDefinition } from "../../statements/print-source.ts";
 import { formatPostgresqlType } from "../../values/postgresql-types.ts";
 import { formatTimestamp } from "../../values/time-text.ts";
 import type { SourceDescription } from "../entities.ts";
+import { describeView } from "./describe-view.ts";
 import { type IntrospectionContext, queryStatusOf } from "./introspection-context.ts";
 import { toQueryInfo } from "./query-info.ts";
 import { toFieldInfos } from "./schema-info.ts";
@@ -26,17 +26,9 @@ export async function describeSources(
     : sources.map((source) => describePlain(source, context));
   return Promise.all(
     descriptions.map(async (description, index) => {
-      const writers = sources[index]?.view ? description.writeQueries : [];
-      const ofView = (await Promise.all(writers.map(({ id }) => context.state.queries.get(id)?.describeView?.()))).join(
-        "\n",
-      );
-      return ofView === ""
-        ? description
-        : {
-            ...description,
-            statistics:
-              `${description.statistics}\n${guaranteeOf(sources[index] as DataSource, context.state.catalogue)}\n${ofView}`.trim(),
-          };
+      const ofView = await describeView(sources[index] as DataSource, context);
+      if (ofView === undefined) return description;
+      return { ...description, view: ofView.view, statistics: `${description.statistics}\n${ofView.text}`.trim() };
     }),
   );
 }

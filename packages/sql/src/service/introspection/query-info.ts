@@ -4,6 +4,7 @@ import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { targetOfQuery } from "../../catalogue/view-versions.ts";
 import { printPlanSteps } from "../../ksqldb/plan/print-steps.ts";
+import { defaultSpelling } from "../../parser/names.ts";
 import { buildViewDataflow } from "../../postgresql/dataflow/build-dataflow.ts";
 import { printDataflow } from "../../postgresql/dataflow/steps.ts";
 import { buildQueryTopology } from "../../queries/query-graph.ts";
@@ -41,6 +42,7 @@ export function describeQuery(query: PersistentQuery, { state }: WithState): Des
   return {
     ...describePlannedQuery(query, state.catalogue),
     id: query.id,
+    ...("relation" in query.plan && { view: defaultSpelling(query.into) }),
     state: shownState(status),
     queryErrors: status === undefined ? [] : errorsOf(status),
     tasksMetadata: (status?.tasks ?? []).map(({ name, lag }) => ({ taskId: name, lag })),

@@ -53,6 +53,7 @@ function propertyRows(entity: Entity): Row[] {
   const details = (["topic", "statistics", "errorStats"] as const).filter((name) => source[name] !== "");
   return [
     ...source.postgresql.columns.map(({ name, type, details }) => [name, `${type} ${details}`.trim()]),
+    ...(source.view?.indexes ?? []).map((index) => ["(index)", index]),
     ...details.map((name) => [`(${name})`, source[name]]),
   ];
 }

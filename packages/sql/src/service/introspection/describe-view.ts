@@ -1,0 +1,85 @@
+/** What DESCRIBE adds for a materialized view: as fields for programs such as the console, and as text. */
+import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
+import { guaranteeOf } from "../../catalogue/view-tasks.ts";
+import { versionsOfView } from "../../catalogue/view-versions.ts";
+import { defaultSpelling, printIdentifier } from "../../parser/names.ts";
+import { spellingOfColumn } from "../../postgresql/binding/sources.ts";
+import { buildViewDataflow } from "../../postgresql/dataflow/build-dataflow.ts";
+import { type DataflowStep, storeNames } from "../../postgresql/dataflow/steps.ts";
+import { ViewFeed } from "../../queries/live/view-feed.ts";
+import type { ViewStatistics } from "../../queries/running/view-statistics.ts";
+import { viewTasksOf } from "../../settings/settings.ts";
+import type { DataSource, ViewIndex } from "../../sources/source.ts";
+import { formatTimestamp } from "../../values/time-text.ts";
+import type { DescribedView } from "../entities.ts";
+import type { IntrospectionContext } from "./introspection-context.ts";
+
+/** Returns undefined if the source is no view, or the user may not see its query. */
+export async function describeView(
+  source: DataSource,
+  { state }: IntrospectionContext,
+): Promise<{ readonly view: DescribedView; readonly text: string } | undefined> {
+  if (source.view === undefined) return undefined;
+  const { catalogue, queries } = state;
+  const { current, next } = versionsOfView(source.name, catalogue);
+  const [running, successor] = [current, next].map((query) => query && queries.get(query.id));
+  const [statistics, ofNext] = await Promise.all([running?.describeView?.(), successor?.describeView?.()]);
+  if (current === undefined || !("relation" in current.plan) || statistics === undefined) return undefined;
+  const { sizes, ...progress } = statistics;
+  const view: DescribedView = {
+    ...progress,
+    queryId: current.id,
+    guarantee: guaranteeOf(source, catalogue),
+    hasLiveQueries: source.view.hasEpochs,
+    liveQueryCount: running?.view === undefined ? 0 : ViewFeed.subscriberCountOf(running.view),
+    indexes: (source.view.indexes ?? []).map((index) => printIndex(index, source)),
+    problems: running?.watch?.status.problems ?? [],
+    replacement: next && [replacementLine(next), ...(ofNext?.progress ?? [])].join("\n  "),
+    operators: listOperators(
+      buildViewDataflow(current.plan, viewTasksOf(current.properties)).root,
+      sizes,
+      source.view.hasEpochs,
+    ),
+  };
+  const sizeLines = Array.from(sizes, ([store, size]) => `${store}: ${size}`);
+  const lines = [view.guarantee, ...view.progress, ...sizeLines, completenessLine(statistics), view.replacement];
+  return { view, text: lines.join("\n") };
+}
+
+function printIndex({ name, columns }: ViewIndex, source: DataSource): string {
+  const printed = columns.map(({ name: column, isDescending, areNullsFirst }) => {
+    const nulls = areNullsFirst === isDescending ? "" : ` NULLS ${areNullsFirst ? "FIRST" : "LAST"}`;
+    return `${spellingOfColumn(source, column)}${isDescending ? " DESC" : ""}${nulls}`;
+  });
+  return `${defaultSpelling(name)} (${printed.join(", ")})`;
+}
+
+function replacementLine({ id, replacement }: PersistentQuery): string {
+  return replacement?.stage === "building"
+    ? `A new version is being built. TERMINATE ${printIdentifier({ name: id })} cancels it.`
+    : "A new version is being published.";
+}
+
+function completenessLine({ completeMs, silentConnectors }: ViewStatistics): string {
+  const waiting = silentConnectors.length === 0 ? "" : ` (it waits for the connector ${silentConnectors.join(", ")})`;
+  return `complete up to: ${completeMs === undefined ? "not known yet" : `${formatTimestamp(completeMs)}Z`}${waiting}`;
+}
+
+/** Steps without a text are left out, as in EXPLAIN. Within one task, a repartition moves nothing. */
+function listOperators(
+  root: DataflowStep,
+  sizes: ViewStatistics["sizes"],
+  isOneTask: boolean,
+): DescribedView["operators"] {
+  const stores = storeNames(root);
+  const operators: DescribedView["operators"][number][] = [];
+  const add = (step: DataflowStep): number[] => {
+    const inputs = step.inputs.flatMap(add);
+    if (step.text === "" || (isOneTask && step.type === "repartition")) return inputs;
+    const keeps = step.type === "operator" ? step.state?.keeps : undefined;
+    const size = sizes.get(stores.get(step) ?? "") ?? "not open";
+    return [operators.push({ text: step.text, inputs, ...(keeps !== undefined && { state: { keeps, size } }) }) - 1];
+  };
+  add(root);
+  return operators;
+}
