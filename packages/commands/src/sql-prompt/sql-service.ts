@@ -93,6 +93,16 @@ export class SqlRestClient {
     throw new StartError(`${this.address} closed the connection. Apply ${file} again.`);
   }
 
+  /** Sends a request of `samsa/live` with this client's login and certificates. */
+  async postLive(request: string, signal: AbortSignal): Promise<Response> {
+    const { status, headers, body } = await this.#request("samsa/live", request, signal);
+    const init = {
+      status,
+      headers: Object.entries(headers).map(([name, value]): [string, string] => [name, String(value)]),
+    };
+    return new Response(status === 204 ? null : ReadableStream.from(body), init);
+  }
+
   /** Runs a SELECT. Yields the header, the rows and possibly a final message, grouped as they arrive. */
   async *query(ksql: string, state: SqlSessionState, signal: AbortSignal): AsyncGenerator<readonly unknown[]> {
     // Some servers send the end of a row's line together with the next row, which may take long.

@@ -21,6 +21,8 @@ export interface SqlCompletionNames {
 
 export interface PersistentQuerySummary {
   readonly id: string;
+  /** The materialized view that it computes. Servers before 0.10 do not name it. */
+  readonly view?: string | undefined;
   readonly statement: string;
   /** `RUNNING`, `PAUSED` or `ERROR`. */
   readonly state: string;
@@ -36,6 +38,38 @@ export interface PersistentQuerySummary {
   /** The most recent rows that it could not process, the newest first. */
   readonly rowErrors: readonly { readonly timestamp: number; readonly message: string }[];
 }
+
+/** A materialized view. `DescribedView` of the SQL package explains the fields. */
+export interface SqlView {
+  readonly name: string;
+  readonly topic: string;
+  readonly columns: readonly { readonly name: string; readonly type: string; readonly details: string }[];
+  readonly queryId: string;
+  readonly guarantee: string;
+  readonly hasLiveQueries: boolean;
+  readonly indexes: readonly string[];
+  readonly problems: readonly { readonly code: string; readonly details: readonly string[] }[];
+  readonly replacement?: string | undefined;
+  readonly progress: readonly string[];
+  readonly completeMs?: number | undefined;
+  readonly silentConnectors: readonly string[];
+  readonly liveQueryCount: number;
+  readonly operators: readonly {
+    readonly text: string;
+    readonly inputs: readonly number[];
+    readonly state?: { readonly keeps: string; readonly size: string } | undefined;
+  }[];
+}
+
+export interface ViewRowsQuery {
+  readonly view: string;
+  readonly columns: readonly string[];
+  readonly limit: number;
+  readonly isLive: boolean;
+}
+
+/** The whole result with each value as text, or why it is not available now. */
+export type SqlTextRows = { readonly rows: readonly (readonly (string | null)[])[] } | { readonly error: string };
 
 export interface SqlRow {
   /** Each value as JSON, so that numbers keep their digits. */
@@ -68,6 +102,9 @@ export interface SqlServer {
   readonly problems?: ProblemSource;
   names(): Promise<SqlCompletionNames>;
   queries(): Promise<readonly PersistentQuerySummary[]>;
+  view(name: string): Promise<SqlView>;
+  /** Passes on each result until the signal aborts; without `isLive`, only the first one. */
+  followRows(query: ViewRowsQuery, listener: (result: SqlTextRows) => void, signal: AbortSignal): Promise<void>;
   /** Runs the statements in order, until one fails. */
   run(statements: string, options: SqlRunOptions): AsyncIterable<SqlOutput>;
 }

@@ -40,6 +40,7 @@ const NewSubjectPage = lazyPage(async () => (await import("./pages/schemas/new-s
 const NewVersionPage = lazyPage(async () => (await import("./pages/schemas/new-schema-page.tsx")).NewVersionPage);
 const SqlPage = lazyPage(async () => (await import("./pages/sql/sql-page.tsx")).SqlPage);
 const QueryPage = lazyPage(async () => (await import("./pages/sql/queries.tsx")).QueryPage);
+const ViewPage = lazyPage(async () => (await import("./pages/sql/view-page.tsx")).ViewPage);
 const TablesPage = lazyPage(async () => (await import("./pages/table/tables-page.tsx")).TablesPage);
 const TablePage = lazyPage(async () => (await import("./pages/table/tables-page.tsx")).TablePage);
 const QueuesPage = lazyPage(async () => (await import("./pages/queues/queues-page.tsx")).QueuesPage);
@@ -63,7 +64,7 @@ const isAt = (location: string, path: string): boolean =>
   path === "/"
     ? location === "/"
     : location
-        .replace(/^\/queries/, "/sql")
+        .replace(/^\/(queries|views)/, "/sql")
         .replace(/^\/applications/, "/groups")
         .startsWith(path);
 
@@ -114,6 +115,7 @@ export function App({ userName, clusters }: AppProps) {
             <Route path="/connectors/:name" component={ConnectorPage} />
             <Route path="/flow" component={FlowPage} />
             <Route path="/queries/:id" component={QueryPage} />
+            <Route path="/views/:name" component={ViewPage} />
             <Route path="/schemas" component={SchemasPage} />
             <Route path="/schemas/add" component={NewSubjectPage} />
             <Route path="/schemas/:subject" component={SubjectPage} />

@@ -8,6 +8,7 @@ import { search } from "./search.ts";
 import { storeRows } from "./store-rows.ts";
 import { tail } from "./tail.ts";
 import { topicLog } from "./topic-log.ts";
+import { viewRows } from "./view-rows.ts";
 
 export const liveFeeds = {
   copyRecords,
@@ -18,6 +19,7 @@ export const liveFeeds = {
   storeRows,
   tail,
   topicLog,
+  viewRows,
 } satisfies Record<string, UntypedLiveFeed>;
 
 export type LiveFeeds = typeof liveFeeds;

@@ -41,6 +41,7 @@ import { resetGroup } from "./groups/reset-group.ts";
 import { acknowledgeProblems } from "./platform/acknowledge-problems.ts";
 import { describeConsole } from "./platform/describe-console.ts";
 import { describeTable } from "./platform/describe-table.ts";
+import { describeView } from "./platform/describe-view.ts";
 import { endTable } from "./platform/end-table.ts";
 import { listQueries } from "./platform/list-queries.ts";
 import { listSqlNames } from "./platform/list-sql-names.ts";
@@ -120,6 +121,7 @@ export const apiOperations = {
   listCopies,
   listGroups,
   listOpenTransactions,
+  describeView,
   listQueries,
   listReassignments,
   listRules,

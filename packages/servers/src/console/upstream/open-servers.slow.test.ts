@@ -125,6 +125,52 @@ test("the console's requests to the SQL server and the schema registry have only
   );
 
   await context.test(
+    "the console describes a view, and gives its exact rows only to users who may read them",
+    async () => {
+      await outputOf(
+        admin,
+        `SET 'samsa.sql.dialect' = 'postgresql';
+      CREATE MATERIALIZED VIEW "paidBy" AS SELECT id, sum(price) AS "a ""sum""", repeat('x', 2000) AS long FROM pay GROUP BY id;
+      CREATE INDEX largest ON "paidBy" ("a ""sum""" DESC NULLS LAST, id);`,
+      );
+      const name = (await admin.queries()).at(-1)?.view ?? "";
+      const columns = (await admin.view(name)).columns.map((column) => column.name);
+      const firstResult = async (server: SqlServer, isLive: boolean) => {
+        const ending = new AbortController();
+        await server.followRows(
+          { view: name, columns, limit: 5, isLive },
+          (result) => ending.abort(result),
+          ending.signal,
+        );
+        return ending.signal.reason;
+      };
+      for (const isLive of [true, false])
+        assert.deepEqual(await firstResult(sqlOf("admin", securedUrl), isLive), {
+          rows: [["9007199254740993", "12.30", `${"x".repeat(1000)}…`]],
+        });
+      const { operators, topic } = await admin.view(name);
+      assert.deepEqual(
+        operators.map(({ text, inputs, state }) => [text.split(" ")[0], inputs, state?.size]),
+        [
+          ["READ", [], undefined],
+          ["AGGREGATE", [0], "1 row"],
+          ["RESULT", [1], "1 row"],
+        ],
+      );
+      assert.match(
+        String(await outputOf(admin, "DESCRIBE `paidBy`;")),
+        /Indexes:\n +largest \(a "sum" DESC NULLS LAST, id\)/,
+      );
+      await assert.rejects(admin.view("pay"), /not a materialized view/);
+
+      await clients.admin.admin().acls.create([{ ...acl, resourceName: topic }]);
+      assert.match((await firstResult(sqlOf("mia", securedUrl), true)).error, /no permission/);
+      for (const request of [(mia: SqlServer) => mia.view(name), (mia: SqlServer) => firstResult(mia, true)])
+        await assert.rejects(request(sqlOf("mia", openUrl)), { code: "CLUSTER_AUTHORIZATION_FAILED" });
+    },
+  );
+
+  await context.test(
     "the console checks a user's permission on a subject before it sends the request to the schema registry",
     async () => {
       // The SQL server stands for a registry: a request that reaches it fails in another way.

@@ -25,6 +25,7 @@ import { createConnectAuthorizer } from "../../connect-server/permissions.ts";
 import { createServerAccessResolver } from "../../http-security/upstream-access.ts";
 import { forwardedHeaders } from "./forwarded-headers.ts";
 import { runSqlStatements } from "./run-statements.ts";
+import { createViewClient } from "./views.ts";
 
 export interface ConsoleSqlOptions {
   /** May contain a login, which then all users share. */
@@ -90,6 +91,7 @@ function sqlServerAt(connection: Parameters<typeof createProblemsClient>, author
     return (await service.execute(statements, noSession, AbortSignal.timeout(timeoutMs))) as Entities;
   };
   return {
+    ...createViewClient(service, authorize),
     address: service.address,
     problems: {
       list: () => authorize().then(problems.list),
@@ -141,6 +143,7 @@ function summaryOf(
   const failure = queryErrors.findLast(({ type }) => type !== "USER") ?? queryErrors.at(-1);
   return {
     id,
+    ...(query.view !== undefined && { view: query.view }),
     statement: statementText,
     state: state ?? "RUNNING",
     groupId: query.consumerGroupId ?? applicationIdOf(groupPrefix, id),

@@ -7,12 +7,37 @@ import { flowNodeKinds, flowNodePath, ProblemBadge } from "./flow-nodes.tsx";
 
 const refreshMs = 5000;
 
-export function DataFlowNeighbours({ kind, name }: ApiInput<"readNeighbours">) {
-  const { data } = useQuery({
+function useNeighbours({ kind, name }: ApiInput<"readNeighbours">): ApiResult<"readNeighbours"> | undefined {
+  return useQuery({
     queryKey: ["neighbours", kind, name],
     queryFn: () => callApi("readNeighbours", { kind, name }),
     refetchInterval: refreshMs,
-  });
+  }).data;
+}
+
+/** The items of a list. */
+export function TopicReaders({ topic }: { readonly topic: string }) {
+  const data = useNeighbours({ kind: "topic", name: topic });
+  if (data?.id == null) return null;
+  const { nodes, total } = data.downstream;
+  return (
+    <>
+      {nodes.map((node) => (
+        <li key={node.id}>
+          <Neighbour node={node} />
+        </li>
+      ))}
+      {total > nodes.length && (
+        <li>
+          <Link href={`/flow?focus=${encodeURIComponent(data.id)}`}>{formatCount(total - nodes.length)} more</Link>
+        </li>
+      )}
+    </>
+  );
+}
+
+export function DataFlowNeighbours(of: ApiInput<"readNeighbours">) {
+  const data = useNeighbours(of);
   // The line keeps its height, so that nothing below it moves when the response arrives.
   if (data?.id == null) return <div className="neighbours" />;
   const { id, upstream, downstream } = data;
@@ -34,18 +59,24 @@ interface SideProps {
   readonly side: ApiResult<"readNeighbours">["upstream"];
 }
 
+function Neighbour({ node }: { readonly node: SideProps["side"]["nodes"][number] }) {
+  return (
+    <span>
+      <Link href={flowNodePath(node)}>
+        <span className="quiet">{flowNodeKinds[node.kind].title.toLowerCase()}</span> {node.name}
+      </Link>{" "}
+      <ProblemBadge node={node} />
+    </span>
+  );
+}
+
 function Side({ title, side: { nodes, total } }: SideProps) {
   if (total === 0) return null;
   return (
     <span>
       <b>{title}</b>
       {nodes.map((node) => (
-        <span key={node.id}>
-          <Link href={flowNodePath(node)}>
-            <span className="quiet">{flowNodeKinds[node.kind].title.toLowerCase()}</span> {node.name}
-          </Link>{" "}
-          <ProblemBadge node={node} />
-        </span>
+        <Neighbour key={node.id} node={node} />
       ))}
       {total > nodes.length && <span className="quiet">{formatCount(total - nodes.length)} more</span>}
     </span>

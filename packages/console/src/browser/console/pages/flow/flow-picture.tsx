@@ -10,7 +10,7 @@ import { createPartLayout, legibleZoom, splitIntoParts } from "./flow-parts.ts";
 /** A part that is both long and wide is zoomed out to this, and then scrolls. On a phone it scrolls earlier. */
 const zoomMin = 0.5;
 /** A quiet database confirms that it is quiet every few seconds. */
-const currentMs = 15_000;
+export const currentMs = 15_000;
 const phoneWidthMax = 800;
 
 interface FlowPictureProps extends DataFlowGraph {

@@ -1,6 +1,6 @@
 /** The persistent queries: their list, and the page of one with the rows that it could not process. */
 import { type UseQueryResult, useQuery } from "@tanstack/react-query";
-import { Link } from "wouter";
+import { Link, Redirect } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
 import { MetricList } from "../../parts/figures.tsx";
@@ -15,7 +15,7 @@ type Query = ApiResult<"listQueries">[number];
 
 const refreshMs = 3000;
 
-function useQueries(): UseQueryResult<readonly Query[]> {
+export function useQueries(): UseQueryResult<readonly Query[]> {
   return useQuery({
     queryKey: ["sql", "queries"],
     queryFn: () => callApi("listQueries", {}),
@@ -23,9 +23,12 @@ function useQueries(): UseQueryResult<readonly Query[]> {
   });
 }
 
-const formatLag = ({ lag }: Query): string => (lag === null ? "unknown" : formatCount(lag));
+const pathOf = ({ id, view }: Query): string =>
+  view === undefined ? `/queries/${nameToPathSegment(id)}` : `/views/${nameToPathSegment(view)}`;
 
-function QueryState({ query: { state, rowErrors } }: { readonly query: Query }) {
+export const formatLag = ({ lag }: Query): string => (lag === null ? "unknown" : formatCount(lag));
+
+export function QueryState({ query: { state, rowErrors } }: { readonly query: Query }) {
   if (state === "ERROR") return <span className="mark bad">Failed</span>;
   if (state !== "RUNNING") return <span className="mark">{state === "PAUSED" ? "Paused" : state}</span>;
   if (rowErrors.length > 0) return <span className="mark warn">Running, with row errors</span>;
@@ -34,9 +37,9 @@ function QueryState({ query: { state, rowErrors } }: { readonly query: Query }) 
 
 const columns: readonly TableColumn<Query>[] = [
   {
-    title: "Query",
+    title: "View or query",
     width: "minmax(0, 2fr)",
-    cell: ({ id }) => <Link href={`/queries/${nameToPathSegment(id)}`}>{id}</Link>,
+    cell: (query) => <Link href={pathOf(query)}>{query.view ?? query.id}</Link>,
   },
   {
     title: "State",
@@ -95,12 +98,21 @@ function QueryDetails({ id }: { readonly id: string }) {
   if (error !== null) return <ErrorNotice error={error} />;
   if (data === undefined) return <LoadingNotice what="the query" />;
   if (query === undefined) return <EmptyState title="There is no such query" />;
-  const { statement, failure, rowErrors } = query;
+  if (query.view !== undefined) return <Redirect to={pathOf(query)} replace />;
+  const { statement, failure } = query;
   return (
     <div className="stack">
       {failure !== null && <ErrorNotice error={{ message: failure }} />}
       <MetricList values={{ State: <QueryState query={query} />, Lag: formatLag(query) }} />
       <pre className="code-block">{statement}</pre>
+      <RowErrors query={query} />
+    </div>
+  );
+}
+
+export function RowErrors({ query: { rowErrors } }: { readonly query: Query }) {
+  return (
+    <>
       <h2>Rows that it could not process</h2>
       {rowErrors.length === 0 ? (
         <p className="quiet">This SQL server has had none since it started the query.</p>
@@ -114,6 +126,6 @@ function QueryDetails({ id }: { readonly id: string }) {
           ))}
         </ul>
       )}
-    </div>
+    </>
   );
 }

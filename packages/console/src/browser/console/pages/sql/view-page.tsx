@@ -1,0 +1,209 @@
+/** The page of a materialized view. Its address has the name, which outlives the query of each version. */
+import { useQuery } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { Link } from "wouter";
+import { formatCount, formatDuration } from "../../../look/format.ts";
+import { type ApiResult, callApi } from "../../api.ts";
+import { useFeed } from "../../live.ts";
+import { MetricList } from "../../parts/figures.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { resourceNameFromUrl } from "../../parts/name-path.ts";
+import { DataFlowNeighbours, TopicReaders } from "../../parts/neighbours.tsx";
+import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { currentMs } from "../flow/flow-picture.tsx";
+import { GraphPicture } from "../flow/graph-picture.tsx";
+import { formatLag, QueryState, RowErrors, useQueries } from "./queries.tsx";
+import { RequireSqlServer } from "./with-sql-server.tsx";
+import "./sql.css";
+
+interface ViewProps {
+  readonly view: ApiResult<"describeView">;
+}
+
+const refreshMs = 2000;
+const rowsMax = 50;
+
+export function ViewPage() {
+  const name = resourceNameFromUrl();
+  return (
+    <RequireSqlServer>
+      <NamedView key={name} name={name} />
+    </RequireSqlServer>
+  );
+}
+
+function NamedView({ name }: { readonly name: string }) {
+  const { data: view, error } = useQuery({
+    queryKey: ["sql", "view", name],
+    queryFn: () => callApi("describeView", { name }),
+    refetchInterval: refreshMs,
+  });
+  return (
+    <>
+      <PageHeading title={name} about={view?.guarantee}>
+        {view !== undefined && (
+          <Link className="button" href={`/sql?topic=${encodeURIComponent(view.topic)}`}>
+            Query this view
+          </Link>
+        )}
+      </PageHeading>
+      {error !== null && <ErrorNotice error={error} />}
+      {error === null && (view === undefined ? <LoadingNotice what="the view" /> : <ViewDetails view={view} />)}
+    </>
+  );
+}
+
+function ViewDetails({ view }: ViewProps) {
+  const query = useQueries().data?.find(({ id }) => id === view.queryId);
+  const isStopped = view.problems.some(({ code }) => code === "view-stopped");
+  const state = isStopped ? <span className="mark bad">Stopped</span> : query && <QueryState query={query} />;
+  return (
+    <>
+      <DataFlowNeighbours kind="query" name={view.queryId} />
+      <div className="stack view">
+        {query?.failure != null && !isStopped && <ErrorNotice error={{ message: query.failure }} />}
+        {noticesOf(view).map((text) => (
+          <p key={text} className="notice warning sql-message">
+            {text}
+          </p>
+        ))}
+        <MetricList
+          values={{ State: state, "Complete up to": formatAge(view.completeAgoMs), Lag: query && formatLag(query) }}
+        />
+        <h2>Rows</h2>
+        <Rows view={view} />
+        <Structure view={view} />
+        <h2>Plan</h2>
+        <Plan view={view} />
+        <p className="quiet small">{view.progress.join(" · ")}</p>
+        {query !== undefined && (
+          <>
+            <pre className="code-block">{query.statement}</pre>
+            <RowErrors query={query} />
+          </>
+        )}
+      </div>
+    </>
+  );
+}
+
+function noticesOf({ problems, silentConnectors, replacement }: ViewProps["view"]): string[] {
+  return [
+    ...problems.map(
+      ({ code, details }) =>
+        `The view ${code === "view-stopped" ? "is stopped" : "may be wrong"}. ${details.join(" ")}`,
+    ),
+    ...silentConnectors.map((name) => `The view waits for the connector ${name}.`),
+    ...(replacement === undefined ? [] : [replacement]),
+  ];
+}
+
+function formatAge(ms: number | null): string {
+  if (ms === null) return "Not known yet";
+  return ms < currentMs ? "Now" : `${formatDuration(ms)} ago`;
+}
+
+function Rows({ view }: ViewProps) {
+  const columns = view.columns.map(({ name }) => name);
+  const isLive = view.hasLiveQueries;
+  const { state, error } = useFeed("viewRows", { view: view.name, columns, limit: rowsMax + 1, isLive });
+  if (error !== undefined) return <ErrorNotice error={error} />;
+  if (state === undefined) return <LoadingNotice what="the rows" />;
+  if ("error" in state) return <ErrorNotice error={{ message: state.error }} />;
+  const { length } = state.rows;
+  return (
+    <>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls has to be reached by the keyboard */}
+      <section className="sql-rows panel" aria-label="Rows" tabIndex={0}>
+        <table>
+          <thead>
+            <tr>
+              {columns.map((name) => (
+                <th key={name}>{name}</th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {state.rows.slice(0, rowsMax).map((row, position) => (
+              // biome-ignore lint/suspicious/noArrayIndexKey: rows may be equal
+              <tr key={position}>
+                {columns.map((name, index) => (
+                  <td key={name} title={row[index] ?? undefined}>
+                    {row[index] ?? <span className="quiet sql-null">NULL</span>}
+                  </td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </section>
+      <p className="quiet small">
+        {length > rowsMax ? `${rowsMax} of its rows` : `${length} ${length === 1 ? "row" : "rows"}`}
+        {isLive ? ", live." : ", read once: a view in stages has no live queries."}
+      </p>
+    </>
+  );
+}
+
+function Structure({ view: { columns, indexes, topic, liveQueryCount } }: ViewProps) {
+  return (
+    <div className="view-structure">
+      <Part title="Columns">
+        <table>
+          <tbody>
+            {columns.map(({ name, type, details }) => (
+              <tr key={name}>
+                <th scope="row">{name}</th>
+                <td>
+                  {type} <span className="quiet small">{details}</span>
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </Part>
+      <Part title="Indexes">
+        <ul className="entries">
+          {indexes.map((index) => (
+            <li key={index}>{index}</li>
+          ))}
+          {indexes.length === 0 && <li className="quiet">There is none. CREATE INDEX adds one.</li>}
+        </ul>
+      </Part>
+      <Part title="Readers">
+        <ul className="entries">
+          <TopicReaders topic={topic} />
+          <li>
+            {formatCount(liveQueryCount)} live {liveQueryCount === 1 ? "query" : "queries"}{" "}
+            <span className="quiet">on this SQL server, including the console's</span>
+          </li>
+        </ul>
+      </Part>
+    </div>
+  );
+}
+
+function Part({ title, children }: { readonly title: string; readonly children: ReactNode }) {
+  return (
+    <section className="stack" aria-label={title}>
+      <h2>{title}</h2>
+      <div className="panel">{children}</div>
+    </section>
+  );
+}
+
+function Plan({ view }: ViewProps) {
+  return (
+    <GraphPicture label="Plan" className="plan" nodes={view.operators} inputsOf={({ inputs }) => inputs}>
+      {({ text, state }, style) => (
+        <div
+          className={`flow-node ${state ? "query" : "plain"}`}
+          style={style}
+          title={state ? `${text}\nIt keeps ${state.keeps}: ${state.size}` : text}
+        >
+          <span className="flow-name">{text}</span> <span className="flow-kind">{state?.size ?? "no state"}</span>
+        </div>
+      )}
+    </GraphPicture>
+  );
+}
