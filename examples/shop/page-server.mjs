@@ -1,29 +1,48 @@
-/** Serves the page and the client's files for browsers. The records do not pass here: the page reads them itself. */
+/** The shop's web server. It decides which rows each customer gets, and a page only names its queries. */
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
+import { connectSql, createLiveHandler } from "samsa/live";
 
 /**
- * Resolves with the page's URL. With Vite or another bundler, `import … from "samsa/client"` needs none of this.
+ * Resolves with a function that logs a customer in, and returns the URL of their page.
  * @param {AsyncDisposableStack} cleanups
- * @param {string} gateway
+ * @param {string} sqlUrl
  */
-export async function servePage(cleanups, gateway) {
-  const client = new URL("dist/page/", import.meta.resolve("samsa/package.json"));
-  const page = readFileSync(new URL("index.html", import.meta.url), "utf8").replace(
-    "ws://127.0.0.1:9081/kafka",
-    gateway,
-  );
-  const files = new Map([["/", { type: "text/html", body: Buffer.from(page) }]]);
-  for (const name of readdirSync(client))
-    files.set(`/samsa/${name}`, { type: "text/javascript", body: readFileSync(new URL(name, client)) });
-  const server = createServer(({ url = "/" }, response) => {
-    const file = files.get(url);
-    if (file === undefined) response.writeHead(404).end();
-    else response.writeHead(200, { "content-type": file.type }).end(file.body);
+export async function servePage(cleanups, sqlUrl) {
+  /** @type {Map<string | null, string>} */
+  const sessions = new Map();
+  const db = connectSql({ url: sqlUrl });
+  const live = createLiveHandler({
+    authenticate: (request) => sessions.get(request.headers.get("authorization")),
+    queries: {
+      orders: (customer) =>
+        db.live`SELECT * FROM customer_orders WHERE customer = ${customer} ORDER BY id DESC LIMIT 5`,
+      totals: () => db.live`SELECT * FROM totals ORDER BY city`,
+    },
+  });
+
+  const page = readFileSync(new URL("index.html", import.meta.url));
+  // Vite or another bundler would put this file into the page.
+  const client = readFileSync(new URL("dist/page/live.js", import.meta.resolve("samsa/package.json")));
+  const server = createServer((request, response) => {
+    if (request.url === "/api/live") void live.node(request, response);
+    else if (request.url === "/live.js") response.writeHead(200, { "content-type": "text/javascript" }).end(client);
+    else if (request.url === "/") response.writeHead(200, { "content-type": "text/html" }).end(page);
+    else response.writeHead(404).end();
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  cleanups.defer(() => server.close().closeAllConnections());
+  cleanups.defer(() => {
+    server.close().closeAllConnections();
+    db.close();
+  });
+
   const { port } = /** @type {import("node:net").AddressInfo} */ (server.address());
-  return `http://127.0.0.1:${port}`;
+  // The token is in the link, because two tabs would share a cookie.
+  return (/** @type {string} */ customer) => {
+    const token = randomUUID();
+    sessions.set(`Bearer ${token}`, customer);
+    return `http://127.0.0.1:${port}/#${token}`;
+  };
 }

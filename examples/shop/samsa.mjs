@@ -1,20 +1,17 @@
 /** Starts a node with all its servers, and runs commands against it. */
 import { fileURLToPath } from "node:url";
-import { Kafka, silentLogger } from "samsa/client";
 import { run, start, withoutPasswords } from "./programs.mjs";
 
 /** What `npx samsa` runs. */
 const program = fileURLToPath(new URL("bin/samsa.js", import.meta.resolve("samsa/package.json")));
-const firstRecordTimeoutMs = 120_000;
 
 /**
  * `options` are added to `samsa start --all`.
  * @param {AsyncDisposableStack} cleanups
  * @param {string} folder
  * @param {string[]} options
- * @param {AbortSignal} signal
  */
-export async function startSamsa(cleanups, folder, options, signal) {
+export async function startSamsa(cleanups, folder, options) {
   const args = ["start", "--all", ...options];
   show(args);
   // Data and tables go to the directory that npm was called from, if this variable names one.
@@ -36,15 +33,6 @@ export async function startSamsa(cleanups, folder, options, signal) {
       const command = brokers.endsWith(":9092") ? words : [...words, "--bootstrap-server", brokers];
       show(command);
       process.stdout.write(await run(process.execPath, [program, ...command], { cwd: folder, env }));
-    },
-    /** @param {string} topic */
-    async firstRecordOf(topic) {
-      await using kafka = new Kafka({ brokers, logger: silentLogger, timeoutMs: firstRecordTimeoutMs });
-      const consumer = kafka.consumer({ topics: topic, from: "earliest" });
-      const givingUp = AbortSignal.any([signal, AbortSignal.timeout(firstRecordTimeoutMs)]);
-      givingUp.addEventListener("abort", () => consumer.close());
-      for await (const record of consumer) return record;
-      throw new Error(`${topic} has no record.`);
     },
   };
 }

@@ -1,6 +1,6 @@
 /**
- * The console on `examples/shop`: why the cache is stale, a new field in a schema, and a query with its saved result,
- * each by pointer and by keyboard. It needs PostgreSQL and Redis, as the shop does.
+ * `examples/shop`: its customers' pages behind nginx, and the console on it. There a user finds why the cache is stale,
+ * adds a field to a schema, and saves a query's result, each by pointer and by keyboard.
  */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -10,10 +10,11 @@ import { Kafka } from "@samsa/client";
 import { run, startDaemon } from "@samsa/interop-tests/processes";
 import { brokerUnderTest, freePorts } from "@samsa/interop-tests/targets";
 import { Registry } from "@samsa/registry";
-import type { Locator, Page } from "playwright-core";
+import type { BrowserContext, Locator, Page } from "playwright-core";
 import { launchBrowser } from "./browser.ts";
 import { checkAccessibility } from "./check-access.ts";
 import { openCheckedPage } from "./console-under-test.ts";
+import { startNginx } from "./nginx.ts";
 
 /** How a user activates a control. */
 const inputs = {
@@ -31,6 +32,29 @@ const inputs = {
 
 const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
 const link = (page: Page, name: string) => page.getByRole("link", { name, exact: true });
+
+/** Keeps all bytes that a page fetches, and the cells of each order that it has ever shown. */
+const recorder = `{
+  Object.assign(window, { received: "", shown: [] });
+  const original = fetch;
+  window.fetch = async (...request) => {
+    const response = await original(...request);
+    const sink = new WritableStream({ write: (text) => void (received += text) });
+    response.clone().body.pipeThrough(new TextDecoderStream()).pipeTo(sink).catch(() => {});
+    return response;
+  };
+  new MutationObserver((changes) => {
+    for (const { target, addedNodes } of changes)
+      if (target.id === "orders") for (const { cells } of addedNodes) shown.push([...cells].map((cell) => cell.textContent));
+  }).observe(document, { childList: true, subtree: true });
+}`;
+
+async function openRecordedTab(context: BrowserContext, url: string): Promise<Page> {
+  const page = await context.newPage();
+  await page.addInitScript(recorder);
+  await page.goto(url);
+  return page;
+}
 
 async function openShop() {
   const open = new AsyncDisposableStack();
@@ -55,6 +79,8 @@ async function openShop() {
   const browser = await launchBrowser();
   open.defer(() => browser.close());
   return {
+    browser,
+    pageOf: (customer: string) => new URL(new RegExp(`${customer}'s page +(\\S+)`).exec(shop.output())?.[1] ?? ""),
     kafka: open.use(new Kafka({ brokers: `127.0.0.1:${port}` })),
     registryUrl: `http://127.0.0.1:${ports[1]}`,
     sqlUrl: `http://127.0.0.1:${ports[3]}`,
@@ -67,23 +93,39 @@ async function openShop() {
 if (brokerUnderTest !== "samsa")
   test("the console shows and manages the shop example", { skip: "it starts its own node" }, () => {});
 else {
-  const { kafka, registryUrl, sqlUrl, openPage, psql, stopRedis } = await openShop();
+  const { browser, pageOf, kafka, registryUrl, sqlUrl, openPage, psql, stopRedis } = await openShop();
 
   test("the data flow graph shows the shop example's path from PostgreSQL to Redis, and the overview lists its servers", async () => {
     const page = await openPage("/flow");
     const picture = page.getByRole("region", { name: "The data flow" });
-    await picture.getByRole("link", { name: "Table shop.public.orders" }).waitFor();
+    for (const table of ["orders", "items"])
+      await picture.getByRole("link", { name: `Table shop.public.${table}` }).waitFor();
     const arrows = await picture
       .getByRole("link")
       .evaluateAll((links) => links.map((each) => each.getAttribute("title")));
-    assert.deepEqual(arrows.map((text) => text?.replaceAll(/,.*/g, "").split("\n").sort().join(" / ")).sort(), [
-      "To connector cache / totals",
-      "To query VIEW_TOTALS_1 / To table shop.public.orders / shop.public.orders",
-      "To topic shop.public.orders / shop",
-      "To topic totals / VIEW_TOTALS_1",
-      "cache",
-      "shop.public.orders",
-    ]);
+    assert.deepEqual(
+      arrows
+        .map((text) =>
+          text
+            ?.replaceAll(/,.*|\nComplete up to .*|_\d+/g, "")
+            .split("\n")
+            .sort()
+            .join(" / "),
+        )
+        .sort(),
+      [
+        "To connector cache / totals",
+        "To query VIEW_CUSTOMER_ORDERS / To query VIEW_TOTALS / To table shop.public.orders / shop.public.orders",
+        "To query VIEW_CUSTOMER_ORDERS / To table shop.public.items / shop.public.items",
+        "To topic customer_orders / VIEW_CUSTOMER_ORDERS",
+        "To topic shop.public.items / To topic shop.public.orders / shop",
+        "To topic totals / VIEW_TOTALS",
+        "cache",
+        "customer_orders",
+        "shop.public.items",
+        "shop.public.orders",
+      ],
+    );
     await checkAccessibility(page);
     await picture.getByRole("link", { name: "Topic shop.public.orders" }).click();
     await page.getByText(/^3 records in 1 partition/).waitFor();
@@ -248,8 +290,87 @@ else {
       .waitFor();
     await button(page, "End …").click();
     await button(page, "End the table").click();
-    await page.getByRole("heading", { name: /^(There is no table yet|No catalog of tables is running)$/ }).waitFor();
+    await page.getByRole("rowheader").getByRole("link", { name: "shop.public.items" }).waitFor();
+    await link(page, "shop.public.orders").first().waitFor({ state: "detached" });
     await page.close();
+  });
+
+  test("a view's page has its live rows, columns, indexes, readers and plan, and follows a replacement", async () => {
+    const page = await openPage("/flow");
+    const part = (name: string) => page.getByRole("region", { name, exact: true });
+    await page.getByRole("link", { name: /VIEW_CUSTOMER_ORDERS/ }).click();
+    await page.getByRole("heading", { name: "customer_orders", exact: true }).waitFor();
+    await part("Rows")
+      .getByRole("row", { name: /^3 Bo Prague 12.30 .*honey/ })
+      .waitFor();
+    await part("Columns").getByRole("row", { name: "total numeric(10,2)" }).waitFor();
+    await part("Indexes").getByText("newest_orders (customer, id DESC)").waitFor();
+    await part("Plan").getByText("TABLE ITEMS 4 rows").waitFor();
+    await page.locator("dl").getByText("Now", { exact: true }).waitFor();
+    await psql("UPDATE orders SET city = '<b>Brno' WHERE id = 3");
+    await part("Rows").getByRole("cell", { name: "<b>Brno" }).waitFor();
+    await checkAccessibility(page);
+
+    await link(page, "SQL").click();
+    await link(page, "totals").click();
+    await part("Readers").getByRole("link", { name: "connector cache" }).waitFor();
+    await part("Readers").getByText("1 live query").waitFor();
+    const ksql = `SET 'samsa.sql.dialect' = 'postgresql'; CREATE OR REPLACE MATERIALIZED VIEW totals AS
+      SELECT city, count(*) AS orders, sum(price) AS total, min(id) AS "firstOrder" FROM orders GROUP BY city;`;
+    const headers = { "content-type": "application/json" };
+    const response = await fetch(`${sqlUrl}/ksql`, { method: "POST", headers, body: JSON.stringify({ ksql }) });
+    assert(response.ok, await response.text());
+    await part("Rows").getByRole("row", { name: "<b>Brno 1 12.30 3" }).waitFor();
+    await page.close();
+  });
+
+  test("behind nginx, a customer's tab never gets another's order, and each total equals its items", async () => {
+    const [port = 0] = await freePorts(1);
+    const [proxy, { origin }] = [`http://127.0.0.1:${port}`, pageOf("Ann")];
+    await using nginx = await startNginx(port, origin);
+    await using context = await browser.newContext();
+    const open = (hash: string) => openRecordedTab(context, `${proxy}/${hash}`);
+    const [ann, bo, stranger] = await Promise.all([open(pageOf("Ann").hash), open(pageOf("Bo").hash), open("#Ann")]);
+    const bothShow = (text: string) => Promise.all([ann, bo].map((tab) => tab.getByText(text).first().waitFor()));
+    const addItems = (product: string) =>
+      psql(`INSERT INTO items (order_id, product, price) VALUES (2, 'Ann-${product}', 0.10), (3, 'Bo-${product}', 0.10);
+        UPDATE orders SET price = price + 0.10 WHERE id IN (2, 3)`);
+    await bothShow("live");
+    for (let round = 1; round <= 10; round++) await addItems(`spoon${round}`);
+    await bothShow("spoon10");
+
+    await nginx.disposeAsync();
+    await bothShow("reconnecting");
+    await addItems("fork");
+    await using _restarted = await startNginx(port, origin);
+    await bothShow("fork");
+    await psql("UPDATE orders SET customer = 'Bo' WHERE id = 1");
+    await bo.getByText("1 for Bo").waitFor();
+    await ann.getByText("1 for Ann").waitFor({ state: "detached" });
+
+    const headers = { authorization: `Bearer ${pageOf("Ann").hash.slice(1)}` };
+    const readAsAnn = (read: object) =>
+      ann.evaluate(async (init) => (await fetch("/api/live", init)).text(), {
+        method: "POST",
+        headers,
+        body: JSON.stringify({ read, fresh: false }),
+      });
+    assert.match(await readAsAnn({ name: "orders", input: "Bo" }), /Ann-fork/);
+    assert.match(await readAsAnn({ sql: ["SELECT * FROM customer_orders"], values: [] }), /takes no SQL/);
+    await stranger.getByText("You are not logged in.").waitFor();
+
+    // Only whole values count, because the id of a view could contain a name by chance.
+    const namesIn = async (tab: Page) => [
+      ...new Set((await tab.evaluate<string>("received")).match(/(?<=")(Ann|Bo)(?="|-spoon|-fork)/g)),
+    ];
+    assert.deepEqual(await Promise.all([ann, bo, stranger].map(namesIn)), [["Ann"], ["Bo"], []]);
+    const centsIn = (text = "") =>
+      (text.match(/\d+\.\d\d/g) ?? []).reduce((sum, price) => sum + Math.round(Number(price) * 100), 0);
+    for (const tab of [ann, bo]) {
+      const shown = await tab.evaluate<string[][]>("shown");
+      assert(shown.length > 3);
+      for (const [, items, total] of shown) assert.equal(centsIn(items), centsIn(total), items);
+    }
   });
 
   test("while Redis is down, the data flow graph links to the error of the Redis sink", async (context) => {
@@ -265,5 +386,13 @@ else {
         await page.getByRole("navigation", { name: "Neighbours" }).getByText("Retrying").waitFor();
         await page.close();
       });
+  });
+
+  test("the console says why a view is stopped after its column was dropped in the database", async () => {
+    const page = await openPage("/views/customer_orders");
+    await psql("ALTER TABLE items DROP COLUMN product; INSERT INTO items (order_id, price) VALUES (2, 0)");
+    await page.getByText(/^The view is stopped\. .*product/i).waitFor();
+    await page.getByText("Stopped", { exact: true }).waitFor();
+    await page.close();
   });
 }

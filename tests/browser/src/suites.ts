@@ -19,13 +19,12 @@ const covered: Readonly<Record<string, Suite["covers"]>> = {
   "live-prices": webPages,
   "pages-come-back": webPages,
   "web-gateway": webPages,
-  shop: ["examples/shop"],
+  shop: ["examples/shop", "packages/sql/src/live", "packages/console/src/browser/console/pages/sql"],
   manual: ["docs/README.md", "packages/console/src/browser/manual", "packages/console/tools/manual"],
 };
 const otherNeeds: Readonly<Record<string, Suite["needs"]>> = {
   copies: ["postgres-server"],
   "remote-storage": ["tiered-plug-in"],
-  shop: ["postgres-server", "redis"],
 };
 
 export const browserSuites: readonly Suite[] = filesOfTier("browser")
@@ -37,6 +36,10 @@ export const browserSuites: readonly Suite[] = filesOfTier("browser")
     // Only Samsa can be a standby, or serve a console itself.
     const onSamsa: Suite = { ...suite, needs: ["chromium"], brokers: ["samsa"] };
     if (name === "standby" || name === "manual") return onSamsa;
+    if (name === "shop") {
+      const shop: Suite = { ...onSamsa, needs: ["chromium", "postgres-server", "redis", "nginx"] };
+      return [shop, { ...shop, name: "short-shop", core: true, only: /behind nginx|a view's page/ }];
+    }
     if (name === "single-sign-on")
       return [onSamsa, { ...onSamsa, name: `short-${name}`, core: true, only: /TLS proxy|wrong state|client secret/ }];
     return { ...suite, needs: ["chromium", "kafka", ...(otherNeeds[name] ?? [])] };

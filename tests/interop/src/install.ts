@@ -49,6 +49,7 @@ export const paths = {
   streamsTestDriver: join(cacheDirectory, "streams-test-driver"),
   kubernetes: join(cacheDirectory, "kubernetes"),
   mongodb: join(cacheDirectory, "mongodb"),
+  nginx: "/usr/sbin/nginx",
   pgbouncer: "/usr/sbin/pgbouncer",
   postgres: join(cacheDirectory, "postgres"),
   nodeDrivers: join(cacheDirectory, "node-drivers"),
@@ -478,6 +479,7 @@ export type Prerequisite =
   | "postgres-drivers"
   | "postgres-server"
   | "redis"
+  | "nginx"
   | "search"
   | "iceberg-catalog"
   | "iceberg-sink"
@@ -525,6 +527,7 @@ export function install(needs: readonly Prerequisite[], log: (line: string) => v
     if (need === "spark") installSpark();
     if (need === "tiered-plug-in") installTieredPlugIn();
     if (need === "redis") debian("redis-server", ["redis-server"]);
+    if (need === "nginx") debian(paths.nginx, ["nginx"]);
     if (need === "chromium") debian("chromium", ["chromium"]);
     if (need === "systemd") debian("systemd-analyze", ["systemd"]);
     if (need === "mongodb") installConda(paths.mongodb, ["mongodb==8.3.7"]);

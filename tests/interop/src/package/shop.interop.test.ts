@@ -92,9 +92,8 @@ test("the shop example shows the same order totals in PostgreSQL, Redis, DuckDB 
 
   await using browser = await launchBrowser();
   const page = await browser.newPage();
-  await page.goto(printed(/live page +(\S+)/));
-  const shown = async () =>
-    (await page.locator("tbody tr:has(td)").allInnerTexts()).map((row) => row.replaceAll("\t", " "));
+  await page.goto(printed(/Ann's page +(\S+)/));
+  const shown = async () => (await page.locator("#totals tr").allInnerTexts()).map((row) => row.replaceAll("\t", " "));
   await becomes("the page", shown, expected);
   await run("psql", ["-X", printed(/psql (\S+)/), "-c", "INSERT INTO orders (city, price) VALUES ('Århus', 0.10)"]);
   await becomes("the page after an order", shown, [...expected, "Århus 1 0.10"].toSorted());
@@ -125,7 +124,7 @@ test("a node warns if it starts without the registry, Connect or SQL server alth
   }
 });
 
-test("the shop example leaves neither its table nor its replication slot in a running PostgreSQL", async (context) => {
+test("the shop example leaves neither its tables nor its replication slot in a running PostgreSQL", async (context) => {
   const postgres = await PostgresServer.start();
   context.after(() => postgres.close());
   const url = postgres.url("postgres");
@@ -133,7 +132,7 @@ test("the shop example leaves neither its table nor its replication slot in a ru
     "SELECT slot_name::text FROM pg_replication_slots UNION SELECT tablename::text FROM pg_tables WHERE schemaname = 'public'";
   const shop = await startShop("other", { SHOP_CHANGES: "1", SHOP_POSTGRES_URL: url });
   context.after(() => shop.end("SIGINT"));
-  assert.equal((await linesOf("psql", "-XAt", url, "-c", left)).length, 2);
+  assert.equal((await linesOf("psql", "-XAt", url, "-c", left)).length, 3);
   assert.equal(await shop.end("SIGINT"), 0, shop.output());
   assert.deepEqual(await linesOf("psql", "-XAt", url, "-c", left), []);
 });
