@@ -282,10 +282,14 @@ function installGoProgram(program: string, name: string): void {
   );
 }
 
-function installPostgresDrivers(): void {
+function installNodeDrivers(): void {
   const packages = ["pg@8.23.1", "postgres@4.4.0", "kysely@0.29.10", "drizzle-orm@0.45.4"];
   const options = ["install", "--silent", "--ignore-scripts", "--prefix", paths.nodeDrivers];
   once(paths.nodeDrivers, packages.join(), () => sh("npm", [...options, ...packages]));
+}
+
+function installPostgresDrivers(): void {
+  installNodeDrivers();
   installPython(paths.driversPython, "drivers/requirements.txt");
   installJavaProgram(paths.jdbc, "jdbc", [dependency("org.postgresql", "postgresql", "42.7.8")]);
   installGoProgram(paths.pgx, "pgx");
@@ -476,6 +480,7 @@ export type Prerequisite =
   | "pgbouncer"
   | "postgres"
   | "registry-clients"
+  | "node-drivers"
   | "postgres-drivers"
   | "postgres-server"
   | "redis"
@@ -511,6 +516,7 @@ export function install(needs: readonly Prerequisite[], log: (line: string) => v
     if (need === "tpch") installPython(paths.tpchPython, "tpch-requirements.txt");
     if (need === "flink") installFlink();
     if (need === "franz") installGoProgram(paths.franz, "go");
+    if (need === "node-drivers") installNodeDrivers();
     if (need === "postgres-drivers") installPostgresDrivers();
     if (need === "s3-server") installS3Server();
     if (need === "java-clients") installJavaClients();

@@ -3,8 +3,10 @@
  * process namespaces: pages use the default ports, and the servers end with this process.
  */
 import assert from "node:assert/strict";
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { forwardToSources } from "../../../../packages/samsa/tools/forward-to-sources.mjs";
+import { buildLiveForPages } from "../../../../packages/samsa/tools/live-for-pages.mjs";
 import { BinlogServer } from "../connect/binlog-server.ts";
 import { eventuallyEquals } from "../connect/conditions.ts";
 import { MongodbServer } from "../connect/mongodb/mongodb-server.ts";
@@ -25,9 +27,14 @@ const env: Record<string, string> = {
 let node: Daemon | undefined;
 
 /** The real npx would add a second to each command. */
-function installSamsa(): void {
-  for (const folder of ["bin", "node_modules"]) mkdirSync(folder);
-  symlinkSync(root, "node_modules/samsa");
+async function installSamsa(): Promise<void> {
+  mkdirSync("bin");
+  // The clone's own dist/ has no build for pages.
+  const installed = join(process.cwd(), "node_modules/samsa");
+  forwardToSources(join(installed, "dist"));
+  await buildLiveForPages(join(installed, "dist/page"));
+  for (const name of readdirSync(root)) if (name !== "dist") symlinkSync(join(root, name), join(installed, name));
+  symlinkSync(join(paths.nodeDrivers, "node_modules/pg"), "node_modules/pg");
   symlinkSync(join(root, "node_modules/zod"), "node_modules/zod");
   const samsa = `exec node "${root}/packages/samsa/src/main.ts" "$@"`;
   writeFileSync("bin/npx", `#!/bin/sh -e\ntest "$1" = samsa\nshift\n${samsa}\n`, { mode: 0o755 });
@@ -80,7 +87,7 @@ async function check({ code, output }: Step): Promise<void> {
 // With this variable, a `node --test` of a page would not run its tests.
 delete process.env.NODE_TEST_CONTEXT;
 await run("ip", ["link", "set", "lo", "up"]);
-installSamsa();
+await installSamsa();
 const steps = stepsOf(await withDatabases(readFileSync(join(root, process.argv[2] ?? ""), "utf8")));
 if (!steps.some(({ code }) => startLine.test(code))) await start("npx samsa start");
 for (const step of steps) {

@@ -41,20 +41,24 @@ export const packageSuites: readonly Suite[] = [
     [{ name: "readme", needs: ["ip"], file: "manual", environment: { SAMSA_PAGE: "README" }, core: true }],
   ),
   ...covering(
-    [
-      "docs/start",
-      "docs/develop",
-      "docs/operate",
-      "docs/reference/command-line.md",
-      "docs/reference/sql-syntax.md",
-      "examples/orders",
-    ],
+    ["docs/start", "docs/develop", "docs/operate", "docs/reference/command-line.md", "docs/reference/sql-syntax.md"],
     [
       {
         name: "manual",
-        needs: ["ip", "kcat", "psql", "tables", "postgres-server", "mariadb", "mysql-8.4", "mongodb", "redis"],
+        needs: [
+          "ip",
+          "kcat",
+          "node-drivers",
+          "psql",
+          "tables",
+          "postgres-server",
+          "mariadb",
+          "mysql-8.4",
+          "mongodb",
+          "redis",
+        ],
         short: {
-          needs: ["ip", "kcat"],
+          needs: ["ip", "kcat", "node-drivers"],
           environment: { SAMSA_PAGE: "tutorial|sql-syntax|develop/sql\\.md" },
         },
       },
