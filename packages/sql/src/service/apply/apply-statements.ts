@@ -56,7 +56,7 @@ export async function* applyStatements(
       optionsOf: (each) => state.applyOptions(each),
     });
     for (const { statement } of completed)
-      if ("notices" in statement) yield* statement.notices.map((warning) => ({ warning }));
+      if ("notices" in statement) yield* (statement.notices ?? []).map((warning) => ({ warning }));
   } catch (error) {
     const needsDatabase = ({ statement }: InSession): boolean =>
       statement.type === "import schema" || (statement.type === "create source" && statement.columns.length === 0);
@@ -113,7 +113,7 @@ async function* runSteps(steps: readonly Step[], context: ApplyContext): AsyncGe
       statement.type === "create view" ? statement.name.name : change.name,
       context,
     );
-    const reported = "notices" in statement ? statement.notices : [];
+    const reported = "notices" in statement ? (statement.notices ?? []) : [];
     for (const { message } of warnings) if (!reported.includes(message)) yield { warning: message };
   }
 }
