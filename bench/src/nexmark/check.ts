@@ -22,7 +22,7 @@ export async function findDifference(kafka: Kafka, run: Run): Promise<string | u
   return actual === expected ? undefined : `${actual}, but DuckDB has ${expected}`;
 }
 
-async function readRows(kafka: Kafka, topics: string): Promise<object[]> {
+export async function readRows(kafka: Kafka, topics: string): Promise<object[]> {
   const rows = new Map<string | number, Buffer>();
   await using consumer = kafka.consumer({ topics, from: "earliest", until: "end", isolation: "read_committed" });
   for await (const { key, value } of consumer) {

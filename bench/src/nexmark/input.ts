@@ -32,12 +32,27 @@ function encode({ source, key, row }: AuctionEvent): InputRecord {
   };
 }
 
+/** Each step is reversible on 32 bits, so different ids stay different. */
+function scatter(id: number): number {
+  const mixed = Math.imul(id, 0x9e3779b1);
+  return Math.imul(mixed ^ (mixed >>> 15), 0x2c1b3c6d) >>> 0;
+}
+
+function withRandomIds(event: AuctionEvent): AuctionEvent {
+  if (event.source === "side") return event;
+  const row = { ...event.row };
+  for (const name of ["id", "seller", "auction", "bidder"]) if (name in row) row[name] = scatter(Number(row[name]));
+  return { ...event, key: scatter(event.key), row };
+}
+
 export class Inputs {
+  readonly #hasRandomIds: boolean;
   readonly #events: number;
   #all: Input | undefined;
   #withoutBids: Input | undefined;
 
-  constructor(events: number) {
+  constructor(events: number, hasRandomIds: boolean) {
+    this.#hasRandomIds = hasRandomIds;
     this.#events = events;
   }
 
@@ -45,24 +60,25 @@ export class Inputs {
   of(select: string): Input {
     const sources = allSources.filter((source) => new RegExp(`(FROM |JOIN |[A-Z]\\()${source}\\b`).test(select));
     if (!sources.includes("bid")) {
-      this.#withoutBids ??= generate(["person", "auction"], factorWithoutBids * this.#events);
+      this.#withoutBids ??= generate(["person", "auction"], factorWithoutBids * this.#events, this.#hasRandomIds);
       return this.#withoutBids;
     }
-    this.#all ??= generate(allSources, this.#events);
+    this.#all ??= generate(allSources, this.#events, this.#hasRandomIds);
     const { warmUp, measured, events } = this.#all;
     const isRead = ({ source }: InputRecord): boolean => sources.includes(source);
     return { sources, warmUp: warmUp.filter(isRead), measured: measured.filter(isRead), events };
   }
 }
 
-function generate(sources: readonly Source[], events: number): Input {
+function generate(sources: readonly Source[], events: number, hasRandomIds: boolean): Input {
   const warmUpEvents = Math.ceil(events / 2);
   const warmUp: InputRecord[] = [];
   const measured: InputRecord[] = [];
   let count = 0;
   for (const event of auctionEvents(warmUpEvents + events, 1)) {
     if (event.source !== "side") count++;
-    if (sources.includes(event.source)) (count <= warmUpEvents ? warmUp : measured).push(encode(event));
+    if (sources.includes(event.source))
+      (count <= warmUpEvents ? warmUp : measured).push(encode(hasRandomIds ? withRandomIds(event) : event));
   }
   return { sources, warmUp, measured, events };
 }

@@ -47,8 +47,12 @@ class Benchmark {
     const machine = `${new Date().toISOString().slice(0, 10)}, ${availableParallelism()} cores, Node ${process.versions.node}`;
     const rounds = options.rounds === 1 ? "one round" : `medians of ${options.rounds} rounds`;
     this.#options = options;
-    this.#inputs = new Inputs(options.events);
-    this.#results = { caption: `${machine}; ${options.events} events, ${rounds}.`, runs: [], latencies: [] };
+    this.#inputs = new Inputs(options.events, options.hasRandomIds);
+    this.#results = {
+      caption: `${machine}; ${options.events} events${options.hasRandomIds ? " with random ids" : ""}, ${rounds}.`,
+      runs: [],
+      latencies: [],
+    };
   }
 
   async run(): Promise<void> {
