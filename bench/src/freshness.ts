@@ -9,6 +9,7 @@ import { install } from "@samsa/interop-tests/install";
 import { PostgresServer } from "@samsa/interop-tests/postgres-server";
 import { freePorts, removeSetup, setUpNode, startBroker } from "@samsa/interop-tests/targets";
 import { percentile } from "./report.ts";
+import { post, retry } from "./requests.ts";
 
 type Sql = ReturnType<PostgresServer["connect"]>;
 
@@ -16,7 +17,6 @@ const commits = { warmUp: 500, measured: 1500, intervalMs: 10, p99MsMax: 250 };
 const freshReads = { warmUp: 10, measured: 101, pauseMs: 30, p99MsMax: 100 };
 const idleSeconds = 10;
 const timeoutMs = 60_000;
-const pollMs = 100;
 
 const schema = `CREATE TABLE customers (id int PRIMARY KEY, name text);
   CREATE TABLE orders (id int PRIMARY KEY, customer int);
@@ -117,22 +117,4 @@ function report(name: string, latencies: number[], { warmUp, p99MsMax }: typeof 
   if (p99 > p99MsMax) process.exitCode = 1;
   const verdict = `${p99 > p99MsMax ? "missed" : "needed"}: ${p99MsMax} ms`;
   console.log(`${name}: median ${percentile(sorted, 0.5)} ms, p99 ${p99} ms (${verdict})`);
-}
-
-export async function post(port: number, path: string, body: object): Promise<string> {
-  const request = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
-  const response = await fetch(`http://127.0.0.1:${port}/${path}`, request);
-  const text = await response.text();
-  assert(response.ok, text);
-  return text;
-}
-
-export async function retry(call: () => Promise<string>): Promise<string> {
-  for (const endMs = performance.now() + timeoutMs; ; await sleep(pollMs)) {
-    try {
-      return await call();
-    } catch (error) {
-      if (performance.now() > endMs) throw error;
-    }
-  }
 }

@@ -10,8 +10,8 @@ import { install } from "@samsa/interop-tests/install";
 import { PostgresServer } from "@samsa/interop-tests/postgres-server";
 import { freePorts, removeSetup, samsaCommand, setUpNode, startBroker } from "@samsa/interop-tests/targets";
 import { connectSql, type LiveQuery, type SqlClient } from "@samsa/sql/live";
-import { post, retry } from "./freshness.ts";
 import { percentile } from "./report.ts";
+import { post, retry } from "./requests.ts";
 
 type Postgres = ReturnType<PostgresServer["connect"]>;
 type Size = typeof sizes.full;

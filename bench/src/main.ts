@@ -24,6 +24,7 @@
  *   npm run bench -- streams          what a record costs an application, beside Kafka Streams; [quick]
  *   npm run bench -- sql              what a row costs a query, beside the same graph in Kafka Streams; [quick]
  *   npm run bench -- nexmark          materialized views beside Apache Flink; [--short], and see README.md
+ *   npm run bench -- application      what 3 and 30 views on PostgreSQL cost, beside 0.9; [--short], and see README.md
  *   npm run bench -- freshness        from a commit in PostgreSQL to a view, a fresh read, and the writes of an idle view
  *   npm run bench -- live [--short]   many live queries on a large view, under writes and through a restart
  *   npm run bench -- restore          time, memory and writes of a restore at 30 ms, beside Kafka Streams; [KEYS]
@@ -80,6 +81,12 @@ switch (name) {
   case "live": {
     const { runLiveBench } = await import("./live.ts");
     await runLiveBench(words.includes("--short"));
+    break;
+  }
+  case "application": {
+    const { runApplicationBench } = await import("./application/application.ts");
+    useTemporaryDirectory();
+    await runApplicationBench(words);
     break;
   }
   case "freshness": {
@@ -263,7 +270,7 @@ switch (name) {
   }
   default:
     console.error(
-      `no such bench: ${name}; there are sweep [--short], steady, nexmark [--short], freshness, live [--short], zones, aged, production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick|idle|far], table [quick], cluster [quick], security [quick], client [quick], handlers COMMIT [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
+      `no such bench: ${name}; there are sweep [--short], steady, nexmark [--short], application [--short], freshness, live [--short], zones, aged, production [quick], side-by-side [quick], compaction [quick], groups [quick], share [quick], queue [quick|idle|far], table [quick], cluster [quick], security [quick], client [quick], handlers COMMIT [quick], streams [quick], sql [quick], search [quick], connect [quick], tiered [quick], lake [quick], web [quick], codec, import`,
     );
     process.exit(2);
 }

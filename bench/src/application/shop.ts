@@ -1,0 +1,63 @@
+/** The tables, views and changes of a shop. The key of a row is a UUID, made from its number. */
+
+export const tableNames = ["customers", "products", "orders", "items"] as const;
+type TableName = (typeof tableNames)[number];
+
+/** A prime, which spreads consecutive numbers over a table. */
+const stride = 7919;
+const idOf = (table: TableName, number: number | string): string => `md5('${table}' || (${number}))::uuid`;
+
+/** Returns the queries by the name of their view. There are three shapes, and no two views have the same filter. */
+export function shopViews(count: number): Map<string, string> {
+  const shapes = (variant: number): string[] => [
+    `SELECT o.id, o.status, c.name, c.country FROM orders o JOIN customers c ON c.id = o.customer_id WHERE o.shop <> ${variant}`,
+    `SELECT o.customer_id, count(*) AS items, sum(i.cents) AS cents FROM items i JOIN orders o ON o.id = i.order_id
+      WHERE o.shop <> ${variant} GROUP BY o.customer_id`,
+    `SELECT p.category, o.status, sum(i.cents) AS cents FROM items i JOIN orders o ON o.id = i.order_id
+      JOIN products p ON p.id = i.product_id WHERE o.shop <> ${variant} GROUP BY p.category, o.status`,
+  ];
+  const queries = Array.from({ length: count }, (_, variant) => shapes(variant)).flat();
+  return new Map(queries.slice(0, count).map((query, index) => [`view${index}`, query]));
+}
+
+export class Shop {
+  readonly #counts: Record<TableName, number>;
+  #changeCount = 0;
+
+  constructor(rows: number) {
+    const percent = Math.ceil(rows / 100);
+    this.#counts = { customers: 6 * percent, products: percent, orders: 31 * percent, items: 62 * percent };
+  }
+
+  /** With the first rows. No view reads `marks`, which shows how far the connector is. */
+  get schema(): string {
+    return `CREATE TABLE customers (id uuid PRIMARY KEY, name text, country text);
+      CREATE TABLE products (id uuid PRIMARY KEY, name text, category int);
+      CREATE TABLE orders (id uuid PRIMARY KEY, customer_id uuid, shop int, status text, created_at timestamptz);
+      CREATE TABLE items (id uuid PRIMARY KEY, order_id uuid, product_id uuid, cents int);
+      CREATE TABLE marks (id int PRIMARY KEY); INSERT INTO marks VALUES (0);
+      ${tableNames.map((table) => this.#insert(table, 0, this.#counts[table] - 1)).join(";")}`;
+  }
+
+  /** Returns a statement that changes one row. Of ten, six insert two orders with their items. */
+  nextChange(): string {
+    const number = this.#changeCount++;
+    const inserted = (["orders", "items", "items", "orders", "items", "items"] as const)[number % 10];
+    if (inserted !== undefined) return this.#insert(inserted, this.#counts[inserted]++);
+    const some = (table: TableName): string => `id = ${idOf(table, (number * stride) % this.#counts[table])}`;
+    if (number % 10 === 6) return `UPDATE customers SET name = 'Renamed ${number}' WHERE ${some("customers")}`;
+    if (number % 10 === 7) return `DELETE FROM items WHERE id = ${idOf("items", Math.floor(number / 10))}`;
+    return `UPDATE orders SET status = CASE status WHEN 'paid' THEN 'sent' ELSE 'paid' END WHERE ${some("orders")}`;
+  }
+
+  #insert(table: TableName, first: number, last: number = first): string {
+    const some = (other: TableName): string => idOf(other, `n * ${stride} % ${this.#counts[other]}`);
+    const columns = {
+      customers: "'Customer ' || n, 'Country ' || n % 40",
+      products: "'Product ' || n, n % 50",
+      orders: `${some("customers")}, n % 100, 'new', now()`,
+      items: `${idOf("orders", "n / 2")}, ${some("products")}, 100 + n % 9900`,
+    };
+    return `INSERT INTO ${table} SELECT ${idOf(table, "n")}, ${columns[table]} FROM generate_series(${first}::bigint, ${last}) n`;
+  }
+}
