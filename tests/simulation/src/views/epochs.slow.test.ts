@@ -115,6 +115,11 @@ async function runScenario(node: StreamsNode, seed: number): Promise<void> {
     v4: pick(random, combinations)("v3", pick(random, ["v1", "v2", "s", "t", "u"])),
   };
   const names = Object.keys(views);
+  // With these, the views pause between full epochs, and the first one causes partial epochs.
+  const crowd = Array.from(
+    { length: seed % 3 === 0 ? 5 : 0 },
+    (_, n) => `CREATE MATERIALIZED VIEW w${n} AS SELECT count(*) FROM ${n === 0 ? "v2" : "t"};`,
+  );
   const versions = new ViewVersions(views);
   for (const name of ["t", "u", ...names])
     await node.createTopic(name, 0, { partitions: name in views ? 2 : 3, configs: compacted });
@@ -129,7 +134,12 @@ async function runScenario(node: StreamsNode, seed: number): Promise<void> {
         .map(([name, text]) => `CREATE MATERIALIZED VIEW ${name} AS ${text};`)
         .join(""),
   );
-  await node.until("both servers have the views", () => servers.on("two").runningQueries.size === names.length);
+  for (const [n, statement] of crowd.entries())
+    await servers.execute("one", (n === 0 ? "SET 'commit.interval.ms' = '50';" : "") + statement);
+  await node.until(
+    "both servers have the views",
+    () => servers.on("two").runningQueries.size === names.length + crowd.length,
+  );
   const copy = await node.kafka.table("v2", { key: text, value: text });
   for (const [index, inputs] of batches.slice(3).entries()) {
     await source.write(
@@ -166,7 +176,7 @@ async function runScenario(node: StreamsNode, seed: number): Promise<void> {
       "a SELECT has one epoch",
     );
   }
-  const queries = [...servers.on("one").runningQueries.values()];
+  const queries = [...servers.on("one").runningQueries.values()].filter(({ target }) => target.topic in views);
   for (const host of ["one", "two"]) await servers.stop(host);
   await node.sleep(1000);
   const all = new Map<string, VersionedStep[]>();

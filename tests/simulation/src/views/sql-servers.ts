@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { silentLogger } from "@samsa/env";
 import { openSqlService, type SqlService } from "@samsa/sql";
+import { createMemoryStorage } from "@samsa/streams/internals";
 import { isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
 import type { OneNode } from "../client/one-node.ts";
 import { SimulatedDisk } from "../streams/simulated-disk.ts";
@@ -10,8 +11,11 @@ export class SqlServers {
   readonly running: Map<string, SqlService> = new Map();
   readonly #node: OneNode;
   readonly #disks = new Map<string, SimulatedDisk>();
+  readonly #storage: "disk" | "memory";
 
-  constructor(node: OneNode) {
+  /** A simulated disk stalls some commits, which would hide a latency. */
+  constructor(node: OneNode, storage: "disk" | "memory" = "disk") {
+    this.#storage = storage;
     this.#node = node;
   }
 
@@ -25,6 +29,7 @@ export class SqlServers {
       logger: isOneSeed ? singleSeedLogger : silentLogger,
     };
     const service = await openSqlService(options, undefined, (applicationId) => {
+      if (this.#storage === "memory") return createMemoryStorage();
       const disk = this.#disks.get(host + applicationId) ?? new SimulatedDisk();
       this.#disks.set(host + applicationId, disk);
       return disk.storage(world);

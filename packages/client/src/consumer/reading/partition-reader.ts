@@ -37,6 +37,7 @@ export class PartitionReader {
   readonly #options: PartitionReaderOptions;
   readonly #partitions = new Set<ConsumedPartitionState>();
   readonly #fetcher: Fetcher;
+  #isSuspended = false;
 
   constructor(options: PartitionReaderOptions) {
     this.#options = options;
@@ -49,7 +50,8 @@ export class PartitionReader {
       options.truncated ??
       ((partition: ConsumedPartitionState, { offset, leaderEpoch }: LogPosition) =>
         partition.seek(offset, leaderEpoch));
-    this.#fetcher = new Fetcher({ ...options, truncated, recreated, partitions: () => this.#partitions, failed });
+    const partitions = () => (this.#isSuspended ? [] : this.#partitions);
+    this.#fetcher = new Fetcher({ ...options, truncated, recreated, partitions, failed });
     this.#fetcher.replacedLogs = options.replacedLogs;
     this.#fetcher.isDurable = options.isDurable === true;
   }
@@ -71,6 +73,12 @@ export class PartitionReader {
     state.transition("unassigned");
     this.#partitions.delete(state);
     this.#fetcher.wake();
+  }
+
+  /** A suspended reader starts no fetch, and keeps its records and sessions. */
+  suspend(isSuspended: boolean): void {
+    if (this.#isSuspended && !isSuspended) this.wake();
+    this.#isSuspended = isSuspended;
   }
 
   wake(): void {

@@ -10,6 +10,10 @@ import { areSameEnds, type TopicEnds, type ViewProgress } from "@samsa/client/in
 
 export interface Epoch {
   readonly number: number;
+  /** It counts only the full epochs. */
+  readonly fullNumber: number;
+  /** Set for a partial epoch: the topics of the views that take it. A full one always follows. */
+  readonly only: readonly string[] | undefined;
   readonly timeMs: number;
   /** The value of `now()`. */
   readonly clockMs: number;
@@ -29,6 +33,7 @@ export type Cut = Pick<ViewProgress, "epoch" | "completeMs" | "sources" | "views
 
 /** The clocks of servers may differ by this much. `now()` stands still instead of going back so little. */
 export const clockSkewMsMax = 60_000;
+const rankMax = 2 ** 14;
 
 /** Returns undefined if the epoch lacks one of the topics, or a view has no step for it. */
 export function cutAt(
@@ -98,8 +103,10 @@ export function endsOf({ sources, views }: Cut): TopicEnds {
 }
 
 /** The highest power of two that divides the number. Views that skip epochs prefer a high one, and so they meet. */
-export function rankOf(epoch: number): number {
-  return Math.min(2 ** 14, Math.abs(epoch & -epoch) || Number.POSITIVE_INFINITY);
+export function rankOf({ number, fullNumber, only }: Epoch): number {
+  const powerOf = (value: number): number => Math.min(rankMax, Math.abs(value & -value) || rankMax);
+  // A partial epoch is below all full ones, where the urgent views must meet the others.
+  return only === undefined ? powerOf(fullNumber) : powerOf(number) / (2 * rankMax);
 }
 
 function viewEndsOf({ topic }: PublishedView, { views, ends }: ViewProgress): (readonly [string, readonly number[]])[] {

@@ -21,7 +21,7 @@ import type { Row } from "../../values/sql-value.ts";
 import type { OperatorStore } from "../state/operator-store.ts";
 import { PagedStore } from "../state/paged-store.ts";
 import { isIdentical } from "../state/row-map.ts";
-import { type Cut, endsOf, isSameCut, rankOf } from "./cuts.ts";
+import { type Cut, endsOf, isSameCut } from "./cuts.ts";
 import { Handover, type Succession } from "./handover.ts";
 import { ViewTaskMoved } from "./result-snapshot.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
@@ -31,6 +31,10 @@ import { type ViewDefinition, WholeCircuit } from "./whole-circuit.ts";
 export interface CutSource {
   /** The oldest comes first. */
   cutsFrom(epoch: number): Cut[];
+  /** A view prefers the highest rank. It is 0 if the epoch is only for other views. */
+  rankOf(cut: Cut): number;
+  /** Whether the next cut is not due yet. The task is notified when that ends. */
+  pausesAfter(cut: Cut): boolean;
   /** False if a source has lost records of the cut. */
   isReachable(cut: Cut): boolean;
   /** Called when the first step is read. If it returns false, the cut is no longer reachable. */
@@ -137,12 +141,14 @@ export class ViewTask implements WholeTaskProcessor {
     if (inputs.endsSum !== this.#endsSum) this.#options.cuts.requestEpoch();
     this.#endsSum = inputs.endsSum;
     this.#chooseCut();
+    this.#paceFetches();
     return this.#needsCommit || this.#buildsIndexes || inputs.hasRecord;
   }
 
   /** Called for new epochs and steps, and with the ends of each sample of the sources. */
   notify(sampled?: TopicEnds): void {
     if (sampled !== undefined) this.#context.inputs.confirm(sampled);
+    this.#paceFetches();
     this.#context.wake();
   }
 
@@ -155,6 +161,7 @@ export class ViewTask implements WholeTaskProcessor {
     if (this.#options.guard?.isStopped) return false;
     const { inputs, requestCommit } = this.#context;
     if (!this.#needsCommit && !this.#buildsIndexes) return inputs.processSome(this.circuit.isFull);
+    this.#paceFetches();
     requestCommit();
     return false;
   }
@@ -229,6 +236,14 @@ export class ViewTask implements WholeTaskProcessor {
     this.#context.inputs.readUpTo(cut && endsOf(cut));
   }
 
+  /** One fetch at the next cut replaces one for each commit of the sources. */
+  #paceFetches(): void {
+    const [{ inputs }, phase] = [this.#context, this.#phase];
+    const cut = phase.name === "published" ? this.#last?.progress : phase.cut;
+    const isRead = cut !== undefined && (phase.name !== "reading" || inputs.isAtEnd);
+    inputs.suspendFetches(isRead && this.#options.cuts.pausesAfter(cut));
+  }
+
   #chooseCut(): void {
     const { inputs, kafka } = this.#context;
     const { cuts, stepIntervalMs } = this.#options;
@@ -242,7 +257,9 @@ export class ViewTask implements WholeTaskProcessor {
       if (cut === undefined) return;
       // The records of a longer interval must not wait for a second one.
       const needsSecondStep =
-        stepIntervalMs > 0 && this.#aim === "shared" && !isSameCut(cut, this.#possibleCuts().at(-1) ?? cut);
+        stepIntervalMs > 0 &&
+        this.#aim === "shared" &&
+        !isSameCut(cut, this.#possibleCuts().findLast((each) => cuts.rankOf(each) > 0) ?? cut);
       this.#aim = needsSecondStep ? "newest" : "shared";
       if (!needsSecondStep) this.#nextStepMs = nowMs + stepIntervalMs;
       this.#enter({ name: "reading", cut });
@@ -262,8 +279,9 @@ export class ViewTask implements WholeTaskProcessor {
     if (last === undefined) return possible.at(-1);
     const sameIndex = possible.findLastIndex((cut) => isSameCut(cut, last));
     this.#epoch = possible[sameIndex]?.epoch ?? this.#epoch;
-    const later = possible.slice(sameIndex + 1);
-    if (this.#aim === "shared") later.sort((one, other) => rankOf(one.epoch) - rankOf(other.epoch));
+    const { cuts } = this.#options;
+    const later = possible.slice(sameIndex + 1).filter((cut) => cuts.rankOf(cut) > 0);
+    if (this.#aim === "shared") later.sort((one, other) => cuts.rankOf(one) - cuts.rankOf(other));
     const { inputs } = this.#context;
     const hasChanges = inputs.watermarkMs > this.circuit.watermarkMs || inputs.isBefore(endsOf(last));
     return later.at(-1) ?? (hasChanges ? possible[sameIndex] : undefined);

@@ -101,7 +101,7 @@ async function chooserOf(
   const arePublished = (): boolean => views.every(({ steps }) => steps.length > 0);
   if (isPostgresql({ version: versionOfSession(properties) })) {
     const deadline = within(waitTimeoutOf(properties, firstReadTimeoutMs));
-    await epochs.until(() => arePublished() || views.some(isStopped) || undefined, deadline, views);
+    await epochs.until(() => arePublished() || views.some(({ isStopped }) => isStopped) || undefined, deadline, views);
     if (deadline.hasEnded && !arePublished()) throw timeoutError(deadline, explainLag(views, epochs));
     if (!arePublished() || !views.some(waitsForReplacement)) return common;
     if (views.length > 1)
@@ -116,16 +116,12 @@ async function chooserOf(
   return () => views.map(({ steps }) => steps.at(-1));
 }
 
-function isStopped({ running, inputViews }: TrackedView): boolean {
-  return (running.failure ?? running.stopReason) !== undefined || running.query.isPaused || inputViews.some(isStopped);
-}
-
 function waitsForReplacement({ running, inputViews }: TrackedView): boolean {
   return running.stopReason !== undefined || inputViews.some(waitsForReplacement);
 }
 
 function explainLag(views: readonly TrackedView[], epochs: ServiceEpochs): string {
-  const newest = epochs.log.recent.at(-1);
+  const newest = epochs.log.recent.findLast(({ only }) => only === undefined);
   const lastEpochOf = ({ steps }: TrackedView): number => steps.at(-1)?.epoch ?? -1;
   const sorted = views.toSorted((one, other) => lastEpochOf(one) - lastEpochOf(other));
   return explainWait(sorted, epochs, ({ steps }) => !steps.slice(-1).some((step) => newest && fitsEpoch(step, newest)));

@@ -17,6 +17,7 @@ import {
 import { type Epoch, isPartOf, rankOf } from "../../postgresql/epochs/cuts.ts";
 import { smallSegments } from "../../postgresql/epochs/shared-store.ts";
 import { Turns } from "../turns.ts";
+import { partialEpochsMax } from "./epoch-pacing.ts";
 import type { LogTail, LogTails } from "./log-tails.ts";
 import type { ClockSample } from "./view-clock.ts";
 
@@ -31,6 +32,8 @@ const version = 1;
 const configs = { "cleanup.policy": "delete", "retention.ms": "3600000", ...smallSegments };
 /** An epoch is remembered for this many times its rank, so that slow views still meet. */
 const keptPerRank = 16;
+/** A partial epoch can be the newest that two views have in common, until they have published a full one. */
+const keptPartial = 3 * partialEpochsMax;
 const sampleTimeoutMs = 3000;
 
 export class EpochLog {
@@ -40,6 +43,7 @@ export class EpochLog {
   /** When the newest epoch arrived, by the monotonic clock. */
   arrivedMs: number = Number.NEGATIVE_INFINITY;
   readonly tail: LogTail;
+  onEpoch: (epoch: Epoch) => void = () => {};
   readonly #sampling: Turns;
   readonly #kafka: Kafka;
   readonly #boundaries: SourceBoundaries;
@@ -71,8 +75,16 @@ export class EpochLog {
     });
   }
 
-  /** Appends an epoch if one of the topics has changed, or the clock `isDue`. Returns false if another server's record came first. */
-  async update(topics: readonly string[], { clockMs, isDue }: ClockSample, signal: AbortSignal): Promise<boolean> {
+  /**
+   * Appends an epoch if one of the topics has changed, the clock `isDue`, or the newest one is for fewer views. Returns
+   * false if another server's record came first.
+   */
+  async update(
+    topics: readonly string[],
+    { clockMs, isDue }: ClockSample,
+    signal: AbortSignal,
+    only?: Epoch["only"],
+  ): Promise<boolean> {
     const { cluster } = this.#kafka;
     const { clock } = cluster.world;
     const offset = Math.max(this.#nextOffset, this.tail.state?.fetchOffset ?? 0);
@@ -101,13 +113,16 @@ export class EpochLog {
       completeMs.set(topic, Math.max(0, Math.floor(boundary.completeMs)));
     }
     this.sample = { timeMs, boundaries, ends: new Map([...ends].filter(([topic]) => available.has(topic))) };
-    if (newest !== undefined && !isDue && isPartOf(ends, newest.ends)) return true;
+    const hasViews = newest?.only === undefined || only?.every((topic) => newest.only?.includes(topic));
+    if (newest !== undefined && hasViews && !isDue && isPartOf(ends, newest.ends)) return true;
     if (offset < this.#nextOffset) return false;
     const number = newest === undefined ? offset : newest.number + 1;
     const value = JSON.stringify({
       version,
       offset,
       number,
+      fullNumber: newest === undefined ? number : newest.fullNumber + Number(only === undefined),
+      only,
       timeMs,
       clockMs,
       ends: Object.fromEntries(ends),
@@ -139,8 +154,18 @@ export class EpochLog {
     if (epoch === undefined) return;
     // The numbers ascend also if the topic was created again.
     const number = Math.max(epoch.number, (this.recent.at(-1)?.number ?? -1) + 1);
-    const kept = this.recent.filter((each) => number - each.number < keptPerRank * rankOf(each.number));
-    this.recent = [...kept, { ...epoch, number }];
+    const fullNumber = Math.max(
+      epoch.fullNumber,
+      (this.recent.at(-1)?.fullNumber ?? -1) + Number(epoch.only === undefined),
+    );
+    const kept = this.recent.filter((each) =>
+      each.only === undefined
+        ? fullNumber - each.fullNumber < keptPerRank * rankOf(each)
+        : number - each.number < keptPartial,
+    );
+    const taken = { ...epoch, number, fullNumber };
+    this.recent = [...kept, taken];
+    this.onEpoch(taken);
     this.arrivedMs = this.#kafka.cluster.world.clock.monotonicMs();
   }
 }
@@ -159,12 +184,17 @@ function decodeEpoch(value: string, offset: number): Epoch | undefined {
   try {
     const json = JSON.parse(value);
     const completeMs = new Map<string, number>(Object.entries(json.completeMs));
-    const { number, timeMs, clockMs } = json;
+    const { number, fullNumber, only, timeMs, clockMs } = json;
     const isValid =
       json.version === version &&
       json.offset === offset &&
-      [number, timeMs, clockMs, ...completeMs.values()].every((each) => Number.isSafeInteger(each) && each >= 0);
-    return isValid ? { number, timeMs, clockMs, completeMs, ends: topicEndsOf(json.ends) } : undefined;
+      (only === undefined || Array.isArray(only)) &&
+      [number, fullNumber, timeMs, clockMs, ...completeMs.values()].every(
+        (each) => Number.isSafeInteger(each) && each >= 0,
+      );
+    return isValid
+      ? { number, fullNumber, only, timeMs, clockMs, completeMs, ends: topicEndsOf(json.ends) }
+      : undefined;
   } catch {
     return undefined;
   }

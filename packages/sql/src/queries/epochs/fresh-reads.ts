@@ -85,8 +85,9 @@ async function awaitCurrentVersions(
   };
   if (views.length === sources.length && areFresh()) return;
   await awaitStable(needed, epochs.kafka, deadline, "The fresh read");
+  const release = epochs.pacing.hurry(views);
   epochs.request(0);
-  if (await epochs.until(areFresh, deadline, [...upstream])) return;
+  if (await epochs.until(areFresh, deadline, [...upstream]).finally(release)) return;
   const reason = explainWait(views, epochs, ({ steps }) => !isFresh(steps.at(-1)));
   throw deadline.endError("The fresh read", new KafkaError("TIMED_OUT", reason));
 }

@@ -9,12 +9,11 @@ import type { DataSource } from "../../sources/source.ts";
 import type { RunningQuery } from "../running/running-query.ts";
 import { Turns } from "../turns.ts";
 import { EpochLog } from "./epoch-log.ts";
+import { EpochPacing, epochIntervalMs } from "./epoch-pacing.ts";
 import { isLoaded, LogTails } from "./log-tails.ts";
 import type { TrackedView } from "./tracked-view.ts";
 import { type ClockSample, sampleClock } from "./view-clock.ts";
 
-/** The least time between two epochs, unless a reader waits for one. */
-export const epochIntervalMs = 100;
 /** Tasks report new records. These samples find added partitions, and confirm that quiet sources are quiet. */
 const quietIntervalMs = 1000;
 const sampleIntervalMsMin = 20;
@@ -33,6 +32,7 @@ export class ServiceEpochs {
   readonly boundaries: SourceBoundaries;
   /** A commit of SQL's writes takes a turn, so that no sample of this server falls between its markers. */
   readonly sampling: Turns = new Turns();
+  readonly pacing: EpochPacing;
   readonly #topic: string;
   readonly #logger: Logger;
   readonly #clock: Clock;
@@ -46,6 +46,8 @@ export class ServiceEpochs {
   #confirmedCount = 0;
   /** The number of the last sample that must have the current time. */
   #timedCount = 0;
+  /** The number of the last sample that must be for all views. */
+  #fullCount = 0;
   #problem: string | undefined;
 
   constructor(kafka: Kafka, topic: string, logger: Logger, nowMs: () => number) {
@@ -54,6 +56,7 @@ export class ServiceEpochs {
     this.#topic = topic;
     this.#logger = logger;
     this.#clock = kafka.cluster.world.clock;
+    this.pacing = new EpochPacing(this.#clock, this.views);
     this.tails = new LogTails(kafka, logger, this.#closing.signal, () => this.notify());
     this.boundaries = new SourceBoundaries(kafka, { logger, changed: () => this.request(epochIntervalMs) });
   }
@@ -62,6 +65,7 @@ export class ServiceEpochs {
   get log(): EpochLog {
     if (this.#log === undefined) {
       this.#log = new EpochLog(this.kafka, this.#topic, this.tails, this.boundaries, this.sampling);
+      this.#log.onEpoch = this.pacing.arrived;
       void this.#run(this.#log);
     }
     return this.#log;
@@ -83,6 +87,7 @@ export class ServiceEpochs {
   async sampleNow(deadline: Deadline, needsClock = false): Promise<number> {
     const { log } = this;
     const needed = this.#begunCount + 1;
+    this.#fullCount = needed;
     if (needsClock) this.#timedCount = needed;
     this.request(0);
     const epoch = await this.until(() => (this.#confirmedCount >= needed ? log.recent.at(-1) : undefined), deadline);
@@ -145,13 +150,7 @@ export class ServiceEpochs {
   async #run(log: EpochLog): Promise<void> {
     const clock = this.#clock;
     for (let lastMs = 0, retryAtMs = 0; !this.#closing.signal.aborted; ) {
-      const requestedAtMs =
-        this.#requestedMs === 0 ? 0 : Math.max(log.arrivedMs + this.#requestedMs, lastMs + sampleIntervalMsMin);
-      const clockAtMs = Math.max(
-        clock.monotonicMs() + this.#sampleClock(log).dueInMs,
-        Math.max(lastMs, log.arrivedMs) + epochIntervalMs,
-      );
-      const dueMs = Math.max(retryAtMs, Math.min(requestedAtMs, clockAtMs, lastMs + quietIntervalMs));
+      const dueMs = Math.max(retryAtMs, this.#nextSampleMs(log, lastMs));
       const waitMs = isLoaded(log.tail) && this.versions.size > 0 ? dueMs - clock.monotonicMs() : quietIntervalMs;
       if (waitMs > 0) await this.#nextChange(new Deadline(clock, Math.ceil(waitMs)));
       else {
@@ -160,6 +159,22 @@ export class ServiceEpochs {
         retryAtMs = clock.monotonicMs() + backoffMs;
       }
     }
+  }
+
+  #nextSampleMs(log: EpochLog, lastMs: number): number {
+    if (this.#requestedMs === 0) return 0;
+    const { pauseEndMs } = this.pacing;
+    if (lastMs < pauseEndMs) {
+      // No task may report new records: those here do not fetch, and that of an urgent view can be on another server.
+      const intervalMs = Math.max(sampleIntervalMsMin, Math.min(this.#requestedMs, epochIntervalMs));
+      return this.pacing.urgentTopics.length === 0 ? pauseEndMs : Math.min(pauseEndMs, lastMs + intervalMs);
+    }
+    const requestedAtMs = Math.max(log.arrivedMs + this.#requestedMs, lastMs + sampleIntervalMsMin);
+    const clockAtMs = Math.max(
+      this.#clock.monotonicMs() + this.#sampleClock(log).dueInMs,
+      Math.max(lastMs, log.arrivedMs) + epochIntervalMs,
+    );
+    return Math.min(requestedAtMs, clockAtMs, lastMs + quietIntervalMs);
   }
 
   #sampleClock({ recent }: EpochLog): ClockSample {
@@ -172,8 +187,10 @@ export class ServiceEpochs {
     const [number, requestedMs] = [++this.#begunCount, this.#requestedMs];
     const topics = new Set([...this.versions].flatMap(({ sourceTopics }) => sourceTopics));
     this.#requestedMs = Number.POSITIVE_INFINITY;
+    const urgent = this.pacing.isPausing && this.#confirmedCount >= this.#fullCount ? this.pacing.urgentTopics : [];
+    const only = urgent.length === 0 ? undefined : urgent;
     try {
-      const isCurrent = await log.update([...topics], this.#sampleClock(log), this.#closing.signal);
+      const isCurrent = await log.update([...topics], this.#sampleClock(log), this.#closing.signal, only);
       this.#problem = undefined;
       if (isCurrent) this.#confirmedCount = number;
       else this.request(Math.min(requestedMs, epochIntervalMs));

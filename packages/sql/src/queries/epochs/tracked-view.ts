@@ -11,7 +11,7 @@ import {
 import type { WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { hasClock } from "../../postgresql/dataflow/steps.ts";
-import { type Cut, cutAt, fitsEpoch, holdsAt } from "../../postgresql/epochs/cuts.ts";
+import { type Cut, cutAt, fitsEpoch, holdsAt, rankOf } from "../../postgresql/epochs/cuts.ts";
 import { smallSegments } from "../../postgresql/epochs/shared-store.ts";
 import { type CutSource, ViewTask } from "../../postgresql/epochs/view-task.ts";
 import { buildWholeTopology } from "../../postgresql/epochs/whole-topology.ts";
@@ -19,8 +19,9 @@ import { settingValueOf, watermarkOptionsOf } from "../../settings/settings.ts";
 import type { DataSource, ViewIndex } from "../../sources/source.ts";
 import type { RunningQuery } from "../running/running-query.ts";
 import { ensureInternalTopic } from "./epoch-log.ts";
+import { epochIntervalMs } from "./epoch-pacing.ts";
 import { isLoaded, type LogTail } from "./log-tails.ts";
-import { epochIntervalMs, type ServiceEpochs } from "./service-epochs.ts";
+import type { ServiceEpochs } from "./service-epochs.ts";
 import { createSuccession, type ViewVersionLog, withRetirement } from "./succession.ts";
 
 /** Beyond `max`, only the `recent` steps and those of remembered epochs are kept. */
@@ -77,6 +78,8 @@ export class TrackedView implements CutSource {
       },
     });
     epochs.versions.add(this);
+    if (query.properties.has("commit.interval.ms") && this.#intervalMs <= epochIntervalMs)
+      running.closing.addEventListener("abort", epochs.pacing.hurry([this]));
     if (query.replacement === undefined) epochs.views.set(this.topic, this);
   }
 
@@ -98,6 +101,12 @@ export class TrackedView implements CutSource {
   get isKnown(): boolean {
     const { lineage, retirement } = this.running.query;
     return isLoaded(this.tail) && (this.steps.length > 0 || (lineage ?? retirement) === undefined);
+  }
+
+  /** Whether it, or a view that it reads, takes no steps. */
+  get isStopped(): boolean {
+    const { failure, stopReason, query } = this.running;
+    return (failure ?? stopReason) !== undefined || query.isPaused || this.inputViews.some((view) => view.isStopped);
   }
 
   /** Called when its query has changed in the catalogue. */
@@ -157,6 +166,15 @@ export class TrackedView implements CutSource {
     return this.#epochs.log.recent.flatMap((epoch) =>
       epoch.number < first ? [] : (cutAt(epoch, this.sourceTopics, inputViews, this.#hasClock) ?? []),
     );
+  }
+
+  rankOf(cut: Cut): number {
+    const epoch = this.#epochs.log.recent.findLast(({ number }) => number === cut.epoch);
+    return epoch === undefined || epoch.only?.includes(this.topic) === false ? 0 : rankOf(epoch);
+  }
+
+  pausesAfter({ epoch }: Cut): boolean {
+    return this.#epochs.pacing.pausesAfter(epoch, this);
   }
 
   isReachable({ sources, views }: Cut): boolean {

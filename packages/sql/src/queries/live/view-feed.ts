@@ -59,6 +59,7 @@ export class ViewFeed {
     this.#epochs = epochs;
     this.#clock = epochs.kafka.cluster.world.clock;
     this.#loadSlice = new TimeSlice(this.#clock, foregroundSliceMs);
+    this.#ending.signal.addEventListener("abort", epochs.pacing.hurry([view]));
     Promise.all([this.#readSteps(), this.#reportProgress()]).catch((error: unknown) => {
       this.#close();
       for (const subscriber of this.#subscribers) subscriber.fail(error);

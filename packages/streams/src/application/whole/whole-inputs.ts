@@ -101,6 +101,10 @@ export class WholeInputs {
     if (ends !== undefined) this.#inBackground(this.#addPartitions(ends));
   }
 
+  suspendFetches(isSuspended: boolean): void {
+    this.#parts.reader.suspend(isSuspended && !this.#closing.signal.aborted);
+  }
+
   /** Whether no record beyond these ends was processed. */
   isWithin(ends: TopicEnds): boolean {
     return this.#inputs.every(
@@ -168,6 +172,7 @@ export class WholeInputs {
 
   close(): void {
     this.#closing.abort();
+    this.suspendFetches(false);
     for (const { state } of this.#inputs.splice(0)) this.#parts.reader.remove(state);
   }
 

@@ -1,0 +1,102 @@
+/** What many views cost at a low rate, and how long their readers wait. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { StreamsNode } from "../streams/streams-node.ts";
+import { LiveNetwork } from "./live-network.ts";
+import { SqlServers } from "./sql-servers.ts";
+
+const table = "CREATE TABLE t (id int PRIMARY KEY, a int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON');";
+const counting = (name: string): string => `CREATE MATERIALIZED VIEW ${name} AS SELECT count(*) AS n FROM t;`;
+
+/** The server `one` has all tasks. */
+async function startViews(node: StreamsNode, count: number, others = "") {
+  const servers = new SqlServers(node, "memory");
+  const producer = node.kafka.producer({ lingerMs: 0 });
+  const views = () => [...servers.on("one").runningQueries.values()].flatMap(({ view }) => view ?? []);
+  let rows = 0;
+  const insert = async (): Promise<number> => {
+    await producer.send("t", { key: String(++rows), value: '{"a":1}' });
+    return rows;
+  };
+  await servers.start("one");
+  const statements = Array.from({ length: count }, (_, index) => counting(`v${index}`));
+  await servers.execute("one", table + statements.join("") + others);
+  await node.until("each view has a step", () => views().every(({ steps }) => steps.length > 0));
+
+  /** Inserts 20 rows a second. Returns the steps a second of each view. */
+  async function stepsDuring(seconds: number): Promise<Record<string, number>> {
+    const before = views().map(({ steps }) => steps.at(-1)?.step ?? 0);
+    for (let left = 20 * seconds; left > 0; left--) await Promise.all([insert(), node.sleep(50)]);
+    const rates = views().map(({ topic, steps }, at) => [
+      topic,
+      ((steps.at(-1)?.step ?? 0) - (before[at] ?? 0)) / seconds,
+    ]);
+    return Object.fromEntries(rates);
+  }
+  return { servers, views, insert, stepsDuring };
+}
+
+function assertBetween(least: number, value: number | undefined, most: number, what: string): void {
+  if (process.env.SHOW) console.log(what, value);
+  assert(value !== undefined && value >= least && value <= most, `${what}: ${value}`);
+}
+
+test("30 views at 20 changes a second take 50 steps a second, and paused ones do not slow the others", () =>
+  StreamsNode.with({ t: 1 }, async (node) => {
+    const { servers, views, insert, stepsDuring } = await startViews(node, 30);
+    await stepsDuring(1);
+    node.simulation.startCounting();
+    assertBetween(1.3, (await stepsDuring(3)).v29, 1.7, "steps a second");
+    const { fileSyncs, fileBytesWritten, networkBytes } = node.simulation.costs("node");
+    assertBetween(1, fileSyncs / 3, 550, "syncs a second");
+    assertBetween(1, fileBytesWritten / 3, 1e6, "bytes a second to files");
+    assertBetween(1, networkBytes / 3, 1e6, "bytes a second on the network");
+
+    const rows = await insert();
+    await node.sleep(700);
+    assert.deepEqual(await servers.select("one", "SELECT * FROM v0, v29", "off"), [`[${rows},${rows}]`]);
+    for (const { running } of views().slice(3)) await servers.execute("one", `PAUSE ${running.query.id};`);
+    await stepsDuring(1);
+    assertBetween(8, (await stepsDuring(1)).v0, 11, "steps a second beside paused views");
+    await servers.stop("one");
+  }));
+
+test("among many views, fresh reads, live queries and commit.interval.ms hurry only their own, on any server", () =>
+  StreamsNode.with({ t: 1 }, async (node) => {
+    const others = `CREATE MATERIALIZED VIEW top AS SELECT n FROM v1;
+      CREATE MATERIALIZED VIEW gap AS SELECT v0.n - v9.n AS n FROM v0, v9;
+      SET 'commit.interval.ms' = '100'; ${counting("quick")}`;
+    const { servers, views, insert, stepsDuring } = await startViews(node, 17, others);
+    const { clock, random } = node.simulation.world("client");
+    const stepOfBystander = (): number => views()[9]?.steps.at(-1)?.step ?? 0;
+    await servers.start("two");
+    await servers.select("two", "SELECT * FROM top, v0", "on");
+    for (const host of ["one", "two"]) {
+      const [firstStep, firstMs] = [stepOfBystander(), clock.monotonicMs()];
+      for (let reads = 0; reads < 10; reads++) {
+        const [rows, startMs] = [await insert(), clock.monotonicMs()];
+        assert.deepEqual(await servers.select(host, "SELECT * FROM top, v0", "on"), [`[${rows},${rows}]`]);
+        assertBetween(0, clock.monotonicMs() - startMs, 60, "ms of a fresh read");
+        assert.deepEqual(await servers.select(host, "SELECT * FROM top, v0", "off"), [`[${rows},${rows}]`]);
+        assert.deepEqual(await servers.select("one", "SELECT v0.n - v9.n FROM v0, v9", "off"), ["[0]"]);
+      }
+      assertBetween(
+        0,
+        stepOfBystander() - firstStep,
+        2 + (clock.monotonicMs() - firstMs) / 400,
+        "steps of another view",
+      );
+    }
+
+    const query = new LiveNetwork(node, servers, random).query("SELECT * FROM top");
+    const unsubscribe = query.subscribe(() => {});
+    await node.until("the live query has its row", () => query.getSnapshot().rows?.length === 1);
+    const steps = await stepsDuring(2);
+    for (const name of ["top", "quick"]) assertBetween(8, steps[name], 20, `steps a second of ${name}`);
+    for (const name of ["v0", "gap"]) assertBetween(2, steps[name], 3, `steps a second of ${name}`);
+    unsubscribe();
+    await node.sleep(5000);
+    assertBetween(2, (await stepsDuring(1)).top, 3, "steps a second without the live query");
+    assert.deepEqual(await node.values("gap"), ['{"n":0}']);
+    for (const host of ["one", "two"]) await servers.stop(host);
+  }));
