@@ -91,6 +91,8 @@ export interface SendingLimits {
   readonly batchesPerPartitionMax?: number;
   /** Unlike the option, it applies only to requests with a single batch. */
   readonly requestBytesMax?: number;
+  /** Replaces the option for a batch of this size. */
+  readonly compressionOf?: ((topic: string, bytes: number) => CompressionName) | undefined;
 }
 
 /**

@@ -1,4 +1,5 @@
 /** A running instance of an application. */
+
 import { type Kafka, KafkaError } from "@samsa/client";
 import {
   type ConsumedPartitionState,
@@ -12,6 +13,7 @@ import { describeTopology } from "../description/describe-topology.ts";
 import { encodeDescription } from "../description/description.ts";
 import { CommandSender, type CommandTarget, type SendOptions } from "../event-sourcing/command-sender.ts";
 import { findFailedCommand } from "../event-sourcing/failed-commands.ts";
+import { changelogTopicName } from "../graph/internal-topics.ts";
 import { TimePlan } from "../graph/time-plan.ts";
 import type { Topology } from "../graph/topology.ts";
 import type { AssignedTask } from "../group/assigned-task.ts";
@@ -116,8 +118,11 @@ export class Application implements AsyncDisposable {
     const handlesBadRecords = settings.onBadRecord !== "stop";
     const limits =
       handlesBadRecords || topology.watermarks ? new TopicLimits(kafka, topology, applicationId) : undefined;
+    const compressedTopics = settings.openWholeTask
+      ? Array.from(topology.stores.keys(), (store) => changelogTopicName(applicationId, store))
+      : [];
     this.#output = isExactlyOnce
-      ? createExactlyOnceProducer(kafka, { transactionalId, transactionTimeoutMs })
+      ? createExactlyOnceProducer(kafka, { transactionalId, transactionTimeoutMs, compressedTopics })
       : createAtLeastOnceProducer(
           kafka,
           handlesBadRecords

@@ -240,7 +240,8 @@ export class ProduceRequestSender {
   /** Returns undefined if the compression has failed. */
   #recordsOf(queue: PartitionQueue, batch: ProducerBatch): Buffer | undefined {
     const { settings } = this.#options;
-    const codec = (batch.settings ?? settings).compression;
+    const codec =
+      settings.compressionOf?.(batch.topic, batch.writer.sizeInBytes) ?? (batch.settings ?? settings).compression;
     try {
       return batch.writer.finish({
         compression: compression[compressionNames[codec]],

@@ -8,6 +8,7 @@ import {
   type Transaction,
 } from "@samsa/client";
 import { commitOffsets, Deadline, type GroupOffsetCommit, topicSizeLimits } from "@samsa/client/internals";
+import { zstdCompressionRefusal } from "@samsa/protocol/records";
 import type { OutgoingRecord, TopicRecord } from "../../records/topic-record.ts";
 import { isRecordRefusal } from "./rejected-output-records.ts";
 
@@ -43,6 +44,8 @@ export interface StreamsProducer {
 
 /** Smaller than any record, so that each batch has only one. */
 const aloneBatchBytes = 1;
+/** A smaller batch gains little. Larger ones come from a backlog, for which the CPU matters more. */
+const compressedBytes = { min: 512, max: 128 * 1024 };
 
 /**
  * These errors mean that the transaction was ended from outside, for example by the broker after a timeout. The next
@@ -159,6 +162,8 @@ class PlainOutput implements StreamsProducer {
 export interface TransactionSettings {
   readonly transactionalId: string;
   readonly transactionTimeoutMs: number;
+  /** Their small batches are compressed. */
+  readonly compressedTopics?: readonly string[];
 }
 
 export function createExactlyOnceProducer(kafka: Kafka, settings: TransactionSettings): StreamsProducer {
@@ -256,10 +261,9 @@ class TransactionalOutput implements StreamsProducer {
   }
 
   #newProducer(): Producer<Bytes, Bytes> {
-    return unlimitedProducer(this.#kafka, {
-      ...this.#settings,
-      ...(this.#isAlone ? { batchBytes: aloneBatchBytes } : {}),
-    });
+    const { compressedTopics, ...settings } = this.#settings;
+    const options = { ...settings, ...(this.#isAlone ? { batchBytes: aloneBatchBytes } : {}) };
+    return unlimitedProducer(this.#kafka, options, compressedTopics);
   }
 
   /**
@@ -273,8 +277,17 @@ class TransactionalOutput implements StreamsProducer {
 }
 
 /** A step cannot be stopped in the middle of a call, so its results are never refused. `TaskRecordCollector` limits them. */
-function unlimitedProducer(kafka: Kafka, options: ProducerOptions<Bytes, Bytes>): Producer<Bytes, Bytes> {
-  const producer = kafka.limitedProducer(options, topicSizeLimits);
+function unlimitedProducer(
+  kafka: Kafka,
+  options: ProducerOptions<Bytes, Bytes>,
+  compressedTopics: readonly string[] = [],
+): Producer<Bytes, Bytes> {
+  const isCompressed = (topic: string, bytes: number): boolean =>
+    bytes >= compressedBytes.min && bytes <= compressedBytes.max && compressedTopics.includes(topic);
+  const producer = kafka.limitedProducer(options, {
+    ...topicSizeLimits,
+    compressionOf: (topic, bytes) => (isCompressed(topic, bytes) && !zstdCompressionRefusal ? "zstd" : "none"),
+  });
   producer.liftWaitingLimit();
   return producer;
 }
