@@ -1,6 +1,7 @@
 /** What many views cost at a low rate, and how long their readers wait. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { readWholeTopic } from "../streams/read-whole.ts";
 import { StreamsNode } from "../streams/streams-node.ts";
 import { LiveNetwork } from "./live-network.ts";
 import { SqlServers } from "./sql-servers.ts";
@@ -99,4 +100,27 @@ test("among many views, fresh reads, live queries and commit.interval.ms hurry o
     assertBetween(2, (await stepsDuring(1)).top, 3, "steps a second without the live query");
     assert.deepEqual(await node.values("gap"), ['{"n":0}']);
     for (const host of ["one", "two"]) await servers.stop(host);
+  }));
+
+test("a small step compresses its changelog, and has the ends of its topic also after that gets more partitions", () =>
+  StreamsNode.with({ t: 1 }, async (node) => {
+    const { servers, views, insert } = await startViews(
+      node,
+      0,
+      "CREATE MATERIALIZED VIEW v AS SELECT id, repeat('x', 2000) AS text FROM t;",
+    );
+    const step = () => insert().then(() => node.sleep(150));
+    await step();
+    node.simulation.startCounting();
+    await step();
+    assertBetween(1, node.simulation.costs("node").fileBytesWritten, 1e6, "bytes to files");
+    assertBetween(1, node.simulation.costs("one").roundTrips, 100, "round trips");
+    await node.kafka.admin().topics.addPartitions([{ name: "v", partitions: 3 }]);
+    await node.sleep(310_000);
+    for (let count = 0; count < 8; count++) await step();
+    const ends = views()[0]?.steps.at(-1)?.ends ?? [];
+    const records = await readWholeTopic(node.kafka, "v");
+    assert.equal(ends.length, 3);
+    assert.equal(records.filter(({ partition, offset }) => offset < (ends[partition] ?? 0)).length, 10);
+    await servers.stop("one");
   }));

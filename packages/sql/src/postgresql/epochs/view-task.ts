@@ -6,10 +6,8 @@
  */
 
 import {
-  Deadline,
   decodeViewProgress,
   encodeViewProgress,
-  fetchHighWatermarks,
   progressKeys,
   type TopicEnds,
   type ViewProgress,
@@ -70,7 +68,6 @@ type StoredPhase = readonly [step: number, watermarkMs: number, name: Phase["nam
 
 /** No name of a partition has this character. */
 const phaseKey = "!";
-const endsTimeoutMs = 30_000;
 
 export class ViewTask implements WholeTaskProcessor {
   readonly circuit: WholeCircuit;
@@ -296,24 +293,14 @@ export class ViewTask implements WholeTaskProcessor {
     this.#enter({ name: "published" });
     this.#save();
     const { topicId, ends } =
-      this.#last?.writtenBytes === writtenBytes ? this.#last.progress : await this.#fetchOwnEnds();
+      this.#last?.writtenBytes === writtenBytes
+        ? this.#last.progress
+        : await this.#context.endsOf(this.#options.target.topic);
     const writer = this.#options.succession?.queryId;
     const progress = { writer, step: this.#step, epoch, completeMs, topicId, ends, sources, views, clock };
     const offset = await this.#context.announce(progressKeys.step, encodeViewProgress(progress), true);
     this.#last = { progress, writtenBytes };
     if (offset !== undefined) this.#committing = { offset, ended: Promise.withResolvers() };
-  }
-
-  async #fetchOwnEnds(): Promise<Pick<ViewProgress, "topicId" | "ends">> {
-    const {
-      kafka: { cluster },
-      flush,
-    } = this.#context;
-    const { topic } = this.#options.target;
-    await flush();
-    const deadline = new Deadline(cluster.world.clock, endsTimeoutMs);
-    const ends = await fetchHighWatermarks(cluster, [topic], deadline);
-    return { topicId: (await cluster.topic(topic, deadline)).id, ends: ends.get(topic) ?? [] };
   }
 
   #save(): void {

@@ -26,6 +26,7 @@ export interface TaskRecordCollectorOptions {
 }
 
 export class TaskRecordCollector {
+  onSent: ((topic: string, sent: Promise<SentRecord>) => void) | undefined;
   readonly #output: StreamsProducer;
   readonly #stores: readonly StoreToRestore[];
   readonly #changelogs: ReadonlySet<string>;
@@ -92,6 +93,7 @@ export class TaskRecordCollector {
 
   #write(record: OutgoingRecord, step: string, source: TopicRecord | undefined): Promise<SentRecord> {
     const sent = this.#output.send(record, step, source);
+    this.onSent?.(record.topic, sent);
     if (this.#changelogs.has(record.topic)) this.#last.set(record.topic, sent);
     const bytes = bytesOf(record);
     this.#writtenBytes += bytes;

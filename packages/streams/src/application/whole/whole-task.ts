@@ -11,6 +11,7 @@ import type { StreamsProducer } from "../output/output.ts";
 import type { StartOffset } from "../start-offsets.ts";
 import { ActiveTask, type ActiveTaskDependencies } from "../tasks/active-task.ts";
 import type { TaskOpenerOptions } from "../tasks/open-tasks.ts";
+import { OutputEnds, type TopicEndsWithId } from "./output-ends.ts";
 import { WholeInputs } from "./whole-inputs.ts";
 
 export interface WholeTaskContext extends Pick<TaskOpenerOptions, "kafka" | "wake" | "requestCommit"> {
@@ -21,8 +22,8 @@ export interface WholeTaskContext extends Pick<TaskOpenerOptions, "kafka" | "wak
   readonly send: (record: OutgoingRecord) => void;
   /** Returns undefined if there is memory for more records, and otherwise a promise that resolves when there is. */
   readonly outputRoom: () => Promise<void> | undefined;
-  /** Resolves when the sent records are acknowledged or lost. A loss fails the commit. */
-  readonly flush: () => Promise<void>;
+  /** Returns ends that include all sent records. A lost one fails the commit. */
+  readonly endsOf: (topic: string) => Promise<TopicEndsWithId>;
   /**
    * Appends a record to the anchor topic, and returns its offset; undefined if it is lost. The group has a lag until a
    * record `isFinal`.
@@ -66,6 +67,8 @@ export class WholeTask extends ActiveTask {
   ): Promise<WholeTask> {
     const { kafka, wake, requestCommit, output } = options;
     const task = new WholeTask(parts, options, anchor);
+    const ends = new OutputEnds(kafka.cluster);
+    parts.output.onSent = ends.sent;
     const close = (): void => task.#inputs.close();
     signal.throwIfAborted();
     signal.addEventListener("abort", close);
@@ -79,7 +82,7 @@ export class WholeTask extends ActiveTask {
         store: <Store>(name: string) => parts.task.store(name) as Store,
         send: (record) => parts.output.send(record, `the topic ${record.topic}`, undefined),
         outputRoom: parts.output.room,
-        flush: () => output.flush(),
+        endsOf: (topic) => output.flush().then(() => ends.of(topic)),
         announce: (key, value, isFinal) => task.#announce(key, value, isFinal, kafka.cluster.world.clock.nowMs()),
       });
       return task;

@@ -1,0 +1,53 @@
+/** The end offsets of the topic that a whole task writes. After a few records, their acknowledgements spare two requests. */
+import type { SentRecord } from "@samsa/client";
+import { type Cluster, Deadline, fetchHighWatermarks } from "@samsa/client/internals";
+
+export interface TopicEndsWithId {
+  readonly topicId: string;
+  readonly ends: readonly number[];
+}
+
+/** Each costs a promise. */
+const recordsMax = 100;
+const timeoutMs = 30_000;
+
+export class OutputEnds {
+  readonly #cluster: Cluster;
+  /** The last result, with the records since then; undefined if they are too many. */
+  #last: (TopicEndsWithId & { readonly topic: string; readonly records: Promise<SentRecord>[] }) | undefined;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  readonly sent = (topic: string, record: Promise<SentRecord>): void => {
+    if (topic === this.#last?.topic && this.#last.records.push(record) > recordsMax) this.#last = undefined;
+  };
+
+  /** The records must be flushed. */
+  async of(topic: string): Promise<TopicEndsWithId> {
+    const found = (await this.#acknowledged(topic)) ?? (await this.#fetch(topic));
+    this.#last = { ...found, topic, records: [] };
+    return found;
+  }
+
+  /** Returns undefined if a record is lost, or the topic has changed in another way. */
+  async #acknowledged(topic: string): Promise<TopicEndsWithId | undefined> {
+    const [last, current] = [this.#last, this.#cluster.metadata.topics.get(topic)];
+    if (last?.topic !== topic || current?.id !== last.topicId || current.partitions.length !== last.ends.length)
+      return undefined;
+    const records = await Promise.all(last.records).catch(() => undefined);
+    const ends = [...last.ends];
+    for (const { partition, offset } of records ?? []) {
+      if (offset < (ends[partition] ?? Number.POSITIVE_INFINITY)) return undefined;
+      ends[partition] = offset + 1;
+    }
+    return records && { topicId: last.topicId, ends };
+  }
+
+  async #fetch(topic: string): Promise<TopicEndsWithId> {
+    const deadline = new Deadline(this.#cluster.world.clock, timeoutMs);
+    const ends = await fetchHighWatermarks(this.#cluster, [topic], deadline);
+    return { topicId: (await this.#cluster.topic(topic, deadline)).id, ends: ends.get(topic) ?? [] };
+  }
+}
