@@ -38,7 +38,6 @@ async function startViews(node: StreamsNode, count: number, others = "") {
 }
 
 function assertBetween(least: number, value: number | undefined, most: number, what: string): void {
-  if (process.env.SHOW) console.log(what, value);
   assert(value !== undefined && value >= least && value <= most, `${what}: ${value}`);
 }
 
@@ -49,9 +48,9 @@ test("30 views at 20 changes a second take 50 steps a second, and paused ones do
     node.simulation.startCounting();
     assertBetween(1.3, (await stepsDuring(3)).v29, 1.7, "steps a second");
     const { fileSyncs, fileBytesWritten, networkBytes } = node.simulation.costs("node");
-    assertBetween(1, fileSyncs / 3, 550, "syncs a second");
-    assertBetween(1, fileBytesWritten / 3, 1e6, "bytes a second to files");
-    assertBetween(1, networkBytes / 3, 1e6, "bytes a second on the network");
+    assertBetween(1, fileSyncs / 3, 400, "syncs a second");
+    assertBetween(1, fileBytesWritten / 3, 180_000, "bytes a second to files");
+    assertBetween(1, networkBytes / 3, 250_000, "bytes a second on the network");
 
     const rows = await insert();
     await node.sleep(700);
@@ -93,7 +92,7 @@ test("among many views, fresh reads, live queries and commit.interval.ms hurry o
     const unsubscribe = query.subscribe(() => {});
     await node.until("the live query has its row", () => query.getSnapshot().rows?.length === 1);
     const steps = await stepsDuring(2);
-    for (const name of ["top", "quick"]) assertBetween(8, steps[name], 20, `steps a second of ${name}`);
+    for (const name of ["top", "quick"]) assertBetween(9, steps[name], 20, `steps a second of ${name}`);
     for (const name of ["v0", "gap"]) assertBetween(2, steps[name], 3, `steps a second of ${name}`);
     unsubscribe();
     await node.sleep(5000);
@@ -113,8 +112,8 @@ test("a small step compresses its changelog, and has the ends of its topic also 
     await step();
     node.simulation.startCounting();
     await step();
-    assertBetween(1, node.simulation.costs("node").fileBytesWritten, 1e6, "bytes to files");
-    assertBetween(1, node.simulation.costs("one").roundTrips, 100, "round trips");
+    assertBetween(1, node.simulation.costs("node").fileBytesWritten, 6000, "bytes to files");
+    assertBetween(1, node.simulation.costs("one").roundTrips, 8, "round trips");
     await node.kafka.admin().topics.addPartitions([{ name: "v", partitions: 3 }]);
     await node.sleep(310_000);
     for (let count = 0; count < 8; count++) await step();

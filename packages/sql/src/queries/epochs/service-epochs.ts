@@ -193,7 +193,8 @@ export class ServiceEpochs {
       const isCurrent = await log.update([...topics], this.#sampleClock(log), this.#closing.signal, only);
       this.#problem = undefined;
       if (isCurrent) this.#confirmedCount = number;
-      else this.request(Math.min(requestedMs, epochIntervalMs));
+      // The other server's epoch can lack the urgent views of this one.
+      else this.request(only ? 0 : Math.min(requestedMs, epochIntervalMs));
       this.notify(log.sample?.ends);
       // Two servers that retry in step would invalidate each other's records again.
       return isCurrent ? 0 : this.kafka.cluster.world.random.integer(sampleIntervalMsMin);
