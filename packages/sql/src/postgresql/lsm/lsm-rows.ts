@@ -1,6 +1,7 @@
 /**
  * The rows of an `LsmStore` in the task's store. Each is written once and deleted once. Its key is its kind and an
- * ascending id in six bytes, so LMDB appends, whatever the keys of the entries are.
+ * ascending id in six bytes, so LMDB appends, whatever the keys of the entries are. The journal begins at 0 after each
+ * flush, because a changelog would keep the deletion of each new id for a day.
  */
 import { toBufferView } from "@samsa/values";
 import type { PageStorage } from "../state/operator-store.ts";
@@ -18,7 +19,7 @@ export class LsmRows {
   readonly #storage: PageStorage;
   readonly #blocks = new Map<number, Block>();
   #cachedBytes = 0;
-  /** A row of the journal is always written last, so `readAll` finds it. */
+  /** A run is written after its blocks, so `readAll` finds it. */
   #lastId = 0;
 
   constructor(storage: PageStorage) {
@@ -39,9 +40,9 @@ export class LsmRows {
   }
 
   /** Returns the id. */
-  add(kind: RowKind, value: Uint8Array): number {
-    this.#set(keyOf(kind, ++this.#lastId), toBufferView(value));
-    return this.#lastId;
+  add(kind: RowKind, value: Uint8Array, id: number = ++this.#lastId): number {
+    this.#set(keyOf(kind, id), toBufferView(value));
+    return id;
   }
 
   remove(kind: RowKind, ids: Iterable<number>): void {

@@ -138,7 +138,13 @@ export class LsmStore implements OperatorStore {
       rows.timestamp = this.timestamp;
       const isFull = this.#memtable.bytes > bytesMax || ids.length >= journal.rowsMax;
       if (isFull || this.#deletions > journal.deletionsMax || this.#skipped > skippedMax) yield* this.#flush();
-      ids.push(rows.add(rowKinds.journal, encodeRowBytes([this.#size, this.#memtable.takeLog()] satisfies JournalRow)));
+      ids.push(
+        rows.add(
+          rowKinds.journal,
+          encodeRowBytes([this.#size, this.#memtable.takeLog()] satisfies JournalRow),
+          ids.length,
+        ),
+      );
     }
     this.#isChanged = false;
     rows.dropCache();
