@@ -369,7 +369,7 @@ else {
     for (const tab of [ann, bo]) {
       const shown = await tab.evaluate<string[][]>("shown");
       assert(shown.length > 3);
-      for (const [, items, total] of shown) assert.equal(centsIn(items), centsIn(total), items);
+      for (const [, items = "", total] of shown) assert.equal(centsIn(items), centsIn(total), items);
     }
   });
 

@@ -1,3 +1,7 @@
+/**
+ * One task of a view's stage. Its operators buffer the changes of all records, and process them before the commit. So a
+ * busy key is read and written once in each commit, and a failure of a store ends the transaction.
+ */
 import type { Operator, OperatorContext, StreamRecord } from "@samsa/streams/internals";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import type { Row } from "../../values/sql-value.ts";

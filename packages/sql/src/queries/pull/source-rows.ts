@@ -146,7 +146,7 @@ async function* storedRows(
   yield batch;
 }
 
-export function topicRows(
+function topicRows(
   step: ReadStep,
   { kafka, signal, log, memory }: TopicRowsOptions,
   keys: RowsRequest["keys"],

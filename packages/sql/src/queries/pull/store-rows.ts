@@ -10,7 +10,7 @@ import type { LookupKey } from "./key-lookup.ts";
 import { TableRestoring } from "./restoring-table.ts";
 
 /** Keys that are requested from other servers, one after the other. For more keys the topic is faster. */
-export const forwardedKeysMax = 100;
+const forwardedKeysMax = 100;
 
 /** Throws KafkaError REBALANCE_IN_PROGRESS if no query on this server writes the table. */
 export function findTableStore(source: DataSource, queries: ReadonlyMap<string, RunningQuery>): TableStore {
