@@ -36,3 +36,27 @@ test("the SQL client streams response lines one by one, and an unreachable serve
   await once(server, "close");
   await assert.rejects(responseOf(endpoint));
 });
+
+test("the timeout ends the wait for a line, and does not run while the caller has one", async (context) => {
+  const server = createServer((_, response) => response.write("[1]\n")).listen(0, "127.0.0.1");
+  context.after(() => server.close().closeAllConnections());
+  await once(server, "listening");
+  const timers = new Set<() => void>();
+  const setTimer = (_: number, expire: () => void) => {
+    timers.add(expire);
+    return { cancel: () => void timers.delete(expire) };
+  };
+  const endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const lines = createQueryForwarder({ clock: { setTimer } })({ endpoint, body: "", signal })[Symbol.asyncIterator]();
+  assert.deepEqual([(await lines.next()).value, timers.size], ["[1]", 0]);
+  const second = lines.next();
+  await context.waitFor(() => assert.equal(timers.size, 1));
+  for (const expire of timers) expire();
+  await assert.rejects(second, /does not respond/);
+});
+
+test("a server without HTTPS sends no password to another machine", async () => {
+  const request = { endpoint: "other.invalid:8088", body: "", signal: AbortSignal.abort() };
+  const lines = createQueryForwarder({ authorization: "Basic YTpi" })(request);
+  await assert.rejects(lines[Symbol.asyncIterator]().next(), /HTTPS/);
+});
