@@ -71,3 +71,8 @@ test("a view's column is NOT NULL only if its query rules NULL out", async () =>
     assert.equal(await select(names), expected, query);
   }
 });
+
+test("EXISTS without a select list finds whether a table exists", async () => {
+  const exists = (name: string) => `EXISTS (SELECT FROM information_schema.tables WHERE table_name = '${name}')`;
+  assert.equal(await select(`SELECT ${exists("t")}, ${exists("nothing")}`), "true,false");
+});

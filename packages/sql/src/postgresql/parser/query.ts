@@ -91,8 +91,13 @@ function readBody(reader: TokenReader): QueryBody {
 }
 
 function readSelect(reader: TokenReader, start: number): QuerySelect {
+  // `EXISTS (SELECT FROM …)` needs no columns.
+  const hasNoItems = reader.isPostgresql && reader.wordAhead(-3) === "EXISTS" && reader.wordAhead(0) === "FROM";
+  const at = reader.since(start);
   const distinct = takeDistinct(reader);
-  const items = reader.list(() => readItem(reader));
+  const items: QueryItem[] = hasNoItems
+    ? [{ type: "value", value: { type: "text", value: "", at }, at }]
+    : reader.list(() => readItem(reader));
   refuseUnsupported(reader, ["INTO"]);
   const clauses = {
     ...present("from", reader.takeWord("FROM") ? readFrom(reader) : undefined),
