@@ -4,10 +4,12 @@ import { completenessWaitMs } from "@samsa/client/internals";
 import { resolveFromCallerDirectory } from "@samsa/commands/calling";
 import { loadCustomFunctions } from "@samsa/commands/custom-functions";
 import { readProperties } from "@samsa/commands/properties";
+import { formatAddress } from "@samsa/commands/terminal";
 import { openSqlService } from "@samsa/sql";
 import { readRelease } from "../compat/setting.ts";
 import { listenOnAddress } from "../http-security/api-server.ts";
 import type { OpenedServer, ServerContext } from "../server-setup/setup.ts";
+import { resolveAdvertisedHost } from "../settings/machine-name.ts";
 import { type MetricSample, problemSamples } from "../watching/server-metrics.ts";
 import type { SqlServerOptions } from "./command.ts";
 import { createConnectClientFactory } from "./connect-requester.ts";
@@ -37,7 +39,7 @@ export async function openServer(context: ServerContext, options: SqlServerOptio
       forwardQuery: createQueryForwarder({ tls }),
       readRules: loadAcls,
       logger: world.logger,
-      ...(endpoint === undefined ? {} : { endpoint }),
+      ...(endpoint === undefined ? { viewEndpoint: await defaultEndpointOf(context) } : { endpoint }),
       ...(registry === undefined ? {} : { registry }),
       ...(connectRequesterFor === undefined ? {} : { sendToConnect: connectRequesterFor() }),
     },
@@ -75,6 +77,12 @@ export async function openServer(context: ServerContext, options: SqlServerOptio
       await engine[Symbol.asyncDispose]();
     },
   };
+}
+
+/** The queries join their groups before the server listens, so a free port is not known in time. */
+async function defaultEndpointOf({ host, port, nodeHost, certificate }: ServerContext): Promise<string | undefined> {
+  if (port <= 0) return undefined;
+  return formatAddress({ host: await resolveAdvertisedHost(host, nodeHost, certificate?.options.cert), port });
 }
 
 function viewSamples(queries: Awaited<ReturnType<typeof openSqlService>>["runningQueries"]): Promise<MetricSample[]> {

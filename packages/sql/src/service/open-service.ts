@@ -23,7 +23,7 @@ import { type ClaimedStateDirectory, claimStateDirectory } from "./state-directo
  * `samsa.compatibility`; by default that of `SAMSA_COMPATIBILITY`.
  */
 export async function openSqlService(
-  options: SqlOptions,
+  { viewEndpoint, ...options }: SqlOptions & Pick<QueryEnvironment, "viewEndpoint">,
   release?: Release,
   openStorage?: QueryEnvironment["openStorage"],
 ): Promise<SqlService> {
@@ -64,6 +64,7 @@ export async function openSqlService(
         statusTopic: new StatusTopic(kafka, sqlStatusTopic(serviceId), logger),
         epochs: new ServiceEpochs(kafka, `${prefix}epochs`, logger, nowMs),
         endpoint,
+        viewEndpoint: endpoint ?? viewEndpoint,
         readRules,
       },
     });

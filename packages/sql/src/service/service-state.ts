@@ -141,7 +141,7 @@ export class SqlServiceState {
     this.#follow();
     for (const query of this.#running.values()) query.expectsOffsets = true;
     const { kafka, logger, environment } = this.#options;
-    const hasEndpoint = environment.endpoint !== undefined;
+    const hasEndpoint = environment.viewEndpoint !== undefined;
     void balanceViews({ kafka, logger, hasEndpoint, queries: this.#running, signal: this.#closing.signal });
     this.#ended.removeLeftovers(this.#endedBefore).catch((error: unknown) => {
       logger.warn("Could not search for leftover groups and topics of terminated queries", { error });

@@ -53,6 +53,8 @@ export interface QueryEnvironment {
   readonly openStorage?: ((applicationId: string) => StateStorage) | undefined;
   /** `host:port` at which other servers request rows from this one. */
   readonly endpoint: string | undefined;
+  /** The same for consistent views. A server has one by default, because their indexes are only in the store. */
+  readonly viewEndpoint?: string | undefined;
   /** Undefined if this server does not run queries of authenticated users. */
   readonly readRules: AclLoader | undefined;
 }
@@ -437,7 +439,8 @@ export class RunningQuery {
   }
 
   #options(): RunOptions {
-    const { kafka, stateDirectory, endpoint } = this.#environment;
+    const { kafka, stateDirectory, viewEndpoint } = this.#environment;
+    const endpoint = this.view === undefined ? this.#environment.endpoint : viewEndpoint;
     return {
       ...kafka,
       ...toStreamsRunOptions(this.#query, this.view !== undefined),

@@ -33,7 +33,7 @@ async function open(name: string): Promise<SqlService> {
     brokers,
     stateDirectory: `${directory}/${name}`,
     logger: silentLogger,
-    endpoint,
+    viewEndpoint: endpoint,
     forwardQuery,
   });
   servers.set(endpoint, server);
