@@ -48,7 +48,7 @@ function becomes(t: TestContext, query: LiveQuery<unknown>, status: string, rows
   t.after(query.subscribe(() => {}));
   const check = (): void => {
     const snapshot = query.getSnapshot();
-    assert.deepEqual(snapshot, { status, rows, error: snapshot.error });
+    assert.deepEqual(snapshot, { status, rows, error: snapshot.error, warning: undefined });
   };
   return t.waitFor(check, { timeout: 30_000, interval: 10 });
 }

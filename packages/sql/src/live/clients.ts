@@ -48,7 +48,9 @@ export interface LiveClient<Queries> {
     name: Name,
     ...input: Queries[Name] extends (user: never, ...input: infer Input) => unknown ? Input : never
   ): Queries[Name] extends (...all: never) => infer Query ? NonNullable<Awaited<Query>> : never;
-  /** Ends all subscriptions, and forgets their rows. Call it when the user logs out. */
+  /** Takes the rows from all subscribers, and loads them again. Call it after a login or a logout. */
+  reset(): void;
+  /** Ends all subscriptions, and forgets their rows. */
   close(): void;
 }
 
@@ -74,6 +76,7 @@ export function connectLive<
   const queries = connect(urlsOf(options), options, {});
   return {
     query: (name, ...[input]) => createLiveQuery(queries, { name, input }) as never,
+    reset: () => queries.reset(),
     close: () => queries.close(),
   };
 }

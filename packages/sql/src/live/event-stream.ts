@@ -46,7 +46,7 @@ export class EventStream {
       const before = query.newest;
       query.newest = update;
       // Mere progress waits for the heartbeat.
-      if (before !== undefined && "rows" in before && "rows" in update && before.rows === update.rows) return;
+      if (before !== undefined && isMereProgress(before, update)) return;
       this.#due.add(query);
       this.#wake?.();
     });
@@ -93,13 +93,24 @@ export class EventStream {
   }
 }
 
+function isMereProgress(before: Update, after: Update): boolean {
+  return "rows" in before && "rows" in after && before.rows === after.rows && before.warning === after.warning;
+}
+
 function takeFrame(query: SentQuery): string {
   const { id, digest } = query;
   const newest = query.newest as Update;
   if ("error" in newest) return JSON.stringify({ id, ...newest });
-  const { columns, rows, view, step, completeMs } = newest;
+  const { columns, rows, view, step, completeMs, warning } = newest;
   const sent = query.sent ?? (digest !== undefined && digest === digestOf(newest) ? newest : undefined);
-  const head = JSON.stringify({ id, view, step, completeMs, ...(!haveSameColumns(sent, newest) && { columns }) });
+  const head = JSON.stringify({
+    id,
+    view,
+    step,
+    completeMs,
+    warning,
+    ...(!haveSameColumns(sent, newest) && { columns }),
+  });
   query.sent = newest;
   return sent?.rows === rows ? head : `${head.slice(0, -1)},"rows":[${editsOf(sent?.rows ?? [], rows)}]}`;
 }

@@ -59,6 +59,8 @@ export class HttpSource implements LiveSource {
   readonly #streams = new Set<Stream>();
   /** The next request or the current one. */
   #request: { cancel(): void } | undefined;
+  /** It is `#request` while that waits after a denial. A new query ends the wait, because it often follows a login. */
+  #retryAfterDenial: unknown;
   #lastId = 0;
   #failures = 0;
 
@@ -72,6 +74,7 @@ export class HttpSource implements LiveSource {
   follow(query: QueryText, listener: (update: Update) => void): () => void {
     const followed: FollowedQuery = { query, listener, id: 0 };
     this.#waiting.add(followed);
+    if (this.#request === this.#retryAfterDenial) this.#cancelRequest();
     this.#schedule(0);
     return () => {
       const { id, stream } = followed;
@@ -81,16 +84,16 @@ export class HttpSource implements LiveSource {
       stream?.removed.push(id);
       if (stream?.queries.size === 0) this.#end(stream);
       if (this.#waiting.size + this.#sent.size > 0) return this.#schedule(0);
-      this.#request?.cancel();
-      this.#request = undefined;
+      this.#cancelRequest();
+      this.#failures = 0;
     };
   }
 
   async read(read: QueryText, fresh: boolean, signal: AbortSignal | undefined): Promise<ResultRows> {
     for (let tries = 1; ; tries++)
       try {
-        const { columns, rows } = (await (await this.#fetch({ read, fresh }, signal)).json()) as ResultRows;
-        return { columns, rows: rows.map((row) => JSON.stringify(row)) };
+        const { columns, rows, warning } = (await (await this.#fetch({ read, fresh }, signal)).json()) as ResultRows;
+        return { columns, warning, rows: rows.map((row) => JSON.stringify(row)) };
       } catch (thrown) {
         signal?.throwIfAborted();
         const { error, message } = failureOf(thrown);
@@ -114,6 +117,11 @@ export class HttpSource implements LiveSource {
     }
   }
 
+  #cancelRequest(): void {
+    this.#request?.cancel();
+    this.#request = undefined;
+  }
+
   #schedule(delayMs: number): void {
     if (this.#waiting.size > 0 || [...this.#streams].some(({ removed }) => removed.length > 0))
       this.#request ??= this.#timers.setTimer(delayMs, () => void this.#send());
@@ -132,6 +140,7 @@ export class HttpSource implements LiveSource {
       this.#sent.set(each.id, each);
     }
     let delayMs: number;
+    let failure: Failure | undefined;
     try {
       await this.#add(added, ending);
       // Removals are repeated until they reach their server.
@@ -141,11 +150,14 @@ export class HttpSource implements LiveSource {
       // Any server may have taken the request.
       for (const { removed } of this.#streams) removed.push(...added.map(({ id }) => id));
       this.#requeue(added);
-      delayMs = this.#request === request ? this.#fail(failureOf(error)) : 0;
+      failure = failureOf(error);
+      delayMs = this.#request === request ? this.#fail(failure) : 0;
     }
     timeout.cancel();
-    if (this.#request === request) this.#request = undefined;
+    if (this.#request !== request) return this.#schedule(delayMs);
+    this.#request = undefined;
     this.#schedule(delayMs);
+    if (failure?.error === "denied") this.#retryAfterDenial = this.#request;
   }
 
   async #add(added: readonly FollowedQuery[], ending: AbortController): Promise<void> {
@@ -223,17 +235,18 @@ export class HttpSource implements LiveSource {
 
   /** Returns the delay of the next request. It is random, so that clients do not return all at once. */
   #fail(failure: Failure): number {
-    for (const { listener } of this.#waiting) listener(failure);
+    // A listener can end queries and add others.
+    for (const each of [...this.#waiting]) if (this.#waiting.has(each)) each.listener(failure);
     const delayMsMax = failure.error === "unavailable" ? retryMs.max : retryMs.refused;
     return (Math.min(delayMsMax, retryMs.first * 2 ** this.#failures++) * (1 + this.#random())) / 2;
   }
 }
 
 function applyFrame(before: ResultRows | undefined, frame: ResultFrame): LiveResult {
-  const { view, step, completeMs, columns = before?.columns ?? [] } = frame;
+  const { view, step, completeMs, warning, columns = before?.columns ?? [] } = frame;
   const old = before?.rows ?? [];
   const rows = frame.rows?.flatMap((edit) =>
     "from" in edit ? old.slice(edit.from, edit.from + edit.count) : JSON.stringify(edit),
   );
-  return { view, step, completeMs, columns, rows: rows ?? old };
+  return { view, step, completeMs, warning, columns, rows: rows ?? old };
 }

@@ -11,5 +11,5 @@ export {
 } from "./clients.ts";
 export { createLiveHandler, type LiveHandler, type LiveHandlerOptions, type NamedQuery } from "./handler.ts";
 export type { LiveQuery, ReadOptions } from "./live-query.ts";
-export { LiveError } from "./protocol.ts";
+export { LiveError, type ViewWarning } from "./protocol.ts";
 export type { LiveSnapshot } from "./shared-queries.ts";

@@ -1,5 +1,5 @@
 /** A query that can be followed or read. It has no state of its own, so it can be created in each render. */
-import type { QueryText, ResultRows, Update } from "./protocol.ts";
+import type { QueryText, ResultRows, Update, ViewWarning } from "./protocol.ts";
 import { type LiveSnapshot, loadingSnapshot, type SharedQueries } from "./shared-queries.ts";
 import { decodeRow } from "./values.ts";
 
@@ -9,6 +9,8 @@ export interface ReadOptions {
   readonly fresh?: boolean | undefined;
   /** Aborts the read. There is none by default. */
   readonly signal?: AbortSignal | undefined;
+  /** Is called if the rows come from a view that is stopped or may be wrong. By default nothing is called. */
+  readonly onWarning?: ((warning: ViewWarning) => void) | undefined;
 }
 
 /** A SELECT from one view. It runs while it has subscribers. Its functions need no `this`. */
@@ -51,7 +53,8 @@ export function createLiveQuery<Row>(queries: SharedQueries, text: QueryText): L
       });
     },
     async read(options = {}) {
-      const { columns, rows } = await encoded.read(options);
+      const { columns, rows, warning } = await encoded.read(options);
+      if (warning !== undefined) options.onWarning?.(warning);
       return rows.map((row) => decodeRow(row, columns));
     },
     get completeMs() {

@@ -1,7 +1,11 @@
 /** The ends of a connection, without a server. */
+
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
+import { connectLive } from "./clients.ts";
 import { EventStream } from "./event-stream.ts";
+import { createLiveHandler } from "./handler.ts";
+import { HttpSource } from "./http-source.ts";
 import { createLiveQuery } from "./live-query.ts";
 import { digestOf, type LiveResult, type LiveSource, type Timers, type Update } from "./protocol.ts";
 import { SharedQueries } from "./shared-queries.ts";
@@ -57,4 +61,83 @@ test("equal queries share one subscription and snapshot through renders, also be
   send(resultOf(1, [1]));
   assert.equal(render().getSnapshot(), seen[0]);
   assert.deepEqual([listeners.length, seen.length, reported.mock.callCount()], [1, 1, 1]);
+});
+
+/** A page with one query, whose handler asks `source` for the query with the user's name. */
+function openPage(t: TestContext, source: LiveSource, login: { user: string }) {
+  const queries = new SharedQueries(source, stoppedTimers);
+  const handler = createLiveHandler({
+    authenticate: () => login.user,
+    queries: { ids: (name) => createLiveQuery<{ id: number }>(queries, { name }) },
+  });
+  const page = connectLive<typeof handler>({
+    url: "http://localhost",
+    fetch: (url, init) => handler.fetch(new Request(url, init)),
+  });
+  t.after(page.close);
+  t.after(handler.close);
+  const seen: string[] = [];
+  page
+    .query("ids")
+    .subscribe((rows, { status, warning }) => seen.push(`${warning ?? status} ${rows.map(({ id }) => id)}`));
+  const shows = (text: string) => t.waitFor(() => assert.equal(seen.at(-1), text), { interval: 1, timeout: 30_000 });
+  return { page, seen, shows };
+}
+
+test("a view's warning reaches a page and its reads, and ends, while the rows stay the same", async (t) => {
+  const { source, listeners, send } = createSource();
+  const result = resultOf(1, [1]);
+  const read = async (): Promise<LiveResult> => ({ ...result, warning: "view-in-doubt" });
+  const { page, seen, shows } = openPage(t, { ...source, read }, { user: "ann" });
+  await t.waitFor(() => assert.equal(listeners.length, 1), { interval: 1, timeout: 30_000 });
+  for (const warning of [undefined, "view-stopped", undefined] as const) {
+    send({ ...result, warning });
+    await shows(`${warning ?? "live"} 1`);
+  }
+  assert.deepEqual(await page.query("ids").read({ onWarning: (warning) => seen.push(warning) }), [{ id: 1 }]);
+  assert.equal(seen.at(-1), "view-in-doubt");
+});
+
+test("a reset takes a user's rows from the subscribers at once, and loads those of the next user", async (t) => {
+  const login = { user: "7" };
+  const follow: LiveSource["follow"] = (query, listener) => {
+    listener(resultOf(1, "name" in query ? [Number(query.name)] : []));
+    return () => {};
+  };
+  const { page, seen, shows } = openPage(t, { follow, read: () => assert.fail() }, login);
+  await shows("live 7");
+  for (login.user of ["", "8"]) {
+    page.reset();
+    assert.equal(seen.at(-1), "loading ");
+    await shows(login.user === "" ? "failed " : "live 8");
+  }
+  assert.equal(seen.length, 5);
+});
+
+test("a new query ends the pause after a denial, but not the one after an outage", async () => {
+  for (const [status, expected] of [
+    [403, [0, 200, 0]],
+    [503, [0, 200]],
+  ] as const) {
+    const timers: { delayMs: number; callback: () => void }[] = [];
+    const setTimer: Timers["setTimer"] = (delayMs, callback) => {
+      if (delayMs < 1000) timers.push({ delayMs, callback });
+      return { cancel() {} };
+    };
+    const source = new HttpSource(
+      ["/"],
+      async () => new Response(null, { status }),
+      { setTimer },
+      () => 1,
+    );
+    await new Promise((failed) => {
+      source.follow({ name: "first" }, failed);
+      timers[0]!.callback();
+    });
+    source.follow({ name: "second" }, () => {});
+    assert.deepEqual(
+      timers.map(({ delayMs }) => delayMs),
+      expected,
+    );
+  }
 });

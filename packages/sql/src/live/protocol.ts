@@ -16,10 +16,14 @@ export type ValueForm = "plain" | "float" | "instant" | "local" | "bytes";
 
 export type ResultColumn = readonly [name: string, form: ValueForm];
 
+/** The view, or one that it reads, is stopped at its last good state or may be wrong. DESCRIBE has the reason. */
+export type ViewWarning = "view-stopped" | "view-in-doubt";
+
 export interface ResultRows {
   readonly columns: readonly ResultColumn[];
   /** Each is the JSON of an array, so equal rows are `===`. */
   readonly rows: readonly string[];
+  readonly warning?: ViewWarning | undefined;
 }
 
 export interface ResultProgress {
@@ -67,6 +71,7 @@ export type RowEdit = readonly unknown[] | { readonly from: number; readonly cou
 export type ResultFrame = ResultProgress & {
   readonly columns?: readonly ResultColumn[];
   readonly rows?: readonly RowEdit[];
+  readonly warning?: ViewWarning;
 };
 
 /** `renew` ends a stream whose client must log in again. */

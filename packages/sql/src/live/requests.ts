@@ -25,6 +25,6 @@ export function decodeRequest(body: unknown): LiveRequest {
   throw new LiveError("invalid", "The body is not a request of samsa/live.");
 }
 
-export function encodeRows({ columns, rows }: ResultRows): string {
-  return `{"columns":${JSON.stringify(columns)},"rows":[${rows}]}`;
+export function encodeRows({ columns, rows, warning }: ResultRows): string {
+  return `${JSON.stringify({ columns, warning }).slice(0, -1)},"rows":[${rows}]}`;
 }

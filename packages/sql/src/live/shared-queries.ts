@@ -8,10 +8,11 @@ import {
   type LiveSource,
   type Timers,
   type Update,
+  type ViewWarning,
 } from "./protocol.ts";
 import { decodeRow } from "./values.ts";
 
-/** The state of a live query. It stays the same object until its rows, status or error change. */
+/** The state of a live query. It stays the same object until one of its members changes. */
 export interface LiveSnapshot<Row> {
   /** An unchanged row stays the same object. There are none while the status is `loading` or `failed`. */
   readonly rows: readonly Row[];
@@ -19,9 +20,16 @@ export interface LiveSnapshot<Row> {
   readonly status: "loading" | "live" | "reconnecting" | "failed";
   /** Why it is not live. */
   readonly error: LiveError | undefined;
+  /** Set while the rows come from a view that is stopped or may be wrong. */
+  readonly warning: ViewWarning | undefined;
 }
 
-export const loadingSnapshot: LiveSnapshot<never> = { rows: [], status: "loading", error: undefined };
+export const loadingSnapshot: LiveSnapshot<never> = {
+  rows: [],
+  status: "loading",
+  error: undefined,
+  warning: undefined,
+};
 
 /** A query outlives its last subscriber, because components and pages subscribe again at once. */
 const lingerMs = 1000;
@@ -45,6 +53,7 @@ class SharedQuery {
       rows: this.#hasRows ? this.#decode(result as LiveResult) : loadingSnapshot.rows,
       status: failure === undefined ? "live" : failure.error === "unavailable" ? waiting : "failed",
       error: failure && new LiveError(failure.error, failure.message),
+      warning: this.#hasRows ? result?.warning : undefined,
     };
     return this.#snapshot;
   }
@@ -64,14 +73,23 @@ class SharedQuery {
       this.result = { ...update, completeMs, rows: isSame ? result.rows : update.rows };
       this.failure = undefined;
       this.#hasRows = true;
-      if (!isSame || failure !== undefined) this.#snapshot = undefined;
+      if (!isSame || failure !== undefined || update.warning !== result.warning) this.#snapshot = undefined;
     }
-    for (const listener of [...this.listeners]) if (this.listeners.has(listener)) this.notify(listener);
+    this.notifyAll();
+  }
+
+  notifyAll(update?: Update): void {
+    for (const listener of [...this.listeners]) if (this.listeners.has(listener)) this.notify(listener, update);
+  }
+
+  forget(): void {
+    this.result = this.failure = this.#decoded = undefined;
+    this.#hasRows = false;
+    this.#snapshot = loadingSnapshot;
   }
 
   /** A listener that throws must not disturb the others. */
-  notify(listener: (update: Update) => void): void {
-    const update = this.failure ?? this.result;
+  notify(listener: (update: Update) => void, update: Update | undefined = this.failure ?? this.result): void {
     try {
       if (update !== undefined) listener(update);
     } catch (error) {
@@ -112,6 +130,17 @@ export class SharedQueries {
       if (query.listeners.delete(listener) && query.listeners.size === 0)
         query.linger = this.#timers.setTimer(lingerMs, () => this.#end(key, query));
     };
+  }
+
+  reset(): void {
+    const queries = [...this.active];
+    // All stop first, which ends the connection and the request that have the former login.
+    for (const [, query] of queries) query.stop?.();
+    for (const [key, query] of queries) {
+      query.forget();
+      query.stop = this.source.follow(JSON.parse(key), (update) => query.take(update));
+    }
+    for (const [, query] of queries) query.notifyAll({ error: "unavailable", message: "The client was reset." });
   }
 
   close(): void {

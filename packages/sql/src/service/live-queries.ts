@@ -11,6 +11,7 @@ import {
   type QueryText,
   type ResultRows,
   type Update,
+  type ViewWarning,
 } from "../live/protocol.ts";
 import { SqlError } from "../parser/sql-error.ts";
 import { sqlStateOf } from "../parser/sql-state.ts";
@@ -30,6 +31,7 @@ import { requirePermissions } from "../users/require-permissions.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../users/visible-state.ts";
 import { entryBytes } from "../values/value-bytes.ts";
 import { PreparedSelect } from "./prepared-select.ts";
+import { findViewWarning } from "./query-problems.ts";
 import type { SqlServiceDependencies } from "./sql-service.ts";
 import { distinctNames, type SelectOptions } from "./start-select.ts";
 
@@ -40,7 +42,7 @@ interface WrittenSelect {
 
 const queriesMax = 50_000;
 const retryMs = { first: 100, max: 5000, refused: 30_000 };
-/** Thousands of queries start together after a restart, and share their checks of permissions for this time. */
+/** Thousands of queries start together after a restart, and share their checks of permissions and views for this time. */
 const checkValidMs = 1000;
 const properties: ReadonlyMap<string, string> = new Map([[dialectSetting, "postgresql"]]);
 
@@ -49,7 +51,7 @@ export class LiveQueries implements LiveSource {
   readonly #options: Omit<FollowOptions, "signal">;
   readonly #closing = new AbortController();
   readonly #running = new Set<AbortController>();
-  readonly #checks = new Map<string, Promise<unknown>>();
+  readonly #checks = new Map<string, unknown>();
   readonly #slice: TimeSlice;
   #lastPlanning: Promise<unknown> = Promise.resolve();
 
@@ -110,7 +112,7 @@ export class LiveQueries implements LiveSource {
           memory.add(entryBytes + 2 * row.length);
           rows.push(row);
         }
-      return { columns, rows };
+      return { columns, rows, warning: findViewWarning(select.sources, this.#parts.state) };
     } catch (thrown) {
       signal.throwIfAborted();
       const { error, message } = classify(thrown);
@@ -148,9 +150,9 @@ export class LiveQueries implements LiveSource {
           {
             encode,
             rowsMax: () => liveRowsMax,
-            publish(rows, progress) {
+            publish: (rows, progress) => {
               failures = 0;
-              listener({ columns, rows, ...progress });
+              listener({ columns, rows, warning: this.#warningOf(plan), ...progress });
             },
           },
           options,
@@ -184,12 +186,16 @@ export class LiveQueries implements LiveSource {
     return withSqlErrors(text, () => planLiveQuery(statement, context, options.log));
   }
 
-  #check<Result>(key: string, run: () => Promise<Result>): Promise<Result> {
+  #warningOf({ source }: LivePlan): ViewWarning | undefined {
+    return this.#check(`warning ${source.name}`, () => findViewWarning([source], this.#parts.state));
+  }
+
+  #check<Result>(key: string, run: () => Result): Result {
     if (!this.#checks.has(key)) {
       this.#checks.set(key, run());
       this.#parts.world.clock.setTimer(checkValidMs, () => this.#checks.delete(key), { background: true });
     }
-    return this.#checks.get(key) as Promise<Result>;
+    return this.#checks.get(key) as Result;
   }
 }
 

@@ -66,6 +66,7 @@ const permissionsValidMs = 1000;
 export class PreparedSelect implements PreparedStatement {
   readonly parameterTypes: readonly SqlType[];
   readonly columns: readonly QueryResultColumn[];
+  readonly sources: PlannedStandardSelect["sources"];
   readonly #statement: StandardSelect;
   readonly #context: PreparedSelectContext;
   /** Undefined while a run has it. */
@@ -74,6 +75,7 @@ export class PreparedSelect implements PreparedStatement {
   private constructor(statement: StandardSelect, context: PreparedSelectContext, plan: Plan) {
     this.parameterTypes = plan.parameters.types;
     this.columns = plan.select.fields.map(({ written, type, isKey }) => ({ name: written, type, isKey }));
+    this.sources = plan.select.sources;
     this.#statement = statement;
     this.#context = context;
     this.#idle = plan;

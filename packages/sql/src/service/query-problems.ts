@@ -1,6 +1,7 @@
 /** The problems of the persistent queries on this server, as one user may see and acknowledge them. */
 
 import { canAcknowledge, ownedBy, type Problem, type ProblemSource, silentSourceProblem } from "@samsa/health/problems";
+import type { ViewWarning } from "../live/protocol.ts";
 import { defaultSpelling } from "../parser/names.ts";
 import type { ProcessingError } from "../records/graph-context.ts";
 import type { DataSource } from "../sources/source.ts";
@@ -64,24 +65,37 @@ function withReaders(problem: Problem, queryId: string, { catalogue: { queries }
   return readers === "" ? problem : { ...problem, details: [...problem.details, `This also affects ${readers}.`] };
 }
 
-/** Why these views, or those that they are computed from, may be wrong or are stopped. */
-export function findViewDoubts(sources: readonly DataSource[], state: IntrospectionContext["state"]): string[] {
+/** The doubts and stops of these views, and of those that they are computed from. */
+function* viewProblemsOf(
+  sources: readonly DataSource[],
+  { queries }: IntrospectionContext["state"],
+): Generator<{ readonly name: string; readonly queryId: string; readonly problem: Problem }> {
   const names = new Set(sources.map(({ name }) => name));
-  const doubts: string[] = [];
   // The loop also visits the names that it adds. The user's catalogue can lack some of these queries.
   for (const name of names)
-    for (const { query, watch } of state.queries.values()) {
+    for (const { query, watch } of queries.values()) {
       if (query?.into !== name || query.replacement?.stage === "building") continue;
       for (const read of query.reads) names.add(read);
-      for (const { code, details } of watch?.status.problems ?? []) {
-        const subject = state.catalogue.sources.has(name) ? `The view ${defaultSpelling(name)}` : "An input";
-        const effect = code === "view-stopped" ? "is stopped at its last good state" : "may be wrong";
-        doubts.push(
-          `${subject} ${effect}. ${state.mayReadInputOf?.(query.id) === false ? hiddenDoubt : details.join(" ")}`,
-        );
-      }
+      for (const problem of watch?.status.problems ?? []) yield { name, queryId: query.id, problem };
     }
-  return doubts;
+}
+
+/** Why these views, or those that they are computed from, may be wrong or are stopped. */
+export function findViewDoubts(sources: readonly DataSource[], state: IntrospectionContext["state"]): string[] {
+  return Array.from(viewProblemsOf(sources, state), ({ name, queryId, problem: { code, details } }) => {
+    const subject = state.catalogue.sources.has(name) ? `The view ${defaultSpelling(name)}` : "An input";
+    const effect = code === "view-stopped" ? "is stopped at its last good state" : "may be wrong";
+    return `${subject} ${effect}. ${state.mayReadInputOf?.(queryId) === false ? hiddenDoubt : details.join(" ")}`;
+  });
+}
+
+/** It has no names and no reason, so a page may see it. */
+export function findViewWarning(
+  sources: readonly DataSource[],
+  state: IntrospectionContext["state"],
+): ViewWarning | undefined {
+  const codes = Array.from(viewProblemsOf(sources, state), ({ problem }) => problem.code);
+  return (["view-stopped", "view-in-doubt"] as const).find((code) => codes.includes(code));
 }
 
 const hiddenDoubt = "It needs REFRESH or another definition. Users who may read its input see the reason.";

@@ -42,6 +42,17 @@ function driverOf(node: StreamsNode, dialect: string) {
       for await (const { columns } of result.rows) rows.push(columns.join());
       return [...rows, result.problems?.summary ?? []].flat().join(" ");
     },
+    /** Returns the warnings of a live query and of a read of `samsa/live`. */
+    async liveWarnings(view: string): Promise<unknown[]> {
+      const [{ live }, query] = [servers.on(host), { sql: [`SELECT * FROM ${view}`], values: [] }];
+      let last: unknown = "no rows";
+      const stop = live.follow(query, (update) => {
+        last = "error" in update ? update.message : update.warning;
+      });
+      await node.sleep(3000);
+      stop();
+      return [last, (await live.read(query, false)).warning];
+    },
     async health(): Promise<string> {
       const findings = checkHealth(await readClusterState(node.kafka)).filter(({ cause }) => cause.includes("SQL"));
       return findings.map(({ severity, code, cause }) => `${severity} ${code} ${cause}`).join("\n");
@@ -92,8 +103,10 @@ for (const tasks of [1, 2]) {
     for (const text of [await sql.run("DESCRIBE v;"), await sql.select("above"), await sql.health()])
       assert.match(text, doubt);
     assert.match(await sql.health(), /also affects above/);
+    assert.deepEqual(await sql.liveWarnings("above"), ["view-in-doubt", "view-in-doubt"]);
     await sql.run("REFRESH MATERIALIZED VIEW v;");
     assert.deepEqual([await sql.select("above"), await sql.health()], ["2", ""]);
+    assert.deepEqual(await sql.liveWarnings("above"), [undefined, undefined]);
   });
 
   scenario(`a view with ${tasks} tasks reads a new column, and keeps its state when that is renamed`, async (sql) => {
@@ -116,6 +129,7 @@ for (const tasks of [1, 2]) {
     assert.match(await sql.select("above, other"), /^6,\d .*last good state/s);
     assert.match(await sql.health(), /^critical view-stopped .*t.n/s);
     assert.equal(await sql.select("other"), "3");
+    assert.deepEqual(await sql.liveWarnings("above"), ["view-stopped", "view-stopped"]);
     await assert.rejects(sql.run("REFRESH MATERIALIZED VIEW v;"), /The column t.n/);
     await sql.run(`ALTER TABLE t RENAME COLUMN n TO m;
       CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT sum(m) AS total FROM t;`);
