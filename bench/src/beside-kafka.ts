@@ -1,7 +1,4 @@
-/**
- * Runs rounds of the same work on Samsa and on Apache Kafka, which take turns at going first. Prints the results and
- * writes no files.
- */
+/** Runs rounds of the same work on Samsa and on Apache Kafka, which take turns at going first. */
 import { execFileSync } from "node:child_process";
 import { cpus, loadavg } from "node:os";
 import { join } from "node:path";
@@ -11,11 +8,11 @@ import { type Baseline, compareWithLimits, formatFigures, formatMarkdownReport, 
 
 const root = join(import.meta.dirname, "..", "..");
 
-/** The exit code is 1 if a limit is missed. */
+/** Returns the figures as Markdown. The exit code is 1 if a limit is missed. */
 export async function compareWithKafka(
-  run: { readonly name: string; readonly rounds: number; readonly rows: Parameters<typeof compareWithLimits>[2] },
+  run: { readonly name: string; readonly rounds: number; readonly rows: Parameters<typeof compareWithLimits>[1] },
   measure: (kind: BrokerKind) => Promise<Measurements>,
-): Promise<void> {
+): Promise<string> {
   bundleSamsa();
   const rounds: Map<BrokerKind, Measurements>[] = [];
   for (let round = 1; round <= run.rounds; round++) {
@@ -29,7 +26,7 @@ export async function compareWithKafka(
     }
     rounds.push(figures);
   }
-  printComparison(run.name, rounds, run.rows);
+  return printComparison(run.name, rounds, run.rows).markdown;
 }
 
 export function bundleSamsa(): void {
@@ -42,10 +39,10 @@ export function bundleSamsa(): void {
 export function printComparison(
   name: string,
   rounds: Rounds,
-  rows: Parameters<typeof compareWithLimits>[2],
+  rows: Parameters<typeof compareWithLimits>[1],
   rival?: Baseline,
 ): { markdown: string; caption: string } {
-  const results = compareWithLimits(rounds, {}, rows, rival);
+  const results = compareWithLimits(rounds, rows, rival);
   const machine = `${cpus().length} cores (${cpus()[0]?.model ?? "?"}), Node ${process.version}`;
   const caption = `${name} run, ${rounds.length} rounds, ${machine}`;
   console.log(`\n${formatMarkdownReport(results, rival)}\n\n${caption}`);

@@ -11,10 +11,24 @@ import { type Measurements, runLoad, sumOf, type TransferResult } from "./broker
 import { NodeCluster, nodeIds } from "./node-cluster.ts";
 import { PageCacheBallast } from "./page-cache-ballast.ts";
 import { median } from "./report.ts";
-import { clusterRows } from "./rows.ts";
+import { writeResults } from "./results.ts";
+import type { BenchmarkRow } from "./rows.ts";
 import { warmUp } from "./warm-up.ts";
 
 const recordBytes = 1024;
+
+const clusterRows: Readonly<Record<string, BenchmarkRow>> = {
+  clusterProduceCpu: { work: "three nodes: 1 KB records, large batches, acks=all", unit: "CPU-s/GB" },
+  clusterRate: { work: "the same", unit: "MB/s", higherIsBetter: true },
+  clusterCpu: { work: "the same, and read once", unit: "CPU-s/GB", ratio: { needed: 0.7, aim: 0.5 } },
+  clusterMemory: { work: "resident memory after it", unit: "MB" },
+  failover: {
+    work: "kill of a partition's leader to the next acknowledged record, default settings",
+    unit: "s",
+    ratio: { needed: 0.3, aim: 0.1 },
+  },
+  failoverOfController: { work: "the same, when it leads the quorum too", unit: "s", ratio: { needed: 0.3, aim: 0.1 } },
+};
 
 interface Size {
   readonly rounds: number;
@@ -31,16 +45,17 @@ interface Size {
 }
 
 const full: Size = { rounds: 3, warmBytes: 1.7e9, bytes: 3e9, kills: 5, fillsMemory: true };
-const quick: Size = { rounds: 1, warmBytes: 300e6, bytes: 300e6, kills: 1, fillsMemory: false };
+const short: Size = { rounds: 3, warmBytes: 300e6, bytes: 600e6, kills: 1, fillsMemory: false };
 
-export async function runClusterBench(name: "quick" | "full"): Promise<void> {
-  const size = name === "quick" ? quick : full;
+export async function runClusterBench(isShort: boolean): Promise<void> {
+  const [name, size] = isShort ? ["short", short] : ["full", full];
   install(["kafka", "python"]);
   using ballast = new PageCacheBallast(tmpdir());
-  await compareWithKafka({ name, rounds: size.rounds, rows: clusterRows }, (kind) => {
+  const table = await compareWithKafka({ name, rounds: size.rounds, rows: clusterRows }, (kind) => {
     if (size.fillsMemory) ballast.fill();
     return measure(kind, size);
   });
+  writeResults(isShort ? "cluster --short" : "cluster", "Three nodes with replication", table);
 }
 
 async function measure(kind: BrokerKind, size: Size): Promise<Measurements> {
@@ -96,6 +111,7 @@ async function measureLoad(cluster: NodeCluster, size: Size, figures: Measuremen
   await consume(topics, produced);
   const gigabytes = sumOf(produced, ({ bytes }) => bytes) / 1e9;
   figures.set("clusterProduceCpu", (between - before) / gigabytes);
+  figures.set("clusterRate", (1000 * gigabytes) / Math.max(...produced.map(({ seconds }) => seconds)));
   figures.set("clusterCpu", (cluster.cpuSeconds() - before) / gigabytes);
   figures.set("clusterMemory", cluster.residentMb());
   // A killed node reads its logs again.

@@ -10,6 +10,7 @@ import { PostgresServer } from "@samsa/interop-tests/postgres-server";
 import { freePorts, removeSetup, setUpNode, startBroker } from "@samsa/interop-tests/targets";
 import { percentile } from "./report.ts";
 import { post, retry } from "./requests.ts";
+import { writeResults } from "./results.ts";
 
 type Sql = ReturnType<PostgresServer["connect"]>;
 
@@ -47,10 +48,14 @@ export async function runFreshnessBench(): Promise<void> {
   await post(sqlPort, "ksql", { ksql: view });
   await readFresh(sqlPort, 0);
 
-  report("from a commit to the view's reader", await measureCommits(shop, setup.bootstrap), commits);
-  report("a fresh read after a commit", await measureFreshReads(shop, sqlPort), freshReads);
-  await reportIdleBytes(setup.logDirectory);
-  console.log(`${cpus()[0]?.model}, Node ${process.version}`);
+  const lines = [
+    describeLatency("from a commit to the view's reader", await measureCommits(shop, setup.bootstrap), commits),
+    describeLatency("a fresh read after a commit", await measureFreshReads(shop, sqlPort), freshReads),
+    ...(await describeIdleBytes(setup.logDirectory)),
+  ];
+  const report = `- ${lines.join("\n- ")}\n\nOne run, ${cpus().length} cores (${cpus()[0]?.model}), Node ${process.version}`;
+  console.log(report);
+  writeResults("freshness", "Freshness of a view", report);
 }
 
 async function measureCommits(shop: Sql, brokers: string): Promise<number[]> {
@@ -95,7 +100,7 @@ async function readFresh(port: number, id: number): Promise<void> {
   assert.match(await post(port, "query-stream", query), /^\[3\]$/m);
 }
 
-async function reportIdleBytes(directory: string): Promise<void> {
+async function describeIdleBytes(directory: string): Promise<string[]> {
   const bytesOf = (partitions: string): number =>
     globSync(join(directory, partitions, "*.log")).reduce((sum, file) => sum + statSync(file).size, 0);
   const folders = { "the view and its epochs": "{totals,_samsa-sql}-*", "all topics": "!(__cluster_metadata-0)" };
@@ -105,16 +110,21 @@ async function reportIdleBytes(directory: string): Promise<void> {
     before: bytesOf(partitions),
   }));
   await sleep(1000 * idleSeconds);
-  for (const { name, partitions, before } of counted) {
+  return counted.map(({ name, partitions, before }) => {
     assert(before > 0, `No segments match ${partitions}.`);
-    console.log(`idle, ${name}: ${Math.ceil((bytesOf(partitions) - before) / idleSeconds)} bytes/s`);
-  }
+    return `idle, ${name}: ${Math.ceil((bytesOf(partitions) - before) / idleSeconds)} bytes/s`;
+  });
 }
 
-function report(name: string, latencies: number[], { warmUp, p99MsMax }: typeof commits | typeof freshReads): void {
+/** The exit code is 1 if the limit is missed. */
+function describeLatency(
+  name: string,
+  latencies: number[],
+  { warmUp, p99MsMax }: typeof commits | typeof freshReads,
+): string {
   const sorted = latencies.slice(warmUp).sort((a, b) => a - b);
   const p99 = percentile(sorted, 0.99);
   if (p99 > p99MsMax) process.exitCode = 1;
   const verdict = `${p99 > p99MsMax ? "missed" : "needed"}: ${p99MsMax} ms`;
-  console.log(`${name}: median ${percentile(sorted, 0.5)} ms, p99 ${p99} ms (${verdict})`);
+  return `${name}: median ${percentile(sorted, 0.5)} ms, p99 ${p99} ms (${verdict})`;
 }

@@ -1,5 +1,5 @@
 /**
- * Up to three nodes for the benchmarks, each both broker and controller, in separate processes. Samsa formats the directories
+ * Three nodes for the benchmarks, each both broker and controller, in separate processes. Samsa formats the directories
  * for both kinds, so that both start with the same features.
  *
  * Invariant: all replicas of a created topic are in sync.
@@ -10,8 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka } from "@samsa/client";
 import { type BrokerKind, freePorts, type NodeSetup, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
 import { Broker } from "./brokers.ts";
-import { cpuSecondsOf } from "./cpu.ts";
-import { fillLedPartitions, produceUntilAcknowledged } from "./raw-load.ts";
+import { produceUntilAcknowledged } from "./raw-load.ts";
 
 export const nodeIds: readonly number[] = [1, 2, 3];
 
@@ -19,22 +18,8 @@ const lookMs = 100;
 /** Three JVMs that start at the same time on a busy machine need this long. */
 const waitMsMax = 300_000;
 
-/** By the address of their leader. */
-export type PartitionsByLeader = ReadonlyMap<string, readonly number[]>;
-
-/** The machine of a node, and its further settings. */
-export interface NodePlacement {
-  readonly host: string;
-  /** Runs a command on that machine. */
-  readonly commandPrefix: readonly string[];
-  readonly properties: Readonly<Record<string, string>>;
-}
-
-const thisMachine: NodePlacement = { host: "127.0.0.1", commandPrefix: [], properties: {} };
-
 interface Node {
   readonly setup: NodeSetup;
-  readonly placement: NodePlacement;
   broker: Broker;
 }
 
@@ -51,18 +36,12 @@ export class NodeCluster implements AsyncDisposable {
     this.#kafka = new Kafka({ brokers: this.bootstrap });
   }
 
-  static async start(
-    kind: BrokerKind,
-    count: number = nodeIds.length,
-    placements: readonly NodePlacement[] = [],
-  ): Promise<NodeCluster> {
-    const ids = nodeIds.slice(0, count);
+  static async start(kind: BrokerKind): Promise<NodeCluster> {
     const ports = await freePorts(2 * nodeIds.length);
-    const placementOf = (at: number): NodePlacement => placements[at % nodeIds.length] ?? thisMachine;
-    const addressOf = (at: number) => `${placementOf(at).host}:${ports[at]}`;
-    const voters = ids.map((id, at) => `${id}@${addressOf(nodeIds.length + at)}`).join();
+    const addressOf = (at: number) => `127.0.0.1:${ports[at]}`;
+    const voters = nodeIds.map((id, at) => `${id}@${addressOf(nodeIds.length + at)}`).join();
     const setups = await Promise.all(
-      ids.map(async (id, at) => {
+      nodeIds.map(async (id, at) => {
         const properties = {
           "log.segment.delete.delay.ms": "100",
           "log.initial.task.delay.ms": "0",
@@ -70,23 +49,16 @@ export class NodeCluster implements AsyncDisposable {
           "controller.quorum.voters": voters,
           listeners: `PLAINTEXT://${addressOf(at)},CONTROLLER://${addressOf(nodeIds.length + at)}`,
           "advertised.listeners": `PLAINTEXT://${addressOf(at)}`,
-          ...placementOf(at).properties,
         };
         return { ...(await setUpNode({ formatBy: "samsa", properties })), bootstrap: addressOf(at) };
       }),
     );
-    const started = setups.map(
-      (setup, at): Node => ({ setup, placement: placementOf(at), broker: new Broker(kind, setup, placementOf(at)) }),
-    );
+    const started = setups.map((setup): Node => ({ setup, broker: new Broker(kind, setup) }));
     return new NodeCluster(kind, new Map(started.map((node, at) => [nodeIds[at] ?? 0, node])));
   }
 
   cpuSeconds(): number {
     return this.#sumOf((broker) => broker.cpuSeconds());
-  }
-
-  mainThreadCpuSeconds(): number {
-    return this.#sumOf(({ pid }) => cpuSecondsOf(pid, pid));
   }
 
   residentMb(): number {
@@ -104,26 +76,6 @@ export class NodeCluster implements AsyncDisposable {
     await this.#untilInSync(name, leader);
   }
 
-  /** Creates a topic whose partitions are on all nodes and have one record each. The nodes lead them in turn. */
-  async createSpreadTopic(name: string, partitions: number): Promise<PartitionsByLeader> {
-    const ids = [...this.#nodes.keys()];
-    const assignments = Array.from({ length: partitions }, (_, index) =>
-      ids.map((_, at) => ids[(index + at) % ids.length]!),
-    );
-    // A fenced broker would not become a leader.
-    await this.#until("all brokers are ready", async () => {
-      const { brokers } = await this.#kafka.admin().cluster.describe();
-      return brokers.length === ids.length;
-    });
-    await this.#create(name, assignments);
-    const leaders = Map.groupBy(
-      assignments.keys(),
-      (index) => this.#nodes.get(ids[index % ids.length]!)!.setup.bootstrap,
-    );
-    await Promise.all(Array.from(leaders, ([address, led]) => fillLedPartitions(address, name, led)));
-    return leaders;
-  }
-
   /** Resolves when its files are gone. */
   async removeTopic(name: string): Promise<void> {
     await this.deleteTopics([name]);
@@ -133,7 +85,7 @@ export class NodeCluster implements AsyncDisposable {
   }
 
   async #create(name: string, assignments: number[][]): Promise<void> {
-    const topic = { name, assignments, configs: { "min.insync.replicas": String(Math.min(2, this.#nodes.size)) } };
+    const topic = { name, assignments, configs: { "min.insync.replicas": "2" } };
     await this.#until(`${name} is made`, async () => {
       const [created] = await this.#kafka.admin().topics.create([topic]);
       return created?.error === undefined || created.error.code === "TOPIC_ALREADY_EXISTS";
@@ -174,7 +126,7 @@ export class NodeCluster implements AsyncDisposable {
   async startAgain(id: number, topic: string): Promise<void> {
     const node = this.#nodes.get(id);
     assert(node !== undefined);
-    node.broker = new Broker(node.broker.kind, node.setup, node.placement);
+    node.broker = new Broker(node.broker.kind, node.setup);
     await this.#untilInSync(topic);
   }
 

@@ -1,17 +1,14 @@
 /**
  * Generates load with raw frames, where a client library would be the bottleneck or would not allow to choose the
- * content of a request: prepared produce requests, fetches that only read the next offset, requests that must be
- * refused.
+ * content of a request: prepared produce requests, and fetches that only read the next offset.
  */
 import assert from "node:assert/strict";
 import { connect, type Socket } from "node:net";
 import { openRawConnection, type RawConnection } from "@samsa/interop-tests/raw-connection";
 import { decodeMessage, encodeRequestFrame, errorCode } from "@samsa/protocol";
 import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
-import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { listOffsetsRequest } from "@samsa/protocol/messages/list-offsets-request";
 import { listOffsetsResponse } from "@samsa/protocol/messages/list-offsets-response";
-import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import {
@@ -24,7 +21,6 @@ import {
 
 const produceVersion = 9;
 export const fetchVersion = 11;
-const metadataVersion = 12;
 const listOffsetsVersion = 6;
 /** The special timestamp for the log end offset. */
 const latest = -1;
@@ -135,30 +131,6 @@ export function batchesFrame(
   return produceFrame(topic, [0], () => batch(options.records, options.valueBytes, options.compression));
 }
 
-export interface SpreadTopic {
-  readonly name: string;
-  readonly partitions: number;
-}
-
-/**
- * Sends requests with one batch of 100-byte records each, to one partition after the other, with 32 in flight. Returns
- * the number of records.
- */
-export async function produceSpread(
-  bootstrap: string,
-  topics: readonly SpreadTopic[],
-  { requests, recordsPerBatch }: { readonly requests: number; readonly recordsPerBatch: number },
-): Promise<number> {
-  const records = batch(recordsPerBatch, 100);
-  const sender = await FrameSender.open(bootstrap);
-  const frames = topics.flatMap(({ name, partitions }) =>
-    Array.from({ length: partitions }, (_, index) => produceFrame(name, [index], () => records)),
-  );
-  await sender.sendAll(requests, 32, (index) => frames[index % frames.length] as Buffer);
-  sender.socket.destroy();
-  return requests * recordsPerBatch;
-}
-
 /** Apache Kafka returns these errors for a while after it has acknowledged the creation of a topic. */
 const notYet: ReadonlySet<number> = new Set([
   errorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -191,18 +163,6 @@ export async function fillLedPartitions(address: string, topic: string, partitio
   connection.close();
 }
 
-/** Returns the number of records in the topics, because the responses to prepared frames are not checked. */
-export async function countRecords(bootstrap: string, topics: readonly SpreadTopic[]): Promise<number> {
-  let count = 0;
-  for (const { name, partitions } of topics)
-    count += await countPartitionRecords(
-      bootstrap,
-      name,
-      Array.from({ length: partitions }, (_, index) => index),
-    );
-  return count;
-}
-
 /** Rejects unless the broker leads all these partitions. */
 export async function countPartitionRecords(
   address: string,
@@ -221,11 +181,6 @@ export async function countPartitionRecords(
     count += Number(offset);
   }
   return count;
-}
-
-/** A produce request with one record of 100 bytes. */
-export function singleRecordFrame(topic: string, partition: number): Buffer {
-  return produceFrame(topic, [partition], () => batch(1, 100));
 }
 
 export interface FetchSessionPosition {
@@ -270,76 +225,4 @@ export function endOffsetOf(records: Buffer): number | undefined {
     end = recordBatch.lastOffset(records, at) + 1;
   }
   return end;
-}
-
-/** Reads `bytes` from `offset` on, with fetches of at most 1 MB; returns the number of bytes received. */
-export async function fetchFrom(bootstrap: string, topic: string, offset: number, bytes: number): Promise<number> {
-  const connection = await openRawConnection(bootstrap);
-  let next = offset;
-  let got = 0;
-  while (got < bytes) {
-    const request = buildFetchRequest(topic, [[0, next]], { ...sessionless, maxWaitMs: 500 });
-    const body = await connection.request(fetchRequest, fetchVersion, request);
-    const data = decodeMessage(fetchResponse, fetchVersion, body).responses[0]?.partitions[0];
-    assert.equal(data?.errorCode, 0);
-    const records = data?.records;
-    if (!records || records.length === 0) break;
-    got += records.length;
-    next = endOffsetOf(records) ?? next;
-  }
-  connection.close();
-  return got;
-}
-
-/** Returns the milliseconds until the last byte of a Metadata response for all topics, the best of nine. */
-export async function measureMetadataMs(bootstrap: string): Promise<number> {
-  const sender = await FrameSender.open(bootstrap);
-  const frame = Buffer.concat(encodeRequestFrame(metadataRequest, metadataVersion, 1, "bench", { topics: null }));
-  const times: number[] = [];
-  for (let round = 0; round < 9; round++) {
-    const startedMs = performance.now();
-    await sender.sendAll(1, 1, () => frame);
-    times.push(performance.now() - startedMs);
-  }
-  sender.socket.destroy();
-  return Math.min(...times);
-}
-
-/** The topics for `checkInvalidRequestsFail`, which checks that invalid requests are refused with the right error under load. */
-export const invalidRequestTopics = [
-  { name: "refuse-plain" },
-  { name: "refuse-compacted", configs: { "cleanup.policy": "compact" } },
-  { name: "refuse-late", configs: { "message.timestamp.after.max.ms": "60000" } },
-];
-
-export async function checkInvalidRequestsFail(bootstrap: string): Promise<void> {
-  const connection = await openRawConnection(bootstrap);
-  const recordOf = (timestamp: number, key: Buffer | null) => ({
-    timestamp,
-    key,
-    value: Buffer.from("v"),
-    headers: [],
-  });
-  const now = Date.now();
-  const three = [0, 1, 2].map((delta) => recordOf(now + delta, Buffer.from("k")));
-  const cases: [topic: string, what: string, records: Buffer, error: number][] = [];
-  for (const [name, codec] of Object.entries(compression)) {
-    const falseCount = buildRecordBatch({ compression: codec, records: three });
-    falseCount.writeInt32BE(4, 57);
-    falseCount.writeInt32BE(3, 23);
-    recordBatch.setCrc(falseCount, 0, recordBatch.computeCrc(falseCount, 0));
-    cases.push(["refuse-plain", `false record count, ${name}`, falseCount, errorCode.INVALID_RECORD]);
-    const nullKey = buildRecordBatch({ compression: codec, records: [...three, recordOf(now, null)] });
-    cases.push(["refuse-compacted", `null key, ${name}`, nullKey, errorCode.INVALID_RECORD]);
-    const late = buildRecordBatch({ compression: codec, records: [...three, recordOf(now + 3_600_000, null)] });
-    cases.push(["refuse-late", `timestamp too late, ${name}`, late, errorCode.INVALID_TIMESTAMP]);
-    const badCrc = buildRecordBatch({ compression: codec, records: three });
-    recordBatch.setCrc(badCrc, 0, (recordBatch.crc(badCrc, 0) ^ 1) >>> 0);
-    cases.push(["refuse-plain", `bad CRC, ${name}`, badCrc, errorCode.CORRUPT_MESSAGE]);
-  }
-  for (const [topic, what, records, expected] of cases) {
-    assert.equal(await produceOne(connection, topic, 0, records), expected, `${what}: refused as Apache Kafka does`);
-  }
-  assert.equal(await produceOne(connection, "refuse-plain", 0, batch(3, 10)), 0, "a lawful batch is taken");
-  connection.close();
 }

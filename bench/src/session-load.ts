@@ -1,21 +1,14 @@
 /**
- * A consumer at the end of many partitions, with an incremental fetch session (KIP-227) like the Java client, and a
- * producer that sends single records, each to another partition. With raw frames, because librdkafka does not support
- * sessions, and Kafka's own tools read either one partition or as a group.
+ * A consumer at the end of many partitions, with an incremental fetch session (KIP-227) like the Java client. With
+ * raw frames, because librdkafka does not support sessions, and Kafka's own tools read either one partition or as
+ * a group.
  */
 import assert from "node:assert/strict";
 import { openRawConnection, type RawConnection } from "@samsa/interop-tests/raw-connection";
 import { decodeMessage, errorCode } from "@samsa/protocol";
 import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
-import {
-  buildFetchRequest,
-  endOffsetOf,
-  FrameSender,
-  fetchVersion,
-  type SpreadTopic,
-  singleRecordFrame,
-} from "./raw-load.ts";
+import { buildFetchRequest, endOffsetOf, fetchVersion } from "./raw-load.ts";
 
 export class SessionConsumer {
   /** The number of records so far. */
@@ -73,35 +66,4 @@ export class SessionConsumer {
     }
     return next;
   }
-}
-
-/** Consecutive partitions are far apart, and all are used equally often. */
-const stride = 7919;
-
-/**
- * Sends one record of 100 bytes per request, evenly distributed over the time and the partitions; resolves when all are
- * answered.
- */
-export async function producePaced(
-  bootstrap: string,
-  topic: SpreadTopic,
-  pace: { readonly perSecond: number; readonly seconds: number },
-): Promise<void> {
-  const frames = Array.from({ length: topic.partitions }, (_, index) => singleRecordFrame(topic.name, index));
-  const total = pace.perSecond * pace.seconds;
-  const sender = await FrameSender.open(bootstrap);
-  const startedMs = performance.now();
-  let sent = 0;
-  let responses = 0;
-  await new Promise<void>((resolve) => {
-    sender.onResponse = () => {
-      if (++responses === total) resolve();
-    };
-    const timer = setInterval(() => {
-      const due = Math.min(total, Math.floor(((performance.now() - startedMs) * pace.perSecond) / 1000));
-      for (; sent < due; sent++) sender.socket.write(frames[(sent * stride) % frames.length] as Buffer);
-      if (sent === total) clearInterval(timer);
-    }, 1);
-  });
-  sender.socket.destroy();
 }

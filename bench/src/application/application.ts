@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { install } from "@samsa/interop-tests/install";
 import { run } from "@samsa/interop-tests/processes";
 import { buildCommit } from "../against/earlier-build.ts";
-import { root } from "../large-state/distant-broker.ts";
+import { root } from "../brokers.ts";
 import { releaseCommits } from "../sweep/options.ts";
 import { type Figures, measure } from "./meter.ts";
 import { type ApplicationOptions, applicationUsage, type PhaseName, parseApplicationOptions } from "./options.ts";

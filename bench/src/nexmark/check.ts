@@ -6,7 +6,7 @@ import type { Kafka } from "@samsa/client";
 import { paths } from "@samsa/interop-tests/install";
 import { toDuckDb } from "@samsa/interop-tests/nexmark-queries";
 import { run as runProgram } from "@samsa/interop-tests/processes";
-import { root } from "../large-state/distant-broker.ts";
+import { root } from "../brokers.ts";
 import { digestOf } from "./digest.ts";
 import { type Run, stepMsMax, topicOf } from "./engine.ts";
 

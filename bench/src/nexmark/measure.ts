@@ -4,8 +4,8 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { cpuSecondsOf } from "../cpu.ts";
-import { peakMbDuring } from "../large-state/distant-broker.ts";
 import { type Engine, type Run, stepMsMax } from "./engine.ts";
+import { peakMbDuring } from "./peak-memory.ts";
 import { sendAll, type Testbed } from "./testbed.ts";
 
 /** Times are CPU microseconds for an event. */

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { install } from "@samsa/interop-tests/install";
 import { nexmarkQueries } from "@samsa/interop-tests/nexmark-queries";
 import { run as runProgram } from "@samsa/interop-tests/processes";
-import { root } from "../large-state/distant-broker.ts";
+import { root } from "../brokers.ts";
 import { findDifference } from "./check.ts";
 import { type EngineName, type Run, stepMsMax, UnsupportedQueryError } from "./engine.ts";
 import { Inputs } from "./input.ts";

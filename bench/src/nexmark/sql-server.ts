@@ -8,7 +8,7 @@ import type { Admin } from "@samsa/client";
 import { nexmarkSources } from "@samsa/interop-tests/nexmark-queries";
 import { type Daemon, startDaemon } from "@samsa/interop-tests/processes";
 import { freePorts } from "@samsa/interop-tests/targets";
-import { root } from "../large-state/distant-broker.ts";
+import { root } from "../brokers.ts";
 import { type Engine, type Run, stepMsMax, topicOf } from "./engine.ts";
 
 const pollMs = 50;

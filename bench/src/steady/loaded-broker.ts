@@ -10,10 +10,10 @@ import { type Daemon, run, startDaemon } from "@samsa/interop-tests/processes";
 import { type BrokerKind, freePorts, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
 import { Broker } from "../brokers.ts";
 import type { PageCacheBallast } from "../page-cache-ballast.ts";
-import type { Load } from "../production/loads.ts";
+import type { Load } from "../prepared/loads.ts";
 import { fillLedPartitions } from "../raw-load.ts";
-import { tlsNodeProperties, writeCertificate } from "../security.ts";
 import type { MeasuredSecond } from "./latency.ts";
+import { tlsNodeProperties, writeCertificate } from "./tls.ts";
 
 const root = join(import.meta.dirname, "..", "..", "..");
 /** A client or a deletion that is this late fails the benchmark. */

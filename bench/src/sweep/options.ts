@@ -3,7 +3,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { choose, parseCount } from "../arguments.ts";
-import { type CodecName, codecNames, type RecordKind, recordKinds } from "../production/batches.ts";
+import { type CodecName, codecNames, type RecordKind, recordKinds } from "../prepared/batches.ts";
 
 const brokerNames = ["samsa", "kafka", "0.9", "0.8", "0.7"] as const;
 export type BrokerName = (typeof brokerNames)[number];

@@ -76,7 +76,7 @@ export function formatFigures(figures: Figures | undefined): string {
   return figures === undefined ? "–" : `${figures.rate.toFixed(2)}; ${figures.cpu.toFixed(2)}`;
 }
 
-export function formatSummary({ brokers, cells, means, missed }: Summary, failures: readonly string[]): string {
+export function formatSummary({ brokers, cells, means }: Summary, failures: readonly string[]): string {
   const peers = means.map(({ peer }) => peer);
   const titles = [...brokers.map(titleOf), ...peers.map((peer) => `× ${titleOf(peer)}`)];
   const rows = [
@@ -89,13 +89,14 @@ export function formatSummary({ brokers, cells, means, missed }: Summary, failur
     ]),
   ];
   return [
-    ...rows.map((row) => `| ${row.join(" | ")} |`),
-    "",
-    ...means.map(
-      ({ peer, rate, cpu }) =>
-        `- Geometric mean: ${rate.toFixed(2)} × the throughput of ${titleOf(peer)}, at ${cpu.toFixed(2)} × its CPU.`,
-    ),
-    ...missed.map((text) => `- Missed: ${text}.`),
+    ...means.map(({ peer, rate, cpu }) => {
+      const rates = cells.flatMap((cell) => cell.ratios[peer]?.rate ?? []);
+      const range = `${Math.min(...rates).toFixed(2)} to ${Math.max(...rates).toFixed(2)}`;
+      const slow = rates.filter((each) => each < cellRateMin).length;
+      return `- Geometric mean: ${rate.toFixed(2)} × the throughput of ${titleOf(peer)}, at ${cpu.toFixed(2)} × its CPU. The cells have ${range} × its throughput, and ${slow} of ${rates.length} are below ${cellRateMin} ×.`;
+    }),
     ...failures.map((text) => `- Failed: ${text}`),
+    "",
+    ...rows.map((row) => `| ${row.join(" | ")} |`),
   ].join("\n");
 }

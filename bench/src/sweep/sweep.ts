@@ -8,8 +8,8 @@ import { dirname } from "node:path";
 import { install } from "@samsa/interop-tests/install";
 import { bundleSamsa } from "../beside-kafka.ts";
 import { PageCacheBallast } from "../page-cache-ballast.ts";
-import { type CodecName, prepareBatches, type RecordKind } from "../production/batches.ts";
-import { type Load, preparedLoad, requestBytesMax } from "../production/loads.ts";
+import { type CodecName, prepareBatches, type RecordKind } from "../prepared/batches.ts";
+import { type Load, preparedLoad, requestBytesMax } from "../prepared/loads.ts";
 import { drawSweep } from "./chart.ts";
 import { parseSweepOptions, type SweepOptions, sweepUsage } from "./options.ts";
 import { formatFigures, formatSummary, type Sample, summarize } from "./summary.ts";
@@ -52,7 +52,9 @@ export async function runSweepBench(words: readonly string[]): Promise<void> {
       }
   console.log(writeResults(options, results, 0));
   console.error(`Wrote ${options.out}.md, .json, -rate.svg and -cpu.svg`);
-  if (results.failures.length > 0 || summarize(results.samples).missed.length > 0) process.exitCode = 1;
+  const { missed } = summarize(results.samples);
+  for (const text of missed) console.error(`Missed: ${text}.`);
+  if (results.failures.length > 0 || missed.length > 0) process.exitCode = 1;
 }
 
 function planOrExit(words: readonly string[]): [SweepOptions, Series[]] {

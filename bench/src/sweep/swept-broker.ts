@@ -1,7 +1,7 @@
 /** A broker of the sweep. It keeps running between its turns, so that it stays warm. */
 import { buildCommit } from "../against/earlier-build.ts";
 import type { PageCacheBallast } from "../page-cache-ballast.ts";
-import type { Load } from "../production/loads.ts";
+import type { Load } from "../prepared/loads.ts";
 import { geometricMean } from "../report.ts";
 import { LoadedBroker } from "../steady/loaded-broker.ts";
 import { warmUp } from "../warm-up.ts";

@@ -40,32 +40,20 @@ export function javaClient(mainClass: string, args: readonly string[]): [string,
   return java(shortLived, "tool", mainClass, args);
 }
 
-export interface ConnectProgram {
-  /** The folder with the jars of its connectors; default: Debezium's, if it is installed. */
-  readonly connectorLibs?: string;
-  /** Uses the JVM's settings of Kafka's scripts, which start more slowly and produce faster code. */
-  readonly isMeasured?: boolean;
-}
-
 /** The command that starts Kafka's own Connect worker. */
-export function kafkaConnectWorker(configFile: string, program: ConnectProgram = {}): [string, string[]] {
-  return connectProgram("org.apache.kafka.connect.cli.ConnectDistributed", configFile, program);
+export function kafkaConnectWorker(configFile: string): [string, string[]] {
+  return connectProgram("org.apache.kafka.connect.cli.ConnectDistributed", configFile);
 }
 
 /** MirrorMaker 2 with the workers that it starts itself. */
-export function kafkaMirrorMaker(configFile: string, program: ConnectProgram = {}): [string, string[]] {
-  return connectProgram("org.apache.kafka.connect.mirror.MirrorMaker", configFile, program);
+export function kafkaMirrorMaker(configFile: string): [string, string[]] {
+  return connectProgram("org.apache.kafka.connect.mirror.MirrorMaker", configFile);
 }
 
-function connectProgram(
-  mainClass: string,
-  configFile: string,
-  { connectorLibs = paths.debeziumLibs, isMeasured = false }: ConnectProgram = {},
-): [string, string[]] {
+function connectProgram(mainClass: string, configFile: string): [string, string[]] {
   const log4j = `-Dlog4j2.configurationFile=${join(kafkaDirectory(kafkaVersion), "server-log4j2.xml")}`;
-  const classPath = [paths.connectLibs, connectorLibs].map((directory) => join(directory, "*")).join(":");
-  const options = isMeasured ? ["-Xms256M", "-Xmx2G", "-server", "-XX:+UseG1GC"] : shortLived;
-  return ["java", [...options, log4j, "-cp", classPath, mainClass, configFile]];
+  const classPath = [paths.connectLibs, paths.debeziumLibs].map((directory) => join(directory, "*")).join(":");
+  return ["java", [...shortLived, log4j, "-cp", classPath, mainClass, configFile]];
 }
 
 /** The command that starts one of Kafka Streams' own system tests, whose result is in its log. */

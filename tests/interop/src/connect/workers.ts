@@ -6,7 +6,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Daemon, startDaemon } from "../processes.ts";
 import {
   brokerUnderTest,
-  type ConnectProgram,
   freePorts,
   kafkaConnectWorker,
   type NodeSetup,
@@ -83,13 +82,9 @@ export function startWorkerAt(port: number, command: [string, string[]]): Promis
   return start(port, command, /Connect worker is ready/);
 }
 
-export async function startKafkaWorker(
-  setup: NodeSetup,
-  group = "connect",
-  program: ConnectProgram = {},
-): Promise<ConnectWorker> {
+async function startKafkaWorker(setup: NodeSetup, group = "connect"): Promise<ConnectWorker> {
   const [port = 0] = await freePorts(1);
-  const command = kafkaConnectWorker(kafkaWorkerFile(setup, port, group), program);
+  const command = kafkaConnectWorker(kafkaWorkerFile(setup, port, group));
   return start(port, command, /Finished starting connectors and tasks/);
 }
 

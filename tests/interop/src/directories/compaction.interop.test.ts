@@ -1,7 +1,7 @@
 /**
  * Compares compaction: copies of one log directory, written by Apache Kafka, are compacted by Apache Kafka and by
  * Samsa, twice, with more records in between. Both must create the same segments with the same batches
- * (`cleaned-logs.ts`). `npm run bench -- compaction` does the same with 1 GB.
+ * (`cleaned-logs.ts`).
  */
 import assert from "node:assert/strict";
 import { cpSync, rmSync } from "node:fs";

@@ -1,11 +1,10 @@
-/** The two ways to send records: prepared requests, which leave the cores to the broker, and real clients. */
+/** Sends prepared requests, which leave the cores to the broker. */
 import assert from "node:assert/strict";
 import { recordBatch } from "@samsa/protocol/records";
-import { runLoad } from "../broker-turn.ts";
-import type { PartitionsByLeader } from "../node-cluster.ts";
 import { countPartitionRecords, FrameSender, produceFrame } from "../raw-load.ts";
-import type { CodecName } from "./batches.ts";
-import { writeOrdersFile } from "./orders.ts";
+
+/** By the address of their leader. */
+type PartitionsByLeader = ReadonlyMap<string, readonly number[]>;
 
 export type Load = (
   topic: string,
@@ -18,8 +17,6 @@ const requestsInFlight = 3;
 const silenceMsMax = 120_000;
 /** The default `max.request.size` of Java's producer. */
 export const requestBytesMax = 1024 * 1024;
-/** About what the clients send and read on two cores. */
-const clientRecordsPerMs = 70;
 
 /** All batches must have the same number of records. */
 export function preparedLoad(batches: readonly Buffer[], batchesPerRequestMax = 25): Load {
@@ -78,10 +75,4 @@ async function sendUntil(endMs: number, address: string, frameAt: (index: number
   });
   sender.socket.destroy();
   return sent;
-}
-
-export function clientLoad(codec: CodecName): Load {
-  const file = writeOrdersFile();
-  return (topic, leaders, durationMs) =>
-    runLoad("orders", [...leaders.keys()].join(), topic, file, Math.round(clientRecordsPerMs * durationMs), codec);
 }

@@ -1,7 +1,4 @@
 /** Records as production sends them: JSON orders of about 400 bytes, with a key and a header. Each run has the same. */
-import { writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { SeededPrng } from "@samsa/env/simulated";
 import type { RecordToWrite } from "@samsa/protocol/records";
 
@@ -44,12 +41,4 @@ export class Orders {
   #text(words: number): string {
     return Array.from({ length: words }, () => this.#words[this.#random.integer(this.#words.length)]).join(" ");
   }
-}
-
-/** Returns the path of a file with an order on each line, for clients in other languages. */
-export function writeOrdersFile(): string {
-  const orders = new Orders();
-  const path = join(tmpdir(), "orders.jsonl");
-  writeFileSync(path, Array.from({ length: 20_000 }, () => orders.json()).join("\n"));
-  return path;
 }
