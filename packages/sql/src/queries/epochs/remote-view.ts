@@ -24,7 +24,11 @@ import type { ServiceEpochs } from "./service-epochs.ts";
 import type { TrackedView } from "./tracked-view.ts";
 
 /** Unlike a local read, it ends after `count` entries. */
-interface RemoteRequest extends RangeRequest {
+interface CountedRequest extends RangeRequest {
+  readonly countsEachRange?: boolean;
+}
+
+interface RemoteRequest extends CountedRequest {
   readonly queryId: string;
   readonly step: number;
 }
@@ -38,9 +42,11 @@ const knownIndexes = new WeakMap<TrackedView, readonly number[]>();
 
 export class RemoteView {
   readonly #view: TrackedView;
-  readonly #send: (request: RangeRequest) => AsyncIterable<string>;
+  /** The responses that `prefetch` has got, by their requests. */
+  readonly #prefetched = new Map<string, StoreEntry[]>();
+  readonly #send: (request: CountedRequest) => AsyncIterable<string>;
 
-  private constructor(view: TrackedView, send: (request: RangeRequest) => AsyncIterable<string>) {
+  private constructor(view: TrackedView, send: (request: CountedRequest) => AsyncIterable<string>) {
     this.#view = view;
     this.#send = send;
   }
@@ -78,29 +84,50 @@ export class RemoteView {
     return knownIndexes.get(this.#view) ?? [];
   }
 
+  readonly prefetch = async (request: RangeRequest): Promise<void> => {
+    const all: StoreEntry[] = [];
+    this.#prefetched.clear();
+    try {
+      for await (const entries of this.#request({ ...request, countsEachRange: true })) all.push(...entries);
+    } catch (cause) {
+      throw this.#failure(cause);
+    }
+    for (const range of request.ranges)
+      this.#prefetched.set(
+        JSON.stringify({ ...request, ranges: [range] }),
+        all.filter(([key]) => key >= range[0] && key < range[1]),
+      );
+  };
+
   async *read(request: RangeRequest): AsyncGenerator<StoreEntry[], void, undefined> {
     const { isBackward } = request;
     try {
       for (let { ranges: left, count } = request; left.length > 0; count &&= 4 * count) {
         const ranges = isBackward ? left.slice(-rangesMax) : left.slice(0, rangesMax);
         let [received, lastKey] = [0, ""];
-        for await (const entries of this.#request({ ...request, ranges, count: count === 0 ? 1 : count })) {
+        const part = { ...request, ranges, count };
+        const known = this.#prefetched.get(JSON.stringify(part));
+        for await (const entries of known ? [known] : this.#request(part)) {
           [received, lastKey] = [received + entries.length, entries.at(-1)?.[0] ?? lastKey];
           yield entries;
         }
-        if (count !== undefined && received >= Math.max(1, count))
+        if (count !== undefined && received >= count)
           left = mergeRanges(left.map((range) => rangeBeyond(range, lastKey, isBackward)));
         else left = isBackward ? left.slice(0, -rangesMax) : left.slice(rangesMax);
       }
     } catch (cause) {
-      knownIndexes.delete(this.#view);
-      const message = `The server with the view ${this.#view.running.target.name} could not continue the query. Try again. ${messageOf(cause)}`;
-      throw new ViewTaskMoved("REBALANCE_IN_PROGRESS", message, { retriable: true, cause });
+      throw this.#failure(cause);
     }
   }
 
+  #failure(cause: unknown): ViewTaskMoved {
+    knownIndexes.delete(this.#view);
+    const message = `The server with the view ${this.#view.running.target.name} could not continue the query. Try again. ${messageOf(cause)}`;
+    return new ViewTaskMoved("REBALANCE_IN_PROGRESS", message, { retriable: true, cause });
+  }
+
   /** A short response is read to its end first, so that its connection can be used again. */
-  async *#request(request: RangeRequest): AsyncGenerator<StoreEntry[], void, undefined> {
+  async *#request(request: CountedRequest): AsyncGenerator<StoreEntry[], void, undefined> {
     let held: StoreEntry[] | undefined;
     for await (const line of this.#send(request)) {
       if (line.startsWith('{"queryId"')) continue;
@@ -146,16 +173,18 @@ export async function* serveRanges(
     throw restoreErrorOf(running.target, queries) ?? new Error("This server does not have that step of the view.");
   const encode = (list: Row) => ({ columns: [toBufferView(encodeRowBytes(list)).toString("base64")] });
   const slice = new TimeSlice(clock, foregroundSliceMs);
-  let left = request.count ?? Number.POSITIVE_INFINITY;
-  running.view.reads.add(snapshot);
   try {
     yield encode(snapshot.readyIndexes);
-    for (const entries of snapshot.read(request)) {
-      yield encode(entries);
-      left -= entries.length;
-      if (left <= 0) return;
-      if (slice.isOver) await slice.pause();
-      signal.throwIfAborted();
+    for (const ranges of request.countsEachRange ? request.ranges.map((range) => [range]) : [request.ranges]) {
+      let left = request.count ?? Number.POSITIVE_INFINITY;
+      running.view.reads.add(snapshot);
+      for (const entries of snapshot.read({ ...request, ranges })) {
+        yield encode(entries);
+        left -= entries.length;
+        if (left <= 0) break;
+        if (slice.isOver) await slice.pause();
+        signal.throwIfAborted();
+      }
     }
   } finally {
     running.view.reads.delete(snapshot);

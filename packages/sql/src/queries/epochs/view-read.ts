@@ -103,11 +103,12 @@ export class ViewRead {
     this.#records?.close();
   }
 
-  #readerOf(source: Pick<StoreReader, "read">, readyIndexes: readonly number[]): StoreReader {
+  #readerOf(source: Pick<StoreReader, "read" | "prefetch">, readyIndexes: readonly number[]): StoreReader {
     const { rowOf } = this.#stored as MaterializedRows;
     return {
       indexes: this.view.indexes.filter(({ id }) => readyIndexes.includes(id)),
       read: (request) => source.read(request),
+      prefetch: source.prefetch,
       rowOf: ([, entry]) => rowOf(noKey, currentResult(entry)) as Row,
     };
   }

@@ -1,7 +1,7 @@
 /** Reads the rows that the feeds of a pull query name, and passes them to its operators. */
 
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
-import { keyRangeOf } from "../../postgresql/access/access-path.ts";
+import { type AccessPath, keyRangeOf } from "../../postgresql/access/access-path.ts";
 import type { Feed, LimitFeed, LookupFeed, RangeFeed } from "../../postgresql/access/plan-feeds.ts";
 import { type Flow, indexIn } from "../../postgresql/dataflow/flow.ts";
 import type { DataflowStep, ScanStep } from "../../postgresql/dataflow/steps.ts";
@@ -21,12 +21,16 @@ export interface StoreReader {
   /** Those that are built. */
   readonly indexes: readonly ViewIndex[];
   read(request: RangeRequest): Iterable<readonly StoreEntry[]> | AsyncIterable<readonly StoreEntry[]>;
+  /** Gets the first entries of each range in one round trip, for reads of single ranges. Only for another server. */
+  readonly prefetch?: ((request: RangeRequest) => Promise<void>) | undefined;
   /** It is laid out as in `ReadStep`. */
   rowOf(entry: StoreEntry): Row;
 }
 
 /** Yields true when all rows so far come before all others in the needed order, and have met their matches. */
 type Feeding = AsyncGenerator<boolean, void, undefined>;
+
+const prefetchedEntries = 500;
 
 export class FeedRunner {
   readonly local: LocalCircuit;
@@ -100,17 +104,10 @@ export class FeedRunner {
     const store = this.#storeOf(scan.source) as StoreReader;
     const ranges = this.#unreadRanges(feed, keys);
     if (ranges.length === 0) return;
-    // Rows with equal first columns are passed together, so the row after them must be read too.
     const holdsTies = count !== undefined && path.order === "first columns";
-    const request = {
-      index: path.index?.id,
-      ranges,
-      isBackward: path.isBackward,
-      count: holdsTies ? count + 1 : count,
-    };
     let [passed, due] = [0, count ?? Number.POSITIVE_INFINITY];
     let lastTie: string | undefined;
-    for await (const entries of store.read(request)) {
+    for await (const entries of store.read(requestOf(path, ranges, count))) {
       let rows = entries.map(store.rowOf);
       if (holdsTies && rows.length > 0) {
         const ties = [lastTie, ...rows.map((row) => keyOfColumns(row, path.orderedBy))];
@@ -165,7 +162,10 @@ export class FeedRunner {
 
   async *#limit(feed: LimitFeed, keys: readonly Row[]): Feeding {
     const { hasState } = this.#flowOf(feed);
-    for (const key of keys) {
+    const keysPerPrefetch = Math.ceil(prefetchedEntries / (feed.count + 1));
+    for (const [at, key] of keys.entries()) {
+      if (keys.length > 1 && at % keysPerPrefetch === 0)
+        await this.#prefetch(feed.input, keys.slice(at, at + keysPerPrefetch), feed.count);
       if (hasState) yield* this.flush();
       const enough = this.#countOf(feed) + feed.count;
       for await (const isComplete of this.run(feed.input, [key], feed.count)) {
@@ -174,6 +174,17 @@ export class FeedRunner {
         yield false;
       }
     }
+  }
+
+  async #prefetch(feed: Feed | undefined, keys: readonly Row[], count: number): Promise<void> {
+    if (feed?.type === "lookup") return this.#prefetch(feed.outer, keys, count);
+    if (feed?.type === "sequence") return this.#prefetch(feed.last, keys, count);
+    if (feed?.type !== "range") return;
+    const { path } = feed;
+    const prefetch = this.#storeOf((this.#flowOf(feed).firstStep as ScanStep).source)?.prefetch;
+    const [bounds, other] = path.bounds.alternatives();
+    if (prefetch && bounds && !other)
+      await prefetch(requestOf(path, mergeRanges(keys.map((key) => keyRangeOf(path, bounds, key))), count));
   }
 
   #keyObserver(feed: LookupFeed, flow: Flow): Emit {
@@ -193,4 +204,18 @@ export class FeedRunner {
   #flowOf(feed: Feed): FeedFlow {
     return this.#reads.flows.get(feed) as FeedFlow;
   }
+}
+
+/** Rows with equal first columns are passed together, so the row after them must be read too. */
+function requestOf(
+  { index, isBackward, order }: AccessPath,
+  ranges: readonly KeyRange[],
+  count: number | undefined,
+): RangeRequest {
+  return {
+    index: index?.id,
+    ranges,
+    isBackward,
+    count: count === undefined ? count : Math.max(1, count + Number(order === "first columns")),
+  };
 }

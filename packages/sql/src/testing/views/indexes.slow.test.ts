@@ -106,7 +106,12 @@ test("random reads have the same rows with and without indexes on either server,
       );
     }
   }
-  assert(forwarded > 0);
+  const newest =
+    "SELECT o.id FROM @c c, LATERAL (SELECT * FROM @o WHERE customer = c.id ORDER BY day DESC LIMIT 2) o WHERE c.id > 0 ORDER BY 1";
+  forwarded = 0;
+  for (const on of [service, second])
+    assert.equal(await select(from(newest, "vo", "vc"), on), await select(from(newest, "orders", "customers")));
+  assert(forwarded > 0 && forwarded < 6, `${forwarded} requests for ten customers`);
   await second[Symbol.asyncDispose]();
   servers.delete("second:1");
 });
