@@ -209,7 +209,8 @@ function decodersOf(
     written: ofValue,
     report,
     firstMeanings,
-    check: { part: "value", ignored },
+    // A view's topic also has the rows of its other versions, and a replacement keeps the columns that are read.
+    check: source.view === undefined ? { part: "value", ignored } : undefined,
     readsEmptyAsNull: source.declaration !== undefined,
     unused: used && new Set([...values.keys()].filter((index) => !used.includes(index))),
   };
