@@ -103,10 +103,13 @@ async function chooserOf(
     const deadline = within(waitTimeoutOf(properties, firstReadTimeoutMs));
     await epochs.until(() => arePublished() || views.some(({ isStopped }) => isStopped) || undefined, deadline, views);
     if (deadline.hasEnded && !arePublished()) throw timeoutError(deadline, explainLag(views, epochs));
-    if (!arePublished() || !views.some(waitsForReplacement)) return common;
+    const stopped = views.map(({ stoppedViews }) => stoppedViews);
+    if (!arePublished() || stopped.flat().length === 0) return common;
+    // The readers of one stopped view all reach its last step.
+    const haveOneCause = stopped.every(({ length }) => length > 0) && new Set(stopped.flat()).size === 1;
     if (views.length > 1)
       log({ doing: "reading a view", reason: "A stopped view can be at another epoch than the others." });
-    return () => views.map(({ steps }) => steps.at(-1));
+    return () => (haveOneCause ? common() : undefined) ?? views.map(({ steps }) => steps.at(-1));
   }
   if (arePublished() && (await epochs.until(common, within(briefMs)))) return common;
   const effect = arePublished()
@@ -114,10 +117,6 @@ async function chooserOf(
     : "A view has no rows before its first step.";
   log({ doing: "reading a view", reason: `${effect} ${explainLag(views, epochs)}` });
   return () => views.map(({ steps }) => steps.at(-1));
-}
-
-function waitsForReplacement({ running, inputViews }: TrackedView): boolean {
-  return running.stopReason !== undefined || inputViews.some(waitsForReplacement);
 }
 
 function explainLag(views: readonly TrackedView[], epochs: ServiceEpochs): string {

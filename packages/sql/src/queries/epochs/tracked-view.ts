@@ -120,6 +120,12 @@ export class TrackedView implements CutSource {
     return this.#viewTopics.flatMap((topic) => this.#epochs.views.get(topic) ?? []);
   }
 
+  /** Those at a migration that it waits for, which can include itself. */
+  get stoppedViews(): TrackedView[] {
+    const upstream = this.inputViews.flatMap((view) => view.stoppedViews);
+    return this.running.stopReason === undefined ? upstream : [...upstream, this];
+  }
+
   /** Also those of the views that it reads. */
   get allSourceTopics(): string[] {
     return [...new Set([...this.sourceTopics, ...this.inputViews.flatMap((view) => view.allSourceTopics)])];
