@@ -40,11 +40,8 @@ export function requireReadColumns(catalogue: Catalogue, node: SyntaxNode): void
   for (const { replacement } of catalogue.queries.values()) {
     if (replacement === undefined) continue;
     const { target } = replacement;
-    const { columns } = relationOfSource(target, target.name);
     for (const reader of queriesUsingSource(target, catalogue).readers)
-      for (const { name, type } of columnsReadBy(reader, target.name)) {
-        const kept = columns.find((column) => column.name === name);
-        if (kept !== undefined && isSameType(kept.type, type)) continue;
+      for (const { name, type, kept } of changedColumnsOf(reader, target)) {
         const [before, after] = [type, kept?.type ?? type].map((each) => formatPostgresqlType(each));
         const change =
           kept === undefined
@@ -58,8 +55,22 @@ export function requireReadColumns(catalogue: Catalogue, node: SyntaxNode): void
   }
 }
 
+type ReadColumn = Pick<SourceColumn, "name" | "type">;
+
+/** The columns that the query reads, and that this version of its source lacks or keeps with another type. */
+export function changedColumnsOf(
+  reader: PersistentQuery,
+  source: DataSource,
+): (ReadColumn & { readonly kept: ReadColumn | undefined })[] {
+  const { columns } = relationOfSource(source, source.name);
+  return columnsReadBy(reader, source.name).flatMap(({ name, type }) => {
+    const kept = columns.find((column) => column.name === name);
+    return kept !== undefined && isSameType(kept.type, type) ? [] : { name, type, kept };
+  });
+}
+
 /** A query in ksqlDB's dialect counts as reading all columns. */
-function columnsReadBy({ plan }: PersistentQuery, name: string): readonly Pick<SourceColumn, "name" | "type">[] {
+function columnsReadBy({ plan }: PersistentQuery, name: string): readonly ReadColumn[] {
   if (!("relation" in plan)) return sourcesReadByPlan(plan).find((source) => source.name === name)?.columns ?? [];
   return allSteps(buildViewDataflow(plan, 1).root).flatMap((step) => {
     if (step.type !== "scan" || step.source.name !== name) return [];

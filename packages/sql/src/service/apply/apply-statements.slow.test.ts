@@ -42,6 +42,7 @@ test("a dry run has the changes of each kind of edit", async () => {
   for (const [from, to, expected] of [
     [/, (n \* 2 AS )?twice/g, "", "replace view b, replace view a"],
     ["twice FROM", "twice, 1 AS one FROM", "replace view b"],
+    ["n * 2 AS", "n * 2.5 AS", "replace view b, replace view a, replace view b"],
     ["m mood", "note text, m mood", "replace table t"],
     ["1 + 1", "3", "replace table t"],
     ["n DESC", "n", "drop index by_n, create index by_n"],

@@ -53,6 +53,7 @@ export async function* applyStatements(
       catalogue: state.catalogue,
       drop,
       principal,
+      isStopped: (id) => state.queries.get(id)?.stopReason !== undefined,
       optionsOf: (each) => state.applyOptions(each),
     });
     for (const { statement } of completed)

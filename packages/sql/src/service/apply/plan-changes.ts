@@ -27,6 +27,7 @@ import { type Create, changeOf, type InSession, inDependencyOrder, isCreate, key
 import { alterationsOfType, isSourceUnchanged } from "./declared-sources.ts";
 import { hasDefinition, haveSameColumns, narrowedQuery, widenedQuery } from "./declared-views.ts";
 import { isSameSyntax } from "./same-syntax.ts";
+import { blocksSource, type DeclaredViews, inlinedQuery, readsStoppedView, stopsAtMigration } from "./view-order.ts";
 
 export interface Step extends InSession<CatalogueStatement> {
   readonly change: AppliedChange;
@@ -35,6 +36,7 @@ export interface Step extends InSession<CatalogueStatement> {
 interface PlanOptions {
   readonly catalogue: Catalogue;
   readonly optionsOf: (properties: ReadonlyMap<string, string>) => ApplyStatementOptions;
+  readonly isStopped: DeclaredViews["isStopped"];
   readonly drop: boolean;
   readonly principal: string | undefined;
 }
@@ -51,15 +53,14 @@ export function planChanges(all: readonly InSession[], options: PlanOptions): St
   const drops = options.drop ? findDrops(all, options) : [];
   const reachGoals = (plan: Plan, target?: Catalogue): Plan => {
     const outdated = target === undefined ? [] : findOutdatedIndexes(options, target);
+    const declared = target && { views, target, isStopped: options.isStopped };
     const goals = [
-      ...creates.map((each) => () => declare(each, plan, target)),
+      ...creates.map((each) => () => declare(each, plan, declared)),
       ...outdated.map((step) => () => plan.add(step)),
       ...indexes.map((each) => () => declareIndex(each, plan)),
       ...drops.map((step) => () => addDrop(step, plan)),
     ];
-    const detours = [narrowedQuery, widenedQuery].flatMap((queryOf) =>
-      target === undefined ? [] : views.map((view) => () => addInterimVersion(view, queryOf, plan, target)),
-    );
+    const detours = declared === undefined ? [] : detoursOf(plan, declared);
     while (goals.length > 0) {
       const refusal = reachFirst(goals);
       if (refusal !== undefined && (detours.length === 0 || reachFirst(detours) !== undefined)) throw refusal;
@@ -68,6 +69,19 @@ export function planChanges(all: readonly InSession[], options: PlanOptions): St
   };
   const { catalogue: target } = reachGoals(new Plan(withoutDeclared(views, indexes, options.catalogue), options));
   return reachGoals(new Plan(options.catalogue, options), target).steps;
+}
+
+/** The cheaper ones come first. */
+function detoursOf(plan: Plan, declared: DeclaredViews): Goal[] {
+  const { views } = declared;
+  const detour =
+    (view: InSession<CreateView>, queryOf: typeof narrowedQuery): Goal =>
+    () =>
+      addInterimVersion(view, queryOf, plan, declared);
+  return [
+    ...[narrowedQuery, widenedQuery].flatMap((queryOf) => views.map((view) => detour(view, queryOf))),
+    ...views.map((view) => detour(view, () => inlinedQuery(view, plan.catalogue, declared))),
+  ];
 }
 
 /** Removes the first goal that can be reached. Otherwise returns the first refusal. */
@@ -120,7 +134,7 @@ function withoutDeclared(
     .catalogue;
 }
 
-function declare({ statement, properties }: InSession<Create>, plan: Plan, target: Catalogue | undefined): void {
+function declare({ statement, properties }: InSession<Create>, plan: Plan, declared: DeclaredViews | undefined): void {
   const { catalogue } = plan;
   const old = catalogue.sources.get(statement.name.name);
   const exists = statement.type === "create type" ? catalogue.types.has(statement.name.name) : old !== undefined;
@@ -132,21 +146,28 @@ function declare({ statement, properties }: InSession<Create>, plan: Plan, targe
     if (old === undefined || !isSourceUnchanged(statement, old, catalogue))
       plan.add({ change, properties, statement: { ...statement, isReplacing: exists, isIfNotExists: false } });
   } else if (statement.type === "create view") {
+    const { name } = statement;
     const isFinal = (each: Catalogue): boolean =>
-      target === undefined || haveSameColumns(findSource(statement.name, each), findSource(statement.name, target));
+      declared === undefined ||
+      (haveSameColumns(findSource(name, each), findSource(name, declared.target)) &&
+        !blocksSource(name.name, each, declared) &&
+        !stopsAtMigration(name.name, each, declared));
     if (hasDefinition({ statement, properties }, catalogue) && isFinal(catalogue)) return;
     const step = { change, properties, statement: { ...statement, isReplacing: exists, ifNotExists: false } };
     const after = plan.after(step);
-    if (!isFinal(after)) throw new StatementError(statement.name, `The sources of ${change.name} must change first.`);
+    if (!isFinal(after) || (declared && readsStoppedView(name.name, after, declared))) throw tooEarlyError(statement);
     plan.add(step, after);
   }
 }
+
+const tooEarlyError = ({ name }: CreateView): StatementError =>
+  new StatementError(name, `The sources of ${defaultSpelling(name.name)} must change first.`);
 
 function addInterimVersion(
   { statement: create, properties }: InSession<CreateView>,
   queryOf: typeof narrowedQuery,
   plan: Plan,
-  target: Catalogue,
+  declared: DeclaredViews,
 ): void {
   const { name } = create;
   const { current } = versionsOfView(name.name, plan.catalogue);
@@ -155,12 +176,15 @@ function addInterimVersion(
     create,
     current,
     old: findSource(name, plan.catalogue),
-    target: findSource(name, target),
+    target: findSource(name, declared.target),
   });
   if (queryText === undefined) return;
   const text = printCreateView({ ...create, queryText, isReplacing: true, ifNotExists: false });
   const [parsed] = parseStatements(text, { dialect: dialectOf(properties) }) as [CreateView];
-  plan.add({ change: changeOf("replace", create), properties, statement: { ...parsed, name } });
+  const step = { change: changeOf("replace", create), properties, statement: { ...parsed, name } };
+  const after = plan.after(step);
+  if (readsStoppedView(name.name, after, declared)) throw tooEarlyError(create);
+  plan.add(step, after);
 }
 
 function declareIndex({ statement: given, properties }: InSession<CreateIndex>, plan: Plan): void {
