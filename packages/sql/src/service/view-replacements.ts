@@ -11,6 +11,7 @@ import { hasSameQuery } from "../catalogue/view-definition.ts";
 import { declaredTasksOf } from "../catalogue/view-tasks.ts";
 import { applyTransition, targetOfQuery, type ViewTransition, versionsOfView } from "../catalogue/view-versions.ts";
 import { printIdentifier } from "../parser/names.ts";
+import type { ServiceEpochs } from "../queries/epochs/service-epochs.ts";
 import type { ViewVersionLog } from "../queries/epochs/succession.ts";
 import type { RunningQuery } from "../queries/running/running-query.ts";
 import { timeZoneOf } from "../settings/postgresql-settings.ts";
@@ -18,7 +19,7 @@ import { settingValueOf, watermarkOptionsOf } from "../settings/settings.ts";
 import { postgresqlVersion } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
-import { formatPostgresqlType } from "../values/postgresql-types.ts";
+import { printPostgresqlType } from "../values/postgresql-types.ts";
 import type { StatementLog } from "./log/statement-log.ts";
 import { requireHistory } from "./view-history.ts";
 
@@ -176,7 +177,7 @@ export function withoutNeedlessReplacement(
     source && [
       source.view?.hasEpochs,
       source.valueFormat.fieldNames,
-      source.columns.map(({ name, type }) => [name, formatPostgresqlType(type)]),
+      source.columns.map(({ name, type }) => [name, printPostgresqlType(type)]),
     ];
   const signatureOf = (each: PersistentQuery, catalogue: Catalogue): string =>
     JSON.stringify([
@@ -198,5 +199,24 @@ export function requireKeptStages(statement: CatalogueStatement, { catalogue, qu
   throw new StatementError(
     statement,
     "Release 0.9 cannot continue a replaced view. Remove samsa.compatibility, or use CREATE OR REPLACE … WITH (TASKS = 1).",
+  );
+}
+
+/** A new version would wait for ever for the next step of a stopped view. */
+export function requireAdvancingSources(
+  statement: CatalogueStatement,
+  { catalogue, queryId }: StatementOutcome,
+  { views }: ServiceEpochs,
+): void {
+  const query = catalogue.queries.get(queryId ?? "");
+  if (query?.replacement === undefined) return;
+  const stopped = query.reads
+    .flatMap((name) => views.get(catalogue.sources.get(name)?.topic ?? "")?.stoppedViews ?? [])
+    .map(({ running }) => running.target.name)
+    .find((name) => versionsOfView(name, catalogue).next === undefined);
+  if (stopped === undefined) return;
+  throw new StatementError(
+    statement,
+    `${query.into} depends on ${stopped}, which is stopped at a migration. Replace ${stopped} first, and keep the columns that others read with AS. Or change all of them with samsa sql apply.`,
   );
 }
