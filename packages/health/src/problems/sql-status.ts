@@ -5,6 +5,7 @@
  *   a query       any           what all servers must know of a view
  *   a server      report        its problems, while it has some and runs outside a node
  *   empty         acknowledge   a request to those servers
+ *   empty         server        true once `samsa sql server` has run the service, so that it is expected to run
  */
 import type { ProblemFilter } from "./problem.ts";
 
@@ -12,7 +13,7 @@ export interface AcknowledgeRequest extends ProblemFilter {
   readonly queryId: string;
 }
 
-export const sqlStatusNames = { report: "report", acknowledge: "acknowledge" } as const;
+export const sqlStatusNames = { report: "report", acknowledge: "acknowledge", server: "server" } as const;
 
 /** An older report is that of a server that was killed. */
 export const sqlReportAgeMsMax = 60_000;

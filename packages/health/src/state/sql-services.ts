@@ -20,7 +20,7 @@ export interface SqlServiceState {
   readonly problems: readonly OwnedProblem[] | undefined;
   /** The ids of its queries if no server runs, and otherwise none. */
   readonly stoppedQueries: readonly string[];
-  /** Whether one of those is a view with unread records. */
+  /** Whether one of those is a view with unread records, and not only programs have run it. */
   readonly hasOutdatedView: boolean;
 }
 
@@ -42,7 +42,8 @@ export async function readSqlServices(
   const groups = await kafka.admin().groups.list(deadline.remaining);
   const services = ids.map(async (id): Promise<SqlServiceState> => {
     const prefix = sqlQueryPrefix(id);
-    const problems = topics.includes(sqlStatusTopic(id)) ? await readReports(kafka, id, deadline) : [];
+    const hasStatus = topics.includes(sqlStatusTopic(id));
+    const problems = hasStatus ? await readReports(kafka, id, deadline) : [];
     const own = groups.filter(({ groupId }) => groupId.startsWith(prefix));
     // A failed query leaves its group too.
     const isRunning =
@@ -50,7 +51,11 @@ export async function readSqlServices(
     const stoppedQueries = isRunning ? [] : own.map(({ groupId }) => groupId.slice(prefix.length)).sort();
     const views = stoppedQueries.filter((query) => query.startsWith("VIEW_")).slice(0, comparedViewsMax);
     const areBehind = await Promise.all(views.map((view) => hasUnreadInput(kafka, prefix + view, deadline)));
-    return { id, problems, stoppedQueries, hasOutdatedView: areBehind.includes(true) };
+    const servers =
+      hasStatus && areBehind.includes(true)
+        ? await readEntries(kafka, id, sqlStatusNames.server, 0, deadline)
+        : undefined;
+    return { id, problems, stoppedQueries, hasOutdatedView: servers?.includes(true) === true };
   });
   return Promise.all(services);
 }
@@ -88,14 +93,20 @@ async function hasUnreadInput(kafka: Kafka, groupId: string, deadline: Deadline)
   return inputs.some(({ offset }, index) => offset < (ends[index]?.offset ?? 0));
 }
 
-async function readReports(kafka: Kafka, service: string, deadline: Deadline): Promise<OwnedProblem[] | undefined> {
+/** Returns each owner's last value since the timestamp, or undefined if the user may not read them. */
+async function readEntries(
+  kafka: Kafka,
+  service: string,
+  name: string,
+  timestamp: number,
+  deadline: Deadline,
+): Promise<unknown[] | undefined> {
   const { cluster } = kafka;
   const log = { topic: sqlStatusTopic(service), partition: 0 };
   if ((await permittedTopics(kafka, [log.topic], "READ")).size === 0) return undefined;
-  const timestamp = Math.max(0, Math.floor(cluster.world.clock.nowMs()) - sqlReportAgeMsMax);
   const [first] = await kafka.admin().records.offsets([log], timestamp, deadline.remaining);
   if (first?.error !== undefined) throw first.error;
-  const reports = new Map<string, unknown>();
+  const values = new Map<string, unknown>();
   for (let offset = first?.offset ?? -1; offset >= 0; ) {
     const options = { deadline, isReadCommitted: false, bytesMax: fetchBytes };
     const { bytes, records } = await fetchOnce(cluster, { ...log, offset }, options);
@@ -103,11 +114,17 @@ async function readReports(kafka: Kafka, service: string, deadline: Deadline): P
     for (let batch = records.take(); batch.length > 0; batch = records.take())
       for (const record of batch) {
         const entry = parseSqlStatus(record);
-        if (entry?.name === sqlStatusNames.report) reports.set(entry.owner, entry.value);
+        if (entry?.name === name) values.set(entry.owner, entry.value);
       }
     offset = nextFetchOffset(bytes, offset);
   }
-  return [...reports.values()].flat().flatMap((json) => {
+  return [...values.values()];
+}
+
+async function readReports(kafka: Kafka, service: string, deadline: Deadline): Promise<OwnedProblem[] | undefined> {
+  const timestamp = Math.max(0, Math.floor(kafka.cluster.world.clock.nowMs()) - sqlReportAgeMsMax);
+  const reports = await readEntries(kafka, service, sqlStatusNames.report, timestamp, deadline);
+  return reports?.flat().flatMap((json) => {
     const { owner, code = "other", subject = "", details }: Partial<OwnedProblem> = json ?? {};
     if (typeof owner?.name !== "string" || !Array.isArray(details)) return [];
     // Later releases can have other codes.

@@ -46,7 +46,7 @@ export async function openServer(context: ServerContext, options: SqlServerOptio
     release,
   );
   // A node announces its own server to `samsa health`.
-  if (options.bootstrapServer !== undefined) engine.reportProblems();
+  if (options.bootstrapServer !== undefined) engine.reportProblems("server");
   const authenticate = sessions && createAuthenticator(engine, sessions, { tls, connectRequesterFor });
   const server = createSqlServer({ ...http, engine, authenticate });
   const pgPort = options.pg ?? context.secondPort;

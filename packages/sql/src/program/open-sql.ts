@@ -70,7 +70,7 @@ export interface PrintOptions {
 export async function openSql(options: SqlOptions): Promise<Sql> {
   checkCall(functions.openSql, [options]);
   const service = await openSqlService(options);
-  service.reportProblems();
+  service.reportProblems("program");
   return new Sql(service, {});
 }
 

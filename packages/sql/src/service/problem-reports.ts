@@ -3,7 +3,11 @@ import { type Logger, messageOf, sleep, type World } from "@samsa/env";
 import { compareSeverities, type ProblemSource, sqlReportAgeMsMax, sqlStatusNames } from "@samsa/health/problems";
 import type { StatusTopic } from "../queries/status/status-topic.ts";
 
+/** A program can end on purpose, whereas a server is expected to run. */
+export type ServiceHost = "server" | "program";
+
 interface ReportOptions {
+  readonly host: ServiceHost;
   readonly problems: ProblemSource;
   readonly topic: StatusTopic;
   readonly world: World;
@@ -16,7 +20,7 @@ const checkIntervalMs = 2000;
 const limits = { problemsMax: 100, detailsMax: 2, detailLengthMax: 1000 };
 
 /** Runs until the signal aborts, and then withdraws its report. */
-export async function reportProblems({ problems, topic, world, logger, signal }: ReportOptions): Promise<void> {
+export async function reportProblems({ problems, host, topic, world, logger, signal }: ReportOptions): Promise<void> {
   const { clock, random } = world;
   const server = random.bytes(8).toString("hex");
   const warn = (error: unknown): void => {
@@ -40,6 +44,8 @@ export async function reportProblems({ problems, topic, world, logger, signal }:
   for (;;) {
     await sleep(clock, checkIntervalMs, { signal, background: true });
     if (signal.aborted) return;
+    if (host === "server" && topic.isLoaded && !topic.entriesOf("").has(sqlStatusNames.server))
+      topic.set("", sqlStatusNames.server, true);
     await report().catch(warn);
   }
 }

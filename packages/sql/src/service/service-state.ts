@@ -38,8 +38,13 @@ import type { AuthenticatedUser } from "../users/user.ts";
 import { type LoggedStatement, StatementLog } from "./log/statement-log.ts";
 import { createStatementTopic } from "./log/statement-topic.ts";
 import { prepareStatement } from "./prepare-statement.ts";
-import { reportProblems } from "./problem-reports.ts";
-import { requireKeptStages, ViewReplacements, withoutNeedlessReplacement } from "./view-replacements.ts";
+import { reportProblems, type ServiceHost } from "./problem-reports.ts";
+import {
+  requireAdvancingSources,
+  requireKeptStages,
+  ViewReplacements,
+  withoutNeedlessReplacement,
+} from "./view-replacements.ts";
 
 export interface SqlServiceStateOptions
   extends Pick<ApplyStatementOptions, "keepsAllWindows" | "leavesTablesUncompacted"> {
@@ -151,9 +156,9 @@ export class SqlServiceState {
       await new Deadline(environment.world.clock, statusWaitMsMax).wait(environment.statusTopic.load().catch(() => {}));
   }
 
-  reportProblems(problems: ProblemSource): void {
+  reportProblems(problems: ProblemSource, host: ServiceHost): void {
     const { statusTopic: topic, world, logger } = this.#options.environment;
-    void reportProblems({ problems, topic, world, logger, signal: this.#closing.signal });
+    void reportProblems({ problems, host, topic, world, logger, signal: this.#closing.signal });
   }
 
   caughtUp(number: number): Promise<void> {
@@ -188,6 +193,7 @@ export class SqlServiceState {
       if (checked.catalogue === before) return undefined;
       this.#outdated.check(statement);
       if (this.#options.keepsStages) requireKeptStages(statement, checked);
+      requireAdvancingSources(statement, checked, this.epochs);
       if (statement.type === "create index") requireOneTask(statement, before);
       const { viewPartitions, ...prepared } = await prepareStatement(checked, {
         kafka,

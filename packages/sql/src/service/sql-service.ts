@@ -55,6 +55,7 @@ import type { ExpiringTables } from "./expiring-tables.ts";
 import { createRowInserter } from "./inserter.ts";
 import { LiveQueries } from "./live-queries.ts";
 import { PreparedSelect } from "./prepared-select.ts";
+import type { ServiceHost } from "./problem-reports.ts";
 import { createQueryProblemSource, findViewErrors } from "./query-problems.ts";
 import { declareConnectorTables } from "./schemas/connector-tables.ts";
 import { inferSourceColumns } from "./schemas/infer-source.ts";
@@ -265,9 +266,12 @@ export class SqlService implements SqlEngine {
   }
 
   /** Lets `samsa health` see the problems of a server that no node runs. */
-  reportProblems(): void {
+  reportProblems(host: ServiceHost): void {
     const { state } = this.#parts;
-    state.reportProblems(createQueryProblemSource(async () => state, undefined));
+    state.reportProblems(
+      createQueryProblemSource(async () => state, undefined),
+      host,
+    );
   }
 
   /** For the metrics. */

@@ -23,13 +23,20 @@ function driverOf(node: StreamsNode, dialect: string) {
     node,
     put,
     /** Each server is new, and has no local state. */
-    async start(): Promise<void> {
+    async start(kind: "server" | "program" = "server"): Promise<void> {
       host += "s";
       await servers.start(host);
-      servers.on(host).reportProblems();
+      servers.on(host).reportProblems(kind);
     },
     stop: () => servers.stop(host),
     run: async (text: string) => JSON.stringify(await servers.on(host).execute(text, session())),
+    async apply(text: string): Promise<string> {
+      const request = { dryRun: false, drop: false, signal: new AbortController().signal };
+      const names: string[] = [];
+      for await (const event of servers.on(host).apply(text, session(), request))
+        if ("change" in event) names.push(event.change.name);
+      return names.join();
+    },
     change: (after: { id: number } & Record<string, unknown>) =>
       put({ id: after.id }, { before: null, after, source: {}, op: "u" }, after.id % 2),
     fresh: (view: string) => servers.select(host, `SELECT * FROM ${view}`, "on"),
@@ -193,3 +200,65 @@ scenario(
     }
   },
 );
+
+test("a program that has ended is only a notice, although its view has unread records", () =>
+  StreamsNode.with({}, async (node) => {
+    const sql = driverOf(node, "standard");
+    await sql.start("program");
+    await sql.run(
+      `CREATE TABLE t (id INT PRIMARY KEY, n INT) ${plain}; CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM t;`,
+    );
+    await sql.put(1, { n: 1 });
+    assert.equal(await sql.select("v"), "1");
+    await sql.stop();
+    await sql.put(2, { n: 1 });
+    assert.match(await sql.health(), /^notice sql-service-stopped/);
+  }));
+
+scenario("a file takes views on a stopped view through a dropped and a renamed column", async (sql) => {
+  const file = (...columns: string[]): string => `
+    CREATE TABLE t (id int PRIMARY KEY, ${columns.map((name) => `${name} int`)}) ${ofDatabase};
+    CREATE MATERIALIZED VIEW a AS SELECT id, ${columns} FROM t;
+    CREATE MATERIALIZED VIEW b AS SELECT sum(${columns.join("+")}) AS total FROM a;
+    CREATE MATERIALIZED VIEW c AS SELECT count(*) FROM a;`;
+  await sql.apply(file("n", "x"));
+  await sql.change({ id: 1, n: 1, x: 1 });
+  assert.equal(await sql.select("b"), "2");
+  for (const [column, value, before] of [
+    ["n", 3, 2],
+    ["m", 4, 3],
+  ] as const) {
+    await sql.change({ id: 1, [column]: value });
+    assert.match(await sql.select("b, c"), new RegExp(`^${before},1 .*last good state`, "s"));
+    await assert.rejects(sql.run("REFRESH MATERIALIZED VIEW b;"), /depends on A, which is stopped/);
+    await sql.run(
+      column === "m"
+        ? "ALTER TABLE t RENAME COLUMN n TO m;"
+        : `CREATE OR REPLACE TABLE t (id int PRIMARY KEY, n int) ${ofDatabase};`,
+    );
+    assert.equal(await sql.apply(file(column)), "b,a,b");
+    assert.deepEqual([await sql.select("b, c"), await sql.apply(file(column))], [`${value},1`, ""]);
+  }
+});
+
+scenario("a stopped view and its lagging reader are joined at one epoch", async (sql) => {
+  await sql.run(`CREATE TABLE t (id int PRIMARY KEY, n int) ${ofDatabase};
+    CREATE MATERIALIZED VIEW a AS SELECT sum(n) AS n FROM t; CREATE MATERIALIZED VIEW b AS SELECT n AS m FROM a;`);
+  await sql.change({ id: 1, n: 1 });
+  assert.equal(await sql.select("a, b"), "1,1");
+  await sql.run("PAUSE VIEW_B_2;");
+  await sql.change({ id: 1, n: 2 });
+  assert.equal(await sql.select("a"), "2");
+  await sql.change({ id: 1 });
+  assert.match(await sql.select("a, b"), /^1,1 .*last good state/s);
+});
+
+scenario("a file with a new label of an enum replaces the views with that type once", async (sql) => {
+  const file = (labels: string): string => `CREATE TYPE mood AS ENUM (${labels});
+    CREATE TABLE t (id int PRIMARY KEY, m mood) ${plain};
+    CREATE MATERIALIZED VIEW a AS SELECT * FROM t; CREATE MATERIALIZED VIEW b AS SELECT m, count(*) FROM a GROUP BY m;`;
+  await sql.apply(file("'sad'"));
+  for (const changed of ["mood,a,b", ""]) assert.equal(await sql.apply(file("'sad', 'ok'")), changed);
+  await sql.put(1, { m: "ok" });
+  assert.equal(await sql.select("b WHERE m = 'ok'"), "ok,1");
+});

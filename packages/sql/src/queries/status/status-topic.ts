@@ -55,6 +55,10 @@ export class StatusTopic {
     return this.#loading;
   }
 
+  get isLoaded(): boolean {
+    return this.#state === "followed";
+  }
+
   entriesOf(owner: string): ReadonlyMap<string, unknown> {
     return this.#entries.get(owner) ?? noEntries;
   }
