@@ -63,7 +63,8 @@ export function createView(
       `The topic ${topic} is in use, but a view needs its own. Add WITH (KAFKA_TOPIC = '…').`,
     );
   const plan = planView(create, context);
-  const { root } = buildViewDataflow(plan, viewTasksOf(options.properties));
+  // The limits count each use of a shared step.
+  const { root } = buildViewDataflow({ ...plan, isOneTask: false }, viewTasksOf(options.properties));
   if (hasClock(root) && declaredTasksOf(options.keepsStages ? create : withDefaultTasks(create)) !== 1)
     throw new StatementError(
       name,
@@ -125,7 +126,12 @@ function planView(create: CreateView, context: PlanContext): PlannedView {
       ? []
       : [[source, planEventTime(column, relationOfSource(source, source.name), context)] as const];
   });
-  return { ...plan, isStored: isDeclaredStored(create), eventTimes: new Map(eventTimes) };
+  return {
+    ...plan,
+    isStored: isDeclaredStored(create),
+    isOneTask: declaredTasksOf(create) === 1,
+    eventTimes: new Map(eventTimes),
+  };
 }
 
 function defineView(create: CreateView, plan: StandardPlan, topic: string): DataSource {

@@ -19,6 +19,7 @@ import { closingColumn } from "./relations/facts.ts";
 import type { Relation, SortColumn, UniqueKey } from "./relations/relation.ts";
 import { type Column, columnScalar, isSubset, type Scalar, withoutRow } from "./relations/scalar.ts";
 import { requireFewSteps } from "./relations/traverse.ts";
+import { Twins } from "./relations/twins.ts";
 import { orderJoins } from "./rules/order-joins.ts";
 import { propagateRestrictions } from "./rules/propagate-restriction.ts";
 import { splitDisjunctions } from "./rules/split-disjunction.ts";
@@ -40,6 +41,9 @@ export interface StandardPlan extends SyntaxNode {
   readonly isAppendOnly: boolean;
   /** The view has a store, even if its rows only accumulate. */
   readonly isStored?: boolean;
+  /** The view is consistent, so its twins can share their steps. */
+  readonly isOneTask?: boolean;
+  readonly twins: Twins;
   readonly sources: readonly DataSource[];
 }
 
@@ -60,11 +64,13 @@ export function planStandardQuery(
   kind: QueryKind,
 ): StandardPlan {
   const sources = new Set<DataSource>();
+  const twins = new Twins();
   let tables = 0;
   const bound = bindQuery(query, {
     plan,
     kind,
     bindQuery,
+    twins,
     commonTables: [],
     outer: [],
     outerAggregates: new Map(),
@@ -108,6 +114,7 @@ export function planStandardQuery(
     key: shownKey ?? relation.keys[0],
     final,
     isAppendOnly,
+    twins,
     sources: [...sources],
   };
 }

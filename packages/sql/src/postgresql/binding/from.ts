@@ -76,8 +76,10 @@ function bindNamed(node: NamedTable, context: BindContext): BoundTable {
   if (common === undefined || schema !== undefined)
     return tryBindSystemRelation(node, context) ?? bindSource(name, context);
   context.useTable(name);
-  // Each reference gets its own steps, which keep only the rows and columns that it needs.
-  return withAlias(requireUncorrelated(context.bindQuery(common.query, common.context), common, "WITH"), common.alias);
+  // Each reference gets its own relations, so that its conditions can move into them.
+  const bound = requireUncorrelated(context.bindQuery(common.query, common.context), common, "WITH");
+  context.twins.addUse(common, bound.relation);
+  return withAlias(bound, common.alias);
 }
 
 function startsWithFunction(node: FromItem): boolean {

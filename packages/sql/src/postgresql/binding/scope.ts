@@ -8,6 +8,7 @@ import { StatementError } from "../../statement-error.ts";
 import type { CommonTable, Query, TableAlias } from "../parser/query-tree.ts";
 import type { Relation, SortColumn } from "../relations/relation.ts";
 import type { Column, Scalar } from "../relations/scalar.ts";
+import type { Twins } from "../relations/twins.ts";
 
 export interface Field {
   /** In upper case, unless it was quoted. */
@@ -60,6 +61,7 @@ export interface BindContext {
   /** Is called for each table in FROM, with its source if it is one. */
   readonly useTable: (node: SyntaxNode, source?: DataSource) => void;
   readonly bindQuery: (query: Query, context: BindContext) => BoundQuery;
+  readonly twins: Twins;
   /** See `possibleRowNames`. */
   readonly rowNames: ReadonlySet<string>;
   /** The innermost is first. */

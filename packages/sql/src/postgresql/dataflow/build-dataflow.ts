@@ -25,6 +25,7 @@ import {
 import { joinFlow } from "./join-flow.ts";
 import { orderedFlow } from "./ordered-flow.ts";
 import { expandFlow, extendFlow, filterFlow, renameFlow, scanFlow, unionFlow } from "./row-flows.ts";
+import { SharedFlows } from "./shared-flows.ts";
 import type { RepartitionStep } from "./steps.ts";
 
 export interface ViewDataflow {
@@ -41,7 +42,7 @@ export function buildQueryDataflow(
   columns: readonly Column[],
   flows?: Map<Relation, Flow>,
 ): RepartitionStep {
-  return resultStep(project(createContext(plan, 1, flows).flowOf(plan.relation, { columns, times: [] }), columns));
+  return resultStep(project(buildFlow(plan, { columns, times: [] }, 1, flows).flow, columns));
 }
 
 /** A view whose rows only accumulate needs no store, unless they can be looked up by a key and no window bounds them. */
@@ -51,12 +52,12 @@ export function storesResult({ isAppendOnly, isStored, final, fields }: Standard
 
 export function buildViewDataflow(plan: StandardPlan, partitions: number): ViewDataflow {
   const { relation, fields, key, final } = plan;
-  const context = createContext(plan, partitions);
   const times = final === undefined ? [] : [final];
   const shown = fields.map(({ column }) => column);
   const layout = [...shown, ...distinctColumns(key, times).filter((column) => !shown.includes(column))];
   const indexOf = indexIn({ layout });
-  let flow = project(context.flowOf(relation, { columns: layout, times }), layout);
+  const { context, flow: rows } = buildFlow(plan, { columns: layout, times }, partitions);
+  let flow = project(rows, layout);
   let storedBy: ResultKey | undefined;
   if (final !== undefined && !relation.isAppendOnly) {
     const closing = timeIndex(flow, relation, final);
@@ -92,7 +93,27 @@ function resultStep({ branches }: Flow): RepartitionStep {
   return { type: "repartition", text: "", inputs: branches, partitions: 1, groupOf: () => "" };
 }
 
-function createContext(plan: StandardPlan, partitions: number, flows?: Map<Relation, Flow>): FlowContext {
+function buildFlow(
+  plan: StandardPlan,
+  demand: Demand,
+  partitions: number,
+  flows?: Map<Relation, Flow>,
+): { readonly context: FlowContext; readonly flow: Flow } {
+  const shared = plan.isOneTask ? new SharedFlows(plan.twins) : undefined;
+  if (shared !== undefined) {
+    createContext(plan, 1, shared).flowOf(plan.relation, demand);
+    shared.forgetSteps();
+  }
+  const context = createContext(plan, shared ? 1 : partitions, shared, flows);
+  return { context, flow: context.flowOf(plan.relation, demand) };
+}
+
+function createContext(
+  plan: StandardPlan,
+  partitions: number,
+  shared: SharedFlows | undefined,
+  flows?: Map<Relation, Flow>,
+): FlowContext {
   let count = 0;
   const ownDemand = (relation: Relation, { columns, times }: Demand): Demand => {
     if (++count > stepsMax) throw tooManyStepsError(plan);
@@ -103,14 +124,17 @@ function createContext(plan: StandardPlan, partitions: number, flows?: Map<Relat
   };
   const belowLateRows: FlowContext = {
     partitions,
+    sharesSteps: false,
     flowOf: (relation, demand) => flowOf(relation, ownDemand(relation, demand), belowLateRows),
   };
   const context: FlowContext = {
     partitions,
+    sharesSteps: shared !== undefined,
     flowOf(relation, given) {
       const { columns, times } = ownDemand(relation, given);
       if (times.length === 0 || !runsWithSource(relation)) {
-        const own = flowOf(relation, { columns, times }, context);
+        const build = (demand: Demand): Flow => flowOf(relation, demand, context);
+        const own = shared?.flowOf(relation, { columns, times }, build) ?? build({ columns, times });
         flows?.set(relation, own);
         return own;
       }

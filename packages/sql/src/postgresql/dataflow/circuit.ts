@@ -42,6 +42,8 @@ export class Circuit {
   /** Each operator comes after its inputs. */
   readonly #operators: FlushedOperator[] = [];
   readonly #backlogs: Backlog[] = [];
+  /** Only steps with state are shared. */
+  readonly #readers = new Map<DataflowStep, Emit[]>();
   readonly #errors = new Map<string, RowErrors>();
 
   constructor(host: CircuitHost) {
@@ -50,13 +52,17 @@ export class Circuit {
 
   /** Adds a step and its inputs. */
   add(step: DataflowStep, next: Emit): void {
+    const known = this.#readers.get(step);
+    if (known !== undefined) return void known.push(next);
     const observe = this.#host.observers?.get(step);
+    const readers = observe === undefined ? [next] : [observe, next];
+    const canBeShared = this.#host.isWhole && step.type === "operator" && step.state !== undefined;
+    if (canBeShared) this.#readers.set(step, readers);
     const emit: Emit =
-      observe === undefined
+      observe === undefined && !canBeShared
         ? next
         : (row, weight) => {
-            observe(row, weight);
-            next(row, weight);
+            for (const read of readers) read(row, weight);
           };
     const { isWhole, openStore, isFinal, reportLate, budget } = this.#host;
     if (step.type === "operator") {

@@ -10,11 +10,15 @@ import type { ViewDataflow } from "./build-dataflow.ts";
 import type { DataflowStep, Signature } from "./steps.ts";
 
 export function fingerprintOf({ root, key }: ViewDataflow): string {
-  return hash("sha256", JSON.stringify([stepSignature(root), key])).slice(0, 16);
+  return hash("sha256", JSON.stringify([stepSignature(root, new Map()), key])).slice(0, 16);
 }
 
-function stepSignature(step: DataflowStep): Signature {
-  return [step.type === "operator" ? step.state?.kind : step.type, step.signature, step.inputs.map(stepSignature)];
+/** A further use of a shared step is its number. */
+function stepSignature(step: DataflowStep, numbers: Map<DataflowStep, number>): Signature {
+  if (numbers.has(step)) return numbers.get(step);
+  numbers.set(step, numbers.size);
+  const inputs = step.inputs.map((input) => stepSignature(input, numbers));
+  return [step.type === "operator" ? step.state?.kind : step.type, step.signature, inputs];
 }
 
 export function layoutSignature(layout: readonly Column[]): Signature {

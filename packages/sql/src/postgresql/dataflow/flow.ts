@@ -36,6 +36,7 @@ export interface Demand {
 
 export interface FlowContext {
   readonly partitions: number;
+  readonly sharesSteps: boolean;
   /** Ignores the columns of the demand that the relation does not have. */
   readonly flowOf: (relation: Relation, demand: Demand) => Flow;
 }

@@ -89,7 +89,8 @@ export function renameFlow({ input, renamed }: Rename, { columns, times }: Deman
 
 export function filterFlow({ input, conditions }: Filter, { columns, times }: Demand, context: FlowContext): Flow {
   const demand = { columns: [...columns, ...conditions.flatMap(({ inputs }) => inputs)], times };
-  const flow = input.type === "scan" ? scanFlow(input, demand, context, conditions) : context.flowOf(input, demand);
+  const isOwnScan = input.type === "scan" && (input.isAppendOnly || !context.sharesSteps);
+  const flow = isOwnScan ? scanFlow(input, demand, context, conditions) : context.flowOf(input, demand);
   return withRowStep(
     flow,
     flow.layout,

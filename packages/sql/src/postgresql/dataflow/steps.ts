@@ -1,4 +1,7 @@
-/** A plan as it runs: a tree of operators, with a repartition wherever rows must meet. Columns are positions here. */
+/**
+ * A plan as it runs: operators, with a repartition wherever rows must meet. Columns are positions here. It is a tree,
+ * except that in a consistent view a step can be the input of several.
+ */
 import type { DataSource } from "../../sources/source.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import type { ChangeContext, ChangeOperator } from "../operators/operator.ts";
@@ -51,9 +54,9 @@ export interface StepContext extends ChangeContext {
   readonly reportLate: (finalAfterMs: number) => void;
 }
 
-/** Each step comes after its inputs. */
+/** Each step comes once, after its inputs. */
 export function allSteps(step: DataflowStep): DataflowStep[] {
-  return [...step.inputs.flatMap(allSteps), step];
+  return [...new Set(step.inputs.flatMap(allSteps)), step];
 }
 
 export function hasClock(root: DataflowStep): boolean {
@@ -70,7 +73,10 @@ export function storeNames(root: DataflowStep): Map<DataflowStep, string> {
 
 export function printDataflow(root: DataflowStep, depth = 0, notes?: ReadonlyMap<DataflowStep, string>): string {
   const names = storeNames(root);
+  const printed = new Set<DataflowStep>();
   const print = (step: DataflowStep, indent: string): string[] => {
+    if (printed.has(step)) return [`${indent}${step.text} [shares ${names.get(step)}]`];
+    if (names.has(step)) printed.add(step);
     const state = step.type === "operator" && step.state ? ` [${names.get(step)} keeps ${step.state.keeps}]` : "";
     if (step.text === "") return step.inputs.flatMap((input) => print(input, indent));
     return [

@@ -30,7 +30,7 @@ export function buildViewTopology(
   host: ViewHost,
   guard?: ViewParts["guard"],
 ): QueryTopology {
-  const { root, key, storedBy } = buildViewDataflow(plan, viewTasksOf(properties));
+  const { root, key, storedBy } = buildViewDataflow({ ...plan, isOneTask: false }, viewTasksOf(properties));
   const stages = stagesOf(root);
   const format = viewRecordFormat(target, key, isTypesHeaderEnabled(properties));
   const parts: ViewParts = { ...host, stages, storeNames: storeNames(root), format, log, guard };

@@ -25,11 +25,14 @@ export function inputsOf(node: Relation): readonly Relation[] {
   return node.type === "union" ? node.branches.map(({ input }) => input) : [node.input];
 }
 
+/** A step whose inputs stay is not copied, so it keeps its twins. */
 export function mapInputs(node: Relation, map: (input: Relation) => Relation): Relation {
-  if (node.type === "scan") return node;
-  if (node.type === "join") return withFacts({ ...node, left: map(node.left), right: map(node.right) });
-  if (node.type !== "union") return withFacts({ ...node, input: map(node.input) });
-  return withFacts({ ...node, branches: node.branches.map((branch) => ({ ...branch, input: map(branch.input) })) });
+  const inputs = inputsOf(node).map((input) => map(input));
+  if (node.type === "scan" || inputsOf(node).every((input, index) => input === inputs[index])) return node;
+  const at = (index: number): Relation => inputs[index] as Relation;
+  if (node.type === "join") return withFacts({ ...node, left: at(0), right: at(1) });
+  if (node.type !== "union") return withFacts({ ...node, input: at(0) });
+  return withFacts({ ...node, branches: node.branches.map((branch, index) => ({ ...branch, input: at(index) })) });
 }
 
 /** The columns in the expressions of this step alone. */

@@ -24,7 +24,7 @@ export function propagateRestrictions(node: Relation): Relation {
   if (node.type !== "join" || node.kind === "full") return mapInputs(node, propagateRestrictions);
   const left = propagateRestrictions(node.kind === "inner" ? restrictOther(sidesOf(node)[1]) : node.left);
   const right = propagateRestrictions(restrictOther(sidesOf({ ...node, left })[0]));
-  return withFacts({ ...node, left, right });
+  return left === node.left && right === node.right ? node : withFacts({ ...node, left, right });
 }
 
 function restrictOther({ own, other, comparisons }: JoinSide): Relation {

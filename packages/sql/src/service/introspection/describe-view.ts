@@ -5,7 +5,7 @@ import { versionsOfView } from "../../catalogue/view-versions.ts";
 import { defaultSpelling, printIdentifier } from "../../parser/names.ts";
 import { spellingOfColumn } from "../../postgresql/binding/sources.ts";
 import { buildViewDataflow } from "../../postgresql/dataflow/build-dataflow.ts";
-import { type DataflowStep, storeNames } from "../../postgresql/dataflow/steps.ts";
+import { allSteps, type DataflowStep, storeNames } from "../../postgresql/dataflow/steps.ts";
 import { ViewFeed } from "../../queries/live/view-feed.ts";
 import type { ViewStatistics } from "../../queries/running/view-statistics.ts";
 import { viewTasksOf } from "../../settings/settings.ts";
@@ -73,13 +73,14 @@ function listOperators(
 ): DescribedView["operators"] {
   const stores = storeNames(root);
   const operators: DescribedView["operators"][number][] = [];
+  const positions = new Map<DataflowStep, number[]>();
   const add = (step: DataflowStep): number[] => {
-    const inputs = step.inputs.flatMap(add);
+    const inputs = [...new Set(step.inputs.flatMap((input) => positions.get(input) ?? []))];
     if (step.text === "" || (isOneTask && step.type === "repartition")) return inputs;
     const keeps = step.type === "operator" ? step.state?.keeps : undefined;
     const size = sizes.get(stores.get(step) ?? "") ?? "not open";
     return [operators.push({ text: step.text, inputs, ...(keeps !== undefined && { state: { keeps, size } }) }) - 1];
   };
-  add(root);
+  for (const step of allSteps(root)) positions.set(step, add(step));
   return operators;
 }

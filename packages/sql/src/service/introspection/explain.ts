@@ -4,6 +4,7 @@ import { Builder } from "@samsa/streams";
 import { applyStatement, createPlanContext, isCatalogueStatement } from "../../catalogue/apply-statement.ts";
 import { findQuery } from "../../catalogue/catalogue.ts";
 import { sourcesReadByStep } from "../../catalogue/new-query.ts";
+import { withDefaultTasks } from "../../catalogue/view-tasks.ts";
 import { buildTopologyOfStep } from "../../ksqldb/graph/build-graph.ts";
 import type { SelectStatement } from "../../ksqldb/parser/select.ts";
 import { planPullQuery } from "../../ksqldb/plan/plan-pull.ts";
@@ -37,7 +38,9 @@ export function explainStatement({ what }: ExplainStatement, context: Introspect
   }
   if (what.type === "select" || what.type === "standard select") return explainSelect(what, context);
   if (isCatalogueStatement(what)) {
-    const { catalogue, queryId } = applyStatement(what, state.catalogue, state.applyOptions(session.properties));
+    const options = state.applyOptions(session.properties);
+    const statement = what.type === "create view" && !options.keepsStages ? withDefaultTasks(what) : what;
+    const { catalogue, queryId } = applyStatement(statement, state.catalogue, options);
     const query = queryId === undefined ? undefined : catalogue.queries.get(queryId);
     if (query !== undefined) return describePlannedQuery(query, catalogue);
   }

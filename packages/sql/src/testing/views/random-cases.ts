@@ -1,5 +1,6 @@
 /** A seed's query and its input: insertions into the stream `s`, and upserts and deletions in the tables `t` and `u`. */
 
+import assert from "node:assert/strict";
 import { hash } from "node:crypto";
 import type { Random } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
@@ -9,6 +10,7 @@ import { builderQueries } from "./builder-queries.ts";
 import { postgresqlGrammar } from "./random-postgresql-queries.ts";
 import { randomQuery } from "./random-queries.ts";
 import { type SimulatedInput, SimulatedView, sourcePartitions } from "./simulated-view.ts";
+import { TestCircuit } from "./test-circuit.ts";
 
 export interface ViewCase {
   readonly dialect: "standard" | "postgresql";
@@ -68,6 +70,8 @@ export async function runViewCase({ dialect, query, steps, random }: ViewCase): 
     view.settle();
     return view.rows;
   });
+  if (query.includes("WITH ") || random.integer(4) === 0)
+    assertSameInOneTask(new TestCircuit(sources, query, random.integer(2) === 0 ? 50 : undefined), steps, results);
   const service = openTestService();
   runStatements(service, sources);
   const bytesOf = (text: string | null): Buffer | null => (text === null ? null : Buffer.from(text));
@@ -77,6 +81,17 @@ export async function runViewCase({ dialect, query, steps, random }: ViewCase): 
   const [problem] = [...view.problems, ...service.problems];
   if (problem !== undefined) throw new Error(`While ${problem.doing}: ${problem.reason}`);
   return [...results, rows.map(([a, b, c]) => JSON.stringify({ a, b, c })).sort()];
+}
+
+/** A consistent view shares steps, and one in stages does not. */
+function assertSameInOneTask(circuit: TestCircuit, steps: ViewCase["steps"], results: readonly string[][]): void {
+  let watermarkMs = 0;
+  for (const [step, inputs] of steps.entries()) {
+    circuit.send(inputs);
+    for (const { value } of inputs) watermarkMs = Math.max(watermarkMs, (JSON.parse(value ?? "{}").ts ?? 0) - 3000);
+    const expected = results[step]?.map((row) => Object.values(JSON.parse(row)).join()).sort();
+    assert.deepEqual(circuit.settle(0, watermarkMs), expected, `one task has other rows in step ${step}`);
+  }
 }
 
 export function digestOfResults(results: readonly (readonly string[])[]): string {

@@ -1,10 +1,12 @@
 /** The operators of a consistent view, without topics. They start again from their stores after each transaction. */
 
+import assert from "node:assert/strict";
 import { InMemoryStoreRows } from "@samsa/streams/internals";
 import { relationOfSource } from "../../planning/read-source.ts";
 import { buildQueryDataflow } from "../../postgresql/dataflow/build-dataflow.ts";
 import { Circuit } from "../../postgresql/dataflow/circuit.ts";
 import type { DataflowStep } from "../../postgresql/dataflow/steps.ts";
+import { createSourceFeeder, scansBySource } from "../../postgresql/graph/source-feeder.ts";
 import { pickColumns, requireWeight } from "../../postgresql/operators/operator.ts";
 import { planStandardQuery } from "../../postgresql/plan-query.ts";
 import { groupPrefixLength, type OperatorStore } from "../../postgresql/state/operator-store.ts";
@@ -14,6 +16,7 @@ import { parseStatements } from "../../statements/read-statements.ts";
 import type { CreateView } from "../../statements/views.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
+import type { SimulatedInput } from "./simulated-view.ts";
 
 export class TestCircuit {
   transactions = 0;
@@ -26,6 +29,7 @@ export class TestCircuit {
   readonly #weights = new Map<string, number>();
   #circuit: Circuit;
   #resultsInStep = 0;
+  #offset = 0;
 
   /** `rowsMax` is the budget of a transaction. The statements are in the dialect `postgresql`. */
   constructor(sources: string, query: string, rowsMax: number = Number.POSITIVE_INFINITY) {
@@ -34,7 +38,7 @@ export class TestCircuit {
     const [create] = parseStatements(`CREATE MATERIALIZED VIEW v AS ${query};`, syntaxOf(service));
     const plan = planStandardQuery(create as CreateView, service.context, "view");
     this.#root = buildQueryDataflow(
-      plan,
+      { ...plan, isOneTask: true },
       plan.fields.map(({ column }) => column),
     );
     this.#rowsMax = rowsMax;
@@ -51,6 +55,19 @@ export class TestCircuit {
       );
       const row = pickColumns(all, step.columns);
       emit(step.key === undefined ? row : [values.slice(0, 1), 0, 0, isDeletion ? null : row, []], 1);
+    }
+  }
+
+  send(inputs: readonly SimulatedInput[]): void {
+    const bytesOf = (text: string | null): Buffer | null => (text === null ? null : Buffer.from(text));
+    for (const [source, scans] of scansBySource(this.#circuit)) {
+      const feed = createSourceFeeder(source, scans, ({ reason }) => assert.fail(reason));
+      for (const { topic, key, value, timestamp, partition } of inputs)
+        if (topic === source.topic)
+          feed(
+            { key: bytesOf(key), value: bytesOf(value), timestamp, headers: [] },
+            { partition, offset: this.#offset++ },
+          );
     }
   }
 
