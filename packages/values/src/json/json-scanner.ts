@@ -32,12 +32,24 @@ const openBrace = 0x7b;
 const closeBrace = 0x7d;
 /** Stands for the end of the text. */
 const none = -1;
-/** Doubles represent this many digits exactly. */
-const safeDigits = 15;
+/** The longest safe integers, such as times in microseconds. */
+const safeDigits = 16;
 
 const shortEscapes: readonly number[] = [...'"\\/bfnrt'].map((letter) => letter.charCodeAt(0));
 
 const isDigit = (byte: number): boolean => byte >= zero && byte <= zero + 9;
+
+/** Records repeat their names and short values. Creating a string, and interning it as a name, costs more than finding it. */
+const recentStrings = new Array<string>(4096).fill("");
+const recentLengthMax = { name: 64, value: 12 };
+
+function recentString(ascii: Buffer, start: number, end: number, slot: number): string {
+  const known = recentStrings[slot] as string;
+  let isSame = known.length === end - start;
+  for (let at = start; isSame && at < end; at++) isSame = known.charCodeAt(at - start) === ascii[at];
+  if (!isSame) recentStrings[slot] = ascii.toString("latin1", start, end);
+  return recentStrings[slot] as string;
+}
 
 export class JsonScanner {
   bytes: Buffer = Buffer.alloc(0);
@@ -99,7 +111,7 @@ export class JsonScanner {
 
   /** Reads a member's name and its colon. */
   readName(): string {
-    const name = this.readString();
+    const name = this.#readRecentString(recentLengthMax.name);
     this.#expect(colon);
     return name;
   }
@@ -188,7 +200,7 @@ export class JsonScanner {
   readValue(numbers: JsonNumberMode, depth = 0): unknown {
     switch (this.nextKind()) {
       case "string":
-        return this.readString();
+        return this.#readRecentString(recentLengthMax.value);
       case "number":
         return this.#readNumber(numbers);
       case "array": {
@@ -216,16 +228,37 @@ export class JsonScanner {
     return text;
   }
 
+  #readRecentString(lengthMax: number): string {
+    if (this.#peek() !== quote) return this.readString();
+    const { bytes } = this;
+    const start = this.at + 1;
+    const limit = Math.min(this.#end, start + lengthMax + 1);
+    let hash = 0;
+    for (let at = start; at < limit; at++) {
+      const byte = bytes[at] ?? 0;
+      if (byte === quote) {
+        this.at = at + 1;
+        this.hasEscapes = false;
+        this.isAscii = true;
+        return recentString(bytes, start, at, hash & (recentStrings.length - 1));
+      }
+      if (byte === backslash || byte < 0x20 || byte >= 0x80) break;
+      hash = (Math.imul(hash, 31) + byte) | 0;
+    }
+    return this.readString();
+  }
+
   #readNumber(numbers: JsonNumberMode): unknown {
     const { bytes, at: start } = this;
     this.skipNumber();
     if (this.isInteger && this.at - start <= safeDigits && numbers !== "text") {
       const isNegative = bytes[start] === minus;
       let size = 0;
-      for (let at = isNegative ? start + 1 : start; at < this.at; at++) size = size * 10 + (bytes[at] ?? 0) - zero;
-      if (size > 0 || !isNegative) return isNegative ? -size : size;
+      for (let at = isNegative ? start + 1 : start; at < this.at; at++) size = size * 10 + ((bytes[at] ?? 0) - zero);
+      if (size <= Number.MAX_SAFE_INTEGER && (size > 0 || !isNegative)) return isNegative ? -size : size;
     }
     const text = bytes.toString("latin1", start, this.at);
+    if (numbers === "exact" && this.isInteger && text.length > safeDigits + 1) return toRawJsonNumber(text);
     const value = Number(text);
     if (numbers === "double") return value;
     const isLong = this.isInteger && !Number.isSafeInteger(value);

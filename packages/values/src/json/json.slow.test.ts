@@ -38,6 +38,17 @@ test("parseExactJson keeps the text of every number", () => {
   );
 });
 
+test("the scanner tells apart strings with one hash, and integers around 2^53", () => {
+  const texts = { Aa: "BB", BB: "Aa", "": "" };
+  assert.deepEqual(parseJson(Buffer.from(JSON.stringify(texts))), texts);
+  for (let size = 2n ** 53n - 60n; size < 2n ** 53n + 20n; size++)
+    for (const integer of [size, -size]) {
+      const [bytes, isSafe] = [Buffer.from(String(integer)), size < 2n ** 53n];
+      assert.equal(parseJson(bytes), isSafe ? Number(integer) : integer);
+      assert.equal(typeof parseExactJson(bytes), isSafe ? "number" : "object");
+    }
+});
+
 test("parseJson returns bigints beyond 2^53, and __proto__ as a field", () => {
   const text = '{"__proto__":-9007199254740993,"a":[9007199254740991,1.5,"\ud800"]}';
   assert.deepEqual(Object.entries(parseJson(text) as object), [
