@@ -1,6 +1,5 @@
 /** A seed's query and its input: insertions into the stream `s`, and upserts and deletions in the tables `t` and `u`. */
 
-import assert from "node:assert/strict";
 import { hash } from "node:crypto";
 import type { Random } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
@@ -90,7 +89,8 @@ function assertSameInOneTask(circuit: TestCircuit, steps: ViewCase["steps"], res
     circuit.send(inputs);
     for (const { value } of inputs) watermarkMs = Math.max(watermarkMs, (JSON.parse(value ?? "{}").ts ?? 0) - 3000);
     const expected = results[step]?.map((row) => Object.values(JSON.parse(row)).join()).sort();
-    assert.deepEqual(circuit.settle(0, watermarkMs), expected, `one task has other rows in step ${step}`);
+    const [inOneTask, inStages] = [circuit.settle(0, watermarkMs), expected].map((rows) => JSON.stringify(rows));
+    if (inOneTask !== inStages) throw new Error(`In step ${step}, one task has ${inOneTask} instead of ${inStages}.`);
   }
 }
 

@@ -1,6 +1,5 @@
 /** The operators of a consistent view, without topics. They start again from their stores after each transaction. */
 
-import assert from "node:assert/strict";
 import { InMemoryStoreRows } from "@samsa/streams/internals";
 import { relationOfSource } from "../../planning/read-source.ts";
 import { buildQueryDataflow } from "../../postgresql/dataflow/build-dataflow.ts";
@@ -61,7 +60,9 @@ export class TestCircuit {
   send(inputs: readonly SimulatedInput[]): void {
     const bytesOf = (text: string | null): Buffer | null => (text === null ? null : Buffer.from(text));
     for (const [source, scans] of scansBySource(this.#circuit)) {
-      const feed = createSourceFeeder(source, scans, ({ reason }) => assert.fail(reason));
+      const feed = createSourceFeeder(source, scans, ({ reason }) => {
+        throw new Error(reason);
+      });
       for (const { topic, key, value, timestamp, partition } of inputs)
         if (topic === source.topic)
           feed(
