@@ -19,6 +19,7 @@ import {
 } from "@samsa/values";
 import { parseDecimal, rescaleDecimal } from "../values/decimals.ts";
 import { droppedFieldWarning, lossyPrimaryKeyWarnings, lossyTextWarnings } from "../values/insert-losses.ts";
+import { isPlainJsonb } from "../values/jsonb.ts";
 import { findEqualMapKey } from "../values/maps.ts";
 import { formatPostgresqlType, hasExactType, isJsonType } from "../values/postgresql-types.ts";
 import { type DecimalSqlType, formatSqlType, type SqlType, type StructField } from "../values/sql-type.ts";
@@ -343,6 +344,7 @@ function documentReader(type: SqlType, { written, check }: JsonReaderOptions): R
   const isInline =
     written === undefined ? check?.hasAllFields !== true : written.kind === "json" && written.encoding === "inline";
   return (json) => {
+    if (typeof json === "string" && !isInline && isPlainJsonb(json)) return json;
     if (typeof json === "string") return parse(isInline ? JSON.stringify(json) : jsonInString(json));
     return isReadingExactNumbers() ? parse(printJson(json)) : requestExactNumbers();
   };

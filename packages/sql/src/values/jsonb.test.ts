@@ -1,0 +1,16 @@
+/** The short path for jsonb that is already normalized. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { checkedJson, isPlainJsonb, jsonbOf, jsonDepthMax } from "./jsonb.ts";
+
+test("isPlainJsonb accepts PostgreSQL's spelling, and after any edit only what jsonbOf keeps", () => {
+  const plain = String.raw`{"a": [0, -10.50, 0.00, {}], "b": "é\n\"", "aa": {"": null, "b": [true, []]}}`;
+  assert.ok(isPlainJsonb(plain));
+  for (let at = 0; at <= plain.length; at++)
+    for (const added of ["", ...'"\\/,:{}[]01-.e abcé\n\ud800'])
+      for (const cut of [0, 1, 2]) {
+        const text = plain.slice(0, at) + added + plain.slice(at + cut);
+        if (isPlainJsonb(text)) assert.equal(jsonbOf(checkedJson(text)), text);
+      }
+  assert.ok(!isPlainJsonb("[".repeat(jsonDepthMax + 2) + "]".repeat(jsonDepthMax + 2)));
+});
