@@ -11,6 +11,7 @@ import {
   type TopicInfo,
 } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
+import { scaledBudget } from "@samsa/env";
 import type { Builder } from "../dsl/builder.ts";
 import { checkDeciders } from "../event-sourcing/start-checks.ts";
 import { functions } from "../generated/calls.ts";
@@ -35,6 +36,9 @@ import {
   resolveRunSettings,
 } from "./options.ts";
 import { loadProcessId, newProcessId } from "./process-id.ts";
+
+/** A process can have dozens of views. They only append rows, so a later merge would save few writes. */
+const wholeTaskChangedBytesMax = 16 * 1024 * 1024;
 
 const lookAgainMs = 500;
 
@@ -120,7 +124,10 @@ export async function runWithStateStorage(
           logger,
           directory,
           storesWithoutChangelog,
-          isUncached: options.openWholeTask !== undefined,
+          ...(options.openWholeTask && {
+            isUncached: true,
+            changedBytesMax: scaledBudget(world, wholeTaskChangedBytesMax),
+          }),
         })
       : (kept ?? createMemoryStorage());
     const lock = kept === undefined ? await lockInstance(world.files, settings, processId) : undefined;

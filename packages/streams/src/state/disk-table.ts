@@ -22,6 +22,7 @@ import { addRowChecksum, verifyAndStripRowChecksum } from "./row-bytes.ts";
 const pageRowsMin = 8;
 const pageRowsMax = 512;
 const timeBytes = 8;
+const pooledBytesMin = 4096;
 /** LMDB's error codes for a corrupted page: MDB_PAGE_NOTFOUND, MDB_CORRUPTED and MDB_PANIC. */
 const damageCodes = [-30797, -30796, -30795];
 
@@ -48,9 +49,9 @@ export class LmdbStoreTable {
 
   get(key: Buffer): ValueAndTimestamp<Buffer> | undefined {
     const onDisk = toDiskKey(key);
-    const found = this.#read(() => this.#database.getBinary(onDisk));
+    const found = this.#read(() => this.#database.getBinaryFast(onDisk));
     if (found === undefined) return undefined;
-    const bytes = this.#checked(onDisk, found);
+    const bytes = this.#checked(onDisk, copyOf(found));
     if (key.length <= unhashedKeyBytesMax) return rowOf(bytes);
     const long = splitLongKeyFromValue(bytes);
     return long.key.equals(key) ? rowOf(long.timeAndValue) : undefined;
@@ -147,6 +148,13 @@ export class LmdbStoreTable {
       start = last.key;
     }
   }
+}
+
+/** LMDB reuses its buffer, and overrides its `length`. A small row must not keep Node's pool alive. */
+function copyOf(found: Buffer): Buffer {
+  return found.length < pooledBytesMin
+    ? (Uint8Array.prototype.slice.call(found, 0, found.length) as Buffer)
+    : Buffer.from(found.subarray(0, found.length));
 }
 
 function isDamage(error: unknown): boolean {
