@@ -124,7 +124,7 @@ async function followFeeds(address: string, cookie: string): Promise<string | un
     ...{ topic: "pay", group: "readers", from: [start], key: "", text: "value", store: "totals" },
     ...{ statements: "SELECT * FROM pay;", fromBeginning: true },
     ...(feed === "copyRecords" && { to: "pay" }),
-    ...(feed === "viewRows" && { view: "pay", columns: ["id"], limit: 10, isLive: false }),
+    ...(feed === "viewRows" && { view: "pay", columns: ["note"], limit: 10, isLive: false }),
   });
   const waiting = new Set(consoleFeedNames.keys());
   let text = "";

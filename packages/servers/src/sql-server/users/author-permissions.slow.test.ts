@@ -245,8 +245,8 @@ test("a live query and EMIT CHANGES need READ on their view, and lose it with th
   const [dora, server] = [authenticate("dora"), authenticate("server")];
   t.after(() => dora[Symbol.asyncDispose]());
   await server.execute(
-    `CREATE STREAM visits (id INT) WITH (KAFKA_TOPIC='visits', PARTITIONS=1, FORMAT='JSON');
-    CREATE MATERIALIZED VIEW visitors AS SELECT count(*) AS n FROM visits;`,
+    `CREATE STREAM arrivals (id INT) WITH (KAFKA_TOPIC='arrivals', PARTITIONS=1, FORMAT='JSON');
+    CREATE MATERIALIZED VIEW visitors AS SELECT count(*) AS n FROM arrivals;`,
     session,
   );
   await allow("User:dora", "WRITE", "visitors");
