@@ -133,6 +133,7 @@ export class PreparedSelect implements PreparedStatement {
       log,
       forwardQuery,
       isForwarded: false,
+      skipsCommitWait: true,
       readOwnRows: ownRowsReader(this.#context),
       queries: state.queries,
       epochs: state.epochs,

@@ -25,6 +25,8 @@ export interface EpochReadOptions extends SourceRowsOptions {
       ) => RowBatches | undefined)
     | undefined;
   readonly epochs: ServiceEpochs;
+  /** Reads the last step while the next is being committed. A busy view is doing that much of the time. */
+  readonly skipsCommitWait?: true;
   /** Gets the step of each view before its rows are read, and again if the query starts again. */
   readonly onPinned?: ((steps: Steps) => void) | undefined;
   readonly properties: ReadonlyMap<string, string>;
@@ -42,7 +44,9 @@ export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochR
   const within = (timeoutMs: number): Deadline => new Deadline(epochs.kafka.cluster.world.clock, timeoutMs, signal);
   const views = reads.map(({ view }) => view);
   // The usual case needs no timer.
-  const areHere = views.every(({ task, isKnown }) => task !== undefined && task.commitEnded === undefined && isKnown);
+  const areHere = views.every(
+    ({ task, isKnown }) => task !== undefined && (options.skipsCommitWait || task.commitEnded === undefined) && isKnown,
+  );
   const newest = areHere ? epochs.commonSteps(views) : undefined;
   if (newest && reads.every((read, index) => read.pin(newest[index]) && read.store)) return options.onPinned?.(newest);
   const loading = within(restoreWaitMsMax);
