@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { on, once } from "node:events";
-import { appendFileSync, mkdtempDisposableSync } from "node:fs";
+import { appendFileSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -25,6 +25,7 @@ const sizes = {
 const needed = { p99Ms: 500, subscriberKb: 50 };
 const [ordersPerCustomer, changesPerCommit] = [25, 10];
 const timeoutMs = 900_000;
+const lines: string[] = [];
 
 /** It runs in the SQL server, and reports the memory that survives a collection. */
 const memoryProbe = `process.on("message", () => {
@@ -69,9 +70,11 @@ export async function runLiveBench(isShort: boolean): Promise<void> {
   const restartMs = performance.now();
   startSqlServer();
   await retry(async () => String(await lookUp(db, 0)));
-  console.log(`from the restart to the first lookup: ${Math.round(performance.now() - restartMs)} ms`);
+  print(`from the restart to the first lookup: ${Math.round(performance.now() - restartMs)} ms`);
   await reportLoading("reconnecting after that", queries, db);
-  console.log(`${JSON.stringify(size)}, ${cpus()[0]?.model}, Node ${process.version}`);
+  print(`${JSON.stringify(size)}, ${cpus()[0]?.model}, Node ${process.version}`);
+  const page = ["# Live queries", "", "One run of `npm run bench -- live`.", "", ...lines, ""].join("\n");
+  if (!isShort) writeFileSync(join(import.meta.dirname, "../results/live.md"), page);
 }
 
 async function startPipeline(stack: AsyncDisposableStack, { rows }: Size) {
@@ -140,7 +143,7 @@ async function reportLoading(name: string, queries: readonly LiveQuery<Order>[],
   assert(queries.every(({ getSnapshot }) => getSnapshot().rows.length === 20));
   lookups.sort((a, b) => a - b);
   const beside = `${lookups.length} lookups meanwhile: median ${percentile(lookups, 0.5)} ms, p99 ${percentile(lookups, 0.99)} ms`;
-  console.log(`${name}: ${Math.round(performance.now() - startMs)} ms; ${beside}`);
+  print(`${name}: ${Math.round(performance.now() - startMs)} ms; ${beside}`);
 }
 
 /** Each change moves a row to the top of one subscriber. Its latency counts from when its commit was due. */
@@ -172,5 +175,10 @@ async function measureChanges(shop: Postgres, queries: readonly LiveQuery<Order>
 
 function report(name: string, value: number, max: number, unit: string): void {
   if (value > max) process.exitCode = 1;
-  console.log(`${name} ${Math.round(value)} ${unit} (${value > max ? "missed" : "needed"}: ${max} ${unit})`);
+  print(`${name} ${Math.round(value)} ${unit} (${value > max ? "missed" : "needed"}: ${max} ${unit})`);
+}
+
+function print(line: string): void {
+  console.log(line);
+  lines.push(`- ${line}`);
 }
