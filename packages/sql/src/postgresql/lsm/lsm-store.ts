@@ -32,8 +32,8 @@ const journal = { bytesPerShard: 32 * 1024, bytesMax: 256 * 1024, rowsMax: 1000,
 const memtableBytesMax = 16 * 1024 * 1024;
 /** Scans have then spent more time on deletions than a flush takes. */
 const skippedMax = 50_000;
-/** With random keys all shards are due at once. So a flush merges only this much, to keep its transaction short. */
-const mergedBytes = { min: 8 * 1024 * 1024, perFlushedByte: 6 };
+/** With random keys all shards are due at once. So the merges of a flush write only this much, to keep its transaction short. */
+const mergedBytes = { min: 1024 * 1024, perFlushedByte: 6 };
 const takenBytesMax = 1024 * 1024;
 
 export class LsmStore implements OperatorStore {
@@ -161,9 +161,9 @@ export class LsmStore implements OperatorStore {
       const blocks = this.#memtable.toBlocks(first, bound);
       const runs = shard.runs.slice(0, budget > 0 ? countRunsToMerge(shard, blocks) : 0);
       if (blocks.length === 0 && runs.length < 2) continue;
-      for (const { content } of runs) budget -= content.bytes;
       const kept = shard.runs.slice(runs.length);
       const merged = yield* mergeRuns({ blocks, runs, bound, isWhole: kept.length === 0 }, this.#rows);
+      for (const { content } of merged) budget -= content.bytes;
       const at = lowerBound(this.#bounds, bound, 0);
       const parts = merged.length === 0 ? [[]] : merged.map((run) => [run, ...kept]);
       this.#shards.splice(
