@@ -15,7 +15,7 @@ const printers: readonly (readonly [files: RegExp, commands: readonly string[]])
   [/web-gateway\/(command|run-standalone)/, ["gateway"]],
   [/console\/(command|clusters-file)/, ["console"]],
   [/registry-server\/(command|open)/, ["registry"]],
-  [/sql-server\/command/, ["sql server"]],
+  [/sql-server\/(command|pg\/open)/, ["sql server"]],
   // Its options are those of V8, and no command prints them.
   [/sql-server\/engine-flags/, []],
   [/connect-server\/command/, ["connect worker"]],
