@@ -32,7 +32,7 @@ export async function checkFirstUse(cwd: string, program: string, start: readonl
     "samsa.console.port=0",
   ].flatMap((setting) => ["--override", setting]);
   const samsa = async (...args: string[]) => (await run("npx", ["samsa", ...args], { cwd })).stdout.toString();
-  const sql = (text: string) => samsa("sql", `http://127.0.0.1:${sqlPort}`, "--execute", text);
+  const sql = (text: string) => samsa("psql", `http://127.0.0.1:${sqlPort}`, "-c", text);
   const node = startDaemon(program, [...start, "--sql", ...overrides], { cwd });
   try {
     await node.printed(/SQL server is ready/);
