@@ -35,6 +35,8 @@ export const leftOutOfCi: Readonly<Record<string, readonly string[]>> = {
     "simulation",
     "year/year",
     "replicas/cut-off-leaders",
+    "replicas/slow-disks",
+    "cluster/silent-network",
   ),
   "packages/broker/src/coordinators/transactions/exactly-once.slow.test.ts": slow(simulation, "copying/copying"),
   "packages/log/src/checking/verify-directory.slow.test.ts": slow("packages/log/src/checking", "directory-fuzz"),
@@ -48,7 +50,16 @@ export const leftOutOfCi: Readonly<Record<string, readonly string[]>> = {
   "packages/samsa/src/security/route-guards.slow.test.ts": slow("packages/servers/src/registry-server", "sidecar"),
   "installed-package": slow("packages/servers/src/sql-server", "sidecar"),
   tables: slow(simulation, "tables/tables"),
-  "short-streams-kills": slow(simulation, "streams/streams"),
+  "short-streams-kills": slow(simulation, "streams/streams", "streams/backlogs", "refusals/refusals"),
+  "packages/streams/src/application/run.slow.test.ts": slow("packages/streams/src/application", "much-data"),
+  "packages/client/src/consumer/running/run.slow.test.ts": slow("packages/client/src/consumer", "handler-pacer"),
+  [`${simulation}/client/queues.slow.test.ts`]: slow(`${simulation}/client`, "queue-reconnects", "clock-steps"),
+  "packages/commands/src/dead-letters/dead-letters.slow.test.ts": slow(
+    "packages/commands/src/dead-letters",
+    "streams-letters",
+  ),
+  "browser topics on samsa": slow("packages/console/src/server/live", "topic-log"),
+  "packages/sql/src/queries/running/query-problems.slow.test.ts": slow("packages/sql/src/testing", "joined-partitions"),
   "tests/interop/src/manual/programs.slow.test.ts": slow("tests/interop/src/manual", "streams-examples"),
 };
 

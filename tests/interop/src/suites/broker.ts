@@ -51,7 +51,7 @@ export const brokerSuites: readonly Suite[] = [
   ...covering(
     ["packages/coordinator/src/streams-groups"],
     [
-      { name: "java-streams", needs: ["java-clients", "kcat"], brokers: both, core: true },
+      { name: "java-streams", needs: ["java-clients", "kcat"], brokers: both },
       {
         name: "java-streams-group",
         needs: ["java-clients", "kcat"],
@@ -82,7 +82,7 @@ export const brokerSuites: readonly Suite[] = [
     ["packages/coordinator", "packages/broker/src/coordinators", "packages/broker/src/handlers/groups"],
     [
       { name: "groups", needs: everyClient, brokers: both },
-      { name: "group-tools", needs: ["java-clients"], brokers: both, core: true },
+      { name: "group-tools", needs: ["java-clients"], brokers: both },
       { name: "group-walks", needs: ["kafka"] },
       { name: "groups-both-ways", needs: ["kafka", "kcat"] },
       { name: "coordinator-records", needs: ["kafka"] },

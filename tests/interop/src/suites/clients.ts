@@ -20,7 +20,7 @@ export const clientSuites: readonly Suite[] = [
   ...covering(
     ["packages/client/src/queue", "packages/client/src/share-consumer"],
     [
-      { name: "queue-kills", needs: ["kafka"], brokers: both, core: true },
+      { name: "queue-kills", needs: ["kafka"], brokers: both },
       { name: "queue-deploy", needs: ["kafka"], brokers: both },
     ],
   ),
@@ -62,7 +62,7 @@ export const clientSuites: readonly Suite[] = [
         environment: { SAMSA_STREAMS_KILLS: "50" },
         soak: true,
       },
-      { name: "command-kills", core: true },
+      { name: "command-kills" },
       { name: "streams-smoke", needs: ["streams-tests"], brokers: both },
       {
         name: "relational-smoke",
@@ -77,7 +77,7 @@ export const clientSuites: readonly Suite[] = [
   ),
   ...covering(
     ["examples/orders", "packages/streams", "packages/client/src/table"],
-    [{ name: "orders", needs: ["kafka"], brokers: both, core: true }],
+    [{ name: "orders", needs: ["kafka"], brokers: both }],
   ),
   ...covering(
     ["packages/sql", "packages/servers/src/sql-server"],

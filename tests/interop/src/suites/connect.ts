@@ -110,7 +110,7 @@ export const connectSuites: readonly Suite[] = [
       "packages/connect/src/connectors/postgresql-sink",
       "packages/lake/src/values",
     ],
-    [{ name: "view-readers", needs: ["postgres-server", "tables"], core: true }],
+    [{ name: "view-readers", needs: ["postgres-server", "tables"] }],
   ),
   ...covering(
     ["packages/client/src/progress", "packages/connect/src/connectors/postgresql-sink", "packages/connect/src/tasks"],
@@ -131,7 +131,7 @@ export const connectSuites: readonly Suite[] = [
   ),
   ...covering(
     ["packages/sql/src/service/apply", "packages/sql/src/system-catalog", "packages/commands/src/sql"],
-    [{ name: "sql-apply", needs: ["postgres-server"], core: true }],
+    [{ name: "sql-apply", needs: ["postgres-server"] }],
   ),
   ...covering(
     ["packages/sql/src/postgresql/expressions", "packages/sql/src/values", "packages/sql/src/formats"],

@@ -15,7 +15,7 @@ export const operationsSuites: readonly Suite[] = [
     ["packages/commands/src/backup", "packages/broker/src/handlers/backup", "packages/stores"],
     [
       { name: "lost-directories", needs: ["kafka"] },
-      { name: "backups-under-load", needs: ["s3-server"], core: true },
+      { name: "backups-under-load", needs: ["s3-server"] },
     ],
   ),
   ...covering(
@@ -46,7 +46,7 @@ export const operationsSuites: readonly Suite[] = [
   ...covering(
     ["packages/broker/src/metrics", "packages/broker/src/telemetry", "packages/servers/src/watching"],
     [
-      { name: "metrics", needs: ["prometheus"], core: true },
+      { name: "metrics", needs: ["prometheus"] },
       { name: "client-metrics", needs: ["prometheus", "java-clients", "python"] },
     ],
   ),
@@ -90,7 +90,7 @@ export const operationsSuites: readonly Suite[] = [
   ...covering(
     ["packages/broker/src/quotas", "packages/metadata/src/quotas"],
     [
-      { name: "quotas", needs: ["kafka"], brokers: both, core: true },
+      { name: "quotas", needs: ["kafka"], brokers: both },
       { name: "quota-rates", needs: ["kafka"] },
     ],
   ),
