@@ -71,7 +71,7 @@ test("the shop example shows the same order totals in PostgreSQL, Redis, DuckDB 
   context.after(() => shop.end("SIGINT"));
   const printed = (pattern: RegExp) => pattern.exec(shop.output())?.[1] ?? assert.fail(shop.output());
   const query = "SELECT city || ' ' || count(*) || ' ' || sum(price) FROM orders GROUP BY city";
-  const expected = (await linesOf("psql", "-XAt", printed(/psql (\S+)/), "-c", query)).toSorted();
+  const expected = (await linesOf("psql", "-XAt", printed(/PostgreSQL +psql (\S+)/), "-c", query)).toSorted();
   assert(expected.length > 1);
 
   const redis = (...words: string[]) => linesOf("redis-cli", "--raw", "-u", printed(/redis-cli -u (\S+)/), ...words);
@@ -95,9 +95,14 @@ test("the shop example shows the same order totals in PostgreSQL, Redis, DuckDB 
   await page.goto(printed(/Ann's page +(\S+)/));
   const shown = async () => (await page.locator("#totals tr").allInnerTexts()).map((row) => row.replaceAll("\t", " "));
   await becomes("the page", shown, expected);
-  await run("psql", ["-X", printed(/psql (\S+)/), "-c", "INSERT INTO orders (city, price) VALUES ('Århus', 0.10)"]);
+  await run("psql", [
+    "-X",
+    printed(/PostgreSQL +psql (\S+)/),
+    "-c",
+    "INSERT INTO orders (city, price) VALUES ('Århus', 0.10)",
+  ]);
   await becomes("the page after an order", shown, [...expected, "Århus 1 0.10"].toSorted());
-  await run("psql", ["-X", printed(/psql (\S+)/), "-c", "DELETE FROM orders WHERE city = 'Århus'"]);
+  await run("psql", ["-X", printed(/PostgreSQL +psql (\S+)/), "-c", "DELETE FROM orders WHERE city = 'Århus'"]);
   await becomes("the page after a deletion", shown, expected);
   await becomes("Redis after a deletion", cached, expected);
 
