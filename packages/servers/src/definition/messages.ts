@@ -75,7 +75,7 @@ export type MessageFromServer =
   /** The process has loaded its code, and waits for the setup. */
   | { readonly kind: "loaded" }
   | { readonly kind: "listening"; readonly port: number }
-  | { readonly kind: "second port"; readonly port: number; readonly url: string }
+  | ({ readonly kind: "second port" } & SecondPortAddress)
   | { readonly kind: "audit"; readonly event: ServerAuditEvent }
   /** One line of the log, in JSON. */
   | { readonly kind: "log"; readonly line: string }
@@ -86,4 +86,12 @@ export type MessageFromServer =
 
 export interface MetricsRequestMessage {
   readonly kind: "metrics";
+}
+
+export interface SecondPortAddress {
+  readonly port: number;
+  /** For clients on this machine. */
+  readonly url: string;
+  /** Its host is 0.0.0.0 or [::] if the port listens on all addresses. */
+  readonly boundUrl: string;
 }

@@ -12,6 +12,7 @@ import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { recordAtNode } from "../audit/record-at-node.ts";
 import { type ServerAccess, type SidecarNodeHooks, serverAddressKeys } from "../definition/define-server.ts";
 import type {
+  SecondPortAddress,
   ServerFailureMessage,
   ServerListeningMessage,
   ServerSetupMessage,
@@ -56,7 +57,7 @@ export class SidecarServer {
   #state: ServerState = "starting";
   /** The bound port, once it is known. */
   #port: number;
-  #secondPort: { readonly port: number; readonly url: string } | undefined;
+  #secondPort: SecondPortAddress | undefined;
   #isListening = false;
   #isClosed = false;
   #certificates: NodeCertificatePublisher | undefined;
@@ -102,14 +103,17 @@ export class SidecarServer {
   }
 
   /** The URL is only reported while the server listens: otherwise another program could have its port. */
-  describe(): ServerDescription {
+  describe(): readonly ServerDescription[] {
     const { definition, address } = this.#planned;
-    return {
+    const server: ServerDescription = {
       name: definition.name,
       state: this.#attachment.port === undefined ? this.#state : "ready",
       url: this.#isListening ? this.#urlAt(address.host || "0.0.0.0") : null,
       requiresLogin: this.#isListening && this.#access().listener?.requiresLogin === true,
     };
+    // A failure is reported once, under the name of the server.
+    if (server.state !== "ready" || !definition.secondPort || !this.#secondPort) return [server];
+    return [server, { ...server, name: definition.secondPort.name, url: this.#secondPort.boundUrl }];
   }
 
   /** Opens the part in the node's process. Rejects with `StartError` if that fails for a required server. */

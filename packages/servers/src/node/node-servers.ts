@@ -148,9 +148,9 @@ export class SidecarServers {
   }
 
   describe(): readonly ServerDescription[] {
-    return this.#planned.map(
-      ({ definition: { name } }) =>
-        this.#servers.get(name)?.describe() ?? { name, state: "starting", url: null, requiresLogin: false },
+    return this.#planned.flatMap(
+      ({ definition: { name } }): readonly ServerDescription[] =>
+        this.#servers.get(name)?.describe() ?? [{ name, state: "starting", url: null, requiresLogin: false }],
     );
   }
 

@@ -10,6 +10,7 @@ import type { ServerDefinition } from "../definition/define-server.ts";
 import type {
   MessageFromServer,
   MetricsRequestMessage,
+  SecondPortAddress,
   ServerFailureMessage,
   ServerSetupMessage,
 } from "../definition/messages.ts";
@@ -37,7 +38,7 @@ export interface ServerProcessOptions {
   /** Whether the first start is repeated after this failure. */
   retries(failure: ServerFailureMessage): boolean;
   listening(port: number): void;
-  listeningOnSecondPort(address: { readonly port: number; readonly url: string }): void;
+  listeningOnSecondPort(address: SecondPortAddress): void;
   receive(message: unknown): void;
   receivePeerMessage(message: PeerMessage): void;
   ready(): void;

@@ -35,7 +35,9 @@ export async function openPgPort(
   });
   if (bound.host !== host)
     world.logger.warn(`The PostgreSQL port listens only on ${bound.host}, because the SQL server requires no login`);
-  const url = `postgresql://${formatAddress({ ...bound, host: locallyReachableHost(bound.host) })}/samsa`;
-  node?.send({ kind: "second port", port: bound.port, url } satisfies MessageFromServer);
+  const urlAt = (host: string): string => `postgresql://${formatAddress({ ...bound, host })}/samsa`;
+  const url = urlAt(locallyReachableHost(bound.host));
+  const boundUrl = urlAt(bound.host || "0.0.0.0");
+  node?.send({ kind: "second port", port: bound.port, url, boundUrl } satisfies MessageFromServer);
   return { url, close: () => server.close() };
 }
