@@ -207,7 +207,7 @@ export class SqlSession {
   }
 
   #show(entity: unknown): void {
-    const text = formatKsqlEntityOrJson(entity, this.#screen.width);
+    const text = formatKsqlEntityOrJson(entity, this.#screen.width, this.isPostgresql);
     this.#screen.write(this.#screen.isJson ? `${JSON.stringify(entity)}\n` : text);
     const warnings = getJsonField(entity, "warnings");
     if (Array.isArray(warnings))

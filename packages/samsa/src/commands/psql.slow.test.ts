@@ -111,3 +111,25 @@ test("concurrent writes of a program see each other, and its declarations are th
     { page: "b", hitCount: 1 },
   ]);
 });
+
+test("lists and messages spell names as the session's dialect does", async () => {
+  const view = "MATERIALIZED VIEW cities AS SELECT city FROM shops GROUP BY city";
+  await psql("-c", `CREATE TABLE shops (id int PRIMARY KEY, city text); CREATE TABLE "Mall" (id int); CREATE ${view}`);
+  const ksqldb = "SET samsa.sql.dialect = auto;";
+  for (const [statement, expected] of [
+    ["SHOW TABLES", /^Mall .*^shops /ms],
+    [`${ksqldb} SHOW TABLES`, /^SHOPS /m],
+    ["SHOW QUERIES", /RUNNING +cities /],
+    ["EXPLAIN cities", /Reads +shops\nWrites +cities\n.*^city /ms],
+    ["DESCRIBE cities", /read of shops:/],
+    ["CREATE TABLE shops (id int)", /table shops already exists/],
+    [`CREATE ${view}`, /cities already exists/],
+    [`CREATE OR REPLACE ${view}`, /^cities has this definition/],
+    ["REFRESH MATERIALIZED VIEW cities", /^Refreshed cities\./],
+    ["DROP TABLE shops", /shops is used by cities\./],
+    [`${ksqldb} DROP TABLE shops`, /SHOPS is used by CITIES\./],
+    ["DROP TABLE shops CASCADE", /`shops`.*view cities was dropped too/s],
+    ["DROP TABLE IF EXISTS shops", /Table shops does not exist/],
+  ] as const)
+    assert.match(await psql("-c", statement).catch(String), expected);
+});

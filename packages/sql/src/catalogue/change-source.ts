@@ -1,6 +1,7 @@
 /** ALTER and DROP of streams and tables. */
 
-import type { SyntaxNode } from "../parser/tree.ts";
+import { spelledLike } from "../parser/names.ts";
+import type { Identifier } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { pseudoColumnNames } from "../planning/read-source.ts";
 import { isPostgresql } from "../settings/statement-version.ts";
@@ -66,19 +67,20 @@ export function dropSource(
   if (!tryFindSource(name, catalogue) && isIfExists)
     return {
       catalogue,
-      message: `${kind === "STREAM" ? "Stream" : isView ? "View" : "Table"} ${name.name} does not exist.`,
+      message: `${kind === "STREAM" ? "Stream" : isView ? "View" : "Table"} ${spelledLike(name)} does not exist.`,
     };
   const source = findSource(name, catalogue);
+  const shown = spelledLike(name, source.name);
   if ((isView ?? false) !== (source.view !== undefined))
     throw new StatementError(
       name,
-      `${source.name} is ${isView ? `no view. Use DROP ${source.kind}` : "a view. Use DROP MATERIALIZED VIEW"}.`,
+      `${shown} is ${isView ? `no view. Use DROP ${source.kind}` : "a view. Use DROP MATERIALIZED VIEW"}.`,
     );
   checkKind(source, kind, { name });
   if (isTopicDeleted && source.isReadOnly && !isView)
     throw new StatementError(
       name,
-      `${source.name} is read-only, so its topic cannot be deleted. Use DROP without DELETE TOPIC.`,
+      `${shown} is read-only, so its topic cannot be deleted. Use DROP without DELETE TOPIC.`,
     );
   const cascaded = isCascading ? viewsOn(source, catalogue) : [];
   const dropped = [source, ...cascaded];
@@ -89,9 +91,9 @@ export function dropSource(
   const subjects = [source.keyFormat, source.valueFormat].flatMap(({ schemas }) => schemas?.name ?? []);
   return {
     catalogue: { ...withoutQueries(ended, catalogue), sources },
-    warnings: cascaded.map((view) => `The view ${view.name} was dropped too.`),
+    warnings: cascaded.map((view) => `The view ${spelledLike(name, view.name)} was dropped too.`),
     cascadedTopics: cascaded.map(({ topic }) => topic),
-    message: `Source \`${source.name}\` (topic: ${source.topic}) was dropped.`,
+    message: `Source \`${shown}\` (topic: ${source.topic}) was dropped.`,
     // A new view or table with that name must not find the old rows.
     ...(isTopicDeleted || isView || losesRows ? { deletedTopic: source.topic, deletedSubjects: subjects } : {}),
   };
@@ -111,7 +113,7 @@ function queriesEndingWith(
   source: DataSource,
   catalogue: Catalogue,
   isCascading: boolean,
-  node: SyntaxNode,
+  node: Identifier,
 ): PersistentQuery[] {
   const { readers, writers } = queriesUsingSource(source, catalogue);
   const ending = [
@@ -121,9 +123,13 @@ function queriesEndingWith(
   const others = [...readers, ...writers].filter((query) => !ending.includes(query));
   if (others.length === 0) return ending;
   const areViews = others.every(({ plan }) => "relation" in plan);
-  const ids = [...new Set(others.map(({ id, into }) => (areViews ? into : id)))].join(", ");
+  const ids = [...new Set(others.map(({ id, into }) => (areViews ? spelledLike(node, into) : id)))].join(", ");
   const advice = areViews ? "DROP these views first, or add CASCADE" : "TERMINATE these queries first";
-  throw new StatementError(node, `${source.name} is used by ${ids}. ${advice}.`, "dependent_objects_still_exist");
+  throw new StatementError(
+    node,
+    `${spelledLike(node, source.name)} is used by ${ids}. ${advice}.`,
+    "dependent_objects_still_exist",
+  );
 }
 
 function checkKind(source: DataSource, kind: DataSource["kind"], { name }: Pick<DropSource, "name">): void {

@@ -2,6 +2,7 @@
 
 import type { SelectStatement } from "../ksqldb/parser/select.ts";
 import { planSelect } from "../ksqldb/plan/plan-select.ts";
+import { spelledLike } from "../parser/names.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { outputTopicPrefixOf } from "../settings/settings.ts";
 import type { DataSource } from "../sources/source.ts";
@@ -29,7 +30,7 @@ export function createSource(
   const { name, kind, isIfNotExists, isReplacing, query } = create;
   const old = catalogue.sources.get(name.name);
   if (old !== undefined && !isReplacing) {
-    const message = `The ${old.kind.toLowerCase()} ${name.name} already exists.`;
+    const message = `The ${old.kind.toLowerCase()} ${spelledLike(name)} already exists.`;
     if (isIfNotExists) return { catalogue, message };
     throw new StatementError(name, `${message} Use CREATE OR REPLACE ${kind} to change it.`, "duplicate_table");
   }

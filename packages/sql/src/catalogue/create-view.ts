@@ -1,6 +1,6 @@
 /** CREATE MATERIALIZED VIEW: a read-only table, and the query that writes its topic. */
 
-import { printLiteral } from "../parser/names.ts";
+import { printLiteral, spelledLike } from "../parser/names.ts";
 import type { WithClauseProperty } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { pseudoColumnNames, relationOfSource } from "../planning/read-source.ts";
@@ -39,7 +39,7 @@ export function createView(
   const create = withoutReplacing(given);
   const { name } = create;
   if (catalogue.sources.has(name.name)) {
-    const message = `${name.name} already exists.`;
+    const message = `${spelledLike(name)} already exists.`;
     if (create.ifNotExists) return { catalogue, message, warnings: changedDefinitionWarnings(create, catalogue) };
     throw new StatementError(
       name,

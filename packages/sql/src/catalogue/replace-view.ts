@@ -1,7 +1,7 @@
 /** CREATE OR REPLACE and REFRESH of a view add its next version as a second query; see `view-versions.ts`. */
 
-import { defaultSpelling, printLiteral, printTextLiteral } from "../parser/names.ts";
-import type { SyntaxNode, WithClauseProperty } from "../parser/tree.ts";
+import { defaultSpelling, printLiteral, printTextLiteral, spelledLike } from "../parser/names.ts";
+import type { Identifier, WithClauseProperty } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { viewTasksOf, viewTasksProperty } from "../settings/settings.ts";
 import type { DataSource } from "../sources/source.ts";
@@ -27,7 +27,7 @@ interface Replacing {
   readonly options: ApplyStatementOptions;
   readonly contextOf: (catalogue: Catalogue, options: ApplyStatementOptions) => PlanContext;
   readonly allowsHistoryLoss: boolean;
-  readonly node: SyntaxNode;
+  readonly node: Identifier;
 }
 
 export function replaceView(
@@ -38,13 +38,18 @@ export function replaceView(
 ): StatementOutcome {
   const node = statement.name;
   const { name, kind, view } = findSource(node, before);
+  const shown = spelledLike(node, name);
   if (view === undefined)
-    throw new StatementError(node, `${name} is a ${kind.toLowerCase()}, not a materialized view.`, "wrong_object_type");
+    throw new StatementError(
+      node,
+      `${shown} is a ${kind.toLowerCase()}, not a materialized view.`,
+      "wrong_object_type",
+    );
   const { current, next } = versionsOfView(name, before);
   if (current === undefined)
-    throw new StatementError(node, `The query of ${name} was terminated. DROP the view and create it again.`);
+    throw new StatementError(node, `The query of ${shown} was terminated. DROP the view and create it again.`);
   if (statement.type === "create view" && next === undefined && hasSameStages(statement, current))
-    return { catalogue: before, message: `${name} has this definition already.` };
+    return { catalogue: before, message: `${shown} has this definition already.` };
   const replacing = { options, contextOf, node, allowsHistoryLoss: allowsHistoryLoss(statement) };
   const affected = new Set([name]);
   for (const each of affected) for (const { into } of appendOnlyReadersOf(each, before)) affected.add(into);
@@ -60,7 +65,7 @@ export function replaceView(
     const refreshed = addSameVersion(reader, catalogue, replacing);
     catalogue = refreshed.catalogue;
     warnings.push(
-      `${reader} is refreshed too, because its plan assumed that rows of ${name} never change.`,
+      `${spelledLike(node, reader)} is refreshed too, because its plan assumed that rows of ${shown} never change.`,
       ...(refreshed.warnings ?? []),
     );
   }
@@ -95,17 +100,18 @@ function addSameVersion(name: string, catalogue: Catalogue, replacing: Replacing
   const { current, next = current as PersistentQuery } = versionsOfView(name, catalogue);
   const { version, properties } = next;
   const create = storedDefinitionOf(next);
+  const shown = spelledLike(replacing.node, name);
   try {
     const outcome = addVersion(
       { ...create, properties: create.properties.filter((property) => !isTasksProperty(property)) },
       catalogue,
       { ...replacing, options: { ...replacing.options, version, properties } },
     );
-    return { ...outcome, message: `Refreshed ${name}. Its query has the ID ${outcome.queryId}` };
+    return { ...outcome, message: `Refreshed ${shown}. Its query has the ID ${outcome.queryId}` };
   } catch (error) {
     // Its position is in the stored text.
     if (!(error instanceof StatementError)) throw error;
-    throw new StatementError(replacing.node, `${name} cannot be refreshed. ${error.message}`);
+    throw new StatementError(replacing.node, `${shown} cannot be refreshed. ${error.message}`);
   }
 }
 
@@ -149,10 +155,12 @@ function addVersion(
         `The index ${defaultSpelling(index.name)} is dropped, because the new version ${target.view?.isStored ? "lacks its columns" : "needs STORED = true for it"}.`,
       );
   if (!old.view?.hasEpochs)
-    warnings.push(`${name} ran in stages. It now runs as one task, which release 0.9 cannot continue.`);
+    warnings.push(
+      `${spelledLike(node, name)} ran in stages. It now runs as one task, which release 0.9 cannot continue.`,
+    );
   return {
     catalogue: { ...catalogue, queries },
-    message: `Replaced ${name}. Its query has the ID ${query.id}`,
+    message: `Replaced ${spelledLike(node, name)}. Its query has the ID ${query.id}`,
     queryId: query.id,
     warnings,
   };

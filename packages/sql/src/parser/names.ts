@@ -41,6 +41,11 @@ export function defaultSpelling(name: string): string {
   return name === name.toUpperCase() ? name.toLowerCase() : name;
 }
 
+/** A name of the catalogue, for a message in the dialect of the statement that has `identifier`. */
+export function spelledLike(identifier: Identifier, name: string = identifier.name): string {
+  return identifier.token === undefined ? name : defaultSpelling(name);
+}
+
 export function printTextLiteral(text: string): string {
   return `'${text.replaceAll("'", "''")}'`;
 }

@@ -3,6 +3,7 @@
 import { Deadline } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import { applyStatement } from "../catalogue/apply-statement.ts";
+import { spelledLike } from "../parser/names.ts";
 import type { DropSource } from "../statements/change-source.ts";
 import type { IntrospectionContext } from "./introspection/introspection-context.ts";
 
@@ -27,7 +28,8 @@ export async function findDroppedViewReaders(
     const ids = all.map(({ groupId }) => groupId).filter((id) => !id.startsWith("_samsa-sql-"));
     for (const { groupId, offsets = [] } of await groups.offsetsOf(ids, deadline.remaining))
       for (const { name, topic } of views)
-        if (offsets.some((each) => each.topic === topic)) warnings.push(warningOf(groupId, name));
+        if (offsets.some((each) => each.topic === topic))
+          warnings.push(warningOf(groupId, spelledLike(drop.name, name)));
   } catch (error) {
     warnings.push(`The view may have further readers: ${messageOf(error)}`);
   }

@@ -10,7 +10,7 @@ import { viewFingerprintOf } from "../catalogue/stored-plan.ts";
 import { hasSameQuery } from "../catalogue/view-definition.ts";
 import { declaredTasksOf } from "../catalogue/view-tasks.ts";
 import { applyTransition, targetOfQuery, type ViewTransition, versionsOfView } from "../catalogue/view-versions.ts";
-import { printIdentifier } from "../parser/names.ts";
+import { printIdentifier, spelledLike } from "../parser/names.ts";
 import type { ServiceEpochs } from "../queries/epochs/service-epochs.ts";
 import type { ViewVersionLog } from "../queries/epochs/succession.ts";
 import type { RunningQuery } from "../queries/running/running-query.ts";
@@ -187,7 +187,7 @@ export function withoutNeedlessReplacement(
       viewSettingsOf(each.properties),
     ]);
   if (signatureOf(newest, before) !== signatureOf(query, outcome.catalogue)) return outcome;
-  const message = `${query.into} has this definition already. REFRESH MATERIALIZED VIEW computes it again.`;
+  const message = `${spelledLike(statement.name, query.into)} has this definition already. REFRESH MATERIALIZED VIEW computes it again.`;
   return { catalogue: before, message, queryId: newest.id };
 }
 

@@ -56,7 +56,7 @@ scenario(
     assert.deepEqual(await internalTopics(node), ["progress", "progress", "state", "state"]);
     for (const group of ["connect-report", "app"])
       await node.kafka.admin().groups.alterOffsets(group, [{ topic: "w", partition: 0, offset: 0 }]);
-    assert.match(await run("DROP TABLE t CASCADE"), /W was dropped too.*group app reads W.*sink report reads W/);
+    assert.match(await run("DROP TABLE t CASCADE"), /w was dropped too.*group app reads w.*sink report reads w/);
     assert.deepEqual(await internalTopics(node), []);
   },
 );
@@ -85,7 +85,7 @@ scenario(
         view("x AS SELECT min(a), count(*) FROM w"),
     );
     assert.equal(await rows("x"), "[2,3]");
-    assert.match(await run(view("v AS SELECT 10 * a AS a FROM s WHERE a > 1")), /W is refreshed too/);
+    assert.match(await run(view("v AS SELECT 10 * a AS a FROM s WHERE a > 1")), /w is refreshed too/);
     await run("INSERT INTO s VALUES (4)");
     assert.deepEqual([await rows("v"), await rows("x")], ["[20] [30] [40]", "[21,3]"]);
   },
@@ -122,7 +122,7 @@ scenario(
     await run("INSERT INTO t VALUES (5, 5)");
     assert.equal(await rows("v"), "[5]");
     await assert.rejects(run(view("w AS SELECT n FROM v")), /new version of V lacks it/);
-    await run(/(TERMINATE \w+) cancels it.*read of HELD/.exec(await run("DESCRIBE v"))?.[1] ?? "");
+    await run(/(TERMINATE \w+) cancels it.*read of held/.exec(await run("DESCRIBE v"))?.[1] ?? "");
     await refused;
     await run("DROP MATERIALIZED VIEW held; DELETE FROM t WHERE id = 1");
     assert.deepEqual([await rows("v"), await internalTopics(node)], ["[4]", ["progress", "state"]]);

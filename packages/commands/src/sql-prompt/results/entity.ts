@@ -5,6 +5,7 @@ import { StartError } from "../../calling/start-error.ts";
 import { formatTimestamp } from "../../terminal/time.ts";
 import { formatQueryDescription, formatSourceDescription } from "./description.ts";
 import { formatKsqlEntityList } from "./lists.ts";
+import { withPostgresqlNames } from "./postgresql-names.ts";
 import { formatResultTable } from "./table.ts";
 
 /** Throws `StartError` if the result is a failure. `room`: the width of a line. */
@@ -76,9 +77,9 @@ function describeConnector(
 }
 
 /** Servers of other versions may omit fields: then the result is shown as JSON. */
-export function formatKsqlEntityOrJson(entity: unknown, room: number): string {
+export function formatKsqlEntityOrJson(entity: unknown, room: number, isPostgresql = false): string {
   try {
-    return formatKsqlEntity(entity as Entity, room);
+    return formatKsqlEntity(isPostgresql ? withPostgresqlNames(entity as Entity) : (entity as Entity), room);
   } catch (error) {
     if (Error.isError(error) && error.name !== "TypeError") throw error;
     return `${JSON.stringify(entity, undefined, 2)}\n`;

@@ -4,7 +4,9 @@ import type { Kafka } from "@samsa/client";
 import { completenessWaitMs, eventTimeOfOffset } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
+import { defaultSpelling } from "../../parser/names.ts";
 import { storeNames } from "../../postgresql/dataflow/steps.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
 import { formatTimestamp } from "../../values/time-text.ts";
 import { expiredStartNotices } from "../status/expired-starts.ts";
 import { partitionRangesOf } from "../topic-records.ts";
@@ -55,7 +57,8 @@ export async function progressLines({ query, applicationId, graph }: RunningQuer
   };
   const lines = sources.map(({ name, topic }) => {
     const [all, left] = countsOf([topic]);
-    return `read of ${name}: ${left === 0 ? 100 : Math.floor((100 * (all - left)) / all)} % (${all - left} of ${all} offsets)`;
+    const shown = isPostgresql(query) ? defaultSpelling(name) : name;
+    return `read of ${shown}: ${left === 0 ? 100 : Math.floor((100 * (all - left)) / all)} % (${all - left} of ${all} offsets)`;
   });
   if (internal.length > 0) lines.push(`batches between its steps: ${countsOf(internal)[1]}`);
   const times = committed.map(({ metadata }) => eventTimeOfOffset(metadata));

@@ -62,7 +62,7 @@ test("a file with an error names it, and changes nothing", async () => {
   ] as const)
     await assert.rejects(apply(`CREATE TABLE early (id int); ${text}`), message);
   await assert.rejects(apply("-- nothing", { drop: true }), /drop everything/);
-  await assert.rejects(apply(first.replace(/CREATE TABLE.*/, ""), { drop: true }), /lacks the table t.*used by A/s);
+  await assert.rejects(apply(first.replace(/CREATE TABLE.*/, ""), { drop: true }), /lacks the table t.*used by a/s);
   assert.equal(await apply(first, { drop: true }), "");
 });
 
