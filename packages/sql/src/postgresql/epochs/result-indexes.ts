@@ -13,7 +13,8 @@ import { estimateBytes } from "../../values/value-bytes.ts";
 import type { LsmStore } from "../lsm/lsm-store.ts";
 import type { Work } from "../operators/operator.ts";
 import { currentResult } from "../operators/result-rows.ts";
-import { compareKeys, orderedKeyOfColumns, type SortIndex, sortKey } from "../state/sort-keys.ts";
+import { sortAtOnce } from "../state/sort-in-steps.ts";
+import { orderedKeyOfColumns, type SortIndex, sortKey } from "../state/sort-keys.ts";
 
 export const rowsPrefix = "\0";
 const statesPrefix = "\x02";
@@ -147,5 +148,5 @@ export class ResultIndexes {
 }
 
 function sortedByKey(changes: EntryChange[]): EntryChange[] {
-  return changes.sort((one, other) => compareKeys(one[0], other[0]));
+  return sortAtOnce(changes, (change) => ({ key: change[0], change })).map(({ change }) => change);
 }

@@ -26,6 +26,10 @@ const changesPerStep = 256;
 export class ChangeSet {
   #changes: Change[] = [];
 
+  get size(): number {
+    return this.#changes.length;
+  }
+
   add(row: Row, weight: number): void {
     this.#changes.push({ row, weight });
   }
@@ -45,8 +49,10 @@ export class ChangeSet {
     const byColumns = new RowMap<ChangeGroup>(columns, (row) => ({ row, key: keyOf(row), changes: [] }));
     const all = this.#changes;
     this.#changes = [];
+    let hasRetractions = false;
     for (let index = 0; index < all.length; index++) {
       const change = all[index] as Change;
+      hasRetractions ||= change.weight < 0;
       if ((index + 1) % changesPerStep === 0) yield;
       const group = byColumns.entryOf(change.row);
       // Most groups have one change, and `push` would reserve memory for 17.
@@ -54,10 +60,10 @@ export class ChangeSet {
       else group.changes.push(change);
     }
     const groups = yield* sortInSteps(byColumns.take(), (group) => {
-      group.changes = withoutCancelled(group.changes);
+      if (hasRetractions) group.changes = withoutCancelled(group.changes);
       return group;
     });
-    return groups.filter(({ changes }) => changes.length > 0);
+    return hasRetractions ? groups.filter(({ changes }) => changes.length > 0) : groups;
   }
 }
 

@@ -85,6 +85,7 @@ export class RowMap<Entry extends { readonly row: Row }> {
 /** Whether the values are written the same. */
 export function isIdentical(one: SqlValue, other: SqlValue): boolean {
   if (Object.is(one, other)) return true;
+  if (one === null || other === null) return false;
   if (!Array.isArray(one) || !Array.isArray(other))
     return typeof one === "object" && identityId(one) === identityId(other);
   for (let index = 0; index < one.length; index++)

@@ -1,9 +1,11 @@
 /** Queries with far more results than input. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { CommitWork } from "../../postgresql/graph/commit-work.ts";
 import { sortInSteps } from "../../postgresql/state/sort-in-steps.ts";
+import { compareKeys } from "../../postgresql/state/sort-keys.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { TestCircuit } from "./test-circuit.ts";
 
@@ -57,16 +59,20 @@ test("the watermark releases the state of a join only after its deferred changes
   assert.equal(circuit.stateSize, 0);
 });
 
-test("a sort in steps is stable, and yields", () => {
-  const items = Array.from({ length: 3000 }, (_, index) => ({ index, key: String((index * 7) % 10) }));
-  const sorting = sortInSteps(items, (item) => item);
-  let [step, count] = [sorting.next(), 0];
-  for (; !step.done; count++) step = sorting.next();
-  assert.deepEqual(
-    step.value,
-    items.toSorted((one, other) => Number(one.key) - Number(other.key)),
-  );
-  assert(count > 20);
+test("a sort in steps is stable and yields, with any length of keys and of their shared beginnings", () => {
+  const { random } = createSimulation({ seed: 1 }).world("keys");
+  const part = (): string => ["", "\0", "\xff", "aaaaa", "a".repeat(5 * random.integer(30))][random.integer(5)] ?? "";
+  for (const length of [16, 17, 300, 3000, 66_000]) {
+    const items = Array.from({ length }, (_, index) => ({
+      key: length > 3000 ? `${index % 7}` : part() + part() + part(),
+    }));
+    const sorting = sortInSteps(items, (item) => item);
+    let [step, count] = [sorting.next(), 0];
+    for (; !step.done; count++) step = sorting.next();
+    const expected = items.toSorted((one, other) => compareKeys(one.key, other.key));
+    assert(step.value.length === length && step.value.every((item, index) => item === expected[index]));
+    assert(count >= Math.floor(length / 200));
+  }
 });
 
 test("long work ends when its view closes, is reported at the transaction's timeout, and fails if it has written", async () => {
