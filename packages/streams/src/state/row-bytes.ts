@@ -8,10 +8,12 @@ import { crc32c } from "@samsa/protocol/records";
 
 const checksumBytes = 8;
 const ones = 0xffff_ffff;
+const scratch = Buffer.allocUnsafeSlow(16 * 1024);
 
-/** `key` is the key as stored in LMDB. */
+/** `key` is the key as stored in LMDB. The result is valid until the next call. */
 export function addRowChecksum(key: Buffer, row: Buffer): Buffer {
-  const bytes = Buffer.allocUnsafe(checksumBytes + row.length);
+  const length = checksumBytes + row.length;
+  const bytes = length > scratch.length ? Buffer.allocUnsafe(length) : scratch.subarray(0, length);
   bytes.writeUInt32LE(crc32c(row, crc32c(key)), 0);
   bytes.writeUInt32LE(ones, 4);
   bytes.set(row, checksumBytes);

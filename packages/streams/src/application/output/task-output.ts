@@ -34,8 +34,8 @@ export class TaskRecordCollector {
   readonly #last = new Map<string, Promise<SentRecord>>();
   readonly #options: TaskRecordCollectorOptions;
   readonly #buffer: ChangelogBuffer;
-  /** True while a commit is sure to follow, which sends the buffered changes. */
-  #isBuffering = false;
+  /** Above 0 while a commit is sure to follow, which sends the buffered changes. */
+  #bufferedBytesMax = 0;
   #writtenBytes = 0;
   #unflushedBytes = 0;
   #flushing: Promise<void> | undefined;
@@ -61,14 +61,14 @@ export class TaskRecordCollector {
     if (limits !== undefined && timestamp > limits.acceptedMs) limits.acceptedMs = timestamp;
   }
 
-  /** Keeps only the latest change of each key in a store, until `sendChanges`. */
-  bufferChanges(): void {
-    this.#isBuffering = true;
+  /** Keeps only the latest change of each key in a store, until `sendChanges` or until they exceed `bytesMax`. */
+  bufferChanges(bytesMax: number = Number.POSITIVE_INFINITY): void {
+    this.#bufferedBytesMax = bytesMax;
   }
 
   /** Must be called before each commit. */
   sendChanges(): void {
-    this.#isBuffering = false;
+    this.#bufferedBytesMax = 0;
     this.#buffer.drain((record) => void this.#write(record, `the changelog ${record.topic}`, undefined));
   }
 
@@ -87,7 +87,8 @@ export class TaskRecordCollector {
       refused.watch(this.#write(record, step, source), record, source);
       // The less is written between two commits, the less has to be repeated.
       requestCommit();
-    } else if (!this.#isBuffering || !this.#buffer.add(record)) void this.#write(record, step, source);
+    } else if (this.#bufferedBytesMax === 0 || !this.#buffer.add(record)) void this.#write(record, step, source);
+    else if (this.#buffer.bytes > this.#bufferedBytesMax) this.sendChanges();
     if (this.#writtenBytes + this.#buffer.bytes > writtenBytesMax) requestCommit();
   };
 

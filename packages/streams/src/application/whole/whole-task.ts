@@ -43,6 +43,9 @@ export interface WholeTaskProcessor {
 
 export type WholeTaskOpener = (context: WholeTaskContext) => Promise<WholeTaskProcessor>;
 
+/** A small step sends its changelog in one batch. The brokers append that of a large one while it is computed. */
+const bufferedBytesMax = 512 * 1024;
+
 export class WholeTask extends ActiveTask {
   readonly #inputs: WholeInputs;
   readonly #producer: StreamsProducer;
@@ -111,7 +114,7 @@ export class WholeTask extends ActiveTask {
 
   async prepareCommit(): Promise<void> {
     try {
-      this.#collector.bufferChanges();
+      this.#collector.bufferChanges(bufferedBytesMax);
       await this.#processor?.prepareCommit();
     } catch (error) {
       // The processor cannot continue in the middle, so the task restarts from its last commit.
