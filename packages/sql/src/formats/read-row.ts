@@ -2,6 +2,7 @@
 
 import { newRow } from "../values/new-row.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
+import { packedUuidBytes, unpackUuid } from "./packed-uuid.ts";
 import { rowBytesVersion, rowBytesTypeTags as tags } from "./row-bytes-form.ts";
 
 /** Nesting depth of values. Types in statements cannot be nested deeper. */
@@ -78,6 +79,8 @@ export class ValueReader {
         return this.bytes.readDoubleBE(this.skip(8));
       case tags.text:
         return this.#text(this.count());
+      case tags.uuid:
+        return unpackUuid(this.bytes, this.skip(packedUuidBytes));
       default:
         return this.#countedValue(tag, depth);
     }

@@ -18,6 +18,7 @@ export const rowBytesTypeTags = {
   bytes: 11,
   array: 12,
   map: 13,
+  uuid: 14,
   smallNumber: 64,
   shortText: 128,
 } as const;

@@ -17,6 +17,7 @@
  * | 11 | bytes | length, bytes |
  * | 12 | array | count, values |
  * | 13 | map | count, key and value of each entry |
+ * | 14 | the text of a UUID, only in the stores of consistent views | 16 bytes |
  * | 64 to 127 | the integers 0 to 63 | |
  * | 128 to 255 | text of 0 to 127 bytes | UTF-8 |
  *

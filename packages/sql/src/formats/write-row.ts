@@ -1,6 +1,8 @@
 /** Writes the bytes of a row; row-bytes.ts describes the format. */
+
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { ByteWriter } from "./byte-writer.ts";
+import { mayBeUuid, packedUuidBytes, packUuid } from "./packed-uuid.ts";
 import { rowBytesVersion, rowBytesTypeTags as tags } from "./row-bytes-form.ts";
 
 const shared = new ByteWriter();
@@ -17,11 +19,11 @@ export function encodeRowBytes(row: Row): Uint8Array {
   return shared.take();
 }
 
-export function writeValue(out: ByteWriter, value: SqlValue): void {
+export function writeValue(out: ByteWriter, value: SqlValue, packsUuids = false): void {
   if (typeof value === "number") writeNumber(out, value);
-  else if (typeof value === "string") writeText(out, value);
+  else if (typeof value === "string") writeText(out, value, packsUuids);
   else if (value === null) out.byte(tags.null);
-  else if (Array.isArray(value)) writeArray(out, value);
+  else if (Array.isArray(value)) writeArray(out, value, packsUuids);
   else if (typeof value === "boolean") out.byte(value ? tags.true : tags.false);
   else if (typeof value === "bigint") writeBigint(out, value);
   else if (value instanceof Map) writeMap(out, value);
@@ -38,10 +40,10 @@ function requireBytes(value: Uint8Array): Uint8Array {
   );
 }
 
-function writeArray(out: ByteWriter, items: Row): void {
+function writeArray(out: ByteWriter, items: Row, packsUuids: boolean): void {
   out.byte(tags.array);
   out.count(items.length);
-  for (let index = 0; index < items.length; index++) writeValue(out, items[index] as SqlValue);
+  for (let index = 0; index < items.length; index++) writeValue(out, items[index] as SqlValue, packsUuids);
 }
 
 function writeMap(out: ByteWriter, map: ReadonlyMap<SqlValue, SqlValue>): void {
@@ -89,13 +91,22 @@ function writeBigint(out: ByteWriter, value: bigint): void {
 }
 
 /** Most texts are ASCII, so their length is known in advance. Others are written again. */
-function writeText(out: ByteWriter, text: string): void {
+function writeText(out: ByteWriter, text: string, packsUuids: boolean): void {
+  if (packsUuids && mayBeUuid(text) && writeUuid(out, text)) return;
   const before = out.length;
   const length = writeUtf8(out, text, text.length);
   if (length === text.length) return;
   out.truncate(before);
   if (text.isWellFormed()) writeUtf8(out, text, length);
   else writeBytes(out, tags.utf16Text, Buffer.from(text, "utf16le"));
+}
+
+function writeUuid(out: ByteWriter, text: string): boolean {
+  out.reserve(1 + packedUuidBytes);
+  if (!packUuid(text, out.buffer, out.end + 1)) return false;
+  out.buffer[out.end] = tags.uuid;
+  out.end += 1 + packedUuidBytes;
+  return true;
 }
 
 function writeUtf8(out: ByteWriter, text: string, length: number): number {

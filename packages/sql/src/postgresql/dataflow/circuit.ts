@@ -120,7 +120,10 @@ export class Circuit {
     for (const [index, { operator, store }] of this.#operators.entries()) {
       if (index < first) continue;
       this.bufferedBytes = 0;
-      for (const work of [operator.flush?.(), this.#expire(operator, watermarkMs)])
+      for (const work of [
+        operator.flush?.(this.hasBacklog ? undefined : watermarkMs),
+        this.#expire(operator, watermarkMs),
+      ])
         for (const _ of work ?? []) {
           // One change can have very many results.
           if (this.isFull) yield* this.#flushFrom(index + 1);

@@ -3,118 +3,55 @@
  *
  *     version | entry … | the start of each entry | number of deletions | number of entries
  *
- * The version is that of row-bytes.ts. The numbers have two little-endian bytes. An entry has the length of its key, the
- * key, and a value unless it is a deletion. The length is one byte, or 255 and four bytes.
+ * The version is that of row-bytes.ts. The numbers have two little-endian bytes.
  */
 
 import { ByteWriter } from "../../formats/byte-writer.ts";
-import { ValueReader } from "../../formats/read-row.ts";
 import { rowBytesVersion } from "../../formats/row-bytes-form.ts";
-import { writeValue } from "../../formats/write-row.ts";
-import type { Row } from "../../values/sql-value.ts";
+import { Entry, EntryBytes } from "./entry.ts";
 
 /** With its headers, a full block takes two pages of LMDB. A larger entry has its own block. */
 export const blockBytesMax = 8100;
-const longKey = 255;
-
-export function writeEntry(out: ByteWriter, key: string, value: Row | undefined): void {
-  out.byte(Math.min(key.length, longKey));
-  if (key.length >= longKey) {
-    out.reserve(4);
-    out.end = out.buffer.writeUInt32LE(key.length, out.end);
-  }
-  out.latin1(key);
-  if (value !== undefined) writeValue(out, value);
-}
-
-const keyStartOf = (bytes: Buffer, entry: number): number => entry + (bytes[entry] === longKey ? 5 : 1);
-
-export function keyEndOf(bytes: Buffer, entry: number): number {
-  const length = bytes[entry] as number;
-  return length === longKey ? entry + 5 + bytes.readUInt32LE(entry + 1) : entry + 1 + length;
-}
-
-export function keyOfEntry(bytes: Buffer, entry: number): string {
-  return bytes.latin1Slice(keyStartOf(bytes, entry), keyEndOf(bytes, entry));
-}
-
-/** Returns undefined for a deletion. */
-export function valueOfEntry(reader: ValueReader, entry: number, end: number): Row | undefined {
-  reader.at = keyEndOf(reader.bytes, entry);
-  return reader.at === end ? undefined : (reader.value() as Row);
-}
 
 export class Block {
-  readonly bytes: Buffer;
-  readonly count: number;
-  readonly #startsAt: number;
-  #reader: ValueReader | undefined;
-  /** The result of the last search. Operators take their keys in order, so the next result is near it. */
-  #found = 0;
+  readonly source: EntryBytes;
+  readonly starts: number[] = [];
+  readonly deletions: number;
+  readonly #end: number;
 
   constructor(bytes: Buffer) {
-    this.bytes = bytes;
-    this.count = this.#numberAt(bytes.length - 2);
-    this.#startsAt = bytes.length - 4 - 2 * this.count;
+    this.source = new EntryBytes(bytes);
+    const { view } = this.source;
+    const countsAt = bytes.length - 4;
+    this.deletions = view.getUint16(countsAt, true);
+    this.#end = countsAt - 2 * view.getUint16(countsAt + 2, true);
+    for (let at = this.#end; at < countsAt; at += 2) this.starts.push(view.getUint16(at, true));
   }
 
-  get deletions(): number {
-    return this.#numberAt(this.bytes.length - 4);
+  get bytes(): Buffer {
+    return this.source.bytes;
   }
 
-  startOf(index: number): number {
-    return index === this.count ? this.#startsAt : this.#numberAt(this.#startsAt + 2 * index);
+  get count(): number {
+    return this.starts.length;
   }
 
-  keyAt(index: number): string {
-    return keyOfEntry(this.bytes, this.startOf(index));
+  get lastEntry(): Entry {
+    return this.entryAt(this.count - 1, new Entry());
   }
 
-  isDeletion(index: number): boolean {
-    return keyEndOf(this.bytes, this.startOf(index)) === this.startOf(index + 1);
-  }
-
-  valueAt(index: number): Row | undefined {
-    this.#reader ??= new ValueReader(this.bytes);
-    return valueOfEntry(this.#reader, this.startOf(index), this.startOf(index + 1));
-  }
-
-  /** Returns a negative number if the entry comes before the key. */
-  compare(index: number, key: string): number {
-    const { bytes } = this;
-    const entry = this.startOf(index);
-    const start = keyStartOf(bytes, entry);
-    const length = keyEndOf(bytes, entry) - start;
-    for (let at = 0, shared = Math.min(length, key.length); at < shared; at++) {
-      const difference = (bytes[start + at] as number) - key.charCodeAt(at);
-      if (difference !== 0) return difference;
-    }
-    return length - key.length;
-  }
-
-  /** The position of the first entry from this key on. */
-  indexOf(key: string): number {
-    let low = 0;
-    let high = this.count;
-    for (let middle = Math.min(this.#found, high - 1), tries = 0; low < high; tries++) {
-      const isBefore = this.compare(middle, key) < 0;
-      if (isBefore) low = middle + 1;
-      else high = middle;
-      middle = tries > 0 ? (low + high) >>> 1 : isBefore ? low : high - 1;
-    }
-    this.#found = low;
-    return low;
-  }
-
-  #numberAt(at: number): number {
-    return (this.bytes[at] as number) | ((this.bytes[at + 1] as number) << 8);
+  entryAt(index: number, reused: Entry): Entry {
+    const { starts } = this;
+    const end = index + 1 < starts.length ? (starts[index + 1] as number) : this.#end;
+    return reused.pointTo(this.source, starts[index] as number, end);
   }
 }
 
 /** Takes entries in the order of their keys. */
 export class BlockBuilder {
-  readonly #out = new ByteWriter(2 * blockBytesMax);
+  readonly #out = new ByteWriter(4 * blockBytesMax);
   readonly #built: (block: Block) => void;
+  #target: EntryBytes | undefined;
   #starts: number[] = [];
   #deletions = 0;
 
@@ -122,14 +59,16 @@ export class BlockBuilder {
     this.#built = built;
   }
 
-  add(bytes: Buffer, entry: number, end: number): void {
+  add(entry: Entry): void {
     const out = this.#out;
-    if (out.length + end - entry + 2 * (this.#starts.length + 3) > blockBytesMax) this.finish();
+    const size = entry.end - entry.start;
+    if (out.length + size + 2 * (this.#starts.length + 3) > blockBytesMax) this.finish();
     if (this.#starts.length === 0) out.byte(rowBytesVersion);
     this.#starts.push(out.length);
-    if (keyEndOf(bytes, entry) === end) this.#deletions++;
-    out.reserve(end - entry);
-    out.end += bytes.copy(out.buffer, out.end, entry, end);
+    if (entry.isDeletion) this.#deletions++;
+    out.reserve(size);
+    if (this.#target?.bytes !== out.buffer) this.#target = new EntryBytes(out.buffer);
+    entry.copyTo(out, this.#target, entry.end);
   }
 
   /** Ends the current block. */

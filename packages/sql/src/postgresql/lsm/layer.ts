@@ -1,13 +1,15 @@
 /** What the memtable and the runs have in common. Each is its own cursor, which is valid until its next use. */
-import type { Row } from "../../values/sql-value.ts";
+import type { Entry } from "./entry.ts";
+
+export type Direction = 1 | -1;
 
 export interface Layer {
-  /** These three move to an entry, which can be a deletion. */
-  has(key: string): boolean;
-  firstKey(first: string, endExclusive: string): string | undefined;
-  lastKey(first: string, endExclusive: string): string | undefined;
-  readonly isDeletion: boolean;
-  readonly value: Row | undefined;
+  /** It can be a deletion, and is undefined beyond either end. */
+  readonly entry: Entry | undefined;
+  /** Moves to the first entry from this key on. `text` is the same key. */
+  seek(key: Entry, text: string): void;
+  /** Also moves back from beyond the last entry. */
+  step(direction: Direction): void;
 }
 
 /** The position of the first key from this one on. It is quickest if that is `hint` or the next one. */

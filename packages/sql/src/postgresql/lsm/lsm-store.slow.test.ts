@@ -99,7 +99,7 @@ test("reading the first entry of a queue does not pass all deleted ones again", 
   store.save();
   for (let id = 0; id < 1000; id++) store.put(sortKey(id), undefined);
   for (let id = 1000; id < 1060; id++) store.put(store.scan("\0", "").next().value?.[0] ?? "", undefined);
-  const { mock } = t.mock.method(Run.prototype, "firstKey");
+  const { mock } = t.mock.method(Run.prototype, "step");
   assert.deepEqual(store.scan("\0", "").next().value?.[1], [1060]);
   assert(mock.callCount() < 60);
 });

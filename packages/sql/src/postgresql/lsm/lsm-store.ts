@@ -12,59 +12,54 @@
 import { decodeRowBytes } from "../../formats/read-row.ts";
 import { encodeRowBytes } from "../../formats/write-row.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { estimateBytes } from "../../values/value-bytes.ts";
 import type { KeyRange } from "../state/key-ranges.ts";
 import type { OperatorStore, PageStorage, StoreEntry } from "../state/operator-store.ts";
 import { afterAllKeys, compareKeys } from "../state/sort-keys.ts";
-import { type Layer, lastBound, lowerBound } from "./layer.ts";
+import { packedLayout, type StoreLayout } from "../state/store-layout.ts";
+import { Entry } from "./entry.ts";
+import { lastBound, lowerBound } from "./layer.ts";
 import { LsmRows, rowKinds } from "./lsm-rows.ts";
-import { Memtable } from "./memtable.ts";
+import { journaledBytesMax, Memtable } from "./memtable.ts";
 import { mergeRuns } from "./merge.ts";
-import { countRunsToMerge, type Shard } from "./merge-policy.ts";
+import { countRunsToMerge } from "./merge-policy.ts";
 import { Run } from "./run.ts";
+import { type Tree, TreeCursor } from "./tree-cursor.ts";
 
 type JournalRow = readonly [size: number, items: Uint8Array];
 type Steps = Generator<void, void, undefined>;
 
 /** What an idle store keeps in memory. It grows with the shards, because a flush writes a run for each. */
-const journal = { bytesPerShard: 32 * 1024, bytesMax: 256 * 1024, rowsMax: 1000, deletionsMax: 1000 };
+const journal = { bytesPerShard: 32 * 1024, rowsMax: 1000, deletionsMax: 1000 };
 /** Between two saves. */
 const memtableBytesMax = 16 * 1024 * 1024;
 /** Scans have then spent more time on deletions than a flush takes. */
 const skippedMax = 50_000;
 /** With random keys all shards are due at once. So the merges of a flush write only this much, to keep its transaction short. */
 const mergedBytes = { min: 1024 * 1024, perFlushedByte: 6 };
-const takenBytesMax = 1024 * 1024;
+const takenBytesMax = 256 * 1024;
+const clearedPerStep = 64;
 
 export class LsmStore implements OperatorStore {
   timestamp = 0;
-  readonly prefersSortedKeys = true;
+  readonly layout: StoreLayout = packedLayout;
   readonly #rows: LsmRows;
-  readonly #shards: Shard[];
-  /** The highest key that each shard takes. */
-  readonly #bounds: string[];
+  readonly #tree: Tree;
+  readonly #cursor: TreeCursor;
   readonly #journalIds: number[] = [];
-  #memtable = new Memtable();
-  #shardIndex = 0;
   #size = 0;
-  #skipped = 0;
-  /** Those in the memtable. A flush releases their entries. */
-  #deletions = 0;
   #isChanged = false;
-  /** The key that was read last, because most writes follow a read of their key. */
-  #key: string | undefined;
-  /** The layer with its value; undefined if it has none. */
-  #layer: Layer | undefined;
 
   constructor(storage: PageStorage) {
     this.#rows = new LsmRows(storage);
     const runs = Map.groupBy(Run.readAll(this.#rows), ({ content }) => content.bound);
-    this.#bounds = [...new Set([...runs.keys(), lastBound])].sort(compareKeys);
-    this.#shards = this.#bounds.map((bound) => ({ runs: runs.get(bound)?.reverse() ?? [], skipped: 0 }));
+    const bounds = [...new Set([...runs.keys(), lastBound])].sort(compareKeys);
+    const shards = bounds.map((bound) => ({ runs: runs.get(bound)?.reverse() ?? [], skipped: 0 }));
+    this.#tree = { memtable: new Memtable(), shards, bounds };
+    this.#cursor = new TreeCursor(this.#tree);
     for (const { id, value } of this.#rows.readAll(rowKinds.journal)) {
       const [size, items] = decodeRowBytes(value) as JournalRow;
       this.#size = size;
-      this.#memtable.replay(items);
+      this.#tree.memtable.replay(items);
       this.#journalIds.push(id);
     }
   }
@@ -73,34 +68,39 @@ export class LsmStore implements OperatorStore {
     return this.#size;
   }
 
+  has(key: string): boolean {
+    return this.#cursor.find(key) !== undefined;
+  }
+
   get(key: string): Row | undefined {
-    return this.#find(key)?.value;
+    return this.#cursor.find(key)?.value;
   }
 
   put(key: string, value: Row | undefined): void {
-    const exists = this.#find(key) !== undefined;
-    this.#size += Number(value !== undefined) - Number(exists);
+    const exists = this.has(key);
+    if (exists !== (value !== undefined)) this.#size += exists ? -1 : 1;
     if (exists || value !== undefined) this.write(key, value);
   }
 
   write(key: string, value: Row | undefined): void {
-    const memtable = this.#memtable;
-    const leavesNothing = value === undefined && memtable.has(key) && (this.#findInRuns(key)?.isDeletion ?? true);
-    memtable.write(key, value);
-    if (leavesNothing) memtable.forget(key);
-    else if (value === undefined) this.#deletions++;
-    this.#key = undefined;
-    this.#isChanged = true;
-    if (memtable.bytes > memtableBytesMax || this.#skipped > skippedMax) this.save();
+    this.#cursor.write(key, value);
+    this.#changed();
   }
 
   *scan(first: string, last: string = first): Generator<StoreEntry, void, undefined> {
+    const cursor = this.#cursor;
     const end = last + afterAllKeys;
-    for (let key = this.#first(first, end); key !== undefined; key = this.#first(`${key}\0`, end)) yield this.#entry;
+    for (let entry = cursor.open(first, end, 1); entry !== undefined; ) {
+      const { key, value } = entry;
+      const { moves } = cursor;
+      yield [key, value];
+      entry = cursor.moves === moves ? cursor.next() : cursor.open(`${key}\0`, end, 1);
+    }
   }
 
   lastBefore(prefix: string, end: string): StoreEntry | undefined {
-    return this.#last(prefix, end) === undefined ? undefined : this.#entry;
+    const entry = this.#cursor.open(prefix, end, -1);
+    return entry && [entry.key, entry.value];
   }
 
   /** Returns the entries at one end of a range, the outermost first. It stops early if they are large. */
@@ -110,21 +110,40 @@ export class LsmStore implements OperatorStore {
     countMax: number,
   ): { readonly entries: StoreEntry[]; readonly isAll: boolean } {
     const entries: StoreEntry[] = [];
-    let key = isBackward ? this.#last(first, end) : this.#first(first, end);
-    for (let bytes = 0; key !== undefined; key = isBackward ? this.#last(first, key) : this.#first(`${key}\0`, end)) {
-      const entry = this.#entry;
-      bytes += estimateBytes(entry);
-      if (entries.push(entry) >= countMax || bytes > takenBytesMax) break;
+    let entry = this.#cursor.open(first, end, isBackward ? -1 : 1);
+    for (let bytes = 0; entry !== undefined; entry = this.#cursor.next()) {
+      bytes += entry.end - entry.start;
+      if (entries.push([entry.key, entry.value]) >= countMax || bytes > takenBytesMax) break;
     }
-    return { entries, isAll: key === undefined };
+    return { entries, isAll: entry === undefined };
   }
 
   *clear(first: string, last: string = first): Steps {
+    const cursor = this.#cursor;
     const end = last + afterAllKeys;
-    for (let key = this.#first(first, end); key !== undefined; key = this.#first(`${key}\0`, end)) {
-      this.put(key, undefined);
-      if (this.#size % 64 === 0) yield;
+    for (let entry = cursor.open(first, end, 1); entry !== undefined; ) {
+      for (let count = 0; entry !== undefined && count < clearedPerStep; count++, this.#size--)
+        entry = cursor.deleteAndNext();
+      const key = entry?.key;
+      this.#changed();
+      if (key === undefined) return;
+      yield;
+      entry = cursor.open(key, end, 1);
     }
+  }
+
+  /** Deletes all entries without reading them. */
+  truncate(): void {
+    const { shards, bounds } = this.#tree;
+    this.#rows.timestamp = this.timestamp;
+    bounds.splice(0, bounds.length - 1);
+    for (const { runs } of shards.splice(0, shards.length, { runs: [], skipped: 0 }))
+      for (const { rowIds, content } of runs) {
+        this.#rows.remove(rowKinds.run, rowIds);
+        this.#rows.remove(rowKinds.block, content.blockIds);
+      }
+    this.#size = 0;
+    this.#dropMemtable();
   }
 
   save(): void {
@@ -132,128 +151,57 @@ export class LsmStore implements OperatorStore {
   }
 
   *saveInSteps(): Steps {
-    const [rows, ids] = [this.#rows, this.#journalIds];
+    const [rows, ids, tree, cursor] = [this.#rows, this.#journalIds, this.#tree, this.#cursor];
     if (this.#isChanged) {
-      const bytesMax = Math.min(journal.bytesMax, journal.bytesPerShard * this.#shards.length);
+      const bytesMax = Math.min(journaledBytesMax, journal.bytesPerShard * tree.shards.length);
       rows.timestamp = this.timestamp;
-      const isFull = this.#memtable.bytes > bytesMax || ids.length >= journal.rowsMax;
-      if (isFull || this.#deletions > journal.deletionsMax || this.#skipped > skippedMax) yield* this.#flush();
-      ids.push(
-        rows.add(
-          rowKinds.journal,
-          encodeRowBytes([this.#size, this.#memtable.takeLog()] satisfies JournalRow),
-          ids.length,
-        ),
-      );
+      const isFull = tree.memtable.bytes > bytesMax || ids.length >= journal.rowsMax;
+      if (isFull || cursor.deletions > journal.deletionsMax || cursor.skipped > skippedMax) yield* this.#flush();
+      const row: JournalRow = [this.#size, tree.memtable.takeLog()];
+      ids.push(rows.add(rowKinds.journal, encodeRowBytes(row), ids.length));
     }
     this.#isChanged = false;
+    cursor.release();
     rows.dropCache();
   }
 
+  #changed(): void {
+    this.#isChanged = true;
+    if (this.#tree.memtable.bytes > memtableBytesMax || this.#cursor.skipped > skippedMax) this.save();
+  }
+
   *#flush(): Steps {
-    let budget = Math.max(mergedBytes.min, mergedBytes.perFlushedByte * this.#memtable.bytes);
-    const all = this.#shards.map((shard, at) => ({
+    const { memtable, shards, bounds } = this.#tree;
+    const [firstKey, lastKey] = [new Entry(), new Entry()];
+    let budget = Math.max(mergedBytes.min, mergedBytes.perFlushedByte * memtable.bytes);
+    const all = shards.map((shard, at) => ({
       shard,
-      first: at === 0 ? "" : `${this.#bounds[at - 1]}\0`,
-      bound: this.#bounds[at] as string,
+      first: at === 0 ? "" : `${bounds[at - 1]}\0`,
+      bound: bounds[at] as string,
     }));
     for (const { shard, first, bound } of all.sort((one, other) => other.shard.runs.length - one.shard.runs.length)) {
-      const blocks = this.#memtable.toBlocks(first, bound);
+      const blocks = memtable.toBlocks(firstKey.setKey(first), lastKey.setKey(bound));
+      this.#cursor.release();
       const runs = shard.runs.slice(0, budget > 0 ? countRunsToMerge(shard, blocks) : 0);
       if (blocks.length === 0 && runs.length < 2) continue;
       const kept = shard.runs.slice(runs.length);
       const merged = yield* mergeRuns({ blocks, runs, bound, isWhole: kept.length === 0 }, this.#rows);
       for (const { content } of merged) budget -= content.bytes;
-      const at = lowerBound(this.#bounds, bound, 0);
+      const at = lowerBound(bounds, bound, 0);
       const parts = merged.length === 0 ? [[]] : merged.map((run) => [run, ...kept]);
-      this.#shards.splice(
-        at,
-        1,
-        ...parts.map((own) => ({ runs: own, skipped: kept.length === 0 ? 0 : shard.skipped })),
-      );
-      this.#bounds.splice(at, 0, ...merged.slice(0, -1).map(({ content }) => content.bound));
-      this.#key = undefined;
-      yield;
+      shards.splice(at, 1, ...parts.map((own) => ({ runs: own, skipped: kept.length === 0 ? 0 : shard.skipped })));
+      bounds.splice(at, 0, ...merged.slice(0, -1).map(({ content }) => content.bound));
+      yield this.#cursor.release();
     }
-    for (let at = this.#shards.length - 2; at >= 0; at--)
-      if (this.#shards[at]?.runs.length === 0) for (const list of [this.#shards, this.#bounds]) list.splice(at, 1);
+    for (let at = shards.length - 2; at >= 0; at--)
+      if (shards[at]?.runs.length === 0) for (const list of [shards, bounds]) list.splice(at, 1);
+    this.#dropMemtable();
+  }
+
+  #dropMemtable(): void {
     this.#rows.remove(rowKinds.journal, this.#journalIds.splice(0));
-    [this.#memtable, this.#key, this.#layer] = [new Memtable(), undefined, undefined];
-    [this.#skipped, this.#deletions] = [0, 0];
-  }
-
-  get #entry(): StoreEntry {
-    return [this.#key as string, this.#layer?.value as Row];
-  }
-
-  #shardOf(key: string): Shard {
-    this.#shardIndex = lowerBound(this.#bounds, key, this.#shardIndex);
-    return this.#shards[this.#shardIndex] as Shard;
-  }
-
-  #find(key: string): Layer | undefined {
-    if (key !== this.#key) this.#found(key, this.#memtable.has(key) ? this.#memtable : this.#findInRuns(key));
-    return this.#layer;
-  }
-
-  #findInRuns(key: string): Layer | undefined {
-    for (const run of this.#shardOf(key).runs) if (run.has(key)) return run;
-    return undefined;
-  }
-
-  #found(key: string | undefined, layer: Layer | undefined): void {
-    this.#key = key;
-    this.#layer = key === undefined || layer?.isDeletion ? undefined : layer;
-  }
-
-  /** Moves to the first entry of the range that has a value. */
-  #first(first: string, end: string): string | undefined {
-    for (let from = first; from < end; ) {
-      const shard = this.#shardOf(from);
-      const bound = this.#bounds[this.#shardIndex] as string;
-      let layer: Layer = this.#memtable;
-      let key = layer.firstKey(from, end);
-      if (key !== undefined && key > bound) key = undefined;
-      for (const run of shard.runs) {
-        const own = run.firstKey(from, key ?? end);
-        if (own === undefined) continue;
-        key = own;
-        layer = run;
-      }
-      if (this.#stopsAt(key, layer, shard)) return key;
-      if (key === undefined && bound >= end) break;
-      from = `${key ?? bound}\0`;
-    }
-    return undefined;
-  }
-
-  #last(first: string, end: string): string | undefined {
-    let before = end;
-    for (let at = lowerBound(this.#bounds, end, this.#shardIndex); at >= 0 && (this.#bounds[at] as string) >= first; ) {
-      const shard = this.#shards[at] as Shard;
-      let layer: Layer = this.#memtable;
-      let key = layer.lastKey(first, before);
-      if (key !== undefined && at > 0 && key <= (this.#bounds[at - 1] as string)) key = undefined;
-      for (const run of shard.runs) {
-        const own = run.lastKey(key ?? first, before);
-        if (own === undefined || own === key) continue;
-        key = own;
-        layer = run;
-      }
-      this.#shardIndex = at;
-      if (this.#stopsAt(key, layer, shard)) return key;
-      if (key === undefined) at--;
-      else before = key;
-    }
-    return undefined;
-  }
-
-  #stopsAt(key: string | undefined, layer: Layer, shard: Shard): boolean {
-    this.#found(key, layer);
-    if (key !== undefined && this.#layer === undefined) {
-      shard.skipped++;
-      this.#skipped++;
-    }
-    return this.#layer !== undefined;
+    this.#tree.memtable = new Memtable(this.#tree.memtable.bytes);
+    this.#cursor.release();
+    this.#cursor.skipped = this.#cursor.deletions = 0;
   }
 }

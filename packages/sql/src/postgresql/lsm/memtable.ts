@@ -1,35 +1,38 @@
 /**
- * The newest changes of a store: a log of their bytes, and its positions by sorted keys. Each item of the log is the size
- * of an entry in four little-endian bytes, and the entry of block.ts.
+ * The newest changes of a store: a log of their bytes, and its positions in the order of the keys. Each item of the log
+ * is the size of an entry in four little-endian bytes, and the entry.
  */
 
 import { ByteWriter } from "../../formats/byte-writer.ts";
-import { ValueReader } from "../../formats/read-row.ts";
 import { rowBytesVersion } from "../../formats/row-bytes-form.ts";
+import { writeValue } from "../../formats/write-row.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { type Block, BlockBuilder, keyEndOf, keyOfEntry, valueOfEntry, writeEntry } from "./block.ts";
-import { type Layer, lastBound, lowerBound } from "./layer.ts";
+import { type Block, BlockBuilder } from "./block.ts";
+import { Entry, EntryBytes, searchEntries } from "./entry.ts";
+import type { Direction, Layer } from "./layer.ts";
 
-interface Chunk {
-  readonly keys: string[];
-  readonly entries: number[];
-}
-
-const chunkKeysMax = 128;
+const chunkEntriesMax = 128;
 const sizeBytes = 4;
+/** A larger memtable is flushed at the next save. */
+export const journaledBytesMax: number = 256 * 1024;
 
 export class Memtable implements Layer {
+  entry: Entry | undefined;
+  readonly #reused = new Entry();
   readonly #log = new ByteWriter(1024);
-  #reader: ValueReader | undefined;
+  #source = new EntryBytes(this.#log.buffer);
   #takenBytes = 1;
   /** Only the last one can be empty. */
-  readonly #chunks: Chunk[] = [{ keys: [], entries: [] }];
-  /** The highest key that each chunk takes. */
-  readonly #bounds = [lastBound];
+  readonly #chunks: number[][] = [[]];
+  /** The last entry of each chunk but the last, or an older one with its key. */
+  readonly #bounds: number[] = [];
   #chunkIndex = 0;
   #index = 0;
+  readonly #expectedBytes: number;
 
-  constructor() {
+  /** In a backlog the log takes `expectedBytes` at once, because growing in steps causes full collections. */
+  constructor(expectedBytes = 0) {
+    this.#expectedBytes = expectedBytes;
     this.#log.byte(rowBytesVersion);
   }
 
@@ -37,55 +40,38 @@ export class Memtable implements Layer {
     return this.#log.end;
   }
 
-  get isDeletion(): boolean {
-    return keyEndOf(this.#log.buffer, this.#entry) === this.#endOf(this.#entry);
+  seek(key: Entry): void {
+    this.#chunkIndex = searchEntries(this.#source, this.#bounds, key, this.#chunkIndex);
+    this.#moveTo(searchEntries(this.#source, this.#chunk, key, Math.max(0, this.#index)));
   }
 
-  get value(): Row | undefined {
-    if (this.#reader?.bytes !== this.#log.buffer) this.#reader = new ValueReader(this.#log.buffer);
-    return valueOfEntry(this.#reader, this.#entry, this.#endOf(this.#entry));
+  step(direction: Direction): void {
+    this.#moveTo(this.#index + direction);
   }
 
-  has(key: string): boolean {
-    return this.#seek(key).keys[this.#index] === key;
-  }
-
-  firstKey(first: string, end: string): string | undefined {
-    let key = this.#seek(first).keys[this.#index];
-    if (key === undefined) {
-      this.#index = 0;
-      key = this.#chunks[++this.#chunkIndex]?.keys[0];
-    }
-    return key !== undefined && key < end ? key : undefined;
-  }
-
-  lastKey(first: string, end: string): string | undefined {
-    let { keys } = this.#seek(end);
-    if (this.#index === 0) {
-      if (this.#chunkIndex === 0) return undefined;
-      ({ keys } = this.#chunks[--this.#chunkIndex] as Chunk);
-      this.#index = keys.length;
-    }
-    const key = keys[--this.#index] as string;
-    return key >= first ? key : undefined;
-  }
-
-  write(key: string, value: Row | undefined): void {
+  /** The cursor must be where `seek` leaves it for this key. */
+  write(key: Entry, value: Row | undefined): void {
     const log = this.#log;
-    log.reserve(sizeBytes);
+    if (log.end > journaledBytesMax) log.reserve(this.#expectedBytes - log.end);
+    log.reserve(sizeBytes + key.keyEnd - key.start);
     log.end += sizeBytes;
-    const entry = log.end;
-    writeEntry(log, key, value);
-    log.buffer.writeUInt32LE(log.end - entry, entry - sizeBytes);
-    this.#place(key, entry);
+    const start = log.end;
+    key.copyTo(log, this.#followLog(), key.keyEnd);
+    if (value !== undefined) writeValue(log, value, true);
+    this.#followLog().view.setInt32(start - sizeBytes, log.end - start, true);
+    this.#place(key, start);
   }
 
-  /** For a deletion that hides no older entry, so that scans need not skip it. */
-  forget(key: string): void {
-    const { keys, entries } = this.#seek(key);
-    for (const list of [keys, entries]) list.splice(this.#index, 1);
-    if (keys.length === 0 && this.#chunkIndex < this.#chunks.length - 1)
-      for (const list of [this.#chunks, this.#bounds]) list.splice(this.#chunkIndex, 1);
+  /** Removes the current entry, and moves to the next. It is a deletion that hides nothing, so scans need not skip it. */
+  forget(): void {
+    const chunk = this.#chunk;
+    for (let at = this.#index + 1; at < chunk.length; at++) chunk[at - 1] = chunk[at] as number;
+    chunk.pop();
+    if (this.#chunkIndex < this.#bounds.length) {
+      if (chunk.length > 0) this.#bounds[this.#chunkIndex] = chunk.at(-1) as number;
+      else for (const list of [this.#chunks, this.#bounds]) list.splice(this.#chunkIndex, 1);
+    }
+    this.#moveTo(this.#index);
   }
 
   /** Returns the items since the last call. */
@@ -97,54 +83,58 @@ export class Memtable implements Layer {
 
   replay(items: Uint8Array): void {
     this.#log.bytes(items);
-    for (let entry = this.#takenBytes + sizeBytes; entry < this.bytes; entry = this.#endOf(entry) + sizeBytes)
-      this.#place(keyOfEntry(this.#log.buffer, entry), entry);
-    this.#takenBytes = this.bytes;
+    this.#followLog();
+    for (const entry = new Entry(); this.#takenBytes < this.bytes; this.#takenBytes = entry.end) {
+      this.seek(this.#entryAt(this.#takenBytes + sizeBytes, entry));
+      this.#place(entry, entry.start);
+    }
   }
 
   /** Returns the entries from `first` to `last`, both included. */
-  toBlocks(first: string, last: string): Block[] {
-    if (this.firstKey(first, `${last}\0`) === undefined) return [];
+  toBlocks(first: Entry, last: Entry): Block[] {
     const blocks: Block[] = [];
     const builder = new BlockBuilder((block) => blocks.push(block));
-    for (let [at, index] = [this.#chunkIndex, this.#index]; at < this.#chunks.length; [at, index] = [at + 1, 0]) {
-      const { keys, entries } = this.#chunks[at] as Chunk;
-      const end = lowerBound(keys, `${last}\0`, keys.length);
-      for (const entry of entries.slice(index, end)) builder.add(this.#log.buffer, entry, this.#endOf(entry));
-      if (end < keys.length) break;
-    }
+    for (this.seek(first); this.entry !== undefined && this.entry.compare(last) <= 0; this.step(1))
+      builder.add(this.entry);
     builder.finish();
     return blocks;
   }
 
-  get #entry(): number {
-    return this.#chunks[this.#chunkIndex]?.entries[this.#index] as number;
+  get #chunk(): number[] {
+    return this.#chunks[this.#chunkIndex] as number[];
   }
 
-  #endOf(entry: number): number {
-    return entry + this.#log.buffer.readUInt32LE(entry - sizeBytes);
+  #followLog(): EntryBytes {
+    if (this.#source.bytes !== this.#log.buffer) this.#source = new EntryBytes(this.#log.buffer);
+    return this.#source;
   }
 
-  #seek(key: string): Chunk {
-    this.#chunkIndex = lowerBound(this.#bounds, key, this.#chunkIndex);
-    const chunk = this.#chunks[this.#chunkIndex] as Chunk;
-    this.#index = lowerBound(chunk.keys, key, this.#index);
-    return chunk;
+  #entryAt(start: number, reused: Entry): Entry {
+    return reused.pointTo(this.#source, start, start + this.#source.view.getInt32(start - sizeBytes, true));
   }
 
-  #place(key: string, entry: number): void {
-    const { keys, entries } = this.#seek(key);
+  /** The index can be in a neighbouring chunk. */
+  #moveTo(given: number): void {
+    const chunks = this.#chunks;
+    let index = given;
+    if (index < 0 && this.#chunkIndex > 0) index += (chunks[--this.#chunkIndex] as number[]).length;
+    else if (index >= this.#chunk.length && this.#chunkIndex < this.#bounds.length)
+      index -= (chunks[this.#chunkIndex++] as number[]).length;
+    const chunk = this.#chunk;
+    this.#index = index;
+    this.entry = index >= 0 && index < chunk.length ? this.#entryAt(chunk[index] as number, this.#reused) : undefined;
+  }
+
+  #place(key: Entry, start: number): void {
+    const chunk = this.#chunk;
     const index = this.#index;
-    if (index === keys.length || keys[index] === key) {
-      keys[index] = key;
-      entries[index] = entry;
-    } else {
-      keys.splice(index, 0, key);
-      entries.splice(index, 0, entry);
+    if (this.entry?.compare(key) !== 0)
+      for (let at = chunk.push(start) - 1; at > index; at--) chunk[at] = chunk[at - 1] as number;
+    chunk[index] = start;
+    if (chunk.length > chunkEntriesMax) {
+      this.#chunks.splice(this.#chunkIndex + 1, 0, chunk.splice(chunkEntriesMax / 2));
+      this.#bounds.splice(this.#chunkIndex, 0, chunk.at(-1) as number);
     }
-    if (keys.length <= chunkKeysMax) return;
-    const half = chunkKeysMax / 2;
-    this.#bounds.splice(this.#chunkIndex, 0, keys[half - 1] as string);
-    this.#chunks.splice(this.#chunkIndex, 0, { keys: keys.splice(0, half), entries: entries.splice(0, half) });
+    this.#moveTo(index);
   }
 }

@@ -1,7 +1,7 @@
 /** Merges new blocks with the newest runs of a shard. A block that overlaps no other is kept, so ascending keys are written once. */
 
 import { type Block, BlockBuilder, blockBytesMax } from "./block.ts";
-import { lastBound } from "./layer.ts";
+import { Entry } from "./entry.ts";
 import { type LsmRows, rowKinds } from "./lsm-rows.ts";
 import { Run, type RunContent } from "./run.ts";
 
@@ -21,8 +21,7 @@ const entriesPerStep = 64;
 class Cursor {
   block: Block;
   index = 0;
-  /** `lastBound` at the end. */
-  key: string;
+  readonly entry = new Entry();
   readonly #blocks: readonly (Block | number)[];
   readonly #rows: LsmRows;
   #blockIndex = 0;
@@ -32,7 +31,7 @@ class Cursor {
     this.#blocks = blocks;
     this.#rows = rows;
     this.block = this.#load();
-    this.key = this.block.keyAt(0);
+    this.block.entryAt(0, this.entry);
   }
 
   get blockId(): number | undefined {
@@ -40,11 +39,14 @@ class Cursor {
     return typeof block === "number" ? block : undefined;
   }
 
+  get isAtEnd(): boolean {
+    return this.index === this.block.count;
+  }
+
   advance(count: number): void {
     this.index += count;
-    if (this.index === this.block.count && ++this.#blockIndex < this.#blocks.length)
-      [this.block, this.index] = [this.#load(), 0];
-    this.key = this.index < this.block.count ? this.block.keyAt(this.index) : lastBound;
+    if (this.isAtEnd && ++this.#blockIndex < this.#blocks.length) [this.block, this.index] = [this.#load(), 0];
+    if (!this.isAtEnd) this.block.entryAt(this.index, this.entry);
   }
 
   #load(): Block {
@@ -64,15 +66,15 @@ export function* mergeRuns({ blocks, runs, isWhole, bound }: Merge, rows: LsmRow
   };
   const builder = new BlockBuilder(add);
   for (let count = 1, least = leastOf(cursors); least !== undefined; count++, least = leastOf(cursors)) {
-    const { block, index, key } = least;
+    const { block, index, entry } = least;
     if (index === 0 && !(isWhole && block.deletions > 0) && standsAlone(least, cursors)) {
       builder.finish();
       add(block, least.blockId);
       yield least.advance(block.count);
       continue;
     }
-    if (!isWhole || !block.isDeletion(index)) builder.add(block.bytes, block.startOf(index), block.startOf(index + 1));
-    for (const cursor of cursors) if (cursor.key === key) cursor.advance(1);
+    if (!isWhole || !entry.isDeletion) builder.add(entry);
+    least.advance(1);
     if (count % entriesPerStep === 0) yield;
   }
   builder.finish();
@@ -84,10 +86,15 @@ export function* mergeRuns({ blocks, runs, isWhole, bound }: Merge, rows: LsmRow
   return written;
 }
 
-/** Of those with equal keys, the first has the newest entry. */
+/** Of those with equal keys, the first has the newest entry, and the others skip theirs. */
 function leastOf(cursors: readonly Cursor[]): Cursor | undefined {
   let least: Cursor | undefined;
-  for (const cursor of cursors) if (cursor.key < (least?.key ?? lastBound)) least = cursor;
+  for (const cursor of cursors) {
+    if (cursor.isAtEnd) continue;
+    const sign = least === undefined ? -1 : cursor.entry.compare(least.entry);
+    if (sign < 0) least = cursor;
+    else if (sign === 0) cursor.advance(1);
+  }
   return least;
 }
 
@@ -96,17 +103,17 @@ function standsAlone(own: Cursor, cursors: readonly Cursor[]): boolean {
   const { block } = own;
   return (
     block.bytes.length > blockBytesMax / 2 &&
-    cursors.every((other) => other === own || block.compare(block.count - 1, other.key) < 0)
+    cursors.every((other) => other === own || other.isAtEnd || block.lastEntry.compare(other.entry) < 0)
   );
 }
 
 function appendBlock(results: RunContent[], block: Block, id: number, splits: boolean): void {
   let run = results.at(-1);
   if (run === undefined || (splits && run.bytes >= shardBytes)) {
-    run = { bound: "", firstKey: block.keyAt(0), lastKeys: [], blockIds: [], bytes: 0, entries: 0, deletions: 0 };
+    run = { bound: "", lastKeys: [], blockIds: [], bytes: 0, entries: 0, deletions: 0 };
     results.push(run);
   }
-  run.bound = block.keyAt(block.count - 1);
+  run.bound = block.lastEntry.key;
   run.lastKeys.push(run.bound);
   run.blockIds.push(id);
   run.bytes += block.bytes.length;

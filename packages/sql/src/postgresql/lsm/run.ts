@@ -2,15 +2,14 @@
 
 import { decodeRowBytes } from "../../formats/read-row.ts";
 import { encodeRowBytes } from "../../formats/write-row.ts";
-import type { Row } from "../../values/sql-value.ts";
 import type { Block } from "./block.ts";
-import { type Layer, lowerBound } from "./layer.ts";
+import { Entry, searchEntries } from "./entry.ts";
+import { type Direction, type Layer, lowerBound } from "./layer.ts";
 import { type LsmRows, rowKinds } from "./lsm-rows.ts";
 
 export interface RunContent {
   /** The highest key that the run's shard takes. */
   bound: string;
-  readonly firstKey: string;
   readonly lastKeys: string[];
   readonly blockIds: number[];
   bytes: number;
@@ -20,7 +19,6 @@ export interface RunContent {
 
 type StoredRun = readonly [
   bound: string,
-  firstKey: string,
   lastKeys: string[],
   blockIds: number[],
   bytes: number,
@@ -32,9 +30,12 @@ type StoredRun = readonly [
 const partBytesMax = 256 * 1024;
 
 export class Run implements Layer {
+  entry: Entry | undefined;
   readonly content: Readonly<RunContent>;
   readonly rowIds: readonly number[];
   readonly #rows: LsmRows;
+  #reused: Entry | undefined;
+  #block: Block | undefined;
   #blockIndex = 0;
   #index = 0;
 
@@ -45,8 +46,8 @@ export class Run implements Layer {
   }
 
   static write(rows: LsmRows, content: RunContent): Run {
-    const { bound, firstKey, lastKeys, blockIds, bytes, entries, deletions } = content;
-    const all = encodeRowBytes([bound, firstKey, lastKeys, blockIds, bytes, entries, deletions] satisfies StoredRun);
+    const { bound, lastKeys, blockIds, bytes, entries, deletions } = content;
+    const all = encodeRowBytes([bound, lastKeys, blockIds, bytes, entries, deletions] satisfies StoredRun);
     const ids: number[] = [];
     for (let [start, end] = [0, partBytesMax]; start < all.length; [start, end] = [end, end + partBytesMax])
       ids.push(rows.add(rowKinds.run, Buffer.concat([Buffer.of(Number(end < all.length)), all.subarray(start, end)])));
@@ -60,52 +61,50 @@ export class Run implements Layer {
       parts.push(value.subarray(1));
       ids.push(id);
       if (value[0] === 1) continue;
-      const [bound, firstKey, lastKeys, blockIds, bytes, entries, deletions] = decodeRowBytes(
+      const [bound, lastKeys, blockIds, bytes, entries, deletions] = decodeRowBytes(
         Buffer.concat(parts.splice(0)),
       ) as StoredRun;
-      yield new Run(rows, { bound, firstKey, lastKeys, blockIds, bytes, entries, deletions }, ids.splice(0));
+      yield new Run(rows, { bound, lastKeys, blockIds, bytes, entries, deletions }, ids.splice(0));
     }
   }
 
-  get isDeletion(): boolean {
-    return this.#block.isDeletion(this.#index);
+  seek(key: Entry, text: string): void {
+    if (this.#search(key) && (this.#index > 0 || this.#blockIndex === 0)) return;
+    const blockIndex = lowerBound(this.content.lastKeys, text, Math.max(0, this.#blockIndex));
+    if (blockIndex === this.#blockIndex && this.#block !== undefined) return;
+    this.#load(blockIndex, 1);
+    this.#search(key);
   }
 
-  get value(): Row | undefined {
-    return this.#block.valueAt(this.#index);
+  step(direction: Direction): void {
+    if (!this.#moveTo(this.#index + direction)) this.#load(this.#blockIndex + direction, direction);
   }
 
-  has(key: string): boolean {
-    return key >= this.content.firstKey && this.#seek(key)?.compare(this.#index, key) === 0;
+  /** Frees the current block. */
+  release(): void {
+    this.entry = this.#reused = this.#block = undefined;
   }
 
-  firstKey(first: string, end: string): string | undefined {
-    const block = end > this.content.firstKey ? this.#seek(first) : undefined;
-    return block !== undefined && block.compare(this.#index, end) < 0 ? block.keyAt(this.#index) : undefined;
-  }
-
-  lastKey(first: string, end: string): string | undefined {
-    if (end <= this.content.firstKey) return undefined;
-    let block = this.#seek(end);
-    if (block === undefined || this.#index === 0) {
-      if ((this.content.lastKeys[--this.#blockIndex] as string) < first) return undefined;
-      block = this.#block;
-      this.#index = block.count;
-    }
-    return block.compare(--this.#index, first) >= 0 ? block.keyAt(this.#index) : undefined;
-  }
-
-  get #block(): Block {
-    return this.#rows.block(this.content.blockIds[this.#blockIndex] as number);
-  }
-
-  /** Moves to the first entry from this key on. Returns undefined if there is none. */
-  #seek(key: string): Block | undefined {
-    const { lastKeys } = this.content;
-    this.#blockIndex = lowerBound(lastKeys, key, this.#blockIndex);
-    if (this.#blockIndex === lastKeys.length) return undefined;
+  #search(key: Entry): boolean {
     const block = this.#block;
-    this.#index = block.indexOf(key);
-    return block;
+    return block !== undefined && this.#moveTo(searchEntries(block.source, block.starts, key, this.#index));
+  }
+
+  #load(blockIndex: number, direction: Direction): void {
+    const { blockIds } = this.content;
+    const exists = blockIndex >= 0 && blockIndex < blockIds.length;
+    this.#blockIndex = blockIndex;
+    this.#block = exists ? this.#rows.block(blockIds[blockIndex] as number) : undefined;
+    this.#moveTo(direction > 0 ? 0 : (this.#block?.count ?? 0) - 1);
+  }
+
+  /** Returns false if the current block has no such entry. */
+  #moveTo(index: number): boolean {
+    const block = this.#block;
+    const exists = block !== undefined && index >= 0 && index < block.count;
+    this.#index = index;
+    this.#reused ??= new Entry();
+    this.entry = exists ? block.entryAt(index, this.#reused) : undefined;
+    return exists;
   }
 }

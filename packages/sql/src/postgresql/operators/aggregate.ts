@@ -7,7 +7,7 @@ import { type Change, ChangeSet } from "../state/change-set.ts";
 import { ExpiryIndex } from "../state/expiry-index.ts";
 import { groupPrefix } from "../state/operator-store.ts";
 import { isIdentical } from "../state/row-map.ts";
-import { compareKeys } from "../state/sort-keys.ts";
+import { sortAtOnce } from "../state/sort-in-steps.ts";
 import { clearClosedGroups, groupPrefixFunction } from "../state/window-groups.ts";
 import { bufferedInput } from "./buffered-input.ts";
 import { countValue, type ValueCounts } from "./combine.ts";
@@ -55,13 +55,15 @@ export class AggregateOperator implements ChangeOperator {
     this.inputs = [bufferedInput(this.#partials, context)];
   }
 
-  *flush(): Work {
+  *flush(watermarkMs: number = Number.NEGATIVE_INFINITY): Work {
     const keys = Array.from({ length: this.#options.keyCount }, (_, index) => index);
-    const groups = yield* this.#partials.takeGroups(keys, groupPrefixFunction(keys, this.#window));
+    const groups = yield* this.#partials.takeGroups(keys, groupPrefixFunction(this.#context.store, keys, this.#window));
     // Without GROUP BY the result has a row before any input.
     if (keys.length === 0 && groups.length === 0 && !this.#hasFlushed) this.#update(groupPrefix(""), []);
     this.#hasFlushed = true;
-    for (const { key, changes } of groups) yield this.#update(key, changes);
+    const window = this.#context.store.layout.isPacked ? this.#window : undefined;
+    for (const { key, changes, row } of groups)
+      yield this.#update(key, changes, window !== undefined && finalAfterMs(row, window) < watermarkMs);
   }
 
   *expire(watermarkMs: number): Work {
@@ -74,7 +76,7 @@ export class AggregateOperator implements ChangeOperator {
       }
   }
 
-  #update(prefix: string, partials: readonly Change[]): void {
+  #update(prefix: string, partials: readonly Change[], isFinal = false): void {
     const { keyCount, calls } = this.#options;
     const { store } = this.#context;
     const old = store.get(prefix) as StoredGroup | undefined;
@@ -92,7 +94,7 @@ export class AggregateOperator implements ChangeOperator {
     for (const index of old?.[3] ?? []) this.#context.report(`evaluating ${calls[index]?.text}`, "", -1);
     const failed: number[] = [];
     const result = count === 0 && keyCount > 0 ? undefined : concatRows(keys, this.#resultsOf(prefix, states, failed));
-    store.put(prefix, result && [count, states, result, failed]);
+    if (!isFinal) store.put(prefix, result && [count, states, result, failed]);
     this.#replace(prefix, old?.[2], result);
   }
 
@@ -104,14 +106,11 @@ export class AggregateOperator implements ChangeOperator {
     parts: readonly (readonly CountedValue[])[],
   ): SqlValue {
     const { store } = this.#context;
-    const counts: ValueCounts = new Map();
-    for (const part of parts) for (const each of part) countValue(counts, each[0], each[1]);
-    const changes = [...counts.values()]
-      .map((counted) => ({ key: prefix + accumulator.keyOf(counted[0]), counted }))
-      .sort((one, other) => compareKeys(one.key, other.key));
+    const changes = sortAtOnce(sumOf(parts), (counted) => ({ key: accumulator.keyOf(counted[0]), counted }));
     const isSet = accumulator.kind === "distinct" && this.#options.isInputAppendOnly;
     let state = old;
-    for (const { key, counted } of changes) {
+    for (const { key: suffix, counted } of changes) {
+      const key = prefix + suffix;
       const stored = store.get(key) as CountedValue | undefined;
       if (isSet && stored !== undefined) continue;
       const [value, change] = counted;
@@ -154,6 +153,13 @@ export class AggregateOperator implements ChangeOperator {
     if (oldMs !== undefined) this.#expiry.remove(oldMs, prefix);
     if (newMs !== undefined) this.#expiry.add(newMs, prefix);
   }
+}
+
+function sumOf(parts: readonly (readonly CountedValue[])[]): readonly CountedValue[] {
+  if (parts.length <= 1) return parts[0] ?? [];
+  const counts: ValueCounts = new Map();
+  for (const part of parts) for (const each of part) countValue(counts, each[0], each[1]);
+  return [...counts.values()];
 }
 
 function foldOf(accumulator: Accumulator & { readonly kind: "fold" | "distinct" }): Fold {

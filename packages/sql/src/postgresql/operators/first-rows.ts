@@ -57,7 +57,7 @@ export function firstRowOperator(
 ): ChangeOperator {
   const { store, emit } = context;
   const buffered = new ChangeSet();
-  const prefixOf = groupPrefixFunction(partitionBy, closing);
+  const prefixOf = groupPrefixFunction(store, partitionBy, closing);
   return {
     inputs: [bufferedInput(buffered, context)],
     *flush() {

@@ -88,6 +88,8 @@ export class JoinOperator implements ChangeOperator {
   readonly #changes = [new ChangeSet(), new ChangeSet()] as const;
   readonly #expiry: ExpiryIndex;
   readonly #backlog: Backlog | undefined;
+  /** No later change can match a row that is final before this time, so it is not stored. */
+  #finalBeforeMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: JoinOptions, context: ChangeContext) {
     this.#options = options;
@@ -97,16 +99,20 @@ export class JoinOperator implements ChangeOperator {
     this.inputs = this.#changes.map((changes) => bufferedInput(changes, context));
   }
 
-  *flush(): Work {
+  *flush(watermarkMs: number = Number.NEGATIVE_INFINITY): Work {
+    const { store } = this.#context;
+    this.#finalBeforeMs = Number.NEGATIVE_INFINITY;
     if (this.#backlog?.hasWork) yield* this.#backlog.resume((scan) => this.#resume(scan as DeferredScan));
-    // The right side comes first, so that a left row is not padded just before its match arrives.
-    for (const side of [1, 0] as const) {
+    // The right side comes first, so that a left row is not padded just before its match arrives. Otherwise the smaller
+    // one does, because only its rows are read back.
+    const isLeftFirst = store.layout.isPacked && !this.#isPreserved(0) && this.#changes[0].size < this.#changes[1].size;
+    const order = isLeftFirst ? ([0, 1] as const) : ([1, 0] as const);
+    for (const side of order) {
+      if (side === order[1] && store.layout.isPacked) this.#finalBeforeMs = watermarkMs;
       const { keys, required, window } = this.#options.sides[side];
       const canMatch = ({ row }: Change): boolean => required.every((index) => row[index] !== null);
-      for (const { key, changes: all } of yield* this.#changes[side].takeGroups(
-        keys,
-        groupPrefixFunction(keys, window),
-      )) {
+      const groups = yield* this.#changes[side].takeGroups(keys, groupPrefixFunction(store, keys, window));
+      for (const { key, changes: all } of groups) {
         const changes = all.every(canMatch) ? all : all.filter(canMatch);
         if (changes !== all)
           for (const each of all) if (!canMatch(each)) this.#emitPreserved(side, each.row, each.weight, 0);
@@ -203,17 +209,20 @@ export class JoinOperator implements ChangeOperator {
 
   #keep(side: Side, prefix: string, changes: readonly Change[], matches: readonly number[]): void {
     const { store } = this.#context;
-    const { sortedBy, release, identity } = this.#options.sides[side];
+    const { sortedBy, release, window: closing = release, identity } = this.#options.sides[side];
+    let isStored = false;
     const placeOf = (row: Row): string => (sortedBy === undefined ? prefix : prefix + sortKey(row[sortedBy] ?? null));
     for (let index = 0; index < changes.length; index++) {
       const { row, weight } = changes[index] as Change;
-      const key = placeOf(row) + rowId(pickColumns(row, identity));
+      this.#emitPreserved(side, row, weight, matches[index] ?? 0);
+      if (closing !== undefined && finalAfterMs(row, closing) < this.#finalBeforeMs) continue;
+      isStored = true;
+      const key = placeOf(row) + rowId(pickColumns(row, identity), store.layout.isPacked);
       const after = requireWeight(((store.get(key) as StoredRow | undefined)?.[0] ?? 0) + weight);
       store.put(key, after === 0 ? undefined : [after, matches[index] ?? 0, row]);
-      this.#emitPreserved(side, row, weight, matches[index] ?? 0);
       if (release?.unit === "row") this.#expiry[after === 0 ? "remove" : "add"](finalAfterMs(row, release), key);
     }
-    if (release === undefined || release.unit === "row") return;
+    if (!isStored || release === undefined || release.unit === "row") return;
     const newest = extremeRow(changes, release.index, 1);
     this.#expiry.add(finalAfterMs(newest, release), release.unit === "key" ? prefix : placeOf(newest));
   }

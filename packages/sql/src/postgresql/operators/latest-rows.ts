@@ -40,7 +40,15 @@ export function latestRowsOperator(
   context: ChangeContext,
 ): ChangeOperator {
   const { emit, store, report } = context;
+  const { layout } = store;
   const records = new ChangeSet();
+
+  function keyOf(values: Row): string {
+    if (!layout.isPacked) return rowsPrefix + sortKey(values);
+    let key = rowsPrefix;
+    for (const value of values) key += layout.keyOf(value);
+    return key;
+  }
 
   function replace(key: string, before: readonly Version[], after: readonly Version[]): void {
     const [old, row] = [currentRow(before), currentRow(after)];
@@ -74,14 +82,14 @@ export function latestRowsOperator(
 
   /** The sort is stable, so the records of one key keep their order. */
   function* apply(batch: readonly TableRecord[]): Work {
-    const withKey = (record: TableRecord) => ({ key: rowsPrefix + sortKey(record[0]), record });
-    for (const { key, record } of store.prefersSortedKeys ? yield* sortInSteps(batch, withKey) : batch.map(withKey)) {
+    const withKey = (record: TableRecord) => ({ key: keyOf(record[0] as Row), record });
+    for (const { key, record } of layout.isPacked ? yield* sortInSteps(batch, withKey) : batch.map(withKey)) {
       const [, partition, timestamp, given, unchanged] = record;
       const before = (store.get(key) ?? []) as readonly Version[];
       const row = given === null || unchanged.length === 0 ? given : completed(given, unchanged, currentRow(before));
-      const after = before.filter((version) => version[0] !== partition);
-      if (after.push([partition, timestamp, row]) > 1)
-        after.sort((one, other) => one[1] - other[1] || one[0] - other[0]);
+      const after: Version[] = [[partition, timestamp, row]];
+      for (const version of before) if (version[0] !== partition) after.push(version);
+      if (after.length > 1) after.sort((one, other) => one[1] - other[1] || one[0] - other[0]);
       yield replace(key, before, after);
     }
   }

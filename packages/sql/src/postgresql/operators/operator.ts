@@ -23,8 +23,8 @@ export interface ChangeOperator {
   readonly inputs: readonly Emit[];
   /** Set if it follows the clock: the times for which its results hold. */
   readonly validity?: readonly [fromMs: number, untilMs: number];
-  /** Processes the changes that it has buffered. */
-  flush?(): Work;
+  /** Processes the changes that it has buffered. It need not store what `expire` releases at this watermark. */
+  flush?(watermarkMs?: number): Work;
   /** Releases the state that no change after the watermark can need. It follows a flush. */
   expire?(watermarkMs: number): Work;
 }

@@ -3,14 +3,14 @@
 import type { StoreContext } from "@samsa/streams/internals";
 import type { Row } from "../../values/sql-value.ts";
 import { hashKey } from "./sort-keys.ts";
+import type { StoreLayout } from "./store-layout.ts";
 
 export interface OperatorStore {
   /** The timestamp of further writes. */
   timestamp: number;
   /** The number of entries. */
   readonly size: number;
-  /** Views in stages lack it, so their records keep the order of 0.9. */
-  readonly prefersSortedKeys?: true;
+  readonly layout: StoreLayout;
   get(key: string): Row | undefined;
   /** An undefined value deletes the entry. The value must not be changed afterwards. */
   put(key: string, value: Row | undefined): void;

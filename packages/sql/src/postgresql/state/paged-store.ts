@@ -9,6 +9,7 @@ import type { Row } from "../../values/sql-value.ts";
 import { keyBytes, type OperatorStore, type PageStorage, type StoreEntry } from "./operator-store.ts";
 import { Page } from "./page.ts";
 import { afterAllKeys } from "./sort-keys.ts";
+import { plainLayout, type StoreLayout } from "./store-layout.ts";
 
 /** It is no key of a page. */
 const sizeKey = keyBytes("\xff");
@@ -20,6 +21,7 @@ const overheadBytes = 128;
 
 export class PagedStore implements OperatorStore {
   timestamp = 0;
+  readonly layout: StoreLayout = plainLayout;
   readonly #context: PageStorage;
   /** In the order of their keys. */
   #pages: Page[] = [];

@@ -54,9 +54,9 @@ export function orderedKey(value: SqlValue, { isDescending, areNullsFirst }: Sor
   return scratch.takeLatin1();
 }
 
-export function keyOfColumns(row: Row, indexes: readonly number[]): string {
+export function keyOfColumns(row: Row, indexes: readonly number[], keyOf: typeof sortKey = sortKey): string {
   let key = "";
-  for (const index of indexes) key += sortKey(row[index] ?? null);
+  for (const index of indexes) key += keyOf(row[index] ?? null);
   return key;
 }
 
@@ -67,15 +67,15 @@ export function orderedKeyOfColumns(row: Row, order: readonly SortIndex[]): stri
 }
 
 /** Equal for identical rows only, without an order. */
-export function rowText(row: Row): string {
+export function rowText(row: Row, packsUuids = false): string {
   scratch.truncate(0);
-  writeValue(scratch, row);
+  writeValue(scratch, row, packsUuids);
   return scratch.takeLatin1();
 }
 
 /** A short key for a whole row. */
-export function rowId(row: Row): string {
-  const text = rowText(row);
+export function rowId(row: Row, packsUuids = false): string {
+  const text = rowText(row, packsUuids);
   return text.length <= plainIdLengthMax ? text : hashKey(text);
 }
 

@@ -8,10 +8,14 @@ import { keyOfColumns, sortKey } from "./sort-keys.ts";
 const mark = "\xf0";
 
 /** Returns the beginning of all keys of a row's group. `closing` is one of the group's columns. */
-export function groupPrefixFunction(columns: readonly number[], closing: TimeIndex | undefined): (row: Row) => string {
-  if (closing === undefined) return (row) => groupPrefix(keyOfColumns(row, columns));
+export function groupPrefixFunction(
+  { layout: { keyOf } }: OperatorStore,
+  columns: readonly number[],
+  closing: TimeIndex | undefined,
+): (row: Row) => string {
+  if (closing === undefined) return (row) => groupPrefix(keyOfColumns(row, columns, keyOf));
   const others = columns.filter((column) => column !== closing.index);
-  return (row) => mark + sortKey(finalAfterMs(row, closing)) + groupPrefix(keyOfColumns(row, others));
+  return (row) => mark + sortKey(finalAfterMs(row, closing)) + groupPrefix(keyOfColumns(row, others, keyOf));
 }
 
 export function* clearClosedGroups(store: OperatorStore, watermarkMs: number): Generator<void, void, undefined> {

@@ -1,7 +1,9 @@
 /** The state, the work and the repartitioned bytes of views. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { send, viewOf } from "./case-views.ts";
+import { TestCircuit } from "./test-circuit.ts";
 
 test("with a watermark, the state of windows and of joins by time does not grow with the input", () => {
   const tumble = "TUMBLE(s, ts, INTERVAL '5' SECOND)";
@@ -114,4 +116,41 @@ test("a stream's join with a table is not repartitioned again for its result", (
   for (let id = 0; id < 20; id++) send(view, "s", id, { a: 1 });
   view.settle();
   assert.deepEqual([view.rows.length, view.repartitionedBytes < 2000], [20, true]);
+});
+
+test("a backlog stores neither the groups nor the larger side's rows that its watermark has passed", () => {
+  const streams = ["s", "t"].map(
+    (name) =>
+      `CREATE STREAM ${name} (id int, at timestamptz, WATERMARK FOR at AS at) WITH (KAFKA_TOPIC = '${name}', FORMAT = 'JSON');`,
+  );
+  for (const query of [
+    "SELECT s.id, t.id FROM t JOIN s ON s.at BETWEEN t.at AND t.at + interval '1 second'",
+    "SELECT id, window_end, count(*) FROM TUMBLE(s, at, INTERVAL '1' SECOND) GROUP BY 1, 2",
+  ]) {
+    const circuit = new TestCircuit(streams.join(""), query);
+    circuit.write("t", [0, 0]);
+    for (let id = 0; id < 100; id++) circuit.write("s", [id, id]);
+    assert.equal(circuit.settle(0, 5000).length, 100);
+    assert(circuit.changelogBytes < 300, `${circuit.changelogBytes} bytes for ${query}`);
+  }
+});
+
+test("a UUID takes half the bytes of another text in a store, and similar texts stay different", () => {
+  const uuid = "00ff1234-5678-9abc-def0-ffffffffffff";
+  const run = (texts: readonly string[]): number => {
+    const circuit = new TestCircuit(
+      "CREATE TABLE s (id text PRIMARY KEY); CREATE TABLE t (id text PRIMARY KEY);",
+      "SELECT s.id, count(*) FROM s JOIN t ON s.id = t.id GROUP BY 1",
+    );
+    for (const table of ["s", "t"]) {
+      circuit.settle();
+      for (const text of texts) circuit.write(table, [text]);
+    }
+    assert.deepEqual(circuit.settle(), texts.map((text) => `${text},1`).sort());
+    return circuit.changelogBytes;
+  };
+  assert(run([uuid]) < 0.65 * run([uuid.toUpperCase()]));
+  run([
+    ...new Set([..."0F-gé\u0166"].flatMap((other) => [...uuid].map((_, at) => [...uuid].with(at, other).join("")))),
+  ]);
 });

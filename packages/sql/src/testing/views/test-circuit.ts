@@ -6,10 +6,10 @@ import { buildQueryDataflow } from "../../postgresql/dataflow/build-dataflow.ts"
 import { Circuit } from "../../postgresql/dataflow/circuit.ts";
 import type { DataflowStep } from "../../postgresql/dataflow/steps.ts";
 import { createSourceFeeder, scansBySource } from "../../postgresql/graph/source-feeder.ts";
+import { LsmStore } from "../../postgresql/lsm/lsm-store.ts";
 import { pickColumns, requireWeight } from "../../postgresql/operators/operator.ts";
 import { planStandardQuery } from "../../postgresql/plan-query.ts";
-import { groupPrefixLength, type OperatorStore } from "../../postgresql/state/operator-store.ts";
-import { PagedStore } from "../../postgresql/state/paged-store.ts";
+import type { OperatorStore } from "../../postgresql/state/operator-store.ts";
 import { syntaxOf } from "../../settings/statement-version.ts";
 import { parseStatements } from "../../statements/read-statements.ts";
 import type { CreateView } from "../../statements/views.ts";
@@ -20,6 +20,7 @@ import type { SimulatedInput } from "./simulated-view.ts";
 export class TestCircuit {
   transactions = 0;
   steps = 0;
+  changelogBytes = 0;
   /** The most results between two yields. */
   resultsInStepMax = 0;
   readonly #root: DataflowStep;
@@ -93,10 +94,13 @@ export class TestCircuit {
   }
 
   #open(): Circuit {
+    const writeChange = (_: Buffer, value: Buffer | null): void => {
+      this.changelogBytes += value?.length ?? 0;
+    };
     const openStore = (owner: unknown): OperatorStore => {
-      const rows = this.#stores.get(owner) ?? new InMemoryStoreRows(groupPrefixLength);
+      const rows = this.#stores.get(owner) ?? new InMemoryStoreRows(() => 1);
       this.#stores.set(owner, rows);
-      return new PagedStore({ rows, writeChange: () => {} });
+      return new LsmStore({ rows, writeChange });
     };
     const circuit = new Circuit({
       isWhole: true,
