@@ -8,7 +8,6 @@ import type { Row } from "../../values/sql-value.ts";
 import { estimateBytes } from "../../values/value-bytes.ts";
 import { LsmStore } from "../lsm/lsm-store.ts";
 import type { PageStorage } from "../state/operator-store.ts";
-import { compareKeys } from "../state/sort-keys.ts";
 import { ResultIndexes, rowsPrefix } from "./result-indexes.ts";
 import { type ResultChange, ResultSnapshot, type SnapshotMemory } from "./result-snapshot.ts";
 
@@ -60,6 +59,10 @@ export class ResultStore extends LsmStore {
   }
 
   #remember(key: string, entry: Row | undefined, current: Row | undefined): void {
+    if (this.#undoStep === this.#step + 1) {
+      this.#storeUndo(key, current);
+      return;
+    }
     const known = this.#changes.get(key);
     const before = known === undefined ? current : known.before;
     this.#changes.set(key, { before, after: entry });
@@ -68,14 +71,16 @@ export class ResultStore extends LsmStore {
     if (this.#changesBytes > changesBytesMax) this.storeUndoLog();
   }
 
-  /** Must be called before a commit within a step. */
-  storeUndoLog(): void {
-    if (this.#changes.size === 0) return;
+  #storeUndo(key: string, before: Row | undefined): void {
     this.#undo.timestamp = this.timestamp;
-    for (const [key, { before }] of [...this.#changes].sort(([one], [other]) => compareKeys(one, other)))
-      if (this.#undo.get(key) === undefined) this.#undo.put(key, [before ?? null]);
+    if (!this.#undo.has(key)) this.#undo.put(key, [before ?? null]);
+  }
+
+  /** Must be called before a commit within a step. Further changes of the step go straight to the store. */
+  storeUndoLog(): void {
+    if (this.#changes.size > 0) this.#undoStep = this.#step + 1;
+    for (const [key, { before }] of this.#changes) this.#storeUndo(key, before);
     this.#undo.save();
-    this.#undoStep = this.#step + 1;
     this.#changes = new Map();
     this.#changesBytes = 0;
   }
@@ -106,10 +111,11 @@ export class ResultStore extends LsmStore {
     this.#changesBytes = 0;
   }
 
-  /** Removes that many entries at most. */
+  /** While a snapshot needs the entries, it removes that many at most. */
   *clearUndoLog(countMax: number): Generator<void, void, undefined> {
     let left = countMax;
     this.#undo.timestamp = this.timestamp;
+    if ([...this.#snapshots].every(({ step }) => step === this.#step)) this.#undo.truncate();
     for (const [key, [before]] of this.#undo.scan("\0", "")) {
       for (const snapshot of this.#snapshots)
         if (snapshot.step < this.#step) snapshot.preserve(key, (before as Row | null) ?? undefined);
