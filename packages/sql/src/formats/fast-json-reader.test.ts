@@ -1,12 +1,13 @@
 /** The fast path for common rows returns the same as the general one, and leaves everything else to it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseIsoTimestamp } from "@samsa/values";
 import fc from "fast-check";
 import { parseFormatColumns } from "../testing/parse-columns.ts";
+import type { SqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { fastJsonRowReader } from "./fast-json-reader.ts";
 import { jsonFormat } from "./json.ts";
+import { textValueParser } from "./text-values.ts";
 
 const columns = parseFormatColumns("s STRING, i INT, b BIGINT, d DOUBLE, m DECIMAL(6, 2), f BOOLEAN, t TIMESTAMP");
 const general = jsonFormat(columns, true);
@@ -76,15 +77,33 @@ test("a typical JSON row is parsed by the fast path", () => {
   assert.deepEqual(values, ["x", -5, 1766293650000, 0.30000000000000004, 110n, true, 5]);
 });
 
-test("the JSON fast path reads a time as the general parser does, whichever character is changed", () => {
-  for (const time of ["2024-02-29T23:59:59.1234Z", "0000-12-31 00:00:00", "1969-04-30T14:06:05.5+02:00"])
-    for (let at = 0; at <= time.length; at++)
-      for (const other of ["", ..."01346:-./TZ é"])
-        for (const text of [time.slice(0, at) + other + time.slice(at + 1), time.slice(0, at) + other]) {
-          const values: SqlValue[] = [];
-          const found: unknown = readPlain(Buffer.from(`{"t":"${text}"}`), values, 0) ? values[6] : undefined;
-          assert.equal(found, parseIsoTimestamp(text, 3), text);
-        }
+test("the JSON fast path reads times, decimals and UUIDs in texts as the general parser does, whichever character is changed", () => {
+  const times = ["2024-02-29T23:59:59.1234567Z", "0000-12-31 00:00:00.0005", "1969-04-30T14:06:05.5+02:00"];
+  const cases: [SqlType, string[]][] = [
+    [{ kind: "TIMESTAMP" }, times],
+    [{ kind: "TIMESTAMP", variant: "timestamptz", isExact: true }, times],
+    [{ kind: "DATE" }, ["2024-02-29Z"]],
+    [{ kind: "DECIMAL", precision: 5, scale: 2 }, ["-100.50"]],
+    [{ kind: "VARCHAR", variant: "uuid", isExact: true }, ["2f379dbf-db7a-926b-4f5f-77d222f980ca"]],
+  ];
+  for (const [type, valid] of cases) {
+    const [read, parse] = [fastJsonRowReader([{ name: "T", type }]), textValueParser(type)];
+    for (const given of valid)
+      for (let at = 0; at <= given.length; at++)
+        for (const other of ["", ..."01346:-./ATZ é"])
+          for (const text of [given.slice(0, at) + other + given.slice(at + 1), given.slice(0, at) + other]) {
+            const values: SqlValue[] = [];
+            if (read?.(Buffer.from(`{"t":"${text}"}`), values, 0)) assert.equal(values[0], parse(text), text);
+            else assert.notEqual(text, given);
+          }
+  }
+});
+
+test("the JSON fast path does not complete a row with the bytes that follow it in memory", () => {
+  const json = Buffer.from('{"s":"a longer text","i": 12,"t":"2024-02-29T23:59:59Z","f":true}');
+  for (let end = json.length; end >= 0; end--)
+    for (const bytes of [json.subarray(0, end), Buffer.alloc(end, json)])
+      assert.equal(readPlain(bytes, [], 0), end === json.length);
 });
 
 test("an unused text is not decoded, and an invalid value of an unused column is still an error", () => {

@@ -1,56 +1,84 @@
-/** Reads ISO 8601 from bytes. The usual form, such as `2026-02-28T08:06:05.120Z`, needs no string and no pattern. */
-import { epochDayOf, parseIsoTimestamp } from "@samsa/values";
+/** Reads the usual forms of ISO 8601 from ASCII, without a string or a pattern. Any other text gives undefined. */
+import { epochDayOf } from "@samsa/values";
+import { withMicros } from "../values/microseconds.ts";
 
-const [space, dash, point, zero, colon, letterT, letterZ] = Buffer.from(" -.0:TZ");
-const secondsLength = "2026-02-28T08:06:05".length;
-/** The milliseconds of each decimal place. Further digits are cut. */
-const placeMs = [100, 10, 1, 0, 0, 0, 0, 0, 0];
+const space = 0x20;
+const dash = 0x2d;
+const point = 0x2e;
+const zero = 0x30;
+const colon = 0x3a;
+const letterT = 0x54;
+const letterZ = 0x5a;
+const dateLength = 10;
+const secondsLength = 19;
+/** The microseconds of each decimal place. Further digits are cut. */
+const placeMicros = [100_000, 10_000, 1000, 100, 10, 1, 0, 0, 0];
 /** Makes any number that it is a digit of negative. */
 const noDigit = -100_000;
 
-/** Returns milliseconds since 1970; undefined if the text is invalid. */
-export function readIsoTimestamp(bytes: Buffer, start: number, end: number): number | undefined {
-  const ms = readUsualForm(bytes, start, end) ?? parseIsoTimestamp(bytes.toString("latin1", start, end), 3);
-  return typeof ms === "number" ? ms : undefined;
+/** Most times of a stream have the minute of the one before. Two doubles hold the 16 bytes of its text. */
+const lastMinute = { head: Number.NaN, tail: Number.NaN, ms: Number.NaN };
+
+/** Returns the days since 1970 for `2026-02-28`, with or without a `Z`. */
+export function readUsualDate(view: DataView, at: number, end: number): number | undefined {
+  return withoutZone(view, end) - at === dateLength ? dayAt(view, at) : undefined;
 }
 
-function readUsualForm(bytes: Buffer, at: number, end: number): number | undefined {
-  if (end - at < secondsLength || bytes[at + 4] !== dash || bytes[at + 7] !== dash) return undefined;
-  if (bytes[at + 10] !== letterT && bytes[at + 10] !== space) return undefined;
-  const year = 100 * twoDigits(bytes, at) + twoDigits(bytes, at + 2);
-  const days = epochDayOf(year, twoDigits(bytes, at + 5), twoDigits(bytes, at + 8));
-  const second = secondOfDay(bytes, at + 11);
-  const ms = fractionMs(bytes, at + secondsLength, bytes[end - 1] === letterZ ? end - 1 : end);
-  return days === undefined || year < 0 || second < 0 || ms < 0 ? undefined : (days * 86_400 + second) * 1000 + ms;
+/** Returns the milliseconds since 1970 for a text such as `2026-02-28T08:06:05.120Z`. */
+export function readUsualTimestamp(view: DataView, at: number, end: number, hasMicros: boolean): number | undefined {
+  if (end - at < secondsLength || view.getUint8(at + 16) !== colon) return undefined;
+  const isKnown = view.getFloat64(at, true) === lastMinute.head && view.getFloat64(at + 8, true) === lastMinute.tail;
+  if (!isKnown && !readMinute(view, at)) return undefined;
+  const seconds = twoDigits(view, at + 17);
+  const micros = fractionMicros(view, at + secondsLength, withoutZone(view, end));
+  if (seconds < 0 || seconds > 59 || micros < 0) return undefined;
+  const ms = lastMinute.ms + seconds * 1000;
+  return hasMicros ? withMicros(ms, micros) : ms + ((micros / 1000) | 0);
+}
+
+function withoutZone(view: DataView, end: number): number {
+  return view.getUint8(end - 1) === letterZ ? end - 1 : end;
+}
+
+function dayAt(view: DataView, at: number): number | undefined {
+  const year = 100 * twoDigits(view, at) + twoDigits(view, at + 2);
+  if (year < 0 || view.getUint8(at + 4) !== dash || view.getUint8(at + 7) !== dash) return undefined;
+  return epochDayOf(year, twoDigits(view, at + 5), twoDigits(view, at + 8));
+}
+
+/** Sets `lastMinute` if the text is valid. */
+function readMinute(view: DataView, at: number): boolean {
+  const days = dayAt(view, at);
+  const separator = view.getUint8(at + dateLength);
+  const hours = twoDigits(view, at + 11);
+  const minutes = twoDigits(view, at + 14);
+  if (days === undefined || (separator !== letterT && separator !== space)) return false;
+  if (view.getUint8(at + 13) !== colon || hours < 0 || hours > 23 || minutes < 0 || minutes > 59) return false;
+  lastMinute.head = view.getFloat64(at, true);
+  lastMinute.tail = view.getFloat64(at + 8, true);
+  lastMinute.ms = (days * 1440 + hours * 60 + minutes) * 60_000;
+  return true;
 }
 
 /** Negative if the text is invalid, like the results below. */
-function secondOfDay(bytes: Buffer, at: number): number {
-  const hours = twoDigits(bytes, at);
-  const minutes = twoDigits(bytes, at + 3);
-  const seconds = twoDigits(bytes, at + 6);
-  if (bytes[at + 2] !== colon || bytes[at + 5] !== colon || hours > 23 || minutes > 59 || seconds > 59) return noDigit;
-  return hours * 3600 + minutes * 60 + seconds;
-}
-
-function fractionMs(bytes: Buffer, at: number, end: number): number {
+function fractionMicros(view: DataView, at: number, end: number): number {
   if (at === end) return 0;
   const places = end - at - 1;
-  if (bytes[at] !== point || places < 1 || places > placeMs.length) return noDigit;
-  let ms = 0;
+  if (places < 1 || places > placeMicros.length || view.getUint8(at) !== point) return noDigit;
+  let micros = 0;
   for (let place = 0; place < places; place++) {
-    const digit = digitAt(bytes, at + 1 + place);
+    const digit = digitAt(view, at + 1 + place);
     if (digit < 0) return noDigit;
-    ms += digit * (placeMs[place] as number);
+    micros += digit * (placeMicros[place] as number);
   }
-  return ms;
+  return micros;
 }
 
-function twoDigits(bytes: Buffer, at: number): number {
-  return 10 * digitAt(bytes, at) + digitAt(bytes, at + 1);
+function twoDigits(view: DataView, at: number): number {
+  return 10 * digitAt(view, at) + digitAt(view, at + 1);
 }
 
-function digitAt(bytes: Buffer, at: number): number {
-  const digit = (bytes[at] as number) - (zero as number);
+function digitAt(view: DataView, at: number): number {
+  const digit = view.getUint8(at) - zero;
   return digit >= 0 && digit <= 9 ? digit : noDigit;
 }

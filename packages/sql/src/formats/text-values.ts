@@ -47,7 +47,7 @@ export function isMoment({ kind }: SqlType): boolean {
 /** A number of days or milliseconds, or ISO 8601. Digits beyond milliseconds are cut. */
 function readMoment(text: string, kind: SqlType["kind"]): number {
   const parse = kind === "DATE" ? parseIsoDate : kind === "TIME" ? parseIsoTime : parseIsoTimestamp;
-  const moment = /^-?\d+$/.test(text) ? Number(text) : parse(text, 3);
+  const moment = /^-?\d+$/.test(text) ? Number(text) + 0 : parse(text, 3);
   if (Number.isSafeInteger(moment) && (kind !== "TIME" || isTimeOfDay(moment as number))) return moment as number;
   throw new Error(`'${text}' is neither a number of days or milliseconds nor ISO 8601.`);
 }
