@@ -20,6 +20,7 @@ import type { ChangeEnvelopeKind } from "../sources/source.ts";
 import { isSameValue } from "../values/comparing.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { formatSqlValue } from "../values/value-text.ts";
+import { withFastEnvelopes, withFastKeys } from "./change-events/fast-event-readers.ts";
 import { type ColumnFit, createFitCheck } from "./column-fits.ts";
 import { createRowFormat, hasWrappedColumns } from "./create-format.ts";
 import { createDocumentRowReader, createJsonDocumentParser, type DecodedDocument, memoizeByType } from "./documents.ts";
@@ -107,10 +108,11 @@ export function changeEventKeyReader(
     createDocumentRowReader(columns, true, options),
     createDocumentRowReader(columns, false, options),
   ];
-  return (bytes, row, from, origin) => {
+  const general: Decode = (bytes, row, from, origin) => {
     const document = documentOf(bytes, origin);
     (columns.length > 1 || isPlainObject(document.plain) ? readStruct : readBare)(document, row, from);
   };
+  return settings.name === "JSON" ? withFastKeys(general, columns, notes, options) : general;
 }
 
 /** The reader adds to `notes`, and expects the key columns in the row, from `keysAt`. A deletion has the row of `before`. */
@@ -139,7 +141,7 @@ export function changeEventValueReader(
     row: type && rowTypeOfEnvelope(type.withEncodings?.({ kind: "struct", fields }) ?? type),
   }));
   const operationAt = isStream ? columns.findIndex(isOperationColumn) : -1;
-  return (bytes, row, from, origin) => {
+  const general: Decode = (bytes, row, from, origin) => {
     const document = documentOf(bytes, origin);
     const { plain, type, isJson, replacedText } = document;
     notes.isTombstone = plain === null;
@@ -162,6 +164,8 @@ export function changeEventValueReader(
       notes.fits = undefined;
     if (operationAt >= 0) row[from + operationAt] = plain.op;
   };
+  const isUsual = settings.name === "JSON" && envelope === "DEBEZIUM" && operationAt < 0;
+  return isUsual ? withFastEnvelopes(general, { ...options, keys, columns }) : general;
 }
 
 /** Reads a column from its former field in the rows that lack its current one. */

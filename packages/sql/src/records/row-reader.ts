@@ -226,7 +226,9 @@ export function recordOriginFromHeaders(part: RecordPart, headers: readonly Reco
 }
 
 export function lastHeaderValue(headers: readonly RecordHeader[], name: string): Buffer | undefined {
-  return bytesOf(headers.findLast(({ key }) => key === name)?.value) ?? undefined;
+  let index = headers.length - 1;
+  while (index >= 0 && headers[index]?.key !== name) index--;
+  return index < 0 ? undefined : (bytesOf(headers[index]?.value) ?? undefined);
 }
 
 /** If a header occurs several times, the last one counts. */

@@ -73,6 +73,8 @@ interface DecodedSource extends Pick<ReadStep, "source" | "time"> {
   /** The positions of the columns that are read; all by default. */
   readonly used?: readonly number[];
   readonly isWatched?: boolean;
+  /** The caller only asks whether the key of a change is null, so it is not converted. */
+  readonly ignoresKeyBytes?: boolean;
 }
 
 /** The position of the value column with the time of a row; none if another column or the record has it. */
@@ -92,16 +94,22 @@ export class SourceChangeDecoder {
   readonly #timeReader: RowReader;
   readonly #columns: readonly FormatColumn[];
   readonly #keyCount: number;
+  readonly #ignoresKeyBytes: boolean;
   /** Undefined if records keep their keys. */
   readonly #writeKey: ((values: Row) => Uint8Array | null) | undefined;
   readonly #normalizeKey: KeyNormalizer | undefined;
   readonly #addLoss = (loss: string): void => void this.#reader.notes.losses.add(loss);
 
   /** With `hasRawKeys`, keys are not normalized. */
-  constructor({ source, time, used, isWatched }: DecodedSource, log: ProcessingLog, hasRawKeys = false) {
+  constructor(
+    { source, time, used, isWatched, ignoresKeyBytes = false }: DecodedSource,
+    log: ProcessingLog,
+    hasRawKeys = false,
+  ) {
     this.#normalizeKey = hasRawKeys ? undefined : createKeyNormalizer(source);
     this.#source = source;
     this.#time = time;
+    this.#ignoresKeyBytes = ignoresKeyBytes;
     this.#log = log;
     this.#reader = createRowReader(source, used, isWatched);
     this.#timeReader = time === undefined ? this.#reader : createRowReader(source, timeColumnsOf(source));
@@ -188,7 +196,7 @@ export class SourceChangeDecoder {
     previous: ((key: SerializedKey) => Row | undefined) | undefined,
   ): RowChange | undefined {
     const { kind, envelope } = this.#source;
-    const { keysAt, notes } = this.#reader;
+    const { notes } = this.#reader;
     const allowsNull = headers.some((header) => header.key === nullKeyHeaderName);
     const key = this.#keyOf(given, row) ?? (allowsNull ? given : null);
     if (kind === "TABLE") {
@@ -196,7 +204,7 @@ export class SourceChangeDecoder {
         if (!headers.some((header) => header.key === mergedHeader)) return "truncate";
         throw new Error("A table was truncated, but its rows remain, because several tables write to the topic.");
       }
-      if (key === null || (!allowsNull && row.slice(keysAt, keysAt + this.#keyCount).includes(null)))
+      if (key === null || (!allowsNull && this.#hasNullInKey(row)))
         throw new Error("The record's key has no value for a column of the PRIMARY KEY.");
       if (notes.isTombstone || notes.operation === "d") {
         // The values of a deleted row do not matter, but its types can show that earlier rows were misread.
@@ -216,9 +224,16 @@ export class SourceChangeDecoder {
     return { key, row };
   }
 
+  #hasNullInKey(row: Row): boolean {
+    const { keysAt } = this.#reader;
+    for (let at = keysAt; at < keysAt + this.#keyCount; at++) if (row[at] === null) return true;
+    return false;
+  }
+
   #keyOf(key: SerializedKey | null, row: Row): SerializedKey | null {
     if (key === null || this.#writeKey === undefined) return key;
     const { keysAt } = this.#reader;
+    if (this.#ignoresKeyBytes && this.#keyCount > 0 && row[keysAt] !== null) return key;
     const inner = this.#writeKey(row.slice(keysAt, keysAt + this.#keyCount));
     return inner !== null && "startMs" in key ? { ...key, key: inner } : inner;
   }

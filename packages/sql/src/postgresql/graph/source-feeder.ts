@@ -65,7 +65,7 @@ function decoderOf(
   const used = [...scans.flatMap(({ columns }) => columns), ...timeColumnsOf(source)];
   // Keys are compared by their values, so only a table's need the checks that come with normalizing.
   return new SourceChangeDecoder(
-    { source, used, isWatched },
+    { source, used, isWatched, ignoresKeyBytes: true },
     log,
     source.kind === "STREAM" || source.view !== undefined,
   );

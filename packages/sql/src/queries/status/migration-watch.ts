@@ -64,7 +64,7 @@ export class MigrationWatch implements MigrationGuard {
         column.presentMs = Math.max(column.presentMs ?? timestamp, timestamp);
         column.presentOffsets[partition] = offset;
         if (fit.state === "declared") column.declaredMs = Math.max(column.declaredMs, timestamp);
-        if (fit.state === "declared" || column.faults.get(partition)?.state === "missing")
+        if (column.faults.size > 0 && (fit.state === "declared" || column.faults.get(partition)?.state === "missing"))
           column.faults.delete(partition);
         if (fit.state !== "unfit") continue;
       }
