@@ -2,10 +2,12 @@
 
 /** Shorter texts are copied character by character, because a call of Buffer costs more. */
 const copiedLengthMax = 24;
+const noBytes = new DataView(new ArrayBuffer(0));
 
 export class ByteWriter {
-  /** After `reserve`, callers may write to it at `end`. */
+  /** After `reserve`, callers may write to it or its view at `end`. */
   buffer: Buffer = Buffer.alloc(0);
+  view: DataView = noBytes;
   end = 0;
   #start = 0;
   readonly #bufferBytes: number;
@@ -46,6 +48,7 @@ export class ByteWriter {
     const next = Buffer.allocUnsafeSlow(Math.max(this.#bufferBytes, 2 * this.length + length));
     this.end = this.buffer.copy(next, 0, this.#start, this.end);
     this.buffer = next;
+    this.view = new DataView(next.buffer, next.byteOffset, next.length);
     this.#start = 0;
   }
 
