@@ -2,10 +2,13 @@
  * Each line of `testdata/*.txt` has an expression and its result; `SAMSA_RECORD=1` rewrites the results. The suite
  * `sql-expressions` compares those of `postgres.txt` with PostgreSQL.
  */
+
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import fc from "fast-check";
+import { RE2JS } from "re2js";
 import { FunctionRegistry } from "../../expressions/calls/registry.ts";
 import type { CompilerContext } from "../../expressions/compiler.ts";
 import { scalar } from "../../functions/sql-function.ts";
@@ -17,6 +20,7 @@ import { evaluateStandard, parseStandardExpression } from "../../testing/evaluat
 import { resolveType } from "../../values/resolve-type.ts";
 import { defaultColumnName } from "./column-names.ts";
 import { constantInterval } from "./compile.ts";
+import { compileSimplePattern, isSimpleText } from "./functions/simple-patterns.ts";
 
 for (const name of ["postgres.txt", "own.txt"])
   test(`standard expressions have the results recorded in testdata/${name}`, () => {
@@ -87,4 +91,29 @@ test("columns without an alias have PostgreSQL's names", () => {
     texts.map(parseStandardExpression).map(defaultColumnName).join(" "),
     "Id count ?column? int4 btrim max case",
   );
+});
+
+test("a simple pattern has the matches of RE2, and no pattern that backtracks far is simple", () => {
+  const tokens = String.raw`a b - . \d \. [^a] [a-b1-] [\d&?] [^\]] a* .* [^b]+ (a) (.+) ([^&]*) () ^ $ | b?`.split(
+    " ",
+  );
+  const patterns = fc.string({ unit: fc.constantFrom(...tokens), maxLength: 4 });
+  const texts = fc.array(fc.string({ unit: fc.constantFrom(..."aab1&-.]\né😀") }));
+  fc.assert(
+    fc.property(patterns, texts, (pattern, all) => {
+      const simple = compileSimplePattern(pattern);
+      fc.pre(simple !== undefined);
+      const general = RE2JS.compile(pattern, RE2JS.LONGEST_MATCH | RE2JS.DOTALL);
+      for (const text of all.filter(isSimpleText)) {
+        const matcher = general.matcher(text);
+        const length = matcher.find() ? matcher.groupCount() + 1 : 0;
+        assert.deepEqual(
+          [...(simple.exec(text) ?? [])],
+          Array.from({ length }, (_, index) => matcher.group(index)),
+        );
+      }
+    }),
+    { seed: 1, numRuns: 1000 },
+  );
+  for (const slow of ["a*b", "a*$", "^(a+)+$", "^a*a*b", "(a|a)*"]) assert.equal(compileSimplePattern(slow), undefined);
 });

@@ -11,6 +11,7 @@ import type { SqlValue } from "../../../values/sql-value.ts";
 import { constantOf, strict } from "../evaluation.ts";
 import { type Overload, onlyPostgresql, prepared } from "../overloads.ts";
 import { types } from "../types.ts";
+import { compileSimplePattern, isSimpleText } from "./simple-patterns.ts";
 import { lower } from "./text.ts";
 
 /** Caches what `prepare` makes of a text. A constant is prepared at once, so that a wrong one refuses the statement. */
@@ -39,8 +40,6 @@ export function like(
   });
   return strict(types.boolean, [value, pattern], (text: string, searched: string) => matcherOf(searched)(fold(text)));
 }
-
-type Matcher = ReturnType<RE2JS["matcher"]>;
 
 /** PostgreSQL's escapes that RE2 spells differently, or limits to ASCII. */
 const escapes: Readonly<Record<string, string>> = {
@@ -81,7 +80,8 @@ function compilePattern(pattern: string, flags: string): RE2JS {
 }
 
 interface Search {
-  readonly matcher: Matcher;
+  readonly general: RE2JS;
+  readonly simple: RegExp | undefined;
   readonly text: string;
   readonly flags: string;
 }
@@ -99,21 +99,31 @@ function searching(
     );
     if (typeof flags !== "string" || /[^gin]/.test(flags))
       throw new Error("The flags must be a constant with the letters g, i and n.");
-    const compile = preparing(values[1] as CompiledExpression, (pattern) => compilePattern(pattern, flags));
-    return strict(types[result], values, (text: string, pattern: string, third: string) =>
-      call({ matcher: compile(pattern).matcher(text), text, flags }, third),
-    );
+    const compile = preparing(values[1] as CompiledExpression, (pattern) => ({
+      general: compilePattern(pattern, flags),
+      simple: flags === "" && values[1]?.isLiteral ? compileSimplePattern(pattern) : undefined,
+    }));
+    return strict(types[result], values, (text: string, pattern: string, third: string) => {
+      const { general, simple } = compile(pattern);
+      return call({ general, simple: simple && isSimpleText(text) ? simple : undefined, text, flags }, third);
+    });
   });
 }
 
 /** The groups of the first match, or the whole match if the pattern has none. */
-function firstMatch({ matcher }: Search): (string | null)[] | null {
+function firstMatch({ general, simple, text }: Search): (string | null)[] | null {
+  if (simple !== undefined) {
+    const match = simple.exec(text);
+    return match?.slice(match.length > 1 ? 1 : 0) ?? null;
+  }
+  const matcher = general.matcher(text);
   if (!matcher.find()) return null;
   const length = matcher.groupCount();
   return length === 0 ? [matcher.group(0)] : Array.from({ length }, (_, index) => matcher.group(index + 1));
 }
 
-function replace({ matcher, text, flags }: Search, replacement: string): string {
+function replace({ general, text, flags }: Search, replacement: string): string {
+  const matcher = general.matcher(text);
   const expand = (_: string, sign: string): string => {
     const group = sign === "&" ? 0 : Number(sign);
     return sign === "\\" ? sign : (group <= matcher.groupCount() && matcher.group(group)) || "";
@@ -128,7 +138,8 @@ function replace({ matcher, text, flags }: Search, replacement: string): string 
   return result + text.slice(copied);
 }
 
-function splitAtMatches({ matcher, text }: Search): string[] {
+function splitAtMatches({ general, text }: Search): string[] {
+  const matcher = general.matcher(text);
   const parts: string[] = [];
   let copied = 0;
   while (matcher.find()) {
@@ -150,16 +161,23 @@ export const patternFunctions: readonly Overload[] = [
     ),
   ),
   ...["~,regexp_like", "~*"].map((names) =>
-    searching(names, "text text text?", "boolean", ({ matcher }) => matcher.find()),
+    searching(
+      names,
+      "text text text?",
+      "boolean",
+      ({ general, simple, text }) => simple?.test(text) ?? general.matcher(text).find(),
+    ),
   ),
   searching("regexp_match", "text text text?", "text[]", firstMatch),
-  searching("substring", "text text", "text", ({ matcher }) =>
-    matcher.find() ? matcher.group(Math.min(1, matcher.groupCount())) : null,
-  ),
-  searching("regexp_substr", "text text", "text", ({ matcher }) => (matcher.find() ? matcher.group(0) : null)),
+  searching("substring", "text text", "text", (search) => firstMatch(search)?.[0] ?? null),
+  searching("regexp_substr", "text text", "text", ({ general, text }) => {
+    const matcher = general.matcher(text);
+    return matcher.find() ? matcher.group(0) : null;
+  }),
   searching("regexp_replace", "text text text text?", "text", replace),
   searching("regexp_split_to_array", "text text text?", "text[]", splitAtMatches),
-  searching("regexp_count", "text text", "integer", ({ matcher }) => {
+  searching("regexp_count", "text text", "integer", ({ general, text }) => {
+    const matcher = general.matcher(text);
     let count = 0;
     while (matcher.find()) count++;
     return count;
