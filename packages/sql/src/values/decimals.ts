@@ -29,7 +29,8 @@ export function doubleOfDecimal(digits: bigint, scale: number): number {
 
 /** Changes the number of decimal places to `to`. */
 export function rescaleDecimal(digits: bigint, from: number, to: number, rounding: RoundingMode = "half up"): bigint {
-  if (to >= from) return digits * powerOfTen(to - from);
+  if (to === from) return digits;
+  if (to > from) return digits * powerOfTen(to - from);
   return divideRounded(digits, powerOfTen(from - to), rounding);
 }
 

@@ -8,9 +8,14 @@ export interface Decimal {
 /** PostgreSQL's numeric has up to 131,072 digits before the point and 16,383 after it. */
 export const decimalDigitsMax = 150_000;
 
-const powers: readonly bigint[] = Array.from({ length: 77 }, (_, exponent) => 10n ** BigInt(exponent));
+/** The powers that were needed, up to the precision of the widest column. All of them would have 210 KB. */
+const powers = new Array<bigint | undefined>(1001).fill(undefined);
 
-export const powerOfTen = (exponent: number): bigint => powers[exponent] ?? 10n ** BigInt(exponent);
+export function powerOfTen(exponent: number): bigint {
+  if (exponent >= powers.length) return 10n ** BigInt(exponent);
+  powers[exponent] ??= 10n ** BigInt(exponent);
+  return powers[exponent];
+}
 
 const decimalPattern = /^([+-]?)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d{1,6}))?$/;
 

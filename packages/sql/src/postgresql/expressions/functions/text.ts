@@ -86,6 +86,11 @@ function splitPart(text: string, separator: string, number: number): string {
   return end === -1 ? text.slice(start) : text.slice(start, end);
 }
 
+/** `replaceAll` is quicker, but it expands a `$`, and cannot check the length first. */
+function replace(text: string, from: string, to: string): string {
+  return to.length <= from.length && !to.includes("$") ? text.replaceAll(from, to) : join(split(text, from), to);
+}
+
 function translate(text: string, from: string, to: string): string {
   const replacements = [...to];
   const table = new Map(Array.from(from, (each, index) => [each, replacements[index] ?? ""] as const).reverse());
@@ -141,7 +146,7 @@ export const textFunctions: readonly Overload[] = [
   ...(["lpad", "rpad"] as const).map(padding),
   simple("repeat", "text integer", "text", repeat),
   simple("reverse", "text", "text", (text: string) => [...text].reverse().join("")),
-  simple("replace", "text text text", "text", (text: string, from: string, to: string) => join(split(text, from), to)),
+  simple("replace", "text text text", "text", replace),
   simple("translate", "text text text", "text", translate),
   simple("split_part", "text text integer", "text", splitPart),
   simple("ascii", "text", "integer", (text: string) => text.codePointAt(0) ?? 0),
