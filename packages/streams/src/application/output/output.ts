@@ -4,6 +4,7 @@ import {
   KafkaError,
   type Producer,
   type ProducerOptions,
+  type RecordToSend,
   type SentRecord,
   type Transaction,
 } from "@samsa/client";
@@ -296,12 +297,7 @@ function sendTo(
   to: Pick<Producer<Bytes, Bytes>, "send">,
   { topic, partition, key, value, timestamp, headers, isCopy }: OutgoingRecord,
 ): Promise<SentRecord> {
-  return to.send(topic, {
-    key,
-    value,
-    timestamp,
-    isCopy,
-    ...(partition === undefined ? {} : { partition }),
-    ...(headers.length === 0 ? {} : { headers }),
-  });
+  // Spreading the optional fields would cost more than the producer's checks.
+  const record = { key, value, timestamp, isCopy, partition, headers: headers.length === 0 ? undefined : headers };
+  return to.send(topic, record as RecordToSend<Bytes, Bytes>);
 }

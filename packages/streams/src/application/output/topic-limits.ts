@@ -24,6 +24,8 @@ export class TopicLimits {
   /** A topic whose settings are denied is removed, because brokers log each denial. Only they refuse its records. */
   readonly #topics: Set<string>;
   readonly #limits = new Map<string, Limits>();
+  /** The last reading of the clock since the limits were fetched. Most records need no newer one. */
+  #nowMs = -1;
   #expiresMs = Number.NEGATIVE_INFINITY;
 
   constructor(kafka: Kafka, topology: Topology, applicationId: string) {
@@ -57,6 +59,7 @@ export class TopicLimits {
       this.#limits.set(name, { bytesMax: Number(value("max.message.bytes")), aheadMsMax });
     }
     this.#expiresMs = clock.monotonicMs() + keptMs;
+    this.#nowMs = -1;
   }
 
   refusalOf({ topic, timestamp }: Pick<OutgoingRecord, "topic" | "timestamp">, bytes: number): KafkaError | undefined {
@@ -68,8 +71,9 @@ export class TopicLimits {
         "MESSAGE_TOO_LARGE",
         `a record for ${topic} has ${bytes} bytes, but max.message.bytes is ${bytesMax}`,
       );
-    if (timestamp - this.acceptedMs <= aheadMsMax) return undefined;
-    const aheadMs = Math.floor(timestamp - this.#kafka.cluster.world.clock.nowMs());
+    if (timestamp - Math.max(this.acceptedMs, this.#nowMs) <= aheadMsMax) return undefined;
+    this.#nowMs = this.#kafka.cluster.world.clock.nowMs();
+    const aheadMs = Math.floor(timestamp - this.#nowMs);
     if (aheadMs <= aheadMsMax) return undefined;
     return new KafkaError(
       "INVALID_TIMESTAMP",
