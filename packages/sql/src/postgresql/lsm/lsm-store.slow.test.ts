@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { InMemoryStoreRows } from "@samsa/streams/internals";
 import type { Row } from "../../values/sql-value.ts";
-import type { StoreEntry } from "../state/operator-store.ts";
+import { groupPrefix, type StoreEntry } from "../state/operator-store.ts";
 import { compareKeys, sortKey } from "../state/sort-keys.ts";
 import { LsmStore } from "./lsm-store.ts";
 import { Run } from "./run.ts";
@@ -102,4 +102,27 @@ test("reading the first entry of a queue does not pass all deleted ones again", 
   const { mock } = t.mock.method(Run.prototype, "step");
   assert.deepEqual(store.scan("\0", "").next().value?.[1], [1060]);
   assert(mock.callCount() < 60);
+});
+
+test("a lookup and the scan of a group read about one block, also after many small flushes", (t) => {
+  const storage = createStorage();
+  let store = new LsmStore(storage);
+  const prefixOf = (group: number): string => groupPrefix(sortKey(group));
+  const groups = Array.from({ length: 20_000 }, (): number[] => []);
+  for (let count = 0; count < 30_000; count++) {
+    const group = count < groups.length ? count : random.integer(groups.length);
+    groups[group]?.push(count);
+    store.put(prefixOf(group) + sortKey(count), [count, "x".repeat(80)]);
+    if (count >= groups.length && count % 100 === 99) store.save();
+  }
+  store = new LsmStore(storage);
+  for (const [group, counts] of groups.entries())
+    assert.equal(Array.from(store.scan(prefixOf(group)), ([, [count]]) => count).join(), counts.join());
+  const { mock } = t.mock.method(storage.rows, "get");
+  for (let group = 0; group < groups.length; group += 100) {
+    store.save();
+    Array.from(store.scan(prefixOf(group)));
+    assert.equal(store.get(prefixOf(group) + sortKey(group))?.[0], group);
+  }
+  assert(mock.callCount() < 2 * 200, `${mock.callCount()} blocks`);
 });

@@ -2,6 +2,7 @@
 
 import { type Block, BlockBuilder, blockBytesMax } from "./block.ts";
 import { Entry } from "./entry.ts";
+import { buildFilter, filteredEntriesMax } from "./key-filter.ts";
 import { type LsmRows, rowKinds } from "./lsm-rows.ts";
 import { Run, type RunContent } from "./run.ts";
 
@@ -60,8 +61,10 @@ export function* mergeRuns({ blocks, runs, isWhole, bound }: Merge, rows: LsmRow
   const cursors = lists.filter(({ length }) => length > 0).map((list) => new Cursor(list, rows));
   const unused = new Set(runs.flatMap(({ content }) => content.blockIds));
   const results: RunContent[] = [];
+  const added: Block[] = [];
   const add = (block: Block, id = rows.add(rowKinds.block, block.bytes)): void => {
     unused.delete(id);
+    if (!isWhole) added.push(block);
     appendBlock(results, block, id, isWhole);
   };
   const builder = new BlockBuilder(add);
@@ -78,8 +81,10 @@ export function* mergeRuns({ blocks, runs, isWhole, bound }: Merge, rows: LsmRow
     if (count % entriesPerStep === 0) yield;
   }
   builder.finish();
+  const entries = results[0]?.entries ?? 0;
+  const filter = isWhole || entries > filteredEntriesMax ? "" : buildFilter(added, entries);
   const written = results.map((content, at) =>
-    Run.write(rows, at === results.length - 1 ? { ...content, bound } : content),
+    Run.write(rows, at === results.length - 1 ? { ...content, bound, filter } : content),
   );
   for (const { rowIds } of runs) rows.remove(rowKinds.run, rowIds);
   rows.remove(rowKinds.block, unused);
@@ -110,7 +115,7 @@ function standsAlone(own: Cursor, cursors: readonly Cursor[]): boolean {
 function appendBlock(results: RunContent[], block: Block, id: number, splits: boolean): void {
   let run = results.at(-1);
   if (run === undefined || (splits && run.bytes >= shardBytes)) {
-    run = { bound: "", lastKeys: [], blockIds: [], bytes: 0, entries: 0, deletions: 0 };
+    run = { bound: "", lastKeys: [], blockIds: [], bytes: 0, entries: 0, deletions: 0, filter: "" };
     results.push(run);
   }
   run.bound = block.lastEntry.key;

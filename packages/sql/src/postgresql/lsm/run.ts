@@ -4,6 +4,7 @@ import { decodeRowBytes } from "../../formats/read-row.ts";
 import { encodeRowBytes } from "../../formats/write-row.ts";
 import type { Block } from "./block.ts";
 import { Entry, searchEntries } from "./entry.ts";
+import { passesFilter } from "./key-filter.ts";
 import { type Direction, type Layer, lowerBound } from "./layer.ts";
 import { type LsmRows, rowKinds } from "./lsm-rows.ts";
 
@@ -15,6 +16,7 @@ export interface RunContent {
   bytes: number;
   entries: number;
   deletions: number;
+  readonly filter: string;
 }
 
 type StoredRun = readonly [
@@ -24,6 +26,7 @@ type StoredRun = readonly [
   bytes: number,
   entries: number,
   deletions: number,
+  filter: string,
 ];
 
 /** Only very long keys need several rows for one run. The first byte of each says whether another follows. */
@@ -46,8 +49,8 @@ export class Run implements Layer {
   }
 
   static write(rows: LsmRows, content: RunContent): Run {
-    const { bound, lastKeys, blockIds, bytes, entries, deletions } = content;
-    const all = encodeRowBytes([bound, lastKeys, blockIds, bytes, entries, deletions] satisfies StoredRun);
+    const { bound, lastKeys, blockIds, bytes, entries, deletions, filter } = content;
+    const all = encodeRowBytes([bound, lastKeys, blockIds, bytes, entries, deletions, filter] satisfies StoredRun);
     const ids: number[] = [];
     for (let [start, end] = [0, partBytesMax]; start < all.length; [start, end] = [end, end + partBytesMax])
       ids.push(rows.add(rowKinds.run, Buffer.concat([Buffer.of(Number(end < all.length)), all.subarray(start, end)])));
@@ -61,11 +64,17 @@ export class Run implements Layer {
       parts.push(value.subarray(1));
       ids.push(id);
       if (value[0] === 1) continue;
-      const [bound, lastKeys, blockIds, bytes, entries, deletions] = decodeRowBytes(
+      const [bound, lastKeys, blockIds, bytes, entries, deletions, filter] = decodeRowBytes(
         Buffer.concat(parts.splice(0)),
       ) as StoredRun;
-      yield new Run(rows, { bound, lastKeys, blockIds, bytes, entries, deletions }, ids.splice(0));
+      yield new Run(rows, { bound, lastKeys, blockIds, bytes, entries, deletions, filter }, ids.splice(0));
     }
+  }
+
+  /** Like `seek`, but it has no entry if the run lacks all keys with that hash. */
+  seekGroup(key: Entry, text: string, hash: number): void {
+    if (passesFilter(this.content.filter, hash)) this.seek(key, text);
+    else this.entry = undefined;
   }
 
   seek(key: Entry, text: string): void {

@@ -2,6 +2,7 @@
 
 import type { Row } from "../../values/sql-value.ts";
 import { Entry } from "./entry.ts";
+import { areInOneGroup, filterHashOf } from "./key-filter.ts";
 import { type Direction, type Layer, lowerBound } from "./layer.ts";
 import type { Memtable } from "./memtable.ts";
 import type { Shard } from "./merge-policy.ts";
@@ -116,16 +117,23 @@ export class TreeCursor {
   }
 
   #findInRuns(): Entry | undefined {
-    for (const run of this.#enterShard(lowerBound(this.#tree.bounds, this.#text, this.#shardIndex))) {
-      run.seek(this.#key, this.#text);
+    const runs = this.#enterShard(lowerBound(this.#tree.bounds, this.#text, this.#shardIndex));
+    // The oldest run has no filter.
+    const hash = runs.length > 1 ? filterHashOf(this.#key) : 0;
+    for (const run of runs) {
+      run.seekGroup(this.#key, this.#text, hash);
       if (run.entry?.compare(this.#key) === 0) return run.entry;
     }
     return undefined;
   }
 
   #seekShard(index: number): void {
-    for (const run of this.#enterShard(index)) {
-      run.seek(this.#key, this.#text);
+    const runs = this.#enterShard(index);
+    const isFiltered = runs.length > 1 && this.#direction > 0 && areInOneGroup(this.#key, this.#limit);
+    const hash = isFiltered ? filterHashOf(this.#key) : undefined;
+    for (const run of runs) {
+      if (hash === undefined) run.seek(this.#key, this.#text);
+      else run.seekGroup(this.#key, this.#text, hash);
       if (this.#direction < 0) run.step(-1);
     }
   }
