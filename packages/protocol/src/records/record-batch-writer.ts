@@ -156,14 +156,11 @@ function lengthMax(value: WritableValue): number {
 /** Returns -1 for null. */
 function lengthOf(value: WritableValue): number {
   if (value === null) return -1;
-  return typeof value === "string" ? textBytes(value) : value.length;
-}
-
-function textBytes(text: string): number {
-  const { length } = text;
-  if (length > shortTextCharactersMax) return Buffer.byteLength(text);
-  for (let index = 0; index < length; index++) if (text.charCodeAt(index) >= 0x80) return Buffer.byteLength(text);
-  return length;
+  if (typeof value !== "string") return value.length;
+  if (value.length > shortTextCharactersMax) return Buffer.byteLength(value);
+  for (let index = 0; index < value.length; index++)
+    if (value.charCodeAt(index) >= 0x80) return Buffer.byteLength(value);
+  return value.length;
 }
 
 function headersBytes(headers: readonly HeaderToWrite[] | undefined): number {
