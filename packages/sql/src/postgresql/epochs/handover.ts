@@ -87,6 +87,10 @@ export class Handover {
     return this.#stage.name === "waiting";
   }
 
+  get ownsTopic(): boolean {
+    return this.#stage.name === "owning";
+  }
+
   get firstEpoch(): number {
     return this.#stage.name === "owning" ? this.#stage.inheritance.epoch : 0;
   }

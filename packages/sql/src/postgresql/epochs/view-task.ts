@@ -21,6 +21,7 @@ import { PagedStore } from "../state/paged-store.ts";
 import { isIdentical } from "../state/row-map.ts";
 import { type Cut, endsOf, isSameCut } from "./cuts.ts";
 import { Handover, type Succession } from "./handover.ts";
+import { type LoadTurns, loadRecordsMin } from "./load-turns.ts";
 import { ViewTaskMoved } from "./result-snapshot.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
 import { type ViewDefinition, WholeCircuit } from "./whole-circuit.ts";
@@ -48,6 +49,7 @@ export interface CutSource {
 
 export interface ViewTaskOptions extends ViewDefinition {
   readonly cuts: CutSource;
+  readonly loadTurns: LoadTurns;
   readonly watermarks: WatermarkOptions;
   /** If above 0, the view takes at most two steps in this time: to an epoch that others also take, and to the newest. */
   readonly stepIntervalMs: number;
@@ -124,6 +126,7 @@ export class ViewTask implements WholeTaskProcessor {
 
   /** Whether it has records to read, and waits neither for an epoch nor for another view. */
   get isReading(): boolean {
+    if (this.#options.loadTurns.isWaiting(this)) return false;
     return this.#phase.name === "reading" && this.#phase.cut !== undefined && !this.#options.guard?.isStopped;
   }
 
@@ -139,7 +142,7 @@ export class ViewTask implements WholeTaskProcessor {
     this.#endsSum = inputs.endsSum;
     this.#chooseCut();
     this.#paceFetches();
-    return this.#needsCommit || this.#buildsIndexes || inputs.hasRecord;
+    return this.#needsCommit || this.#buildsIndexes || (inputs.hasRecord && this.#takeTurn());
   }
 
   /** Called for new epochs and steps, and with the ends of each sample of the sources. */
@@ -157,7 +160,7 @@ export class ViewTask implements WholeTaskProcessor {
   process(): boolean {
     if (this.#options.guard?.isStopped) return false;
     const { inputs, requestCommit } = this.#context;
-    if (!this.#needsCommit && !this.#buildsIndexes) return inputs.processSome(this.circuit.isFull);
+    if (!this.#needsCommit && !this.#buildsIndexes) return this.#takeTurn() && inputs.processSome(this.circuit.isFull);
     this.#paceFetches();
     requestCommit();
     return false;
@@ -199,6 +202,7 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   committed(): void {
+    this.#options.loadTurns.committed(this);
     this.#handover?.committed();
     if (this.#committing === undefined || this.#last === undefined) return;
     this.circuit.result?.published(this.#step);
@@ -211,6 +215,7 @@ export class ViewTask implements WholeTaskProcessor {
     const message = `The task of ${this.#options.target.name} has moved or restarted during the query. Try again.`;
     this.circuit.result?.close(new ViewTaskMoved("REBALANCE_IN_PROGRESS", message, { retriable: true }));
     this.#handover?.close();
+    this.#options.loadTurns.remove(this);
     this.#options.cuts.closed(this);
     this.#committing?.ended.resolve();
   }
@@ -224,6 +229,12 @@ export class ViewTask implements WholeTaskProcessor {
     const { name } = this.#phase;
     if (name === "published") return this.circuit.result?.needsClearing === true;
     return name === "publishing" || this.circuit.isFull() || this.circuit.hasBacklog || this.#context.inputs.isAtEnd;
+  }
+
+  /** A version that has stopped the old one must not wait. */
+  #takeTurn(): boolean {
+    const isLoading = this.isInFirstStep && !this.#handover?.ownsTopic && this.#context.inputs.lag >= loadRecordsMin;
+    return !isLoading || this.#options.loadTurns.request(this);
   }
 
   #enter(phase: Phase): void {

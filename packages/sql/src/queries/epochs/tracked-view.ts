@@ -148,6 +148,7 @@ export class TrackedView implements CutSource {
       {
         ...this.graph.view,
         cuts: this,
+        loadTurns: this.#epochs.loadTurns,
         guard: this.running.watch?.migrations,
         closing: this.running.closing,
         watermarks,
