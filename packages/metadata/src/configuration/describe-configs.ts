@@ -58,11 +58,16 @@ export interface DescribedConfig {
   readonly configType: number;
 }
 
-/** A topic's keys, sorted by name. `overrides`: the topic's ConfigRecords. */
-export function describeTopicConfigs(overrides: ReadonlyMap<string, string>, broker: BrokerConfig): DescribedConfig[] {
+/** A topic's keys, sorted by name. `overrides`: the topic's ConfigRecords. No `wanted` keys means all. */
+export function describeTopicConfigs(
+  overrides: ReadonlyMap<string, string>,
+  broker: BrokerConfig,
+  wanted: readonly string[] = [],
+): DescribedConfig[] {
   const definition = configKeysOfScope("topic");
   const names = new Set([...visibleNames(definition), ...overrides.keys()]);
-  return [...names].sort().map((name) => {
+  const selected = [...names].filter((name) => wanted.length === 0 || wanted.includes(name));
+  return selected.sort().map((name) => {
     const key = definition.get(name);
     const value =
       key === undefined ? null : formatConfigValue(key.type, effectiveTopicConfigValue(name, overrides, broker));

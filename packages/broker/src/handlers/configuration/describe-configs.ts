@@ -142,7 +142,7 @@ function configsOf(resource: Resource, services: NodeServices): Described {
   });
   switch (resource.resourceType) {
     case configResourceType.topic:
-      return topicConfigs(resource.resourceName, broker, services);
+      return topicConfigs(resource, broker, services);
     case configResourceType.broker:
       return brokerConfigs(resource.resourceName, broker, services.config);
     case configResourceType.group:
@@ -164,12 +164,13 @@ function overridesOf({ resourceType: type, resourceName: name }: Resource, { par
   return partitions.visible.configurations.properties(type, name);
 }
 
-function topicConfigs(topic: string, broker: BrokerConfig, services: NodeServices): Described {
-  const { topics, configurations } = services.partitions.visible;
+function topicConfigs(resource: Resource, broker: BrokerConfig, services: NodeServices): Described {
+  const { resourceName: topic, configurationKeys } = resource;
+  const { topics } = services.partitions.visible;
   if (topics.topic(topic) === undefined) {
     return { errorCode: unknownTopicErrorCode(topic), errorMessage: invalidTopicNameReason(topic) ?? "" };
   }
-  return { configs: describeTopicConfigs(configurations.properties(configResourceType.topic, topic), broker) };
+  return { configs: describeTopicConfigs(overridesOf(resource, services), broker, configurationKeys ?? []) };
 }
 
 function loggerConfigs(name: string, services: NodeServices): Described {
