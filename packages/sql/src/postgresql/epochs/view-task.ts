@@ -16,14 +16,12 @@ import type { WatermarkOptions } from "@samsa/streams";
 import type { StoreContext, StoredInput, WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
 import type { ViewIndex } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
-import type { OperatorStore } from "../state/operator-store.ts";
-import { PagedStore } from "../state/paged-store.ts";
-import { isIdentical } from "../state/row-map.ts";
 import { type Cut, endsOf, isSameCut } from "./cuts.ts";
 import { Handover, type Succession } from "./handover.ts";
 import { type LoadTurns, loadRecordsMin } from "./load-turns.ts";
 import { ViewTaskMoved } from "./result-snapshot.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
+import { StoredPositions } from "./stored-positions.ts";
 import { type ViewDefinition, WholeCircuit } from "./whole-circuit.ts";
 
 /** What the server knows of the epochs, and of the views that this one reads. */
@@ -75,7 +73,7 @@ export class ViewTask implements WholeTaskProcessor {
   readonly circuit: WholeCircuit;
   readonly #options: ViewTaskOptions;
   readonly #context: WholeTaskContext;
-  readonly #positions: OperatorStore;
+  readonly #positions: StoredPositions;
   /** Set until the first step of a version that replaces another. */
   #handover: Handover | undefined;
   #phase: Phase;
@@ -95,7 +93,9 @@ export class ViewTask implements WholeTaskProcessor {
   private constructor(options: ViewTaskOptions, context: WholeTaskContext) {
     this.#options = options;
     this.#context = context;
-    this.#positions = new PagedStore(openSection(context.store<StoreContext>(sharedStoreName), sections.positions));
+    this.#positions = new StoredPositions(
+      openSection(context.store<StoreContext>(sharedStoreName), sections.positions),
+    );
     const [step, watermarkMs, name, cut, afterKey] = (this.#positions.get(phaseKey) ?? [
       0,
       -1,
@@ -315,17 +315,13 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   #save(): void {
-    const [positions, phase] = [this.#positions, this.#phase];
-    const write = (key: string, row: Row): void => {
-      if (!isIdentical(positions.get(key) ?? null, row)) positions.write(key, row);
-    };
+    const phase = this.#phase;
+    const write = (name: string, row: Row): void => this.#positions.set(name, row, this.circuit.timestamp);
     const [cut, afterKey] =
       phase.name === "publishing"
         ? [encodeViewProgress({ ...phase.cut, step: 0, topicId: "", ends: [] }), phase.afterKey]
         : ["", ""];
-    positions.timestamp = this.circuit.timestamp;
     write(phaseKey, [this.#step, this.circuit.watermarkMs, phase.name, cut, afterKey] satisfies StoredPhase);
     this.#context.inputs.save(write);
-    positions.save();
   }
 }
