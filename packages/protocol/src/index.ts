@@ -19,6 +19,7 @@ export {
   type RequestHeader,
 } from "./headers.ts";
 export { type Int64, readInt64, writeInt64 } from "./int64.ts";
+export { javaStringHashCode } from "./java-hash.ts";
 export { murmur2, murmur2PartitionForKey } from "./murmur2.ts";
 export { ProtocolError } from "./protocol-error.ts";
 export { Reader } from "./reader.ts";

@@ -2,9 +2,10 @@
  * The target assignment of a group. It is recomputed when the group epoch has increased, but not more often than the
  * group's assignment interval.
  */
+
+import { javaStringHashCode } from "@samsa/protocol";
 import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import { sortInJavaHashOrder } from "../runtime/hash-order.ts";
-import { javaStringHashCode } from "../runtime/java-hash.ts";
 import type { CoordinatedGroup } from "./group.ts";
 import type { PendingGroupChange } from "./group-change.ts";
 import type { GroupRecord } from "./group-record.ts";

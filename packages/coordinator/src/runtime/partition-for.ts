@@ -2,7 +2,7 @@
  * Returns the partition of an internal topic whose leader coordinates a group or transactional id: by Java's hash of
  * the text, as in Kafka.
  */
-import { javaStringHashCode } from "./java-hash.ts";
+import { javaStringHashCode } from "@samsa/protocol";
 
 export function coordinatorPartitionFor(key: string, partitionCount: number): number {
   const hash = javaStringHashCode(key);

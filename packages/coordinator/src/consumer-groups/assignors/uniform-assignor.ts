@@ -3,8 +3,8 @@
  * theirs as that allows.
  */
 
+import { javaStringHashCode } from "@samsa/protocol";
 import { sortInJavaHashOrder } from "../../runtime/hash-order.ts";
-import { javaStringHashCode } from "../../runtime/java-hash.ts";
 import { assignForDifferentSubscriptions } from "./assign-heterogeneous.ts";
 import { assignForSameSubscriptions } from "./assign-homogeneous.ts";
 import type { Assignor } from "./assignor.ts";

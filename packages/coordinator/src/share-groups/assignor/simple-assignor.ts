@@ -4,9 +4,10 @@
  *
  * If all members subscribe to the same topics, all partitions are distributed together; otherwise, topic by topic.
  */
+
+import { javaStringHashCode } from "@samsa/protocol";
 import type { Assignment } from "../../groups/assignment.ts";
 import { javaUuidHashCode, sortInJavaHashOrder } from "../../runtime/hash-order.ts";
-import { javaStringHashCode } from "../../runtime/java-hash.ts";
 import {
   distributePartitions,
   type PartitionsToDistribute,

@@ -2,8 +2,9 @@
  * A process of the application during an assignment: its threads, which are the group's members, and the tasks that
  * each has got so far.
  */
+
+import { javaStringHashCode } from "@samsa/protocol";
 import { sortInJavaHashOrder } from "../../runtime/hash-order.ts";
-import { javaStringHashCode } from "../../runtime/java-hash.ts";
 import { JavaPriorityQueue } from "./java-heap.ts";
 
 export interface TaskId {

@@ -4,8 +4,9 @@
  *
  * Every step uses Kafka's order, and gives the same result.
  */
+
+import { javaStringHashCode } from "@samsa/protocol";
 import { compareStrings, sortInJavaHashOrder } from "../../runtime/hash-order.ts";
-import { javaStringHashCode } from "../../runtime/java-hash.ts";
 import { noTasks, type TaskSet, type TasksByKind } from "../tasks.ts";
 import { JavaPriorityQueue } from "./java-heap.ts";
 import { formatTaskId, StreamsProcessTasks, type TaskId } from "./process-tasks.ts";
