@@ -142,7 +142,7 @@ export class Application implements AsyncDisposable {
         },
       );
     this.#reader = kafka.partitionReader(
-      { isolation: "read_committed" },
+      { isolation: "read_committed", ...(settings.fetchWaitMsMax && { maxWaitMs: settings.fetchWaitMsMax }) },
       {
         arrived: wake,
         compacted: settings.onCompacted,

@@ -77,6 +77,8 @@ export interface InternalRunOptions extends RunOptions {
   readonly topicIds?: ReadonlyMap<string, string> | undefined;
   /** Replaces `commitIntervalMs` while more records are waiting. Larger commits merge more updates. */
   readonly backlogCommitIntervalMs?: number | undefined;
+  /** How long a fetch waits for records. */
+  readonly fetchWaitMsMax?: number | undefined;
   /** The offsets in `from` have existed, so the task does not wait for one beyond the end. */
   readonly isFromInPast?: boolean;
   /**

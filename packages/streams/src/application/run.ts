@@ -116,7 +116,9 @@ export async function runWithStateStorage(
     const graph = topologyForHeartbeat(topology, applicationId);
     await updateGroupTopology(kafka, applicationId, graph, { logger, deadline, movedStores: settings.movedStores });
     const hasDirectory = kept === undefined && hasDiskStores(topology);
-    const processId = hasDirectory ? await loadProcessId(directory, world) : newProcessId(world.random);
+    const processId = hasDirectory
+      ? await loadProcessId(directory, world, settings)
+      : newProcessId(world.random, settings);
     const storesWithoutChangelog = (task: string): string[] => storesWithoutChangelogOf(topology, task);
     const storage = hasDirectory
       ? await openDiskStorage({

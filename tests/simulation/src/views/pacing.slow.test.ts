@@ -1,6 +1,8 @@
 /** What many views cost at a low rate, and how long their readers wait. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { javaStringHashCode } from "@samsa/protocol";
 import { readWholeTopic } from "../streams/read-whole.ts";
 import { StreamsNode } from "../streams/streams-node.ts";
 import { LiveNetwork } from "./live-network.ts";
@@ -51,10 +53,18 @@ test("30 views at 20 changes a second take 50 steps a second, and paused ones do
     assertBetween(1, fileSyncs / 3, 400, "syncs a second");
     assertBetween(1, fileBytesWritten / 3, 180_000, "bytes a second to files");
     assertBetween(1, networkBytes / 3, 250_000, "bytes a second on the network");
+    const partitions = (await node.kafka.admin().transactions.list())
+      .filter(({ transactionalId }) => transactionalId.includes("VIEW_"))
+      .map(({ transactionalId }) => Math.abs(javaStringHashCode(transactionalId)) % 50);
+    assert.deepEqual(partitions, Array(30).fill(partitions[0]), "the views have several coordinators");
 
     const rows = await insert();
     await node.sleep(700);
     assert.deepEqual(await servers.select("one", "SELECT * FROM v0, v29", "off"), [`[${rows},${rows}]`]);
+    await node.sleep(1000);
+    node.simulation.startCounting();
+    await node.sleep(5000);
+    assertBetween(1, node.simulation.costs("one").roundTrips / 5, 50, "round trips a second without changes");
     for (const { running } of views().slice(3)) await servers.execute("one", `PAUSE ${running.query.id};`);
     await stepsDuring(1);
     assertBetween(8, (await stepsDuring(1)).v0, 11, "steps a second beside paused views");

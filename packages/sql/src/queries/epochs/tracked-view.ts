@@ -8,9 +8,9 @@ import {
   type TopicEnds,
   type ViewProgress,
 } from "@samsa/client/internals";
-import type { WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
+import type { InternalRunOptions, WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
-import { hasClock } from "../../postgresql/dataflow/steps.ts";
+import { allSteps, hasClock } from "../../postgresql/dataflow/steps.ts";
 import { type Cut, cutAt, fitsEpoch, holdsAt, rankOf } from "../../postgresql/epochs/cuts.ts";
 import { smallSegments } from "../../postgresql/epochs/shared-store.ts";
 import { type CutSource, ViewTask } from "../../postgresql/epochs/view-task.ts";
@@ -27,6 +27,7 @@ import { createSuccession, type ViewVersionLog, withRetirement } from "./success
 /** Beyond `max`, only the `recent` steps and those of remembered epochs are kept. */
 const keptSteps = { recent: 32, max: 256 };
 const openTimeoutMs = 10_000;
+const idleFetchWaitMs = 5000;
 
 export class TrackedView implements CutSource {
   readonly running: RunningQuery;
@@ -68,6 +69,8 @@ export class TrackedView implements CutSource {
         this.steps = [];
       },
       take: ({ value, offset }) => {
+        // The task of this server has reported its step already.
+        if (offset === this.steps.at(-1)?.offset) return true;
         const progress = decodeViewProgress(value);
         // All versions of a view share the topic. The first one does not name itself.
         if (progress !== undefined && JSON.parse(String(value)).writer !== (query.lineage && query.id)) return true;
@@ -85,11 +88,11 @@ export class TrackedView implements CutSource {
 
   /** The topics that it reads directly, without those of consistent views. */
   get sourceTopics(): string[] {
-    return this.graph.view.plan.sources.flatMap((source) => (this.#isConsistent(source) ? [] : [source.topic]));
+    return this.graph.view.plan.sources.filter((source) => !this.#isConsistent(source)).map(({ topic }) => topic);
   }
 
   get #viewTopics(): string[] {
-    return this.graph.view.plan.sources.flatMap((source) => (this.#isConsistent(source) ? [source.topic] : []));
+    return this.graph.view.plan.sources.filter((source) => this.#isConsistent(source)).map(({ topic }) => topic);
   }
 
   /** A replacement can have made it consistent since this view was planned. */
@@ -135,7 +138,16 @@ export class TrackedView implements CutSource {
     return ensureInternalTopic(this.#epochs.kafka, this.tail.topic, { "cleanup.policy": "compact", ...smallSegments });
   }
 
-  readonly openTask = async (context: WholeTaskContext): Promise<WholeTaskProcessor> => {
+  get runOptions(): Pick<InternalRunOptions, "openWholeTask" | "fetchWaitMsMax"> {
+    const isTimed = allSteps(this.graph.view.dataflow.root).some((step) => step.type === "scan" && step.isTimed);
+    return {
+      openWholeTask: this.#openTask,
+      // An open transaction holds back the watermark, and only the end of a fetch reports it.
+      fetchWaitMsMax: isTimed ? undefined : idleFetchWaitMs,
+    };
+  }
+
+  readonly #openTask = async (context: WholeTaskContext): Promise<WholeTaskProcessor> => {
     const deadline = new Deadline(context.kafka.cluster.world.clock, openTimeoutMs, context.signal);
     const [firstEpoch] = await Promise.all([
       this.#epochs.sampleNow(deadline, this.#hasClock),
@@ -168,11 +180,11 @@ export class TrackedView implements CutSource {
   }
 
   cutsFrom(first: number): Cut[] {
-    const { inputViews } = this;
+    const { inputViews, sourceTopics } = this;
     if (inputViews.length < this.#viewTopics.length) return [];
-    return this.#epochs.log.recent.flatMap((epoch) =>
-      epoch.number < first ? [] : (cutAt(epoch, this.sourceTopics, inputViews, this.#hasClock) ?? []),
-    );
+    return this.#epochs.log.recent
+      .filter(({ number }) => number >= first)
+      .flatMap((epoch) => cutAt(epoch, sourceTopics, inputViews, this.#hasClock) ?? []);
   }
 
   rankOf(cut: Cut): number {
@@ -209,7 +221,7 @@ export class TrackedView implements CutSource {
 
   published(progress: ViewProgress, offset: number): void {
     this.#add(progress, offset);
-    this.#epochs.notify();
+    this.#epochs.notifyReadersOf(this);
   }
 
   closed(task: ViewTask): void {

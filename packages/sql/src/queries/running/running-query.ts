@@ -386,7 +386,7 @@ export class RunningQuery {
         {
           ...options,
           isFromInPast: true,
-          openWholeTask: this.view?.openTask,
+          ...this.view?.runOptions,
           topicIds: this.#query.topicIds,
           onFromObsolete: (topic) => void this.graph.firstOffsets.delete(topic),
           onRecreated: (topic) => {
