@@ -50,6 +50,7 @@ class Benchmark {
     this.#inputs = new Inputs(options.events, options.hasRandomIds);
     this.#results = {
       caption: `${machine}; ${options.events} events${options.hasRandomIds ? " with random ids" : ""}, ${rounds}.`,
+      hasRandomIds: options.hasRandomIds,
       runs: [],
       latencies: [],
     };

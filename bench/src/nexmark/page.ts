@@ -40,9 +40,9 @@ export function formatPage({ caption, runs, latencies }: Results, { queries, eng
   };
   const findings = [
     ...comparisons.map(
-      ({ rival, cpuRatios, meanRatio, worstQuery, worstRatio, memoryRatio }) =>
+      ({ rival, cpuRatios, meanRatio, rateRatio, worstQuery, worstRatio, memoryRatio }) =>
         `Samsa needs **${meanRatio.toFixed(2)} ×** the CPU of ${titles[rival]}, as the geometric mean of ${Object.keys(cpuRatios).length} queries. ` +
-        `The worst is ${worstQuery} with ${worstRatio.toFixed(2)} ×. Its peak memory is ${memoryRatio.toFixed(2)} × as large.`,
+        `The worst is ${worstQuery} with ${worstRatio.toFixed(2)} ×. It takes ${rateRatio.toFixed(2)} × as many events a second, and its peak memory is ${memoryRatio.toFixed(2)} × as large.`,
     ),
     ...(latencies.length === 0 ? [] : [formatLatency(latencies)]),
     ...runs.flatMap((run) =>
