@@ -5,6 +5,7 @@ import { resolveFromCallerDirectory } from "@samsa/commands/calling";
 import { loadCustomFunctions } from "@samsa/commands/custom-functions";
 import { readProperties } from "@samsa/commands/properties";
 import { formatAddress } from "@samsa/commands/terminal";
+import { loadMallocTrim } from "@samsa/env/platform";
 import { openSqlService } from "@samsa/sql";
 import { readRelease } from "../compat/setting.ts";
 import { listenOnAddress } from "../http-security/api-server.ts";
@@ -17,6 +18,10 @@ import { setV8FlagsForSqlServer } from "./engine-flags.ts";
 import { type OpenedPgPort, openPgPort } from "./pg/open.ts";
 import { resolveRegistryOptions } from "./registry-options.ts";
 import { createSqlServer } from "./server.ts";
+
+/** A backlog leaves hundreds of megabytes of freed buffers. Returning a hundred takes about 20 ms. */
+const trimIntervalMs = 10_000;
+
 import { createQueryForwarder } from "./sql-requester.ts";
 import { loadAcls } from "./users/load-acls.ts";
 import { createAuthenticator } from "./users/login.ts";
@@ -52,6 +57,8 @@ export async function openServer(context: ServerContext, options: SqlServerOptio
   const pgPort = options.pg ?? context.secondPort;
   let pg: OpenedPgPort | undefined;
   setV8FlagsForSqlServer();
+  const trim = loadMallocTrim();
+  const trimming = trim && setInterval(trim, trimIntervalMs).unref();
   return {
     async listen(address) {
       if (pgPort !== undefined) pg ??= await openPgPort(context, pgPort, { engine, authenticate });
@@ -73,6 +80,7 @@ export async function openServer(context: ServerContext, options: SqlServerOptio
       ...(await viewSamples(engine.runningQueries)),
     ],
     async close() {
+      clearInterval(trimming);
       await Promise.all([server.close(), pg?.close()]);
       await engine[Symbol.asyncDispose]();
     },
