@@ -132,14 +132,6 @@ export class ServiceEpochs {
     this.#wakeWaiters();
   }
 
-  /** Called for a step of the view. */
-  notifyReadersOf(changed: TrackedView): void {
-    for (const view of this.versions)
-      if (view === changed || view.graph.view.plan.sources.some(({ topic }) => topic === changed.topic))
-        view.notify(undefined);
-    this.#wakeWaiters();
-  }
-
   async close(): Promise<void> {
     this.#closing.abort();
     this.boundaries.close();

@@ -69,8 +69,6 @@ export class TrackedView implements CutSource {
         this.steps = [];
       },
       take: ({ value, offset }) => {
-        // The task of this server has reported its step already.
-        if (offset === this.steps.at(-1)?.offset) return true;
         const progress = decodeViewProgress(value);
         // All versions of a view share the topic. The first one does not name itself.
         if (progress !== undefined && JSON.parse(String(value)).writer !== (query.lineage && query.id)) return true;
@@ -221,7 +219,7 @@ export class TrackedView implements CutSource {
 
   published(progress: ViewProgress, offset: number): void {
     this.#add(progress, offset);
-    this.#epochs.notifyReadersOf(this);
+    this.#epochs.notify();
   }
 
   closed(task: ViewTask): void {
