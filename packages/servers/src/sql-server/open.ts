@@ -18,13 +18,12 @@ import { setV8FlagsForSqlServer } from "./engine-flags.ts";
 import { type OpenedPgPort, openPgPort } from "./pg/open.ts";
 import { resolveRegistryOptions } from "./registry-options.ts";
 import { createSqlServer } from "./server.ts";
-
-/** A backlog leaves hundreds of megabytes of freed buffers. Returning a hundred takes about 20 ms. */
-const trimIntervalMs = 10_000;
-
 import { createQueryForwarder } from "./sql-requester.ts";
 import { loadAcls } from "./users/load-acls.ts";
 import { createAuthenticator } from "./users/login.ts";
+
+/** A backlog leaves hundreds of megabytes of freed buffers. Returning a hundred takes about 20 ms. */
+const trimIntervalMs = 10_000;
 
 export async function openServer(context: ServerContext, options: SqlServerOptions): Promise<OpenedServer> {
   const { world, own, sessions, certificate, siblings, http } = context;
