@@ -20,8 +20,11 @@ export function decodeRowBytes(source: Buffer): Row {
 export class ValueReader {
   readonly bytes: Buffer;
   at = 0;
+  readonly #isReused: boolean;
 
-  constructor(bytes: Buffer) {
+  /** If the buffer `isReused`, no value refers to it. */
+  constructor(bytes: Buffer, isReused = false) {
+    this.#isReused = isReused;
     this.bytes = bytes;
     const found = this.#byte();
     if (found !== rowBytesVersion)
@@ -98,8 +101,10 @@ export class ValueReader {
         return -1n - this.#bigint(count);
       case tags.utf16Text:
         return this.bytes.toString("utf16le", this.skip(count), this.at);
-      case tags.bytes:
-        return this.bytes.subarray(this.skip(count), this.at);
+      case tags.bytes: {
+        const bytes = this.bytes.subarray(this.skip(count), this.at);
+        return this.#isReused ? Buffer.from(bytes) : bytes;
+      }
       case tags.map: {
         const map = new Map<SqlValue, SqlValue>();
         for (let index = 0; index < count; index++) map.set(this.value(depth + 1), this.value(depth + 1));

@@ -95,9 +95,9 @@ export class DiskStoreRows implements StoreRows {
     return this.#changes.count + (this.#isDiskVoid ? 0 : this.disk.count);
   }
 
-  get(key: Buffer): ValueAndTimestamp<Buffer> | undefined {
+  get(key: Buffer, spare?: Buffer): ValueAndTimestamp<Buffer> | undefined {
     const row = this.#changes.get(key);
-    return row === undefined ? this.#below(key) : (row ?? undefined);
+    return row === undefined ? this.#below(key, spare) : (row ?? undefined);
   }
 
   set(key: Buffer, row: ValueAndTimestamp<Buffer> | null): void {
@@ -205,12 +205,12 @@ export class DiskStoreRows implements StoreRows {
     return this.#isDiskVoid || this.#bounds?.excludes(key) === true;
   }
 
-  #below(key: Buffer): ValueAndTimestamp<Buffer> | undefined {
+  #below(key: Buffer, spare: Buffer | undefined): ValueAndTimestamp<Buffer> | undefined {
     const isLacking = this.#diskLacks(key);
     if (isLacking && this.#isSealedOnDisk) return undefined;
     const sealed = this.#sealed.get(key);
     if (sealed !== undefined || isLacking) return sealed ?? undefined;
-    const row = this.disk.get(key);
+    const row = this.disk.get(key, spare);
     if (this.#isSealedOnDisk && !this.#isUncached) {
       if (this.#sealed.bytes > readBytesMax) this.#dropSealed();
       this.#sealed.set(key, row ?? null);

@@ -47,11 +47,11 @@ export class LmdbStoreTable {
     return (this.#database.getStats() as { entryCount: number }).entryCount;
   }
 
-  get(key: Buffer): ValueAndTimestamp<Buffer> | undefined {
+  get(key: Buffer, spare?: Buffer): ValueAndTimestamp<Buffer> | undefined {
     const onDisk = toDiskKey(key);
     const found = this.#read(() => this.#database.getBinaryFast(onDisk));
     if (found === undefined) return undefined;
-    const bytes = this.#checked(onDisk, copyOf(found));
+    const bytes = this.#checked(onDisk, copyOf(found, spare));
     if (key.length <= unhashedKeyBytesMax) return rowOf(bytes);
     const long = splitLongKeyFromValue(bytes);
     return long.key.equals(key) ? rowOf(long.timeAndValue) : undefined;
@@ -151,7 +151,11 @@ export class LmdbStoreTable {
 }
 
 /** LMDB reuses its buffer, and overrides its `length`. A small row must not keep Node's pool alive. */
-function copyOf(found: Buffer): Buffer {
+function copyOf(found: Buffer, spare: Buffer | undefined): Buffer {
+  if (spare !== undefined && found.length <= spare.length) {
+    spare.set(found.subarray(0, found.length));
+    return spare.subarray(0, found.length);
+  }
   return found.length < pooledBytesMin
     ? (Uint8Array.prototype.slice.call(found, 0, found.length) as Buffer)
     : Buffer.from(found.subarray(0, found.length));

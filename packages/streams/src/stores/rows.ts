@@ -21,7 +21,8 @@ export interface KeyRange {
 export interface StoreRows {
   /** An estimate: recently changed rows may be counted twice, and deleted rows may still be counted. */
   readonly approximateCount: number;
-  get(key: Buffer): ValueAndTimestamp<Buffer> | undefined;
+  /** A row from the disk is read into `spare` if it fits. */
+  get(key: Buffer, spare?: Buffer): ValueAndTimestamp<Buffer> | undefined;
   /** Sets the row of the key. Null deletes it. */
   set(key: Buffer, row: ValueAndTimestamp<Buffer> | null): void;
   /** Returns the rows of one group between two keys, both included, at most `countMax`. */

@@ -32,7 +32,7 @@ export function openSection(
   return {
     writeChange: (key, value, timestamp) => writeChange(outer(key), value, timestamp),
     rows: {
-      get: (key) => rows.get(outer(key)),
+      get: (key, spare) => rows.get(outer(key), spare),
       set: (key, row) => rows.set(outer(key), row),
       between: (first, last, countMax) => rows.between(outer(first), outer(last), countMax).map(inner),
       lastBetween(first, last) {

@@ -23,7 +23,7 @@ export class EntryBytes {
   }
 
   valueAt(position: number): Row {
-    this.#reader ??= new ValueReader(this.bytes);
+    this.#reader ??= new ValueReader(this.bytes, true);
     this.#reader.at = position;
     return this.#reader.value() as Row;
   }

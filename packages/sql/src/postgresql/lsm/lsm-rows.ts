@@ -13,11 +13,14 @@ type RowKind = (typeof rowKinds)[keyof typeof rowKinds];
 
 const idBytes = 6;
 const cacheBytesMax = 512 * 1024;
+/** Cached blocks of all stores reuse these buffers. A new one for each read would cause a full collection every few seconds. */
+const spares = { buffers: [] as Buffer[], bytes: 8192, countMax: 256 };
 
 export class LsmRows {
   timestamp = 0;
   readonly #storage: PageStorage;
   readonly #blocks = new Map<number, Block>();
+  readonly #buffers: Buffer[] = [];
   #cachedBytes = 0;
   /** A run is written after its blocks, so `readAll` finds it. */
   #lastId = 0;
@@ -35,8 +38,19 @@ export class LsmRows {
     return rows;
   }
 
-  block(id: number): Block {
+  get isCacheFull(): boolean {
+    return this.#cachedBytes > cacheBytesMax;
+  }
+
+  /** It is valid until `dropCache`. */
+  cachedBlock(id: number): Block {
     return this.#blocks.get(id) ?? this.#load(id);
+  }
+
+  readBlock(id: number, spare?: Buffer): Block {
+    const row = this.#storage.rows.get(keyOf(rowKinds.block, id), spare);
+    if (row === undefined) throw new Error("The view's changelog has lost a part of its state. REFRESH the view.");
+    return new Block(row.value);
   }
 
   /** Returns the id. */
@@ -50,17 +64,18 @@ export class LsmRows {
   }
 
   dropCache(): void {
-    if (this.#cachedBytes > 0) this.#blocks.clear();
+    if (this.#cachedBytes === 0) return;
+    this.#blocks.clear();
     this.#cachedBytes = 0;
+    spares.buffers.push(...this.#buffers.splice(0).slice(0, spares.countMax - spares.buffers.length));
   }
 
   #load(id: number): Block {
-    const row = this.#storage.rows.get(keyOf(rowKinds.block, id));
-    if (row === undefined) throw new Error("The view's changelog has lost a part of its state. REFRESH the view.");
-    if (this.#cachedBytes > cacheBytesMax) this.dropCache();
-    const block = new Block(row.value);
+    const spare = spares.buffers.pop() ?? Buffer.allocUnsafeSlow(spares.bytes);
+    const block = this.readBlock(id, spare);
+    this.#buffers.push(spare);
     this.#blocks.set(id, block);
-    this.#cachedBytes += row.value.length;
+    this.#cachedBytes += Math.max(spares.bytes, block.bytes.length);
     return block;
   }
 

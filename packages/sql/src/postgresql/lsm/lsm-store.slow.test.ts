@@ -12,8 +12,17 @@ import { Run } from "./run.ts";
 
 const { random } = createSimulation({ seed: 1 }).world("store");
 
+/** Uses the spare buffer, as rows on disk do. */
+class CopyingRows extends InMemoryStoreRows {
+  override get(key: Buffer, spare?: Buffer): ReturnType<InMemoryStoreRows["get"]> {
+    const row = super.get(key);
+    if (row === undefined || spare === undefined || row.value.length > spare.length) return row;
+    return { ...row, value: spare.subarray(0, row.value.copy(spare)) };
+  }
+}
+
 function createStorage() {
-  const [rows, written] = [new InMemoryStoreRows(() => 1), { records: 0, bytes: 0, largest: 0 }];
+  const [rows, written] = [new CopyingRows(() => 1), { records: 0, bytes: 0, largest: 0 }];
   const writeChange = (key: Buffer, value: Buffer | null): void => {
     written.records++;
     written.bytes += key.length + (value?.length ?? 0);
@@ -125,4 +134,13 @@ test("a lookup and the scan of a group read about one block, also after many sma
     assert.equal(store.get(prefixOf(group) + sortKey(group))?.[0], group);
   }
   assert(mock.callCount() < 2 * 200, `${mock.callCount()} blocks`);
+});
+
+test("values with bytes stay the same when the buffers of their blocks are reused", () => {
+  const store = new LsmStore(createStorage());
+  const rows = Array.from({ length: 2000 }, (_, id) => [Buffer.alloc(1000, id)]);
+  for (const [id, row] of rows.entries()) store.put(sortKey(id), row);
+  store.save();
+  const found = rows.map((_, id) => store.get(sortKey(id))?.[0] as Buffer);
+  assert(rows.every(([bytes], id) => bytes?.equals(found[id] as Buffer)));
 });

@@ -55,7 +55,7 @@ export class LsmStore implements OperatorStore {
     const bounds = [...new Set([...runs.keys(), lastBound])].sort(compareKeys);
     const shards = bounds.map((bound) => ({ runs: runs.get(bound)?.reverse() ?? [], skipped: 0 }));
     this.#tree = { memtable: new Memtable(), shards, bounds };
-    this.#cursor = new TreeCursor(this.#tree);
+    this.#cursor = new TreeCursor(this.#tree, this.#rows);
     for (const { id, value } of this.#rows.readAll(rowKinds.journal)) {
       const [size, items] = decodeRowBytes(value) as JournalRow;
       this.#size = size;
@@ -162,7 +162,6 @@ export class LsmStore implements OperatorStore {
     }
     this.#isChanged = false;
     cursor.release();
-    rows.dropCache();
   }
 
   #changed(): void {

@@ -51,7 +51,7 @@ class Cursor {
   }
 
   #load(): Block {
-    return this.blockId === undefined ? (this.#blocks[this.#blockIndex] as Block) : this.#rows.block(this.blockId);
+    return this.blockId === undefined ? (this.#blocks[this.#blockIndex] as Block) : this.#rows.readBlock(this.blockId);
   }
 }
 

@@ -103,7 +103,7 @@ export class Run implements Layer {
     const { blockIds } = this.content;
     const exists = blockIndex >= 0 && blockIndex < blockIds.length;
     this.#blockIndex = blockIndex;
-    this.#block = exists ? this.#rows.block(blockIds[blockIndex] as number) : undefined;
+    this.#block = exists ? this.#rows.cachedBlock(blockIds[blockIndex] as number) : undefined;
     this.#moveTo(direction > 0 ? 0 : (this.#block?.count ?? 0) - 1);
   }
 

@@ -4,6 +4,7 @@ import type { Row } from "../../values/sql-value.ts";
 import { Entry } from "./entry.ts";
 import { areInOneGroup, filterHashOf } from "./key-filter.ts";
 import { type Direction, type Layer, lowerBound } from "./layer.ts";
+import type { LsmRows } from "./lsm-rows.ts";
 import type { Memtable } from "./memtable.ts";
 import type { Shard } from "./merge-policy.ts";
 import type { Run } from "./run.ts";
@@ -22,6 +23,7 @@ export class TreeCursor {
   skipped = 0;
   deletions = 0;
   readonly #tree: Tree;
+  readonly #rows: LsmRows;
   #shardIndex = 0;
   #runs: readonly Run[] = [];
   /** What was sought last, and where its range ends. */
@@ -36,8 +38,9 @@ export class TreeCursor {
   #foundAt = -1;
   #found: Entry | undefined;
 
-  constructor(tree: Tree) {
+  constructor(tree: Tree, rows: LsmRows) {
     this.#tree = tree;
+    this.#rows = rows;
   }
 
   /** Returns undefined for a deleted key too. */
@@ -91,6 +94,7 @@ export class TreeCursor {
   /** Frees all blocks. It must be called after anything else has changed the tree, or has moved a layer. */
   release(): void {
     for (const run of this.#runs) run.release();
+    this.#rows.dropCache();
     this.#runs = [];
     this.#layer = this.#found = undefined;
     this.moves++;
@@ -110,7 +114,9 @@ export class TreeCursor {
 
   #enterShard(index: number): readonly Run[] {
     const { runs } = this.#tree.shards[index] as Shard;
-    if (runs !== this.#runs) for (const run of this.#runs) run.release();
+    const { isCacheFull } = this.#rows;
+    if (runs !== this.#runs || isCacheFull) for (const run of this.#runs) run.release();
+    if (isCacheFull) this.#rows.dropCache();
     this.#shardIndex = index;
     this.#runs = runs;
     return runs;
