@@ -1,3 +1,4 @@
+/** The resident memory of this process. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { loadMallocTrim } from "./malloc-trim.ts";

@@ -1,3 +1,4 @@
+/** The order of turns, with a clock that the test sets. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Clock } from "@samsa/env";

@@ -91,7 +91,7 @@ export class Entry {
   }
 }
 
-export function compareEntryAt(view: DataView, start: number, { source, keyStart, keyEnd }: Entry): number {
+function compareEntryAt(view: DataView, start: number, { source, keyStart, keyEnd }: Entry): number {
   let length = view.getUint8(start);
   let at = start + 1;
   if (length === longKey) {
