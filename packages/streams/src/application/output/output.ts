@@ -9,7 +9,6 @@ import {
   type Transaction,
 } from "@samsa/client";
 import { commitOffsets, Deadline, type GroupOffsetCommit, topicSizeLimits } from "@samsa/client/internals";
-import { zstdCompressionRefusal } from "@samsa/protocol/records";
 import type { OutgoingRecord, TopicRecord } from "../../records/topic-record.ts";
 import { isRecordRefusal } from "./rejected-output-records.ts";
 
@@ -287,7 +286,8 @@ function unlimitedProducer(
     bytes >= compressedBytes.min && bytes <= compressedBytes.max && compressedTopics.includes(topic);
   const producer = kafka.limitedProducer(options, {
     ...topicSizeLimits,
-    compressionOf: (topic, bytes) => (isCompressed(topic, bytes) && !zstdCompressionRefusal ? "zstd" : "none"),
+    // A broker or a server on Node 20 could not read zstd.
+    compressionOf: (topic, bytes) => (isCompressed(topic, bytes) ? "lz4" : "none"),
   });
   producer.liftWaitingLimit();
   return producer;
