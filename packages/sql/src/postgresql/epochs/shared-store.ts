@@ -14,7 +14,7 @@ export const smallSegments: Readonly<Record<string, string>> = { "segment.bytes"
 export const sharedStoreDefinition: StoreDefinition = {
   key: bytes,
   value: bytes,
-  changelog: { cleanup: "compact", settings: smallSegments },
+  changelog: { cleanup: "compact" },
   // The rows of one kind in a section are one group.
   groupBytes: (key) => Math.min(key.length, 2),
   open: (context) => context,

@@ -10,7 +10,7 @@ import { buildViewDataflow } from "../dataflow/build-dataflow.ts";
 import { allSteps } from "../dataflow/steps.ts";
 import { materializedRows } from "../graph/view-graph.ts";
 import { viewRecordFormat } from "../graph/view-records.ts";
-import { sharedStoreDefinition, sharedStoreName } from "./shared-store.ts";
+import { sharedStoreDefinition, sharedStoreName, smallSegments } from "./shared-store.ts";
 import type { ViewDefinition } from "./whole-circuit.ts";
 
 const types = { key: bytes, value: bytes };
@@ -36,7 +36,7 @@ export function buildWholeTopology(
   addLateRecordListener(builder, (reason) => log({ doing: "leaving out a late row", reason }));
   const topology = builder.topologyBuilder;
   topology.addSource("progress", [progressTopic], types);
-  topology.addStore(sharedStoreName, sharedStoreDefinition);
+  topology.addStore(sharedStoreName, sharedStoreDefinition, { changelog: smallSegments });
   topology.addProcessor("operators", ["progress"], unreachable, sharedStoreName);
   topology.addSink("view", "operators", target.topic, types);
   if (scans.length > 0) topology.addSource("sources", [...new Set(scans.map(({ source }) => source.topic))], types);

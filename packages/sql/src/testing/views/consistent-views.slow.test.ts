@@ -65,6 +65,15 @@ test("a view on views and a SELECT from two views never show a wrong total, on e
   assert.deepEqual([...totals.rows.keys()], ["0"]);
 });
 
+test("a view's changelog has small segments, so that it is compacted soon", async () => {
+  await run("CREATE MATERIALIZED VIEW payers AS SELECT DISTINCT payer FROM transfers;");
+  await select("SELECT * FROM payers");
+  const name = `${runningOf("payers").applicationId}-state-changelog`;
+  const [topic] = await kafka.admin().configs.describe([{ type: "topic", name }], { keys: ["segment.bytes"] });
+  assert.equal(topic?.configs?.[0]?.value, "52428800");
+  await run("DROP MATERIALIZED VIEW payers;");
+});
+
 test("a SELECT starts again if its view's task closes before the first row", async (t) => {
   const result = await t.waitFor(
     () => runningOf("balance").view?.task?.circuit.result ?? assert.fail("no task"),
