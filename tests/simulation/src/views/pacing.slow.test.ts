@@ -133,3 +133,19 @@ test("a small step compresses its changelog, and has the ends of its topic also 
     assert.equal(records.filter(({ partition, offset }) => offset < (ends[partition] ?? 0)).length, 10);
     await servers.stop("one");
   }));
+
+test("a SELECT of two views reads their stores at once while one of them is a hundred steps behind", (t) =>
+  StreamsNode.with({ t: 1 }, async (node) => {
+    const { servers, views, stepsDuring } = await startViews(node, 2);
+    await stepsDuring(1);
+    await node.sleep(1000);
+    t.mock.method(views()[1] ?? assert.fail(), "cutsFrom", () => []);
+    await stepsDuring(11);
+    const { mock } = t.mock.method(views()[0]?.task?.circuit.result ?? assert.fail(), "snapshot");
+    assert.deepEqual(await servers.select("one", "SELECT * FROM v0, v1", "off"), ["[20,20]"]);
+    assert.deepEqual(
+      mock.calls.map(({ result }) => result !== undefined),
+      [true],
+    );
+    await servers.stop("one");
+  }));

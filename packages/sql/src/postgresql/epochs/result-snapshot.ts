@@ -19,12 +19,12 @@ export interface SnapshotMemory {
   add(bytes: number): void;
 }
 
-interface SnapshotSource {
+export interface SnapshotSource {
   /** The first one that has a key has its oldest entry. They are valid until the event loop runs. */
   readonly layers: () => {
     readonly undo: LsmStore | undefined;
     readonly changes: ReadonlyMap<string, ResultChange>;
-    readonly rows: LsmStore;
+    readonly rows: Pick<LsmStore, "take">;
   };
   readonly readyIndexes: () => readonly number[];
   readonly closed: () => void;

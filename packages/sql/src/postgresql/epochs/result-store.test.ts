@@ -58,10 +58,12 @@ for (const seed of [1, 2, 3])
       });
     }
     function wantIndex(): void {
+      store.hasSlowerView = (step) => step >= states.length - seed - 1;
       const column = { name: "N", type: intType, role: "value", ...ascending } as const;
       store.indexes.want(states.length >= seed ? [{ id: 7, name: "I", columns: [column] }] : [], { columns: [column] });
     }
     function restart(isInStep: boolean): void {
+      for (const next of scans.slice(1)) while (next());
       store.close(new Error("closed"));
       assert.equal(bytes, 0);
       [store, scans] = [open(states.length - 1, isInStep), []];
@@ -87,6 +89,7 @@ for (const seed of [1, 2, 3])
         else topic.set(key, after);
       }
       assert.equal(sorted(topic).join(), sorted(rows).join());
+      store.endStep();
       store.published();
       states.push(new Map(rows));
       if (random.integer(10) === 0) restart(false);
@@ -95,6 +98,7 @@ for (const seed of [1, 2, 3])
         Array.from(store.clearUndoLog(200));
       }
     }
+    restart(false);
     assert(finished > 0);
   });
 
@@ -114,3 +118,29 @@ test("a snapshot that needs too much memory fails, and the view continues", () =
     [["\0a", [1]]],
   );
 });
+
+for (const [count, steps] of [
+  [400, 4],
+  [1, 70],
+] as const)
+  test(`the step of a slower view stays readable through ${steps} steps of ${count} rows, and its blocks are removed later`, () => {
+    const shared = { rows: new InMemoryStoreRows(sharedStoreDefinition.groupBytes), writeChange: () => {} };
+    const open = (step: number) => new ResultStore(openSection(shared, 16), openSection(shared, 1), step, false);
+    let store = open(0);
+    const take = (step: number, rows: number): void => {
+      for (let id = 0; id < rows; id++) store.put(`\0${id}`, [step, "x".repeat(3000)]);
+      if (rows > 1 && step % 2 === 0) store.storeUndoLog();
+      store.endStep();
+      store.published();
+      Array.from(store.clearUndoLog(1));
+    };
+    store.hasSlowerView = () => true;
+    for (let step = 1; step <= steps; step++) take(step, step === 1 ? 400 : count);
+    const all = { index: undefined, ranges: [["\0", "\x01"]], isBackward: false, count: undefined } as const;
+    const entries = [...(store.snapshot(1, { add: () => {} })?.read(all) ?? [])].flat();
+    assert.equal(entries.map(([, [step]]) => step).join(""), "1".repeat(400));
+    store = open(steps);
+    for (let id = 0; id < 2000; id++) store.write(`\0${id}`, undefined);
+    take(steps + 1, 0);
+    assert.equal([...shared.rows.range()].length, 1);
+  });

@@ -2,6 +2,9 @@
  * The rows of a consistent view. A step changes them in place, and its undo log has their old entries. So the log hides
  * the step from readers, and at its end names the rows to publish. It moves from memory to the store if the step takes
  * several transactions. The first step needs none, because nothing was published before it.
+ *
+ * A SELECT goes back to the epoch of a slower view through the undo logs of the last steps. Before such a step would be
+ * forgotten, the rows are frozen with these logs.
  */
 
 import type { Row } from "../../values/sql-value.ts";
@@ -9,15 +12,27 @@ import { estimateBytes } from "../../values/value-bytes.ts";
 import { LsmStore } from "../lsm/lsm-store.ts";
 import type { PageStorage } from "../state/operator-store.ts";
 import { ResultIndexes, rowsPrefix } from "./result-indexes.ts";
-import { type ResultChange, ResultSnapshot, type SnapshotMemory } from "./result-snapshot.ts";
+import { type ResultChange, ResultSnapshot, type SnapshotMemory, type SnapshotSource } from "./result-snapshot.ts";
 
 /** The undo log of a step in memory. */
 const changesBytesMax = 8 * 1024 * 1024;
-/** The undo logs of earlier steps, by which a SELECT can go back to the epoch of a slower view. */
+/** The undo logs of earlier steps. */
 const history = { bytesMax: 2 * 1024 * 1024, stepsMax: 64 };
 const changeOverheadBytes = 100;
 
+/** The newest step comes first. */
+type History = readonly { readonly changes: ReadonlyMap<string, ResultChange>; readonly bytes: number }[];
+
+interface FrozenStep extends Pick<SnapshotSource, "layers"> {
+  readonly step: number;
+  readonly history: History;
+  readonly readyIndexes: readonly number[];
+  readonly snapshots: Set<ResultSnapshot>;
+}
+
 export class ResultStore extends LsmStore {
+  /** Whether another view is not yet beyond the epoch of that step. */
+  hasSlowerView: (step: number) => boolean = () => false;
   readonly indexes: ResultIndexes;
   /** Its values have one item, which is null for a new row. */
   readonly #undo: LsmStore;
@@ -28,8 +43,8 @@ export class ResultStore extends LsmStore {
   #undoStep: number | undefined;
   #changes = new Map<string, ResultChange>();
   #changesBytes = 0;
-  /** The newest comes first. */
-  #history: { readonly changes: ReadonlyMap<string, ResultChange>; readonly bytes: number }[] = [];
+  #history: History = [];
+  #frozen: FrozenStep | undefined;
 
   constructor(rows: PageStorage, undo: PageStorage, step: number, isInStep: boolean) {
     super(rows);
@@ -78,7 +93,10 @@ export class ResultStore extends LsmStore {
 
   /** Must be called before a commit within a step. Further changes of the step go straight to the store. */
   storeUndoLog(): void {
-    if (this.#changes.size > 0) this.#undoStep = this.#step + 1;
+    if (this.#changes.size > 0) {
+      this.#freezeFor(this.#step);
+      this.#undoStep = this.#step + 1;
+    }
     for (const [key, { before }] of this.#changes) this.#storeUndo(key, before);
     this.#undo.save();
     this.#changes = new Map();
@@ -96,16 +114,44 @@ export class ResultStore extends LsmStore {
         yield [key, { before: (before as Row | null) ?? undefined, after: this.get(key) }];
   }
 
+  /** Must be called in the last transaction of a step. */
+  endStep(): void {
+    this.save();
+    const { length } = this.#nextHistory;
+    this.#freezeFor(this.areChangesStored || length > this.#history.length ? undefined : this.#step - length);
+  }
+
+  /** `step` is the newest one that is about to be forgotten. An older frozen step stays while it is needed. */
+  #freezeFor(step: number | undefined): void {
+    if (this.#frozen && (this.#frozen.snapshots.size > 0 || this.hasSlowerView(this.#frozen.step))) return;
+    this.#frozen = undefined;
+    this.thaw();
+    if (step === undefined || !this.hasSlowerView(step)) return;
+    const layers = { undo: undefined, changes: this.#changes, rows: this.freeze() };
+    const readyIndexes = this.indexes.readyAt(this.#step);
+    this.#frozen = {
+      step: this.#step,
+      history: this.#history,
+      layers: () => layers,
+      readyIndexes,
+      snapshots: new Set(),
+    };
+  }
+
+  get #nextHistory(): History {
+    const all = this.areChangesStored ? [] : [{ changes: this.#changes, bytes: this.#changesBytes }, ...this.#history];
+    let bytes = 0;
+    return all.slice(0, history.stepsMax).filter((each) => {
+      bytes += each.bytes;
+      return bytes <= history.bytesMax;
+    });
+  }
+
   /** Called when the step's last transaction is committed. */
   published(step: number = this.#step + 1): void {
     for (const snapshot of this.#snapshots)
       for (const [key, { before }] of this.#changes) snapshot.preserve(key, before);
-    const all = this.areChangesStored ? [] : [{ changes: this.#changes, bytes: this.#changesBytes }, ...this.#history];
-    let bytes = 0;
-    this.#history = all.slice(0, history.stepsMax).filter((each) => {
-      bytes += each.bytes;
-      return bytes <= history.bytesMax;
-    });
+    this.#history = this.#nextHistory;
     this.#step = step;
     this.#changes = new Map();
     this.#changesBytes = 0;
@@ -128,24 +174,27 @@ export class ResultStore extends LsmStore {
 
   /** Returns undefined if the rows of that step are not known here. The caller must close the snapshot. */
   snapshot(step: number, memory: SnapshotMemory): ResultSnapshot | undefined {
-    const age = this.#step - step;
-    if (age < 0 || age > this.#history.length) return undefined;
+    const frozen = this.#step - step > this.#history.length ? this.#frozen : undefined;
+    const [steps, snapshots] = frozen ? [frozen.history, frozen.snapshots] : [this.#history, this.#snapshots];
+    const age = (frozen?.step ?? this.#step) - step;
+    if (age < 0 || age > steps.length) return undefined;
     const snapshot: ResultSnapshot = new ResultSnapshot(step, memory, {
-      layers: () => ({
-        undo: (this.#undoStep ?? step) > step ? this.#undo : undefined,
-        changes: this.#changes,
-        rows: this,
-      }),
-      readyIndexes: () => this.indexes.readyAt(step),
-      closed: () => this.#snapshots.delete(snapshot),
+      layers: () =>
+        frozen?.layers() ?? {
+          undo: (this.#undoStep ?? step) > step ? this.#undo : undefined,
+          changes: this.#changes,
+          rows: this,
+        },
+      readyIndexes: () => this.indexes.readyAt(step).filter((id) => frozen?.readyIndexes.includes(id) ?? true),
+      closed: () => snapshots.delete(snapshot),
     });
-    this.#snapshots.add(snapshot);
-    for (const { changes } of this.#history.slice(0, age).reverse())
+    snapshots.add(snapshot);
+    for (const { changes } of steps.slice(0, age).reverse())
       for (const [key, { before }] of changes) snapshot.preserve(key, before);
     return snapshot;
   }
 
   close(reason: Error): void {
-    for (const snapshot of this.#snapshots) snapshot.fail(reason);
+    for (const snapshot of [...this.#snapshots, ...(this.#frozen?.snapshots ?? [])]) snapshot.fail(reason);
   }
 }

@@ -38,6 +38,8 @@ export interface CutSource {
   acceptsFirstStep(cut: Cut): boolean;
   /** Resolves when all servers can know the doubts about the records so far. */
   doubtsStored(): Promise<void> | undefined;
+  /** Whether a SELECT that also reads another view can need this step, or an earlier one. */
+  hasSlowerView(step: number): boolean;
   /** Called when a source has new records. */
   requestEpoch(): void;
   /** Called for each committed step, with the offset of its progress. */
@@ -108,6 +110,7 @@ export class ViewTask implements WholeTaskProcessor {
     this.#phase =
       name === "publishing" ? { name, cut: decodeViewProgress(cut) as Cut, afterKey } : { name, cut: undefined };
     this.circuit = new WholeCircuit(options, context, { step, watermarkMs, isInStep: name !== "published" });
+    if (this.circuit.result) this.circuit.result.hasSlowerView = (own) => options.cuts.hasSlowerView(own);
     if (step === 0 && options.succession)
       this.#handover = new Handover(options, options.succession, this.circuit, context);
   }

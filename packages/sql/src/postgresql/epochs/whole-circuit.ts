@@ -169,7 +169,7 @@ export class WholeCircuit {
       if ((++rows >= publishing.rowsMax || this.writtenBytes > bytesMax) && result?.areChangesStored) return key;
       yield;
     }
-    result?.save();
+    result?.endStep();
     return undefined;
   }
 

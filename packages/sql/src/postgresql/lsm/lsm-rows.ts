@@ -3,12 +3,15 @@
  * ascending id in six bytes, so LMDB appends, whatever the keys of the entries are. The journal begins at 0 after each
  * flush, because a changelog would keep the deletion of each new id for a day.
  */
+
 import { toBufferView } from "@samsa/values";
+import { decodeRowBytes } from "../../formats/read-row.ts";
+import { encodeRowBytes } from "../../formats/write-row.ts";
 import type { PageStorage } from "../state/operator-store.ts";
 import { Block } from "./block.ts";
 
-/** 0 is the kind of a `PagedStore`. */
-export const rowKinds = { journal: 1, run: 2, block: 3 } as const;
+/** 0 is the kind of a `PagedStore`. A row of garbage lists blocks that only a frozen store needs. */
+export const rowKinds = { journal: 1, run: 2, block: 3, garbage: 4 } as const;
 type RowKind = (typeof rowKinds)[keyof typeof rowKinds];
 
 const idBytes = 6;
@@ -24,9 +27,13 @@ export class LsmRows {
   #cachedBytes = 0;
   /** A run is written after its blocks, so `readAll` finds it. */
   #lastId = 0;
+  /** The blocks up to this id are not removed. */
+  #frozenId = 0;
+  #hasGarbage: boolean;
 
   constructor(storage: PageStorage) {
     this.#storage = storage;
+    this.#hasGarbage = this.readAll(rowKinds.garbage).length > 0;
   }
 
   /** The oldest comes first. */
@@ -61,6 +68,30 @@ export class LsmRows {
 
   remove(kind: RowKind, ids: Iterable<number>): void {
     for (const id of ids) this.#set(keyOf(kind, id), null);
+  }
+
+  removeBlocks(ids: Iterable<number>): void {
+    const { garbage, unused = [] } = Object.groupBy(ids, (id) => (id <= this.#frozenId ? "garbage" : "unused"));
+    this.remove(rowKinds.block, unused);
+    if (garbage === undefined) return;
+    this.add(rowKinds.garbage, encodeRowBytes(garbage));
+    this.#hasGarbage = true;
+  }
+
+  /** Returns a reader of the current blocks, which stay until `thaw`. */
+  freeze(): LsmRows {
+    this.#frozenId = this.#lastId;
+    return new LsmRows(this.#storage);
+  }
+
+  thaw(): void {
+    this.#frozenId = 0;
+    if (!this.#hasGarbage) return;
+    for (const { id, value } of this.readAll(rowKinds.garbage)) {
+      this.remove(rowKinds.block, decodeRowBytes(value) as readonly number[]);
+      this.remove(rowKinds.garbage, [id]);
+    }
+    this.#hasGarbage = false;
   }
 
   dropCache(): void {

@@ -23,7 +23,7 @@ import { journaledBytesMax, Memtable } from "./memtable.ts";
 import { mergeRuns } from "./merge.ts";
 import { countRunsToMerge } from "./merge-policy.ts";
 import { Run } from "./run.ts";
-import { type Tree, TreeCursor } from "./tree-cursor.ts";
+import { type TakenEntries, type Tree, TreeCursor } from "./tree-cursor.ts";
 
 type JournalRow = readonly [size: number, items: Uint8Array];
 type Steps = Generator<void, void, undefined>;
@@ -36,7 +36,6 @@ const memtableBytesMax = 16 * 1024 * 1024;
 const skippedMax = 50_000;
 /** With random keys all shards are due at once. So the merges of a flush write only this much, to keep its transaction short. */
 const mergedBytes = { min: 1024 * 1024, perFlushedByte: 6 };
-const takenBytesMax = 256 * 1024;
 const clearedPerStep = 64;
 
 export class LsmStore implements OperatorStore {
@@ -103,19 +102,25 @@ export class LsmStore implements OperatorStore {
     return entry && [entry.key, entry.value];
   }
 
-  /** Returns the entries at one end of a range, the outermost first. It stops early if they are large. */
-  take(
-    [first, end]: KeyRange,
-    isBackward: boolean,
-    countMax: number,
-  ): { readonly entries: StoreEntry[]; readonly isAll: boolean } {
-    const entries: StoreEntry[] = [];
-    let entry = this.#cursor.open(first, end, isBackward ? -1 : 1);
-    for (let bytes = 0; entry !== undefined; entry = this.#cursor.next()) {
-      bytes += entry.end - entry.start;
-      if (entries.push([entry.key, entry.value]) >= countMax || bytes > takenBytesMax) break;
-    }
-    return { entries, isAll: entry === undefined };
+  take(range: KeyRange, isBackward: boolean, countMax: number): TakenEntries {
+    return this.#cursor.take(range, isBackward, countMax);
+  }
+
+  /** Returns the entries as they are now. They can be read until `thaw`. */
+  freeze(): Pick<LsmStore, "take"> {
+    const { memtable, shards, bounds } = this.#tree;
+    const rows = this.#rows.freeze();
+    const copies = shards.map(({ runs }) => ({
+      runs: runs.map(({ content }) => new Run(rows, content, [])),
+      skipped: 0,
+    }));
+    return new TreeCursor({ memtable: memtable.copy(), shards: copies, bounds: [...bounds] }, rows);
+  }
+
+  /** Must be called in a transaction, like a write. It also removes what was frozen before a restart. */
+  thaw(): void {
+    this.#rows.timestamp = this.timestamp;
+    this.#rows.thaw();
   }
 
   *clear(first: string, last: string = first): Steps {
@@ -140,7 +145,7 @@ export class LsmStore implements OperatorStore {
     for (const { runs } of shards.splice(0, shards.length, { runs: [], skipped: 0 }))
       for (const { rowIds, content } of runs) {
         this.#rows.remove(rowKinds.run, rowIds);
-        this.#rows.remove(rowKinds.block, content.blockIds);
+        this.#rows.removeBlocks(content.blockIds);
       }
     this.#size = 0;
     this.#dropMemtable();

@@ -90,6 +90,12 @@ export class Memtable implements Layer {
     }
   }
 
+  copy(): Memtable {
+    const copy = new Memtable();
+    copy.replay(this.#log.buffer.subarray(1, this.bytes));
+    return copy;
+  }
+
   /** Returns the entries from `first` to `last`, both included. */
   toBlocks(first: Entry, last: Entry): Block[] {
     const blocks: Block[] = [];

@@ -87,7 +87,7 @@ export function* mergeRuns({ blocks, runs, isWhole, bound }: Merge, rows: LsmRow
     Run.write(rows, at === results.length - 1 ? { ...content, bound, filter } : content),
   );
   for (const { rowIds } of runs) rows.remove(rowKinds.run, rowIds);
-  rows.remove(rowKinds.block, unused);
+  rows.removeBlocks(unused);
   return written;
 }
 

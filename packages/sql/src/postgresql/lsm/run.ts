@@ -42,7 +42,7 @@ export class Run implements Layer {
   #blockIndex = 0;
   #index = 0;
 
-  private constructor(rows: LsmRows, content: RunContent, rowIds: readonly number[]) {
+  constructor(rows: LsmRows, content: RunContent, rowIds: readonly number[]) {
     this.content = content;
     this.rowIds = rowIds;
     this.#rows = rows;

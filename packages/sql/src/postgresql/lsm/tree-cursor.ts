@@ -1,6 +1,8 @@
 /** Reads and writes the memtable and the runs of a store as one sorted list. Only the runs of one shard hold a block. */
 
 import type { Row } from "../../values/sql-value.ts";
+import type { KeyRange } from "../state/key-ranges.ts";
+import type { StoreEntry } from "../state/operator-store.ts";
 import { Entry } from "./entry.ts";
 import { areInOneGroup, filterHashOf } from "./key-filter.ts";
 import { type Direction, type Layer, lowerBound } from "./layer.ts";
@@ -15,6 +17,13 @@ export interface Tree {
   /** The highest key that each shard takes. */
   readonly bounds: string[];
 }
+
+export interface TakenEntries {
+  readonly entries: StoreEntry[];
+  readonly isAll: boolean;
+}
+
+const takenBytesMax = 256 * 1024;
 
 export class TreeCursor {
   /** A range can continue with `next` while this stays the same. */
@@ -76,6 +85,17 @@ export class TreeCursor {
   next(): Entry | undefined {
     this.#pass();
     return this.#settle();
+  }
+
+  /** Returns the entries at one end of a range, the outermost first. It stops early if they are large. */
+  take([first, end]: KeyRange, isBackward: boolean, countMax: number): TakenEntries {
+    const entries: StoreEntry[] = [];
+    let entry = this.open(first, end, isBackward ? -1 : 1);
+    for (let bytes = 0; entry !== undefined; entry = this.next()) {
+      bytes += entry.end - entry.start;
+      if (entries.push([entry.key, entry.value]) >= countMax || bytes > takenBytesMax) break;
+    }
+    return { entries, isAll: entry === undefined };
   }
 
   /** Like `next` in an ascending range, after deleting its current entry. */

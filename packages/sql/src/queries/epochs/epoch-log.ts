@@ -44,6 +44,8 @@ export class EpochLog {
   arrivedMs: number = Number.NEGATIVE_INFINITY;
   readonly tail: LogTail;
   onEpoch: (epoch: Epoch) => void = () => {};
+  /** An old epoch is remembered while this holds. */
+  isNeeded: (epoch: Epoch) => boolean = () => false;
   readonly #sampling: Turns;
   readonly #kafka: Kafka;
   readonly #boundaries: SourceBoundaries;
@@ -160,7 +162,7 @@ export class EpochLog {
     );
     const kept = this.recent.filter((each) =>
       each.only === undefined
-        ? fullNumber - each.fullNumber < keptPerRank * rankOf(each)
+        ? fullNumber - each.fullNumber < keptPerRank * rankOf(each) || this.isNeeded(each)
         : number - each.number < keptPartial,
     );
     const taken = { ...epoch, number, fullNumber };

@@ -3,7 +3,7 @@
 import type { Kafka } from "@samsa/client";
 import { Deadline, SourceBoundaries, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf } from "@samsa/env";
-import { stepsAt } from "../../postgresql/epochs/cuts.ts";
+import { fitsEpoch, stepsAt } from "../../postgresql/epochs/cuts.ts";
 import { LoadTurns } from "../../postgresql/epochs/load-turns.ts";
 import { ViewTaskMoved } from "../../postgresql/epochs/result-snapshot.ts";
 import type { DataSource } from "../../sources/source.ts";
@@ -69,6 +69,8 @@ export class ServiceEpochs {
     if (this.#log === undefined) {
       this.#log = new EpochLog(this.kafka, this.#topic, this.tails, this.boundaries, this.sampling);
       this.#log.onEpoch = this.pacing.arrived;
+      this.#log.isNeeded = (epoch) =>
+        this.hasLaggingView((last) => last.epoch <= epoch.number && fitsEpoch(last, epoch));
       void this.#run(this.#log);
     }
     return this.#log;
@@ -107,6 +109,16 @@ export class ServiceEpochs {
       if (steps !== undefined) return steps;
     }
     return undefined;
+  }
+
+  /** Whether a running view with such a last step lacks the newest epoch. */
+  hasLaggingView(matches: (last: ViewProgress) => boolean): boolean {
+    const newest = this.log.recent.at(-1);
+    for (const view of this.views.values()) {
+      const last = view.steps.at(-1);
+      if (last && newest && matches(last) && !fitsEpoch(last, newest) && !view.isStopped) return true;
+    }
+    return false;
   }
 
   /** Calls `find` after each change until it has a result. Returns undefined at the deadline. Rejects if a view is dropped. */

@@ -213,6 +213,11 @@ export class TrackedView implements CutSource {
     return this.running.watch?.input.stored();
   }
 
+  hasSlowerView(step: number): boolean {
+    const nextEpoch = this.steps.find((each) => each.step > step)?.epoch ?? Number.POSITIVE_INFINITY;
+    return this.#epochs.hasLaggingView((last) => last.epoch < nextEpoch && last !== this.steps.at(-1));
+  }
+
   requestEpoch(): void {
     if (this.sourceTopics.length > 0) this.#epochs.request(Math.min(this.#intervalMs, epochIntervalMs));
   }
