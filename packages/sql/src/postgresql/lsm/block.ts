@@ -51,7 +51,6 @@ export class Block {
 export class BlockBuilder {
   readonly #out = new ByteWriter(4 * blockBytesMax);
   readonly #built: (block: Block) => void;
-  #target: EntryBytes | undefined;
   #starts: number[] = [];
   #deletions = 0;
 
@@ -66,9 +65,7 @@ export class BlockBuilder {
     if (this.#starts.length === 0) out.byte(rowBytesVersion);
     this.#starts.push(out.length);
     if (entry.isDeletion) this.#deletions++;
-    out.reserve(size);
-    if (this.#target?.bytes !== out.buffer) this.#target = new EntryBytes(out.buffer);
-    entry.copyTo(out, this.#target, entry.end);
+    entry.copyTo(out, entry.end);
   }
 
   /** Ends the current block. */

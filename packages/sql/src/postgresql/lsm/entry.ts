@@ -8,10 +8,10 @@ import { ValueReader } from "../../formats/read-row.ts";
 import type { Row } from "../../values/sql-value.ts";
 
 const longKey = 255;
-/** A call of Buffer costs as much as copying this many bytes or characters one by one. */
+/** Up to these lengths a loop copies, because a call of Buffer has a fixed cost. */
 const copiedMax = { bytes: 160, characters: 12 };
 
-/** Bytes with entries. A view reads four at a time. */
+/** Bytes with entries. A DataView reads four at a time. */
 export class EntryBytes {
   readonly bytes: Buffer;
   readonly view: DataView;
@@ -79,14 +79,15 @@ export class Entry {
     return compareEntryAt(this.source.view, this.start, other);
   }
 
-  /** Appends its bytes before `end`. `target` has the buffer of `out`, which has room for them. */
-  copyTo(out: ByteWriter, target: EntryBytes, end: number): void {
+  /** Appends its bytes before `end`. */
+  copyTo(out: ByteWriter, end: number): void {
+    out.reserve(end - this.start);
     const { view, bytes } = this.source;
     const distance = out.end - this.start;
     let at = this.start;
-    if (end - at > copiedMax.bytes) at += bytes.copy(target.bytes, out.end, at, end);
-    for (; at + 4 <= end; at += 4) target.view.setInt32(at + distance, view.getInt32(at, true), true);
-    for (; at < end; at++) target.bytes[at + distance] = bytes[at] as number;
+    if (end - at > copiedMax.bytes) at += bytes.copy(out.buffer, out.end, at, end);
+    for (; at + 4 <= end; at += 4) out.view.setInt32(at + distance, view.getInt32(at, true), true);
+    for (; at < end; at++) out.buffer[at + distance] = bytes[at] as number;
     out.end = end + distance;
   }
 }

@@ -53,12 +53,13 @@ export class Memtable implements Layer {
   write(key: Entry, value: Row | undefined): void {
     const log = this.#log;
     if (log.end > journaledBytesMax) log.reserve(this.#expectedBytes - log.end);
-    log.reserve(sizeBytes + key.keyEnd - key.start);
+    log.reserve(sizeBytes);
     log.end += sizeBytes;
     const start = log.end;
-    key.copyTo(log, this.#followLog(), key.keyEnd);
+    key.copyTo(log, key.keyEnd);
     if (value !== undefined) writeValue(log, value, true);
-    this.#followLog().view.setInt32(start - sizeBytes, log.end - start, true);
+    log.view.setInt32(start - sizeBytes, log.end - start, true);
+    this.#followLog();
     this.#place(key, start);
   }
 
@@ -110,9 +111,8 @@ export class Memtable implements Layer {
     return this.#chunks[this.#chunkIndex] as number[];
   }
 
-  #followLog(): EntryBytes {
+  #followLog(): void {
     if (this.#source.bytes !== this.#log.buffer) this.#source = new EntryBytes(this.#log.buffer);
-    return this.#source;
   }
 
   #entryAt(start: number, reused: Entry): Entry {

@@ -40,7 +40,7 @@ export function sortAtOnce<Item, Result extends Keyed>(items: readonly Item[], m
 
 /**
  * Sorts a part whose keys share `known` characters. The next ones and the item's index become one number, and numbers
- * sort five times as fast as strings. Items that tie need another pass.
+ * sort faster than strings. Items that tie need another pass.
  */
 function* sortByRadix(all: Keyed[], start: number, end: number, known: number, passes: number): Steps<void> {
   const part = all.slice(start, end);
