@@ -945,6 +945,8 @@ class MovingModel {
   #flushedEnd = 0;
   #start = 0;
   #next = 0;
+  /** A controller never reuses an epoch, whereas a truncation lowers the log's latest one. */
+  #leaderEpoch = 0;
   #pending: Promise<unknown>[] = [];
   readonly #faults = new Set<{ remove(): void }>();
   /** The directories with injected errors. */
@@ -1025,7 +1027,7 @@ class MovingModel {
     this.#removeFaults();
     await t.settle(t.log.truncateTo(offset));
     this.#cutTo(t.log.logEndOffset);
-    t.log.assignEpoch(t.log.latestEpoch + 1, t.log.logEndOffset);
+    t.log.assignEpoch(++this.#leaderEpoch, t.log.logEndOffset);
     // Flushes, because a truncation that a power failure partly undoes is not tested here.
     await t.settle(new Promise((resolve) => t.log.flush(resolve)));
   }
@@ -1121,7 +1123,7 @@ class MovingModel {
     this.#cutTo(logEndOffset);
     const location = t.store.directoryOf("a", 0)?.path;
     if (location !== undefined && location !== (t.assigned.at(-1) ?? "/one")) t.assigned.push(location);
-    t.log.assignEpoch(t.log.latestEpoch + 1, logEndOffset);
+    t.log.assignEpoch(++this.#leaderEpoch, logEndOffset);
     await t.settle(t.store.resumeMove("a", 0, t.assign));
   }
 
@@ -1186,6 +1188,20 @@ const flushedAfterGap: Step[] = [
   { kind: "end", how: "kill", events: 0 },
 ];
 
+/** The node stops before the future log has followed the truncation, so only the epochs tell their records apart. */
+const rewrittenDuringMove: Step[] = [
+  { kind: "append", count: 2 },
+  { kind: "respondLate", afterMs: 1500 },
+  { kind: "move", to: "/two" },
+  { kind: "wait", events: 120 },
+  { kind: "truncate", back: 2 },
+  { kind: "append", count: 1 },
+  { kind: "flush" },
+  { kind: "respondLate", afterMs: 0 },
+  { kind: "end", how: "kill", events: 0 },
+  { kind: "wait", events: 240 },
+];
+
 test("no acknowledged record is lost through random replica moves, shutdowns, kills and power failures", async () => {
   await fc.assert(
     fc.asyncProperty(fc.integer({ min: 1, max: 1_000_000 }), steps, async (seed, all) => {
@@ -1203,6 +1219,7 @@ test("no acknowledged record is lost through random replica moves, shutdowns, ki
       examples: [
         [1, failedThenCutFromPower],
         [602_361, flushedAfterGap],
+        [3, rewrittenDuringMove],
       ],
     },
   );
