@@ -77,7 +77,8 @@ export const postgresqlGrammar: Grammar = {
     "SELECT x.a, count(y.*)::int AS b, (json_agg(y ORDER BY y.id) <|FILTER (WHERE y IS NOT NULL)|FILTER (WHERE NOT y IS NULL)>)::text AS c FROM u x LEFT JOIN t y ON <equal> GROUP BY x.id",
   ],
   distribution: [
-    "SELECT a, ntile(<1|3|7|b + 1>) OVER (<partition> ORDER BY <order>) AS b, c FROM (<input>) x",
+    // Without the addition, PostgreSQL ends the window at a NULL if an outer query has `b = 1`, and loses rows.
+    "SELECT a, ntile(<1|3|7|b + 1>) OVER (<partition> ORDER BY <order>) + 0 AS b, c FROM (<input>) x",
     "SELECT a, (1000 * <percent_rank|cume_dist>() OVER (<partition> <|ORDER BY b|ORDER BY a DESC, c>))::int AS b, c FROM (<input>) x",
     "SELECT a, nth_value(b, <1|2|3>) OVER (<partition> ORDER BY <order> ROWS <frame>) AS b, c FROM (<input>) x",
   ],
