@@ -30,6 +30,9 @@ export async function dropSlotAndPublication(
   const hasOwnName = publication.name === toPostgresIdentifier(name);
   // Earlier versions wrote no comment. PostgreSQL does not record which slots read a publication.
   const isOwn = hasOwnName || ((await publication.isCreatedBy(name)) && !(await slot.hasOthers()));
-  if (isOwn) await publication.drop();
-  else logger.info("The publication remains, because others may use it", { publication: publication.name });
+  const fields = { publication: publication.name };
+  if (!isOwn) logger.info("The publication remains, because others may use it", fields);
+  else if ((await publication.state())?.isOwned === false)
+    logger.info("The publication remains, because another role owns it", fields);
+  else await publication.drop();
 }
