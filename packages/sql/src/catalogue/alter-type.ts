@@ -1,4 +1,5 @@
 /** ALTER TYPE: a new label or name of an enum, also for the tables that have that type. */
+
 import type { DataType } from "../parser/data-types.ts";
 import type { Identifier } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
@@ -9,9 +10,10 @@ import type { AddedLabel, AlterType } from "../statements/custom-types.ts";
 import { resolveType } from "../values/resolve-type.ts";
 import { redefineSource, requireUnused } from "./alter-table.ts";
 import type { StatementOutcome } from "./apply-statement.ts";
-import { type Catalogue, queriesUsingSource, withoutMapEntry } from "./catalogue.ts";
+import { type Catalogue, withoutMapEntry } from "./catalogue.ts";
 import { withFormerColumns } from "./database-columns.ts";
 import type { DefaultFormats } from "./define-source.ts";
+import { readersOfColumn } from "./replacement-checks.ts";
 
 export function alterType(
   { name, change }: AlterType,
@@ -40,8 +42,9 @@ export function alterType(
   const readers = new Set<string>();
   for (const source of sourcesDeclaredWith(name, catalogue)) {
     if (next !== name) requireUnused(source, catalogue, name);
-    for (const { into } of queriesUsingSource(source, catalogue).readers) readers.add(into);
     const declaration = source.declaration as CreateSource;
+    for (const column of declaration.columns.filter(({ dataType }) => usesType(dataType, name)))
+      for (const reader of readersOfColumn(source, column.name.name, catalogue)) readers.add(reader);
     const columns = declaration.columns.map((column) => ({ ...column, dataType: renamed(column.dataType) }));
     sources.set(
       source.name,
@@ -65,13 +68,16 @@ function withLabel(labels: readonly string[], { label, isIfNotExists, before, af
   return labels.toSpliced(after ? index + 1 : index, 0, label.value);
 }
 
-export function sourcesDeclaredWith({ name }: Identifier, { sources }: Catalogue): DataSource[] {
-  const uses = (type: DataType): boolean => {
-    if (type.type === "ARRAY") return uses(type.items);
-    if (type.type === "MAP") return uses(type.keys) || uses(type.values);
-    return type.type === "STRUCT"
-      ? type.fields.some(({ dataType }) => uses(dataType))
-      : type.type === "own" && type.name.name === name;
-  };
-  return [...sources.values()].filter(({ declaration }) => declaration?.columns.some(({ dataType }) => uses(dataType)));
+export function sourcesDeclaredWith(name: Identifier, { sources }: Catalogue): DataSource[] {
+  return [...sources.values()].filter(({ declaration }) =>
+    declaration?.columns.some(({ dataType }) => usesType(dataType, name)),
+  );
+}
+
+function usesType(type: DataType, own: Identifier): boolean {
+  if (type.type === "ARRAY") return usesType(type.items, own);
+  if (type.type === "MAP") return usesType(type.keys, own) || usesType(type.values, own);
+  return type.type === "STRUCT"
+    ? type.fields.some(({ dataType }) => usesType(dataType, own))
+    : type.type === "own" && type.name.name === own.name;
 }

@@ -8,7 +8,7 @@ import { buildViewDataflow } from "../postgresql/dataflow/build-dataflow.ts";
 import { allSteps } from "../postgresql/dataflow/steps.ts";
 import { columnsWithRole, type DataSource, type SourceColumn } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
-import { formatPostgresqlType } from "../values/postgresql-types.ts";
+import { formatPostgresqlType, printPostgresqlType } from "../values/postgresql-types.ts";
 import { formatSqlType, isSameType, type SqlType } from "../values/sql-type.ts";
 import { type Catalogue, queriesUsingSource } from "./catalogue.ts";
 import { sourcesReadByPlan } from "./new-query.ts";
@@ -67,6 +67,27 @@ export function changedColumnsOf(
     const kept = columns.find((column) => column.name === name);
     return kept !== undefined && isSameType(kept.type, type) ? [] : { name, type, kept };
   });
+}
+
+/**
+ * Whether a column that both versions read has changed its type, as with a new label of an enum. A view of a stream
+ * keeps the earlier type, because its next version could lose history.
+ */
+export function readsEarlierType(old: PersistentQuery, next: PersistentQuery): boolean {
+  if (sourcesReadByPlan(old.plan).some(({ kind }) => kind === "STREAM")) return false;
+  return old.reads.some((source) => {
+    const types = new Map(columnsReadBy(next, source).map(({ name, type }) => [name, type]));
+    return columnsReadBy(old, source).some(
+      ({ name, type }) => printPostgresqlType(type) !== printPostgresqlType(types.get(name) ?? type),
+    );
+  });
+}
+
+/** Returns the results of the queries that read the column. */
+export function readersOfColumn(source: DataSource, column: string, catalogue: Catalogue): string[] {
+  return queriesUsingSource(source, catalogue)
+    .readers.filter((reader) => columnsReadBy(reader, source.name).some(({ name }) => name === column))
+    .map(({ into }) => into);
 }
 
 /** A query in ksqlDB's dialect counts as reading all columns. */

@@ -6,6 +6,7 @@ import { backoffMs, type Clock, type Logger, messageOf, sleep } from "@samsa/env
 import type { CatalogueStatement, StatementOutcome } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import { readsEarlierType } from "../catalogue/replacement-checks.ts";
 import { viewFingerprintOf } from "../catalogue/stored-plan.ts";
 import { hasSameQuery } from "../catalogue/view-definition.ts";
 import { declaredTasksOf } from "../catalogue/view-tasks.ts";
@@ -173,6 +174,7 @@ export function withoutNeedlessReplacement(
   const { current, next: newest = current } = versionsOfView(query.into, before);
   if (newest === undefined || !hasSameQuery(statement, newest)) return outcome;
   if (newest.outdatedBecause ?? newest.replacement?.failure ?? queries.get(newest.id)?.stopReason) return outcome;
+  if (readsEarlierType(newest, query)) return outcome;
   const shapeOf = (source: DataSource | undefined): unknown =>
     source && [
       source.view?.hasEpochs,

@@ -81,3 +81,21 @@ test("drop removes readers before their sources, and an enum gets its new labels
   assert.match(await apply(last, { drop: true }), /^replace type mood.*view c.*view b.*view a, drop table t$/);
   assert.equal(await apply(last, { drop: true }), "");
 });
+
+const club = `CREATE TYPE tier AS ENUM ('basic', 'plus');
+  CREATE TABLE members (id int PRIMARY KEY, name text, tier tier, fee numeric(4,2));
+  CREATE MATERIALIZED VIEW tiers AS SELECT id, tier FROM members;
+  CREATE MATERIALIZED VIEW places AS SELECT id, row_number() OVER (ORDER BY tier)::int AS place FROM tiers;
+  CREATE MATERIALIZED VIEW fees AS SELECT id, (fee * 100)::int AS cents FROM members;
+  CREATE MATERIALIZED VIEW named AS SELECT name AS who, id, count(*)::int AS n FROM members GROUP BY id, name;`;
+const withStudents = club.replace("'basic'", "'student', 'basic'");
+const fresh = db.with({ properties: { ...properties, "samsa.fresh": "true" } });
+
+test("a new type replaces the views that read its column, also if their results keep their types", async () => {
+  await apply(club);
+  assert.equal(await apply(club.replace("(4,2)", "(9,3)"), { dryRun }), "replace table members, replace view fees");
+  assert.equal(await apply(withStudents), "replace type tier, replace view tiers, replace view places");
+  await db.run`INSERT INTO members VALUES (1, 'Ann', 'basic'), (2, 'Bo', 'student')`;
+  assert.deepEqual(await fresh.all`SELECT id FROM places ORDER BY place`, [{ id: 2 }, { id: 1 }]);
+  assert.equal(await apply(withStudents), "");
+});

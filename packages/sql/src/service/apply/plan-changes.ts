@@ -27,7 +27,14 @@ import { type Create, changeOf, type InSession, inDependencyOrder, isCreate, key
 import { alterationsOfType, isSourceUnchanged } from "./declared-sources.ts";
 import { hasDefinition, haveSameColumns, narrowedQuery, widenedQuery } from "./declared-views.ts";
 import { isSameSyntax } from "./same-syntax.ts";
-import { blocksSource, type DeclaredViews, inlinedQuery, readsStoppedView, stopsAtMigration } from "./view-order.ts";
+import {
+  blocksSource,
+  type DeclaredViews,
+  inlinedQuery,
+  readsFinalTypes,
+  readsStoppedView,
+  stopsAtMigration,
+} from "./view-order.ts";
 
 export interface Step extends InSession<CatalogueStatement> {
   readonly change: AppliedChange;
@@ -150,6 +157,7 @@ function declare({ statement, properties }: InSession<Create>, plan: Plan, decla
     const isFinal = (each: Catalogue): boolean =>
       declared === undefined ||
       (haveSameColumns(findSource(name, each), findSource(name, declared.target)) &&
+        readsFinalTypes(name.name, each, declared) &&
         !blocksSource(name.name, each, declared) &&
         !stopsAtMigration(name.name, each, declared));
     if (hasDefinition({ statement, properties }, catalogue) && isFinal(catalogue)) return;

@@ -1,7 +1,7 @@
 /** Which declared views must wait for others, and the version of a reader that ends a mutual wait. */
 
 import { type Catalogue, findSource } from "../../catalogue/catalogue.ts";
-import { changedColumnsOf } from "../../catalogue/replacement-checks.ts";
+import { changedColumnsOf, readsEarlierType } from "../../catalogue/replacement-checks.ts";
 import { versionsOfView } from "../../catalogue/view-versions.ts";
 import { printAsWritten } from "../../parser/names.ts";
 import { dialectOf } from "../../settings/settings.ts";
@@ -36,6 +36,11 @@ export function stopsAtMigration(name: string, catalogue: Catalogue, { target, i
     isStopped(versionsOfView(name, catalogue).current?.id ?? "") ||
     changedInputsOf(name, catalogue, target, "other").some(({ kept }) => kept === undefined)
   );
+}
+
+export function readsFinalTypes(name: string, catalogue: Catalogue, { target }: DeclaredViews): boolean {
+  const [current, final] = [catalogue, target].map((each) => versionsOfView(name, each).current);
+  return current === undefined || final === undefined || !readsEarlierType(current, final);
 }
 
 /** Such a version could not finish its first step. */

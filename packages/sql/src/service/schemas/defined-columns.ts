@@ -1,8 +1,10 @@
 /** Gives a CREATE the columns, key and formats of a database's table. */
+
 import { type Field, parseType, withSqlType } from "@samsa/values";
-import { type Catalogue, queriesUsingSource } from "../../catalogue/catalogue.ts";
+import type { Catalogue } from "../../catalogue/catalogue.ts";
 import { followsDatabase } from "../../catalogue/database-columns.ts";
 import { hasAllValuesOf } from "../../catalogue/replace.ts";
+import { readersOfColumn } from "../../catalogue/replacement-checks.ts";
 import type { FormatName } from "../../formats/row-format.ts";
 import { columnsOfFields } from "../../formats/typed/sql-types.ts";
 import type { ColumnDefinition } from "../../parser/columns.ts";
@@ -90,7 +92,6 @@ function migrate(
       `${change} in the database. DROP ${table} and its views, and declare them again.`,
     );
   };
-  const readers = queriesUsingSource(old, catalogue).readers.map(({ into }) => into);
   const isFollowing = followsDatabase(old, catalogue);
   const notices: string[] = [];
   const added = new Set(defined);
@@ -121,6 +122,7 @@ function migrate(
     const fits = role === "key" ? isSameType : hasAllValuesOf;
     if ((role === "key" || !isFollowing) && !fits(resolveType(next.dataType, catalogue.types), type))
       refuse(`${subject} is ${from} here, but ${to}`);
+    const readers = readersOfColumn(old, name, catalogue);
     if (readers.length > 0)
       notices.push(
         `${subject} is ${to} now. These read it as ${from} until they are refreshed or replaced: ${readers.join(", ")}.`,
