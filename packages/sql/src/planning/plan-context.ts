@@ -32,6 +32,8 @@ export interface PlanContext {
   ) => { readonly columns: readonly StructField[]; readonly rows: readonly Row[] } | undefined;
   /** The session's TimeZone, unless it is UTC. */
   readonly timeZone?: string | undefined;
+  /** For the next version of a view: the positions of its key's columns. They stay its key if they are unique. */
+  readonly keptKey?: readonly number[];
   readonly version: SqlSemanticsVersion;
   /** The types whose SUM is wider than its argument. By default none is, as in ksqlDB. */
   readonly wideSums?: readonly ("INT" | "DECIMAL")[];

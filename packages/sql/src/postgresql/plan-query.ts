@@ -98,7 +98,9 @@ export function planStandardQuery(
   // In a record's key, JSON would look like several columns, and its null like NULL.
   const isNested = (type: SqlType): boolean => ["ARRAY", "MAP", "STRUCT"].includes(type.kind) || isJsonType(type);
   const plain = columns.filter((_, index) => !isNested((results[index] as Scalar).type));
-  const shownKey = relation.keys.find((key) => key.length > 0 && isSubset(key, plain));
+  const kept = plan.keptKey?.map((index) => columns[index] as Column);
+  const keys = kept && relation.keys.some((key) => isSubset(key, kept)) ? [kept] : relation.keys;
+  const shownKey = keys.find((key) => key.length > 0 && isSubset(key, plain));
   const fields = bound.fields.map(({ name, written, nestedNames }, index): ResultField => {
     const column = columns[index] as Column;
     const isKey = shownKey?.includes(column) === true && columns.indexOf(column) === index;

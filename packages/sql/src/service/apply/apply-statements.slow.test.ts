@@ -99,3 +99,21 @@ test("a new type replaces the views that read its column, also if their results 
   assert.deepEqual(await fresh.all`SELECT id FROM places ORDER BY place`, [{ id: 2 }, { id: 1 }]);
   assert.equal(await apply(withStudents), "");
 });
+
+test("a view keeps its key if GROUP BY gains or loses a column that depends on a primary key", async () => {
+  const next = withStudents.replace("AS who,", "AS who, tier,").replace("BY id, name", "BY id, name, tier");
+  assert.equal(await apply(next), "replace view named");
+  assert.equal(await apply(next), "");
+  await db.run`UPDATE members SET tier = 'plus' WHERE id = 1`;
+  await db.run`UPDATE members SET name = 'Cy' WHERE id = 2`;
+  assert.deepEqual(await fresh.all`SELECT * FROM named ORDER BY id`, [
+    { who: "Ann", tier: "plus", id: 1, n: 1 },
+    { who: "Cy", tier: "student", id: 2, n: 1 },
+  ]);
+  assert.deepEqual(await db.all`SELECT tier FROM named WHERE id = 2 AND who = 'Cy'`, [{ tier: "student" }]);
+  assert.equal(await apply(next.replace("BY id, name, tier", "BY id"), { dryRun }), "replace view named");
+  await assert.rejects(
+    apply(next.replace("members GROUP BY", "members, (SELECT place FROM places) p GROUP BY place,")),
+    /key of NAMED would change/,
+  );
+});
