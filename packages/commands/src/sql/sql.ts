@@ -9,6 +9,7 @@ import { addServerOptions, type ServerOptions, sidecarServerKinds } from "../ser
 import type { Terminal } from "../terminal/terminal.ts";
 import { runSqlSession } from "./run-session.ts";
 import { defineCommand as defineApply } from "./sql-apply.ts";
+import { defineCommand as defineSchema } from "./sql-schema.ts";
 import { defineCommand as defineTest } from "./sql-test.ts";
 import { defineCommand as defineTypes } from "./sql-types.ts";
 
@@ -33,6 +34,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .option("--json", "print one JSON value per line");
   defineApply(command.command("apply").description("make the service equal to a file of statements"), terminal);
   defineTypes(command.command("types").description("write the TypeScript types of all tables and views"), terminal);
+  defineSchema(command.command("schema").description("write the imported tables as CREATE TABLE, for tests"), terminal);
   defineTest(command.command("test").description("run ksqlDB's test files, without a broker"), terminal);
   setUsage(command, { example: 'samsa sql --execute "SHOW TOPICS;"', changes: true });
   command.action((address: string | undefined, options: SqlOptions) => {

@@ -83,3 +83,27 @@ test("the types of a view have the nullability of the database", async () => {
     /listed: \{\s+id: number;\s+city: string;\s+at: Date \| null;/,
   );
 });
+
+test("an import warns only about the views that read a changed column", async () => {
+  await apply("CREATE MATERIALIZED VIEW totals AS SELECT id, total FROM orders");
+  await inPostgres("shop", "DROP MATERIALIZED VIEW listed; ALTER TABLE orders ALTER city TYPE text");
+  const { stdout, stderr } = await samsa("psql", "-c", "IMPORT FOREIGN SCHEMA public FROM SERVER shop");
+  assert.match(`${stdout}${stderr}`, /replaced:\s+listed\./i);
+});
+
+test("the generated schema has the imported types and keys, and takes rows with only some columns", async () => {
+  await inPostgres(
+    "shop",
+    `CREATE TYPE "Tier" AS ENUM ('it''s', 'a');
+    CREATE TABLE "User" ("order" int, "teamId" uuid, tier "Tier", tags "Tier"[], name text NOT NULL DEFAULT '',
+      doc jsonb, ip inet, span interval, fee numeric(6,2), PRIMARY KEY ("order", "teamId"))`,
+  );
+  await apply("IMPORT FOREIGN SCHEMA public FROM SERVER shop");
+  const schema = String((await samsa("sql", "schema")).stdout).replaceAll(/TABLE "?/g, "$&test_");
+  assert.equal(await apply(schema), "create table test_User, create table test_orders, Applied 2 changes.");
+  const psql = async (text: string): Promise<string> =>
+    String((await run("psql", ["-XAtq", `postgresql://127.0.0.1:${pgPort}/samsa`, "-c", text])).stdout);
+  assert.equal(await psql('\\d "test_User"'), (await psql('\\d "User"')).replace("text||not null", "text||"));
+  const insert = `INSERT INTO "test_User" VALUES (1, gen_random_uuid(), 'it''s') RETURNING tier < 'a'::"Tier"`;
+  assert.equal(await psql(insert), "t\n");
+});
