@@ -48,8 +48,10 @@ export function findSource(name: Identifier, { sources }: Catalogue): DataSource
     const meant = [...sources.keys()].find((each) => each.toUpperCase() === name.name.toUpperCase()) ?? nearest;
     nearest = meant && `"${defaultSpelling(meant)}"`;
   }
-  const hint =
+  let hint =
     nearest === undefined ? "SHOW STREAMS and SHOW TABLES list the existing ones." : `Did you mean ${nearest}?`;
+  if (name.token !== undefined && sources.values().some(({ envelope }) => envelope !== undefined))
+    hint += " A database's new table must be added to its connector, and then imported.";
   throw new StatementError(
     name,
     `Stream or table ${name.token ?? name.name} does not exist. ${hint}`,

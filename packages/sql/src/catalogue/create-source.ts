@@ -32,7 +32,8 @@ export function createSource(
   if (old !== undefined && !isReplacing) {
     const message = `The ${old.kind.toLowerCase()} ${spelledLike(name)} already exists.`;
     if (isIfNotExists) return { catalogue, message };
-    throw new StatementError(name, `${message} Use CREATE OR REPLACE ${kind} to change it.`, "duplicate_table");
+    const hint = old.kind === kind ? `Use CREATE OR REPLACE ${kind} to change it.` : "DROP it, or use another name.";
+    throw new StatementError(name, `${message} ${hint}`, "duplicate_table");
   }
   if (isReplacing && (create.isReadOnly || old?.isReadOnly === true))
     throw new StatementError(

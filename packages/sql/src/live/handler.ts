@@ -178,7 +178,8 @@ class NamedQueryServer<User, Context> {
       this.#lastReported = { message, timeMs: Date.now() };
       this.#options.onError(thrown);
     }
-    return { error, message: "The query has failed. The server's log has the reason." };
+    const state = error === "unavailable" ? "is unavailable" : "has failed";
+    return { error, message: `The query ${state}. The server's log has the reason.` };
   }
 }
 
