@@ -70,6 +70,8 @@ export interface ApplyStatementOptions {
   readonly leavesTablesUncompacted?: boolean | undefined;
   /** A view without TASKS runs in stages, as up to 0.9. */
   readonly keepsStages?: boolean | undefined;
+  /** A view keeps the key that it has among these, if that is still unique. */
+  readonly formerSources?: Catalogue["sources"];
 }
 
 export interface StatementOutcome {

@@ -12,7 +12,13 @@ import { planStandardQuery, type ResultField, type StandardPlan } from "../postg
 import { crossProductWarnings } from "../postgresql/relations/cross-products.ts";
 import { outputTopicPrefixOf, viewTasksOf } from "../settings/settings.ts";
 import { isPostgresql } from "../settings/statement-version.ts";
-import { type DataSource, eventTimeColumnOf, generatedKeyName, type SourceColumn } from "../sources/source.ts";
+import {
+  columnsWithRole,
+  type DataSource,
+  eventTimeColumnOf,
+  generatedKeyName,
+  type SourceColumn,
+} from "../sources/source.ts";
 import { readSourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
 import { printStatement } from "../statements/print-statement.ts";
@@ -62,7 +68,7 @@ export function createView(
       name,
       `The topic ${topic} is in use, but a view needs its own. Add WITH (KAFKA_TOPIC = '…').`,
     );
-  const plan = planView(create, context);
+  const plan = planWithKeyOf(options.formerSources?.get(name.name), create, context);
   // The limits count each use of a shared step.
   const { root } = buildViewDataflow({ ...plan, isOneTask: false }, viewTasksOf(options.properties));
   if (hasClock(root) && declaredTasksOf(options.keepsStages ? create : withDefaultTasks(create)) !== 1)
@@ -107,6 +113,15 @@ export function createView(
       likeTopic: (plan.sources[0] as DataSource).topic,
     },
   };
+}
+
+function planWithKeyOf(former: DataSource | undefined, create: CreateView, context: PlanContext): PlannedView {
+  const plan = planView(create, context);
+  if (former === undefined) return plan;
+  const fields = namedFields(create, plan);
+  const keptKey = columnsWithRole(former, "key").map(({ name }) => fields.findIndex((each) => each.name === name));
+  const isSame = fields.every(({ isKey }, index) => isKey === keptKey.includes(index));
+  return isSame || keptKey.includes(-1) ? plan : planView(create, { ...context, keptKey });
 }
 
 function planView(create: CreateView, context: PlanContext): PlannedView {

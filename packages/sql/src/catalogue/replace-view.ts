@@ -12,7 +12,7 @@ import { type Catalogue, findSource, withMapEntry, withoutMapEntry } from "./cat
 import { createView, isStoredProperty } from "./create-view.ts";
 import { canHaveIndex } from "./indexes.ts";
 import type { PersistentQuery, ViewLineage, ViewReplacement } from "./persistent-query.ts";
-import { findFormerKey, requireNoCycle, requireSameKey } from "./replacement-checks.ts";
+import { requireNoCycle, requireSameKey } from "./replacement-checks.ts";
 import {
   hasSameQuery,
   historyLossProperty,
@@ -126,17 +126,16 @@ function addVersion(
     current: PersistentQuery;
     next?: PersistentQuery;
   };
-  const create = (context: PlanContext): StatementOutcome =>
-    createView(
-      withKeptProperties(given, current, old),
-      { ...catalogue, sources: withoutMapEntry(catalogue.sources, name) },
-      context,
-      { ...options, properties: withMapEntry(options.properties, viewTasksProperty, "1") },
-    );
-  const context = contextOf(catalogue, options);
-  const withOwnKey = create(context);
-  const keptKey = findFormerKey(old, withOwnKey.catalogue.sources.get(name) as DataSource);
-  const created = keptKey === undefined ? withOwnKey : create({ ...context, keptKey });
+  const created = createView(
+    withKeptProperties(given, current, old),
+    { ...catalogue, sources: withoutMapEntry(catalogue.sources, name) },
+    contextOf(catalogue, options),
+    {
+      ...options,
+      formerSources: catalogue.sources,
+      properties: withMapEntry(options.properties, viewTasksProperty, "1"),
+    },
+  );
   const query = created.catalogue.queries.get(created.queryId ?? "") as PersistentQuery;
   const target = withChangingRows({ ...old, ...created.catalogue.sources.get(name), topic: old.topic });
   requireSameKey(old, target, node);

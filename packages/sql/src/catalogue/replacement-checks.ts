@@ -14,13 +14,6 @@ import { type Catalogue, queriesUsingSource } from "./catalogue.ts";
 import { sourcesReadByPlan } from "./new-query.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
 
-/** Returns the positions of the old key's columns, if the next version has all of them, but another key. */
-export function findFormerKey(old: DataSource, { columns }: DataSource): number[] | undefined {
-  const positions = columnsWithRole(old, "key").map(({ name }) => columns.findIndex((each) => each.name === name));
-  const isSame = columns.every(({ role }, index) => (role === "key") === positions.includes(index));
-  return isSame || positions.includes(-1) ? undefined : positions;
-}
-
 export function requireSameKey(old: DataSource, target: DataSource, node: SyntaxNode): void {
   const keyOf = (view: DataSource, typeText: (type: SqlType) => string): string =>
     columnsWithRole(view, "key")

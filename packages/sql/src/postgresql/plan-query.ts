@@ -15,6 +15,7 @@ import { possibleRowNames } from "./binding/whole-rows.ts";
 import { asResult } from "./expressions/conversions.ts";
 import type { Query } from "./parser/query-tree.ts";
 import { withColumns } from "./relations/build.ts";
+import { isUniqueKey } from "./relations/dependencies.ts";
 import { closingColumn } from "./relations/facts.ts";
 import type { Relation, SortColumn, UniqueKey } from "./relations/relation.ts";
 import { type Column, columnScalar, isSubset, type Scalar, withoutRow } from "./relations/scalar.ts";
@@ -99,7 +100,7 @@ export function planStandardQuery(
   const isNested = (type: SqlType): boolean => ["ARRAY", "MAP", "STRUCT"].includes(type.kind) || isJsonType(type);
   const plain = columns.filter((_, index) => !isNested((results[index] as Scalar).type));
   const kept = plan.keptKey?.map((index) => columns[index] as Column);
-  const keys = kept && relation.keys.some((key) => isSubset(key, kept)) ? [kept] : relation.keys;
+  const keys = kept && isUniqueKey(kept, relation) ? [kept] : relation.keys;
   const shownKey = keys.find((key) => key.length > 0 && isSubset(key, plain));
   const fields = bound.fields.map(({ name, written, nestedNames }, index): ResultField => {
     const column = columns[index] as Column;

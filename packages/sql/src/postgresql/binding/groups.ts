@@ -51,13 +51,9 @@ export function bindGroups(sets: GroupingSets, all: readonly FunctionCall[], bin
   const ends = keys.flatMap(({ windowEnd }) =>
     windowEnd !== undefined && input.columns.includes(windowEnd) && !anyKeys.includes(windowEnd) ? [windowEnd] : [],
   );
-  const needsSmallestKey = binder.context.plan.keptKey !== undefined && sets.length === 1;
   // As in PostgreSQL, a table's primary key stands for all its columns.
   const dependent = binder.fields
-    .filter(({ tableKey, column }) => {
-      if (tableKey === undefined || !isSubset(tableKey, keys)) return false;
-      return !(needsSmallestKey ? tableKey : anyKeys).includes(column);
-    })
+    .filter(({ tableKey, column }) => tableKey !== undefined && isSubset(tableKey, keys) && !anyKeys.includes(column))
     .map(({ column }) => column);
   const node: Aggregate = {
     type: "aggregate",

@@ -87,7 +87,8 @@ const club = `CREATE TYPE tier AS ENUM ('basic', 'plus');
   CREATE MATERIALIZED VIEW tiers AS SELECT id, tier FROM members;
   CREATE MATERIALIZED VIEW places AS SELECT id, row_number() OVER (ORDER BY tier)::int AS place FROM tiers;
   CREATE MATERIALIZED VIEW fees AS SELECT id, (fee * 100)::int AS cents FROM members;
-  CREATE MATERIALIZED VIEW named AS SELECT name AS who, id, count(*)::int AS n FROM members GROUP BY id, name;`;
+  CREATE MATERIALIZED VIEW named AS SELECT name AS who, id, count(*)::int AS n FROM members GROUP BY id, name;
+  CREATE MATERIALIZED VIEW top AS SELECT who, id FROM named;`;
 const withStudents = club.replace("'basic'", "'student', 'basic'");
 const fresh = db.with({ properties: { ...properties, "samsa.fresh": "true" } });
 
@@ -116,4 +117,31 @@ test("a view keeps its key if GROUP BY gains or loses a column that depends on a
     apply(next.replace("members GROUP BY", "members, (SELECT place FROM places) p GROUP BY place,")),
     /key of NAMED would change/,
   );
+});
+
+test("a kept key follows joins and expressions, and is refused where padding or a rollup repeats it", async () => {
+  const view = (key: string, more: string, from: string, groups = `${key}, ${more}`): string =>
+    `CREATE MATERIALIZED VIEW kept AS SELECT ${key} AS id, ${more} AS more, count(*) FROM ${from} GROUP BY ${groups}`;
+  await apply(`CREATE TABLE visits (id int PRIMARY KEY, member int, day int); ${view("id", "day", "visits", "id")}`);
+  const join = (kind: string): string => `visits v ${kind} JOIN members m ON m.id = v.member`;
+  for (const text of [
+    view("v.member", "upper(m.name)", join("")),
+    view("m.id", "v.member", join("")),
+    view("v.member", "m.name", join("LEFT")),
+    view("m.id", "m.name", join("LEFT")),
+    view("v.id", "m.name", `${join("LEFT")} AND v.day > 1`),
+  ])
+    assert.equal(await apply(text, { dryRun }), "replace view kept", text);
+  for (const text of [
+    view("v.member", "v.day", join("")),
+    view("m.id", "v.member", join("LEFT")),
+    view("v.member", "m.name", `${join("LEFT")} AND v.day > 1`),
+    view("v.member", "m.name", join("FULL")),
+    view("id", "name", "members", "id, ROLLUP (name)"),
+  ])
+    await assert.rejects(apply(text, { dryRun }), /key of KEPT would change/, text);
+  await db.run`INSERT INTO visits VALUES (1, 1, 1), (2, 1, 2)`;
+  await apply(view("v.member", "upper(m.name)", join("LEFT")));
+  await db.run`UPDATE members SET name = 'Al' WHERE id = 1`;
+  assert.deepEqual(await fresh.all`SELECT id, more, count::int FROM kept`, [{ id: 1, more: "AL", count: 2 }]);
 });

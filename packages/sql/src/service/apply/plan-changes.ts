@@ -110,9 +110,9 @@ class Plan {
   catalogue: Catalogue;
   readonly #optionsOf: PlanOptions["optionsOf"];
 
-  constructor(catalogue: Catalogue, { optionsOf }: PlanOptions) {
+  constructor(catalogue: Catalogue, { optionsOf, catalogue: former }: PlanOptions) {
     this.catalogue = catalogue;
-    this.#optionsOf = optionsOf;
+    this.#optionsOf = (properties) => ({ ...optionsOf(properties), formerSources: former.sources });
   }
 
   after({ statement, properties }: InSession<CatalogueStatement>): Catalogue {
