@@ -50,7 +50,7 @@ export function findSource(name: Identifier, { sources }: Catalogue): DataSource
   }
   let hint =
     nearest === undefined ? "SHOW STREAMS and SHOW TABLES list the existing ones." : `Did you mean ${nearest}?`;
-  if (name.token !== undefined && sources.values().some(({ envelope }) => envelope !== undefined))
+  if (name.token !== undefined && [...sources.values()].some(({ envelope }) => envelope !== undefined))
     hint += " A database's new table must be added to its connector, and then imported.";
   throw new StatementError(
     name,
