@@ -44,6 +44,8 @@ export interface SourceSnapshots {
   readonly tables: readonly string[];
   /** Those whose snapshot is not complete. */
   readonly unfinished: readonly string[];
+  /** The tables that the task has not found yet, or may not read. */
+  readonly unseen?: readonly string[];
 }
 
 export interface TableCopies {

@@ -33,6 +33,8 @@ interface Validation {
 
 const pollIntervalMs = 1000;
 const sinkStartPollsMax = 10;
+/** A task finds an added table within seconds, unless it cannot read it. */
+const discoveryPollsMax = 30;
 
 export function defineCopyCommand(command: Command, terminal: Terminal, open: WorkerOpener): void {
   command
@@ -124,16 +126,21 @@ async function waitForSnapshot(
   terminal: Terminal,
 ): Promise<readonly string[] | undefined> {
   const print = createProgressPrinter(terminal);
-  for (; ; await sleep(pollIntervalMs)) {
-    const { tables, unfinished } = await service.request<SourceSnapshots>("GET", `${connectorPath(name)}/snapshots`);
+  for (let poll = 0; ; poll++, await sleep(pollIntervalMs)) {
+    const {
+      tables,
+      unfinished,
+      unseen = [],
+    } = await service.request<SourceSnapshots>("GET", `${connectorPath(name)}/snapshots`);
     const [source] = await connectorsNamed(service, [name]);
     const state = source && mostSevereConnectorState(source);
     if (source === undefined || state === "FAILED" || state === "STOPPED" || state === "PAUSED") return undefined;
-    if (unfinished.length === 0 && state === "RUNNING") return tables;
+    const awaited = new Set([...unfinished, ...(poll < discoveryPollsMax ? unseen : [])]);
+    if (awaited.size === 0 && state === "RUNNING") return tables.filter((table) => !unseen.includes(table));
     const rows = formatCount(source.progress?.records ?? 0, "row", "en");
     const reason = state === "RUNNING" ? "" : ` The source is ${state}. ${source.status.tasks[0]?.trace ?? ""}`;
     print(
-      `Snapshot: ${tables.length - unfinished.length} of ${formatCount(tables.length, "table", "en")}, ${rows}.${reason}`,
+      `Snapshot: ${tables.length - awaited.size} of ${formatCount(tables.length, "table", "en")}, ${rows}.${reason}`,
     );
   }
 }

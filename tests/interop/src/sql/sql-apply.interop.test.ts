@@ -107,3 +107,17 @@ test("the generated schema has the imported types and keys, and takes rows with 
   const insert = `INSERT INTO "test_User" VALUES (1, gen_random_uuid(), 'it''s') RETURNING tier < 'a'::"Tier"`;
   assert.equal(await psql(insert), "t\n");
 });
+
+test("connect copy waits for the rows of a table that is added to an existing source", async () => {
+  await inPostgres("shop", "CREATE TABLE late (id int PRIMARY KEY); INSERT INTO late VALUES (1)");
+  const copy = (tables: string) =>
+    samsa("connect", "copy", "two", postgres.url("shop"), `table.include.list=${tables}`);
+  await copy("public.orders");
+  await connector("PUT", "two/stop");
+  await eventually(async () => assert.match(await connector("GET", "two/status"), /STOPPED/));
+  await assert.rejects(copy("public.orders,public.late"), /STOPPED/);
+  assert.deepEqual(JSON.parse(await connector("GET", "two/snapshots")).unseen, ["public.late"]);
+  await connector("PUT", "two/resume");
+  assert.match(String((await copy("public.orders,public.late")).stdout), /rows of 2 tables/);
+  assert.match(String((await samsa("consume", "two.public.late", "--from-beginning", "--until-end")).stdout), /"id":1/);
+});

@@ -37,6 +37,8 @@ export interface DatabaseTables extends AsyncDisposable {
   readonly tables: readonly DatabaseTable[];
   /** Returns the tables whose snapshot is not complete. It needs no connection. */
   unfinished(offsetOf: OffsetReader): readonly string[];
+  /** The tables that the task has not found yet, if `unfinished` lacks them. It never finds one that it may not read. */
+  unseen?(offsetOf: OffsetReader): readonly string[];
   /** Returns a test of whether the source has committed all changes that the database has now. */
   mark(): Promise<(offsetOf: OffsetReader) => boolean>;
 }

@@ -62,3 +62,12 @@ export function listTablesBeforeReset(context: Offsets, server: string): Readonl
     ]),
   );
 }
+
+export function listUnseenTables(
+  context: Offsets,
+  server: string,
+  tables: readonly { readonly name: string }[],
+): string[] {
+  const known = new SnapshottedTables(context, server).tables;
+  return tables.map(({ name }) => name).filter((name) => known?.has(name) === false);
+}

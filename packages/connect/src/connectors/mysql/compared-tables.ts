@@ -1,4 +1,5 @@
 /** Reads the tables of a MySQL or MariaDB source for a verification. */
+
 import type { ConnectorContext } from "../../connector/index.ts";
 import {
   type DatabaseTable,
@@ -8,6 +9,7 @@ import {
   type TableRows,
 } from "../../connector/rows/comparable.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
+import { listUnseenTables } from "../debezium/known-tables.ts";
 import { type CatalogTable, fullTableName, readCatalogColumns, readCatalogTables } from "./catalog.ts";
 import { MysqlDatabase } from "./database.ts";
 import { isAtOrAfterPosition, isSameBinlogPosition, sourceOffsetToBinlogPosition } from "./position.ts";
@@ -70,6 +72,7 @@ export async function openMysqlTables(
   return {
     tables,
     unfinished: (offsetOf) => positionIn(offsetOf)?.unfinished ?? tables.map(({ name }) => name),
+    unseen: (offsetOf) => listUnseenTables({ offsetOf }, prefix, tables),
     async mark() {
       await using database = await connect();
       const end = await beginSnapshot(context, database, undefined);

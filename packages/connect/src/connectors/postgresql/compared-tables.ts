@@ -9,6 +9,7 @@ import {
 } from "../../connector/rows/comparable.ts";
 import { sleepOrThrow } from "../../tasks/task-context.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
+import { listUnseenTables } from "../debezium/known-tables.ts";
 import { formatTableName, listColumns, listTables } from "./catalog/table-catalog.ts";
 import type { PostgresAddress } from "./connections/address.ts";
 import { atOneMoment, openSourceSession } from "./connections/source-session.ts";
@@ -93,6 +94,7 @@ export async function openPostgresTables(
   return {
     tables,
     unfinished: (offsetOf) => positionIn(offsetOf)?.unfinished ?? tables.map((table) => table.name),
+    unseen: (offsetOf) => listUnseenTables({ offsetOf }, prefix, tables),
     async mark() {
       const sleep = (delayMs: number) => sleepOrThrow(context.clock, delayMs, context.signal);
       const end = await readCommittedWalEnd(database, { isUrgent: false, sleep });

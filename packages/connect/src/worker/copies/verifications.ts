@@ -3,7 +3,7 @@ import type { Timer } from "@samsa/env";
 import type { CopyResult, SourceSnapshots, TableCopies, VerificationReport } from "@samsa/health/verification";
 import { readConnectorConfiguration } from "../../configuration/connector-configuration.ts";
 import { ConnectError, messageWithCauses } from "../../connect-error.ts";
-import type { ComparableSource, DatabaseTables } from "../../connector/rows/comparable.ts";
+import type { ComparableSource, DatabaseTables, OffsetReader } from "../../connector/rows/comparable.ts";
 import type { ConfiguredConnector } from "../../storage/configurations.ts";
 import { createConnectorContext } from "../../tasks/task-context.ts";
 import { formatConfigurationErrors } from "../check-configuration.ts";
@@ -16,7 +16,7 @@ const unpolledMsMax = 90_000;
 /** During a snapshot, the list of tables is used again for so long. */
 const listingMsMax = 60_000;
 
-type Listing = Pick<DatabaseTables, "tables" | "unfinished"> & { readonly expiresMs: number };
+type Listing = Pick<DatabaseTables, "tables" | "unfinished" | "unseen"> & { readonly expiresMs: number };
 
 export interface VerificationRequest {
   readonly repairs: boolean;
@@ -99,13 +99,13 @@ export class Verifications {
 
   /** Rejects with ConnectError. */
   async snapshotsOf(connector: ConfiguredConnector): Promise<SourceSnapshots> {
-    const { tables, unfinished } = await this.#list(connector);
-    return { tables: tables.map(({ name }) => name), unfinished };
+    const { tables, ...state } = await this.#list(connector);
+    return { tables: tables.map(({ name }) => name), ...state };
   }
 
   /** Rejects with ConnectError. */
   async copiesOf(connector: ConfiguredConnector): Promise<TableCopies[]> {
-    const { tables, unfinished } = await this.#list(connector);
+    const { tables, unfinished, unseen } = await this.#list(connector);
     const copies = await listCopyNames(
       this.#setup,
       tables.map(({ topic }) => topic),
@@ -113,7 +113,7 @@ export class Verifications {
     return tables.map(({ name, topic }, at) => ({
       table: name,
       topic,
-      is_snapshot_done: !unfinished.includes(name),
+      is_snapshot_done: !unfinished.includes(name) && !unseen?.includes(name),
       copies: (copies[at] ?? []).map((copy) => ({
         name: copy,
         has_failed: [connector.name, copy].some((each) => tableFailureOf(this.#setup, each, name)),
@@ -125,12 +125,13 @@ export class Verifications {
     for (const name of this.#running.keys()) this.#end(name);
   }
 
-  async #list(connector: ConfiguredConnector): Promise<Pick<Listing, "tables"> & Pick<SourceSnapshots, "unfinished">> {
+  async #list(connector: ConfiguredConnector): Promise<Pick<Listing, "tables"> & Omit<SourceSnapshots, "tables">> {
     const { storage, world } = this.#setup;
-    const stateOf = ({ tables, unfinished }: Listing) => ({
-      tables,
-      unfinished: unfinished((partition) => storage.offsets.get(connector.name, partition)),
-    });
+    const offsetOf: OffsetReader = (partition) => storage.offsets.get(connector.name, partition);
+    const stateOf = (listing: Listing) => {
+      const unseen = listing.unseen?.(offsetOf) ?? [];
+      return { tables: listing.tables, unfinished: listing.unfinished(offsetOf), ...(unseen.length > 0 && { unseen }) };
+    };
     const last = this.#listings.get(connector.config);
     if (last && world.clock.monotonicMs() < last.expiresMs && stateOf(last).unfinished.length > 0) return stateOf(last);
     await using database = (await this.#open(connector, new AbortController().signal)).database;
