@@ -67,7 +67,8 @@ test("deploy/compose.yaml becomes healthy, and keeps a record and a schema when 
     # A health check every five seconds would take most of the emulated core.
     echo 'services: {kafka: {healthcheck: {interval: 45s, start_interval: 45s}}}' > /tmp/slow.yaml
     compose() { docker compose -f /samsa/deploy/compose.yaml -f /tmp/slow.yaml "$@" >&2; }
-    is_healthy() { [ "$(jq -r .State.Health.Status /var/lib/docker/containers/$id/config.v2.json)" = healthy ]; }
+    # Docker keeps the results of health checks only in memory. Its client is slow, so the log comes first.
+    is_healthy() { has_logged "Samsa is ready" && [ "$(docker inspect -f '{{.State.Health.Status}}' $id)" = healthy ]; }
     up() { compose up -d --no-build; use $(docker ps -q --no-trunc); wait_for is_healthy; }
     up
     echo book | produce orders
