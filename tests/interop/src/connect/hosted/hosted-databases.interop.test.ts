@@ -147,7 +147,8 @@ test("an idle source downloads no definitions, and still finds a new table", asy
   const sql = postgres.connect("postgres");
   t.after(() => sql.end());
   const untilSurveyed = async (): Promise<void> => {
-    const start = new Date();
+    // Each message of an extended query sets `query_start`, so a survey that has just begun would count again.
+    const start = new Date(Date.now() + 1000);
     await eventually(async () => assert((await sql.unsafe(surveys, [start])).length > 0));
   };
   await inShop("ANALYZE");
