@@ -14,12 +14,8 @@ import assert from "node:assert";
 import type { Clock } from "@samsa/env";
 import { largeAppendBytes } from "../pacing/append-threads.ts";
 
-/** A bulk load to many partitions has appends from this size on. They have their own budget, so they pass large ones. */
-const mediumAppendBytes = 4 * 1024;
-/** For each of the up to four rounds of deferred work in a turn. Appends that wait for it merge into fewer writes. */
-const budgetBytesMin = 96 * 1024;
-/** Each round visits all waiting writers, so a fixed budget would take quadratic time. */
-const budgetBytesPerWriter = 1024;
+/** A turn has up to four rounds of deferred work. The page cache takes four times this much in one or two milliseconds. */
+const largeBytesMax = 512 * 1024;
 
 export interface CoalescedAppendWriter<Append> {
   writeTurn(appends: Append[]): void;
@@ -34,13 +30,11 @@ export class AppendCoalescer<Append> {
   readonly #turns: [Turn<Append>, Turn<Append>] = [new Turn(), new Turn()];
   /** The turn that new writers are added to. */
   #next: 0 | 1 = 0;
-  #mediumBytesLeft = budgetBytesMin;
-  #largeBytesLeft = budgetBytesMin;
+  #largeBytes = 0;
   readonly #write = (): void => {
     const turn = this.#turns[this.#next];
     this.#next = this.#next === 0 ? 1 : 0;
-    this.#mediumBytesLeft = Math.max(budgetBytesMin, turn.writers.length * budgetBytesPerWriter);
-    this.#largeBytesLeft = this.#mediumBytesLeft;
+    this.#largeBytes = 0;
     for (let index = 0; index < turn.writers.length; index++) this.#writeOne(turn, index);
     turn.writers = [];
     turn.appends = [];
@@ -60,12 +54,11 @@ export class AppendCoalescer<Append> {
 
   /** A small write always has time. A writer without time enters again, so that other clients come first. */
   hasTimeFor(bytes: number): boolean {
-    return bytes < mediumAppendBytes || (bytes < largeAppendBytes ? this.#mediumBytesLeft : this.#largeBytesLeft) > 0;
+    return bytes < largeAppendBytes || this.#largeBytes < largeBytesMax;
   }
 
   wrote(bytes: number): void {
-    if (bytes >= largeAppendBytes) this.#largeBytesLeft -= bytes;
-    else if (bytes >= mediumAppendBytes) this.#mediumBytesLeft -= bytes;
+    if (bytes >= largeAppendBytes) this.#largeBytes += bytes;
   }
 
   add(slot: number, append: Append): void {

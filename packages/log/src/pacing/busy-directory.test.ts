@@ -65,13 +65,8 @@ test("a log over its share is flushed after the acknowledgement, and its directo
   assert.deepStrictEqual([log.recoveryPoint, context.disk.isQuick(0)], [2, true]);
 });
 
-for (const [state, bytes, bulkBytes] of [
-  ["idle", 1, 20_000],
-  ["idle", 1, large.length],
-  ["idle", 20_000, large.length],
-  ["delayed", 1, large.length],
-] as const) {
-  test(`an append of ${bytes} bytes passes those of ${bulkBytes} bytes to other partitions on a disk that is ${state}`, async () => {
+for (const state of ["idle", "delayed"]) {
+  test(`a small append passes the large appends of other partitions on a disk that is ${state}`, async () => {
     const { t, log, context } = await openLog();
     const bulkLogs: PartitionLog[] = [];
     for (let partition = 0; partition < 20; partition++) bulkLogs.push(await t.create("bulk", partition));
@@ -80,7 +75,7 @@ for (const [state, bytes, bulkBytes] of [
     t.simulation.files("disk").conditions.latencyUs = { min: 1000, max: 1000 };
     const completed: PartitionLog[] = [];
     const appends = [...bulkLogs, log].map(async (each) => {
-      const records = buildTestBatch({ values: ["x".repeat(each === log ? bytes : bulkBytes)] });
+      const records = buildTestBatch({ values: [each === log ? "x" : large] });
       await new Promise((done) => each.append({ records, owner: undefined, leaderEpoch: 0, origin: "client" }, done));
       completed.push(each);
     });
