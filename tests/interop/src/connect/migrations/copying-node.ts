@@ -1,10 +1,10 @@
 /** A node with Connect, tables and ACLs, and functions that wait for its copies of the database `shop`. */
 
 import assert from "node:assert/strict";
-import { isDeepStrictEqual } from "node:util";
 import { run } from "../../processes.ts";
 import { TableFixture } from "../../tables/table-fixture.ts";
 import { freePorts, samsaCommand } from "../../targets.ts";
+import { eventuallyEquals } from "../conditions.ts";
 import { eventually } from "../copied-database.ts";
 import type { PostgresServer } from "../postgres-server.ts";
 
@@ -47,13 +47,9 @@ export async function startCopyingNode(postgres: PostgresServer, settings: Recor
     return (await sql.unsafe(statement).finally(() => sql.end())).map((row) => Object.values(row).join());
   }
 
-  async function untilCopyHas(query: string, rows: string[], database = "copy"): Promise<void> {
-    const read = () => inPostgres(database, query);
-    // A diff of thousands of rows takes seconds, and would block the proxies in this process at each attempt.
-    await eventually(async () => assert(isDeepStrictEqual(await read(), rows), "The copy differs.")).catch(async () =>
-      assert.deepEqual(await read(), rows),
-    );
-  }
+  // A diff of thousands of rows at each attempt would block the proxies in this process. The table may not exist yet.
+  const untilCopyHas = (query: string, rows: string[], database = "copy"): Promise<void> =>
+    eventuallyEquals(() => inPostgres(database, query).catch(String), rows);
 
   async function untilCopied(table: string, database = "copy"): Promise<void> {
     for (const query of [layoutOf(table), `SELECT md5((to_jsonb(t.*) - 'mine')::text) FROM ${table} t ORDER BY 1`])
