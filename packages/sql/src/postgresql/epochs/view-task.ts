@@ -18,7 +18,7 @@ import type { ViewIndex } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { type Cut, endsOf, isSameCut } from "./cuts.ts";
 import { Handover, type Succession } from "./handover.ts";
-import { type LoadTurns, loadRecordsMin } from "./load-turns.ts";
+import { type BacklogKind, type ReadTurns, turnRecordsMin } from "./read-turns.ts";
 import { ViewTaskMoved } from "./result-snapshot.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
 import { StoredPositions } from "./stored-positions.ts";
@@ -26,6 +26,8 @@ import { type ViewDefinition, WholeCircuit } from "./whole-circuit.ts";
 
 /** What the server knows of the epochs, and of the views that this one reads. */
 export interface CutSource {
+  /** Whether a reader waits for the view's next step. */
+  readonly isUrgent: boolean;
   /** The oldest comes first. */
   cutsFrom(epoch: number): Cut[];
   /** A view prefers the highest rank. It is 0 if the epoch is only for other views. */
@@ -49,7 +51,7 @@ export interface CutSource {
 
 export interface ViewTaskOptions extends ViewDefinition {
   readonly cuts: CutSource;
-  readonly loadTurns: LoadTurns;
+  readonly readTurns: ReadTurns;
   readonly watermarks: WatermarkOptions;
   /** If above 0, the view takes at most two steps in this time: to an epoch that others also take, and to the newest. */
   readonly stepIntervalMs: number;
@@ -129,7 +131,7 @@ export class ViewTask implements WholeTaskProcessor {
 
   /** Whether it has records to read, and waits neither for an epoch nor for another view. */
   get isReading(): boolean {
-    if (this.#options.loadTurns.isWaiting(this)) return false;
+    if (this.#options.readTurns.isWaiting(this)) return false;
     return this.#phase.name === "reading" && this.#phase.cut !== undefined && !this.#options.guard?.isStopped;
   }
 
@@ -145,7 +147,7 @@ export class ViewTask implements WholeTaskProcessor {
     this.#endsSum = inputs.endsSum;
     this.#chooseCut();
     this.#paceFetches();
-    return this.#needsCommit || this.#buildsIndexes || (inputs.hasRecord && this.#takeTurn());
+    return this.#needsCommit || this.#buildsIndexes || this.#takeTurn();
   }
 
   /** Called for new epochs and steps, and with the ends of each sample of the sources. */
@@ -205,7 +207,7 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   committed(): void {
-    this.#options.loadTurns.committed(this);
+    this.#options.readTurns.committed(this);
     this.#handover?.committed();
     if (this.#committing === undefined || this.#last === undefined) return;
     this.circuit.result?.published(this.#step);
@@ -218,7 +220,7 @@ export class ViewTask implements WholeTaskProcessor {
     const message = `The task of ${this.#options.target.name} has moved or restarted during the query. Try again.`;
     this.circuit.result?.close(new ViewTaskMoved("REBALANCE_IN_PROGRESS", message, { retriable: true }));
     this.#handover?.close();
-    this.#options.loadTurns.remove(this);
+    this.#options.readTurns.remove(this);
     this.#options.cuts.closed(this);
     this.#committing?.ended.resolve();
   }
@@ -234,10 +236,16 @@ export class ViewTask implements WholeTaskProcessor {
     return name === "publishing" || this.circuit.isFull() || this.circuit.hasBacklog || this.#context.inputs.isAtEnd;
   }
 
-  /** A version that has stopped the old one must not wait. */
+  /** Returns whether a record can be read now. A view that waits for an epoch has a lag, but must not hold a turn. */
   #takeTurn(): boolean {
-    const isLoading = this.isInFirstStep && !this.#handover?.ownsTopic && this.#context.inputs.lag >= loadRecordsMin;
-    return !isLoading || this.#options.loadTurns.request(this);
+    return this.#context.inputs.hasRecord && this.#options.readTurns.request(this, this.#backlogKind);
+  }
+
+  /** Undefined if it needs no turn. A version that has stopped the old one must not wait. */
+  get #backlogKind(): BacklogKind | undefined {
+    if (this.#handover?.ownsTopic || this.#context.inputs.lag < turnRecordsMin) return undefined;
+    if (this.isInFirstStep) return "firstLoad";
+    return this.#options.cuts.isUrgent ? undefined : "laterStep";
   }
 
   #enter(phase: Phase): void {

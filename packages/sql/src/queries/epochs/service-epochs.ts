@@ -4,7 +4,7 @@ import type { Kafka } from "@samsa/client";
 import { Deadline, SourceBoundaries, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf } from "@samsa/env";
 import { fitsEpoch, stepsAt } from "../../postgresql/epochs/cuts.ts";
-import { LoadTurns } from "../../postgresql/epochs/load-turns.ts";
+import { ReadTurns } from "../../postgresql/epochs/read-turns.ts";
 import { ViewTaskMoved } from "../../postgresql/epochs/result-snapshot.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { RunningQuery } from "../running/running-query.ts";
@@ -34,7 +34,7 @@ export class ServiceEpochs {
   /** A commit of SQL's writes takes a turn, so that no sample of this server falls between its markers. */
   readonly sampling: Turns = new Turns();
   readonly pacing: EpochPacing;
-  readonly loadTurns: LoadTurns;
+  readonly readTurns: ReadTurns;
   readonly #topic: string;
   readonly #logger: Logger;
   readonly #clock: Clock;
@@ -59,7 +59,7 @@ export class ServiceEpochs {
     this.#logger = logger;
     this.#clock = kafka.cluster.world.clock;
     this.pacing = new EpochPacing(this.#clock, this.views);
-    this.loadTurns = new LoadTurns(this.#clock);
+    this.readTurns = new ReadTurns(this.#clock);
     this.tails = new LogTails(kafka, logger, this.#closing.signal, () => this.notify());
     this.boundaries = new SourceBoundaries(kafka, { logger, changed: () => this.request(epochIntervalMs) });
   }

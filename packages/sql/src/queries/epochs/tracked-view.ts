@@ -110,6 +110,10 @@ export class TrackedView implements CutSource {
     return (failure ?? stopReason) !== undefined || query.isPaused || this.inputViews.some((view) => view.isStopped);
   }
 
+  get isUrgent(): boolean {
+    return this.#epochs.pacing.urgentTopics.includes(this.topic);
+  }
+
   /** Called when its query has changed in the catalogue. */
   follow(): void {
     if (this.running.query.replacement === undefined) this.#epochs.views.set(this.topic, this);
@@ -158,7 +162,7 @@ export class TrackedView implements CutSource {
       {
         ...this.graph.view,
         cuts: this,
-        loadTurns: this.#epochs.loadTurns,
+        readTurns: this.#epochs.readTurns,
         guard: this.running.watch?.migrations,
         closing: this.running.closing,
         watermarks,

@@ -1,0 +1,74 @@
+/**
+ * The views of a server take turns at reading a backlog, for one transaction each. Reading all at once, each would hold
+ * a buffer and commit a few records at a time, and small flushes cost more reads and merges.
+ */
+import type { Clock } from "@samsa/env";
+
+interface ReadingTask {
+  notify(): void;
+}
+
+/** Each has its own turns, so a view that has readers never waits for a new one. */
+export type BacklogKind = "firstLoad" | "laterStep";
+
+interface Turn {
+  readonly kind: BacklogKind;
+  /** Undefined while the task waits. */
+  expiresMs: number | undefined;
+}
+
+/** One computes while the other waits for the brokers. */
+const concurrency = 2;
+/** A view that is paused, or waits for a partition, then loses its turn. Each sample of the sources wakes the others. */
+const turnMsMax = 5000;
+/** A view with fewer records left needs no turn, so it does not wait for large ones. */
+export const turnRecordsMin = 10_000;
+
+export class ReadTurns {
+  readonly #clock: Clock;
+  /** In the order of the requests. */
+  readonly #queue = new Map<ReadingTask, Turn>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** If it returns false, the task is notified when it has its turn. Without a kind it needs none. */
+  request(task: ReadingTask, kind: BacklogKind | undefined): boolean {
+    if (kind === undefined) {
+      if (this.isWaiting(task)) this.remove(task);
+      return true;
+    }
+    this.#advance();
+    if (!this.#queue.has(task)) {
+      this.#queue.set(task, { kind, expiresMs: undefined });
+      this.#advance();
+    }
+    return !this.isWaiting(task);
+  }
+
+  isWaiting(task: ReadingTask): boolean {
+    return this.#queue.has(task) && this.#queue.get(task)?.expiresMs === undefined;
+  }
+
+  /** A waiting task keeps its place, because it also commits to renew its offsets. */
+  committed(task: ReadingTask): void {
+    if (!this.isWaiting(task)) this.remove(task);
+  }
+
+  remove(task: ReadingTask): void {
+    if (this.#queue.delete(task)) this.#advance();
+  }
+
+  #advance(): void {
+    const nowMs = this.#clock.monotonicMs();
+    const counts = { firstLoad: 0, laterStep: 0 };
+    for (const [task, turn] of this.#queue) {
+      if (turn.expiresMs !== undefined && turn.expiresMs <= nowMs) this.#queue.delete(task);
+      else if (++counts[turn.kind] <= concurrency && turn.expiresMs === undefined) {
+        turn.expiresMs = nowMs + turnMsMax;
+        task.notify();
+      }
+    }
+  }
+}
