@@ -17,7 +17,7 @@ const printers: readonly (readonly [files: RegExp, commands: readonly string[]])
   [/registry-server\/(command|open)/, ["registry"]],
   [/sql-server\/(command|pg\/open)/, ["sql server"]],
   // Its options are those of V8, and no command prints them.
-  [/sql-server\/engine-flags/, []],
+  [/sql-server\/(engine-flags|heap-growth)/, []],
   [/connect-server\/command/, ["connect worker"]],
   [/connect-server\/(allowed|custom-connectors)|^connect\//, ["start", "connect worker"]],
   [/server-setup\/|api-server/, ["registry", "sql server", "connect worker"]],

@@ -15,6 +15,7 @@ import { type MetricSample, problemSamples } from "../watching/server-metrics.ts
 import type { SqlServerOptions } from "./command.ts";
 import { createConnectClientFactory } from "./connect-requester.ts";
 import { setV8FlagsForSqlServer } from "./engine-flags.ts";
+import { startHeapGrowthTuning } from "./heap-growth.ts";
 import { type OpenedPgPort, openPgPort } from "./pg/open.ts";
 import { resolveRegistryOptions } from "./registry-options.ts";
 import { createSqlServer } from "./server.ts";
@@ -56,6 +57,8 @@ export async function openServer(context: ServerContext, options: SqlServerOptio
   const pgPort = options.pg ?? context.secondPort;
   let pg: OpenedPgPort | undefined;
   setV8FlagsForSqlServer();
+  // A node tunes its heap for the latency of its broker.
+  const stopHeapTuning = options.bootstrapServer === undefined ? undefined : startHeapGrowthTuning();
   const trim = loadMallocTrim();
   const trimming = trim && setInterval(trim, trimIntervalMs).unref();
   return {
@@ -80,6 +83,7 @@ export async function openServer(context: ServerContext, options: SqlServerOptio
     ],
     async close() {
       clearInterval(trimming);
+      stopHeapTuning?.();
       await Promise.all([server.close(), pg?.close()]);
       await engine[Symbol.asyncDispose]();
     },
