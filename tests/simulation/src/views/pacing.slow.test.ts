@@ -149,3 +149,28 @@ test("a SELECT of two views reads their stores at once while one of them is a hu
     );
     await servers.stop("one");
   }));
+
+test("running views take turns at a backlog, unless they are urgent", (t) =>
+  StreamsNode.with({ t: 1 }, async (node) => {
+    const { servers, views } = await startViews(node, 3, `SET 'commit.interval.ms' = '100'; ${counting("quick")}`);
+    const earlyReaders = new Set<string>();
+    const stepCount = (): number => views().flatMap(({ steps }) => steps).length;
+    const stepsBefore = stepCount();
+    for (const { topic, task = assert.fail(topic) } of views()) {
+      const process = task.process.bind(task);
+      t.mock.method(task, "process", () => {
+        const hasRead = process();
+        if (hasRead && stepCount() === stepsBefore) earlyReaders.add(topic);
+        return hasRead;
+      });
+    }
+    const producer = node.kafka.producer({ transactionalId: "bulk" });
+    await producer.transaction(async (transaction) => {
+      for (let id = 0; id < 10_000; id++) void transaction.send("t", { key: String(id), value: '{"a":1}' });
+    });
+    await node.sleep(1000);
+    assert.match([...earlyReaders].sort().join(), /^quick,v\d,v\d$/);
+    const counts = await servers.select("one", "SELECT * FROM v0, v1, v2, quick", "off");
+    assert.deepEqual(counts, [JSON.stringify(Array(4).fill(10_000))]);
+    await servers.stop("one");
+  }));
