@@ -8,6 +8,7 @@ test("two views load at a time, in the order of their requests, and stuck ones l
   let [nowMs, notified] = [0, ""];
   const turns = new ReadTurns({ monotonicMs: () => nowMs } as Clock);
   const taskOf = (name: string) => ({
+    isStopped: false,
     notify(): void {
       notified += name;
     },
@@ -27,7 +28,7 @@ test("two views load at a time, in the order of their requests, and stuck ones l
 test("later steps do not wait for first loads, and a view that needs no turn any more gives up its place", () => {
   const turns = new ReadTurns({ monotonicMs: () => 0 } as Clock);
   const enqueue = (kind: BacklogKind) => {
-    const task = { notify(): void {} };
+    const task = { isStopped: false, notify(): void {} };
     turns.request(task, kind);
     return task;
   };
@@ -38,4 +39,19 @@ test("later steps do not wait for first loads, and a view that needs no turn any
   assert(turns.request(steps[2], undefined));
   turns.committed(steps[0]);
   assert.equal(waiting(), "0010000");
+});
+
+test("a paused view neither keeps nor gets a turn, and a slow commit keeps its own for 20 seconds", () => {
+  let nowMs = 0;
+  const turns = new ReadTurns({ monotonicMs: () => nowMs } as Clock);
+  const create = () => ({ isStopped: false, notify(): void {} });
+  const [a, b, c, d, e] = [create(), create(), create(), create(), create()];
+  for (const task of [a, b, c, d, e]) turns.request(task, "laterStep");
+  b.isStopped = c.isStopped = true;
+  assert(turns.request(d, "laterStep"));
+  for (const task of [a, d, e]) turns.committing(task);
+  nowMs = 19_999;
+  assert(!turns.request(e, "laterStep"));
+  nowMs = 20_000;
+  assert(turns.request(e, "laterStep"));
 });

@@ -5,6 +5,7 @@
 import type { Clock } from "@samsa/env";
 
 interface ReadingTask {
+  readonly isStopped: boolean;
   notify(): void;
 }
 
@@ -19,8 +20,8 @@ interface Turn {
 
 /** One computes while the other waits for the brokers. */
 const concurrency = 2;
-/** A view that is paused, or waits for a partition, then loses its turn. Each sample of the sources wakes the others. */
-const turnMsMax = 5000;
+/** A view that waits for a partition then loses its turn. Each sample of the sources wakes the others. */
+const turnMsMax = { reading: 5000, committing: 20_000 };
 /** A view with fewer records left needs no turn, so it does not wait for large ones. */
 export const turnRecordsMin = 10_000;
 
@@ -51,6 +52,12 @@ export class ReadTurns {
     return this.#queue.has(task) && this.#queue.get(task)?.expiresMs === undefined;
   }
 
+  /** Most of the work is done before the commit, and a further view would make it slower still. */
+  committing(task: ReadingTask): void {
+    const turn = this.#queue.get(task);
+    if (turn?.expiresMs !== undefined) turn.expiresMs = this.#clock.monotonicMs() + turnMsMax.committing;
+  }
+
   /** A waiting task keeps its place, because it also commits to renew its offsets. */
   committed(task: ReadingTask): void {
     if (!this.isWaiting(task)) this.remove(task);
@@ -64,9 +71,9 @@ export class ReadTurns {
     const nowMs = this.#clock.monotonicMs();
     const counts = { firstLoad: 0, laterStep: 0 };
     for (const [task, turn] of this.#queue) {
-      if (turn.expiresMs !== undefined && turn.expiresMs <= nowMs) this.#queue.delete(task);
+      if (task.isStopped || (turn.expiresMs !== undefined && turn.expiresMs <= nowMs)) this.#queue.delete(task);
       else if (++counts[turn.kind] <= concurrency && turn.expiresMs === undefined) {
-        turn.expiresMs = nowMs + turnMsMax;
+        turn.expiresMs = nowMs + turnMsMax.reading;
         task.notify();
       }
     }

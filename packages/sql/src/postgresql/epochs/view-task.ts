@@ -28,6 +28,7 @@ import { type ViewDefinition, WholeCircuit } from "./whole-circuit.ts";
 export interface CutSource {
   /** Whether a reader waits for the view's next step. */
   readonly isUrgent: boolean;
+  readonly isPaused: boolean;
   /** The oldest comes first. */
   cutsFrom(epoch: number): Cut[];
   /** A view prefers the highest rank. It is 0 if the epoch is only for other views. */
@@ -129,6 +130,10 @@ export class ViewTask implements WholeTaskProcessor {
     return this.#step === 0;
   }
 
+  get isStopped(): boolean {
+    return this.#options.cuts.isPaused || this.#options.guard?.isStopped === true;
+  }
+
   /** Whether it has records to read, and waits neither for an epoch nor for another view. */
   get isReading(): boolean {
     if (this.#options.readTurns.isWaiting(this)) return false;
@@ -172,6 +177,7 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   async prepareCommit(): Promise<void> {
+    this.#options.readTurns.committing(this);
     await this.#options.cuts.doubtsStored();
     // The step stays unfinished, so readers keep the last one.
     if (this.#options.guard?.isStopped) return;

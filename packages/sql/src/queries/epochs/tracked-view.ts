@@ -110,6 +110,10 @@ export class TrackedView implements CutSource {
     return (failure ?? stopReason) !== undefined || query.isPaused || this.inputViews.some((view) => view.isStopped);
   }
 
+  get isPaused(): boolean {
+    return this.running.query.isPaused;
+  }
+
   get isUrgent(): boolean {
     return this.#epochs.pacing.urgentTopics.includes(this.topic);
   }
