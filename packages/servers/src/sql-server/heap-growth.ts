@@ -1,6 +1,6 @@
 /**
  * Collects garbage earlier while the SQL server has time for it. By default V8 lets the heap and its buffers more than
- * double between two full collections. A backlog needs that: with the small limit it takes a quarter more CPU.
+ * double between two full collections. A backlog needs that, because more collections would slow it.
  */
 import { setFlagsFromString } from "node:v8";
 
