@@ -11,6 +11,7 @@ import { test } from "node:test";
 import { isolatedDeclarationSync } from "rolldown/experimental";
 import { glob } from "./glob.ts";
 import { findImportCycles } from "./import-circles.ts";
+import { filesOfTier, testFiles } from "./tests/tiers.ts";
 
 const root = join(import.meta.dirname, "..");
 
@@ -215,6 +216,24 @@ test("property tests generate values up to their maximum length", () => {
     .filter(({ text }) => text.includes('"fast-check"'))
     .flatMap(({ path, text }) => lengthsNeverReached(text).map((object) => `${path}: ${object}`));
   assert.deepEqual(found, [], 'without size: "max" fast-check stops at twice minLength and ten more');
+});
+
+/** Returns the files that have `pattern`. This file has each pattern itself. */
+function filesWith(pattern: RegExp, files: readonly string[]): string[] {
+  return files.filter(
+    (file) => file !== "tools/house-rules.test.ts" && pattern.test(readFileSync(join(root, file), "utf8")),
+  );
+}
+
+test("tests take their random choices from the seeds", () => {
+  const unseeded = /Math\.random|import \{[^}]*\brandomInt\b[^}]*\} from "node:crypto"/;
+  const files = [...testFiles, ...glob("tests/*/src/**/*.ts", { cwd: root })];
+  assert.deepEqual(filesWith(unseeded, files), [], "use @samsa/env/seeds");
+});
+
+test("quick tests do not measure real time", () => {
+  const measured = /performance\.now\(\)|process\.hrtime|Date\.now\(\) - \w*(start|before|began)/i;
+  assert.deepEqual(filesWith(measured, filesOfTier("quick")), [], "count the work, or move the test to a slow file");
 });
 
 /** The anchors that GitHub generates for headings, and those of moved sections. */

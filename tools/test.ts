@@ -11,7 +11,7 @@ import { withChecks } from "./check.ts";
 import { report, runSteps, type Step } from "./steps.ts";
 import { argumentsForNode, filesIn, isFileName, UsageError } from "./tests/arguments.ts";
 import { affectedSuites, affectedTests, allSuites, changedFiles } from "./tests/changed.ts";
-import { testSteps, testTimeoutsMs } from "./tests/test-steps.ts";
+import { seedProperties, testSteps, testTimeoutsMs } from "./tests/test-steps.ts";
 import { filesOfTier, testFiles } from "./tests/tiers.ts";
 import { printTimes, recordTimes } from "./tests/times.ts";
 
@@ -28,7 +28,7 @@ const cwd = process.env.INIT_CWD ?? process.cwd();
 const args = process.argv.slice(2);
 
 function runFiles(): never {
-  const node = ["--test", `--test-timeout=${testTimeoutsMs.interop}`, ...argumentsForNode(args, cwd)];
+  const node = ["--test", seedProperties, `--test-timeout=${testTimeoutsMs.interop}`, ...argumentsForNode(args, cwd)];
   process.exit(spawnSync(process.execPath, node, { cwd, stdio: "inherit" }).status ?? 1);
 }
 

@@ -41,6 +41,17 @@ test("a test file that cannot be loaded fails the run", () => {
   assert.match(stdout, /missing\.mjs/);
 });
 
+test("a property has the same values in each run, and others with SAMSA_FIRST_SEED", () => {
+  const step = bundle(`import fc from ${JSON.stringify(import.meta.resolve("fast-check"))};
+    test("a", () => { throw Error("values " + fc.sample(fc.nat(), 5)) })`);
+  const valuesOf = (seed: string) =>
+    /values [\d,]+/.exec(run({ ...step, environment: { ...step.environment, SAMSA_FIRST_SEED: seed } }).stdout)?.[0];
+  const [first, again, other] = ["1", "1", "2"].map(valuesOf);
+  assert(first !== undefined);
+  assert.equal(again, first);
+  assert.notEqual(other, first);
+});
+
 test("a step in an endless loop is killed at its timeout, fails, and is not repeated", () => {
   const { status, stdout } = run({ name: "loop", node: ["-e", "for (;;);"], timeoutMs: 50, mayRepeat: true });
   assert.equal(status, 1);

@@ -17,8 +17,10 @@ export const testTimeoutsMs = {
 /** Matches files that change or measure their process. */
 const needsOwnProcess = /"node:(v8|module)"|\bprocess\.(argv;|memoryUsage|resourceUsage|getActive|env\.\w+ = )/;
 
+export const seedProperties: string = `--import=${import.meta.resolve("./seed-properties.ts")}`;
+
 export function testArguments(tier: keyof typeof testTimeoutsMs, ...rest: string[]): string[] {
-  return ["--test", "--test-reporter=spec", `--test-timeout=${testTimeoutsMs[tier]}`, ...rest];
+  return ["--test", seedProperties, "--test-reporter=spec", `--test-timeout=${testTimeoutsMs[tier]}`, ...rest];
 }
 
 const slowStep = (file: string): Step => ({ name: file, node: testArguments("slow", file) });

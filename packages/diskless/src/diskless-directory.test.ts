@@ -1,8 +1,10 @@
 /** A diskless directory on a simulated host: its journal and checkpoints, and what it refuses. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { crc32 } from "node:zlib";
 import { disklessCacheMarkerFile, type File, FileSystemError, objectContentFromBytes, sleep } from "@samsa/env";
+import { seedsOf } from "@samsa/env/seeds";
 import { checkpointPackBytesMax } from "./checkpoint.ts";
 import type { DisklessDirectory } from "./diskless-directory.ts";
 import { JournalStore } from "./journal-store.ts";
@@ -16,7 +18,7 @@ import {
   waitUntilJournalStored,
 } from "./test-directory.ts";
 
-const seeds = Number(process.env.SAMSA_SEEDS ?? 3);
+const seeds = seedsOf(3);
 
 function simulated(title: string, body: (cluster: TestBucket) => Promise<void>): void {
   test(title, async () => {
@@ -56,7 +58,7 @@ async function changeAtRandom({ world }: DisklessDirectory, open: File[]): Promi
 }
 
 test("a diskless node's directory is restored byte for byte from the object store after random changes", async () => {
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (const seed of seeds) {
     const cluster = new TestBucket(seed);
     const run = async () => {
       let expected = new Map<string, string>();

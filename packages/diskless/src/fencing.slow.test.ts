@@ -2,13 +2,15 @@
  * Nodes start on one bucket and append lines. They freeze anywhere and are killed, and single requests fail. The store
  * must always restore each acknowledged line once. `SAMSA_SEEDS=2000` runs more seeds.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type ObjectStore, ObjectStoreError, sleep, type World } from "@samsa/env";
+import { seedsOf } from "@samsa/env/seeds";
 import { DisklessError, decodeStoreObject, fenceObjectContent } from "./stored-format.ts";
 import { appendTextToFile, TestBucket, testDirectoryPath } from "./test-directory.ts";
 
-const seeds = Number(process.env.SAMSA_SEEDS ?? 40);
+const seeds = seedsOf(40);
 const faults = ["refused", "unavailable", "cut short", "unanswered", "late"] as const;
 const isJournal = (key: string) => key.includes("/journal/");
 
@@ -80,9 +82,9 @@ async function runSeed(seed: number, flaw: Flaw = (store) => store): Promise<num
 
 test("no acknowledged write is lost while diskless nodes freeze, are killed and take over", async () => {
   let acknowledged = 0;
-  for (let seed = 1; seed <= seeds; seed++)
+  for (const seed of seeds)
     acknowledged += await runSeed(seed).catch((cause: unknown) => assert.fail(new Error(`seed ${seed}`, { cause })));
-  assert(acknowledged > 10 * seeds, `${acknowledged} lines`);
+  assert(acknowledged > 10 * seeds.length, `${acknowledged} lines`);
 });
 
 /** Each switches one rule off, from the store's side. */

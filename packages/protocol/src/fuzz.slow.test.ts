@@ -1,6 +1,6 @@
 /**
  * Invalid frames: half of them are golden vectors with an unchanged header, so that the body's decoder is reached; the
- * others are mutated anywhere, or random bytes. SAMSA_FUZZ_SEED and SAMSA_FUZZ_FRAMES select others.
+ * others are mutated anywhere, or random bytes. SAMSA_FIRST_SEED and SAMSA_FUZZ_FRAMES select others.
  */
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
@@ -11,7 +11,7 @@ import { decodeRequestHeader, decodeResponseHeader } from "./headers.ts";
 import { ProtocolError } from "./protocol-error.ts";
 import { Reader } from "./reader.ts";
 
-const seed = Number(process.env.SAMSA_FUZZ_SEED ?? 20261);
+const seed = Number(process.env.SAMSA_FIRST_SEED ?? 20261);
 const frames = Number(process.env.SAMSA_FUZZ_FRAMES ?? 200_000);
 /** Every n-th frame is decoded again with other bytes around it, to prove that the decoder does not read them. */
 const twiceEvery = 8;

@@ -5,20 +5,21 @@
  *
  * SAMSA_SEED repeats one case, SAMSA_FUZZ sets the number of cases.
  */
+
 import assert from "node:assert/strict";
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { isOneSeed, testSeed } from "@samsa/env/seeds";
 import { bundleFlightRecorder, bundleSamsa } from "./bundle.ts";
 import { checkDamagedDirectory } from "./fuzz-check.ts";
 import { damageDirectory } from "./fuzz-mutations.ts";
 import { makeFuzzSource } from "./fuzz-source.ts";
 import { createRandom } from "./random.ts";
 
-const given = process.env.SAMSA_SEED;
-const first = given === undefined ? 1 : Number(given);
-const count = given === undefined ? Number(process.env.SAMSA_FUZZ ?? 400) : 1;
+const first = testSeed;
+const count = isOneSeed ? 1 : Number(process.env.SAMSA_FUZZ ?? 400);
 
 test("a node with a corrupt data directory either starts or fails with the name of the corrupt file", {
   timeout: 1_800_000,

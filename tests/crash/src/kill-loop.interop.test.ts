@@ -7,13 +7,15 @@
  *
  * SAMSA_SEED repeats the choices, but not a process's timing. SAMSA_CRASH_KILLS sets the number of kills.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { testSeed } from "@samsa/env/seeds";
 import { bundleFlightRecorder, bundleSamsa } from "./bundle.ts";
 import { CrashScenario } from "./crash-scenario.ts";
 import type { CrashPoint } from "./crashing-node.ts";
 import { Histogram } from "./histogram.ts";
-import { chosenSeed, createRandom, type Random } from "./random.ts";
+import { createRandom, type Random } from "./random.ts";
 
 const kills = Number(process.env.SAMSA_CRASH_KILLS ?? 104);
 const everyNthStartIsKilled = 8;
@@ -76,7 +78,7 @@ function aimOf(random: Random, kill: number): CrashPoint | undefined {
 test("after any kill, the log has every acknowledged record once and in order, and nothing that was not sent", {
   timeout: 60_000 + kills * 15_000,
 }, async (t) => {
-  const seed = chosenSeed();
+  const seed = testSeed;
   t.diagnostic(`SAMSA_SEED=${seed}`);
   const random = createRandom(seed);
   const bundle = await bundleSamsa("samsa");

@@ -25,9 +25,3 @@ export function createRandom(seed: number): Random {
     },
   };
 }
-
-/** SAMSA_SEED, or a random one. */
-export function chosenSeed(): number {
-  const given = process.env.SAMSA_SEED;
-  return given === undefined ? Math.floor(Math.random() * 2 ** 31) : Number(given);
-}

@@ -3,13 +3,13 @@
  * failing reads, writes and syncs, and a full disk, checked against `disk-invariants.ts`. SAMSA_SEED repeats one seed,
  * SAMSA_SEEDS sets their number.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { seedsOf } from "@samsa/env/seeds";
 import { runSeed } from "./disk-run.ts";
 
-const given = process.env.SAMSA_SEED;
-const first = given === undefined ? 1 : Number(given);
-const seeds = given === undefined ? Number(process.env.SAMSA_SEEDS ?? 500) : 1;
+const seeds = seedsOf(500);
 
 /** Faults that must have occurred after the default number of seeds. */
 const faultsToMeet = [
@@ -36,7 +36,7 @@ test("the log keeps its durability guarantees under random disk faults", async (
   const invariants = new Map<string, number>();
   const endings = new Map<string, number>();
   const failures: string[] = [];
-  for (let seed = first; seed < first + seeds; seed++) {
+  for (const seed of seeds) {
     try {
       const result = await runSeed(seed);
       addTo(faults, result.faults);
@@ -46,9 +46,14 @@ test("the log keeps its durability guarantees under random disk faults", async (
       failures.push(`SAMSA_SEED=${seed}: ${error instanceof Error ? error.stack : error}`);
     }
   }
-  t.diagnostic(`${seeds} seeds; processes ended:\n${table(endings)}`);
+  t.diagnostic(`${seeds.length} seeds; processes ended:\n${table(endings)}`);
   t.diagnostic(`faults met:\n${table(faults)}`);
   t.diagnostic(`invariants looked at:\n${table(invariants)}`);
-  assert.equal(failures.length, 0, `${failures.length} of ${seeds} seeds fail:\n${failures.slice(0, 5).join("\n")}`);
-  if (seeds >= 500) for (const fault of faultsToMeet) assert((faults.get(fault) ?? 0) > 0, `never met: ${fault}`);
+  assert.equal(
+    failures.length,
+    0,
+    `${failures.length} of ${seeds.length} seeds fail:\n${failures.slice(0, 5).join("\n")}`,
+  );
+  if (seeds.length >= 500)
+    for (const fault of faultsToMeet) assert((faults.get(fault) ?? 0) > 0, `never met: ${fault}`);
 });

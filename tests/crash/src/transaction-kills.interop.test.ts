@@ -2,15 +2,17 @@
  * `kill -9` while a coordinator ends transactions over several partitions. Acknowledged results hold, each transaction
  * is in all of its partitions or in none, and none stays open. Producers restart after each kill, as clients do.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { testSeed } from "@samsa/env/seeds";
 import { createTopics } from "@samsa/interop-tests/admin";
 import { openRawConnection, type RawConnection } from "@samsa/interop-tests/raw-connection";
 import { TransactionalProducer } from "@samsa/interop-tests/raw-transactions";
 import { removeSetup, setUpNode, startBroker } from "@samsa/interop-tests/targets";
 import { batchesOf, fetch } from "./calls.ts";
-import { chosenSeed, createRandom, type Random } from "./random.ts";
+import { createRandom, type Random } from "./random.ts";
 
 const kills = 12;
 const producers = 6;
@@ -77,7 +79,7 @@ async function committed(connection: RawConnection, partition: number): Promise<
 test("a transaction is atomic across its partitions whenever the node is killed", {
   timeout: 600_000,
 }, async (t) => {
-  const seed = chosenSeed();
+  const seed = testSeed;
   t.diagnostic(`SAMSA_SEED=${seed}`);
   const random = createRandom(seed);
   const setup = await setUpNode({ formatBy: "samsa" });

@@ -5,15 +5,17 @@
  *   SAMSA_SEED=17 node --test <this file>          one seed again, with the node's log lines
  *   SAMSA_SEEDS=1000 node --test <this file>       as many seeds, from 1 on
  */
+
 import assert from "node:assert";
 import { test } from "node:test";
-import { chosenSeeds, isOneSeed, needsDeterminismCheck, singleSeedLogger } from "./chosen-seeds.ts";
+import { isOneSeed, seedsOf } from "@samsa/env/seeds";
+import { needsDeterminismCheck, singleSeedLogger } from "./chosen-seeds.ts";
 import { runScenario, type ScenarioResult } from "./scenario.ts";
 import { seeds } from "./seeds.ts";
 
 const met = new Map<string, number>();
 
-const chosen = chosenSeeds(seeds);
+const chosen = seedsOf(seeds);
 
 for (const seed of chosen) {
   test(`seed ${seed}: a simulated node keeps its invariants under every fault`, async () => {

@@ -3,16 +3,17 @@
  * added and removed, and its log is cleaned in one of several ways. `SAMSA_SEEDS=100` runs that many of each,
  * `SAMSA_SEED=7` only that one.
  */
+
 import assert from "node:assert";
 import { test } from "node:test";
+import { isOneSeed, seedsOf } from "@samsa/env/seeds";
 import type { PartitionLog } from "@samsa/log";
 import { readRecords, recordBatch } from "@samsa/protocol/records";
 import { ReplicationTestCluster, readLogBytes, type TestLogSettings } from "./test-cluster.ts";
 import { TestProducers } from "./test-writers.ts";
 
-const { SAMSA_SEED: one, SAMSA_SEEDS: many } = process.env;
-const seeds = one === undefined ? Array.from({ length: Number(many ?? 1) }, (_, index) => index + 1) : [Number(one)];
-const rounds = many === undefined && one === undefined ? 2 : 6;
+const seeds = seedsOf(1);
+const rounds = isOneSeed || seeds.length > 1 ? 6 : 2;
 const ids = [1, 2, 3, 4];
 const stepsPerRound = 30;
 

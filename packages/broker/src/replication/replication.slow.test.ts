@@ -2,8 +2,10 @@
  * Brokers that follow each other in the simulation: what is committed is on all of them, whichever leads, falls behind
  * or loses power.
  */
+
 import assert from "node:assert";
 import { test } from "node:test";
+import { seedsOf } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
 import { deleteRecordsRequest } from "@samsa/protocol/messages/delete-records-request";
@@ -323,7 +325,7 @@ for (const role of ["leader", "follower"]) {
   });
 }
 
-for (const seed of [1, 2, 3, 4, 5, 6]) {
+for (const seed of seedsOf(6)) {
   test(`no record that reached two replicas is lost during rolling power failures and network partitions (seed ${seed})`, async () => {
     const cluster = await clusterOf([1, 2, 3], { seed, properties: { "replica.lag.time.max.ms": "2000" } });
     cluster.configure({ type: 2, name: testTopic }, "min.insync.replicas", "2");

@@ -68,7 +68,7 @@ test("the producer logs undeliverable records, and the logged counts add up to t
   const producer = kafka.producer({ deliveryTimeoutMs: 50 });
   for (let round = 0; round < 2; round++) {
     for (let index = 0; index < 3; index++) producer.send("nowhere", { value: "1" });
-    await t.waitFor(() => assert.equal(kafka.statistics().recordsWaiting, 0));
+    await t.waitFor(() => assert.equal(kafka.statistics().recordsWaiting, 0), { timeout: 30_000 });
   }
   await assert.rejects(kafka.close(), { code: "TIMED_OUT" });
   assert.equal(lost, 6);

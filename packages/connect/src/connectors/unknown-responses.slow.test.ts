@@ -2,9 +2,11 @@
  * Only listed responses, events and statements count as success. `SAMSA_SEEDS=500` runs that many seeds, `SAMSA_SEED=7`
  * a single one.
  */
+
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
+import { seedsOf } from "@samsa/env/seeds";
 import { type BinlogEvent, BinlogEventDecoder, bodyAt, codeAt } from "./mysql/binlog/binlog-events.ts";
 import { CommittedTransactionReader } from "./mysql/binlog/committed-transactions.ts";
 import { parseBinlogStatement } from "./mysql/binlog/statements.ts";
@@ -12,8 +14,7 @@ import { type BinlogPosition, initialBinlogPosition } from "./mysql/position.ts"
 import { parseBulkResults } from "./opensearch/bulk-items.ts";
 import { unwrapRedisReplies } from "./redis/redis-replies.ts";
 
-const { SAMSA_SEED: one, SAMSA_SEEDS: many = 20 } = process.env;
-const seeds = one === undefined ? Array.from({ length: Number(many) }, (_, seed) => seed) : [Number(one)];
+const seeds = seedsOf(20);
 
 type Pick = <Item>(items: readonly Item[]) => Item;
 

@@ -3,8 +3,9 @@
  *
  * SAMSA_SEED repeats the sizes, and SAMSA_MEGABYTES sets their sum.
  */
+
 import assert from "node:assert/strict";
-import { createHash, randomInt } from "node:crypto";
+import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { appendFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
@@ -16,13 +17,13 @@ import { test } from "node:test";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { type ObjectStore, ObjectStoreError } from "@samsa/env";
+import { testSeed as seed } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
 import { startNode } from "samsa";
 import { sink, source } from "../connector/index.ts";
 import { sinkBatchBytesMax } from "../tasks/sink-task.ts";
 import { openTestWorker, type TestWorker, waitUntil } from "../testing/open-worker.ts";
 
-const seed = Number(process.env.SAMSA_SEED ?? randomInt(2 ** 31));
 const totalBytes = Number(process.env.SAMSA_MEGABYTES ?? 12) * 1_000_000;
 const recordBytesMax = 900_000;
 /** The queue of a source, its transaction, the fetches and the batch of a sink, and the buffers of the node. */

@@ -2,8 +2,8 @@
  * A position must not outlive its target: the topic or the file of each connector that needs no database is recreated,
  * while it runs and while it is stopped. SAMSA_SEED repeats the steps, and SAMSA_ROUNDS sets their number.
  */
+
 import assert from "node:assert/strict";
-import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { createServer, type Server } from "node:http";
@@ -14,6 +14,7 @@ import { text } from "node:stream/consumers";
 import { after, before, describe, test } from "node:test";
 import { Kafka, silentLogger } from "@samsa/client";
 import { type ObjectStore, ObjectStoreError } from "@samsa/env";
+import { testSeed as seed } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
 import { type RunningNode, startNode } from "samsa";
 import { type SinkRecord, sink } from "../connector/index.ts";
@@ -21,7 +22,6 @@ import type { StringMap } from "../storage/configurations.ts";
 import { openTestWorker, type TestWorker, waitUntil } from "../testing/open-worker.ts";
 import { fastMirrorSettings } from "../testing/two-clusters.ts";
 
-const seed = Number(process.env.SAMSA_SEED ?? randomInt(2 ** 31));
 const rounds = Number(process.env.SAMSA_ROUNDS ?? 1);
 const folder = mkdtempSync(join(tmpdir(), "samsa-recreated-"));
 const objects = new Map<string, string>();

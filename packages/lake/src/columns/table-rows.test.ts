@@ -129,6 +129,6 @@ test("a record can be reconstructed from its table row", () => {
         assert.equal(restored.size, 0);
       }
     }),
-    { numRuns: 300, seed: 1 },
+    { numRuns: 300 },
   );
 });

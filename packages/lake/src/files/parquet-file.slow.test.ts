@@ -124,7 +124,7 @@ test("nested Parquet values with nulls and empty lists at each level round-trip"
     fc.property(fc.array(fc.option(arbitraryValue(parseType(text)))), (values) => {
       assert.deepEqual(readParquet(written([column], [values]).bytes, [column]), [values]);
     }),
-    { numRuns: 40, seed: 1 },
+    { numRuns: 40 },
   );
 });
 

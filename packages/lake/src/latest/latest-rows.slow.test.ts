@@ -1,6 +1,8 @@
 /** Two writers of a table with only the latest row of each key, with requests that fail, merges and other engines. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { seedsOf } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { evolveColumns, initialColumns } from "../columns/schema-evolution.ts";
@@ -101,7 +103,7 @@ function expectedOf(records: readonly Sent[]): Record<string, unknown> {
 
 test("an Iceberg table in latest-row mode has one current row per key despite failures, two concurrent writers and file merges", async () => {
   const seen = { conflicts: 0, faults: 0, merged: 0 };
-  for (let seed = 1; seed <= 2; seed++) {
+  for (const seed of seedsOf(2)) {
     const store = new MemoryObjectStore();
     const { random } = createSimulation({ seed }).world("faults");
     await openTable(store);

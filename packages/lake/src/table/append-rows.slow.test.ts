@@ -1,6 +1,8 @@
 /** Several writers of one table, with failed requests and lost responses: each record is one row. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { seedsOf } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
 import { evolveColumns, initialColumns } from "../columns/schema-evolution.ts";
 import { toTableRows } from "../columns/table-rows.ts";
@@ -50,7 +52,7 @@ function worldOf(seed: number) {
 
 test("each record becomes exactly one Iceberg row despite failed requests and lost responses", async () => {
   const seen = { conflicts: 0, faults: 0 };
-  for (let seed = 1; seed <= 5; seed++) {
+  for (const seed of seedsOf(5)) {
     const store = new MemoryObjectStore();
     const { random } = worldOf(seed);
     await newTable(store);

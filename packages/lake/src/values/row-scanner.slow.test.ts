@@ -63,7 +63,7 @@ test("the Iceberg writer's fast path for JSON gives the same rows and columns as
       seen.all += records.length;
       assert.deepEqual(results[0], results[1]);
     }),
-    { numRuns: 20, seed: 1, endOnFailure: true },
+    { numRuns: 20, endOnFailure: true },
   );
   assert(seen.scanned > seen.all / 5 && seen.scanned < seen.all * 0.8, JSON.stringify(seen));
 });

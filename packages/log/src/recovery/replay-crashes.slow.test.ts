@@ -279,5 +279,5 @@ test("after random histories, also with an earlier release in between, a start f
       await compareStarts(seed, lives, isCompacted);
     },
   );
-  await fc.assert(property, { seed: 1, numRuns: Number(process.env.SAMSA_SEEDS ?? 100), endOnFailure: true });
+  await fc.assert(property, { numRuns: Number(process.env.SAMSA_SEEDS ?? 100), endOnFailure: true });
 });

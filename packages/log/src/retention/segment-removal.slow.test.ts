@@ -1,7 +1,9 @@
 /** The files of removed segments: their names, their descriptors, and concurrent reads. */
+
 import assert from "node:assert";
 import { test } from "node:test";
 import type { File, FileSystem } from "@samsa/env";
+import { seedsOf } from "@samsa/env/seeds";
 import { errorCode } from "@samsa/protocol";
 import type { LogConfig } from "../log-config.ts";
 import { ByteRateThrottle } from "../long-work/throttle.ts";
@@ -113,7 +115,7 @@ test("a deleted segment's files are closed before they are unlinked, and are not
 });
 
 test("a read in progress succeeds while its segment is renamed for deletion", async () => {
-  for (let seed = 1; seed <= 20; seed++) {
+  for (const seed of seedsOf(20)) {
     const [t] = await watched({ ...smallTestLogConfig, segmentBytes: 1024 }, { isSlow: true, seed });
     await fill(t, 20);
     // Closes all files and unloads the indexes of the first segment.

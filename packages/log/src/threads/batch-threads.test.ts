@@ -77,7 +77,7 @@ test("valid and invalid batches get the same errors and offsets with worker thre
       for (const { error } of expected.results) errors.add(error);
     },
   );
-  await fc.assert(property, { numRuns: 40, seed: 1 });
+  await fc.assert(property, { numRuns: 40 });
   assert(jobsRun > 40, `${jobsRun} jobs`);
   const { NONE, CORRUPT_MESSAGE, INVALID_RECORD, INVALID_TIMESTAMP } = errorCode;
   assert.deepStrictEqual(errors, new Set([NONE, CORRUPT_MESSAGE, INVALID_RECORD, INVALID_TIMESTAMP]));

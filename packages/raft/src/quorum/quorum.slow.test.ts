@@ -1,11 +1,12 @@
 /** Several replicas with faults. `SAMSA_SEEDS=500` runs that many seeds, `SAMSA_SEED=7` a single one. */
+
 import assert from "node:assert";
 import { test } from "node:test";
+import { isOneSeed, seedsOf } from "@samsa/env/seeds";
 import { runQuorumWithRandomFaults } from "./random-faults.ts";
 import { SimulatedQuorum } from "./simulated-quorum.ts";
 
-const { SAMSA_SEED: one, SAMSA_SEEDS: many } = process.env;
-const seeds = one === undefined ? Array.from({ length: Number(many ?? 20) }, (_, index) => index + 1) : [Number(one)];
+const seeds = seedsOf(20);
 
 test("three voters elect a leader and replicate all committed records", async () => {
   const quorum = new SimulatedQuorum({ seed: 1, voters: 3, observers: 1 });
@@ -128,5 +129,5 @@ test("all quorum members end with the same log after random faults", async () =>
       throw new Error(`seed ${seed}`, { cause: error });
     }
   }
-  assert(one !== undefined || committed > 30 * seeds.length, `much must be committed, not ${committed} records`);
+  assert(isOneSeed || committed > 30 * seeds.length, `much must be committed, not ${committed} records`);
 });

@@ -3,8 +3,8 @@
  * `SAMSA_SEEDS=30` runs that many seeds, `SAMSA_SEED=7` one.
  */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: references to secrets
+
 import assert from "node:assert/strict";
-import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -15,16 +15,14 @@ import { type TestContext, test } from "node:test";
 import { buildConfigValidationResult } from "@samsa/connect";
 import { openTestWorker, waitUntil } from "@samsa/connect/testing";
 import { createRealWorld } from "@samsa/env";
+import { seedsOf } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
 import { createAllowedPathResolver } from "@samsa/servers/allowed-files";
 import { createObjectStoreOpener } from "@samsa/servers/object-stores";
 import { startNode } from "../start/start-node.ts";
 import { SecretLeakDetector } from "./secret-leak-detector.ts";
 
-const { SAMSA_SEED: one, SAMSA_SEEDS: many = 1 } = process.env;
-const seeds = one === undefined ? Array.from({ length: Number(many) }, () => randomInt(2 ** 31)) : [Number(one)];
-
-for (const seed of seeds)
+for (const seed of seedsOf(1))
   test(`secrets in settings appear in no response or log, and paths with .. cannot escape their folder (SAMSA_SEED=${seed})`, (context) =>
     plant(context, seed));
 

@@ -4,18 +4,18 @@
  *
  * SAMSA_SEED repeats the order of the requests, and SAMSA_ROUNDS sets the number of orders.
  */
+
 import assert from "node:assert/strict";
-import { randomInt } from "node:crypto";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { waitUntil } from "@samsa/connect/testing";
 import { silentLogger } from "@samsa/env";
+import { testSeed as seed } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
 import { consoleFeedNames, openAllServers, type ServerRoute } from "@samsa/servers/all-servers";
 import { startNode } from "../start/start-node.ts";
 import { SecretLeakDetector } from "./secret-leak-detector.ts";
 
-const seed = Number(process.env.SAMSA_SEED ?? randomInt(2 ** 31));
 const rounds = Number(process.env.SAMSA_ROUNDS ?? 1);
 const { random } = createSimulation({ seed }).world("order");
 

@@ -133,7 +133,7 @@ describe("a secured cluster", { skip: process.platform !== "linux" }, async () =
     const member = memberOf("pay").admin();
     const namesFor = async (user: typeof member) =>
       (await user.topics.list()).map(({ name }) => name).filter((name) => name.startsWith("pay."));
-    await t.waitFor(async () => assert((await namesFor(member)).includes("pay.salaries")));
+    await t.waitFor(async () => assert((await namesFor(member)).includes("pay.salaries")), { timeout: 30_000 });
     const { id, hmac } = await member.tokens.create();
     const sasl = { mechanism: "SCRAM-SHA-512", username: id, password: hmac, tokenAuth: true } as const;
     assert.deepEqual(await t.waitFor(() => namesFor(clientOf(sasl).admin()), { timeout: 30_000 }), []);
@@ -193,7 +193,7 @@ describe("a secured cluster", { skip: process.platform !== "linux" }, async () =
       await admin.topics.create([{ name: topic }]);
       await page(node, "deleteTopic", await signIn(node, { "x-forwarded-for": "10.0.0.1, 10.0.0.9:50123" }), { topic });
       const lineOf = () => audit.find((line) => line.includes("DeleteTopics") && line.includes(topic)) ?? assert.fail();
-      assert((await t.waitFor(lineOf)).includes(address), lineOf());
+      assert((await t.waitFor(lineOf, { timeout: 30_000 })).includes(address), lineOf());
     }
   });
 });

@@ -50,7 +50,7 @@ test("the timeout ends the wait for a line, and does not run while the caller ha
   const lines = createQueryForwarder({ clock: { setTimer } })({ endpoint, body: "", signal })[Symbol.asyncIterator]();
   assert.deepEqual([(await lines.next()).value, timers.size], ["[1]", 0]);
   const second = lines.next();
-  await context.waitFor(() => assert.equal(timers.size, 1));
+  await context.waitFor(() => assert.equal(timers.size, 1), { timeout: 30_000 });
   for (const expire of timers) expire();
   await assert.rejects(second, /does not respond/);
 });

@@ -155,6 +155,6 @@ test("a random expression either fails to compile or evaluates to values of its 
       if (!(error instanceof StatementError) && (error as Error).name !== "Error") throw error;
     }
   });
-  fc.assert(property, { seed: Number(process.env.SAMSA_SEED ?? 39), numRuns: 2_000 });
+  fc.assert(property, { numRuns: 2_000 });
   assert(compiled > 400, `${compiled} of them can be compiled`);
 });

@@ -28,7 +28,7 @@ test("LIKE matches the same strings as the equivalent regular expression", () =>
     const expected = new RegExp(`^${pattern.replaceAll("%", ".*").replaceAll("_", ".")}$`, "su").test(text);
     assert.equal(isLike(text, pattern), expected);
   });
-  fc.assert(property, { seed: Number(process.env.SAMSA_SEED ?? 39), numRuns: 3_000 });
+  fc.assert(property, { numRuns: 3_000 });
 });
 
 test("LIKE does not backtrack exponentially on a pattern with many wildcards that almost matches", () => {

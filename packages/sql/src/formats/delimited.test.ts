@@ -57,7 +57,7 @@ test("DELIMITED round-trips random rows", () => {
       const { read, write } = delimited("a STRING, b INT, c STRING", delimiter);
       assert.deepEqual(read(String(write(first, number, second))), [first, number, second]);
     }),
-    { seed: 1, numRuns: 2000 },
+    { numRuns: 2000 },
   );
 });
 

@@ -65,7 +65,7 @@ test("the JSON fast path returns the same rows as the general parser", () => {
       general.decode(Buffer.from(json.replace(/\}\s*$/, `${/"/.test(json) ? "," : ""}"nested":[]}`)), expected, 0);
       assert.deepStrictEqual(values, expected, json);
     }),
-    { seed: 1, numRuns: 20_000 },
+    { numRuns: 20_000 },
   );
   assert(plain > 1000, `${plain} rows were common ones`);
 });

@@ -36,6 +36,6 @@ test("JSON that is written as bytes equals its text, also at the edges of number
       write(out, row);
       assert.equal(out.take().toString(), textOf(row, 0));
     }),
-    { seed: 1, numRuns: 2000 },
+    { numRuns: 2000 },
   );
 });

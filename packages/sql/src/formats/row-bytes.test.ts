@@ -15,7 +15,7 @@ test("the binary row encoding round-trips, and equal rows have equal bytes", () 
       assert.deepStrictEqual(rowValueType.decode(bytes), row);
       assert.deepEqual(encode(structuredClone(row)), bytes);
     }),
-    { seed: 1, numRuns: 3000 },
+    { numRuns: 3000 },
   );
 });
 
@@ -74,7 +74,7 @@ test("decoding a corrupt binary row throws an Error", () => {
         refused++;
       }
     }),
-    { seed: 2, numRuns: 3000 },
+    { numRuns: 3000 },
   );
   assert(refused > 500);
   assert.throws(() => rowValueType.decode(Buffer.from([2, 0])), /version 2/);

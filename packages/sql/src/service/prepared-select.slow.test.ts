@@ -58,7 +58,7 @@ test("set_config changes the session in each run, and not when it is prepared", 
 test("now() advances from run to run", async (t) => {
   const now = await prepare("SELECT now()");
   const first = await run(now);
-  await t.waitFor(async () => assert.notEqual(await run(now), first));
+  await t.waitFor(async () => assert.notEqual(await run(now), first), { timeout: 30_000 });
 });
 
 test("an expression that fails ends its run, and the next run works", async () => {

@@ -13,8 +13,6 @@ import { arbitraryStatement } from "./random-trees.ts";
 import { parseStatements } from "./read-statements.ts";
 import type { Statement } from "./statement.ts";
 
-const seed = Number(process.env.SAMSA_SEED ?? 39);
-
 function parseOne(text: string): Statement {
   const [statement, ...others] = parseStatements(text);
   assert(statement !== undefined && others.length === 0, text);
@@ -43,7 +41,7 @@ test("a random syntax tree round-trips through printing and parsing", () => {
     assert.deepEqual(withoutRanges(read), withoutRanges(tree), printed);
     assert.equal(printStatement(read), printed);
   });
-  fc.assert(property, { seed, numRuns: 2_000 });
+  fc.assert(property, { numRuns: 2_000 });
 });
 
 test("a corrupted SQL statement either parses or fails with a position in its text", () => {
@@ -81,7 +79,7 @@ test("a corrupted SQL statement either parses or fails with a position in its te
     const line = text.split("\n")[error.line - 1];
     assert(line !== undefined && error.column >= 1 && error.column <= line.length + 1, error.message);
   });
-  fc.assert(property, { seed, numRuns: 2_000 });
+  fc.assert(property, { numRuns: 2_000 });
 });
 
 test("each syntax tree node has its position in the statement text", () => {

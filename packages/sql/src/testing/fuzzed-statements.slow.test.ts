@@ -2,14 +2,15 @@
  * Every text is either planned or refused with a position, and quickly. The suite damaged-requests runs 100,000 of
  * them.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { testSeed as seed } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
 import { SqlError } from "../parser/sql-error.ts";
 import { planStatements, randomFuzzedStatement } from "./fuzzed-statements.ts";
 import { validStatements } from "./valid-statements.ts";
 
-const seed = Number(process.env.SAMSA_SEED ?? 39);
 const count = Number(process.env.SAMSA_DAMAGED ?? 2_000);
 /** CPU time for one text. Most need less than a millisecond. */
 const responseMsMax = 1_000;

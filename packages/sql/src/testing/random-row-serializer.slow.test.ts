@@ -2,9 +2,11 @@
  * Rows serialized by other languages and tools give the same results as our own: keys are compared by value, not by
  * their bytes. Each seed has other keys, values and formats.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Random } from "@samsa/env";
+import { testSeed } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
 import { createRowFormat } from "../formats/create-format.ts";
 import { printTextLiteral } from "../parser/names.ts";
@@ -17,7 +19,7 @@ import { openTestService, runStatements } from "./open-test-service.ts";
 import { RandomRowSerializer } from "./random-row-serializer.ts";
 import type { TestService } from "./test-service.ts";
 
-const firstSeed = Number(process.env.SAMSA_SEED ?? 1);
+const firstSeed = testSeed;
 const seedCount = 25;
 const rowCount = 25;
 

@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { bigintOperators } from "./bigints.ts";
 import { divideRounded, parseDecimal, type RoundingMode } from "./decimals.ts";
 
-const settings = { seed: Number(process.env.SAMSA_SEED ?? 39), numRuns: 5_000 };
+const settings = { numRuns: 5_000 };
 
 /** Mostly near the limits where numbers become bigints, and where both overflow. */
 const anyBigint = fc

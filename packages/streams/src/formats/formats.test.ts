@@ -17,7 +17,6 @@ interface Format<Value> {
   readonly values: fc.Arbitrary<Value>;
 }
 
-const seed = 431;
 const bytes = fc.uint8Array({ maxLength: 200, size: "max" }).map((array) => Buffer.from(array));
 const nullableBytes = fc.option(bytes);
 const hash = fc.option(fc.uint8Array({ minLength: 16, maxLength: 16 }).map((array) => Buffer.from(array)));
@@ -170,10 +169,7 @@ for (const [name, { encode, decode, values }] of Object.entries(table) as [strin
   });
 
   test(`values encoded in the streams format ${name} decode to the same values`, () => {
-    fc.assert(
-      fc.property(values, (value) => assert.deepEqual(readable(decode(encode(value))), readable(value))),
-      { seed },
-    );
+    fc.assert(fc.property(values, (value) => assert.deepEqual(readable(decode(encode(value))), readable(value))));
   });
 
   test(`corrupt bytes in the streams format ${name} either decode or throw a ProtocolError`, () => {
@@ -194,7 +190,7 @@ for (const [name, { encode, decode, values }] of Object.entries(table) as [strin
           refused++;
         }
       }),
-      { seed, numRuns: 1000 },
+      { numRuns: 1000 },
     );
     assert(refused > 0);
   });

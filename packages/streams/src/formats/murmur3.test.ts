@@ -55,6 +55,6 @@ test("MutableUint64 adds, multiplies and rotates like a native 64-bit integer", 
         BigInt.asUintN(64, first << BigInt(bits)) | (first >> BigInt(64 - bits)),
       );
     }),
-    { seed: 431, numRuns: 1000 },
+    { numRuns: 1000 },
   );
 });

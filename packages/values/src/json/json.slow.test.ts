@@ -26,7 +26,7 @@ test("JsonScanner accepts and rejects the same texts as JSON.parse", () => {
       const skipped = outcome(() => [scanner.skipValue(), scanner.finish()]);
       assert.equal(skipped === "SyntaxError", expected === "SyntaxError");
     }),
-    { seed: 1, numRuns: 5_000 },
+    { numRuns: 5_000 },
   );
 });
 
@@ -34,7 +34,7 @@ test("parseExactJson keeps the text of every number", () => {
   const number = fc.stringMatching(/^-?(0|[1-9]\d{0,22})(\.[0-9]{1,9}|\.0{1,9}[0-9])?([eE][+-]?\d{1,3})?$/);
   fc.assert(
     fc.property(number, (text) => assert.equal(printJson(parseExactJson(`[${text}]`)), `[${text}]`)),
-    { seed: 1, numRuns: 5_000 },
+    { numRuns: 5_000 },
   );
 });
 
@@ -97,7 +97,7 @@ test("parseLosslessJson returns the same result for a string and for its UTF-8 b
       const text = outer.replace("?", inner);
       assert.deepEqual(result(text), result(Buffer.from(text)));
     }),
-    { seed: 1, numRuns: 10_000 },
+    { numRuns: 10_000 },
   );
 });
 

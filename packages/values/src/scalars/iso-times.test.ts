@@ -12,6 +12,6 @@ test("ISO timestamps are formatted and parsed as JavaScript's Date does", () => 
       // Date pads years with a sign to six digits.
       assert.equal(`${formatIsoTimestamp(date.getTime(), 3)}Z`, text.replace(/^([+-])0{1,2}(?=\d{4})/, "$1"));
     }),
-    { seed: 1, numRuns: 2_000 },
+    { numRuns: 2_000 },
   );
 });

@@ -3,17 +3,18 @@
  * stopped and started one by one, and no client notices.
  *   SAMSA_CLUSTER_KILLS=50 for more; SAMSA_SEED draws the same nodes again.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
-import { chosenSeed, createRandom } from "../../../crash/src/random.ts";
+import { testSeed as seed } from "@samsa/env/seeds";
+import { createRandom } from "../../../crash/src/random.ts";
 import { CheckedPrograms } from "../our-client/checked-programs.ts";
 import { brokerUnderTest } from "../targets.ts";
 import { RunningCluster } from "./running-cluster.ts";
 
 const partitions = 5;
 const rounds = Number(process.env.SAMSA_CLUSTER_KILLS ?? 5);
-const seed = chosenSeed();
 
 async function underLoad(
   nodes: number,

@@ -3,10 +3,12 @@
  * data, in-sync sets, reassignments and elections. After each step the responses and all that clients are shown of the
  * partitions must be the same. `SAMSA_SEED` names the first walk, `SAMSA_WALKS` how many.
  */
+
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
+import { testSeed } from "@samsa/env/seeds";
 import { openRawConnection, type RawConnection } from "../requests/raw-connection.ts";
 import {
   type BrokerKind,
@@ -18,7 +20,7 @@ import {
 } from "../targets.ts";
 import { type PartitionLeaderState, RandomWalkController } from "./controller-walk.ts";
 
-const firstSeed = Number(process.env.SAMSA_SEED ?? 1);
+const firstSeed = testSeed;
 const walks = Number(process.env.SAMSA_WALKS ?? 4);
 const stepsPerWalk = 60;
 

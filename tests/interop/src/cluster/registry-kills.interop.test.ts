@@ -4,15 +4,16 @@
  *
  * 10 times by default; `SAMSA_REGISTRY_KILLS=100` for more.
  */
+
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
-import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { after, before, test } from "node:test";
+import { randomInt } from "@samsa/env/seeds";
 import { brokerUnderTest, samsaCommand } from "../targets.ts";
 import { RunningCluster } from "./running-cluster.ts";
 

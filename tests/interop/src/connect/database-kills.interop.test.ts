@@ -4,12 +4,13 @@
  *
  * 6 kills by default; `SAMSA_CONNECT_KILLS=50` for more.
  */
+
 import assert from "node:assert/strict";
-import { randomInt } from "node:crypto";
 import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { Kafka } from "@samsa/client";
+import { randomInt } from "@samsa/env/seeds";
 import type { Sql } from "postgres";
 import { RunningCluster } from "../cluster/running-cluster.ts";
 import { RestartedProgram } from "../our-client/restarted-program.ts";

@@ -5,17 +5,18 @@
  *
  * `SAMSA_SEED` chooses other setups, `SAMSA_SETUPS` their number.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
+import { testSeed as seed } from "@samsa/env/seeds";
 import fc from "fast-check";
 import type { Sql } from "postgres";
 import { PostgresServer } from "./postgres-server.ts";
 import { RedisAndSearchSinks } from "./redis-and-search-sinks.ts";
 import { type ConnectWorker, openConnectFixture } from "./workers.ts";
 
-const seed = Number(process.env.SAMSA_SEED ?? 1);
 const setupCount = Number(process.env.SAMSA_SETUPS ?? 1);
 const timeoutMs = 40_000;
 const tables = ["keyed", "keyless", "parted", "late"];

@@ -2,8 +2,9 @@
  * An application that works with its database while all else is killed: small transactions, huge ones, changed keys,
  * rollbacks, new tables and new columns. Each row counts its own changes in `changes`.
  */
-import { randomInt } from "node:crypto";
+
 import { setTimeout as sleep } from "node:timers/promises";
+import { randomInt } from "@samsa/env/seeds";
 import type { Sql } from "postgres";
 
 /** The row whose change is the last of its table. */

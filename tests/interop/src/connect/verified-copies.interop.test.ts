@@ -5,9 +5,11 @@
  * `SAMSA_SEED` chooses other random migrations, and `SAMSA_MIGRATIONS` their number. `SAMSA_HOSTED` runs them at 30 ms, in
  * databases with other time zones, and with PgBouncer before the copy.
  */
+
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { testSeed as seed } from "@samsa/env/seeds";
 import { Redis } from "ioredis";
 import { run } from "../processes.ts";
 import { TableFixture } from "../tables/table-fixture.ts";
@@ -32,7 +34,6 @@ interface Result {
   readonly differences?: readonly { readonly kind: string; readonly key: readonly string[] }[];
 }
 
-const seed = Number(process.env.SAMSA_SEED ?? 1);
 const migrations = Number(process.env.SAMSA_MIGRATIONS ?? 16);
 const writeIntervalMs = 20;
 const sinkKinds = ["mongodb", "opensearch", "postgresql", "redis"];

@@ -4,14 +4,15 @@
  *
  * 3 times by default; `SAMSA_WORKER_KILLS=20` for more.
  */
+
 import assert from "node:assert/strict";
-import { randomInt } from "node:crypto";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka, text } from "@samsa/client";
+import { randomInt } from "@samsa/env/seeds";
 import { RunningCluster } from "../cluster/running-cluster.ts";
 import { freePorts, samsaCommand } from "../targets.ts";
 import { type ConnectWorker, startWorkerAt } from "./workers.ts";

@@ -1,7 +1,8 @@
 /** An S3 server for tiered topics, and a network between it and the node that can fail. */
-import { randomInt } from "node:crypto";
+
 import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { randomInt } from "@samsa/env/seeds";
 import { FaultyProxy } from "../our-client/faulty-proxy.ts";
 import { S3Server } from "../tables/s3-server.ts";
 

@@ -2,13 +2,14 @@
  * A tiered topic under load, most of which is in remote storage alone, while the node, the store and the network between
  * them fail in turn. Readers get every record once, in order, and no object is left over.
  */
+
 import assert from "node:assert/strict";
-import { randomInt } from "node:crypto";
 import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka, text } from "@samsa/client";
+import { randomInt } from "@samsa/env/seeds";
 import { type NodeSetup, type RunningBroker, removeSetup, setUpNode, startBroker } from "../targets.ts";
 import { S3Fixture } from "./s3-fixture.ts";
 

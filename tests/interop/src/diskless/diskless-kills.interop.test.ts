@@ -4,12 +4,13 @@
  *
  * `SAMSA_DISKLESS_STORE`: `bucket` starts versitygw; an s3:// URL uses the server in the variables of AWS's tools.
  */
+
 import assert from "node:assert/strict";
-import { randomInt } from "node:crypto";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka, text } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
+import { randomInt } from "@samsa/env/seeds";
 import { parseStoreLocation } from "@samsa/stores";
 import { S3Server } from "../tables/s3-server.ts";
 import { DisklessHosts } from "./diskless-hosts.ts";

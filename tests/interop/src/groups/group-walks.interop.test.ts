@@ -5,8 +5,10 @@
  *
  * `SAMSA_SEED` is the first walk's (a failure names its own), `SAMSA_WALKS` specifies how many.
  */
+
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { testSeed } from "@samsa/env/seeds";
 import { uuidToBytes } from "@samsa/protocol";
 import { eventuallyEquals } from "../connect/conditions.ts";
 import { deleteTopics } from "../requests/admin.ts";
@@ -22,7 +24,7 @@ import {
 
 const walks = Number(process.env.SAMSA_WALKS ?? 40);
 const stepsPerWalk = 50;
-const firstSeed = Number(process.env.SAMSA_SEED ?? 1);
+const firstSeed = testSeed;
 const topics: Readonly<Record<string, number>> = { a: 3, b: 2, c: 1 };
 const names = ["m0", "m1", "m2", "s0", "s1"];
 const bucketsPerTopic = 5;

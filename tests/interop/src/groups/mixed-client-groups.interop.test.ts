@@ -7,8 +7,10 @@
  *   SAMSA_GROUP_STEPS=100 SAMSA_INTEROP_BROKER=apache-kafka node tools/run.mjs --bin node --test
  *   tests/interop/src/groups/mixed-client-groups.interop.test.ts
  */
+
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
+import { testSeed as seed } from "@samsa/env/seeds";
 import { seededRandom } from "../clients/records.ts";
 import { createTopics } from "../requests/admin.ts";
 import {
@@ -63,7 +65,6 @@ const shortList: readonly Step[] = [
 
 /** Not more members than partitions, so that each has one. */
 const slots: readonly MemberClient[] = ["Samsa", "Samsa", "Samsa", "Java", "librdkafka", "franz-go"];
-const seed = Number(process.env.SAMSA_SEED ?? 1);
 const drawnSteps = Number(process.env.SAMSA_GROUP_STEPS ?? 0);
 
 /** The group is never empty. */

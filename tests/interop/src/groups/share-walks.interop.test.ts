@@ -5,8 +5,10 @@
  *
  * `SAMSA_SEED` is the first walk's (a failure names its own), `SAMSA_WALKS` specifies how many.
  */
+
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { testSeed } from "@samsa/env/seeds";
 import type { ErrorName } from "@samsa/protocol";
 import { alterShareGroupOffsetsRequest } from "@samsa/protocol/messages/alter-share-group-offsets-request";
 import { alterShareGroupOffsetsResponse } from "@samsa/protocol/messages/alter-share-group-offsets-response";
@@ -23,7 +25,7 @@ import { type NodeSetup, type RunningBroker, removeSetup, setUpNode, startBroker
 
 const walks = Number(process.env.SAMSA_WALKS ?? 40);
 const stepsPerWalk = 50;
-const firstSeed = Number(process.env.SAMSA_SEED ?? 1);
+const firstSeed = testSeed;
 const names = ["m0", "m1", "m2", "m3", "m4"];
 /**
  * Reads a topic that no other member reads, so that the subscriptions differ and each topic is assigned separately. If

@@ -3,11 +3,13 @@
  * and accepted by somebody, and none comes more often than the group's limit allows.
  *   SAMSA_SHARING_KILLS=50 for more, with 2,000 records for each kill; SAMSA_SEED draws the same victims again.
  */
+
 import assert from "node:assert/strict";
 import { EventEmitter, once } from "node:events";
 import { test } from "node:test";
 import { type Admin, Kafka } from "@samsa/client";
-import { chosenSeed, createRandom } from "../../../crash/src/random.ts";
+import { testSeed as seed } from "@samsa/env/seeds";
+import { createRandom } from "../../../crash/src/random.ts";
 import { RunningCluster } from "../cluster/running-cluster.ts";
 import { alterGroup } from "../requests/admin.ts";
 import { brokerUnderTest } from "../targets.ts";
@@ -20,7 +22,6 @@ const records = kills * recordsPerKill;
 const killsPerNode = 5;
 const deliveriesMax = 5;
 const partitions = 6;
-const seed = chosenSeed();
 const clients: readonly ShareConsumerClient[] = [
   ...Array.from({ length: 5 }, () => "franz-go" as const),
   ...Array.from({ length: 4 }, () => "librdkafka" as const),

@@ -5,8 +5,10 @@
  *
  * `SAMSA_SEED` is the first walk's (a failure names its own), `SAMSA_WALKS` specifies how many.
  */
+
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { testSeed } from "@samsa/env/seeds";
 import { type ErrorName, errorByCode } from "@samsa/protocol";
 import { offsetCommitRequest } from "@samsa/protocol/messages/offset-commit-request";
 import { offsetCommitResponse } from "@samsa/protocol/messages/offset-commit-response";
@@ -27,7 +29,7 @@ import { type NodeSetup, type RunningBroker, removeSetup, setUpNode, startBroker
 
 const walks = Number(process.env.SAMSA_WALKS ?? 40);
 const stepsPerWalk = 50;
-const firstSeed = Number(process.env.SAMSA_SEED ?? 1);
+const firstSeed = testSeed;
 const names = ["m0", "m1", "m2", "m3", "m4"];
 const processes = ["left", "left", "right", "right", "alone"];
 const refusals: readonly ErrorName[] = [

@@ -2,10 +2,12 @@
  * Members of `@samsa/kafkajs` whose handlers throw, pause, resolve parts of batches and crash, while members stop and
  * start and connections are cut. Every record must be processed exactly once and in order.
  */
+
 import assert from "node:assert/strict";
 import { connect, type Socket } from "node:net";
 import { after, before, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
+import { randomInt } from "@samsa/env/seeds";
 import { Kafka } from "@samsa/kafkajs";
 import {
   brokerUnderTest,
@@ -19,7 +21,7 @@ import { until } from "./scenario.ts";
 
 const partitions = 6;
 const rounds = Number(process.env.SAMSA_ROUNDS ?? 12);
-const chance = (probability: number) => Math.random() < probability;
+const chance = (probability: number) => randomInt(1000) < 1000 * probability;
 
 let setup: NodeSetup;
 let broker: RunningBroker;

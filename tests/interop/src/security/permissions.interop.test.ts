@@ -2,10 +2,12 @@
  * Samsa's authorizer returns the same results as Apache Kafka's StandardAuthorizer for a million random cases. With
  * SAMSA_RECORD=1 some of them are recorded for the broker's own tests. SAMSA_SEED chooses other cases.
  */
+
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { testSeed as seed } from "@samsa/env/seeds";
 import { formatAuthorizerDecisions } from "../../../../packages/broker/src/authorization/recorded-decisions.ts";
 import { run } from "../processes.ts";
 import { javaClient } from "../targets.ts";
@@ -15,7 +17,6 @@ const clusters = 4000;
 const questions = 250;
 const recordedClusters = 20;
 const recordedQuestions = 50;
-const seed = Number(process.env.SAMSA_SEED ?? 1);
 const recorded = join(import.meta.dirname, "../../../../packages/broker/src/authorization/testdata/decisions.jsonl");
 
 test("a million random authorization requests get the same decisions as from Apache Kafka's authorizer", async () => {

@@ -2,21 +2,21 @@
  * 100,000 malformed requests to the SQL server: each gets an error message quickly, and memory usage stays constant.
  * Valid requests are parsed and planned, but not executed. `SAMSA_SEED` chooses others.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { testSeed as seed } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
 import { createSqlServer } from "@samsa/servers/sql";
 import { PlanOnlyTestEngine, randomFuzzedStatement } from "@samsa/sql/testing";
-import { chosenSeed } from "../../../crash/src/random.ts";
 
 const requestCount = Number(process.env.SAMSA_REQUESTS ?? 100_000);
 /** The maximum CPU time for one request. Most need about a millisecond. */
 const responseMsMax = 2_000;
 const grownBytesMax = 32 * 1024 * 1024;
 
-const seed = chosenSeed();
 const { random } = createSimulation({ seed }).world("requests");
 const oneOf = (texts: readonly string[]): string => texts[random.integer(texts.length)] ?? "";
 

@@ -1,13 +1,14 @@
 /** Compares the types, values and failures of standard expressions with PostgreSQL. `SAMSA_SEED` chooses the random ones. */
+
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
+import { testSeed as seed } from "@samsa/env/seeds";
 import { evaluateStandard, sampleColumns } from "@samsa/sql/testing";
-import { chosenSeed, createRandom } from "../../../crash/src/random.ts";
+import { createRandom } from "../../../crash/src/random.ts";
 import { Postgres } from "./postgres.ts";
 import { randomStandardExpression } from "./standard-expressions.ts";
 
-const seed = chosenSeed();
 const count = Number(process.env.SAMSA_QUERIES ?? 3_000);
 const transcript = new URL(
   "../../../../packages/sql/src/postgresql/expressions/testdata/postgres.txt",

@@ -5,13 +5,14 @@
  *
  * 20 kills by default; `SAMSA_SQL_KILLS=100` for more.
  */
+
 import assert from "node:assert/strict";
-import { randomInt } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { Kafka } from "@samsa/client";
+import { randomInt } from "@samsa/env/seeds";
 import { RunningCluster } from "../cluster/running-cluster.ts";
 import { quickStreamsGroups } from "../streams/watched-cluster.ts";
 import { brokerUnderTest } from "../targets.ts";

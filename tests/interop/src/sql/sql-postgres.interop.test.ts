@@ -2,8 +2,10 @@
  * Compares queries over finite input with PostgreSQL: 1,000 seeded ones, each both as a persistent query, whose final
  * rows are read, and as a pull query. `SAMSA_SEED` chooses others, `SAMSA_QUERIES` their number.
  */
+
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { testSeed as seed } from "@samsa/env/seeds";
 import {
   formatSqlValue,
   openTestService,
@@ -12,12 +14,11 @@ import {
   type TestService,
   valueToJson,
 } from "@samsa/sql/testing";
-import { chosenSeed, createRandom } from "../../../crash/src/random.ts";
+import { createRandom } from "../../../crash/src/random.ts";
 import { finishedInput } from "./finished-input.ts";
 import { Postgres } from "./postgres.ts";
 import { type RandomQuery, randomQuery } from "./random-queries.ts";
 
-const seed = chosenSeed();
 const queryCount = Number(process.env.SAMSA_QUERIES ?? 1_000);
 /** How many queries share one input. */
 const togetherMax = 50;

@@ -2,10 +2,12 @@
  * Compares windows, grace periods, late rows and joins with Kafka Streams: seeded queries, and the same topologies
  * written in Java. `SAMSA_SEED` chooses others; with `SAMSA_RECORD=1` some of them are recorded for `npm test`.
  */
+
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { test } from "node:test";
+import { testSeed } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
 import {
   type KafkaStreamsReferenceCase,
@@ -13,7 +15,6 @@ import {
   referenceCaseToSql,
   runReferenceCase,
 } from "@samsa/sql/testing";
-import { chosenSeed } from "../../../crash/src/random.ts";
 import { paths } from "../install.ts";
 import { run } from "../processes.ts";
 
@@ -23,7 +24,7 @@ const room = join(import.meta.dirname, "..", "..", "..", "..", "packages", "sql"
 const timeoutMs = 600_000;
 
 test(`${queryCount} SQL queries write the same records as equivalent Kafka Streams topologies`, async (context) => {
-  const seed = chosenSeed();
+  const seed = testSeed;
   context.diagnostic(`SAMSA_SEED=${seed}`);
   const { random } = createSimulation({ seed }).world("queries");
   const queries = Array.from({ length: queryCount }, () => `${JSON.stringify(randomReferenceCase(random))}\n`);

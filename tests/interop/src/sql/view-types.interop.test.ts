@@ -2,13 +2,15 @@
  * PostgreSQL ─▶ connector ─▶ view ─▶ random views ─▶ their topics, `postgresql-sink` and an Iceberg table. Rows, column
  * names and types must equal PostgreSQL's. `SAMSA_SEED`, `SAMSA_QUERIES` and `SAMSA_VIEWS` choose the queries.
  */
+
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { silentLogger } from "@samsa/env";
+import { testSeed as seed } from "@samsa/env/seeds";
 import { openSqlService } from "@samsa/sql";
 import { valueToJson } from "@samsa/sql/testing";
-import { chosenSeed, createRandom } from "../../../crash/src/random.ts";
+import { createRandom } from "../../../crash/src/random.ts";
 import { eventuallyEquals } from "../connect/conditions.ts";
 import { eventually } from "../connect/copied-database.ts";
 import { startCopyingNode } from "../connect/migrations/copying-node.ts";
@@ -16,7 +18,6 @@ import { PostgresServer } from "../connect/postgres-server.ts";
 import { openReaders } from "../tables/table-readers.ts";
 import { randomTypedQuery, randomTypedRow, typedEnum, typedTable } from "./typed-queries.ts";
 
-const seed = chosenSeed();
 const random = createRandom(seed);
 const queryCount = Number(process.env.SAMSA_QUERIES ?? 600);
 const viewCount = Number(process.env.SAMSA_VIEWS ?? 20);

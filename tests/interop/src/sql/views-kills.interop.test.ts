@@ -1,18 +1,18 @@
 /** Two SQL servers share random views, and are killed while input arrives. `SAMSA_SEED` and `SAMSA_SQL_KILLS` vary that. */
+
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { Kafka } from "@samsa/client";
+import { testSeed as seed } from "@samsa/env/seeds";
 import { randomViewCase, viewCaseSources } from "@samsa/sql/testing";
-import { chosenSeed } from "../../../crash/src/random.ts";
 import { RunningCluster } from "../cluster/running-cluster.ts";
 import { quickStreamsGroups } from "../streams/watched-cluster.ts";
 import { KillableSqlServers } from "./killed-servers.ts";
 import { applyInputs, expectedRows, openViewOracle } from "./view-oracle.ts";
 
-const seed = chosenSeed();
 const kills = Number(process.env.SAMSA_SQL_KILLS ?? 12);
 const directory = mkdtempSync(join(tmpdir(), "samsa-views-kills-"));
 const cluster = await RunningCluster.start({ nodes: 1, properties: quickStreamsGroups });

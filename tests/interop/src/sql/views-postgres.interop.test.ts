@@ -1,7 +1,9 @@
 /** Compares random views with PostgreSQL. `SAMSA_SEED` and `SAMSA_QUERIES` choose them. */
+
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { after, test } from "node:test";
+import { testSeed } from "@samsa/env/seeds";
 import {
   clockQueries,
   clockSteps,
@@ -11,10 +13,9 @@ import {
   runViewCase,
   type ViewCase,
 } from "@samsa/sql/testing";
-import { chosenSeed } from "../../../crash/src/random.ts";
 import { applyInputs, expectedRows, openViewOracle } from "./view-oracle.ts";
 
-const firstSeed = chosenSeed();
+const firstSeed = testSeed;
 const count = Number(process.env.SAMSA_QUERIES ?? 2000);
 const recordedCount = 80;
 const recordings = new URL("../../../../packages/sql/src/testing/views/testdata/", import.meta.url);

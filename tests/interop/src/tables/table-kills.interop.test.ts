@@ -5,11 +5,13 @@
  * 6 kills by default; `SAMSA_TABLE_KILLS=100` for more. The store is a folder, which nobody can kill, or an S3 server with
  * `SAMSA_TABLE_STORE=bucket`.
  */
+
 import assert from "node:assert/strict";
 import { createServer } from "node:net";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kafka } from "@samsa/client";
+import { randomInt } from "@samsa/env/seeds";
 import { TableFixture } from "./table-fixture.ts";
 import { openReaders } from "./table-readers.ts";
 
@@ -54,14 +56,14 @@ test(`each record is exactly one table row after ${kills} kills`, { timeout: 1_2
   const killed = { writer: 0, broker: 0, store: 0 };
   const victims = store === undefined ? (["writer", "broker"] as const) : (["writer", "broker", "store"] as const);
   for (let kill = 0; kill < kills; kill++) {
-    await sleep(500 + Math.random() * 2500);
+    await sleep(randomInt(500, 3000));
     const victim = victims[kill % victims.length] ?? "writer";
     if (victim === "broker") {
       await fixture.broker.kill();
       await fixture.startBroker();
     } else if (victim === "store") {
       await store?.kill();
-      await sleep(Math.random() * 3000);
+      await sleep(randomInt(3000));
       await store?.start();
     } else {
       process.kill(await fixture.writer(), "SIGKILL");

@@ -5,9 +5,11 @@
  *
  * `SAMSA_SEED` is the first walk's (a failure names its own), `SAMSA_WALKS` specifies how many.
  */
+
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { testSeed } from "@samsa/env/seeds";
 import { decodeMessage, type Encodable, type ErrorName, errorByCode, type MessageCodec } from "@samsa/protocol";
 import { addPartitionsToTxnRequest } from "@samsa/protocol/messages/add-partitions-to-txn-request";
 import { addPartitionsToTxnResponse } from "@samsa/protocol/messages/add-partitions-to-txn-response";
@@ -28,7 +30,7 @@ import { type NodeSetup, type RunningBroker, removeSetup, setUpNode, startBroker
 
 const walks = Number(process.env.SAMSA_WALKS ?? 30);
 const stepsPerWalk = 40;
-const firstSeed = Number(process.env.SAMSA_SEED ?? 1);
+const firstSeed = testSeed;
 const topic = "walked";
 const partitions = [0, 1, 2];
 const pauseMs = 5;

@@ -3,12 +3,14 @@
  *   SAMSA_SEED=17 node --test <this file>          one seed again, with the node's log lines
  *   SAMSA_SEEDS=500 node --test <this file>        as many seeds, from 1 on
  */
+
 import assert from "node:assert";
 import { test } from "node:test";
-import { chosenSeeds, isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
+import { isOneSeed, seedsOf } from "@samsa/env/seeds";
+import { singleSeedLogger } from "../chosen-seeds.ts";
 import { runClientScenario } from "./client-scenario.ts";
 
-for (const seed of chosenSeeds([1, 2, 3, 4])) {
+for (const seed of seedsOf([1, 2, 3, 4])) {
   test(`seed ${seed}: the client loses and duplicates no record, every promise settles, and the run is deterministic`, async () => {
     try {
       const first = await runClientScenario(seed, isOneSeed ? { logger: singleSeedLogger } : {});

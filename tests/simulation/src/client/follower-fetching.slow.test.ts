@@ -1,14 +1,16 @@
 /** A consumer that reads from the follower in its rack, while the partition's leader changes. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SimulatedCluster } from "@samsa/broker/simulated";
 import { Kafka, silentLogger, text } from "@samsa/client";
 import { sleep } from "@samsa/env";
+import { seedsOf } from "@samsa/env/seeds";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { follow, type TextConsumer } from "./one-node.ts";
 
 const topic = "orders";
-const seeds = Number(process.env.SAMSA_SEEDS ?? 1);
+const seeds = seedsOf(1);
 const settings = {
   "replica.selector.class": "org.apache.kafka.common.replica.RackAwareReplicaSelector",
   "offsets.topic.num.partitions": "1",
@@ -70,7 +72,7 @@ async function play(simulation: Simulation, state: "running" | "paused" | "close
   await caughtUp();
 }
 
-for (let seed = 1; seed <= seeds; seed++) {
+for (const seed of seeds) {
   for (const state of ["running", "paused", "closed"] as const) {
     test(`a consumer of a follower that is ${state} during an unclean election skips no record (seed ${seed})`, () => {
       const simulation = createSimulation({ seed });

@@ -3,16 +3,18 @@
  * requests fail, a partition is refused and fetch sessions are lost. Every record is read soon, and once. Errors of
  * metadata or fetch requests alone cause no rebalance.
  */
+
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type Kafka, KafkaError, silentLogger, text } from "@samsa/client";
+import { seedsOf } from "@samsa/env/seeds";
 import { errorCode } from "@samsa/protocol";
 import type { FetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { follow, OneNode, type TextConsumer } from "./one-node.ts";
 
 const scene = new OneNode();
 const { sleep, until } = scene;
-const seeds = Number(process.env.SAMSA_SEEDS ?? 1);
+const seeds = seedsOf(1);
 const rounds = 12;
 const metadataAgeMsMax = 3000;
 const sessionTimeoutMs = 6000;
@@ -160,6 +162,6 @@ async function play(seed: number, protocol: "classic" | "consumer"): Promise<voi
 }
 
 for (const protocol of ["classic", "consumer"] as const)
-  for (let seed = 1; seed <= seeds; seed++)
+  for (const seed of seeds)
     test(`a consumer reads the topics that match its pattern (${protocol}, seed ${seed})`, () =>
       scene.play(() => play(seed, protocol)));

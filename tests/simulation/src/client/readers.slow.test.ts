@@ -2,16 +2,18 @@
  * Consumers of one node, in virtual time: after errors, deletions, leader changes and delays they continue at the right
  * offset, and none gets stuck.
  */
+
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { type ConsumerOptions, nullable, text } from "@samsa/client";
+import { seedsOf } from "@samsa/env/seeds";
 import { errorCode } from "@samsa/protocol";
 import { follow, numbers, OneNode, type TextConsumer } from "./one-node.ts";
 
 const scene = new OneNode();
 const { node, sleep, until } = scene;
 
-const seeds = Number(process.env.SAMSA_SEEDS ?? 2);
+const seeds = seedsOf(2);
 
 before(() => scene.start());
 after(() => scene.stop());
@@ -266,7 +268,7 @@ test("a share consumer sends its acknowledgements promptly, also when no more re
     await over;
   }));
 
-for (let seed = 1; seed <= seeds; seed++) {
+for (const seed of seeds) {
   test(`seed ${seed}: small buffers, pauses, seeks and dropped connections never stall a consumer`, () =>
     scene.play(async () => {
       const topic = `silent-${seed}`;

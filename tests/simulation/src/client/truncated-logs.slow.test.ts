@@ -2,15 +2,17 @@
  * Unclean elections during reads: the new leader has fewer records than were read, and then gets others at the same
  * offsets. Each reader gets every record of the final log once and in order, whatever lost records it has read before.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SimulatedCluster } from "@samsa/broker/simulated";
 import { type ConsumerOptions, Kafka, silentLogger, text } from "@samsa/client";
+import { seedsOf } from "@samsa/env/seeds";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { follow, type TextConsumer } from "./one-node.ts";
 
 const topic = "orders";
-const seeds = Number(process.env.SAMSA_SEEDS ?? 2);
+const seeds = seedsOf(2);
 const eventsMax = 20_000_000;
 const rounds = 2;
 
@@ -126,7 +128,7 @@ async function play(simulation: Simulation): Promise<void> {
   await cluster.stopAll();
 }
 
-for (let seed = 1; seed <= seeds; seed++) {
+for (const seed of seeds) {
   test(`consumers resume at the diverging offset after a log truncation (seed ${seed})`, () => {
     const simulation = createSimulation({ seed });
     return simulation.settle(play(simulation), { eventsMax });

@@ -3,12 +3,14 @@
  *   SAMSA_SEED=17 node --test <this file>          one seed again, with the nodes' log lines
  *   SAMSA_SEEDS=300 node --test <this file>        as many seeds, from 1 on
  */
+
 import assert from "node:assert";
 import { test } from "node:test";
-import { chosenSeeds, isOneSeed, needsDeterminismCheck, singleSeedLogger } from "../chosen-seeds.ts";
+import { isOneSeed, seedsOf } from "@samsa/env/seeds";
+import { needsDeterminismCheck, singleSeedLogger } from "../chosen-seeds.ts";
 import { runClusterScenario } from "./cluster-scenario.ts";
 
-const chosen = chosenSeeds([1, 2, 3, 4]);
+const chosen = seedsOf([1, 2, 3, 4]);
 
 for (const seed of chosen) {
   test(`seed ${seed}: a simulated cluster keeps its invariants under random faults`, async () => {

@@ -2,14 +2,15 @@
  * Three nodes, 30 ms apart, and clients with the default timeouts, in a network that fails without a reset.
  *   SAMSA_SEEDS=50 node --test <this file>        as many seeds, from 1 on
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
 import { Kafka, text } from "@samsa/client";
 import { type Logger, silentLogger, sleep } from "@samsa/env";
+import { seedsOf } from "@samsa/env/seeds";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { Builder, run } from "@samsa/streams";
-import { chosenSeeds } from "../chosen-seeds.ts";
 import { shuffled } from "./node-faults.ts";
 
 const eventsMax = 20_000_000;
@@ -160,7 +161,7 @@ function play(seed: number, playing: (scene: Scene) => Promise<void>): Promise<v
   return scene.simulation.settle(whole, { eventsMax });
 }
 
-for (const seed of chosenSeeds([1])) {
+for (const seed of seedsOf([1])) {
   test(`seed ${seed}: a cluster and its clients continue within seconds after their connections are forgotten`, (t) =>
     play(seed, async (scene) => {
       const { network } = scene.simulation;

@@ -2,14 +2,16 @@
  * Tables together with other features.
  *   npm run simulate -- 100 --of combinations    more seeds
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { isOneSeed, seedsOf } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
-import { chosenSeeds, isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
+import { singleSeedLogger } from "../chosen-seeds.ts";
 import { runCombinationsScenario } from "./combinations-scenario.ts";
 import { LakeCluster } from "./lake-cluster.ts";
 
-for (const seed of chosenSeeds([1, 2, 4, 8])) {
+for (const seed of seedsOf([1, 2, 4, 8])) {
   test(`seed ${seed}: with random feature combinations, table rows and fetched records equal the committed records`, async () => {
     const { records } = await runCombinationsScenario(seed, isOneSeed ? { logger: singleSeedLogger } : {});
     assert(records > 30);

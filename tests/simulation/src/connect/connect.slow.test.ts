@@ -3,15 +3,17 @@
  *   SAMSA_SEED=17 node --test <this file>          one seed again, with the workers' log lines
  *   SAMSA_SEEDS=300 node --test <this file>        as many seeds, from 1 on
  */
+
 import assert from "node:assert";
 import { test } from "node:test";
-import { chosenSeeds, isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
+import { isOneSeed, seedsOf } from "@samsa/env/seeds";
+import { singleSeedLogger } from "../chosen-seeds.ts";
 import { runConnectScenario } from "./connect-scenario.ts";
 
 /** A worker is frozen while the work is rebalanced, and a broker restarts. */
 const defaults = [7];
 
-for (const seed of chosenSeeds(defaults)) {
+for (const seed of seedsOf(defaults)) {
   test(`seed ${seed}: while a worker is down, its tasks move to other workers, and each record arrives once`, async () => {
     try {
       const first = await runConnectScenario(seed, isOneSeed ? { logger: singleSeedLogger } : {});

@@ -2,16 +2,18 @@
  * A whole diskless node is killed with its disk deleted, or frozen while a twin takes over. Nothing that a client was
  * told or shown is lost. `SAMSA_SEEDS=50` runs more seeds.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Kafka, text } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
+import { seedsOf } from "@samsa/env/seeds";
 import { configResourceType } from "@samsa/protocol";
 import { alterConfigsRequest } from "@samsa/protocol/messages/alter-configs-request";
 import { alterConfigsResponse } from "@samsa/protocol/messages/alter-configs-response";
 import { DisklessNodes, hosts } from "./diskless-nodes.ts";
 
-const seeds = Number(process.env.SAMSA_SEEDS ?? 1);
+const seeds = seedsOf(1);
 const limits = { eventsMax: 5_000_000, forMs: 3_600_000 };
 const orders = { topic: "orders", partition: 0 };
 const faults = ["refused", "unavailable", "cut short", "unanswered"] as const;
@@ -292,7 +294,7 @@ async function runSeed(nodes: DisklessNodes): Promise<void> {
 }
 
 test("a diskless node loses no acknowledged or consumed record in kills, freezes and deployments", async () => {
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (const seed of seeds) {
     const nodes = new DisklessNodes(seed);
     await nodes.simulation
       .settle(runSeed(nodes), limits)

@@ -3,9 +3,11 @@
  *   SAMSA_SEED=17 node --test <this file>          one seed again, with the clients' log lines
  *   SAMSA_SEEDS=500 node --test <this file>        as many seeds, from 1 on
  */
+
 import assert from "node:assert";
 import { test } from "node:test";
-import { chosenSeeds, isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
+import { isOneSeed, seedsOf } from "@samsa/env/seeds";
+import { singleSeedLogger } from "../chosen-seeds.ts";
 import { runRefusedClients } from "./clients-scenario.ts";
 import { runRefusedGroups } from "./groups-scenario.ts";
 import { runRefusedStreams } from "./streams-scenario.ts";
@@ -15,7 +17,7 @@ const scenarios = {
   "refused-groups": runRefusedGroups,
   "refused-streams": runRefusedStreams,
 };
-const seeds = chosenSeeds([1, 2]);
+const seeds = seedsOf([1, 2]);
 
 for (const [name, run] of Object.entries(scenarios))
   for (const seed of seeds)

@@ -2,6 +2,7 @@
  * Links between brokers fail while the controller gets their heartbeats. A producer writes to three partitions all the
  * time, and each test ends by reading every acknowledged record once and in order.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
@@ -9,10 +10,11 @@ import { Kafka, KafkaError, silentLogger, text } from "@samsa/client";
 import { type BrokerConnection, describeServersRequest } from "@samsa/client/connections";
 import { Deadline } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
+import { seedsOf } from "@samsa/env/seeds";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { checkHealth, readClusterState } from "@samsa/health";
 
-const seeds = Number(process.env.SAMSA_SEEDS ?? 1);
+const seeds = seedsOf(1);
 const brokerPort = 9092;
 const brokerIds = [1, 2, 3];
 const separateController = { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] } as const;
@@ -119,7 +121,7 @@ function play(options: StageOptions, work: (stage: Stage) => Promise<void>): Pro
 
 const unchanged = "1:123 2:123 3:123";
 
-for (let seed = 1; seed <= seeds; seed++) {
+for (const seed of seeds) {
   test(`a leader that its followers cannot reach steps aside within 6 s, and returns a minute after the repair (seed ${seed})`, () =>
     play({ seed }, async (stage) => {
       stage.blockInbound(1);

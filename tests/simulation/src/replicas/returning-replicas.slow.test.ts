@@ -3,10 +3,11 @@
  * deleted, transactions end, and leaders and settings change. Afterwards each replica leads in turn, and consumers must
  * find the same records. `SAMSA_SEED=7` runs one seed, `SAMSA_SEEDS=100` that many.
  */
+
 import { test } from "node:test";
 import { simulatedHostName } from "@samsa/broker/simulated";
+import { seedsOf } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
-import { chosenSeeds } from "../chosen-seeds.ts";
 import { CompactedCluster, compactedConfigs } from "./compacted-cluster.ts";
 
 const eventsMax = 3_000_000;
@@ -87,7 +88,7 @@ async function play(t: CompactedCluster, absence: Absence): Promise<void> {
   await t.stop();
 }
 
-for (const seed of chosenSeeds([2])) {
+for (const seed of seedsOf([2])) {
   for (const [index, [name, absence]] of Object.entries(absences).entries()) {
     test(`all replicas give consumers the same records after one replica ${name} during compaction (seed ${seed})`, () => {
       const simulation = createSimulation({ seed: seed * 10 + index });

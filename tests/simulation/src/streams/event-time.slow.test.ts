@@ -1,11 +1,12 @@
 /** `SAMSA_SEED=17` runs one seed, and `SAMSA_SEEDS=300` as many. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sleep, type World } from "@samsa/env";
+import { seedsOf } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
 import { checkHealth, readClusterState } from "@samsa/health";
 import { Builder, json, text } from "@samsa/streams";
-import { chosenSeeds } from "../chosen-seeds.ts";
 import { addEventTimeSteps, computeInBatch, type TimedEvent } from "./event-time-batch.ts";
 import { SimulatedDisk } from "./simulated-disk.ts";
 import { StreamsNode } from "./streams-node.ts";
@@ -14,7 +15,7 @@ const eventCount = 160;
 /** Longer than the producers take, because a record after a pause can be late by chance. */
 const idleMs = 12_000;
 
-for (const seed of chosenSeeds([1, 2])) {
+for (const seed of seedsOf([1, 2])) {
   test(`seed ${seed}: with watermarks, windows and joins equal a batch computation despite disorder, speeds and kills`, async () => {
     const { random } = createSimulation({ seed }).world("director");
     // Times are dense, so that many records lie exactly on a boundary.

@@ -3,15 +3,17 @@
  *   SAMSA_SEED=17 node --test <this file>          one seed again, with the instances' log lines
  *   SAMSA_SEEDS=300 node --test <this file>        as many seeds, from 1 on
  */
+
 import assert from "node:assert";
 import { test } from "node:test";
-import { chosenSeeds, isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
+import { isOneSeed, seedsOf } from "@samsa/env/seeds";
+import { singleSeedLogger } from "../chosen-seeds.ts";
 import { runStreamsScenario } from "./streams-scenario.ts";
 
 /** One seed for each guarantee. */
 const defaults = [1, 4];
 
-for (const seed of chosenSeeds(defaults)) {
+for (const seed of seedsOf(defaults)) {
   test(`seed ${seed}: a streams application counts every record, and the run is deterministic`, async () => {
     try {
       const first = await runStreamsScenario(seed, isOneSeed ? { logger: singleSeedLogger } : {});

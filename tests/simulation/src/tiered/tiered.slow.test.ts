@@ -2,12 +2,14 @@
  * Tiered topics while the object store has faults with single objects, and replicas that lack records are elected:
  * nothing that a leader has acknowledged and still has is lost, and faults with one object delay no other partition.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { seedsOf } from "@samsa/env/seeds";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { highFaultRates, lowFaultRates, TieredCluster } from "./tiered-cluster.ts";
 
-const seeds = Number(process.env.SAMSA_SEEDS ?? 2);
+const seeds = seedsOf(2);
 const eventsMax = 1_500_000;
 const rounds = 3;
 
@@ -63,7 +65,7 @@ function isWhole({ bucket }: TieredCluster): boolean {
   return starts.length === 3 * new Set(starts).size;
 }
 
-for (let seed = 1; seed <= seeds; seed++) {
+for (const seed of seeds) {
   test(`tiered storage loses no acknowledged record when requests for individual objects fail (seed ${seed})`, () => {
     const simulation = createSimulation({ seed });
     return simulation.settle(play(simulation), { eventsMax });

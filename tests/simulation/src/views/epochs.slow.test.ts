@@ -1,11 +1,12 @@
 /** Consistent views under faults. A one-off SELECT over the sources' records is the reference. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Kafka, text } from "@samsa/client";
 import { coversEnds, decodeViewProgress } from "@samsa/client/internals";
 import type { Random } from "@samsa/env";
+import { seedsOf } from "@samsa/env/seeds";
 import { randomViewCase, viewCaseSources } from "@samsa/sql/testing";
-import { chosenSeeds } from "../chosen-seeds.ts";
 import { readWholeTopic } from "../streams/read-whole.ts";
 import { StreamsNode } from "../streams/streams-node.ts";
 import { boundariesTopic, SourceWriter } from "./source-writer.ts";
@@ -200,7 +201,7 @@ async function readSteps(kafka: Kafka, topic: string): Promise<VersionedStep[]> 
   });
 }
 
-for (const seed of chosenSeeds([2, 3, 4]))
+for (const seed of seedsOf([2, 3, 4]))
   test(`each published state of views on views is the query's result at an epoch, with transactions, compaction, replacements and crashes (seed ${seed})`, () =>
     StreamsNode.with({ s: 3, [boundariesTopic]: 1 }, (node) => runScenario(node, seed), nodeSettings));
 

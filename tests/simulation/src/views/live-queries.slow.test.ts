@@ -1,10 +1,11 @@
 /** Live queries under faults, and their costs. The reference is a list of the table's states, with queries in JavaScript. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import type { Random } from "@samsa/env";
+import { seedsOf } from "@samsa/env/seeds";
 import { assertGrowth, createSimulation } from "@samsa/env/simulated";
-import { chosenSeeds } from "../chosen-seeds.ts";
 import { StreamsNode } from "../streams/streams-node.ts";
 import { LiveNetwork } from "./live-network.ts";
 import { SqlServers } from "./sql-servers.ts";
@@ -137,7 +138,7 @@ async function runScenario(node: StreamsNode, random: Random): Promise<void> {
   for (const host of ["one", "two"]) await servers.stop(host);
 }
 
-for (const seed of chosenSeeds([1, 2]))
+for (const seed of seedsOf([1, 2]))
   test(`each state of a live query is its SELECT at an epoch, and never an older one, with disconnects, kills and replacements (seed ${seed})`, () =>
     StreamsNode.with({ t: 1 }, (node) => runScenario(node, randomOf(seed)), nodeSettings));
 

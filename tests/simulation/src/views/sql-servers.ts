@@ -1,9 +1,11 @@
 /** The servers of one SQL service, each on its own host and with its own disk. */
+
 import assert from "node:assert/strict";
 import { silentLogger } from "@samsa/env";
+import { isOneSeed } from "@samsa/env/seeds";
 import { openSqlService, type SqlService } from "@samsa/sql";
 import { createMemoryStorage } from "@samsa/streams/internals";
-import { isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
+import { singleSeedLogger } from "../chosen-seeds.ts";
 import type { OneNode } from "../client/one-node.ts";
 import { SimulatedDisk } from "../streams/simulated-disk.ts";
 

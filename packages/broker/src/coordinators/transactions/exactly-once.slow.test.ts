@@ -8,13 +8,13 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { type Consumer, Kafka, text } from "@samsa/client";
 import { sleep } from "@samsa/env";
+import { testSeed as seed } from "@samsa/env/seeds";
 import { brokerAndControllerRoles, TestCluster } from "../../node/test-cluster.ts";
 
 const brokers = [1, 2, 3];
 const rounds = 3;
 const recordsPerRound = 30;
 const faults = ["stops", "is killed", "loses power"] as const;
-const seed = Number(process.env.SAMSA_SEED ?? 1);
 
 class Copying {
   readonly #kafka: Kafka;

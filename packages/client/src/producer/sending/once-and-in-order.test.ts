@@ -4,8 +4,10 @@
  * record is stored once, in order, and at the offset that was returned; no record is stored twice. `SAMSA_SEEDS=500`
  * runs that many seeds.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { seedsOf } from "@samsa/env/seeds";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
 import { Kafka } from "../../kafka.ts";
@@ -27,7 +29,7 @@ const afterAppend = [
   errorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
   errorCode.REQUEST_TIMED_OUT,
 ];
-const seeds = Number(process.env.SAMSA_SEEDS ?? 8);
+const seeds = seedsOf(8);
 
 interface Outcome {
   readonly value: string;
@@ -35,7 +37,7 @@ interface Outcome {
   readonly error: unknown;
 }
 
-for (let seed = 1; seed <= seeds; seed++) {
+for (const seed of seeds) {
   test(`under random faults, acknowledged records are stored once and in order (seed ${seed})`, async () => {
     const simulation = createSimulation({ seed });
     const run = runProducer(simulation);

@@ -1,11 +1,13 @@
 /** Seeded damage to the bytes of whole sessions. `SAMSA_SEED` is the first seed, and `SAMSA_ROUNDS` their number. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { testSeed } from "@samsa/env/seeds";
 import { SeededPrng } from "@samsa/env/simulated";
 import { bind, execute, message, parse, query, RawPgClient, startup, sync } from "../testing/raw-pg-client.ts";
 import { startPgPorts } from "../testing/test-pg-port.ts";
 
-const firstSeed = Number(process.env.SAMSA_SEED ?? 1);
+const firstSeed = testSeed;
 const rounds = Number(process.env.SAMSA_ROUNDS ?? 300);
 const mebibyte = 1024 * 1024;
 const growthBytesMax = 200 * mebibyte;

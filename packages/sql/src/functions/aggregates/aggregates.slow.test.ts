@@ -112,7 +112,7 @@ test("subtracting a row from an aggregate function restores its previous result"
       const state = subtract(column(...gone), add(column(...gone), add(column(...kept))));
       assertSimilar(result(state), result(add(column(...kept))));
     }),
-    { seed: 1, numRuns: 1000 },
+    { numRuns: 1000 },
   );
   for (const text of [...onlyOverStreams, "COUNT_DISTINCT(v)"])
     assert(!compileTestAggregate(text, "v INT").canSubtract, `${text} is refused over tables`);
@@ -127,7 +127,7 @@ test("merging the aggregates of two session windows equals aggregating all their
       const apart = merge(add(column(...first)), add(column(...second)));
       assertSimilar(result(apart), result(add(column(...first, ...second))));
     }),
-    { seed: 2, numRuns: 1000 },
+    { numRuns: 1000 },
   );
 });
 

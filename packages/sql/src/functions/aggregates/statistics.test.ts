@@ -23,7 +23,7 @@ test("variance and correlation keep nothing of subtracted rows, whatever their m
     fc.property(fc.constantFrom(variance, correlation), rows, rows, ({ add, subtract, result }, kept, gone) => {
       assertClose(result(subtract(gone, add(kept, add(gone)))), result(add(kept)));
     }),
-    { seed: 1, numRuns: 500 },
+    { numRuns: 500 },
   );
 });
 

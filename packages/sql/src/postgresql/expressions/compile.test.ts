@@ -113,7 +113,7 @@ test("a simple pattern has the matches of RE2, and no pattern that backtracks fa
         );
       }
     }),
-    { seed: 1, numRuns: 1000 },
+    { numRuns: 1000 },
   );
   for (const slow of ["a*b", "a*$", "^(a+)+$", "^a*a*b", "(a|a)*"]) assert.equal(compileSimplePattern(slow), undefined);
 });

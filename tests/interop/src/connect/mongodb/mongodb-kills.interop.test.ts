@@ -4,11 +4,12 @@
  *
  * 6 kills by default; `SAMSA_CONNECT_KILLS=50` for more.
  */
+
 import assert from "node:assert/strict";
-import { randomInt } from "node:crypto";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka } from "@samsa/client";
+import { randomInt } from "@samsa/env/seeds";
 import type { Document, MongoClient } from "mongodb";
 import { RunningCluster } from "../../cluster/running-cluster.ts";
 import { freePorts, samsaCommand } from "../../targets.ts";

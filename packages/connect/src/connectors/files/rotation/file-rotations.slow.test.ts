@@ -1,18 +1,16 @@
 /** Files that are rotated, replaced and written slowly. `SAMSA_SEEDS=500` runs that many seeds, `SAMSA_SEED=7` one. */
+
 import assert from "node:assert/strict";
-import { randomInt } from "node:crypto";
 import fs from "node:fs";
 import { test } from "node:test";
 import { gzipSync } from "node:zlib";
+import { seedsOf } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
 import { Folder } from "../../../testing/source-folder.ts";
 import { isAssignedToTask, splitIntoTasks } from "../../task-split.ts";
 import { isGlobPattern } from "../file-glob.ts";
 
-const { SAMSA_SEED: one, SAMSA_SEEDS: many = 8 } = process.env;
-const seeds = one === undefined ? Array.from({ length: Number(many) }, () => randomInt(2 ** 31)) : [Number(one)];
-
-for (const seed of seeds)
+for (const seed of seedsOf(8))
   test(`every line of a rotated log is read once and in order, with stops and kills (SAMSA_SEED=${seed})`, async () => {
     const { random } = createSimulation({ seed }).world("rotations");
     const setting = ["app.log", "app.log*", "*.log"][random.integer(3)] ?? "";

@@ -2,9 +2,11 @@
  * Random histories of a log. Every line arrives once if the log is renamed and kept, or read before each rotation.
  * `SAMSA_SEEDS=5000` runs that many seeds, `SAMSA_SEED=7` one.
  */
+
 import assert from "node:assert/strict";
 import fs from "node:fs";
 import { test } from "node:test";
+import { isOneSeed, seedsOf } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
 import { Folder } from "../../../testing/source-folder.ts";
 
@@ -176,9 +178,7 @@ async function checkHistory(seed: number): Promise<void> {
 
 /** Histories that few seeds produce. */
 const rareSeeds = [168, 232, 342, 390, 441, 489, 1539, 2826, 2918, 3816, 7286, 10835];
-const { SAMSA_SEED: one, SAMSA_SEEDS: many = 100 } = process.env;
-
 test("the file source reads each line of a randomly rotated log once and in order, and reports only true losses", async () => {
-  const seeds = one === undefined ? [...rareSeeds, ...Array(Number(many)).keys()] : [Number(one)];
+  const seeds = [...(isOneSeed ? [] : rareSeeds), ...seedsOf(100)];
   for (const seed of seeds) await checkHistory(seed);
 });
