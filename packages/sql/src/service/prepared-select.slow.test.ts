@@ -67,6 +67,27 @@ test("an expression that fails ends its run, and the next run works", async () =
   assert.equal(await run(quotient, 2), "3");
 });
 
+test("a SELECT returns a list that is too large for a view", async () => {
+  const rows = "SELECT i, repeat('x', 200) AS text FROM generate_series(1, 8000) i";
+  const list = await run(await prepare(`SELECT coalesce(json_agg(o), '[]') FROM (${rows}) o`));
+  assert.equal(JSON.parse(list).length, 8000);
+});
+
+test("an error of an aggregate or a window function fails a SELECT, for a driver and by HTTP", async () => {
+  for (const [text, reason] of Object.entries({
+    "SELECT coalesce(json_object_agg(j ->> 'key', id), '{}') FROM t": /null/i,
+    "SELECT array_agg(repeat('x', 200000)) OVER (ORDER BY i) FROM generate_series(1, 5) i": /frame's values/,
+    "SELECT coalesce(1 / (id - 1), 0) FROM t": /by zero/,
+  })) {
+    await assert.rejects(run(await prepare(text)), reason);
+    const result = await service.query(`${text};`, session, { signal });
+    assert.ok(result.type === "rows");
+    await assert.rejects(async () => {
+      for await (const _ of result.rows);
+    }, reason);
+  }
+});
+
 test("a new column fails only the statements whose result it changes", async () => {
   const [all, one] = [await prepare("SELECT * FROM t"), await prepare("SELECT name FROM t WHERE id = $1")];
   await service.execute("ALTER TABLE t ADD COLUMN extra int", session);

@@ -63,6 +63,7 @@ import type { SqlServiceState } from "./service-state.ts";
 import { withWholeTransactions } from "./sessions/control-session.ts";
 import { prepareCommand } from "./sessions/prepare-command.ts";
 import { endSession, requireUsableSession } from "./sessions/session-state.ts";
+import { failingAtErrors } from "./sessions/statement-log.ts";
 import { type SelectOptions, startSelect, startStandardSelect } from "./start-select.ts";
 import { TransientQueries, type TransientQuery } from "./transient-queries.ts";
 import { substituteVariables } from "./variables.ts";
@@ -384,9 +385,9 @@ export class SqlService implements SqlEngine {
     const kind = statement.emit === undefined ? "pull" : "push";
     const query = this.#newQuery(statement, kind === "pull" ? "query" : "transient");
     const problems = new QueryErrorLog(query.id, { clock: world.clock, logger });
+    const isStrict = dialectOf(properties) === "postgresql";
     if ("root" in select)
-      for (const error of findViewErrors(select.sources, state, { withRows: dialectOf(properties) === "postgresql" }))
-        problems.inherit(error);
+      for (const error of findViewErrors(select.sources, state, { withRows: isStrict })) problems.inherit(error);
     const memory = this.#parts.memory.openAccount();
     const isForwarded = isForwardedRequest(properties);
     const options: SelectOptions = {
@@ -396,7 +397,7 @@ export class SqlService implements SqlEngine {
       isForwarded,
       clock: world.clock,
       signal: AbortSignal.any([signal, query.ending.signal]),
-      log: problems.note,
+      log: isStrict && kind === "pull" ? failingAtErrors(problems.note) : problems.note,
       queries: state.queries,
       epochs: this.#parts.state.epochs,
       forwardQuery: isForwarded ? undefined : this.#parts.forwardQuery,

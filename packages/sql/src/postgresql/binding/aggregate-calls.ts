@@ -16,7 +16,14 @@ import { jsonOf } from "../expressions/texts.ts";
 import { isInterval, secondDigitsOf, types } from "../expressions/types.ts";
 import type { CountedValues } from "../functions/accumulator.ts";
 import { orderedKeyOfType, type TypedAccumulator, unaryAggregates } from "../functions/aggregates.ts";
-import { continuousPercentile, discretePercentile, listedTuples, mostFrequent } from "../functions/lists.ts";
+import {
+  continuousPercentile,
+  discretePercentile,
+  listBytesMax,
+  listedTuples,
+  mostFrequent,
+  oneOffListBytesMax,
+} from "../functions/lists.ts";
 import { rowItems } from "../parser/nodes.ts";
 import type { AggregateCall } from "../relations/relation.ts";
 import {
@@ -212,11 +219,12 @@ function bindList(call: FunctionCall, binder: ExpressionBinder): Bound {
     index: given.length + index,
   }));
   const keyOf = (tuple: SqlValue): string => orderedKeyOfColumns(tuple as Row, order) + sortKey(tuple);
+  const bytesMax = binder.context.kind === "pull" ? oneOffListBytesMax : listBytesMax;
   const listed = (compute: (tuples: readonly Row[]) => SqlValue): Bound["accumulator"] => ({
     kind: "list",
     keyOf,
     result(values) {
-      const tuples = listedTuples(values, isDistinct, isObject ? 2 : 1);
+      const tuples = listedTuples(values, isDistinct, isObject ? 2 : 1, bytesMax);
       return tuples.length === 0 ? null : compute(tuples);
     },
   });

@@ -6,18 +6,19 @@ import { estimateBytes } from "../../values/value-bytes.ts";
 import { addIntervals, multiplyInterval } from "../expressions/intervals.ts";
 import type { CountedValue, CountedValues, Fold } from "./accumulator.ts";
 
-/** A result must fit into a record with the rest of its row. */
-const listBytesMax = 1024 * 1024;
+/** A view's result must fit into a record with the rest of its row. */
+export const listBytesMax: number = 1024 * 1024;
+/** In a SELECT that runs once. The text of such a list is still below the engine's limit for strings. */
+export const oneOffListBytesMax: number = 128 * 1024 * 1024;
 
 /** Repeats each tuple by its count. Throws if their first `width` items are too large for one value. */
-export function listedTuples(values: CountedValues, isDistinct: boolean, width = 1): Row[] {
+export function listedTuples(values: CountedValues, isDistinct: boolean, width: number, bytesMax: number): Row[] {
   const tuples: Row[] = [];
   let bytes = 0;
   for (const [tuple, count] of values)
     for (let left = isDistinct ? 1 : count; left > 0; left--) {
       for (let index = 0; index < width; index++) bytes += estimateBytes((tuple as Row)[index] ?? null);
-      if (bytes > listBytesMax)
-        throw new Error(`The group's values need more than the limit of ${listBytesMax} bytes.`);
+      if (bytes > bytesMax) throw new Error(`The group's values need more than the limit of ${bytesMax} bytes.`);
       tuples.push(tuple as Row);
     }
   return tuples;

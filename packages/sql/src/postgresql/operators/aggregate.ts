@@ -131,7 +131,7 @@ export class AggregateOperator implements ChangeOperator {
         if (accumulator.kind === "list") return accumulator.result(this.#values(`${prefix}${index}:`));
         return accumulator.kind === "first" ? state : foldOf(accumulator).result(state);
       } catch (error) {
-        this.#context.report(`evaluating ${text}`, messageOf(error), 1);
+        this.#context.report(`evaluating ${text}`, messageOf(error), 1, error);
         failed.push(index);
         return null;
       }

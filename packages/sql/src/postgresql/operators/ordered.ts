@@ -177,7 +177,7 @@ export class OrderedOperator implements ChangeOperator {
       try {
         return call.isEmitted ? call.function.result(states[index] ?? null) : null;
       } catch (error) {
-        this.#context.report(`evaluating ${call.text}`, messageOf(error), weight);
+        this.#context.report(`evaluating ${call.text}`, messageOf(error), weight, error);
         return null;
       }
     });

@@ -35,7 +35,7 @@ export function sessionsOperator({ keyCount, calls, lagMs }: SessionsOptions, co
       try {
         return call === undefined ? state : call.fold.result(state);
       } catch (error) {
-        report(`evaluating ${call?.text}`, messageOf(error), weight);
+        report(`evaluating ${call?.text}`, messageOf(error), weight, error);
         return null;
       }
     });
