@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import { QueryErrorLog } from "../queries/running/query-error-log.ts";
-import { createQueryProblemSource } from "./query-problems.ts";
+import { createQueryProblemSource, findViewErrors } from "./query-problems.ts";
 
 const clock = { nowMs: () => 0, monotonicMs: () => 0 };
 const operationBits = { READ: 1 << 3, WRITE: 1 << 4 };
@@ -37,4 +37,24 @@ test("a query's problem can be acknowledged by its author, or with WRITE on its 
     assert.equal((await source.acknowledge("q", {})).length, 1);
     assert.deepEqual(await source.list(), []);
   }
+});
+
+test("a user who may see only a view is warned of errors in its rows and its inputs, without their details", () => {
+  const viewOf = (into: string, read: string) => {
+    const problems = new QueryErrorLog(into, { clock, logger: silentLogger });
+    problems.note({ doing: "evaluating N", reason: "4111 is too large" });
+    return [into, { query: { id: into, into, reads: [read], plan: { relation: {} } }, problems }] as const;
+  };
+  const view = { name: "TOTALS" };
+  const state = {
+    catalogue: { sources: new Map([["TOTALS", view]]), queries: new Map() },
+    queries: new Map([viewOf("TOTALS", "CARDS"), viewOf("CARDS", "PAYMENTS")]),
+    mayReadInputOf: () => false,
+  };
+  const errors = findViewErrors([view as never], state as never);
+  assert.deepEqual(
+    errors.map(({ doing }) => doing),
+    ["reading the view totals", "reading an input"],
+  );
+  assert.doesNotMatch(JSON.stringify(errors), /4111|cards/i);
 });

@@ -3,13 +3,14 @@
 import { canAcknowledge, ownedBy, type Problem, type ProblemSource, silentSourceProblem } from "@samsa/health/problems";
 import type { ViewWarning } from "../live/protocol.ts";
 import { defaultSpelling } from "../parser/names.ts";
+import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import type { ProcessingError } from "../records/graph-context.ts";
 import type { DataSource } from "../sources/source.ts";
 import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import type { CatalogueAndQueries } from "../users/visible-state.ts";
 import type { ExpiringTables } from "./expiring-tables.ts";
-import type { IntrospectionContext } from "./introspection/introspection-context.ts";
+import type { IntrospectionContext, QueryStatus } from "./introspection/introspection-context.ts";
 import { hiddenReason } from "./introspection/introspection-context.ts";
 
 export function createQueryProblemSource(
@@ -65,19 +66,29 @@ function withReaders(problem: Problem, queryId: string, { catalogue: { queries }
   return readers === "" ? problem : { ...problem, details: [...problem.details, `This also affects ${readers}.`] };
 }
 
-/** The doubts and stops of these views, and of those that they are computed from. */
-function* viewProblemsOf(
+/** The queries of these views, and of those that they are computed from. The user's catalogue can lack some of them. */
+function* queriesBehind<Running extends QueryStatus>(
   sources: readonly DataSource[],
-  { queries }: IntrospectionContext["state"],
-): Generator<{ readonly name: string; readonly queryId: string; readonly problem: Problem }> {
+  queries: ReadonlyMap<string, Running>,
+): Generator<Running & { readonly query: PersistentQuery }> {
   const names = new Set(sources.map(({ name }) => name));
-  // The loop also visits the names that it adds. The user's catalogue can lack some of these queries.
+  // The loop also visits the names that it adds.
   for (const name of names)
-    for (const { query, watch } of queries.values()) {
+    for (const running of queries.values()) {
+      const { query } = running;
       if (query?.into !== name || query.replacement?.stage === "building") continue;
       for (const read of query.reads) names.add(read);
-      for (const problem of watch?.status.problems ?? []) yield { name, queryId: query.id, problem };
+      yield running as Running & { readonly query: PersistentQuery };
     }
+}
+
+/** Their doubts and stops. */
+function* viewProblemsOf(
+  sources: readonly DataSource[],
+  state: IntrospectionContext["state"],
+): Generator<{ readonly name: string; readonly queryId: string; readonly problem: Problem }> {
+  for (const { query, watch } of queriesBehind(sources, state.queries))
+    for (const problem of watch?.status.problems ?? []) yield { name: query.into, queryId: query.id, problem };
 }
 
 /** Why these views, or those that they are computed from, may be wrong or are stopped. */
@@ -111,19 +122,12 @@ export function findViewErrors(
     reason,
   }));
   if (!withRows) return errors;
-  const queries = [...state.catalogue.queries.values()];
-  const names = new Set(sources.map(({ name }) => name));
-  // The loop also visits the names that it adds.
-  for (const name of names) {
-    const view = queries.find(({ into, plan }) => into === name && "relation" in plan);
-    if (view === undefined) continue;
-    for (const read of view.reads) names.add(read);
-    const problem = state.queries
-      .get(view.id)
-      ?.problems.unacknowledged.find(({ code }) => code === "row-errors" || code === "records-skipped");
-    if (problem === undefined) continue;
-    const detail = state.mayReadInputOf?.(view.id) === false ? hiddenReason : problem.details.join(" ");
-    errors.push({ doing: `reading the view ${defaultSpelling(name)}`, reason: `It has rows with errors. ${detail}` });
+  for (const { query, problems } of queriesBehind(sources, state.queries)) {
+    const problem = problems.unacknowledged.find(({ code }) => code === "row-errors" || code === "records-skipped");
+    if (problem === undefined || !("relation" in query.plan)) continue;
+    const subject = state.catalogue.sources.has(query.into) ? `the view ${defaultSpelling(query.into)}` : "an input";
+    const detail = state.mayReadInputOf?.(query.id) === false ? hiddenReason : problem.details.join(" ");
+    errors.push({ doing: `reading ${subject}`, reason: `It has rows with errors. ${detail}` });
   }
   return errors;
 }
