@@ -215,8 +215,28 @@ function decodersOf(
     unused: used && new Set([...values.keys()].filter((index) => !used.includes(index))),
   };
   return {
-    key: keys.length === 0 ? undefined : createRowFormat(keyFormat, keys, "key", keyOptions).decode,
+    key: keys.length === 0 ? undefined : namingTextKeys(createRowFormat(keyFormat, keys, "key", keyOptions), source),
     value: createRowFormat(valueFormat, values, "value", valueOptions).decode,
+  };
+}
+
+const shownKeyBytesMax = 60;
+
+/** Most producers write a text key without JSON's quotes. The parser's error names neither the key nor its format. */
+function namingTextKeys({ decode }: RowFormat, source: DataSource): RowFormat["decode"] {
+  const [key, ...others] = columnsWithRole(source, "key");
+  if (source.keyFormat.name !== "JSON" || key?.type.kind !== "VARCHAR" || others.length > 0) return decode;
+  return (bytes, row, from, origin) => {
+    try {
+      decode(bytes, row, from, origin);
+    } catch (cause) {
+      const text = bytes.toString("utf8", 0, shownKeyBytesMax);
+      if (/^\s*["[{]/.test(text)) throw cause;
+      throw new Error(
+        `The key ${text} is not JSON, which needs quotes. For keys in plain text, declare the ${source.kind.toLowerCase()} WITH (KEY_FORMAT = 'KAFKA').`,
+        { cause },
+      );
+    }
   };
 }
 

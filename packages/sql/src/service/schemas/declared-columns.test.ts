@@ -144,3 +144,18 @@ test("the check of records names each column that does not fit, and nothing else
     /^In 1 .*1.5 has lost its fraction.\nQueries skip 2 of the newest 3 .*"y".*\nQueries skip 1 .*has 3.*\n.*citty.*No column reads city.$/,
   );
 });
+
+test("a table names a key in plain text that it skips, and reads it with the advised KEY_FORMAT", async () => {
+  const { service, run, select } = open();
+  await run(`CREATE TABLE quoted (id text PRIMARY KEY, team text);
+    CREATE TABLE plain (id text PRIMARY KEY, team text) WITH (KEY_FORMAT = 'KAFKA');
+    INSERT INTO quoted VALUES ('bo', 'blue'); INSERT INTO plain VALUES ('bo', 'blue')`);
+  for (const topic of ["quoted", "plain"])
+    service.write(topic, { ...recordOf('{"team":"red"}'), key: Buffer.from("ann") });
+  assert.equal(await select("SELECT * FROM quoted"), '["bo","blue"]');
+  assert.match(service.problems[0]?.reason ?? "", /The key ann is not JSON.*KEY_FORMAT = 'KAFKA'/);
+  assert.equal(await select("SELECT * FROM plain ORDER BY id"), '["ann","red"] ["bo","blue"]');
+  const keysOf = (topic: string): string[] =>
+    service.records(topic).map(({ key }) => Buffer.from(key ?? []).toString());
+  assert.deepEqual([keysOf("quoted")[0], keysOf("plain")[0]], ['"bo"', "bo"]);
+});
