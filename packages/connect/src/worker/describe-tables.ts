@@ -13,6 +13,7 @@ import type { WorkerContext } from "./connector-setup.ts";
 
 type DescribedTable = Pick<TableDefinition, "table" | "topic" | "columns" | "key"> & {
   readonly not_null: readonly string[];
+  readonly unique: readonly (readonly string[])[];
 };
 
 export type DescribedTables =
@@ -67,5 +68,6 @@ async function describeTable(table: DatabaseTable, nameOf: (name: string) => str
     columns: columns.map((column) => ({ ...column, name: nameOf(column.name) })),
     not_null: fields.filter(({ optional }) => !optional).map(({ field }) => nameOf(field)),
     key: key.map(({ field }) => nameOf(field)),
+    unique: ((await table.listUniqueKeys?.()) ?? []).map((names) => names.map((name) => nameOf(name))),
   };
 }

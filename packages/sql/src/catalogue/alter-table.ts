@@ -48,7 +48,8 @@ export function alterTable(
   const columns = open.reduce(applyChange, old.declaration.columns);
   if (columns === old.declaration.columns && renames.size === 0) return { catalogue, message };
   const source = withFormerColumns(
-    redefineSource(old, { ...old.declaration, columns }, name, context, formats),
+    // A constraint could refer to another column afterwards. The next import declares it again.
+    redefineSource(old, { ...old.declaration, columns, uniqueKeys: undefined }, name, context, formats),
     old,
     renames,
   );

@@ -36,6 +36,8 @@ export interface StandardPlan extends SyntaxNode {
   readonly order: readonly SortColumn[];
   /** If no field `isKey`, the result does not show all of its columns. */
   readonly key: UniqueKey;
+  /** The key is unique only while a database has its unique constraint. */
+  readonly keyNeedsConstraint?: true;
   /** With EMIT FINAL, the column by which a row's window closes, or the time for its matches in a join ends. */
   readonly final: Column | undefined;
   /** Each row is emitted once, and never retracted. */
@@ -100,7 +102,8 @@ export function planStandardQuery(
   const isNested = (type: SqlType): boolean => ["ARRAY", "MAP", "STRUCT"].includes(type.kind) || isJsonType(type);
   const plain = columns.filter((_, index) => !isNested((results[index] as Scalar).type));
   const kept = plan.keptKey?.map((index) => columns[index] as Column);
-  const keys = kept && isUniqueKey(kept, relation) ? [kept] : relation.keys;
+  const isKept = kept !== undefined && isUniqueKey(kept, relation, { usesConstraints: true });
+  const keys = isKept ? [kept] : relation.keys;
   const shownKey = keys.find((key) => key.length > 0 && isSubset(key, plain));
   const fields = bound.fields.map(({ name, written, nestedNames }, index): ResultField => {
     const column = columns[index] as Column;
@@ -115,6 +118,7 @@ export function planStandardQuery(
     fields,
     order: bound.order,
     key: shownKey ?? relation.keys[0],
+    ...(isKept && !isUniqueKey(kept, relation) && { keyNeedsConstraint: true }),
     final,
     isAppendOnly,
     twins,

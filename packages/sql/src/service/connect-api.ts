@@ -29,6 +29,8 @@ export interface ConnectorTable {
   }[];
   readonly key: readonly string[];
   readonly not_null?: readonly string[];
+  /** The columns of each unique constraint besides the key. */
+  readonly unique?: readonly (readonly string[])[];
 }
 
 type ConnectorTables =

@@ -10,7 +10,14 @@ import { printAsWritten, printProperties, readProperties } from "../parser/names
 import type { TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../parser/tree.ts";
 import { refuseUnsupported } from "../postgresql/parser/words.ts";
-import { noticesOfUnenforced, readColumn, tryReadTableConstraint, withPrimaryKey } from "./postgresql/columns.ts";
+import {
+  noticesOfUnenforced,
+  printDatabaseUnique,
+  readColumn,
+  tryReadDatabaseUnique,
+  tryReadTableConstraint,
+  withPrimaryKey,
+} from "./postgresql/columns.ts";
 import { inOwnDialect, readCatalogueName } from "./postgresql/parts.ts";
 import { printWatermark, tryReadWatermark, type WatermarkClause } from "./watermark.ts";
 
@@ -24,6 +31,8 @@ export interface CreateSource extends SyntaxNode {
   readonly name: Identifier;
   readonly columns: readonly ColumnDefinition[];
   readonly watermark?: WatermarkClause;
+  /** The unique constraints that the table's database enforces. */
+  readonly uniqueKeys?: readonly (readonly Identifier[])[] | undefined;
   readonly properties: readonly WithClauseProperty[];
   readonly query?: SelectStatement;
   /** The KAFKA_TOPIC is created if it is missing. */
@@ -87,11 +96,14 @@ function withDefaultTopic(create: WithoutTextRange<CreateSource>): WithoutTextRa
   return { ...create, properties: [topic, ...properties], createsTopic: isDeclared };
 }
 
-function readElements(reader: TokenReader, kind: SourceKind): Pick<CreateSource, "columns" | "watermark" | "notices"> {
+function readElements(
+  reader: TokenReader,
+  kind: SourceKind,
+): Pick<CreateSource, "columns" | "watermark" | "uniqueKeys" | "notices"> {
   const unenforced: string[] = [];
   const readElement = () =>
     reader.isPostgresql
-      ? (tryReadTableConstraint(reader, unenforced) ?? readColumn(reader, unenforced))
+      ? (tryReadDatabaseUnique(reader) ?? tryReadTableConstraint(reader, unenforced) ?? readColumn(reader, unenforced))
       : readColumnDefinition(reader);
   const elements = reader.inParentheses(() => reader.list(() => tryReadWatermark(reader) ?? readElement()));
   const [watermark, second] = elements.filter((element) => "delayMs" in element);
@@ -105,15 +117,20 @@ function readElements(reader: TokenReader, kind: SourceKind): Pick<CreateSource,
       reader.refuse("a table can have only one PRIMARY KEY", key[0]?.at.start);
     columns = withPrimaryKey(columns, key, ({ at }, reason) => reader.refuse(reason, at.start));
   }
+  const uniqueKeys = elements.flatMap((element) => ("unique" in element ? [element.unique] : []));
   return {
     columns,
     ...(watermark && { watermark }),
+    ...(uniqueKeys.length > 0 && { uniqueKeys }),
     ...(unenforced.length > 0 && { notices: noticesOfUnenforced(unenforced) }),
   };
 }
 
 export function printCreateSource(create: CreateSource): string {
-  const elements = create.columns.map(printColumnDefinition);
+  const elements = [
+    ...create.columns.map(printColumnDefinition),
+    ...(create.uniqueKeys ?? []).map(printDatabaseUnique),
+  ];
   if (create.watermark !== undefined) elements.push(printWatermark(create.watermark));
   return [
     "CREATE ",

@@ -31,6 +31,8 @@ export interface DatabaseTable {
   readonly name: string;
   readonly topic: string;
   open(): Promise<TableRows>;
+  /** Returns the columns of each unique constraint besides the primary key. */
+  listUniqueKeys?(): Promise<readonly (readonly string[])[]>;
 }
 
 export interface DatabaseTables extends AsyncDisposable {

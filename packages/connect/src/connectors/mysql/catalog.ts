@@ -131,6 +131,18 @@ function columnsOf(server: MysqlDatabase, found: readonly Row[], parts: readonly
   );
 }
 
+/** The columns of each unique index besides the primary key. A part that is an expression has no column. */
+export async function readUniqueKeys(server: MysqlDatabase, { database, table }: TableName): Promise<string[][]> {
+  const parts = await server.query(
+    `SELECT INDEX_NAME, COLUMN_NAME FROM information_schema.STATISTICS
+      WHERE ${ofTable} AND NON_UNIQUE = 0 AND INDEX_NAME <> 'PRIMARY' ORDER BY INDEX_NAME, SEQ_IN_INDEX`,
+    [database, table],
+  );
+  return [...Map.groupBy(parts, (part) => part.INDEX_NAME).values()]
+    .filter((index) => index.every((part) => part.COLUMN_NAME !== null))
+    .map((index) => index.map((part) => String(part.COLUMN_NAME)));
+}
+
 /** The unique indexes of NOT NULL columns that have only a prefix of one. They are keys for Debezium, but not for the server. */
 export async function readUniquePrefixIndexes(
   server: MysqlDatabase,

@@ -10,7 +10,7 @@ import {
 } from "../../connector/rows/comparable.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
 import { listUnseenTables } from "../debezium/known-tables.ts";
-import { type CatalogTable, fullTableName, readCatalogColumns, readCatalogTables } from "./catalog.ts";
+import { type CatalogTable, fullTableName, readCatalogColumns, readCatalogTables, readUniqueKeys } from "./catalog.ts";
 import { MysqlDatabase } from "./database.ts";
 import { isAtOrAfterPosition, isSameBinlogPosition, sourceOffsetToBinlogPosition } from "./position.ts";
 import { snapshotChangeOrigin } from "./reading/snapshot.ts";
@@ -66,6 +66,10 @@ export async function openMysqlTables(
       name: fullTableName(table),
       topic: sanitizeTopicName(`${prefix}.${fullTableName(table)}`),
       open: () => open(table),
+      async listUniqueKeys() {
+        await using catalog = await connect();
+        return await readUniqueKeys(catalog, table);
+      },
     }),
   );
   const positionIn = (offsetOf: OffsetReader) => sourceOffsetToBinlogPosition(offsetOf({ server: prefix }))?.position;

@@ -10,7 +10,7 @@ import {
 import { sleepOrThrow } from "../../tasks/task-context.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
 import { listUnseenTables } from "../debezium/known-tables.ts";
-import { formatTableName, listColumns, listTables } from "./catalog/table-catalog.ts";
+import { formatTableName, listColumns, listTables, listUniqueKeys } from "./catalog/table-catalog.ts";
 import type { PostgresAddress } from "./connections/address.ts";
 import { atOneMoment, openSourceSession } from "./connections/source-session.ts";
 import { sourceOffsetToWalPosition } from "./position.ts";
@@ -68,6 +68,7 @@ export async function openPostgresTables(
     return {
       name: formatTableName(table),
       topic: sanitizeTopicName(`${prefix}.${formatTableName(table)}`),
+      listUniqueKeys: () => listUniqueKeys(database, table.id),
       async open() {
         const { keySchema, envelope, columnTypes, columns } = await shapes.ofCatalog(
           table,

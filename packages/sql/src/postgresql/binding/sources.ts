@@ -31,6 +31,9 @@ export function bindSource(name: Identifier, { plan, kind, useTable }: BindConte
     source,
     columns: [...columns.values()],
     keys: [tableKey ?? ["ROWPARTITION", "ROWOFFSET"].map(columnOf)],
+    constraints: (source.declaration?.uniqueKeys ?? [])
+      .filter((names) => names.every(({ name }) => columns.has(name)))
+      .map((names) => names.map(({ name }) => columnOf(name))),
     isAppendOnly: kind === "pull" || source.kind === "STREAM" || view?.isAppendOnly === true,
     times: new Map(
       kind === "view" && watermark ? [[columnOf(watermark.column), { lagMs: watermark.delayMs, isWindow: false }]] : [],

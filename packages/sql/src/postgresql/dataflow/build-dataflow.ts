@@ -83,7 +83,7 @@ export function buildViewDataflow(plan: StandardPlan, partitions: number): ViewD
       text: key.length === 0 ? "RESULT" : `RESULT BY ${namesOf(key)}`,
       state: { kind: "result", keeps: "the view's rows" },
       signature: [resultKey.partitionBy, resultKey.others],
-      create: (own) => resultRowsOperator(resultKey, own),
+      create: (own) => resultRowsOperator(resultKey, own, { reportsDuplicates: plan.keyNeedsConstraint }),
     });
   }
   return { root: resultStep(flow), key: key.map(indexOf), storedBy };

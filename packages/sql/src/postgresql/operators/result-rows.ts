@@ -49,7 +49,14 @@ function rowsOf(entry: Row): Change[] {
   return rows;
 }
 
-export function resultRowsOperator(resultKey: ResultKey, context: ChangeContext): ChangeOperator {
+const duplicateKeyReason =
+  "Several rows have the same key, and only one is shown. The key relies on a unique constraint that the database no longer has. Add it again, or create a view with another name.";
+
+export function resultRowsOperator(
+  resultKey: ResultKey,
+  context: ChangeContext,
+  { reportsDuplicates = false } = {},
+): ChangeOperator {
   const { store, emit } = context;
   const columns = [...resultKey.partitionBy, ...resultKey.others];
   const buffered = new ChangeSet();
@@ -60,6 +67,8 @@ export function resultRowsOperator(resultKey: ResultKey, context: ChangeContext)
         const entry = store.get(key);
         const rows = consolidate(entry === undefined ? changes : rowsOf(entry).concat(changes));
         for (const { weight } of rows) requireWeight(weight);
+        const duplicates = reportsDuplicates ? Number(rows.length > 1) - Number(rowsOf(entry ?? []).length > 1) : 0;
+        if (duplicates !== 0) context.report("storing a row", duplicateKeyReason, duplicates);
         store.put(key, entryOf(store.timestamp, rows));
         const old = entry && currentResult(entry).value;
         const row = rows.at(-1)?.row;

@@ -31,6 +31,8 @@ export interface TimeFact {
 export interface Scan extends RelationFacts {
   readonly type: "scan";
   readonly source: DataSource;
+  /** The unique constraints of a database's table. Several rows can have NULL in one, so they are no keys. */
+  readonly constraints?: readonly UniqueKey[];
 }
 
 /** Adds a computed column. */

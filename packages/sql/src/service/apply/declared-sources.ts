@@ -52,8 +52,8 @@ export function withEarlierParts(create: CreateSource, { declaration: old, ownsT
 }
 
 export function isSourceUnchanged(create: CreateSource, old: DataSource, catalogue: Catalogue): boolean {
-  const partsOf = ({ kind, isReadOnly, columns, watermark, properties }: CreateSource) => {
-    return { kind, isReadOnly, columns, watermark, properties };
+  const partsOf = ({ kind, isReadOnly, columns, watermark, uniqueKeys, properties }: CreateSource) => {
+    return { kind, isReadOnly, columns, watermark, uniqueKeys, properties };
   };
   if (create.query !== undefined)
     return queriesUsingSource(old, catalogue).writers.some((query) => isSameSyntax(statementOf(query), create));

@@ -2,9 +2,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
+import { applyStatement, type CatalogueStatement, type StatementOutcome } from "../../catalogue/apply-statement.ts";
+import type { Catalogue } from "../../catalogue/catalogue.ts";
+import { createFunctionRegistry } from "../../expressions/calls/registry.ts";
 import { postgresqlVersion, syntaxOf } from "../../settings/statement-version.ts";
 import { printStatement } from "../../statements/print-statement.ts";
 import { parseStatements } from "../../statements/read-statements.ts";
+import type { Statement } from "../../statements/statement.ts";
 import { queryFinalRows } from "../../testing/final-rows.ts";
 import { openTestService } from "../../testing/open-test-service.ts";
 import { rowToJson } from "../../values/json-text.ts";
@@ -13,7 +17,9 @@ import type { ConnectorTable } from "../connect-api.ts";
 import { declareConnectorTables } from "./connector-tables.ts";
 import { findRecordWarnings } from "./record-warnings.ts";
 
-const { clock } = createSimulation({ seed: 1 }).world("sql");
+const world = createSimulation({ seed: 1 }).world("sql");
+const { clock } = world;
+const functions = createFunctionRegistry(world, []);
 const recordOf = (value: string) => ({ key: null, value: Buffer.from(value), timestamp: 0, headers: [] });
 const valueTypes: Readonly<Record<string, string>> = { integer: "int32", bigint: "int64" };
 
@@ -26,8 +32,15 @@ function open() {
     if (!path.includes("/tables")) return { shop: { info: { name: "shop", config: {} } } };
     return { key_format: "plain", value_format: "plain", creates_topics: false, tables: [...tables.values()] };
   };
+  const apply = (statement: Statement, catalogue: Catalogue): StatementOutcome => {
+    const { properties, version } = service;
+    const options = { functions, number: 1000, formats: { key: "KAFKA" }, properties, version } as const;
+    return applyStatement(statement as CatalogueStatement, catalogue, options);
+  };
   return {
     service,
+    /** The service of tests replaces no views. */
+    plan: (text: string) => apply(parseStatements(text, syntaxOf(service))[0] as Statement, service.catalogue),
     define(table: string, types: Record<string, string>, key = ["id"], notNull: string[] = []): void {
       const columns = Object.entries(types).map(([name, sqlType]) => ({
         name,
@@ -35,6 +48,9 @@ function open() {
         type: valueTypes[sqlType] ?? "string",
       }));
       tables.set(table, { table, topic: `shop.${table}`, columns, key, not_null: notNull });
+    },
+    constrain(table: string, ...unique: string[][]): void {
+      tables.set(table, { ...(tables.get(table) as ConnectorTable), unique });
     },
     write(...values: string[]): void {
       for (const value of values) service.write("s", recordOf(value));
@@ -95,6 +111,28 @@ test("an imported column is NOT NULL until the database drops that constraint", 
     assert.equal(await select(query), notNull.length > 0 ? '["NO"]' : '["YES"]');
   }
 });
+
+const byTeam = 'LEFT JOIN profiles p ON p."teamId" = t.id';
+
+for (const [unique, join, keepsKey] of [
+  [["teamId"], byTeam, true],
+  [["teamId"], 'JOIN profiles p ON p."teamId" = t.id', true],
+  [["teamId", "year"], `${byTeam} AND p.year = length(name)`, true],
+  [["teamId", "year"], byTeam, false],
+  [["year"], byTeam, false],
+  [["teamId"], 'JOIN profiles p ON p."teamId" IS NOT DISTINCT FROM nullif(t.id, 1)', false],
+] as const)
+  test(`with UNIQUE (${unique}), a replacement with ${join} ${keepsKey ? "keeps its key" : "is refused"}`, async () => {
+    const { define, constrain, run, plan } = open();
+    define("public.teams", { id: "integer", name: "text" });
+    define("public.profiles", { id: "integer", teamId: "integer", year: "integer", motto: "text" });
+    constrain("public.profiles", [...unique]);
+    await run(`${importAll}; CREATE MATERIALIZED VIEW listed AS SELECT id, name FROM teams`);
+    const replace = () =>
+      plan(`CREATE OR REPLACE MATERIALIZED VIEW listed AS SELECT t.id, name, motto FROM teams t ${join}`);
+    if (keepsKey) assert.notEqual(replace().queryId, undefined);
+    else assert.throws(replace, /key of LISTED would change/);
+  });
 
 test("IMPORT selects tables, leaves out one without a key, and refuses unknown and double names", async () => {
   const { service, define, run } = open();

@@ -49,8 +49,12 @@ export function withDefinedColumns(create: CreateSource, table: DefinedTable, ca
     ...column,
     isNotNull: create.kind === "TABLE" && !column.role && table.not_null?.includes(column.name.written ?? "") === true,
   });
+  const uniqueKeys = (create.kind === "TABLE" ? (table.unique ?? []) : [])
+    .map((names) => names.map((written) => columns.find(({ name }) => name.written === written)?.name))
+    .filter((names) => names.every((name) => name !== undefined));
   return {
     ...create,
+    ...(uniqueKeys.length > 0 && { uniqueKeys }),
     columns: [...columns.map(withNullability), ...create.columns],
     properties: [...create.properties, ...properties],
     notices: [...(create.notices ?? []), ...notices],

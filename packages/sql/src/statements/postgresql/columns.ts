@@ -9,6 +9,7 @@
  */
 import { type ColumnDefinition, takeRole } from "../../parser/columns.ts";
 import type { DataType } from "../../parser/data-types.ts";
+import { printIdentifier } from "../../parser/names.ts";
 import { readPostgresqlType } from "../../parser/postgresql-types.ts";
 import type { TokenReader } from "../../parser/token-reader.ts";
 import type { Identifier } from "../../parser/tree.ts";
@@ -84,6 +85,18 @@ function readComputed(reader: TokenReader, hasType: boolean): Partial<ColumnDefi
   const computed = { ...readWrittenExpression(reader), hasType };
   if (!takePhrase(reader, "STORED")) takePhrase(reader, "VIRTUAL");
   return { role: "COMPUTED", computed };
+}
+
+/** A unique constraint with this name is enforced by the table's database. Release 0.10 ignores it like any other. */
+const databaseConstraint = "in_database";
+
+export function tryReadDatabaseUnique(reader: TokenReader): { readonly unique: Identifier[] } | undefined {
+  if (!takePhrase(reader, `CONSTRAINT ${databaseConstraint.toUpperCase()} UNIQUE`)) return undefined;
+  return { unique: reader.inParentheses(() => reader.list(() => reader.readLabel())) };
+}
+
+export function printDatabaseUnique(columns: readonly Identifier[]): string {
+  return `CONSTRAINT ${databaseConstraint} UNIQUE (${columns.map((name) => name.token ?? printIdentifier(name)).join(", ")})`;
 }
 
 /** Returns the columns of a primary key, none for another constraint, and undefined if no constraint is next. */

@@ -238,6 +238,18 @@ export function listColumns(database: Queries, tableIds: readonly number[]): Pro
   );
 }
 
+/** The columns of each unique index that covers all rows, besides the primary key. */
+export async function listUniqueKeys(database: Queries, tableId: number): Promise<string[][]> {
+  const indexes = await database.query<{ columns: string[] }>(
+    `SELECT json_agg(a.attname ORDER BY a.attnum) AS columns
+       FROM pg_index i JOIN pg_attribute a ON a.attrelid = indrelid AND a.attnum = ANY(${indexKey})
+      WHERE indrelid = $1::text::oid AND indisunique AND indisvalid AND NOT indisprimary AND indpred IS NULL AND indexprs IS NULL
+      GROUP BY indexrelid ORDER BY array_agg(a.attnum ORDER BY a.attnum)`,
+    [String(tableId)],
+  );
+  return indexes.map(({ columns }) => columns);
+}
+
 /** The stream waits meanwhile. */
 const lockTimeout = { lock_timeout: "1s" };
 const lockNotAvailable = "55P03";
