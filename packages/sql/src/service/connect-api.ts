@@ -29,6 +29,8 @@ export interface ConnectorTable {
   }[];
   readonly key: readonly string[];
   readonly not_null?: readonly string[];
+  /** Why the connector cannot read it. */
+  readonly unread?: string;
   /** The columns of each unique constraint besides the key. */
   readonly unique?: readonly (readonly string[])[];
 }

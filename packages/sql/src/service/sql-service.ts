@@ -360,11 +360,18 @@ export class SqlService implements SqlEngine {
     const statements: Statement[] = [];
     for (const statement of given) {
       applySetting(statement, properties, this.#parts.defaultDialect);
-      const { formats, version } = state.applyOptions(properties);
+      const applyOptions = state.applyOptions(properties);
+      const { formats, version } = applyOptions;
       const context = { catalogue, formats, version, writesUpperCase, recordsOf };
       if (isPostgresql(context) && statement.type === "drop source") sources.delete(statement.name.name);
       const declared = isPostgresql(context)
-        ? await declareConnectorTables(statement, { catalogue, sendToConnect, listTopics, clock: world.clock })
+        ? await declareConnectorTables(statement, {
+            catalogue,
+            applyOptions,
+            sendToConnect,
+            listTopics,
+            clock: world.clock,
+          })
         : [statement];
       for (const each of declared) statements.push(await inferSourceColumns(each, context));
     }

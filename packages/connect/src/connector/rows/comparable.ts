@@ -30,6 +30,8 @@ export interface TableRows {
 export interface DatabaseTable {
   readonly name: string;
   readonly topic: string;
+  /** Why the connector may not read it. */
+  readonly unread?: string | undefined;
   open(): Promise<TableRows>;
   /** Returns the columns of each unique constraint besides the primary key. */
   listUniqueKeys?(): Promise<readonly (readonly string[])[]>;

@@ -21,6 +21,7 @@ import { TableSnapshot } from "./reading/table-snapshot.ts";
 import { Publication } from "./replication/publication.ts";
 import { readCommittedWalEnd } from "./replication/wal-end.ts";
 import { capturedTableFilter, type postgresSettingDefinitions, topicPrefixOf } from "./settings.ts";
+import { missingReadPrivilegeProblem } from "./table-problems.ts";
 
 const rowsMax = 1000;
 
@@ -68,6 +69,7 @@ export async function openPostgresTables(
     return {
       name: formatTableName(table),
       topic: sanitizeTopicName(`${prefix}.${formatTableName(table)}`),
+      unread: missingReadPrivilegeProblem(table, address.user),
       listUniqueKeys: () => listUniqueKeys(database, table.id),
       async open() {
         const { keySchema, envelope, columnTypes, columns } = await shapes.ofCatalog(

@@ -49,6 +49,9 @@ export async function* applyStatements(
     const completed: InSession[] = [];
     for (const each of all)
       for (const statement of await complete(each, context)) completed.push({ ...each, statement });
+    // A table that the import has left out can explain an error of the plan.
+    for (const { statement } of completed)
+      if ("notices" in statement) yield* (statement.notices ?? []).map((warning) => ({ warning }));
     steps = planChanges(completed, {
       catalogue: state.catalogue,
       drop,
@@ -56,8 +59,6 @@ export async function* applyStatements(
       isStopped: (id) => state.queries.get(id)?.stopReason !== undefined,
       optionsOf: (each) => state.applyOptions(each),
     });
-    for (const { statement } of completed)
-      if ("notices" in statement) yield* (statement.notices ?? []).map((warning) => ({ warning }));
   } catch (error) {
     const needsDatabase = ({ statement }: InSession): boolean =>
       statement.type === "import schema" || (statement.type === "create source" && statement.columns.length === 0);
@@ -96,6 +97,7 @@ async function complete({ statement, properties }: InSession, context: ApplyCont
       ? await infer({ statement: create, properties })
       : await declareConnectorTables(create, {
           catalogue,
+          applyOptions: context.state.applyOptions(properties),
           clock,
           listTopics,
           sendToConnect: old.declaration && sendToConnect,

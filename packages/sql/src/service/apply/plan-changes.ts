@@ -62,6 +62,12 @@ export function planChanges(all: readonly InSession[], options: PlanOptions): St
     const outdated = target === undefined ? [] : findOutdatedIndexes(options, target);
     const declared = target && { views, target, isStopped: options.isStopped };
     const goals = [
+      // An import drops an unused table whose key has changed, and declares it again.
+      ...withType("drop source", all).map(
+        ({ statement }) =>
+          () =>
+            plan.add(dropStep("table", statement.name.name)),
+      ),
       ...creates.map((each) => () => declare(each, plan, declared)),
       ...outdated.map((step) => () => plan.add(step)),
       ...indexes.map((each) => () => declareIndex(each, plan)),

@@ -1,9 +1,10 @@
 /** Turns IMPORT FOREIGN SCHEMA, and a CREATE without columns over a database's topic, into complete CREATE statements. */
 import { type Clock, messageOf, sleep } from "@samsa/env";
+import type { ApplyStatementOptions } from "../../catalogue/apply-statement.ts";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { FormatName } from "../../formats/row-format.ts";
 import { foldName } from "../../parser/names.ts";
-import type { Identifier, SyntaxNode } from "../../parser/tree.ts";
+import type { Identifier } from "../../parser/tree.ts";
 import { readSourceProperties } from "../../sources/source-properties.ts";
 import { StatementError } from "../../statement-error.ts";
 import type { CreateSource } from "../../statements/create-source.ts";
@@ -11,9 +12,11 @@ import type { ImportSchema } from "../../statements/postgresql/import-schema.ts"
 import type { Statement } from "../../statements/statement.ts";
 import { ConnectApi, type ConnectRequestSender } from "../connect-api.ts";
 import { type DefinedTable, withDefinedColumns } from "./defined-columns.ts";
+import { importTable, missingKeyText, statementsOf, type TableImport } from "./table-import.ts";
 
 export interface ConnectorTablesContext {
   readonly catalogue: Catalogue;
+  readonly applyOptions: ApplyStatementOptions;
   readonly sendToConnect: ConnectRequestSender | undefined;
   readonly clock: Clock;
   /** With the permissions of the user. */
@@ -45,43 +48,38 @@ export async function declareConnectorTables(
   }
 }
 
+/** One table's problem only leaves out that table, unless the statement names it, or no other table remains. */
 async function importSchema(statement: ImportSchema, context: ConnectorTablesContext): Promise<Statement[]> {
-  const { text, prefix, at } = statement;
   const api = new ConnectApi(statement, context.sendToConnect);
   const connector = requireName(statement.connector, await api.names(), "There is no connector");
   const all = await fetchTables(api, connector);
   if (typeof all === "string") throw new Error(`The tables of ${connector} cannot be imported, because ${all}.`);
-  const declared = new Map<string, DefinedTable>();
-  const statements = selectTables(statement, all).map((table): Statement => {
-    const written = prefix + tableNameOf(table);
-    const name = { ...foldName(written, `"${written.replaceAll('"', '""')}"`), at };
-    const old = context.catalogue.sources.get(name.name);
-    const skip = (notice: string): Statement => ({ type: "without effect", text, notices: [notice], at });
-    if (table.key.length === 0) return skip(missingKeyText(table));
-    const { topic } = declared.get(name.name) ?? old ?? table;
-    if (topic !== table.topic)
-      throw new Error(
-        `The name ${written} is needed for both ${topic} and ${table.topic}. Use EXCEPT, or OPTIONS (prefix '…').`,
-      );
-    if (old && (old.declaration === undefined || old.kind !== "TABLE" || old.isReadOnly || old.envelope !== "DEBEZIUM"))
-      return skip(
-        `${written} stays as it is, because it was declared in another dialect or form. DROP it to import it.`,
-      );
-    declared.set(name.name, table);
-    const flags = { isReplacing: true, isReadOnly: false, isIfNotExists: false };
-    const properties = old?.declaration?.properties ?? [];
-    const create: CreateSource = { type: "create source", kind: "TABLE", ...flags, name, columns: [], properties, at };
-    return withDefinedColumns(create, table, context.catalogue);
+  const tables = selectTables(statement, all).map((table) => ({ table, name: importedNameOf(table, statement) }));
+  const imports = tables.map(({ table, name }) => importTable(table, name, { ...context, tables }));
+  const declared = imports.filter(({ outcome }) => outcome.type === "declared").map(({ table }) => table);
+  const missing = await waitForTopics(declared, context);
+  const finished = imports.map((each): TableImport => {
+    if (!missing.includes(each.table)) return each;
+    return { ...each, outcome: { type: "refused", reason: missingTopicText(each.table) } };
   });
-  await waitForTopics(statement, [...declared.values()], context);
-  return statements;
+  const refusals = finished.flatMap(({ outcome }) => (outcome.type === "refused" ? outcome.reason : []));
+  if (refusals[0] !== undefined && (statement.only !== undefined || refusals.length === finished.length))
+    throw new Error(refusals[0]);
+  return finished.flatMap((each) => statementsOf(each, statement, context.catalogue));
+}
+
+function importedNameOf(table: DefinedTable, { prefix, at }: ImportSchema): Identifier {
+  const written = prefix + tableNameOf(table);
+  return { ...foldName(written, `"${written.replaceAll('"', '""')}"`), at };
 }
 
 const schemaNameOf = ({ table }: DefinedTable): string => table.slice(0, table.indexOf("."));
 const tableNameOf = ({ table }: DefinedTable): string => table.slice(table.indexOf(".") + 1);
 
-const missingKeyText = ({ table, topic }: DefinedTable): string =>
-  `${table} has no primary key, so it cannot be a table here. Add one, or read its changes with CREATE STREAM … WITH (KAFKA_TOPIC = '${topic}').`;
+const missingTopicText = ({ topic, unread }: DefinedTable): string =>
+  unread === undefined
+    ? `The connector has not created the topic ${topic}, or you may not describe it. samsa health shows its problems.`
+    : `The connector has not created the topic ${topic}, because ${unread}.`;
 
 function selectTables({ schema, only, except }: ImportSchema, all: readonly DefinedTable[]): DefinedTable[] {
   if (all.length === 0) throw new Error("The connector reads no tables.");
@@ -117,7 +115,7 @@ async function completeCreate(create: CreateSource, context: ConnectorTablesCont
   if (typeof table === "string")
     return { ...create, notices: [...(create.notices ?? []), `The columns are those of the newest records. ${table}`] };
   if (create.kind === "TABLE" && table.key.length === 0) throw new Error(missingKeyText(table));
-  await waitForTopics(create, [table], context);
+  if ((await waitForTopics([table], context)).length > 0) throw new Error(missingTopicText(table));
   return withDefinedColumns(create, table, catalogue);
 }
 
@@ -142,22 +140,16 @@ async function fetchTables(api: ConnectApi, connector: string, topic?: string): 
   return found.tables.map((table) => ({ ...table, keyFormat, valueFormat, getsTopic: found.creates_topics }));
 }
 
-/** The connector gives a topic the settings that its copies need. */
+/** The connector gives a topic the settings that its copies need. Returns the tables that have not got theirs. */
 async function waitForTopics(
-  node: SyntaxNode,
   tables: readonly DefinedTable[],
   { clock, listTopics }: ConnectorTablesContext,
-): Promise<void> {
+): Promise<DefinedTable[]> {
   const endMs = clock.monotonicMs() + topicWaitMsMax;
   for (;;) {
     const existing = new Set((await listTopics()).map(({ name }) => name));
     const missing = tables.filter(({ topic, getsTopic }) => getsTopic && !existing.has(topic));
-    if (missing.length === 0) return;
-    if (clock.monotonicMs() >= endMs)
-      throw new StatementError(
-        node,
-        `The connector has not created these topics, or you may not describe them: ${missing.map(({ topic }) => topic).join(", ")}. samsa health shows its problems.`,
-      );
+    if (missing.every(({ unread }) => unread !== undefined) || clock.monotonicMs() >= endMs) return missing;
     await sleep(clock, pollMs);
   }
 }

@@ -2,13 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { applyStatement, type CatalogueStatement, type StatementOutcome } from "../../catalogue/apply-statement.ts";
-import type { Catalogue } from "../../catalogue/catalogue.ts";
+import {
+  type ApplyStatementOptions,
+  applyStatement,
+  type CatalogueStatement,
+} from "../../catalogue/apply-statement.ts";
 import { createFunctionRegistry } from "../../expressions/calls/registry.ts";
 import { postgresqlVersion, syntaxOf } from "../../settings/statement-version.ts";
 import { printStatement } from "../../statements/print-statement.ts";
 import { parseStatements } from "../../statements/read-statements.ts";
-import type { Statement } from "../../statements/statement.ts";
 import { queryFinalRows } from "../../testing/final-rows.ts";
 import { openTestService } from "../../testing/open-test-service.ts";
 import { rowToJson } from "../../values/json-text.ts";
@@ -23,24 +25,32 @@ const functions = createFunctionRegistry(world, []);
 const recordOf = (value: string) => ({ key: null, value: Buffer.from(value), timestamp: 0, headers: [] });
 const valueTypes: Readonly<Record<string, string>> = { integer: "int32", bigint: "int64" };
 
-function open() {
+function open({ createsTopics = false } = {}) {
   const service = openTestService();
   service.version = postgresqlVersion;
   const tables = new Map<string, ConnectorTable>();
   const sendToConnect = async (_: string, path: string): Promise<unknown> => {
     if (path === "/connectors") return ["shop"];
     if (!path.includes("/tables")) return { shop: { info: { name: "shop", config: {} } } };
-    return { key_format: "plain", value_format: "plain", creates_topics: false, tables: [...tables.values()] };
+    return { key_format: "plain", value_format: "plain", creates_topics: createsTopics, tables: [...tables.values()] };
   };
-  const apply = (statement: Statement, catalogue: Catalogue): StatementOutcome => {
-    const { properties, version } = service;
-    const options = { functions, number: 1000, formats: { key: "KAFKA" }, properties, version } as const;
-    return applyStatement(statement as CatalogueStatement, catalogue, options);
+  const listTopics = async () => [...tables.values()].flatMap(({ topic, unread }) => (unread ? [] : { name: topic }));
+  const applyOptions: ApplyStatementOptions = {
+    functions,
+    number: 1000,
+    formats: { key: "KAFKA" },
+    properties: service.properties,
+    version: service.version,
   };
   return {
     service,
     /** The service of tests replaces no views. */
-    plan: (text: string) => apply(parseStatements(text, syntaxOf(service))[0] as Statement, service.catalogue),
+    plan: (text: string) =>
+      applyStatement(
+        parseStatements(text, syntaxOf(service))[0] as CatalogueStatement,
+        service.catalogue,
+        applyOptions,
+      ),
     define(table: string, types: Record<string, string>, key = ["id"], notNull: string[] = []): void {
       const columns = Object.entries(types).map(([name, sqlType]) => ({
         name,
@@ -49,8 +59,8 @@ function open() {
       }));
       tables.set(table, { table, topic: `shop.${table}`, columns, key, not_null: notNull });
     },
-    constrain(table: string, ...unique: string[][]): void {
-      tables.set(table, { ...(tables.get(table) as ConnectorTable), unique });
+    alter(table: string, change: Partial<ConnectorTable>): void {
+      tables.set(table, { ...(tables.get(table) as ConnectorTable), ...change });
     },
     write(...values: string[]): void {
       for (const value of values) service.write("s", recordOf(value));
@@ -59,7 +69,7 @@ function open() {
     async run(text: string): Promise<string> {
       const notices: string[] = [];
       for (const given of parseStatements(text, syntaxOf(service))) {
-        const context = { catalogue: service.catalogue, sendToConnect, clock, listTopics: async () => [] };
+        const context = { catalogue: service.catalogue, applyOptions, sendToConnect, clock, listTopics };
         for (const statement of await declareConnectorTables(given, context)) {
           const logged = printStatement(statement);
           assert.deepEqual(parseStatements(logged, syntaxOf(service)).map(printStatement), [logged]);
@@ -123,16 +133,66 @@ for (const [unique, join, keepsKey] of [
   [["teamId"], 'JOIN profiles p ON p."teamId" IS NOT DISTINCT FROM nullif(t.id, 1)', false],
 ] as const)
   test(`with UNIQUE (${unique}), a replacement with ${join} ${keepsKey ? "keeps its key" : "is refused"}`, async () => {
-    const { define, constrain, run, plan } = open();
+    const { define, alter, run, plan } = open();
     define("public.teams", { id: "integer", name: "text" });
     define("public.profiles", { id: "integer", teamId: "integer", year: "integer", motto: "text" });
-    constrain("public.profiles", [...unique]);
+    alter("public.profiles", { unique: [unique] });
     await run(`${importAll}; CREATE MATERIALIZED VIEW listed AS SELECT id, name FROM teams`);
     const replace = () =>
       plan(`CREATE OR REPLACE MATERIALIZED VIEW listed AS SELECT t.id, name, motto FROM teams t ${join}`);
     if (keepsKey) assert.notEqual(replace().queryId, undefined);
     else assert.throws(replace, /key of LISTED would change/);
   });
+
+test("IMPORT gives an unused table its new key", async () => {
+  const { service, define, run } = open();
+  define("public.tags", { id: "integer", n: "integer" });
+  await run(importAll);
+  define("public.tags", { id: "text", n: "integer" }, ["id", "n"]);
+  assert.equal(await run(importAll), "");
+  assert.deepEqual(
+    service.catalogue.sources.get("TAGS")?.columns.map(({ role }) => role),
+    ["key", "key"],
+  );
+});
+
+for (const [problem, migrate, reason] of [
+  ["another key and a view", ({ alter }) => alter("public.tags", { key: ["id", "n"] }), /key of tags has changed/],
+  ["the name of a view", ({ define }) => define("public.v", { id: "integer" }), /name v is needed for both/],
+  ["the name of an imported table", ({ define }) => define("other.tags", { id: "integer" }), /name tags is needed/],
+  ["a reserved column", ({ define }) => define("public.tags", { id: "integer", rowtime: "text" }), /rowtime/i],
+  [
+    "no topic",
+    ({ define, alter }) => {
+      define("public.secrets", { id: "integer" });
+      alter("public.secrets", { unread: "samsa may not read it" });
+    },
+    /public.secrets is not imported.*samsa may not read it/,
+  ],
+] as const satisfies [string, (database: ReturnType<typeof open>) => void, RegExp][])
+  test(`IMPORT leaves out a table with ${problem}, and changes the others`, async () => {
+    const database = open({ createsTopics: true });
+    const { service, define, run, columnsOf } = database;
+    const deploy = "IMPORT FOREIGN SCHEMA ALL FROM SERVER shop";
+    for (const table of ["public.tags", "public.orders"]) {
+      define(table, { id: "integer", n: "integer" });
+      service.write(`shop.${table}`, recordOf("null"));
+    }
+    await run(`${deploy}; CREATE MATERIALIZED VIEW v AS SELECT n FROM tags`);
+    const tags = service.catalogue.sources.get("TAGS");
+    migrate(database);
+    define("public.orders", { id: "integer", note: "text" });
+    assert.match(await run(deploy), reason);
+    assert.equal(await columnsOf("orders"), "id integer, note text");
+    assert.equal(service.catalogue.sources.get("TAGS"), tags);
+  });
+
+test("IMPORT fails for the problem of a table that LIMIT TO names", async () => {
+  const { define, run } = open();
+  define("public.orders", { id: "integer" });
+  define("public.tags", { id: "integer", rowtime: "text" });
+  await assert.rejects(run("IMPORT FOREIGN SCHEMA public LIMIT TO (orders, tags) FROM SERVER shop"), /rowtime/i);
+});
 
 test("IMPORT selects tables, leaves out one without a key, and refuses unknown and double names", async () => {
   const { service, define, run } = open();
