@@ -4,6 +4,31 @@ import { describe, test } from "node:test";
 import { runProgram } from "./run-program.ts";
 
 describe("released programs", { concurrency: 2 }, () => {
+  test("0.10: a driver gets PostgreSQL's types and error codes, and a view has its connection's commits", async () => {
+    const placed = "2024-05-04T09:00:00.000Z";
+    assert.deepEqual(await runProgram("0.10/port.mjs", { pg: true }), {
+      inserted: { id: 1, customer: "anna", total: "10.50", placed, tags: ["new"], details: { gift: true } },
+      codes: ["23505", "23502", "42P01", "42703"],
+      best: [
+        { customer: "anna", orders: "2", totalSpent: "30.50", newest: placed },
+        { customer: "ben", orders: "1", totalSpent: "6.00", newest: null },
+      ],
+      types: ["text", "bigint", "numeric", "timestamp with time zone"],
+    });
+  });
+
+  test("0.10: a live query has its user's rows, whole commits and a replaced view, and a denied one fails", async () => {
+    const live = (...rows: [number, number][]) => ({
+      status: "live",
+      rows: rows.map(([id, cents]) => ({ id, cents })),
+    });
+    assert.deepEqual(await runProgram("0.10/live-queries.mjs", { pg: true }), {
+      total: { orders: "2", cents: "1249" },
+      states: [live([1, 250]), live([3, 40], [1, 350]), live([3, 80], [1, 700]), { status: "failed", rows: [] }],
+      read: [{ id: 1, cents: 700 }],
+    });
+  });
+
   test("0.9: a view keeps its spelling and its types, and query yields a deletion as a row", async () => {
     assert.deepEqual(await runProgram("0.9/views.mjs"), {
       row: { city: "Oslo", Orders: 1, cents: "500", newest: "2024-05-04T09:00:00.000" },

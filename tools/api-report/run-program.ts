@@ -13,7 +13,8 @@ type Setup = Parameters<typeof startNode>[0] & { readonly compatibility?: string
 /** Runs the program on a new node, and returns the JSON of its last line. Rejects unless it exits with 0. */
 export async function runProgram(program: string, { compatibility = "", ...options }: Setup = {}) {
   await using node = await startNode({ logger: silentLogger, ...options });
-  const env = { ...process.env, BROKERS: node.bootstrapServers, SAMSA: command, SAMSA_COMPATIBILITY: compatibility };
+  const addresses = { BROKERS: node.bootstrapServers, SQL_URL: node.sqlAddress, PG_URL: node.pgAddress };
+  const env = { ...process.env, ...addresses, SAMSA: command, SAMSA_COMPATIBILITY: compatibility };
   const { stdout } = await promisify(execFile)(process.execPath, [join(programsDirectory, program)], {
     env,
     timeout: 100_000,
