@@ -15,7 +15,7 @@ import { FileMetadataStore, jsonOnlyValueReader, TableService, Warehouse } from 
 import { readTableRows } from "@samsa/lake/testing";
 import { openSql } from "@samsa/sql/program";
 import { FolderStore } from "@samsa/stores";
-import { Builder, json as jsonType, run, text } from "@samsa/streams";
+import { Builder, bytes, json as jsonType, run, text } from "@samsa/streams";
 import { startNode } from "samsa";
 
 const program = join(import.meta.dirname, "../../../samsa/src/main.ts");
@@ -456,4 +456,63 @@ for (const archive of globSync("testdata/views/*.json.gz", { cwd: import.meta.di
         assert.deepEqual(counts.sort(), ["1,cart", "1,home", "3,home"]);
       }, waiting);
       assert.equal(restored > 0, origin === "changelogs", `${restored} records were restored`);
+    });
+
+for (const archive of globSync("testdata/consistent-views/*.json.gz", { cwd: import.meta.dirname }))
+  for (const origin of ["local state", "changelogs"])
+    test(`the consistent views of ${basename(archive, ".json.gz")} continue from their ${origin}, with indexes, serials and a replacement`, async () => {
+      const folder = unpack(join(import.meta.dirname, archive));
+      const stateDirectory = join(folder, origin === "changelogs" ? "empty" : "samsa-sql");
+      const settings = { ...properties, "log.retention.ms": "-1" };
+      await using node = await startNode({
+        logger: silentLogger,
+        directory: join(folder, "data"),
+        properties: settings,
+      });
+      await using kafka = new Kafka(node.clientOptions);
+      assert.equal((await readValues(kafka, "clicks")).length, 1);
+      let restored = 0;
+      const info = (_: string, fields?: Readonly<Record<string, unknown>>): void => {
+        restored += Number(fields?.restored ?? 0);
+      };
+      const logger = { ...silentLogger, info };
+      await using service = await openSql({ ...node.clientOptions, stateDirectory, logger, dialect: "postgresql" });
+      const db = service.with({ properties: { "samsa.fresh": "on", "samsa.wait.timeout.ms": "120000" } });
+      const rowsOf = async (...raw: [string]): Promise<string[]> =>
+        (await db.all(Object.assign(raw, { raw }))).map((row) => Object.values(row).join());
+      await db.run`INSERT INTO customers (name, tier) VALUES ('Di', 'gold');
+        INSERT INTO orders (customer, total) VALUES (4, 12.5);
+        UPDATE customers SET name = 'Bob' WHERE id = 2;
+        DELETE FROM orders WHERE id = 900;
+        INSERT INTO clicks VALUES (5, 'cart', '2024-05-04 09:01:40Z'), (6, 'home', '2024-05-04 09:05:00Z');`;
+      const byRef = "SELECT id, name FROM details WHERE ref = '00000000-0000-4000-8000-000000000676'";
+      const byTotal = "SELECT id, total FROM details WHERE name = 'Ann' ORDER BY total DESC LIMIT 2";
+      const expected: Readonly<Record<string, readonly string[]>> = {
+        "SELECT * FROM totals ORDER BY name": [
+          "Ann,299,1345.50,8.97",
+          "Bob,299,1348.49,8.98",
+          "Cy,300,1351.50,8.99",
+          "Di,1,12.50,12.50",
+        ],
+        "SELECT id, name FROM details WHERE tier = 'gold'": ["901,Di"],
+        [byRef]: ["4,Bob"],
+        [byTotal]: ["897,8.97", "894,8.94"],
+        "SELECT * FROM visits ORDER BY page": ["cart,2", "home,4"],
+        "SELECT page, n FROM per_minute ORDER BY window_start, page": ["home,1", "cart,2", "home,2"],
+        "SELECT id FROM past ORDER BY id": ["3", "5"],
+      };
+      for (const [query, rows] of Object.entries(expected)) assert.deepEqual(await rowsOf(query), rows, query);
+      assert.match(
+        JSON.stringify(await db.run`EXPLAIN SELECT id FROM details WHERE name = 'Ann' ORDER BY total DESC`),
+        /by_total/,
+      );
+      assert.equal(restored > 0, origin === "changelogs", `${restored} records were restored`);
+      // The second byte of a key is the kind of its row, which is 3 for a block.
+      const changelog = "_samsa-sql-default_query_VIEW_DETAILS_4-state-changelog";
+      const partitions = [{ topic: changelog, partition: 0, offset: 0 }];
+      const kinds: unknown[] = [];
+      for await (const { key } of kafka.consumer({ partitions, key: bytes, until: "end" })) kinds.push(key?.[1]);
+      assert(kinds.slice(0, 50).includes(3), "the release has flushed no block");
+      await db.run`CREATE OR REPLACE MATERIALIZED VIEW totals AS SELECT name, 2 * count(*) AS n FROM details GROUP BY name`;
+      assert.deepEqual(await rowsOf("SELECT n FROM totals ORDER BY name"), ["598", "598", "600", "2"]);
     });
