@@ -22,6 +22,18 @@ export interface SimulatedInput {
   readonly timestamp: number;
 }
 
+export interface SimulatedOutput {
+  readonly key: string;
+  readonly value: string | null;
+  readonly timestamp: number;
+  readonly headers: readonly string[];
+}
+
+export function simulatedOutputOf({ key, value, timestamp, headers }: StreamRecord): SimulatedOutput {
+  const texts = headers.map((header) => `${header.key}=${header.value}`);
+  return { key: String(key), value: value === null ? null : String(value), timestamp, headers: texts };
+}
+
 type WireRecord = StreamRecord<Buffer | null, Buffer | null> & { decoded?: unknown };
 
 interface Task {
@@ -72,7 +84,7 @@ const text = (given: string | null): Buffer | null => (given === null ? null : B
 
 export class SimulatedView {
   /** The records of the view's topic. */
-  readonly written: (readonly [key: string, value: string | null])[] = [];
+  readonly records: SimulatedOutput[] = [];
   readonly problems: ProcessingError[] = [];
   readonly fingerprint: string | undefined;
   readonly #topology: QueryTopology["builder"]["topology"];
@@ -113,6 +125,10 @@ export class SimulatedView {
           ...empty,
         });
       }
+  }
+
+  get written(): (readonly [key: string, value: string | null])[] {
+    return this.records.map(({ key, value }) => [key, value]);
   }
 
   /** The values in the compacted topic, sorted. */
@@ -250,8 +266,7 @@ export class SimulatedView {
       partitioners.get(name)?.(record, 0) ?? 0,
     );
     this.work++;
-    if (task === undefined)
-      this.written.push([String(record.key), record.value === null ? null : String(record.value)]);
+    if (task === undefined) this.records.push(simulatedOutputOf(record));
     else {
       const value = types.get(name)?.value.encode(record.value) as Buffer;
       this.repartitionedBytes += value.length;
