@@ -59,6 +59,8 @@ export interface QueryToPlan {
 
 /** Each use of a WITH query counts with all its tables. */
 const tablesMax = 200;
+/** Stored fingerprints depend on it. */
+const hashedTextLengthMax = 120;
 const shownTextLengthMax = 120;
 
 export function planStandardQuery(
@@ -69,6 +71,7 @@ export function planStandardQuery(
   const sources = new Set<DataSource>();
   const twins = new Twins();
   let tables = 0;
+  const writtenAs = ({ at }: SyntaxNode): string => queryText.slice(at.start - query.at.start, at.end - query.at.start);
   const bound = bindQuery(query, {
     plan,
     kind,
@@ -78,10 +81,9 @@ export function planStandardQuery(
     outer: [],
     outerAggregates: new Map(),
     rowNames: isPostgresql(plan) ? possibleRowNames(query) : new Set(),
-    textOf({ at }) {
-      const text = queryText.slice(at.start - query.at.start, at.end - query.at.start);
-      return (text.length > shownTextLengthMax ? `${text.slice(0, shownTextLengthMax)}…` : text).replace(/\s+/g, " ");
-    },
+    textOf: (node) => shortened(writtenAs(node), hashedTextLengthMax).replace(/\s+/g, " "),
+    // Indentation does not count. The first cut bounds the work for the parts of a long expression.
+    labelOf: (node) => shortened(shortened(writtenAs(node), 1000).replace(/\s+/g, " "), shownTextLengthMax),
     useTable(node, source) {
       if (++tables > tablesMax)
         throw new StatementError(node, `A query can read at most ${tablesMax} tables. Make a part of it a view.`);
@@ -124,6 +126,10 @@ export function planStandardQuery(
     twins,
     sources: [...sources],
   };
+}
+
+function shortened(text: string, lengthMax: number): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
 }
 
 /** The results of the standard dialect have ksqlDB's types. */

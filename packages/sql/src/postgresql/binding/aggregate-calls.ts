@@ -108,7 +108,11 @@ export function bindAggregateCall(call: FunctionCall, binder: ExpressionBinder, 
       ? bindOrderedSet(call, binder)
       : bindList(call, binder);
   return {
-    column: { name: binder.context.textOf(call), type: isPostgresql(binder.context.plan) ? exactType(type) : type },
+    column: {
+      name: binder.context.textOf(call),
+      label: binder.context.labelOf(call),
+      type: isPostgresql(binder.context.plan) ? exactType(type) : type,
+    },
     accumulator,
     ...(name === "COUNT" && { nulls: "never" }),
     ...(/^(?:SUM|AVG|MIN|MAX|ANY_VALUE|BOOL_AND|BOOL_OR|(?:ARRAY|JSONB?)_AGG)$/.test(name) && { nulls: "if empty" }),

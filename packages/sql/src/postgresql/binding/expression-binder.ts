@@ -228,6 +228,7 @@ export class ExpressionBinder {
     let last: { readonly positions: string | undefined; readonly compiled: CompiledExpression } | undefined;
     return {
       text: textOf(expression),
+      label: this.context.labelOf(expression),
       type: type ?? varcharType,
       inputs,
       compile(indexOf) {

@@ -56,8 +56,10 @@ export type QueryKind = "view" | "push" | "pull";
 export interface BindContext {
   readonly plan: PlanContext;
   readonly kind: QueryKind;
-  /** Returns the text of a part of the query. */
+  /** Returns the beginning of a part of the query. Fingerprints hash it, so it never changes. */
   readonly textOf: (node: SyntaxNode) => string;
+  /** Returns that part as EXPLAIN shows it. */
+  readonly labelOf: (node: SyntaxNode) => string;
   /** Is called for each table in FROM, with its source if it is one. */
   readonly useTable: (node: SyntaxNode, source?: DataSource) => void;
   readonly bindQuery: (query: Query, context: BindContext) => BoundQuery;

@@ -33,9 +33,10 @@ export function withClockUse(scalar: Scalar, expression: Expression, binder: Par
     const all = searches.map((search) => search(indexOf));
     return (row, nowMs) => all.reduce((ms, next) => Math.min(ms, next(row, nowMs)), Number.POSITIVE_INFINITY);
   };
-  const { text, type, inputs, strictIn, compile } = scalar;
+  const { text, label, type, inputs, strictIn, compile } = scalar;
   return {
     text,
+    label,
     type,
     inputs: inputs.filter((column) => !isClock(column)),
     strictIn: strictIn?.filter((column) => !isClock(column)),

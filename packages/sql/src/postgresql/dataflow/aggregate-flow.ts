@@ -10,7 +10,7 @@ import { type SessionsOptions, sessionsOperator } from "../operators/sessions.ts
 import { extend } from "../relations/build.ts";
 import { closingColumn } from "../relations/facts.ts";
 import type { Aggregate, AggregateCall, Ordered, RelationFacts } from "../relations/relation.ts";
-import { type Column, columnScalar, computedScalar } from "../relations/scalar.ts";
+import { type Column, columnScalar, computedScalar, labelOf } from "../relations/scalar.ts";
 import { scalarSignature, timeSignature } from "./fingerprint.ts";
 import {
   type Demand,
@@ -84,7 +84,7 @@ function sessionsFlow(node: Aggregate & RelationFacts, demand: Demand, context: 
   };
   const closing = lagMs === undefined ? [] : [{ index: partitionBy.length, lagMs }];
   return withOperator(together(partial, partitionBy, context, { closing }), layout, {
-    text: `AGGREGATE ${namesOf(results)} BY ${[...partitionBy.map(({ name }) => name), "SESSION"].join(", ")}`,
+    text: `AGGREGATE ${namesOf(results)} BY ${[...partitionBy.map(labelOf), "SESSION"].join(", ")}`,
     state: { kind: "sessions", keeps: `one row of each session${lagMs === undefined ? "" : " until it closes"}` },
     signature: lagMs,
     create: (own) => sessionsOperator(options, own),

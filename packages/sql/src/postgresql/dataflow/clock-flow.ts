@@ -6,7 +6,7 @@ import { ClockOperator, type ClockOptions } from "../operators/clock.ts";
 import { concatRows } from "../operators/operator.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Extend, Filter, Join } from "../relations/relation.ts";
-import { type Column, readsClock, type Scalar } from "../relations/scalar.ts";
+import { type Column, labelOf, readsClock, type Scalar } from "../relations/scalar.ts";
 import { scalarSignature } from "./fingerprint.ts";
 import {
   type Demand,
@@ -89,7 +89,7 @@ function withClockStep(
   evaluation: (own: StepContext) => Evaluation,
 ): Flow {
   const placed = flow.partitionedBy.length > 0 ? flow : repartition(flow, flow.layout, context);
-  const texts = [...new Set(scalars.map(({ text }) => text))].join(" AND ");
+  const texts = [...new Set(scalars.map(labelOf))].join(" AND ");
   return withOperator(placed, [...flow.layout, ...added], {
     text: `CLOCK ${added.length === 0 ? "FILTER" : "VALUE"} ${texts}`,
     state: { kind: "clock", keeps: "the rows that time can still change" },

@@ -1,6 +1,7 @@
 /**
  * A view is planned again from its text at each start, and its stores have rows by position. So its statement has the
- * fingerprint of the plan that writes them. Texts for EXPLAIN are no part of it.
+ * fingerprint of the plan that writes them. It hashes the `name` of columns and the `text` of expressions. EXPLAIN shows
+ * their `label` and the `text` of steps, which are no part of it.
  */
 import { hash } from "node:crypto";
 import { formatSqlType } from "../../values/sql-type.ts";

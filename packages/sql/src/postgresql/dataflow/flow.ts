@@ -11,7 +11,7 @@ import {
   type TimeIndex,
 } from "../operators/operator.ts";
 import type { Relation, RelationFacts } from "../relations/relation.ts";
-import { type Column, type IndexOf, isSubset, type Scalar } from "../relations/scalar.ts";
+import { type Column, type IndexOf, isSubset, labelOf, type Scalar } from "../relations/scalar.ts";
 import { keyOfColumns } from "../state/sort-keys.ts";
 import { layoutSignature, timeSignature } from "./fingerprint.ts";
 import type { DataflowStep, OperatorStep, RepartitionStep, StepContext } from "./steps.ts";
@@ -58,7 +58,7 @@ export function timeIndex(
 }
 
 export function namesOf(columns: readonly Column[]): string {
-  return columns.map(({ name }) => name).join(", ");
+  return columns.map(labelOf).join(", ");
 }
 
 export function evaluator(

@@ -3,7 +3,7 @@
 import { type JoinBound, type JoinInput, JoinOperator, type ReleaseUnit } from "../operators/join.ts";
 import { completeSides, type JoinRelease, type JoinSide, releaseOf, sidesOf } from "../relations/join-facts.ts";
 import type { Join } from "../relations/relation.ts";
-import { type Column, columnComparison, isEquality, isSubset } from "../relations/scalar.ts";
+import { type Column, columnComparison, isEquality, isSubset, labelOf } from "../relations/scalar.ts";
 import { scalarSignature, timeSignature } from "./fingerprint.ts";
 import {
   type Demand,
@@ -41,7 +41,7 @@ export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow
   const inputs = both(sides, (side, index) =>
     joinInput(side, flows[index], releases[index], kind === "inner" ? shown : columns),
   );
-  const texts = [...comparisons.map(columnComparison), ...join.conditions].map(({ text }) => text);
+  const texts = [...comparisons.map(columnComparison), ...join.conditions].map(labelOf);
   const step: OperatorStep = {
     type: "operator",
     text: `${kindNames[kind]} ON ${texts.join(" AND ") || "TRUE"}`,

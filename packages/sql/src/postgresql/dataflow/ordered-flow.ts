@@ -5,7 +5,7 @@ import { candidatesOperator, firstRowOperator } from "../operators/first-rows.ts
 import { OrderedOperator, type OrderedOptions } from "../operators/ordered.ts";
 import { closingColumn } from "../relations/facts.ts";
 import type { Ordered, RelationFacts } from "../relations/relation.ts";
-import { isSubset } from "../relations/scalar.ts";
+import { isSubset, labelOf } from "../relations/scalar.ts";
 import { ascending } from "../state/sort-keys.ts";
 import { timeSignature } from "./fingerprint.ts";
 import {
@@ -91,7 +91,7 @@ function isByGrowingCount({ input, partitionBy, order, calls }: Ordered): boolea
 }
 
 function orderedText({ session, partitionBy, order }: Ordered, limit: number | undefined): string {
-  const sorts = order.map(({ column, isDescending }) => `${column.name}${isDescending ? " DESC" : ""}`);
+  const sorts = order.map(({ column, isDescending }) => `${labelOf(column)}${isDescending ? " DESC" : ""}`);
   return [
     session ? "SESSION" : limit === undefined ? "OVER" : `TOP ${limit}`,
     ...(partitionBy.length > 0 ? [`PARTITION BY ${namesOf(partitionBy)}`] : []),

@@ -5,7 +5,7 @@ import { expandOperator } from "../operators/expand.ts";
 import { latestRowsOperator, type TableRecord } from "../operators/latest-rows.ts";
 import { concatRows } from "../operators/operator.ts";
 import type { Expand, Extend, Filter, Relation, RelationFacts, Rename, Scan, Union } from "../relations/relation.ts";
-import type { Column, Scalar } from "../relations/scalar.ts";
+import { type Column, labelOf, type Scalar } from "../relations/scalar.ts";
 import { sortKey } from "../state/sort-keys.ts";
 import { layoutSignature, scalarSignature } from "./fingerprint.ts";
 import {
@@ -95,7 +95,7 @@ export function filterFlow({ input, conditions }: Filter, { columns, times }: De
     flow,
     flow.layout,
     {
-      text: `FILTER ${[...new Set(conditions.map(({ text }) => text))].join(" AND ")}`,
+      text: `FILTER ${[...new Set(conditions.map(labelOf))].join(" AND ")}`,
       signature: conditions.map((condition) => scalarSignature(condition, indexIn(flow))),
     },
     (own) => {
@@ -121,11 +121,11 @@ export function expandFlow(
   // Whether a row is late is only known while its record is read.
   if (window === undefined && times.length === 0)
     return withOperator(flow, [...flow.layout, ...added], {
-      text: tuples.text,
+      text: labelOf(tuples),
       signature,
       create: (own) => expandOperator(evaluator(tuples, flow, own), expansionsOf(input), own),
     });
-  return withRowStep(flow, [...flow.layout, ...added], { text: tuples.text, signature }, (context) => {
+  return withRowStep(flow, [...flow.layout, ...added], { text: labelOf(tuples), signature }, (context) => {
     const evaluate = evaluator(tuples, flow, context);
     const lagMs = facts.get(added[1] as Column)?.lagMs ?? Number.POSITIVE_INFINITY;
     /** A row that is late for some of its windows goes to each alone. The first window is the last of the list. */

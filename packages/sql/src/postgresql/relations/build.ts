@@ -21,7 +21,7 @@ export interface Selection {
 
 /** Adds a new column, also for an expression that is just a column. */
 export function extend(input: Relation, definition: Scalar): readonly [Relation, Column] {
-  const column = { name: definition.text, type: definition.type, definition };
+  const column = { name: definition.text, label: definition.label, type: definition.type, definition };
   return [withFacts({ type: "extend", input, column, definition }), column];
 }
 

@@ -14,8 +14,10 @@ import { commonType, convertTo } from "../expressions/conversions.ts";
 import type { Bounds } from "./bounds.ts";
 
 export interface Column {
-  /** For EXPLAIN and messages. */
+  /** Fingerprints hash it, so it never changes for a released statement. */
   readonly name: string;
+  /** What EXPLAIN shows instead of the name. It can change in any release. */
+  readonly label?: string | undefined;
   readonly type: SqlType;
   /** Set if the column is computed. */
   readonly definition?: Scalar;
@@ -30,7 +32,10 @@ export type IndexOf = (column: Column) => number;
 export type NullProof = (notNull: readonly Column[]) => boolean;
 
 export interface Scalar {
+  /** Fingerprints hash it, so it never changes for a released statement. */
   readonly text: string;
+  /** What EXPLAIN shows instead of the text. It can change in any release. */
+  readonly label?: string | undefined;
   readonly type: SqlType;
   readonly inputs: readonly Column[];
   readonly compile: (indexOf: IndexOf) => CompiledExpression;
@@ -85,18 +90,23 @@ export function mirrored<Operand>({ operator, left, right }: Comparison<Operand>
   return { operator: comparisons[operator].mirror, left: right, right: left };
 }
 
+export function labelOf(shown: Column | Scalar): string {
+  return shown.label ?? ("name" in shown ? shown.name : shown.text);
+}
+
 export function readsClock({ clock }: Scalar): boolean {
   return clock !== undefined;
 }
 
 export function columnScalar(column: Column): Scalar {
-  const { name: text, type } = column;
+  const { name: text, label, type } = column;
   const compile = (indexOf: IndexOf): CompiledExpression => {
     const index = indexOf(column);
     return { type, evaluate: (row) => row[index] ?? null };
   };
   return {
     text,
+    label,
     type,
     inputs: [column],
     compile,
@@ -151,6 +161,7 @@ export function comparisonScalar(comparison: Comparison<Scalar>): Scalar {
   };
   return {
     text: `${left.text} ${operator} ${right.text}`,
+    label: `${labelOf(left)} ${operator} ${labelOf(right)}`,
     type: booleanType,
     inputs: [...left.inputs, ...right.inputs],
     compile,
@@ -174,9 +185,10 @@ export function convertScalar(node: SyntaxNode, scalar: Scalar, type: SqlType): 
     ? findStandardCast(scalar.type, type) === identityConversion
     : isSameType(scalar.type, type) || (scalar.type.kind === "INT" && type.kind === "BIGINT");
   if (hasSameValues) return { ...scalar, type };
-  const { text, inputs, strictIn, isNotNull } = scalar;
+  const { text, label, inputs, strictIn, isNotNull } = scalar;
   const converted: Scalar = {
     text,
+    label,
     type,
     inputs,
     strictIn,

@@ -13,11 +13,13 @@ import { textOf } from "../expressions/texts.ts";
 import { withFacts } from "../relations/facts.ts";
 import { completeSides, type JoinSide, sidesOf } from "../relations/join-facts.ts";
 import type { Relation } from "../relations/relation.ts";
-import { type Column, columnScalar, computedScalar, isEquality } from "../relations/scalar.ts";
+import { type Column, columnScalar, computedScalar, isEquality, labelOf } from "../relations/scalar.ts";
 import { inputsOf, mapInputs } from "../relations/traverse.ts";
 import { sortKey } from "../state/sort-keys.ts";
 import { filter } from "./push-down-filter.ts";
 
+/** Stored fingerprints depend on it. */
+const hashedValuesMax = 5;
 const shownValuesMax = 5;
 
 export function propagateRestrictions(node: Relation): Relation {
@@ -49,10 +51,15 @@ function restrict(node: Relation, column: Column, origin: Column, values: Row): 
       restrict(input, input.columns[node.columns.indexOf(column)] as Column, origin, values),
     );
   const keys = new Set(values.map(sortKey));
-  const shown = values.slice(0, shownValuesMax).map((value) => textOf(value, origin.type));
-  const text = `${column.name} IN (${shown.join(", ")}${values.length > shown.length ? ", …" : ""})`;
+  const listOf = (countMax: number): string =>
+    [
+      ...values.slice(0, countMax).map((value) => textOf(value, origin.type)),
+      ...(values.length > countMax ? ["…"] : []),
+    ].join(", ");
+  const text = `${column.name} IN (${listOf(hashedValuesMax)})`;
   return filter(node, {
     ...computedScalar(text, booleanType, [columnScalar(column)], ([value = null]) => keys.has(sortKey(value))),
+    label: `${labelOf(column)} IN (${listOf(shownValuesMax)})`,
     // A lookup by key serializes the values, which a narrower type may not hold.
     restriction: isSameType(column.type, origin.type) ? { column, values } : undefined,
   });

@@ -1,44 +1,51 @@
-/**
- * Each line of `testdata/plans-0.9.tsv` has a number of tasks, the fingerprint of 0.9's plan, a digest of what that plan
- * stored for the input below, and the query. It is never recorded again: another plan needs a new statement version.
- */
+/** The plans of releases are never recorded again: another plan needs a new statement version. */
 import assert from "node:assert/strict";
-import { hash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { createSimulation } from "@samsa/env/simulated";
+import { buildViewDataflow } from "../../postgresql/dataflow/build-dataflow.ts";
+import { fingerprintOf } from "../../postgresql/dataflow/fingerprint.ts";
+import { printDataflow } from "../../postgresql/dataflow/steps.ts";
+import { openTestService, runStatements } from "../open-test-service.ts";
 import { send, viewOf } from "./case-views.ts";
-import { SimulatedView } from "./simulated-view.ts";
+import { parseStoredPlans, recordPlan, storedPlanSources } from "./stored-plans.ts";
+import { planOfView, planView } from "./view-plans.ts";
 
-const { random } = createSimulation({ seed: 1 }).world("views");
-const sources = `
-  CREATE STREAM s (a INT, b INT, c VARCHAR, ts TIMESTAMP, WATERMARK FOR ts AS ts - INTERVAL '3' SECOND) WITH (KAFKA_TOPIC = 's', FORMAT = 'JSON');
-  CREATE TABLE t (id INT PRIMARY KEY, a INT, b INT, c VARCHAR) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON');
-  CREATE TABLE u (id INT PRIMARY KEY, a INT, b INT, c VARCHAR) WITH (KAFKA_TOPIC = 'u', FORMAT = 'JSON');`;
+const service = openTestService();
+runStatements(service, storedPlanSources("postgresql"));
 
-function recordOf(tasks: number, query: string): string {
-  const view = new SimulatedView(`${sources} CREATE MATERIALIZED VIEW v AS ${query};`, random, tasks);
-  for (const [index, topic] of ["s", "t", "u"].entries())
-    for (let id = 0; id < 6; id++)
-      send(view, topic, id, {
-        a: (id + index) % 3,
-        b: id % 5,
-        c: ["x", "y", "é", null][id % 4],
-        ts: 10_000 + 1500 * id,
-      });
-  view.settle();
-  const stored = JSON.stringify(view.storedData, (_, value) => (typeof value === "bigint" ? `${value}n` : value));
-  return [tasks, view.fingerprint, hash("sha256", stored).slice(0, 8), query].join("\t");
+/** Gives each column and each expression of a plan a new label. */
+function relabel(part: unknown, visited = new Set<unknown>()): void {
+  if (typeof part !== "object" || part === null || visited.has(part)) return;
+  visited.add(part);
+  if ("compile" in part || ("name" in part && "type" in part && !("role" in part))) Object.assign(part, { label: "¤" });
+  for (const [name, each] of Object.entries(part)) if (!/^(sources?|fields|type)$/.test(name)) relabel(each, visited);
 }
 
-test("the statements of 0.9 keep their plans, the entries of their stores and the records of their topics", () => {
-  const lines = readFileSync(new URL("testdata/plans-0.9.tsv", import.meta.url), "utf8")
-    .trim()
-    .split(/\r?\n/);
+test("a new label changes EXPLAIN, and leaves the fingerprint of 0.10", () => {
+  const lines = parseStoredPlans(readFileSync(new URL("testdata/plans-0.10.tsv", import.meta.url), "utf8")).filter(
+    ([dialect, tasks]) => dialect === "postgresql" && tasks === "consistent",
+  );
+  for (const [, , fingerprint, , query = ""] of lines.filter((_, index) => index % 4 === 0)) {
+    const plan = { ...planView(service, query), isOneTask: true };
+    relabel(plan.relation);
+    const dataflow = buildViewDataflow(plan, 1);
+    assert.equal(fingerprintOf(dataflow), fingerprint, query);
+    for (const step of printDataflow(dataflow.root).split("\n"))
+      if (/^ *(FILTER|CLOCK|AGGREGATE|DISTINCT|RESULT BY)/.test(step)) assert.match(step, /¤|SESSION/, query);
+  }
+});
+
+test("EXPLAIN shows all of a short condition that has a deep indentation", () => {
+  const { steps } = planOfView(service, `SELECT id FROM t WHERE a = 1 OR${" ".repeat(200)}b = 2`);
+  assert(steps.includes("FILTER a = 1 OR b = 2"), steps.join("\n"));
+});
+
+test("the statements of 0.9 keep their plans, the entries of their stores and the records of their topics", async () => {
+  const lines = parseStoredPlans(readFileSync(new URL("testdata/plans-0.9.tsv", import.meta.url), "utf8"));
   assert(lines.length >= 300);
   for (const line of lines) {
-    const [tasks, , , query = ""] = line.split("\t");
-    assert.equal(recordOf(Number(tasks), query), line);
+    const [tasks = "", , , query = ""] = line;
+    assert.deepEqual([tasks, ...(await recordPlan("standard", Number(tasks), query)), query], line);
   }
 });
 

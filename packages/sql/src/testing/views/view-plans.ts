@@ -1,7 +1,7 @@
 /** The plan of a view, without running it. */
 import { buildViewDataflow } from "../../postgresql/dataflow/build-dataflow.ts";
 import { allSteps } from "../../postgresql/dataflow/steps.ts";
-import { planStandardQuery } from "../../postgresql/plan-query.ts";
+import { planStandardQuery, type StandardPlan } from "../../postgresql/plan-query.ts";
 import type { Relation } from "../../postgresql/relations/relation.ts";
 import { isEquality } from "../../postgresql/relations/scalar.ts";
 import { inputsOf } from "../../postgresql/relations/traverse.ts";
@@ -18,9 +18,13 @@ interface ViewPlan {
   readonly keylessJoins: number;
 }
 
-export function planOfView(service: TestService, query: string): ViewPlan {
+export function planView(service: TestService, query: string): StandardPlan {
   const [create] = parseStatements(`CREATE MATERIALIZED VIEW v AS ${query};`, syntaxOf(service));
-  const plan = planStandardQuery(create as CreateView, service.context, "view");
+  return planStandardQuery(create as CreateView, service.context, "view");
+}
+
+export function planOfView(service: TestService, query: string): ViewPlan {
+  const plan = planView(service, query);
   return {
     steps: allSteps(buildViewDataflow(plan, 3).root).map(({ text }) => text),
     key: plan.fields.filter(({ isKey }) => isKey).map(({ written }) => written),
