@@ -117,6 +117,12 @@ groups:
         annotations:
           summary: "The {{ $labels.kind }} {{ $labels.name }} has the problem {{ $labels.code }}."
           action: "samsa health"
+      - alert: SamsaHangingTransactionEnded
+        expr: increase(samsa_hanging_transactions_ended_total[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has ended a transaction that no coordinator would have ended."
+          action: "samsa health"
       - alert: SamsaBackupOld
         expr: time() - max by (job) (samsa_backup_last_timestamp_seconds) > 2 * 86400
         for: 10m

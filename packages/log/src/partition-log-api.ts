@@ -20,6 +20,8 @@ export interface AppendRequest {
   readonly origin: AppendOrigin;
   /** The version of the transaction that the records belong to, or that a marker ends (KIP-1228); undefined means 0. */
   readonly transactionVersion?: number | undefined;
+  /** A marker fails with INVALID_TXN_STATE unless its producer has an open transaction that is wholly below this offset. */
+  readonly endsTransactionBelow?: number | undefined;
 }
 
 export interface RecordError {

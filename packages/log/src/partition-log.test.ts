@@ -519,6 +519,18 @@ test("with transaction version 2, a marker with the open transaction's epoch get
   assert.deepStrictEqual([await end(6, 2), await end(6, 1)], [late, 0]);
 });
 
+test("a marker with endsTransactionBelow is refused if its transaction has continued or ended, also in queued batches", async () => {
+  const t = await TestLog.open();
+  const write = (baseSequence: number) =>
+    t.start(buildTestBatch({ values: ["t"], producerId: 9, producerEpoch: 0, baseSequence, isTransactional: true }));
+  const end = async (endsTransactionBelow: number) =>
+    (await t.append(abortMarker(9, 1), { origin: "coordinator", endsTransactionBelow })).error;
+  await t.settle(write(0));
+  void write(1);
+  const { NONE, INVALID_TXN_STATE } = errorCode;
+  assert.deepStrictEqual([await end(1), await end(2), await end(3)], [INVALID_TXN_STATE, NONE, INVALID_TXN_STATE]);
+});
+
 test("transaction markers are not compressed with the topic's codec", async () => {
   const t = await TestLog.open({ config: { ...smallTestLogConfig, compressionType: "gzip" } });
   await t.append(

@@ -114,6 +114,7 @@ interface AppendOptions {
   readonly origin?: AppendOrigin;
   readonly leaderEpoch?: number;
   readonly transactionVersion?: number;
+  readonly endsTransactionBelow?: number;
 }
 
 /** A log on host "disk" of a simulation; `restart` reopens it. */
@@ -196,10 +197,10 @@ export class TestLog {
   start(records: Buffer, options: AppendOptions & { frameBytes?: number } = {}): Promise<AppendResult> {
     const frame = this.pool.take(Math.max(options.frameBytes ?? 0, records.length));
     records.copy(frame.bytes);
-    const { origin = "client", leaderEpoch = Math.max(0, this.log.latestEpoch), transactionVersion } = options;
+    const { origin = "client", leaderEpoch = Math.max(0, this.log.latestEpoch), ...rest } = options;
     const view = frame.bytes.subarray(0, records.length);
     const result = new Promise<AppendResult>((resolve) => {
-      this.log.append({ records: view, owner: frame, leaderEpoch, origin, transactionVersion }, resolve);
+      this.log.append({ records: view, owner: frame, leaderEpoch, origin, ...rest }, resolve);
     });
     frame.release();
     return result;

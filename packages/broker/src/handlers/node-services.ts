@@ -15,6 +15,7 @@ import type { NodeConfig } from "../configuration/node-config.ts";
 import type { QuorumAdministration } from "../controller-channel/quorum-administration.ts";
 import type { GroupCoordinator } from "../coordinators/group-coordinator.ts";
 import type { ShareCoordinator } from "../coordinators/share-states/share-coordinator.ts";
+import type { HangingTransactions } from "../coordinators/transactions/hanging-transactions.ts";
 import type { ProducerIdAllocator } from "../coordinators/transactions/producer-ids.ts";
 import type { TransactionCoordinator } from "../coordinators/transactions/transaction-coordinator.ts";
 import type { DelayedFetches } from "../fetching/delayed-fetches.ts";
@@ -62,6 +63,7 @@ export interface NodeServices {
   readonly producerLimit: ClientStateLimit;
   readonly groups: GroupCoordinator;
   readonly transactions: TransactionCoordinator;
+  readonly hangingTransactions: Pick<HangingTransactions, "endedCount">;
   /** Coordinates some share partitions; its `states` reaches those of all. */
   readonly shareCoordinator: ShareCoordinator;
   /** Requests of the share group coordinator to other parts of the node. */

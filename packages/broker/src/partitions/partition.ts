@@ -48,6 +48,8 @@ export interface PartitionAppendRequest {
   readonly origin: AppendOrigin;
   /** The version of the transaction that the records belong to, or that a marker ends (KIP-1228). */
   readonly transactionVersion?: number;
+  /** See `AppendRequest`. */
+  readonly endsTransactionBelow?: number | undefined;
 }
 
 /** The records that are in remote storage alone. */
@@ -335,9 +337,10 @@ export class HostedPartition {
    * check `underMinInSyncReplicas` first.
    */
   append(request: PartitionAppendRequest, done: (result: AppendResult) => void): void {
-    const { records, owner, origin, transactionVersion } = request;
+    const { records, owner, origin, transactionVersion, endsTransactionBelow } = request;
+    const { leaderEpoch } = this;
     const { length } = records;
-    this.log.append({ records, owner, origin, leaderEpoch: this.leaderEpoch, transactionVersion }, (result) => {
+    this.log.append({ records, owner, origin, leaderEpoch, transactionVersion, endsTransactionBelow }, (result) => {
       this.traffic.appended(result, length);
       if (result.error === errorCode.NONE) this.#advance(result.sizeInBytes);
       done(result);

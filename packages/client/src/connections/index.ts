@@ -28,6 +28,7 @@ export {
   describeServersApi,
   describeServersRequest,
   describeServersResponse,
+  type EndedTransaction,
   type FailedLink,
   type PeerServerRequest,
   type ServerDescription,

@@ -58,6 +58,16 @@ export interface ClientStateUsage {
   readonly topClient: { readonly clientId: string; readonly address: string; readonly share: number } | null;
 }
 
+/** A transaction that a partition's leader has ended, because no coordinator would have. */
+export interface EndedTransaction {
+  readonly topic: string;
+  readonly partition: number;
+  readonly producerId: number;
+  readonly firstOffset: number;
+  readonly isCommit: boolean;
+  readonly endedMs: number;
+}
+
 /** What health checks need to know about a broker, and Kafka's protocol does not report. */
 export interface BrokerHealth {
   readonly disks: readonly DiskHealth[];
@@ -77,6 +87,8 @@ export interface BrokerHealth {
   readonly journalProblem?: string | undefined;
   /** Undefined before 0.8. */
   readonly clientState?: readonly ClientStateUsage[];
+  /** Those of the last day. Undefined before 0.11. */
+  readonly endedTransactions?: readonly EndedTransaction[];
 }
 
 export interface BrokerServersReport {

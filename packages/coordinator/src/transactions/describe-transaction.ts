@@ -1,9 +1,14 @@
 /** DescribeTransactions for one transactional id. */
 import { errorCode } from "@samsa/protocol";
-import type { DescribeTransactionsResponseTransactionState as Description } from "@samsa/protocol/messages/describe-transactions-response";
+import type { DescribeTransactionsResponseTransactionState } from "@samsa/protocol/messages/describe-transactions-response";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
 import type { TransactionCoordinatorState } from "./transaction-state.ts";
+
+interface Description extends DescribeTransactionsResponseTransactionState {
+  /** The version of the client that made the last change. */
+  readonly transactionVersion?: number;
+}
 
 export const describeTransaction: CoordinatorOperation<
   TransactionCoordinatorState,
@@ -25,6 +30,7 @@ export const describeTransaction: CoordinatorOperation<
       transactionStartTimeMs: startMs,
       producerId,
       producerEpoch,
+      transactionVersion: transaction.version,
       topics: Array.from(partitions, ([topic, indexes]) => ({ topic, partitions: [...indexes] })),
     };
     return { records: [], response };

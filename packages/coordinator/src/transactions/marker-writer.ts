@@ -7,7 +7,7 @@ import { errorByCode, errorCode } from "@samsa/protocol";
 import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import type { CoordinatorServices } from "../runtime/coordinator-state.ts";
 import { iteratePartitions, type TopicPartition } from "./partition-set.ts";
-import { completeTransaction, type TransactionMetadata } from "./transaction.ts";
+import { completeTransaction, type TransactionMetadata, withExhaustedEpochs } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
 import type { TransactionMarker, TransactionServices } from "./transaction-services.ts";
 
@@ -22,6 +22,8 @@ interface MarkerProgress {
   /** Missing partitions to retry. */
   failed: TopicPartition[];
   retries: number;
+  /** A partition has seen a later producer epoch than the coordinator. */
+  isEpochBehind: boolean;
 }
 
 type Change = (transaction: TransactionMetadata) => CoordinatorResult<TransactionRecord, void>;
@@ -39,7 +41,7 @@ export class TransactionMarkerWriter {
 
   write(transaction: TransactionMetadata): void {
     const partitions = [...iteratePartitions(transaction.partitions)];
-    const progress = { transaction, missing: new Set(partitions), failed: [], retries: 0 };
+    const progress = { transaction, missing: new Set(partitions), failed: [], retries: 0, isEpochBehind: false };
     this.#try(progress, partitions);
   }
 
@@ -51,11 +53,12 @@ export class TransactionMarkerWriter {
       if (this.#exists(partition)) existing.push(partition);
       else missing.delete(partition);
     }
-    if (missing.size === 0) this.#complete(transaction);
+    if (missing.size === 0) this.#complete(progress);
     if (existing.length === 0) return;
     this.#outside.writeMarker(markerOf(transaction), existing, (partition, error) => {
+      if (error === errorCode.INVALID_PRODUCER_EPOCH) progress.isEpochBehind = true;
       if (!this.#isDone(transaction, partition, error)) this.#tryLater(progress, partition);
-      else if (missing.delete(partition) && missing.size === 0) this.#complete(transaction);
+      else if (missing.delete(partition) && missing.size === 0) this.#complete(progress);
     });
   }
 
@@ -89,8 +92,11 @@ export class TransactionMarkerWriter {
     });
   }
 
-  #complete(transaction: TransactionMetadata): void {
-    this.#services.perform(() => this.#change(completeTransaction(transaction, this.#services.nowMs())));
+  #complete({ transaction, isEpochBehind }: MarkerProgress): void {
+    this.#services.perform(() => {
+      const complete = completeTransaction(transaction, this.#services.nowMs());
+      return this.#change(isEpochBehind ? withExhaustedEpochs(complete) : complete);
+    });
   }
 }
 

@@ -163,3 +163,12 @@ export function completeTransaction(transaction: TransactionMetadata, nowMs: num
     ...(nextProducerId === unsetTransactionField ? {} : { producerId: nextProducerId, producerEpoch: 0 }),
   });
 }
+
+/**
+ * For a coordinator that has lost the tail of its log. Partitions would refuse each epoch up to the last lost one, so
+ * the producer gets the last epoch, and then a new id.
+ */
+export function withExhaustedEpochs(transaction: TransactionMetadata): TransactionMetadata {
+  if (isProducerEpochExhausted(transaction.producerEpoch)) return transaction;
+  return { ...transaction, producerEpoch: highestEpoch - 1, lastProducerEpoch: transaction.producerEpoch };
+}

@@ -36,6 +36,7 @@ const clusterFindingReleases = {
   "reassignment-stalled": "0.5",
   "throttle-forgotten": "0.5",
   "transaction-hanging": "0.5",
+  "transaction-ended": "0.11",
   "application-stalled": "0.8",
   "dead-letters": "0.9",
   "late-records": "0.9",

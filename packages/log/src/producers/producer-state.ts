@@ -36,7 +36,7 @@ const unreplicatedMax = 1024;
 /** From this transaction version on (KIP-890), a marker's epoch is higher than that of the transaction's records. */
 const raisedEpochVersion = 2;
 
-type AppendSource = Pick<AppendRequest, "origin" | "transactionVersion">;
+type AppendSource = Pick<AppendRequest, "origin" | "transactionVersion" | "endsTransactionBelow">;
 
 interface Transaction {
   readonly producerId: number;
@@ -138,6 +138,10 @@ export class ProducerState {
     }
     const change = readProducerStateUpdate(b, at, offset);
     if (change === undefined) return { kind: "accepted", change };
+    if (request.endsTransactionBelow !== undefined && !isOpenBelow(entry, request.endsTransactionBelow)) {
+      const message = `The transaction of producer ${producerId} has ended or continued`;
+      return { kind: "rejected", rejection: { error: errorCode.INVALID_TXN_STATE, message } };
+    }
     const firstSequence = recordBatch.baseSequence(b, at);
     const rejection =
       entry === undefined
@@ -366,6 +370,10 @@ export function readProducerStateUpdate(b: Buffer, at: number, baseOffset: numbe
     timestamp: recordBatch.maxTimestamp(b, at),
     isTransactional: recordBatch.isTransactional(b, at),
   };
+}
+
+function isOpenBelow(entry: ProducerEntry | undefined, offset: number): boolean {
+  return entry !== undefined && entry.transactionFirstOffset >= 0 && (entry.lastBatch?.lastOffset ?? -1) < offset;
 }
 
 function rejectionOf(

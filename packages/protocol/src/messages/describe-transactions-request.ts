@@ -7,6 +7,7 @@ import { messageCodec } from "../codec.ts";
 
 export interface DescribeTransactionsRequest {
   transactionalIds: string[];
+  includeVersions: boolean;
 }
 
 export const describeTransactionsRequest: MessageCodec<DescribeTransactionsRequest> = messageCodec({
@@ -23,9 +24,23 @@ export const describeTransactionsRequest: MessageCodec<DescribeTransactionsReque
 function readDescribeTransactionsRequest(reader: Reader, _version: number): DescribeTransactionsRequest {
   const transactionalIdsLength = reader.compactArrayLength(1, "transactionalIds");
   const transactionalIds = reader.compactStringElements(transactionalIdsLength, "transactionalIds");
-  reader.skipTaggedFields();
+  let includeVersions: boolean = false;
+  for (let left = reader.uvarint("tagged fields"); left > 0; left--) {
+    const tag = reader.uvarint("tag");
+    const end = reader.taggedFieldEnd();
+    switch (tag) {
+      case 9097: {
+        includeVersions = reader.bool("includeVersions");
+        reader.checkTaggedFieldEnd(end, "includeVersions");
+        break;
+      }
+      default:
+        reader.position = end;
+    }
+  }
   return {
     transactionalIds,
+    includeVersions,
   };
 }
 
@@ -37,5 +52,12 @@ function writeDescribeTransactionsRequest(
   const transactionalIds = message.transactionalIds ?? [];
   writer.compactArrayLength(transactionalIds.length);
   writer.compactStringElements(transactionalIds, "transactionalIds");
-  writer.uvarint(0);
+  const includeVersions = message.includeVersions ?? false;
+  const hasIncludeVersions = includeVersions;
+  writer.uvarint((hasIncludeVersions ? 1 : 0));
+  if (hasIncludeVersions) {
+    writer.uvarint(9097);
+    writer.uvarint(1);
+    writer.bool(includeVersions);
+  }
 }

@@ -10,6 +10,7 @@ import { readElements, writeElements } from "../structs.ts";
 export interface DescribeTransactionsResponse {
   throttleTimeMs: number;
   transactionStates: DescribeTransactionsResponseTransactionState[];
+  transactionVersions: number[];
 }
 
 export interface DescribeTransactionsResponseTransactionState {
@@ -43,10 +44,25 @@ function readDescribeTransactionsResponse(reader: Reader, version: number): Desc
   const throttleTimeMs = reader.int32("throttleTimeMs");
   const transactionStatesLength = reader.compactArrayLength(28, "transactionStates");
   const transactionStates = readElements(reader, version, transactionStatesLength, readTransactionState, "transactionStates");
-  reader.skipTaggedFields();
+  let transactionVersions: number[] = [];
+  for (let left = reader.uvarint("tagged fields"); left > 0; left--) {
+    const tag = reader.uvarint("tag");
+    const end = reader.taggedFieldEnd();
+    switch (tag) {
+      case 9097: {
+        const length = reader.compactArrayLength(4, "transactionVersions");
+        transactionVersions = reader.int32Elements(length);
+        reader.checkTaggedFieldEnd(end, "transactionVersions");
+        break;
+      }
+      default:
+        reader.position = end;
+    }
+  }
   return {
     throttleTimeMs,
     transactionStates,
+    transactionVersions,
   };
 }
 
@@ -94,7 +110,15 @@ function writeDescribeTransactionsResponse(
   const transactionStates = message.transactionStates ?? [];
   writer.compactArrayLength(transactionStates.length);
   writeElements(writer, version, transactionStates, writeTransactionState, "transactionStates");
-  writer.uvarint(0);
+  const transactionVersions = message.transactionVersions ?? [];
+  const hasTransactionVersions = transactionVersions.length !== 0;
+  writer.uvarint((hasTransactionVersions ? 1 : 0));
+  if (hasTransactionVersions) {
+    const begin = writer.beginTaggedField(9097);
+    writer.compactArrayLength(transactionVersions.length);
+    writer.int32Elements(transactionVersions, "transactionVersions");
+    writer.endTaggedField(begin);
+  }
 }
 
 function writeTransactionState(

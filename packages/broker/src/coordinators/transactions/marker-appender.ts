@@ -15,6 +15,8 @@ import type { TransactionVerifier } from "./transaction-verifier.ts";
 export interface MarkerWithCoordinatorEpoch extends TransactionMarker {
   /** A partition refuses markers with a lower coordinator epoch than it has seen. */
   readonly coordinatorEpoch: number;
+  /** For a marker that no coordinator has sent; see `AppendRequest`. */
+  readonly endsTransactionBelow?: number;
 }
 
 export interface TransactionMarkerAppenderOptions {
@@ -46,8 +48,8 @@ export class TransactionMarkerAppender {
       return marker.producerId < remappedProducerIdBase ? errorCode.NONE : partition.checkRestored();
     if (partition.underMinInSyncReplicas) return errorCode.NOT_ENOUGH_REPLICAS;
     admission.transactionEnds(marker.producerId);
-    const { transactionVersion } = marker;
-    const how = { owner: undefined, origin: "coordinator" } as const;
+    const { transactionVersion, endsTransactionBelow } = marker;
+    const how = { owner: undefined, origin: "coordinator", endsTransactionBelow } as const;
     return new Promise((resolve) => {
       partition.append({ records: this.#batchOf(marker), transactionVersion, ...how }, ({ error, lastOffset }) => {
         if (error !== errorCode.NONE) {

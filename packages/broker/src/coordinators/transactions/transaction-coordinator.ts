@@ -32,6 +32,7 @@ import { isOnlyHere, syncBeforeCommit } from "./commit-syncs.ts";
 import { TransactionMarkerAppender } from "./marker-appender.ts";
 import { TransactionMarkerSender } from "./marker-sender.ts";
 import type { ProducerIdAllocator } from "./producer-ids.ts";
+import { TransactionLookup } from "./transaction-lookup.ts";
 import { TransactionVerifier } from "./transaction-verifier.ts";
 
 const transactionsTopic = "__transaction_state";
@@ -54,6 +55,7 @@ export class TransactionCoordinator {
   readonly topic: CoordinatorTopic;
   readonly markers: TransactionMarkerAppender;
   readonly admission: TransactionVerifier;
+  readonly lookup: TransactionLookup;
   readonly limit: ClientStateLimit;
   readonly #brokers: InterBrokerClient;
   readonly #sender: TransactionMarkerSender;
@@ -111,13 +113,15 @@ export class TransactionCoordinator {
       security: options.security,
     });
     const together = { nodeId, clock, logger, brokers: this.#brokers };
+    const coordinator = new AddPartitionsToTxnClient({
+      ...together,
+      coordinatorOf: (transactionalId) => this.topic.leaderOf(transactionalId),
+      run: (transactionalId, operation, request, context) => this.run(transactionalId, operation, request, context),
+    });
+    this.lookup = new TransactionLookup({ ...together, startedMs: clock.nowMs(), image, local: this, coordinator });
     this.admission = new TransactionVerifier({
       clock,
-      coordinator: new AddPartitionsToTxnClient({
-        ...together,
-        coordinatorOf: (transactionalId) => this.topic.leaderOf(transactionalId),
-        run: (transactionalId, operation, request, context) => this.run(transactionalId, operation, request, context),
-      }),
+      coordinator,
       leaderEpochOf: ({ topic, partition }) => partitions.get(topic, partition)?.leaderEpoch,
       settings: () => ({
         isVerified: configuration.current.boolean("transaction.partition.verification.enable"),

@@ -1,4 +1,7 @@
-/** DescribeTransactions (key 65): the state of transactional ids (KIP-664). Version 0. */
+/**
+ * DescribeTransactions (key 65): the state of transactional ids (KIP-664). Version 0. With Samsa's tagged field, the
+ * response also has their transaction versions.
+ */
 import { describeTransaction } from "@samsa/coordinator";
 import { describeTransactionsRequest } from "@samsa/protocol/messages/describe-transactions-request";
 import { describeTransactionsResponse } from "@samsa/protocol/messages/describe-transactions-response";
@@ -22,6 +25,9 @@ export const describeTransactionsHandler = defineHandler({
       const isShown = ({ topic }: { topic: string }) => connection.allows("DESCRIBE", { type: "TOPIC", name: topic });
       return { ...state, topics: state.topics.filter(isShown) };
     };
-    exchange.respond({ transactionStates: await Promise.all(request.transactionalIds.map(describe)) });
+    const transactionStates = await Promise.all(request.transactionalIds.map(describe));
+    const versioned = request.includeVersions ? transactionStates : [];
+    const transactionVersions = versioned.map(({ transactionVersion = -1 }) => transactionVersion);
+    exchange.respond({ transactionStates, transactionVersions });
   },
 });

@@ -59,6 +59,14 @@ const ofEvictions: readonly MetricFamily<number>[] = [
   defineCounter("samsa_producers_evicted_total", "Idle producer entries that were evicted near the limit", (n) => n),
 ];
 
+const ofHangingTransactions: readonly MetricFamily<number>[] = [
+  defineCounter(
+    "samsa_hanging_transactions_ended_total",
+    "Transactions that this broker has ended in a partition, because no coordinator would have",
+    (count) => count,
+  ),
+];
+
 const ofCertificate: readonly MetricFamily<number>[] = [
   defineGauge("samsa_certificate_expiry_timestamp_seconds", "When a listener's certificate expires", (ms) => ms / 1000),
 ];
@@ -98,7 +106,7 @@ const ofVoter: readonly MetricFamily<{ readonly records: number; readonly second
 
 export function* writeHealthMetrics(
   text: PrometheusTextWriter,
-  { health, raft, world, partitions, producerBudget }: NodeServices,
+  { health, raft, world, partitions, producerBudget, hangingTransactions }: NodeServices,
 ): IncrementalMetricsWrite {
   const { disks, diskLatencies = [], certificates, clientState = [] } = health();
   yield* text.write(
@@ -106,6 +114,7 @@ export function* writeHealthMetrics(
     clientState.map((subject) => ({ labels: formatMetricLabels({ kind: subject.kind }), subject })),
   );
   yield* text.write(ofEvictions, [{ labels: "", subject: producerBudget.evicted }]);
+  yield* text.write(ofHangingTransactions, [{ labels: "", subject: hangingTransactions.endedCount }]);
   yield* text.write(
     ofLatency,
     diskLatencies.map((subject) => ({ labels: formatMetricLabels({ directory: subject.path }), subject })),

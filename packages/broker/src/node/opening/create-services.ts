@@ -14,6 +14,7 @@ import type { RequestListener } from "../../connections/request-listener.ts";
 import type { QuorumAdministration } from "../../controller-channel/quorum-administration.ts";
 import { GroupCoordinator } from "../../coordinators/group-coordinator.ts";
 import { ShareCoordinator } from "../../coordinators/share-states/share-coordinator.ts";
+import { HangingTransactions } from "../../coordinators/transactions/hanging-transactions.ts";
 import { ProducerIdAllocator } from "../../coordinators/transactions/producer-ids.ts";
 import { TransactionCoordinator } from "../../coordinators/transactions/transaction-coordinator.ts";
 import { DelayedFetches } from "../../fetching/delayed-fetches.ts";
@@ -63,6 +64,8 @@ export function createNodeServices(startup: NodeStartupContext, parts: NodeServi
     producerIds,
     security: interNodeSecurity.atBrokers,
   });
+  const hangingTransactions = new HangingTransactions(world, { configuration, partitions, transactions });
+  startup.closeWith(async () => hangingTransactions.close());
   const { producerBudget } = parts;
   const producerLimit = new ClientStateLimit("producers", coordinated, () => producerBudget);
   const limits = [producerLimit, transactions.limit, groups.limit];
@@ -92,9 +95,14 @@ export function createNodeServices(startup: NodeStartupContext, parts: NodeServi
     replication,
     recoveries,
     backupHolds,
-    health: () => ({ ...parts.health(), clientState: limits.map(({ usage }) => usage) }),
+    health: () => ({
+      ...parts.health(),
+      clientState: limits.map(({ usage }) => usage),
+      endedTransactions: hangingTransactions.recentlyEnded,
+    }),
     groups,
     transactions,
+    hangingTransactions,
     producerBudget,
     producerLimit,
     shareCoordinator,
