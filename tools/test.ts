@@ -11,8 +11,9 @@ import { withChecks } from "./check.ts";
 import { report, runSteps, type Step } from "./steps.ts";
 import { argumentsForNode, filesIn, isFileName, UsageError } from "./tests/arguments.ts";
 import { affectedSuites, affectedTests, allSuites, changedFiles } from "./tests/changed.ts";
-import { seedProperties, testSteps, testTimeoutsMs } from "./tests/test-steps.ts";
-import { filesOfTier, testFiles } from "./tests/tiers.ts";
+import { checkGuarantees } from "./tests/guarantees.ts";
+import { seedProperties, testSteps } from "./tests/test-steps.ts";
+import { filesOfTier, testFiles, testTimeoutsMs } from "./tests/tiers.ts";
 import { printTimes, recordTimes } from "./tests/times.ts";
 
 const usage = `npm test                       the checks and the quick tests
@@ -84,4 +85,5 @@ if (results.every(({ status }) => status === "ok")) {
   results.push(...(await runSteps(suites, { concurrency: 1 })));
 } else if (suites.length > 0) console.log("The suites have not run, because a check or test has failed.");
 recordTimes(results);
+if (args.length === 0) results.push(checkGuarantees(results, ["quick"]));
 report("npm test", results);

@@ -36,7 +36,7 @@ jobs:
     container:
       image: node:24-bookworm
       options: --privileged --init
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"

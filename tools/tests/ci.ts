@@ -3,13 +3,17 @@ import { spawnSync } from "node:child_process";
 import { installFor, onFirstBroker, type SuiteStep } from "../../tests/interop/src/suite-steps.ts";
 import { report, runSteps, type StepResult } from "../steps.ts";
 import { allSuites } from "./changed.ts";
+import { checkGuarantees } from "./guarantees.ts";
 import { leftOutOfCi, titlesInCi } from "./shortened.ts";
-import { testArguments, testTimeoutsMs } from "./test-steps.ts";
-import { filesOfTier, root } from "./tiers.ts";
-import { printTimes, recordTimes, slowestFirst } from "./times.ts";
+import { testArguments } from "./test-steps.ts";
+import { filesOfTier, root, testTimeoutsMs } from "./tiers.ts";
+import { printTimes, recordTimes, secondsOf, slowestFirst } from "./times.ts";
 
 /** The timeouts of the suites assume this. */
-export const concurrency = 2;
+const concurrency = 2;
+
+const minutesMax = 50;
+const npmTestMinutes = 4;
 
 const usage = `.ci/run          npm test, most slow files, and the core suites
 .ci/run --list   prints the slow files and the suites, with their times`;
@@ -35,8 +39,14 @@ function runNpmTest(): StepResult {
   return { step, status: status === 0 ? "ok" : "FAILED", seconds: process.uptime(), output: "Its output is above." };
 }
 
+function printSteps(): void {
+  printTimes(ciSteps);
+  const minutes = ciSteps.reduce((sum, step) => sum + secondsOf(step), 0) / concurrency / 60;
+  console.log(`With npm test, that is about ${Math.ceil(minutes + npmTestMinutes)} of ${minutesMax} minutes.`);
+}
+
 async function main(option: string): Promise<void> {
-  if (option === "--list") return printTimes(ciSteps);
+  if (option === "--list") return printSteps();
   if (option !== "") {
     console.log(usage);
     process.exit(["--help", "-h"].includes(option) ? 0 : 2);
@@ -45,7 +55,7 @@ async function main(option: string): Promise<void> {
   installFor(ciSteps);
   const results = await runSteps(ciSteps, { concurrency });
   recordTimes(results);
-  report(".ci/run", [quick, ...results]);
+  report(".ci/run", [quick, ...results, checkGuarantees(results, ["slow", "interop", "browser"])]);
 }
 
 if (import.meta.main) await main(process.argv.slice(2).join(" "));

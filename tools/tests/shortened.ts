@@ -1,7 +1,7 @@
 /**
- * The slow files that `.ci/run` leaves out or shortens. `npm test -- --changed`, `--slow` and `--all` run them whole.
+ * The slow files that `.ci/run` leaves out or shortens. `npm run rotation` runs them whole.
  *
- * Invariant: each feature keeps a test in CI.
+ * Invariant: each feature keeps a test in CI, and no test of docs/reference/guarantees.md is left out.
  */
 const slow = (folder: string, ...names: string[]): string[] => names.map((name) => `${folder}/${name}.slow.test.ts`);
 const simulation = "tests/simulation/src";
@@ -30,14 +30,7 @@ export const leftOutOfCi: Readonly<Record<string, readonly string[]>> = {
     ...slow(simulation, "combinations/combinations"),
     ...slow("packages/servers/src/tables-server", "resumed-tables"),
   ],
-  [`${simulation}/cluster/cluster.slow.test.ts`]: slow(
-    simulation,
-    "simulation",
-    "year/year",
-    "replicas/cut-off-leaders",
-    "replicas/slow-disks",
-    "cluster/silent-network",
-  ),
+  [`${simulation}/cluster/cluster.slow.test.ts`]: slow(simulation, "simulation", "year/year", "cluster/silent-network"),
   "packages/broker/src/coordinators/transactions/exactly-once.slow.test.ts": slow(simulation, "copying/copying"),
   "packages/log/src/checking/verify-directory.slow.test.ts": slow("packages/log/src/checking", "directory-fuzz"),
   "packages/protocol/src/fuzz.slow.test.ts": slow("packages/protocol/tools", "decoder-coverage"),
@@ -45,19 +38,13 @@ export const leftOutOfCi: Readonly<Record<string, readonly string[]>> = {
     "packages/console/src/engine/chapters",
     "any-order",
   ),
-  "packages/commands/src/cluster-commands.slow.test.ts": slow("packages/samsa/src/help", "examples"),
   "packages/commands/src/records/consume.slow.test.ts": slow("packages/samsa/src/commands", "consume"),
   "packages/samsa/src/security/route-guards.slow.test.ts": slow("packages/servers/src/registry-server", "sidecar"),
   "installed-package": slow("packages/servers/src/sql-server", "sidecar"),
-  tables: slow(simulation, "tables/tables"),
   "short-streams-kills": slow(simulation, "streams/streams", "streams/backlogs", "refusals/refusals"),
   "packages/streams/src/application/run.slow.test.ts": slow("packages/streams/src/application", "much-data"),
   "packages/client/src/consumer/running/run.slow.test.ts": slow("packages/client/src/consumer", "handler-pacer"),
   [`${simulation}/client/queues.slow.test.ts`]: slow(`${simulation}/client`, "queue-reconnects", "clock-steps"),
-  "packages/commands/src/dead-letters/dead-letters.slow.test.ts": slow(
-    "packages/commands/src/dead-letters",
-    "streams-letters",
-  ),
   "browser topics on samsa": slow("packages/console/src/server/live", "topic-log"),
   "packages/sql/src/queries/running/query-problems.slow.test.ts": slow("packages/sql/src/testing", "joined-partitions"),
   "tests/interop/src/manual/programs.slow.test.ts": slow("tests/interop/src/manual", "streams-examples"),

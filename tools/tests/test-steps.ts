@@ -2,17 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Step } from "../steps.ts";
-import { packageOf, root, tierOf } from "./tiers.ts";
+import { packageOf, root, testTimeoutsMs, tierOf } from "./tiers.ts";
 import { slowestFirst } from "./times.ts";
-
-/** For tests without a timeout of their own. They leave room for a busy machine. */
-export const testTimeoutsMs = {
-  quick: 2 * 60_000,
-  slow: 10 * 60_000,
-  browser: 3 * 60_000,
-  interop: 30 * 60_000,
-  soak: 24 * 60 * 60_000,
-} as const;
 
 /** Matches files that change or measure their process. */
 const needsOwnProcess = /"node:(v8|module)"|\bprocess\.(argv;|memoryUsage|resourceUsage|getActive|env\.\w+ = )/;

@@ -7,11 +7,10 @@ import { fileOf } from "../../tests/interop/src/suite-steps.ts";
 import { suites } from "../../tests/interop/src/suites.ts";
 import { glob } from "../glob.ts";
 import { affectedSuites, affectedTests, allSuites } from "./changed.ts";
-import { ciSteps, concurrency } from "./ci.ts";
+import { ciSteps } from "./ci.ts";
 import { leftOutOfCi, titlesInCi } from "./shortened.ts";
 import { testSteps } from "./test-steps.ts";
 import { filesOfTier, packageOf, quickAndSlowFiles, root, testFiles, tierOf } from "./tiers.ts";
-import { secondsOf } from "./times.ts";
 
 test("each test file belongs to a tier whose runner starts it", () => {
   const started = new Set([
@@ -103,9 +102,4 @@ test("CI has each slow file, or the test that covers its feature", () => {
   const isMissing = (step: string) => !ciSteps.some(({ name }) => name === step || name === `interop ${step} on samsa`);
   assert.deepEqual(filesOfTier("slow").filter(isMissing).sort(), Object.values(leftOutOfCi).flat().sort());
   assert.deepEqual(Object.keys({ ...leftOutOfCi, ...titlesInCi }).filter(isMissing), []);
-});
-
-test("the recorded times of CI leave four of 40 minutes for npm test", () => {
-  const minutes = ciSteps.reduce((sum, step) => sum + secondsOf(step), 0) / concurrency / 60;
-  assert(minutes <= 36, `${minutes} minutes`);
 });

@@ -5,7 +5,16 @@ import { glob } from "../glob.ts";
 export const root: string = join(import.meta.dirname, "..", "..");
 
 const suffixes = ["slow", "interop", "browser"] as const;
-type Tier = "quick" | (typeof suffixes)[number];
+export type Tier = "quick" | (typeof suffixes)[number];
+
+/** For tests without a timeout of their own. They leave room for a busy machine. */
+export const testTimeoutsMs = {
+  quick: 2 * 60_000,
+  slow: 10 * 60_000,
+  browser: 3 * 60_000,
+  interop: 30 * 60_000,
+  soak: 24 * 60 * 60_000,
+} as const;
 
 /** Paths from the root, with forward slashes. */
 export const testFiles: readonly string[] = glob(

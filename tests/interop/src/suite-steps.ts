@@ -1,7 +1,7 @@
 /** Selects suites, installs what they need, and runs them on their brokers. */
 import { report, runSteps, type Step } from "../../../tools/steps.ts";
-import { testArguments, testTimeoutsMs } from "../../../tools/tests/test-steps.ts";
-import { stemOf, testFiles, tierOf } from "../../../tools/tests/tiers.ts";
+import { testArguments } from "../../../tools/tests/test-steps.ts";
+import { stemOf, testFiles, testTimeoutsMs, tierOf } from "../../../tools/tests/tiers.ts";
 import { recordTimes } from "../../../tools/tests/times.ts";
 import { install, type Prerequisite } from "./install.ts";
 import { isShortForm, type Suite } from "./suites/suite.ts";

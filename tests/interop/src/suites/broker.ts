@@ -51,7 +51,7 @@ export const brokerSuites: readonly Suite[] = [
   ...covering(
     ["packages/coordinator/src/streams-groups"],
     [
-      { name: "java-streams", needs: ["java-clients", "kcat"], brokers: both },
+      { name: "java-streams", needs: ["java-clients", "kcat"], brokers: both, core: true },
       {
         name: "java-streams-group",
         needs: ["java-clients", "kcat"],
@@ -75,7 +75,7 @@ export const brokerSuites: readonly Suite[] = [
       { name: "copy-job", needs: ["kafka", "kcat", "python", "franz"], brokers: both },
       { name: "transaction-walks", needs: ["kafka"] },
       { name: "transactions", needs: ["kafka"] },
-      { name: "transaction-kills" },
+      { name: "transaction-kills", core: true },
     ],
   ),
   ...covering(
@@ -84,7 +84,7 @@ export const brokerSuites: readonly Suite[] = [
       { name: "groups", needs: everyClient, brokers: both },
       { name: "group-tools", needs: ["java-clients"], brokers: both },
       { name: "group-walks", needs: ["kafka"] },
-      { name: "groups-both-ways", needs: ["kafka", "kcat"] },
+      { name: "groups-both-ways", needs: ["kafka", "kcat"], core: true },
       { name: "coordinator-records", needs: ["kafka"] },
     ],
   ),
@@ -117,7 +117,7 @@ export const brokerSuites: readonly Suite[] = [
       { name: "histories-both-ways", needs: ["kafka", "kcat"] },
       { name: "compaction", needs: ["kafka"] },
       { name: "log-directories", needs: ["kafka", "kcat"], brokers: both },
-      { name: "taken-over-directories", needs: ["kafka", "kcat"], core: true },
+      { name: "taken-over-directories", needs: ["kafka", "kcat"] },
       { name: "releases-both-ways", needs: ["kafka", "newer-kafka", "kcat"] },
       { name: "directories-at-start", needs: ["kafka"], brokers: both },
       { name: "power-failures", needs: ["xfsprogs"] },

@@ -20,7 +20,7 @@ export const clientSuites: readonly Suite[] = [
   ...covering(
     ["packages/client/src/queue", "packages/client/src/share-consumer"],
     [
-      { name: "queue-kills", needs: ["kafka"], brokers: both },
+      { name: "queue-kills", needs: ["kafka"], brokers: both, core: true },
       { name: "queue-deploy", needs: ["kafka"], brokers: both },
     ],
   ),
@@ -62,7 +62,7 @@ export const clientSuites: readonly Suite[] = [
         environment: { SAMSA_STREAMS_KILLS: "50" },
         soak: true,
       },
-      { name: "command-kills" },
+      { name: "command-kills", core: true },
       { name: "streams-smoke", needs: ["streams-tests"], brokers: both },
       {
         name: "relational-smoke",
@@ -125,6 +125,7 @@ export const clientSuites: readonly Suite[] = [
         needs: ["kafka", "postgres-server"],
         brokers: both,
         environment: { SAMSA_SMALL_BANK: "1" },
+        core: true,
       },
       { name: "views-large-transaction", needs: ["postgres-server"] },
     ],
@@ -132,7 +133,7 @@ export const clientSuites: readonly Suite[] = [
   ...covering(
     ["packages/registry", "packages/values", "packages/servers/src/registry-server"],
     [
-      { name: "registry-kills", needs: ["kafka"], brokers: both },
+      { name: "registry-kills", needs: ["kafka"], brokers: both, core: true },
       { name: "long-registry-kills", file: "registry-kills", environment: { SAMSA_REGISTRY_KILLS: "200" }, soak: true },
       { name: "registry-clients", needs: ["registry-clients", "python"], core: true },
       { name: "registry-extremes", needs: ["python"] },

@@ -17,7 +17,7 @@ export const connectSuites: readonly Suite[] = [
     [
       { name: "ordinary-week", needs: ["postgres-server", "mysql-8.4", "mongodb", "tables"] },
       { name: "followed-tables", needs: ["postgres-server", "mariadb", "mongodb", "redis", "search", "tables"] },
-      { name: "source-boundaries", needs: ["postgres-server"], brokers: both },
+      { name: "source-boundaries", needs: ["postgres-server"], brokers: both, core: true },
       { name: "mariadb-boundaries", needs: ["mariadb"], file: "source-boundaries", environment: { SAMSA_BINLOG: "1" } },
       ...onMysql("boundaries", "source-boundaries"),
       { name: "followed-postgresql", needs: ["postgres-server"], core: true },
@@ -76,7 +76,11 @@ export const connectSuites: readonly Suite[] = [
   ...covering(
     ["packages/connect/src/connectors/postgresql", "packages/connect/src/connectors/debezium"],
     [
-      { name: "database-kills", needs: ["postgres-server", "redis", "search"] },
+      {
+        name: "database-kills",
+        needs: ["postgres-server", "redis", "search"],
+        short: { environment: { SAMSA_CONNECT_KILLS: "2" } },
+      },
       {
         name: "long-database-kills",
         needs: ["postgres-server", "redis", "search"],
@@ -131,7 +135,7 @@ export const connectSuites: readonly Suite[] = [
   ),
   ...covering(
     ["packages/sql/src/service/apply", "packages/sql/src/system-catalog", "packages/commands/src/sql"],
-    [{ name: "sql-apply", needs: ["postgres-server"] }],
+    [{ name: "sql-apply", needs: ["postgres-server"], core: true }],
   ),
   ...covering(
     ["packages/sql/src/postgresql/expressions", "packages/sql/src/values", "packages/sql/src/formats"],

@@ -8,6 +8,7 @@ export const operationsSuites: readonly Suite[] = [
       {
         name: "standby",
         needs: ["kafka", "older-kafka", "kcat", "java-clients"],
+        short: { needs: ["kafka", "kcat", "java-clients"], only: /planned promotion/ },
       },
     ],
   ),
@@ -15,7 +16,7 @@ export const operationsSuites: readonly Suite[] = [
     ["packages/commands/src/backup", "packages/broker/src/handlers/backup", "packages/stores"],
     [
       { name: "lost-directories", needs: ["kafka"] },
-      { name: "backups-under-load", needs: ["s3-server"] },
+      { name: "backups-under-load", needs: ["s3-server"], core: true },
     ],
   ),
   ...covering(
@@ -26,13 +27,7 @@ export const operationsSuites: readonly Suite[] = [
       "packages/broker/src/balancer",
       "packages/samsa/src/start",
     ],
-    [
-      {
-        name: "drills",
-        needs: ["s3-server"],
-        short: { only: /a topic moves/ },
-      },
-    ],
+    [{ name: "drills", needs: ["s3-server"] }],
   ),
   ...covering(["packages/health", "packages/commands/src/health"], [{ name: "health", needs: ["kafka"] }]),
   ...covering(
