@@ -1,5 +1,6 @@
 /**
- * Checks and packs a release, and writes the checksums of its files. It publishes nothing and creates no tag.
+ * Checks and packs a release, and writes the checksums of its files. It names the tests that have not passed since the
+ * previous release. It publishes nothing and creates no tag.
  *
  *   npm run release [-- DIRECTORY]
  */
@@ -7,6 +8,8 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { hash } from "node:crypto";
 import { globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { notPassedSince, readPasses } from "./tests/passes.ts";
+import { rotatedSteps } from "./tests/rotated-steps.ts";
 
 if (process.argv.length > 3 || process.argv[2]?.startsWith("-")) {
   console.error("npm run release [-- DIRECTORY]   checks and packs a release, by default into release/");
@@ -35,6 +38,18 @@ function run(...args: string[]): void {
   if (spawnSync(process.execPath, args, { cwd: root, stdio: "inherit" }).status !== 0) process.exit(1);
 }
 
+function describeUntested(): string {
+  const [, previous, commit] =
+    [...read("docs/upgrading.md").matchAll(/^\| ([\d.]+) \| `([\da-f]+)` \|$/gm)]
+      .filter(([, name]) => name !== release)
+      .at(-1) ?? [];
+  const commits = execFileSync("git", ["rev-list", `${commit}..HEAD`], { cwd: root, encoding: "utf8" }).split("\n");
+  const names = notPassedSince(rotatedSteps({ hasSoaks: true }), readPasses(), commits).map(({ name }) => `  ${name}`);
+  if (names.length === 0) return `Every test has passed since ${previous}.`;
+  return `${names.join("\n")}\nThese ${names.length} have not passed in npm run rotation since ${previous}.\n`;
+}
+
+const untested = describeUntested();
 run("tools/check.ts");
 mkdirSync(destination, { recursive: true });
 run("packages/samsa/tools/pack.ts", destination);
@@ -43,4 +58,5 @@ const sums = globSync("*.tgz", { cwd: destination })
   .map((name) => `${hash("sha256", readFileSync(join(destination, name)))}  ${name}\n`)
   .join("");
 writeFileSync(join(destination, "SHA256SUMS"), sums);
+console.log(untested);
 console.log(`${sums}Samsa ${version} is in ${destination}. Nothing was published.`);

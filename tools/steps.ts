@@ -63,9 +63,11 @@ export async function runSteps(steps: readonly Step[], options: RunOptions = {})
   return results;
 }
 
+export const hasPassed = (status: StepResult["status"]): boolean => status === "ok" || status === "repeated";
+
 /** Prints the failures and the totals, and sets the exit code. */
 export function report(title: string, results: readonly StepResult[]): void {
-  const failed = results.filter(({ status }) => status === "FAILED" || status === "HANGS");
+  const failed = results.filter(({ status }) => !hasPassed(status));
   for (const result of failed) printFailure(result);
   console.log();
   for (const result of results) if (result.status !== "ok") printLine(result.step.name, [result]);

@@ -2,15 +2,17 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Step, StepResult } from "../steps.ts";
+import { testTimeoutsMs } from "./tiers.ts";
 
 const path = join(import.meta.dirname, "seconds.json");
 const recorded = JSON.parse(readFileSync(path, "utf8")) as Record<string, number>;
-const assumedSeconds = { slowFile: 12, suite: 150 };
+const assumedSeconds = { slowFile: 12, suite: 150, soak: 3600 };
 
 const isSuite = ({ environment }: Step): boolean => environment?.SAMSA_INTEROP_BROKER !== undefined;
 
 export function secondsOf(step: Step): number {
-  return recorded[step.name] ?? (isSuite(step) ? assumedSeconds.suite : assumedSeconds.slowFile);
+  const kind = step.timeoutMs === testTimeoutsMs.soak ? "soak" : isSuite(step) ? "suite" : "slowFile";
+  return recorded[step.name] ?? assumedSeconds[kind];
 }
 
 export function slowestFirst<T extends Step>(steps: readonly T[]): T[] {
