@@ -101,12 +101,14 @@ export { listStableEnds, type SourceBoundary, type TopicEnds } from "./progress/
 export { readStep, type StepRecord } from "./progress/read-step.ts";
 export { shareCalls } from "./progress/share-calls.ts";
 export { SourceBoundaries } from "./progress/source-boundaries.ts";
+export { isUnread, type SourceFault } from "./progress/source-completeness.ts";
 export {
   parseSourceProgressTopic,
   type SourceProgress,
   sourceHeartbeatMs,
   sourceProgressKeys,
   sourceProgressTopic,
+  type TableFault,
   type TopicProgress,
 } from "./progress/source-progress.ts";
 export { SourceProgressReader } from "./progress/source-progress-reader.ts";

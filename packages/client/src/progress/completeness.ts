@@ -26,7 +26,7 @@ const probeTimeoutMs = 600_000;
 /** Probes continue so long after a request, which covers the interval of a scrape. */
 const keptCurrentMs = 120_000;
 
-/** It looks through consistent views to their sources. A topic without progress or boundaries is an original source. */
+/** It looks through consistent views to their sources. */
 export async function fetchCompleteness(
   kafka: Kafka,
   boundaries: SourceBoundaries,
@@ -47,22 +47,27 @@ export async function fetchCompleteness(
   const visible = [...sources].filter((name) => topics.has(name));
   const stable = await fetchAvailableEnds(cluster, visible, { isReadCommitted: true, deadline });
   const bounded = await boundaries.latest(stable);
-  const ofSource = (name: string): number => bounded.get(name)?.completeMs ?? nowMs;
+  const currentOf = (name: string) => (bounded.has(name) ? bounded.get(name)?.ends : stable.get(name));
+  const ofSource = (name: string, importedFrom?: string): number =>
+    boundaries.completenessOf(name, { ends: currentOf(name), sampledMs: nowMs }, importedFrom).completeMs;
   // An idle view writes no progress, so it is as current as the sources that it has read to their ends.
-  const ofStep = ({ sources: read, completeMs }: ViewProgress): number[] =>
+  const ofStep = ({ sources: read, completeMs, connectors }: ViewProgress): number[] =>
     Array.from(read, ([name, ends]) => {
-      const current = bounded.has(name) ? bounded.get(name)?.ends : stable.get(name);
-      return current !== undefined && coversEnds(ends, current) ? Math.max(completeMs, ofSource(name)) : completeMs;
+      const current = currentOf(name);
+      const isAtEnd = current !== undefined && coversEnds(ends, current);
+      return isAtEnd ? Math.max(completeMs, ofSource(name, connectors?.get(name))) : completeMs;
     });
-  const times = names.flatMap((name) => {
+  const times = boundaries.withoutRemoved(names).flatMap((name) => {
     const step = steps.get(name);
     if (step !== undefined) return ofStep(step);
-    return steps.has(name) || (topics.has(name) && !stable.has(name)) ? 0 : ofSource(name);
+    if (steps.has(name)) return 0;
+    // A missing topic has nothing to read.
+    return topics.has(name) ? ofSource(name) : nowMs;
   });
   return {
     completeMs: Math.floor(Math.min(nowMs, ...times)),
     sources: visible,
-    silentConnectors: boundaries.silentConnectorsOf([...bounded.keys()]),
+    silentConnectors: boundaries.silentConnectorsOf(visible),
   };
 }
 
@@ -72,7 +77,9 @@ export class CompletenessProbe {
   readonly #sample: () => Promise<{ readonly groupId: string; readonly completeMs: number }>;
   readonly #signal: AbortSignal;
   #completeMs = 0;
-  #requestedMs = 0;
+  #requestedMs = Number.NEGATIVE_INFINITY;
+  /** When the confirmed time last advanced, or the probes began. */
+  #advancedMs = 0;
   #running: { readonly sinceMs: number; readonly ended: Promise<void> } | undefined;
   #timer: Timer | undefined;
 
@@ -89,10 +96,28 @@ export class CompletenessProbe {
   /** Returns the last confirmed time, once the current probe has ended or has this age. It never rejects. */
   async read(waitMs: number): Promise<number | undefined> {
     const { clock } = this.#kafka.cluster.world;
-    this.#requestedMs = clock.monotonicMs();
+    this.#noteRequest();
     const { sinceMs, ended } = this.#start();
     await new Deadline(clock, Math.max(0, Math.ceil(sinceMs + waitMs - this.#requestedMs))).wait(ended);
     return this.#completeMs || undefined;
+  }
+
+  /** Returns at once: the last confirmed time, and for how long probes have not advanced it. It keeps them running. */
+  peek(): { readonly completeMs: number; readonly standstillMs: number } {
+    if (this.#noteRequest() === "idle") this.#start();
+    return {
+      completeMs: this.#completeMs,
+      standstillMs: Math.max(0, this.#requestedMs - this.#advancedMs - probeIntervalMs),
+    };
+  }
+
+  /** Returns the state before it. */
+  #noteRequest(): "idle" | "probing" {
+    const nowMs = this.#kafka.cluster.world.clock.monotonicMs();
+    const isIdle = nowMs - this.#requestedMs >= keptCurrentMs && this.#running === undefined;
+    if (isIdle) this.#advancedMs = nowMs;
+    this.#requestedMs = nowMs;
+    return isIdle ? "idle" : "probing";
   }
 
   #start(): { readonly sinceMs: number; readonly ended: Promise<void> } {
@@ -107,6 +132,7 @@ export class CompletenessProbe {
     try {
       const { groupId, completeMs } = await this.#sample();
       if (completeMs > 0) await this.#kafka.admin().groups.caughtUp(groupId, { timeoutMs: probeTimeoutMs, signal });
+      if (completeMs > this.#completeMs) this.#advancedMs = clock.monotonicMs();
       this.#completeMs = completeMs;
     } catch {
       // The last time stays true.

@@ -15,10 +15,12 @@ import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../offsets/list-
 import { appendBatch } from "../producer/fenced-writer.ts";
 import { type PartitionTail, readPartitionTail } from "./partition-tail.ts";
 import { shareCalls } from "./share-calls.ts";
+import { type ConnectorClaim, isUnread } from "./source-completeness.ts";
 import {
   parseSourceProgressTopic,
   sourceHeartbeatMs,
   sourceProgressKeys,
+  type TableFault,
   type TopicProgress,
 } from "./source-progress.ts";
 import { SourceProgressReader } from "./source-progress-reader.ts";
@@ -35,6 +37,7 @@ export interface SourceBoundary {
   readonly ends: readonly number[] | undefined;
   /** It has all that the database committed before this time; 0 if no such time is known yet. */
   readonly completeMs: number;
+  readonly fault?: TableFault | undefined;
 }
 
 export interface FollowedSourceOptions {
@@ -88,15 +91,36 @@ export class FollowedSource {
     return this.reader.isLoading ? topic.startsWith(`${this.#topicPrefix}.`) : this.#progressOf(topic) !== undefined;
   }
 
+  /** Whether the connector has no boundary yet, and the topic is one of its tables by the restored list or by its name. */
+  isAwaitedFor(topic: string): boolean {
+    return this.reader.awaitedConnector !== undefined && (this.reader.topics.has(topic) || this.#mayWrite(topic));
+  }
+
+  /** Whether the topic's name is `PREFIX.SCHEMA.TABLE`. */
+  #mayWrite(topic: string): boolean {
+    return topic.startsWith(`${this.#topicPrefix}.`) && topic.includes(".", this.#topicPrefix.length + 1);
+  }
+
+  /** Unlike a boundary, it also holds for a topic that counts record by record. */
+  claimOf(topic: string): ConnectorClaim | undefined {
+    const connector = this.connector;
+    const unknown = (cause: string): ConnectorClaim => {
+      const reason = `The connector ${connector} ${cause}.`;
+      return { connector, ends: undefined, completeMs: 0, fault: { kind: "unknown", reason } };
+    };
+    if (this.isAwaitedFor(topic)) return unknown("has published no progress yet. samsa connect shows its state");
+    if (!this.writes(topic))
+      return this.reader.source !== undefined && this.reader.topics.has(topic) && this.faultOf(topic) === undefined
+        ? unknown(`has published no progress for the present records of ${topic}`)
+        : undefined;
+    if (!this.#hasOtherRecords(topic)) return this.#reportOf(topic, 0);
+    // The other writer has taken over a removed table.
+    if (this.faultOf(topic)?.kind === "removed") return undefined;
+    return this.#isSilent ? unknown(`is silent, and another producer writes ${topic}`) : this.#reportOf(topic, 0);
+  }
+
   boundaryOf(topic: string, partitions: number): SourceBoundary | undefined {
-    if (!this.writes(topic) || this.#hasOtherRecords(topic)) return undefined;
-    const connector = this.#connector;
-    const progress = this.#progressOf(topic);
-    if (!progress?.ends) return { connector, ends: undefined, completeMs: progress?.completeMs ?? 0 };
-    // Exactly the reported ends: all servers must agree on them, whichever aborted records they have seen.
-    const length = Math.max(partitions, progress.ends.length);
-    const ends = Array.from({ length }, (_, partition) => progress.ends?.[partition] ?? 0);
-    return { connector, ends, completeMs: this.reader.source?.completeMs ?? 0 };
+    return this.writes(topic) && !this.#hasOtherRecords(topic) ? this.#reportOf(topic, partitions) : undefined;
   }
 
   /** Reads the boundaries that are visible now, and compares them with the topics. It never rejects or waits long. */
@@ -119,19 +143,26 @@ export class FollowedSource {
     });
   }
 
-  /** Resolves when the topics have all that the database has committed by now, or have lost their boundaries. */
+  /**
+   * Resolves when the topics have all that the database has committed by now, are not read, or have lost their
+   * boundaries. The connector need not have listed them yet.
+   */
   async waitUntilFresh(stableEnds: TopicEnds, deadline: Deadline): Promise<void> {
     let offset: number | undefined;
     let failure: KafkaError | undefined;
     const isBehind = (topic: string): boolean => {
-      if (!this.writes(topic) || (this.#isSilent && this.#hasOtherRecords(topic))) return false;
-      const { completeOffset = 0 } = this.reader.source ?? {};
-      return offset === undefined || completeOffset <= offset || !this.#progressOf(topic)?.ends;
+      const { source } = this.reader;
+      if (this.isAwaitedFor(topic)) return true;
+      if ((source === undefined && !this.writes(topic)) || this.#isSuperseded) return false;
+      if (this.#isSilent && this.#hasOtherRecords(topic)) return false;
+      if (offset === undefined || (source?.completeOffset ?? 0) <= offset) return true;
+      return this.writes(topic) && !this.#progressOf(topic)?.ends && !isUnread(this.faultOf(topic));
     };
     const findBehind = (): string | undefined => [...stableEnds.keys()].find(isBehind);
     for (let topic = findBehind(); topic !== undefined; topic = findBehind()) {
       const reason = this.#progressOf(topic)?.ends === null ? ", whose table is in a snapshot or locked," : "";
-      deadline.throwIfEnded(`waiting for connector ${this.#connector} to update ${topic}${reason}`, failure);
+      const goal = this.isAwaitedFor(topic) ? "to start and update" : "to update";
+      deadline.throwIfEnded(`waiting for connector ${this.connector} ${goal} ${topic}${reason}`, failure);
       try {
         offset ??= await deadline.within(this.#request(), `${this.reader.topic.name} took no request`);
       } catch (error) {
@@ -147,8 +178,8 @@ export class FollowedSource {
     await this.#readTails(stableEnds, deadline);
   }
 
-  get #connector(): string {
-    return this.reader.source?.connector ?? this.#topicPrefix;
+  get connector(): string {
+    return this.reader.source?.connector ?? this.reader.awaitedConnector ?? this.#topicPrefix;
   }
 
   get #nowMs(): number {
@@ -164,7 +195,7 @@ export class FollowedSource {
   }
 
   #log(error: unknown): void {
-    this.#options.logger.debug(`The boundaries of ${this.#connector} are not checked`, { error: messageOf(error) });
+    this.#options.logger.debug(`The boundaries of ${this.connector} are not checked`, { error: messageOf(error) });
   }
 
   #progressOf(topic: string): TopicProgress | undefined {
@@ -172,6 +203,20 @@ export class FollowedSource {
     const progress = this.reader.topics.get(topic);
     const id = this.#options.describe(topic)?.id;
     return id === undefined || progress?.topicId === "" || progress?.topicId === id ? progress : undefined;
+  }
+
+  faultOf(topic: string): TableFault | undefined {
+    return this.reader.source?.reportsFaults ? this.reader.topics.get(topic)?.fault : undefined;
+  }
+
+  #reportOf(topic: string, partitions: number): SourceBoundary {
+    const [connector, progress, fault] = [this.connector, this.#progressOf(topic), this.faultOf(topic)];
+    const completeMs = (progress?.ends && fault === undefined ? this.reader.source : progress)?.completeMs ?? 0;
+    if (!progress?.ends) return { connector, ends: undefined, completeMs, fault };
+    // Exactly the reported ends: all servers must agree on them, whichever aborted records they have seen.
+    const length = Math.max(partitions, progress.ends.length);
+    const ends = Array.from({ length }, (_, partition) => progress.ends?.[partition] ?? 0);
+    return { connector, ends, completeMs, fault };
   }
 
   #tailsOf(topic: string): readonly PartitionTail[] {

@@ -9,6 +9,13 @@ import { Deadline } from "../cluster/deadline.ts";
 import type { Kafka } from "../kafka.ts";
 import { FollowedSource, listStableEnds, type SourceBoundary, type TopicEnds } from "./followed-source.ts";
 import { shareCalls } from "./share-calls.ts";
+import {
+  decideCompleteness,
+  isUnread,
+  type SampledEnds,
+  type SourceCompleteness,
+  type SourceFault,
+} from "./source-completeness.ts";
 import { parseSourceProgressTopic, sourceHeartbeatMs } from "./source-progress.ts";
 
 const missedHeartbeatsMax = 3;
@@ -19,6 +26,8 @@ export interface SourceBoundariesOptions {
   readonly logger: Logger;
   /** Called when a new boundary has arrived. */
   readonly changed: () => void;
+  /** Returns the connector from which the topic was imported as a table. By default there is none. */
+  readonly importedFrom?: (topic: string) => string | undefined;
 }
 
 export class SourceBoundaries {
@@ -62,12 +71,46 @@ export class SourceBoundaries {
     return boundaries;
   }
 
+  /** Call it after `latest` or `fresh`, which read the evidence. */
+  completenessOf(
+    topic: string,
+    sampled: SampledEnds,
+    importedFrom = this.#options.importedFrom?.(topic),
+  ): SourceCompleteness {
+    const claims = this.#writersOf([topic]).flatMap((source) => source.claimOf(topic) ?? []);
+    return decideCompleteness({ topic, claims, importedFrom }, sampled);
+  }
+
+  faultOf(topic: string): SourceFault | undefined {
+    return this.completenessOf(topic, { ends: undefined, sampledMs: 0 }).fault;
+  }
+
+  /** Call it after `fresh`. Throws if a connector has responded that it does not read one of these tables. */
+  requireRead(topics: readonly string[]): void {
+    for (const topic of topics) {
+      const fault = this.faultOf(topic);
+      if (isUnread(fault)) throw new Error(fault?.reason);
+      const [writer] = fault === undefined ? [] : this.#writersOf([topic]);
+      if (writer?.reader.source?.reportsFaults && !writer.reader.topics.has(topic))
+        throw new Error(
+          `The connector ${writer.connector} does not read the table of ${topic}. Include it, or replace the views that read it.`,
+        );
+    }
+  }
+
+  /** A sink can subscribe to all topics of a database, where those of removed tables stay. They count only if it has no others. */
+  withoutRemoved(topics: readonly string[]): readonly string[] {
+    const others = topics.filter((topic) => this.faultOf(topic)?.kind !== "removed");
+    return others.length > 0 ? others : topics;
+  }
+
   /**
    * Resolves, for those of the topics that a database source writes, with ends that include everything that their
    * databases committed before the call. Concurrent calls share requests. The timeout's error names the connector.
    */
   async fresh(topics: readonly string[], deadline: Deadline): Promise<TopicEnds> {
-    const hasWriter = (topic: string): boolean => this.#topics.has(topic) && this.#writersOf([topic]).length > 0;
+    const hasWriter = (topic: string): boolean =>
+      this.#topics.has(topic) && this.#writersOf([topic]).some((source) => source.writes(topic));
     if (!topics.every(hasWriter)) {
       await deadline.within(this.#discover(), "the cluster did not list its topics");
       await deadline.wait(Promise.all(Array.from(this.#sources.values(), (source) => source.sync(new Map()))));
@@ -80,18 +123,21 @@ export class SourceBoundaries {
         names.flatMap((name) => this.#topics.get(name) ?? []),
         deadline,
       );
-    const written = topics.filter((topic) => writers.some((source) => source.writes(topic)));
+    const written = topics.filter((topic) => this.#writersOf([topic]).length > 0);
     const listed = await listEnds(written);
     const before = new Map(written.map((topic) => [topic, listed.get(topic) ?? []]));
     const ends = new Map<string, readonly number[]>();
     const waitFor = async (source: FollowedSource): Promise<void> => {
-      await source.waitUntilFresh(before, deadline);
-      for (const [topic, { length }] of before) {
+      const own = new Map([...before].filter(([topic]) => this.#writersOf([topic]).includes(source)));
+      await source.waitUntilFresh(own, deadline);
+      for (const [topic, { length }] of own) {
         const boundary = source.writes(topic) ? this.#boundaryOf(topic, length) : undefined;
         if (boundary?.ends !== undefined) ends.set(topic, boundary.ends);
       }
     };
     await Promise.all(writers.map(waitFor));
+    // A connector that is deleted and added again has another progress topic.
+    if (this.#writersOf(topics).some((source) => !writers.includes(source))) return this.fresh(topics, deadline);
     const mixed = written.filter((topic) => !ends.has(topic) && hasWriter(topic));
     for (const [topic, stable] of mixed.length > 0 ? await listEnds(mixed) : []) {
       // The marker of the connector's last transaction may still be on its way.
@@ -113,7 +159,7 @@ export class SourceBoundaries {
   silentConnectorsOf(topics: readonly string[]): string[] {
     const oldestMs = this.#kafka.cluster.world.clock.nowMs() - missedHeartbeatsMax * sourceHeartbeatMs;
     return this.#writersOf(topics).flatMap(
-      ({ reader }) => (reader.publishedMs < oldestMs && reader.source?.connector) || [],
+      ({ reader }) => (reader.publishedMs < oldestMs && (reader.source?.connector ?? reader.awaitedConnector)) || [],
     );
   }
 
@@ -124,11 +170,24 @@ export class SourceBoundaries {
   }
 
   #writersOf(topics: readonly string[]): FollowedSource[] {
-    return [...this.#sources.values()].filter((source) => topics.some((topic) => source.writes(topic)));
+    return this.#sources.size === 0 ? [] : [...new Set(topics.flatMap((topic) => this.#writersOfTopic(topic)))];
+  }
+
+  /** A table can move from one connector to another, so only the closest relation to the topic counts. */
+  #writersOfTopic(topic: string): FollowedSource[] {
+    const all = [...this.#sources.values()];
+    const relations: readonly ((source: FollowedSource) => boolean)[] = [
+      (source) => source.writes(topic) && source.faultOf(topic)?.kind !== "removed",
+      (source) => source.isAwaitedFor(topic),
+      (source) => source.reader.source !== undefined && source.reader.topics.has(topic),
+      (source) => source.reader.source !== undefined && source.connector === this.#options.importedFrom?.(topic),
+    ];
+    for (const relation of relations) if (all.some(relation)) return all.filter(relation);
+    return [];
   }
 
   #boundaryOf(topic: string, partitions: number): SourceBoundary | undefined {
-    const [only, ...others] = [...this.#sources.values()].flatMap((each) => each.boundaryOf(topic, partitions) ?? []);
+    const [only, ...others] = this.#writersOfTopic(topic).flatMap((each) => each.boundaryOf(topic, partitions) ?? []);
     return others.length === 0 ? only : undefined;
   }
 

@@ -75,6 +75,11 @@ export class SourceProgressReader {
     return source?.progressTopicId === this.topic.id && !this.#closing.signal.aborted ? source : undefined;
   }
 
+  /** The name of a connector that has no boundary in this very topic yet. */
+  get awaitedConnector(): string | undefined {
+    return this.source === undefined && !this.#closing.signal.aborted ? this.#replayed?.source?.connector : undefined;
+  }
+
   /** They are valid only with `source`. */
   get topics(): ReadonlyMap<string, TopicProgress> {
     return this.#replayed?.topics ?? new Map();

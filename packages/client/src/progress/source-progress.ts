@@ -7,7 +7,21 @@
  *   request      empty           a reader that waits for a boundary
  *
  * A boundary is a point between two transactions of the database. A tombstone withdraws a topic, or the source.
+ * A `source` without this topic's id tells of a connector that has no boundary here yet: it is new, or was restored.
  */
+
+/**
+ * Why a topic does not follow its table. It ends with its cause.
+ *
+ *   removed   the table was dropped, renamed or excluded
+ *   unread    the connector may not read the table, or the database does not send its changes
+ *   differs   the changes arrive, but the topic may lack earlier ones
+ */
+export interface TableFault {
+  readonly kind: "removed" | "unread" | "differs";
+  /** Whole sentences with the remedy. They quote no record. */
+  readonly reason: string;
+}
 
 export interface TopicProgress {
   /** Empty while the topic does not exist. */
@@ -16,8 +30,9 @@ export interface TopicProgress {
   readonly written: readonly number[];
   /** The end offsets at the source's last boundary; null if that does not cover the topic. */
   readonly ends: readonly number[] | null;
-  /** While `ends` is null: the source's `completeMs` when the topic was last covered. */
+  /** While `ends` is null or there is a fault: the source's `completeMs` when the topic was last complete. */
   readonly completeMs?: number;
+  readonly fault?: TableFault;
 }
 
 export interface SourceProgress {
@@ -31,6 +46,8 @@ export interface SourceProgress {
   readonly completeOffset: number;
   /** Since the boundary, the connector has committed records without their position in the database. */
   readonly isAheadOfPosition?: boolean;
+  /** Faults are valid only with it, because a worker of 0.10 leaves those of a newer one in the topic. */
+  readonly reportsFaults?: boolean;
 }
 
 export const sourceProgressKeys = { source: "source", request: "request", topicPrefix: "topic:" } as const;
@@ -58,14 +75,14 @@ export function parseSourceProgressTopic(name: string): SourceProgressName | und
 
 /** Returns undefined for a tombstone, and for any other format. */
 export function parseTopicProgress(value: Buffer | null): TopicProgress | undefined {
-  const { topicId, written, ends, completeMs } = parseFields(value);
+  const { topicId, written, ends, completeMs, fault } = parseFields(value);
   if (typeof topicId !== "string" || !isOffsets(written) || (ends !== null && !isOffsets(ends))) return undefined;
-  return { topicId, written, ends, ...(isCount(completeMs) && { completeMs }) };
+  return { topicId, written, ends, ...(isCount(completeMs) && { completeMs }), ...(isFault(fault) && { fault }) };
 }
 
 /** Returns undefined for a tombstone, and for any other format. */
 export function parseSourceProgress(value: Buffer | null): SourceProgress | undefined {
-  const { version, connector, progressTopicId, completeMs, completeOffset, isAheadOfPosition } = parseFields(value);
+  const { version, connector, progressTopicId, completeMs, completeOffset, ...flags } = parseFields(value);
   if (version !== 1 || typeof connector !== "string" || typeof progressTopicId !== "string") return undefined;
   if (!isCount(completeMs) || !isCount(completeOffset)) return undefined;
   return {
@@ -74,12 +91,18 @@ export function parseSourceProgress(value: Buffer | null): SourceProgress | unde
     progressTopicId,
     completeMs,
     completeOffset,
-    isAheadOfPosition: isAheadOfPosition === true,
+    isAheadOfPosition: flags.isAheadOfPosition === true,
+    reportsFaults: flags.reportsFaults === true,
   };
 }
 
 const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
 const isOffsets = (value: unknown): value is number[] => Array.isArray(value) && value.every(isCount);
+
+function isFault(value: unknown): value is TableFault {
+  const { kind, reason } = (value ?? {}) as Partial<TableFault>;
+  return (kind === "removed" || kind === "unread" || kind === "differs") && typeof reason === "string";
+}
 
 function parseFields(value: Buffer | null): Readonly<Record<string, unknown>> {
   try {

@@ -19,6 +19,8 @@ export interface ViewProgress {
   readonly sources: TopicEnds;
   /** The `ends` of those other views. */
   readonly views: TopicEnds;
+  /** By topic, the connectors from which its sources were imported. */
+  readonly connectors?: ReadonlyMap<string, string> | undefined;
   /** Set if the rows depend on `now()`: its values for which they hold. */
   readonly clock?: readonly [fromMs: number, untilMs: number] | undefined;
 }
@@ -36,21 +38,38 @@ export function isProgressTopicOf(name: string, viewTopic: string): boolean {
   return name.startsWith("_samsa-sql-") && name.endsWith(progressTopicSuffix(viewTopic));
 }
 
-export function encodeViewProgress({ sources, views, ...others }: ViewProgress): string {
-  return JSON.stringify({ version, ...others, sources: Object.fromEntries(sources), views: Object.fromEntries(views) });
+export function encodeViewProgress({ sources, views, connectors, ...others }: ViewProgress): string {
+  return JSON.stringify({
+    version,
+    ...others,
+    sources: Object.fromEntries(sources),
+    views: Object.fromEntries(views),
+    connectors: connectors?.size ? Object.fromEntries(connectors) : undefined,
+  });
 }
 
 /** Returns undefined for any other record. */
 export function decodeViewProgress(value: Buffer | string | null): ViewProgress | undefined {
   try {
-    const { version: given, step, epoch, completeMs, topicId, ends, sources, views, clock } = JSON.parse(String(value));
+    const json = JSON.parse(String(value));
+    const { version: given, step, epoch, completeMs, topicId, ends, sources, views, clock, connectors } = json;
     if (
       given !== version ||
       typeof topicId !== "string" ||
       ![ends, clock ?? [], [step, epoch, completeMs]].every(areOffsets)
     )
       return undefined;
-    return { step, epoch, completeMs, topicId, ends, sources: topicEndsOf(sources), views: topicEndsOf(views), clock };
+    return {
+      step,
+      epoch,
+      completeMs,
+      topicId,
+      ends,
+      sources: topicEndsOf(sources),
+      views: topicEndsOf(views),
+      clock,
+      ...(connectors && { connectors: new Map(Object.entries(connectors)) }),
+    };
   } catch {
     return undefined;
   }

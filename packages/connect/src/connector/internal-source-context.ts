@@ -22,6 +22,8 @@ export interface InternalSourceContext {
   /** Whether the bytes of a key depend on its schema. */
   readonly hasKeySchemas?: boolean;
   readonly problems?: ProblemReporter;
+  /** Call it before connecting to the database, so that readers also wait for a source that cannot start. */
+  readonly announceBoundaries?: (topicPrefix: string) => Promise<void>;
   readonly openBoundaries?: BoundaryOpener;
   /** After the first call, the task is stalled if the source neither calls it nor yields for a minute. */
   readonly reportAlive?: () => void;

@@ -57,6 +57,8 @@ export class TaskProblems implements ProblemReporter {
   readonly #raisedAfter = new Map<string, number>();
   #snapshotCount = 0;
   #current: readonly Problem[] = [];
+  /** Undefined after a change. */
+  #listed: readonly Problem[] | undefined;
   #storing: Promise<void> | undefined;
 
   constructor(options: TaskProblemsOptions) {
@@ -65,12 +67,19 @@ export class TaskProblems implements ProblemReporter {
     this.close = storage.offsets.onNote(connector, (partition) => {
       if (!isProblemNote(partition)) return;
       this.#known.clear();
+      this.#listed = undefined;
       onChange();
     });
   }
 
   get current(): readonly Problem[] {
     return this.#current;
+  }
+
+  /** Those that were raised, and have neither ended nor been acknowledged. It is the same array until they change. */
+  get stored(): readonly Problem[] {
+    this.#listed ??= this.#stored.map(({ problem }) => problem);
+    return this.#listed;
   }
 
   /** The field `trace` of a running task. */
@@ -201,6 +210,7 @@ export class TaskProblems implements ProblemReporter {
 
   #write(partition: SourcePartition, offset: SourceOffset | undefined): void {
     this.#unstored.set(canonicalJson(partition), { partition, offset });
+    this.#listed = undefined;
     this.flushInBackground();
     this.#options.onChange();
   }
@@ -212,6 +222,7 @@ export class TaskProblems implements ProblemReporter {
       changes.flatMap(([, { partition, offset }]) => storage.offsets.recordsForAllKeys(connector, partition, offset)),
     );
     for (const [key, change] of changes) if (this.#unstored.get(key) === change) this.#unstored.delete(key);
+    this.#listed = undefined;
     onChange();
   }
 

@@ -8,6 +8,7 @@ import { json } from "@samsa/client";
 import { scaledBudget, type World } from "@samsa/env";
 import { parseRoundedJson } from "@samsa/values";
 import type { Data, SourceBatch, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
+import type { SourceTables } from "../connector/rows/boundaries.ts";
 import { estimateValueBytes } from "../connector/values/value-bytes.ts";
 import { copyData, copyMembers } from "../converters/copy-data.ts";
 import { canonicalJson } from "../storage/json-objects.ts";
@@ -36,6 +37,7 @@ export interface Boundary {
   readonly position: unknown;
   /** The topics that are not at this point. */
   readonly uncovered: readonly string[];
+  readonly tables: SourceTables;
 }
 
 export class SourceQueue {
@@ -84,9 +86,9 @@ export class SourceQueue {
   }
 
   /** Sets a boundary after the records that were added. */
-  mark(position: unknown, uncovered: readonly string[]): void {
+  mark(position: unknown, uncovered: readonly string[], tables: SourceTables): void {
     const records = this.#addedRecords;
-    this.#boundaries[records === this.#takenRecords ? "taken" : "waiting"] = { records, position, uncovered };
+    this.#boundaries[records === this.#takenRecords ? "taken" : "waiting"] = { records, position, uncovered, tables };
   }
 
   /** The boundary that directly follows the taken records. */

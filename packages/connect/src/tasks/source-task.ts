@@ -19,7 +19,7 @@ import type { SourceOffsetStore } from "../storage/offsets.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { type BadRecord, BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
 import { BoundaryPublisher } from "./boundaries/boundary-publisher.ts";
-import { mayUseProgressTopic } from "./boundaries/progress-topic.ts";
+import { announceSource, mayUseProgressTopic } from "./boundaries/progress-topic.ts";
 import type { OutgoingRecord, SharedNote, SourceInterceptor, SourceWriter, TransactionSender } from "./interceptors.ts";
 import { findRejectedRecords, isRecordRejectedError, isRecordTooLargeError } from "./refused-records.ts";
 import { type RoutedRecord, recordSizeInBytes, type StoredPosition, sendRecords } from "./send-records.ts";
@@ -216,6 +216,10 @@ class SourceTask {
         sourcesOf,
         hasKeySchemas: configuration.converters.key.structs?.hasSchema === true,
         waitForCommits,
+        announceBoundaries: (topicPrefix) =>
+          this.#inTurn(() =>
+            announceSource({ ...this.#context, signal }, { ...this.#options, topicPrefix, producer: this.#producer }),
+          ),
         openBoundaries: (source) => this.#openBoundaries(source as BoundarySource<unknown>, signal),
         deferStart: () => this.#deferStart(signal),
         hasTypesHeader,
@@ -268,8 +272,8 @@ class SourceTask {
     const publisher = this.#boundaries;
     return (
       publisher && {
-        mark: (position, uncovered) => {
-          this.#queue.mark(position, uncovered);
+        mark: (...boundary) => {
+          this.#queue.mark(...boundary);
           wake();
         },
         // It still reports the records that are queued.

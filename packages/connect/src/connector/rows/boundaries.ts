@@ -1,5 +1,15 @@
 /** How a database source tells the worker where its transactions end. It is not public. */
 
+import type { TableFault } from "@samsa/client/internals";
+import type { Problem } from "@samsa/health/problems";
+
+/** The tables at a boundary, by their topics before transforms. A source passes the same object until they change. */
+export interface SourceTables {
+  readonly topics: readonly string[];
+  /** What the catalog shows now. The worker adds removed tables, and the source's stored problems. */
+  readonly faults: ReadonlyMap<string, TableFault>;
+}
+
 /** `request`: a reader waits for the result. */
 export type ProbeCause = "request" | "heartbeat";
 
@@ -7,13 +17,22 @@ export interface BoundarySource<Position> {
   readonly topicPrefix: string;
   /** Returns the topics of all its tables, before transforms. */
   topics(): readonly string[];
-  /** Returns a test of whether a position has all that the database committed before this call. */
+  /** The same for those that earlier runs have read, and that it no longer reads. */
+  formerTopics?(): readonly string[];
+  /** Whether a stored problem may affect all tables, although its code or its subject does not say so. */
+  affectsAllTables?(problem: Problem): boolean;
+  /** Returns a test of whether a position has all that the database committed before this call, also in its catalog. */
   probe(cause: ProbeCause): Promise<(position: Position) => boolean>;
+  /**
+   * For a database whose log lacks DDL. Resolves with false if a table may have gone unnoticed before the position. The
+   * source then marks another boundary.
+   */
+  confirm?(position: Position): Promise<boolean>;
 }
 
 export interface BoundaryMarker<Position> extends Disposable {
   /** The records yielded so far are the database's state at the position, except in the topics `uncovered`. */
-  mark(position: Position, uncovered: readonly string[]): void;
+  mark(position: Position, uncovered: readonly string[], tables: SourceTables): void;
 }
 
 /** Must be called before the first record. Resolves with undefined if the worker may not publish boundaries. */

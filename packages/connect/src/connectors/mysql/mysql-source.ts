@@ -2,6 +2,7 @@
 
 import type { SourceContext } from "../../connector/index.ts";
 import { databaseSource } from "../../connector/rows/comparable.ts";
+import { announceBoundaries } from "../debezium/announce-boundaries.ts";
 import { readAgainIfPositionLost } from "../debezium/lost-position.ts";
 import { checkSnapshotRequest, validateMysqlSettings } from "./checks.ts";
 import { openMysqlTables } from "./compared-tables.ts";
@@ -32,6 +33,7 @@ export const createBinlogSource = (flavor: MysqlServerFlavor, version: string) =
     },
     read: (given: SourceContext<typeof mysqlSettingDefinitions>) =>
       readAgainIfPositionLost(given, async function* (context) {
+        await announceBoundaries(context);
         await using database = await MysqlDatabase.open(mysqlAddressOf(context.config), flavor, context.clock);
         yield* readSnapshotAndBinlog(context, database, version);
       }),

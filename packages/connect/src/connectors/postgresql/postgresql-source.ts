@@ -2,6 +2,7 @@
 
 import type { ConnectorContext, SourceContext } from "../../connector/index.ts";
 import { databaseSource } from "../../connector/rows/comparable.ts";
+import { announceBoundaries } from "../debezium/announce-boundaries.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
 import { readAgainIfPositionLost } from "../debezium/lost-position.ts";
 import { planTruncateRecord, snapshotRequestProblem } from "../debezium/requested-snapshots.ts";
@@ -40,6 +41,7 @@ export const postgresqlSource = (version: string) =>
     },
     read: (given: SourceContext<typeof postgresSettingDefinitions>) =>
       readAgainIfPositionLost(given, async function* (context) {
+        await announceBoundaries(context);
         const address = await addressIn(context);
         await using database = await openSourceSession(address, context.name, context.clock);
         yield* new PostgresSourceRun(context, { database, address, version }).run();

@@ -15,9 +15,10 @@ const scripted = source({
   config: {},
   async *read(context) {
     const { name } = context;
+    const tables = { topics: [`${name}.a`, `${name}.b`], faults: new Map() };
     using boundaries = await (context as InternalSourceContext).openBoundaries?.<number>({
       topicPrefix: name,
-      topics: () => [`${name}.a`, `${name}.b`],
+      topics: () => tables.topics,
       async probe() {
         const end = (logs.get(name) ?? "").lastIndexOf(";") + 1;
         return (position) => position >= end;
@@ -26,7 +27,7 @@ const scripted = source({
     for (let position = Number(context.offset?.position ?? 0); ; ) {
       while (position === logs.get(name)?.length) await context.sleep(5);
       const entry = logs.get(name)?.[position++];
-      if (entry === ";") boundaries?.mark(position, []);
+      if (entry === ";") boundaries?.mark(position, [], tables);
       else yield { records: [{ topic: `${name}.${entry}`, value: { value: position } }], offset: { position } };
     }
   },

@@ -11,6 +11,7 @@ import {
   SourceProgressReader,
   sourceHeartbeatMs,
   sourceProgressKeys,
+  type TableFault,
   type TopicProgress,
 } from "@samsa/client/internals";
 import { messageOf, type Timer } from "@samsa/env";
@@ -20,14 +21,15 @@ import type { OutgoingRecord } from "../interceptors.ts";
 import { type RoutedRecord, type StoredPosition, sendRecords } from "../send-records.ts";
 import type { Boundary } from "../source-queue.ts";
 import type { TaskContext } from "../task-context.ts";
+import { BoundaryChecks } from "./boundary-checks.ts";
 import { type Completeness, DatabaseProbes } from "./database-probes.ts";
-import { progressTopicOf, removeProgressTopics, requireProgressTopic } from "./progress-topic.ts";
+import { loadTimeoutMs, progressTopicOf, removeProgressTopics, requireProgressTopic } from "./progress-topic.ts";
+import { findTableFaults } from "./table-faults.ts";
 import { afterBoundary, afterListing, afterWrite, isWhole, listTopics, unknownTopic } from "./topic-progress.ts";
 import { TopicRoutes } from "./topic-routes.ts";
 
 /** While records are written, the database is probed so often. */
 const tickMs = 1000;
-const loadTimeoutMs = 30_000;
 
 export interface BoundaryPublisherOptions {
   readonly source: BoundarySource<unknown>;
@@ -42,7 +44,11 @@ interface Progress extends Completeness {
   readonly topics: ReadonlyMap<string, TopicProgress>;
   readonly boundary: Boundary | undefined;
   readonly isAheadOfPosition?: boolean;
+  /** Those at the boundary. */
+  readonly faults?: Faults;
 }
+
+type Faults = ReadonlyMap<string, TableFault>;
 
 export class BoundaryPublisher {
   readonly topic: string;
@@ -51,6 +57,10 @@ export class BoundaryPublisher {
   readonly #reader: SourceProgressReader;
   readonly #probes: DatabaseProbes;
   readonly #routes: TopicRoutes;
+  readonly #checks: BoundaryChecks;
+  /** The topics of the tables that the source reads or has read, as long as they exist. */
+  readonly #everRead = new Set<string>();
+  #lastFaults: { readonly causes: readonly unknown[]; readonly faults: Faults } | undefined;
   #progress: Progress = { topics: new Map(), boundary: undefined, completeMs: 0, completeOffset: 0 };
   #published: ReadonlyMap<string, TopicProgress> = new Map();
   /**
@@ -67,6 +77,7 @@ export class BoundaryPublisher {
     this.#context = context;
     this.#options = options;
     this.#routes = new TopicRoutes(options.routing);
+    this.#checks = new BoundaryChecks(options.source, kafka.cluster.world.clock, options.wake);
     this.#reader = new SourceProgressReader(kafka, topic, { logger, requested: () => this.#probes.start("request") });
     this.#probes = new DatabaseProbes(options.source, {
       now: () => ({ completeMs: Math.floor(kafka.cluster.world.clock.nowMs()), completeOffset: this.#reader.position }),
@@ -112,7 +123,7 @@ export class BoundaryPublisher {
     if (boundary === undefined || !this.#accepts(boundary)) return false;
     const last = this.#progress.boundary;
     if (last?.records !== boundary.records || last.uncovered.join() !== boundary.uncovered.join()) return true;
-    return this.#probes.isAnyReached(boundary.position);
+    return this.#progress.faults !== this.#faultsAt(boundary) || this.#probes.isAnyReached(boundary.position);
   }
 
   /** Must be called before more of the source's records are sent. `boundary`: the one after all written records. */
@@ -129,7 +140,7 @@ export class BoundaryPublisher {
   ): Promise<readonly StoredPosition[]> {
     await this.#announce(records);
     const { stored, progress } = await this.#options.producer.transaction(async (transaction) => {
-      const stored = await sendRecords(transaction, records);
+      const [stored] = await Promise.all([sendRecords(transaction, records), this.#checks.wait(boundary())]);
       const topics = new Map(this.#progress.topics);
       for (const [topic, own] of Map.groupBy(stored, ({ topic }) => topic)) {
         const known = topics.get(topic);
@@ -168,6 +179,11 @@ export class BoundaryPublisher {
       this.#progress = { topics: this.#published, boundary: undefined, completeMs, completeOffset, isAheadOfPosition };
       this.#wasInterrupted = isAheadOfPosition;
     }
+    // The first run of 0.11 adds the tables that 0.10 has withdrawn. Not all routes of earlier runs are known.
+    const former = source?.reportsFaults ? [] : (this.#options.source.formerTopics?.() ?? []);
+    for (const topic of this.#routes.targetsOf(former)) this.#everRead.add(topic);
+    for (const [topic, { fault }] of this.#progress.topics)
+      if (fault !== undefined || !this.#options.routing.hasTransforms) this.#everRead.add(topic);
     await this.#listAll({ isExact: true });
     this.#lastMs.published = this.#nowMs;
     this.#lastMs.probed = Number.NEGATIVE_INFINITY;
@@ -184,27 +200,56 @@ export class BoundaryPublisher {
     this.#timer = this.#context.kafka.cluster.world.clock.setTimer(tickMs, () => this.#tick());
   }
 
-  #accepts({ position }: Boundary): boolean {
-    return !this.#wasInterrupted || this.#progress.boundary !== undefined || this.#probes.isAnyReached(position);
+  #accepts(boundary: Boundary): boolean {
+    const isResumed = !this.#wasInterrupted || this.#progress.boundary !== undefined;
+    return (isResumed || this.#probes.isAnyReached(boundary.position)) && this.#checks.isConfirmed(boundary);
+  }
+
+  /** Returns the same object until a cause changes. */
+  #faultsAt({ tables }: Boundary): Faults {
+    const { connectorName: connector, problems: reporter } = this.#context;
+    const problems = reporter.stored;
+    const causes = [tables, problems, this.#progress.topics.size];
+    if (this.#lastFaults?.causes.every((cause, index) => cause === causes[index])) return this.#lastFaults.faults;
+    const [routes, everRead, source] = [this.#routes, this.#everRead, this.#options.source];
+    for (const topic of routes.targetsOf(tables.topics)) everRead.add(topic);
+    const faults = findTableFaults({ connector, source, routes, tables, everRead, problems });
+    this.#lastFaults = { causes, faults };
+    return faults;
   }
 
   #withBoundary(before: Progress, boundary: Boundary | undefined): Progress {
     if (boundary === undefined || !this.#accepts(boundary)) return before;
     const uncovered = this.#routes.targetsOf(boundary.uncovered);
-    const topics = new Map<string, TopicProgress>();
-    for (const [topic, progress] of before.topics)
-      topics.set(topic, afterBoundary(progress, !uncovered.has(topic), before.completeMs));
+    const faults = this.#faultsAt(boundary);
+    const topics = new Map(before.topics);
+    // A reader must learn of a new table with the boundary that responds to its request.
+    if (faults !== before.faults)
+      for (const topic of this.#routes.targetsOf([...boundary.tables.topics, ...boundary.tables.faults.keys()]))
+        if (!topics.has(topic)) topics.set(topic, unknownTopic);
+    for (const [topic, progress] of topics) {
+      const fault = faults.get(topic);
+      // No snapshot of such a table is under way, so the readers of its history need not wait.
+      const isCovered = !uncovered.has(topic) || fault?.kind === "removed";
+      topics.set(topic, afterBoundary(progress, isCovered, before.completeMs, fault));
+    }
     const reached = [before, ...this.#probes.takeReached(boundary.position)];
     const completeMs = Math.max(...reached.map((each) => each.completeMs));
-    return { topics, boundary, completeMs, completeOffset: Math.max(...reached.map((each) => each.completeOffset)) };
+    const completeOffset = Math.max(...reached.map((each) => each.completeOffset));
+    return { topics, boundary, faults, completeMs, completeOffset };
   }
 
-  *#changesOf({ topics, boundary: _, ...rest }: Progress): Generator<[string, TopicProgress | SourceProgress | null]> {
+  *#changesOf({
+    topics,
+    boundary: _,
+    faults: __,
+    ...rest
+  }: Progress): Generator<[string, TopicProgress | SourceProgress | null]> {
     const { topicPrefix, source } = sourceProgressKeys;
     for (const topic of this.#published.keys()) if (!topics.has(topic)) yield [topicPrefix + topic, null];
     for (const [topic, each] of topics) if (this.#published.get(topic) !== each) yield [topicPrefix + topic, each];
     const connector = this.#context.connectorName;
-    yield [source, { version: 1, connector, progressTopicId: this.#reader.topic.id, ...rest }];
+    yield [source, { version: 1, connector, progressTopicId: this.#reader.topic.id, reportsFaults: true, ...rest }];
   }
 
   /** A reader could otherwise see a topic's first records before the marker in the progress topic. */
@@ -220,16 +265,23 @@ export class BoundaryPublisher {
     if ([...names].some((topic) => !this.#published.has(topic))) await this.commit([], [], () => undefined);
   }
 
-  /** Adds the topics of new tables, and withdraws those that the connector no longer writes. */
+  /** Adds the topics of new tables, and withdraws those that are neither written nor the topic of a former table. */
   async #listAll(options: { readonly isExact: boolean }): Promise<void> {
     const { source, routing } = this.#options;
     const declared = this.#routes.targetsOf(source.topics());
-    const listed = await this.#list([...new Set([...declared, ...this.#progress.topics.keys()])], options);
+    const listed = await this.#list(
+      [...new Set([...declared, ...this.#everRead, ...this.#progress.topics.keys()])],
+      options,
+    );
     this.#lastMs.listed = this.#nowMs;
     if (listed === undefined) return;
+    for (const topic of this.#everRead) if (!listed.has(topic) && !declared.has(topic)) this.#everRead.delete(topic);
     // Not all routes of earlier runs are known. The source may not list the table of its last changes.
     const isKept = ([topic, progress]: [string, TopicProgress]): boolean =>
-      declared.has(topic) || (listed.has(topic) && (routing.hasTransforms === true || !isWhole(progress)));
+      declared.has(topic) ||
+      this.#everRead.has(topic) ||
+      progress.fault?.kind === "unread" ||
+      (listed.has(topic) && (routing.hasTransforms === true || !isWhole(progress)));
     this.#progress = { ...this.#progress, topics: new Map([...this.#progress.topics].filter(isKept)) };
   }
 

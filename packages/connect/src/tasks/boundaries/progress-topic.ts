@@ -1,13 +1,19 @@
 /** Creates and deletes the topic of a connector's boundaries. */
 import { crc32 } from "node:zlib";
-import { type Kafka, KafkaError } from "@samsa/client";
+import { type Kafka, KafkaError, type Producer } from "@samsa/client";
 import {
   createTopic,
+  Deadline,
   parseSourceProgressTopic,
   permittedTopics,
+  type SourceProgress,
+  SourceProgressReader,
   sourceProgressKeys,
   sourceProgressTopic,
 } from "@samsa/client/internals";
+import type { TaskContext } from "../task-context.ts";
+
+export const loadTimeoutMs = 30_000;
 
 const compacted = { "cleanup.policy": "compact" };
 /** Each reader begins at the start, so old records and their markers should go soon. */
@@ -43,6 +49,38 @@ export async function requireProgressTopic(kafka: Kafka, name: string): Promise<
     if (!KafkaError.is(error) || error.retriable || error.code === "TIMED_OUT") throw error;
     return error.message;
   }
+}
+
+interface Announcement {
+  readonly transactionalId: string;
+  readonly topicPrefix: string;
+  readonly producer: Producer<Uint8Array | null, Uint8Array | null>;
+}
+
+/** Tells readers that the connector exists, unless its progress topic does that already. */
+export async function announceSource(
+  { kafka, logger, signal, connectorName: connector }: TaskContext,
+  { transactionalId, topicPrefix, producer }: Announcement,
+): Promise<void> {
+  const name = progressTopicOf(transactionalId, topicPrefix);
+  if ((await requireProgressTopic(kafka, name)) !== undefined) return;
+  const deadline = new Deadline(kafka.cluster.world.clock, loadTimeoutMs, signal);
+  // The client may still know the id of a deleted topic.
+  kafka.cluster.removed(name);
+  const reader = new SourceProgressReader(kafka, await kafka.cluster.topic(name, deadline), { logger });
+  try {
+    await reader.catchUp("end", deadline);
+    if ((reader.source ?? reader.awaitedConnector) !== undefined) return;
+  } finally {
+    reader.close();
+  }
+  const source: SourceProgress = { version: 1, connector, progressTopicId: "", completeMs: 0, completeOffset: 0 };
+  const record = {
+    partition: 0,
+    key: Buffer.from(sourceProgressKeys.source),
+    value: Buffer.from(JSON.stringify(source)),
+  };
+  await producer.transaction((transaction) => transaction.send(name, record));
 }
 
 /** Withdraws the connector's boundaries, except those in the topic `kept`. Without DELETE, a tombstone does it. */

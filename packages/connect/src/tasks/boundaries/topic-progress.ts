@@ -1,6 +1,12 @@
 /** How writes, boundaries and the brokers' own offsets change the progress of topics. An unchanged one keeps its object. */
 import type { Kafka } from "@samsa/client";
-import { Deadline, listStableEnds, permittedTopics, type TopicProgress } from "@samsa/client/internals";
+import {
+  Deadline,
+  listStableEnds,
+  permittedTopics,
+  type TableFault,
+  type TopicProgress,
+} from "@samsa/client/internals";
 import type { StoredPosition } from "../send-records.ts";
 
 export const unknownTopic: TopicProgress = { topicId: "", written: [], ends: null };
@@ -27,10 +33,18 @@ export function afterWrite(progress: TopicProgress, stored: readonly StoredPosit
 }
 
 /** `completeMs`: that of the boundary before. */
-export function afterBoundary(progress: TopicProgress, isCovered: boolean, completeMs: number): TopicProgress {
+export function afterBoundary(
+  progress: TopicProgress,
+  isCovered: boolean,
+  completeMs: number,
+  fault: TableFault | undefined,
+): TopicProgress {
   const { topicId, written, ends } = progress;
-  if (isCovered) return isWhole(progress) ? progress : { topicId, written, ends: written };
-  return ends === null ? progress : { topicId, written, ends: null, completeMs };
+  const hasSameFault = progress.fault?.kind === fault?.kind && progress.fault?.reason === fault?.reason;
+  if (hasSameFault && (isCovered ? isWhole(progress) : ends === null)) return progress;
+  if (isCovered && fault === undefined) return { topicId, written, ends: written };
+  const lastMs = ends === null || progress.fault !== undefined ? (progress.completeMs ?? 0) : completeMs;
+  return { topicId, written, ends: isCovered ? written : null, completeMs: lastMs, ...(fault && { fault }) };
 }
 
 /** Takes in aborted records and those of other writers. `isExact`: no marker of the connector is on its way. */
@@ -39,6 +53,8 @@ export function afterListing(progress: TopicProgress, { id, ends }: ListedTopic,
   const isRecreated = progress.topicId !== "" && progress.topicId !== id;
   const hasLostRecords = isExact && progress.written.some((offset, partition) => offset > (ends[partition] ?? 0));
   if (isRecreated || hasLostRecords) return { topicId: id, written: ends, ends: null };
+  // Readers must see the records of a writer that takes the table over.
+  if (progress.fault?.kind === "removed" && progress.topicId === id) return progress;
   const length = Math.max(ends.length, progress.written.length);
   const written = Array.from({ length }, (_, at) => Math.max(ends[at] ?? 0, progress.written[at] ?? 0));
   return progress.topicId === id && isSame(written, progress.written)

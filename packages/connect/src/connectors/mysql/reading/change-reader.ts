@@ -389,6 +389,7 @@ export class BinlogChangeReader {
     for (const [name, table] of new Map(this.#readAmong(tables).map((each) => [fullTableName(each), each]))) {
       this.haveTablesChanged = true;
       this.#redefined.set(name, table);
+      if (replaced.has(name)) this.#reading.noteExistence(name, true);
       if (!replaced.has(name)) this.#reportDropped(name);
       else if (this.#hasRows(name)) await this.#replace(table, at);
     }
@@ -401,6 +402,7 @@ export class BinlogChangeReader {
   }
 
   #reportDropped(name: string): void {
+    this.#reading.noteExistence(name, false);
     if (!this.#hasRows(name)) return;
     this.#reading.problems.raise(
       createProblem(
@@ -445,6 +447,7 @@ export class BinlogChangeReader {
   #create(name: string, isEmpty: boolean): void {
     const reading = this.#reading;
     this.#created.add(name);
+    reading.noteExistence(name, true);
     if (!reading.tables.has(name)) reading.tables.set(name, {});
     else if (isEmpty && !reading.position.begun.includes(name)) reading.finish(name);
   }

@@ -183,6 +183,7 @@ async function* addTables(reading: MysqlSourceRun, tables: readonly CatalogTable
   const uncompared = tables.filter((table) => !reading.columnTypes.isCompared(fullTableName(table)));
   const columnsOf = await readColumnsOfTables(reading.database, uncompared);
   for (const table of tables) {
+    reading.noteExistence(fullTableName(table), true);
     const stored = reading.tables.get(fullTableName(table));
     reading.tables.set(fullTableName(table), { ...stored, ...currentColumnRoles(table.roles, stored) });
     const columns = columnsOf.get(fullTableName(table));

@@ -3,7 +3,7 @@
 import { createProblem, type Problem } from "@samsa/health/problems";
 import type { ConnectorContext, SourceBatch, SourceContext } from "../../../connector/index.ts";
 import type { InternalSourceContext } from "../../../connector/internal-source-context.ts";
-import type { BoundaryMarker } from "../../../connector/rows/boundaries.ts";
+import type { BoundaryMarker, SourceTables } from "../../../connector/rows/boundaries.ts";
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { tableKeyChangedWarning } from "../../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
@@ -113,6 +113,10 @@ export class MysqlSourceRun {
   /** The tables whose requested snapshots are due or under way. An earlier run may have begun them. */
   requestedTables: readonly string[] = [];
   #boundaries: BoundaryMarker<MysqlSourcePosition> | undefined;
+  /** Those of `tables` that the binlog has dropped or renamed. They stay there until their changes are read. */
+  readonly #dropped = new Set<string>();
+  /** Undefined after a change. */
+  #boundaryTables: SourceTables | undefined;
   readonly #hasTrustedEngine: (table: CatalogTable) => boolean;
   readonly #known: SnapshottedTables<SpecialColumnRoles>;
   /** The key columns of each table's last records. */
@@ -215,6 +219,7 @@ export class MysqlSourceRun {
     const opening = (this.context as InternalSourceContext).openBoundaries?.<MysqlSourcePosition>({
       topicPrefix: sanitizeTopicName(this.shapeSettings.prefix),
       topics: () => this.#topicsOf([...this.tables.keys()]),
+      formerTopics: () => this.#topicsOf([...this.excludedTables.keys()]),
       probe: () => binlog.probe(),
     });
     this.#boundaries = stack.use(await opening);
@@ -224,7 +229,21 @@ export class MysqlSourceRun {
   markBoundary(): void {
     const { rows, events, unfinished } = this.position;
     if (this.records.fill > 0 || rows > 0 || events) return;
-    this.#boundaries?.mark(this.position, this.#topicsOf([...unfinished, ...this.requestedTables]));
+    this.#boundaryTables ??= {
+      topics: this.#topicsOf([...this.tables.keys()].filter((name) => !this.#dropped.has(name))),
+      faults: new Map(),
+    };
+    this.#boundaries?.mark(
+      this.position,
+      this.#topicsOf([...unfinished, ...this.requestedTables]),
+      this.#boundaryTables,
+    );
+  }
+
+  noteExistence(table: string, exists: boolean): void {
+    if (exists) this.#dropped.delete(table);
+    else this.#dropped.add(table);
+    this.#boundaryTables = undefined;
   }
 
   #topicsOf(tables: readonly string[]): string[] {
@@ -238,6 +257,8 @@ export class MysqlSourceRun {
 
   /** Returns batches if `tables` or their keys or dropped columns have changed. Reports tables that share a topic. */
   storeTables(): SourceBatch[] {
+    this.#boundaryTables = undefined;
+    for (const name of this.#dropped) if (!this.tables.has(name)) this.#dropped.delete(name);
     const ofKnown = (columns: ReadonlyMap<string, readonly string[]>) =>
       new Map([...columns].filter(([name]) => this.tables.has(name)));
     const hasDropped = this.droppedColumns.size > 0 || this.#knownDropped.tables !== undefined;

@@ -7,9 +7,10 @@
  */
 
 import { sleep } from "@samsa/env";
+import { problemKey } from "@samsa/health/problems";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../../connector/index.ts";
 import { type InternalSourceContext, reportSourceAlive } from "../../../connector/internal-source-context.ts";
-import type { BoundaryMarker } from "../../../connector/rows/boundaries.ts";
+import type { BoundaryMarker, SourceTables } from "../../../connector/rows/boundaries.ts";
 import { AsyncIteratorMerger } from "../../async-iterator-merger.ts";
 import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
@@ -36,8 +37,9 @@ import {
 import { readTimelineHistory, timelineToSourceOffset } from "../replication/timelines.ts";
 import { readCommittedWalEnd } from "../replication/wal-end.ts";
 import { type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";
-import { missingPublicationProblem } from "../table-problems.ts";
+import { alteredPublicationProblem, missingPublicationProblem } from "../table-problems.ts";
 import { createPostgresReaderComponents, type PostgresReaderComponents } from "./reader-components.ts";
+import { type Survey, SurveySchedule } from "./survey-schedule.ts";
 import type { DiscoveredTable } from "./table-discovery.ts";
 import { type SnapshotEntry, TableSnapshot } from "./table-snapshot.ts";
 
@@ -57,9 +59,14 @@ type Item =
   /** Its producer continues when the items before it are processed. */
   | { readonly type: "barrier" };
 
+interface BoundaryPosition {
+  readonly lsn: bigint;
+  readonly survey: Survey;
+}
+
 interface Running extends PostgresReaderComponents {
   readonly stream: ReplicationStream;
-  readonly boundaries: BoundaryMarker<bigint> | undefined;
+  readonly boundaries: BoundaryMarker<BoundaryPosition> | undefined;
 }
 
 export interface PostgresSourceRunOptions {
@@ -74,6 +81,9 @@ export class PostgresSourceRun {
   readonly #options: PostgresSourceRunOptions;
   readonly #replication: ReplicationContext;
   readonly #partition: { readonly server: string };
+  readonly #schedule: SurveySchedule;
+  /** As of the last survey. */
+  #tables: SourceTables = { topics: [], faults: new Map() };
   #committedUnfinished: ReadonlySet<string> = new Set();
   /** The fields of each offset that say which log its position refers to. */
   #origin: PostgresOffset = {};
@@ -97,6 +107,7 @@ export class PostgresSourceRun {
       slot: new ReplicationSlot(database, config["slot.name"]),
       user: address.user,
     };
+    this.#schedule = new SurveySchedule(database);
     this.#partition = { server: topicPrefixOf(config, name) };
     this.#yieldedMs = clock.monotonicMs();
   }
@@ -128,7 +139,7 @@ export class PostgresSourceRun {
       for (const warning of warnings) parts.problems.raise(warning);
       // A verification would take the stored position for progress on the new timeline.
       if (origin === "rewound") yield this.#batch([], position);
-      yield* parts.survey.run(() => this.#batch([], parts.changes.position), { isFirst });
+      yield* this.#runSurvey(parts, { isFirst });
       yield* this.#follow(parts, timelines.current.id);
     } finally {
       if (context.signal.aborted && context.config["slot.drop.on.stop"]) {
@@ -161,6 +172,7 @@ export class PostgresSourceRun {
       await this.#measureLag(running);
       items.add(this.#received(running));
       items.add(this.#surveys());
+      items.add(this.#requestedSurveys());
       items.add(this.#snapshots(running));
       while (isWholeRun || parts.loading.unfinished.length > 0) {
         yield* this.#take(await items.next(), running);
@@ -177,20 +189,29 @@ export class PostgresSourceRun {
     { survey }: PostgresReaderComponents,
     stream: ReplicationStream,
   ): Promise<Running["boundaries"]> {
-    return this.#context.openBoundaries?.<bigint>({
+    return this.#context.openBoundaries?.<BoundaryPosition>({
       topicPrefix: sanitizeTopicName(this.#partition.server),
-      topics: () => this.#topicsOf(survey.readable.map(formatTableName)),
+      topics: () => this.#tables.topics,
+      formerTopics: () => this.#topicsOf(survey.formerNames),
+      affectsAllTables: (problem) =>
+        problemKey(problem) === problemKey(alteredPublicationProblem(this.#replication.publication.name)),
+      confirm: (position) => this.#schedule.confirm(position.survey),
       probe: async (cause) => {
         const options = { isUrgent: cause === "request", sleep: (delayMs: number) => this.#sleep(delayMs) };
-        const end = await readCommittedWalEnd(this.#options.database, options);
+        const [end, surveyNumber] = await Promise.all([
+          readCommittedWalEnd(this.#options.database, options),
+          this.#schedule.probe(),
+        ]);
         stream.requestPosition();
-        return (lsn) => lsn >= end;
+        return (position) => position.lsn >= end && position.survey.number >= surveyNumber;
       },
     });
   }
 
   #markBoundary({ boundaries, changes: { boundary }, loading }: Running): void {
-    if (boundary) boundaries?.mark(boundary.lsn, this.#topicsOf([...loading.unfinished, ...boundary.locked]));
+    if (boundary === undefined) return;
+    const uncovered = this.#topicsOf([...loading.unfinished, ...boundary.locked]);
+    boundaries?.mark({ lsn: boundary.lsn, survey: this.#schedule.last }, uncovered, this.#tables);
   }
 
   #topicsOf(tables: readonly string[]): string[] {
@@ -225,9 +246,22 @@ export class PostgresSourceRun {
     }
   }
 
-  async *#survey({ survey, changes, shapes }: Running): AsyncGenerator<SourceBatch> {
-    yield* survey.run(() => this.#batch([], changes.position));
-    await shapes.findRenamed();
+  async *#survey(running: Running): AsyncGenerator<SourceBatch> {
+    yield* this.#runSurvey(running, { isFirst: false });
+    await running.shapes.findRenamed();
+  }
+
+  async *#runSurvey(
+    { survey, changes }: PostgresReaderComponents,
+    options: { isFirst: boolean },
+  ): AsyncGenerator<SourceBatch> {
+    const end = await this.#schedule.begin();
+    yield* survey.run(() => this.#batch([], changes.position), options);
+    end(survey.identities);
+    const topics = this.#topicsOf(survey.readable.map(formatTableName));
+    const faults = new Map(Array.from(survey.faults, ([table, fault]) => [this.#topicsOf([table]).join(), fault]));
+    const textOf = (tables: SourceTables): string => JSON.stringify([tables.topics, [...tables.faults]]);
+    if (textOf({ topics, faults }) !== textOf(this.#tables)) this.#tables = { topics, faults };
   }
 
   async #measureLag(running: Running): Promise<void> {
@@ -273,6 +307,13 @@ export class PostgresSourceRun {
   async *#surveys(): AsyncGenerator<Item> {
     for (;;) {
       await this.#sleep(surveyIntervalMs);
+      yield { type: "survey" };
+    }
+  }
+
+  async *#requestedSurveys(): AsyncGenerator<Item> {
+    for (;;) {
+      await this.#schedule.nextRequest();
       yield { type: "survey" };
     }
   }

@@ -5,6 +5,7 @@
  * whose rows or changes cannot be read is named in the connector's status.
  */
 
+import type { TableFault } from "@samsa/client/internals";
 import { createProblem, problemIfAny } from "@samsa/health/problems";
 import {
   ConfigurationRefused,
@@ -24,6 +25,7 @@ import {
   sharedTopicProblems,
   tableNameMatcher,
 } from "../../debezium/table-names.ts";
+import { readTableIdentities } from "../catalog/catalog-versions.ts";
 import {
   type CatalogColumn,
   type CatalogRelation,
@@ -68,6 +70,7 @@ import {
   unpublishedOperationWarnings,
 } from "../table-problems.ts";
 import { EnumLabels } from "./enum-labels.ts";
+import type { TableIdentities } from "./survey-schedule.ts";
 import type { SurveyedDefinitions } from "./surveyed-definitions.ts";
 import {
   type AlterTableChecks,
@@ -148,6 +151,9 @@ export class TableDiscovery {
   readonly labels = new EnumLabels();
   /** The slots of the standbys that the stream waits for. The next survey reports them. */
   absentStandbys: readonly string[] = [];
+  identities: TableIdentities = { relationIds: [], version: "" };
+  /** By table: why some of its rows or changes are not read, as of the last survey. */
+  faults: ReadonlyMap<string, TableFault> = new Map();
 
   constructor(context: SourceContext<typeof postgresSettingDefinitions>, options: TableDiscoveryOptions) {
     this.#context = context;
@@ -167,6 +173,11 @@ export class TableDiscovery {
   /** The tables whose rows can be read, as of the last survey. */
   get readable(): readonly DiscoveredTable[] {
     return this.#readable;
+  }
+
+  /** The tables that earlier surveys have read, and the last one has not. */
+  get formerNames(): string[] {
+    return [...(this.#known.tables ?? [])].flatMap(([name, { id }]) => (id === removedTableFingerprint.id ? name : []));
   }
 
   remembered(relationId: number): RememberedTable | undefined {
@@ -265,6 +276,7 @@ export class TableDiscovery {
     if (locked !== undefined) current.push(lockedTableProblem(locked));
     current.push(...this.absentStandbys.map(absentStandbyProblem));
     const readable: DiscoveredTable[] = [];
+    const faults = new Map<string, TableFault>();
     const prefix = topicPrefixOf(this.#context.config, this.#context.name);
     const replacesRows = isFirst && this.#takesSnapshots && this.replacedRows.isEnabled;
     const beforeReset = replacesRows ? listTablesBeforeReset(this.#context, prefix) : undefined;
@@ -309,6 +321,9 @@ export class TableDiscovery {
         unpublishable && `Changes are not read: ${unpublishable}`,
         ...partitionWarnings(table, published),
       ];
+      const [gap] = [...unpublishedOperationWarnings(publisher), ...partitionWarnings(table, undefined)];
+      if (unpublishable !== undefined) faults.set(name, unreadFault(unpublishable));
+      else if (gap !== undefined) faults.set(name, { kind: "differs", reason: gap });
       current.push(
         ...problemIfAny("source-not-read", name, unread),
         ...problemIfAny("key-incomplete", name, this.#keyWarnings(table, state.columns, publisher)),
@@ -319,6 +334,7 @@ export class TableDiscovery {
       if (unreadable !== undefined && (cause !== undefined || loading.has(table))) {
         if (unreadable !== unpublishable)
           current.push(createProblem("source-not-read", name, `Rows are not read: ${unreadable}`));
+        faults.set(name, unreadFault(unpublishable ?? unreadable));
         continue;
       }
       const canTruncate = hasNewKey && cause !== undefined && (await this.#canTruncate(table, mark));
@@ -347,6 +363,7 @@ export class TableDiscovery {
     // The changes of a table without a key are held until its rows are written, so it is read first.
     const hasKey = (table: TableName): number => Math.sign(marks.get(formatTableName(table))?.key.length ?? 0);
     this.#readable = readable.toSorted((a, b) => hasKey(a) - hasKey(b));
+    this.faults = faults;
     this.#hasRun = true;
     this.#truncated.clear();
     problems.setCurrent(marks.size + current.length === 0 ? [noTablesProblem] : current);
@@ -465,6 +482,11 @@ export class TableDiscovery {
       const moment = this.#catalog.over(transaction);
       const all = await listTables(moment);
       const ids = all.filter(this.#isRead).map(({ id }) => id);
+      const relationIds = [
+        ...ids,
+        ...all.filter(this.#isRead).flatMap(({ partitions }) => partitions.map(({ id }) => id)),
+      ];
+      this.identities = { relationIds, version: await readTableIdentities(moment, relationIds) };
       const catalog = await listColumns(moment, ids);
       const typeIds = catalog.map(({ typeId }) => typeId);
       return { all, catalog, typeVersions: await readTypeVersions(moment, typeIds) };
@@ -575,6 +597,8 @@ export class TableDiscovery {
     for (const id of [mark.id, ...mark.partitions.map(([each]) => each)]) this.#remembered.set(id, remembered);
   }
 }
+
+const unreadFault = (cause: string): TableFault => ({ kind: "unread", reason: `The cause is that ${cause}.` });
 
 /** The table was replaced or not published for some time, or a partition was dropped or detached. */
 function hasRemovedRows(earlier: TableFingerprint, state: CurrentTableDefinition): boolean {

@@ -1,0 +1,56 @@
+/** Decides up to when a reader of a topic has everything that the topic's origin had committed. Without evidence, that is unknown. */
+import type { TableFault } from "./source-progress.ts";
+import { coversEnds } from "./topic-ends.ts";
+
+/** `unknown`: the topic is a database's table, but no connector accounts for it. */
+export type SourceFault = TableFault | { readonly kind: "unknown"; readonly reason: string };
+
+/** What one connector has published about a topic. */
+export interface ConnectorClaim {
+  readonly connector: string;
+  /** Undefined if its last boundary does not cover the topic. */
+  readonly ends: readonly number[] | undefined;
+  readonly completeMs: number;
+  readonly fault?: SourceFault | undefined;
+}
+
+export interface SourceEvidence {
+  readonly topic: string;
+  readonly claims: readonly ConnectorClaim[];
+  /** Set if the topic was imported as a table of this connector. */
+  readonly importedFrom: string | undefined;
+}
+
+/** What a reader has of the topic. These were its ends, or its connector's, at `sampledMs`. */
+export interface SampledEnds {
+  readonly ends: readonly number[] | undefined;
+  readonly sampledMs: number;
+}
+
+export interface SourceCompleteness {
+  /** 0 if no such time is known. */
+  readonly completeMs: number;
+  readonly fault: SourceFault | undefined;
+}
+
+const worstFirst: readonly SourceFault["kind"][] = ["removed", "unread", "differs", "unknown"];
+
+export function decideCompleteness(
+  { topic, claims, importedFrom }: SourceEvidence,
+  { ends, sampledMs }: SampledEnds,
+): SourceCompleteness {
+  if (claims.length === 0) {
+    // The log of any other topic is the original, so its end is the evidence.
+    if (importedFrom === undefined) return { completeMs: ends === undefined ? 0 : sampledMs, fault: undefined };
+    const reason = `The connector ${importedFrom} publishes no progress for ${topic}. It was removed, has not started, or does not read that table.`;
+    return { completeMs: 0, fault: { kind: "unknown", reason } };
+  }
+  const times = claims.map((claim) => (coversEnds(ends, claim.ends) ? claim.completeMs : 0));
+  const faults = claims.flatMap(({ fault }) => fault ?? []);
+  const [fault] = faults.sort((one, other) => worstFirst.indexOf(one.kind) - worstFirst.indexOf(other.kind));
+  return { completeMs: Math.min(...times), fault };
+}
+
+/** Whether the table's later changes do not reach the topic. */
+export const isUnread = (fault: SourceFault | undefined): boolean =>
+  fault?.kind === "removed" || fault?.kind === "unread";
