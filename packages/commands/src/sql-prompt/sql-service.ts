@@ -74,10 +74,12 @@ export class SqlRestClient {
     return Array.isArray(response) ? response : [response];
   }
 
-  /** Resolves when a view or a sink has everything that was committed before the call. */
-  async wait(name: string, timeoutMs: number): Promise<void> {
+  /** Resolves when a view or a sink has everything that was committed before the call, or with the reasons for doubt. */
+  async wait(name: string, timeoutMs: number): Promise<readonly string[]> {
     const signal = AbortSignal.timeout(Math.min(timeoutMs + greetingTimeoutMs, 2 ** 31 - 1));
-    await this.#requestJson("samsa/wait", JSON.stringify({ name, timeoutMs }), signal);
+    const response = await this.#requestJson("samsa/wait", JSON.stringify({ name, timeoutMs }), signal);
+    const warnings = getJsonField(response, "warnings");
+    return Array.isArray(warnings) ? warnings.map(String) : [];
   }
 
   /** Ends when the service equals the statements of the request. Errors name their `file`. */

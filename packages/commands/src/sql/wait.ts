@@ -14,6 +14,7 @@ import {
 } from "../servers/find-server.ts";
 import { SqlRestClient } from "../sql-prompt/sql-service.ts";
 import { printResult } from "../terminal/output.ts";
+import { escapeControlCharacters } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 interface WaitOptions extends ClusterOptions {
@@ -30,19 +31,26 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   setUsage(command, { example: "samsa wait shop --timeout 60000" });
   command.action(async (name: string, options: WaitOptions) => {
     const search = { kind: sidecarServerKinds.sql, options, terminal, urlOption: "--url" };
-    const waitAt = async (finding: ReturnType<typeof findServerAtAddress>): Promise<void> => {
+    const waitAt = async (finding: ReturnType<typeof findServerAtAddress>): Promise<readonly string[]> => {
       await using server = await finding;
-      await new SqlRestClient(server.url, server.access).wait(name, options.timeout);
+      return await new SqlRestClient(server.url, server.access).wait(name, options.timeout);
     };
-    if (options.url !== undefined) await waitAt(findServerAtAddress(options.url, search));
-    else
-      await withKafka(options, (kafka) =>
-        waitAt(findServerInCluster(kafka, search)).catch((error: unknown) => {
-          if (!(error instanceof ServerNotFoundError)) throw error;
-          return waitWithoutSql(kafka, name, options.timeout, error);
-        }),
-      );
-    printResult(terminal, options, { name }, () => `${name} is up to date.\n`);
+    const warnings =
+      options.url !== undefined
+        ? await waitAt(findServerAtAddress(options.url, search))
+        : await withKafka(options, (kafka) =>
+            waitAt(findServerInCluster(kafka, search)).catch((error: unknown) => {
+              if (!(error instanceof ServerNotFoundError)) throw error;
+              return waitWithoutSql(kafka, name, options.timeout, error);
+            }),
+          );
+    const text =
+      warnings.length === 0
+        ? `${name} is up to date.`
+        : [`${name} has all that has arrived, but may not be up to date.`, ...warnings]
+            .map(escapeControlCharacters)
+            .join("\n");
+    printResult(terminal, options, { name, ...(warnings.length > 0 && { warnings }) }, () => `${text}\n`);
   });
 }
 
@@ -52,15 +60,20 @@ async function waitWithoutSql(
   name: string,
   timeoutMs: number,
   missing: ServerNotFoundError,
-): Promise<void> {
+): Promise<readonly string[]> {
   const deadline = new Deadline(kafka.cluster.world.clock, timeoutMs);
   const groups = (await kafka.admin().groups.list({ onMissing() {} })).map(({ groupId }) => groupId);
   const hasQueries = groups.some((id) => id.startsWith("_samsa-sql-"));
   const refusal = new StartError(`${name} may depend on a query, so the wait needs its SQL server. ${missing.message}`);
   if (hasQueries && !groups.includes(`connect-${name}`) && !groups.includes(name)) throw refusal;
   const boundaries = new SourceBoundaries(kafka, { logger: silentLogger, changed() {} });
+  const warnings = new Set<string>();
   await waitForSink(kafka, name, deadline, async (topics) => {
     const ofDatabases = await boundaries.fresh(topics, deadline);
     if (hasQueries && ofDatabases.size < topics.length) throw refusal;
+    const counted = boundaries.withoutRemoved(topics);
+    boundaries.requireRead(counted);
+    for (const { reason } of counted.flatMap((topic) => boundaries.faultOf(topic) ?? [])) warnings.add(reason);
   }).finally(() => boundaries.close());
+  return [...warnings];
 }

@@ -295,8 +295,8 @@ export const problemKinds = {
     since: "0.10",
     severity: "critical",
     ends: "cause",
-    text: "A view keeps its last good state, because its database has changed a column that it reads.",
-    remedy: "Declare or import the table again, and then replace or refresh the view.",
+    text: "A view keeps its last good state, because a column or a table that it reads has changed or is no longer read.",
+    remedy: "Restore the table. Or declare or import it again, and then replace or refresh the view.",
   },
   "view-in-doubt": {
     since: "0.10",
@@ -304,6 +304,20 @@ export const problemKinds = {
     ends: "user",
     text: "A view may differ from its query's result.",
     remedy: "REFRESH MATERIALIZED VIEW or a replacement computes it again, and ends this.",
+  },
+  "source-differs": {
+    since: "0.11",
+    severity: "notice",
+    ends: "cause",
+    text: "A view may be wrong, because the topic of a table that it reads may differ from the database.",
+    remedy: "Repair the connector's problem. The view then follows by itself.",
+  },
+  "view-stale": {
+    since: "0.11",
+    severity: "notice",
+    ends: "cause",
+    text: "A view is not known to be current, because the time up to which it is complete stands still or is old.",
+    remedy: "DESCRIBE shows that time, and what the view waits for.",
   },
   "source-silent": {
     since: "0.10",

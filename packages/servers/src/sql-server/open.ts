@@ -100,7 +100,9 @@ function viewSamples(queries: Awaited<ReturnType<typeof openSqlService>>["runnin
   const views = [...queries].filter(([, { target, query }]) => target.view !== undefined && !query.replacement);
   return Promise.all(
     views.map(async ([query, { target, completeness }]): Promise<MetricSample> => {
-      const completeMs = await completeness.completeMs(completenessWaitMs.list);
+      // Without a sample, an alert would miss a view that has rows of an unknown age.
+      const completeMs =
+        (await completeness.completeMs(completenessWaitMs.list)) ?? (completeness.isStale ? 0 : undefined);
       return ["samsa_view_complete_timestamp_seconds", { query, view: target.name }, completeMs && completeMs / 1000];
     }),
   );

@@ -43,8 +43,13 @@ export function createSource(
   if (query !== undefined) return createAs(create, query, catalogue, context, options);
   const subject = `${kind === "STREAM" ? "Stream" : "Table"}${create.isFromDefinition ? ` ${name.written}` : ""}`;
   const earlier = create.isFromDefinition && old?.declaration;
-  if (earlier && printStatement({ ...earlier, name, isReplacing, isIfNotExists }) === printStatement(create))
-    return { catalogue, message: `${subject} unchanged` };
+  if (earlier && printStatement({ ...earlier, name, isReplacing, isIfNotExists }) === printStatement(create)) {
+    const { connector } = create;
+    const message = `${subject} unchanged`;
+    if (earlier.connector === connector) return { catalogue, message };
+    const sources = withMapEntry(catalogue.sources, old.name, { ...old, declaration: { ...earlier, connector } });
+    return { catalogue: { ...catalogue, sources }, message };
+  }
   const { source, properties } = defineSource(create, context, options.formats);
   if (source.ownsTopic && [...catalogue.sources.values()].some((each) => each !== old && each.topic === source.topic))
     throw new StatementError(

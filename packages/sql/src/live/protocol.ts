@@ -16,8 +16,8 @@ export type ValueForm = "plain" | "float" | "instant" | "local" | "bytes";
 
 export type ResultColumn = readonly [name: string, form: ValueForm];
 
-/** The view, or one that it reads, is stopped at its last good state or may be wrong. DESCRIBE has the reason. */
-export type ViewWarning = "view-stopped" | "view-in-doubt";
+/** The view, or one that it reads, is stopped at its last good state, may be wrong, or is not current. DESCRIBE has the reason. */
+export type ViewWarning = "view-stopped" | "view-in-doubt" | "view-stale";
 
 export interface ResultRows {
   readonly columns: readonly ResultColumn[];

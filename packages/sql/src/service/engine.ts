@@ -33,11 +33,11 @@ export interface SqlEngine extends AsyncDisposable {
     session: Session,
     parameterTypes?: readonly (SqlType | undefined)[],
   ): Promise<PreparedStatement>;
-  /** Resolves when a view or a sink has everything that was committed before the call. */
+  /** Resolves when a view or a sink has everything that was committed before the call, or with the reasons for doubt. */
   wait?(
     name: string,
     options: { readonly timeoutMs: number; readonly signal?: AbortSignal | undefined },
-  ): Promise<void>;
+  ): Promise<readonly string[]>;
   /** Live queries. `ended` aborts when the engine closes. */
   readonly live?: LiveSource & { readonly ended: AbortSignal };
   /** Makes the service equal to the CREATE statements of the text, and waits for the views. */

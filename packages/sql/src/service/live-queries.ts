@@ -112,7 +112,7 @@ export class LiveQueries implements LiveSource {
           memory.add(entryBytes + 2 * row.length);
           rows.push(row);
         }
-      return { columns, rows, warning: findViewWarning(select.sources, this.#parts.state) };
+      return { columns, rows, warning: findViewWarning(select.sources, this.#parts.state, isFresh) };
     } catch (thrown) {
       signal.throwIfAborted();
       const { error, message } = classify(thrown);

@@ -13,6 +13,7 @@ import { awaitSwitches } from "../queries/postgresql/replaced-views.ts";
 import { withScanReader } from "../queries/postgresql/scan-rows.ts";
 import type { QueryForwarder } from "../queries/pull/forward-query.ts";
 import type { QueryMemory } from "../queries/query-memory.ts";
+import { findStaleness } from "../queries/status/staleness.ts";
 import type { TableWriter } from "../queries/writes/table-writer.ts";
 import { timeZoneOf } from "../settings/postgresql-settings.ts";
 import { isFreshRead, waitTimeoutOf } from "../settings/settings.ts";
@@ -143,13 +144,14 @@ export class PreparedSelect implements PreparedStatement {
         await requirePermissions(user, { reads: select.sources.map(({ topic }) => topic) });
         plan.checkedMs = clock.monotonicMs();
       }
-      for (const error of findViewErrors(select.sources, visible)) log(error);
       await awaitOwnWrites(select.sources, this.#context, options);
       if (isFreshRead(properties))
         await awaitFresh(select.sources, {
           ...options,
           deadline: new Deadline(clock, waitTimeoutOf(properties), signal),
         });
+      for (const error of findViewErrors(select.sources, visible)) log(error);
+      for (const error of findStaleness(select.sources, state.epochs, isFreshRead(properties))) log(error);
       let count = 0;
       for await (const rows of withScanReader(select, options, pullBatches)) {
         count += rows.length;

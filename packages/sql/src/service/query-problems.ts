@@ -1,9 +1,18 @@
 /** The problems of the persistent queries on this server, as one user may see and acknowledge them. */
 
-import { canAcknowledge, ownedBy, type Problem, type ProblemSource, silentSourceProblem } from "@samsa/health/problems";
+import {
+  canAcknowledge,
+  createProblem,
+  ownedBy,
+  type Problem,
+  type ProblemSource,
+  silentSourceProblem,
+} from "@samsa/health/problems";
 import type { ViewWarning } from "../live/protocol.ts";
 import { defaultSpelling } from "../parser/names.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import type { ServiceEpochs } from "../queries/epochs/service-epochs.ts";
+import { findStaleness } from "../queries/status/staleness.ts";
 import type { ProcessingError } from "../records/graph-context.ts";
 import type { DataSource } from "../sources/source.ts";
 import { requirePermissions } from "../users/require-permissions.ts";
@@ -13,6 +22,11 @@ import type { ExpiringTables } from "./expiring-tables.ts";
 import type { IntrospectionContext, QueryStatus } from "./introspection/introspection-context.ts";
 import { hiddenReason } from "./introspection/introspection-context.ts";
 
+/** It has no time, because a server outside the nodes writes its problems whenever they change. */
+const staleViewProblem = createProblem("view-stale", "", "The view's rows can be old.");
+
+const isOfRows = ({ code }: Problem): boolean => ["view-stopped", "view-in-doubt", "source-differs"].includes(code);
+
 export function createQueryProblemSource(
   visibleState: () => Promise<CatalogueAndQueries>,
   user: AuthenticatedUser | undefined,
@@ -20,7 +34,7 @@ export function createQueryProblemSource(
 ): ProblemSource {
   const shown = (state: CatalogueAndQueries, id: string, problems: readonly Problem[] = []): Problem[] =>
     problems.map((problem) =>
-      (canAcknowledge(problem) || problem.code === "view-stopped") && state.mayReadInputOf?.(id) === false
+      (canAcknowledge(problem) || isOfRows(problem)) && state.mayReadInputOf?.(id) === false
         ? { ...problem, details: [hiddenReason] }
         : problem,
     );
@@ -37,6 +51,9 @@ export function createQueryProblemSource(
             running?.listProblems().map((each) => withReaders(each, name, state)),
           ),
           ...silent.map(silentSourceProblem),
+          ...(running?.target.view && !running.query.replacement && running.completeness.isStale
+            ? [staleViewProblem]
+            : []),
         ];
         return ownedBy({ kind: "query", name }, problems);
       });
@@ -59,7 +76,7 @@ export function createQueryProblemSource(
 
 /** The views on a doubtful one need no remedy of their own, so its problem names them. */
 function withReaders(problem: Problem, queryId: string, { catalogue: { queries } }: CatalogueAndQueries): Problem {
-  if (problem.code !== "view-in-doubt" && problem.code !== "view-stopped") return problem;
+  if (!isOfRows(problem)) return problem;
   const names = new Set([queries.get(queryId)?.into ?? ""]);
   for (const name of names) for (const { reads, into } of queries.values()) if (reads.includes(name)) names.add(into);
   const readers = [...names].slice(1).map(defaultSpelling).join(", ");
@@ -87,8 +104,8 @@ function* viewProblemsOf(
   sources: readonly DataSource[],
   state: IntrospectionContext["state"],
 ): Generator<{ readonly name: string; readonly queryId: string; readonly problem: Problem }> {
-  for (const { query, watch } of queriesBehind(sources, state.queries))
-    for (const problem of watch?.status.problems ?? []) yield { name: query.into, queryId: query.id, problem };
+  for (const { query, viewProblems = [] } of queriesBehind(sources, state.queries))
+    for (const problem of viewProblems) yield { name: query.into, queryId: query.id, problem };
 }
 
 /** Why these views, or those that they are computed from, may be wrong or are stopped. */
@@ -103,10 +120,12 @@ export function findViewDoubts(sources: readonly DataSource[], state: Introspect
 /** It has no names and no reason, so a page may see it. */
 export function findViewWarning(
   sources: readonly DataSource[],
-  state: IntrospectionContext["state"],
+  state: IntrospectionContext["state"] & { readonly epochs: ServiceEpochs },
+  isFresh = false,
 ): ViewWarning | undefined {
   const codes = Array.from(viewProblemsOf(sources, state), ({ problem }) => problem.code);
-  return (["view-stopped", "view-in-doubt"] as const).find((code) => codes.includes(code));
+  if (codes.length > 0) return codes.includes("view-stopped") ? "view-stopped" : "view-in-doubt";
+  return findStaleness(sources, state.epochs, isFresh).length > 0 ? "view-stale" : undefined;
 }
 
 const hiddenDoubt = "It needs REFRESH or another definition. Users who may read its input see the reason.";

@@ -217,6 +217,7 @@ export class SqlServiceState {
         },
         ...(overloads.length > 0 && { overloads }),
         ...prepared,
+        connector: statement.type === "create source" ? statement.connector : undefined,
         fingerprint: viewFingerprintOf(checked, viewTasks),
       };
     });
@@ -255,10 +256,11 @@ export class SqlServiceState {
       author,
       fingerprint,
       overloads = [],
+      connector,
     }: LoggedStatement,
     number: number,
   ): StatementOutcome | Error {
-    const outcome = this.#apply(text, overloads, {
+    const outcome = this.#apply({ text, connector }, overloads, {
       ...this.applyOptions(new Map(Object.entries(properties)), number),
       starts: starts === undefined ? undefined : new Map(Object.entries(starts)),
       topicIds: topicIds === undefined ? undefined : new Map(Object.entries(topicIds)),
@@ -291,14 +293,22 @@ export class SqlServiceState {
     this.replacements.notify(cancelReason);
   }
 
-  #apply(text: string, overloads: readonly string[], options: ApplyStatementOptions): StatementOutcome | Error {
+  #apply(
+    { text, connector }: { readonly text: string; readonly connector: string | undefined },
+    overloads: readonly string[],
+    options: ApplyStatementOptions,
+  ): StatementOutcome | Error {
     try {
       options.functions.requireOverloads(overloads);
       const [statement] = parseStatements(text, syntaxOf(options));
       if (statement === undefined || !isCatalogueStatement(statement))
         return new Error("the statement does not change a stream, a table, a type or a query");
       const { result, overloads: called } = options.functions.recordOverloads(() =>
-        applyStatement(statement, this.#catalogue, options),
+        applyStatement(
+          statement.type === "create source" && connector ? { ...statement, connector } : statement,
+          this.#catalogue,
+          options,
+        ),
       );
       const names = called.filter((name) => !overloads.includes(name)).join(", ");
       // Statements before version 3 name no overloads.
@@ -315,6 +325,11 @@ export class SqlServiceState {
   /** Starts and stops queries to match the catalogue. */
   #follow(): void {
     const { queries, sources } = this.#catalogue;
+    this.epochs.importedFrom = new Map(
+      [...sources.values()].flatMap(({ topic, declaration }) =>
+        declaration?.connector ? [[topic, declaration.connector]] : [],
+      ),
+    );
     for (const [id, running] of this.#running) {
       const query = queries.get(id);
       if (query === undefined) {

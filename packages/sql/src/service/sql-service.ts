@@ -19,10 +19,12 @@ import { printTopic } from "../queries/print-topic.ts";
 import { isForwardedRequest, type QueryForwarder } from "../queries/pull/forward-query.ts";
 import { type QueryMemory, withAccount } from "../queries/query-memory.ts";
 import { QueryErrorLog } from "../queries/running/query-error-log.ts";
+import { findSourceFaults, findStaleness } from "../queries/status/staleness.ts";
 import type { TableWriter } from "../queries/writes/table-writer.ts";
 import { timeZoneOf } from "../settings/postgresql-settings.ts";
-import { dialectOf, dialectSetting, isVariableSubstitutionEnabled } from "../settings/settings.ts";
+import { dialectOf, dialectSetting, isFreshRead, isVariableSubstitutionEnabled } from "../settings/settings.ts";
 import { isPostgresql, versionOfSession } from "../settings/statement-version.ts";
+import type { DataSource } from "../sources/source.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
 import { isTransactionEnd } from "../statements/postgresql/session-control.ts";
 import { printStatement } from "../statements/print-statement.ts";
@@ -56,7 +58,7 @@ import { createRowInserter } from "./inserter.ts";
 import { LiveQueries } from "./live-queries.ts";
 import { PreparedSelect } from "./prepared-select.ts";
 import type { ServiceHost } from "./problem-reports.ts";
-import { createQueryProblemSource, findViewErrors } from "./query-problems.ts";
+import { createQueryProblemSource, findViewDoubts, findViewErrors } from "./query-problems.ts";
 import { declareConnectorTables } from "./schemas/connector-tables.ts";
 import { inferSourceColumns } from "./schemas/infer-source.ts";
 import type { SqlServiceState } from "./service-state.ts";
@@ -283,7 +285,7 @@ export class SqlService implements SqlEngine {
   async wait(
     name: string,
     { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal?: AbortSignal | undefined },
-  ): Promise<void> {
+  ): Promise<readonly string[]> {
     const {
       kafka,
       world,
@@ -291,21 +293,26 @@ export class SqlService implements SqlEngine {
       state: { epochs },
     } = this.#parts;
     const deadline = new Deadline(world.clock, timeoutMs, signal);
-    const { catalogue, queries } = await this.#state();
-    const awaitTopics = (topics: readonly string[]) =>
-      awaitFresh(
-        topics.map((topic) => ({ topic })),
-        { epochs, queries, deadline },
-      );
+    const state = await this.#state();
+    const { catalogue, queries } = state;
+    const warnings = new Set<string>();
+    const awaitTopics = async (topics: readonly string[]): Promise<void> => {
+      const sources = topics.map((topic) => ({ topic }));
+      await awaitFresh(sources, { epochs, queries, deadline, isOfSink: true });
+      for (const reason of findSourceFaults(epochs.boundaries.withoutRemoved(topics), epochs)) warnings.add(reason);
+    };
     const [source] = [name, name.toUpperCase()].flatMap((each) => catalogue.sources.get(each) ?? []);
     if (source !== undefined) {
       if (user !== undefined) await requirePermissions(user, { reads: [source.topic] });
       await awaitTopics([source.topic]);
+      for (const doubt of findViewDoubts([source], state))
+        if (![...warnings].some((each) => doubt.includes(each))) warnings.add(doubt);
       // A sink often has the name of its view.
       const groups = await kafka.admin().groups.list({ ...deadline.remaining, onMissing() {} });
-      if (!groups.some(({ groupId, state }) => groupId === `connect-${name}` && state !== "Empty")) return;
+      if (!groups.some((group) => group.groupId === `connect-${name}` && group.state !== "Empty")) return [...warnings];
     }
     await waitForSink(kafka, name, deadline, awaitTopics);
+    return [...warnings];
   }
 
   closeQuery(queryId: string): boolean {
@@ -393,8 +400,13 @@ export class SqlService implements SqlEngine {
     const query = this.#newQuery(statement, kind === "pull" ? "query" : "transient");
     const problems = new QueryErrorLog(query.id, { clock: world.clock, logger });
     const isStrict = dialectOf(properties) === "postgresql";
-    if ("root" in select)
-      for (const error of findViewErrors(select.sources, state, { withRows: isStrict })) problems.inherit(error);
+    const isFresh = kind === "pull" && isFreshRead(properties);
+    const warn = (sources: readonly DataSource[]): void => {
+      const errors = findViewErrors(sources, state, { withRows: isStrict });
+      for (const error of [...errors, ...findStaleness(sources, this.#parts.state.epochs, isFresh)])
+        problems.inherit(error);
+    };
+    if ("root" in select && !isFresh) warn(select.sources);
     const memory = this.#parts.memory.openAccount();
     const isForwarded = isForwardedRequest(properties);
     const options: SelectOptions = {
@@ -405,6 +417,7 @@ export class SqlService implements SqlEngine {
       clock: world.clock,
       signal: AbortSignal.any([signal, query.ending.signal]),
       log: isStrict && kind === "pull" ? failingAtErrors(problems.note) : problems.note,
+      onFresh: warn,
       queries: state.queries,
       epochs: this.#parts.state.epochs,
       forwardQuery: isForwarded ? undefined : this.#parts.forwardQuery,

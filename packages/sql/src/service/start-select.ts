@@ -35,6 +35,8 @@ import type { QueryResult, ResultRow } from "./engine.ts";
 
 export interface SelectOptions extends EpochReadOptions {
   readonly clock: Clock;
+  /** Called when a fresh read has waited, because that can end a warning or bring one. */
+  readonly onFresh?: (sources: readonly DataSource[]) => void;
 }
 
 type Started = Pick<QueryResult, "columns" | "postgresqlTypes" | "isTable" | "limit" | "rows">;
@@ -120,7 +122,9 @@ async function* pullResults(
   options: SelectOptions,
 ): AsyncGenerator<ResultRow> {
   const { properties, clock, signal } = options;
-  if (isFreshRead(properties))
+  if (isFreshRead(properties)) {
     await awaitFresh(sources, { ...options, deadline: new Deadline(clock, waitTimeoutOf(properties), signal) });
+    options.onFresh?.(sources);
+  }
   for await (const columns of rows) yield { columns };
 }

@@ -39,6 +39,8 @@ export interface CreateSource extends SyntaxNode {
   readonly createsTopic?: boolean;
   /** The columns are those of a database's table. Each deploy repeats such a statement, so only a change is logged. */
   readonly isFromDefinition?: boolean;
+  /** The connector of that table. The log has it beside the text, which earlier releases must be able to parse. */
+  readonly connector?: string | undefined;
   readonly notices?: readonly string[];
 }
 

@@ -23,11 +23,11 @@ export function serveWait(server: FastifyInstance, { callerOf }: SqlServerContex
     reply.raw.once("close", () => ending.abort());
     waiting.add(ending);
     try {
-      await engine.wait(name, {
+      const warnings = await engine.wait(name, {
         timeoutMs: Number(request.body?.timeoutMs ?? defaultTimeoutMs),
         signal: ending.signal,
       });
-      return {};
+      return warnings.length === 0 ? {} : { warnings };
     } catch (error) {
       if (ending.signal.aborted) throw new RequestRefused(503, "The server is shutting down.");
       throw new RequestRefused(KafkaError.is(error) && error.code === "TIMED_OUT" ? 504 : 400, messageOf(error));

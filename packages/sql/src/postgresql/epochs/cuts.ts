@@ -21,6 +21,8 @@ export interface Epoch {
   readonly ends: TopicEnds;
   /** Replaces `timeMs` for the tables of a database. */
   readonly completeMs: ReadonlyMap<string, number>;
+  /** The tables whose connectors no longer read them. Their ends are older than those of the others. */
+  readonly unread?: readonly string[] | undefined;
 }
 
 export interface PublishedView {

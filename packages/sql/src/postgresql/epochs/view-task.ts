@@ -43,6 +43,8 @@ export interface CutSource {
   doubtsStored(): Promise<void> | undefined;
   /** Whether a SELECT that also reads another view can need this step, or an earlier one. */
   hasSlowerView(step: number): boolean;
+  /** By topic, the connectors from which the cut's sources were imported. */
+  connectorsOf(cut: Cut): ViewProgress["connectors"];
   /** Called when a source has new records. */
   requestEpoch(): void;
   /** Called for each committed step, with the offset of its progress. */
@@ -325,7 +327,8 @@ export class ViewTask implements WholeTaskProcessor {
         ? this.#last.progress
         : await this.#context.endsOf(this.#options.target.topic);
     const writer = this.#options.succession?.queryId;
-    const progress = { writer, step: this.#step, epoch, completeMs, topicId, ends, sources, views, clock };
+    const connectors = this.#options.cuts.connectorsOf(cut);
+    const progress = { writer, step: this.#step, epoch, completeMs, topicId, ends, sources, views, connectors, clock };
     const offset = await this.#context.announce(progressKeys.step, encodeViewProgress(progress), true);
     this.#last = { progress, writtenBytes };
     if (offset !== undefined) this.#committing = { offset, ended: Promise.withResolvers() };

@@ -9,6 +9,7 @@ import {
   createTopic,
   Deadline,
   fetchAvailableEnds,
+  isUnread,
   type SourceBoundaries,
   type SourceBoundary,
   type TopicEnds,
@@ -23,8 +24,9 @@ import type { ClockSample } from "./view-clock.ts";
 
 /** The sources as this server last saw them. It lacks those that were unavailable. */
 export interface SourceSample {
-  readonly timeMs: number;
   readonly ends: TopicEnds;
+  /** By topic, the time up to which a reader with these ends is complete. */
+  readonly completeMs: ReadonlyMap<string, number>;
   readonly boundaries: ReadonlyMap<string, SourceBoundary>;
 }
 
@@ -112,11 +114,20 @@ export class EpochLog {
       const bounded = outdated.has(boundary.connector) ? newest?.ends.get(topic) : boundary.ends;
       if (bounded === undefined) ends.delete(topic);
       else ends.set(topic, bounded);
-      completeMs.set(topic, Math.max(0, Math.floor(boundary.completeMs)));
     }
-    this.sample = { timeMs, boundaries, ends: new Map([...ends].filter(([topic]) => available.has(topic))) };
+    for (const [topic, own] of ends) {
+      if (!available.has(topic) && !boundaries.has(topic)) continue;
+      completeMs.set(topic, this.#boundaries.completenessOf(topic, { ends: own, sampledMs: timeMs }).completeMs);
+    }
+    this.sample = { boundaries, completeMs, ends: new Map([...ends].filter(([topic]) => available.has(topic))) };
+    const unread = topics.filter((topic) => {
+      const boundary = boundaries.get(topic);
+      return boundary && outdated.has(boundary.connector) ? newest?.unread?.includes(topic) : isUnread(boundary?.fault);
+    });
     const hasViews = newest?.only === undefined || only?.every((topic) => newest.only?.includes(topic));
-    if (newest !== undefined && hasViews && !isDue && isPartOf(ends, newest.ends)) return true;
+    // A view must not wait for a table that is read again.
+    const hasResumed = newest?.unread?.some((topic) => topics.includes(topic) && !unread.includes(topic));
+    if (newest !== undefined && hasViews && !isDue && !hasResumed && isPartOf(ends, newest.ends)) return true;
     if (offset < this.#nextOffset) return false;
     const number = newest === undefined ? offset : newest.number + 1;
     const value = JSON.stringify({
@@ -128,7 +139,8 @@ export class EpochLog {
       timeMs,
       clockMs,
       ends: Object.fromEntries(ends),
-      completeMs: Object.fromEntries(completeMs),
+      completeMs: Object.fromEntries([...completeMs].filter(([, ms]) => ms !== timeMs)),
+      unread: unread.length === 0 ? undefined : unread,
     });
     const sending = this.#producer.send(this.tail.topic, { partition: 0, value });
     const sent = await new Deadline(clock, 10 * sampleTimeoutMs, signal).within(sending, "an epoch was not stored");
@@ -186,16 +198,16 @@ function decodeEpoch(value: string, offset: number): Epoch | undefined {
   try {
     const json = JSON.parse(value);
     const completeMs = new Map<string, number>(Object.entries(json.completeMs));
-    const { number, fullNumber, only, timeMs, clockMs } = json;
+    const { number, fullNumber, only, timeMs, clockMs, unread } = json;
     const isValid =
       json.version === version &&
       json.offset === offset &&
-      (only === undefined || Array.isArray(only)) &&
+      [only, unread].every((topics) => topics === undefined || Array.isArray(topics)) &&
       [number, fullNumber, timeMs, clockMs, ...completeMs.values()].every(
         (each) => Number.isSafeInteger(each) && each >= 0,
       );
     return isValid
-      ? { number, fullNumber, only, timeMs, clockMs, completeMs, ends: topicEndsOf(json.ends) }
+      ? { number, fullNumber, only, timeMs, clockMs, completeMs, unread, ends: topicEndsOf(json.ends) }
       : undefined;
   } catch {
     return undefined;

@@ -20,6 +20,8 @@ export interface FreshContext {
   readonly epochs: ServiceEpochs;
   readonly queries: ReadonlyMap<string, RunningQuery>;
   readonly deadline: Deadline;
+  /** The sources are all topics of a sink. */
+  readonly isOfSink?: boolean;
 }
 
 const pollMs = { min: 2, max: 100 };
@@ -67,6 +69,9 @@ async function awaitCurrentVersions(
     fetchHighWatermarks(epochs.kafka.cluster, topics, deadline),
     epochs.boundaries.fresh(topics, deadline),
   ]);
+  const direct = sources.map(({ topic }) => topic);
+  const counted = context.isOfSink && path.length === 0 ? epochs.boundaries.withoutRemoved(direct) : direct;
+  epochs.boundaries.requireRead(counted.flatMap((topic) => epochs.views.get(topic)?.allSourceTopics ?? topic));
   const needed: TopicEnds = new Map([...written, ...bounded]);
   // An earlier step is beyond the end of a topic only if that was created again or has lost records.
   const isOutdated = (step: ViewProgress): boolean =>

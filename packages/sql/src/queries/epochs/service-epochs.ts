@@ -31,6 +31,8 @@ export class ServiceEpochs {
   readonly nowMs: () => number;
   readonly tails: LogTails;
   readonly boundaries: SourceBoundaries;
+  /** By topic, the connectors from which the catalogue's tables were imported. */
+  importedFrom: ReadonlyMap<string, string> = new Map();
   /** A commit of SQL's writes takes a turn, so that no sample of this server falls between its markers. */
   readonly sampling: Turns = new Turns();
   readonly pacing: EpochPacing;
@@ -61,7 +63,11 @@ export class ServiceEpochs {
     this.pacing = new EpochPacing(this.#clock, this.views);
     this.readTurns = new ReadTurns(this.#clock);
     this.tails = new LogTails(kafka, logger, this.#closing.signal, () => this.notify());
-    this.boundaries = new SourceBoundaries(kafka, { logger, changed: () => this.request(epochIntervalMs) });
+    this.boundaries = new SourceBoundaries(kafka, {
+      logger,
+      changed: () => this.request(epochIntervalMs),
+      importedFrom: (topic) => this.importedFrom.get(topic),
+    });
   }
 
   /** It is opened for the first view, so a service without one has no such topic. */

@@ -43,9 +43,14 @@ export class TrackedView implements CutSource {
   indexes: readonly ViewIndex[] = [];
   /** Its rows have all that the original sources had committed at this time; undefined during the first read. */
   completeMs: number | undefined;
+  /** By the monotonic clock: when `completeMs` last advanced. */
+  advancedMs: number;
+  /** By the monotonic clock: until when this server may assume that no other one has taken the task. */
+  ownedUntilMs: number = Number.NEGATIVE_INFINITY;
+  /** Its `commit.interval.ms`. */
+  readonly intervalMs: number;
   readonly #epochs: ServiceEpochs;
   readonly #versions: ViewVersionLog;
-  readonly #intervalMs: number;
   readonly #hasClock: boolean;
   #topicId: string | undefined;
   /** The newest epoch and steps at the last `notify`. */
@@ -59,8 +64,9 @@ export class TrackedView implements CutSource {
     this.topic = target.topic;
     this.graph = buildWholeTopology(query, target, progressTopic, problems.note);
     this.#versions = versions;
-    this.#intervalMs = Number(settingValueOf(query.properties, "commit.interval.ms"));
+    this.intervalMs = Number(settingValueOf(query.properties, "commit.interval.ms"));
     this.#epochs = epochs;
+    this.advancedMs = epochs.kafka.cluster.world.clock.monotonicMs();
     this.#hasClock = hasClock(this.graph.view.dataflow.root);
     this.tail = epochs.tails.follow(progressTopic, {
       prepare: async () => {
@@ -79,7 +85,7 @@ export class TrackedView implements CutSource {
       },
     });
     epochs.versions.add(this);
-    if (query.properties.has("commit.interval.ms") && this.#intervalMs <= epochIntervalMs)
+    if (query.properties.has("commit.interval.ms") && this.intervalMs <= epochIntervalMs)
       running.closing.addEventListener("abort", epochs.pacing.hurry([this]));
     if (query.replacement === undefined) epochs.views.set(this.topic, this);
   }
@@ -155,13 +161,14 @@ export class TrackedView implements CutSource {
 
   readonly #openTask = async (context: WholeTaskContext): Promise<WholeTaskProcessor> => {
     const deadline = new Deadline(context.kafka.cluster.world.clock, openTimeoutMs, context.signal);
+    await this.running.watch?.sources.confirmStop(deadline);
     const [firstEpoch] = await Promise.all([
       this.#epochs.sampleNow(deadline, this.#hasClock),
       this.#versions.catchUp(deadline),
     ]);
     const succession = this.running.query.lineage && createSuccession(this, this.#epochs, this.#versions);
     const watermarks = watermarkOptionsOf(this.running.query.properties);
-    const stepIntervalMs = this.#intervalMs > epochIntervalMs ? this.#intervalMs : 0;
+    const stepIntervalMs = this.intervalMs > epochIntervalMs ? this.intervalMs : 0;
     this.task = await ViewTask.open(
       {
         ...this.graph.view,
@@ -188,8 +195,9 @@ export class TrackedView implements CutSource {
   cutsFrom(first: number): Cut[] {
     const { inputViews, sourceTopics } = this;
     if (inputViews.length < this.#viewTopics.length) return [];
+    const stops = (topic: string): boolean => this.running.watch?.sources.stopsAt(topic) === true;
     return this.#epochs.log.recent
-      .filter(({ number }) => number >= first)
+      .filter(({ number, unread }) => number >= first && !unread?.some(stops))
       .flatMap((epoch) => cutAt(epoch, sourceTopics, inputViews, this.#hasClock) ?? []);
   }
 
@@ -226,8 +234,12 @@ export class TrackedView implements CutSource {
     return this.#epochs.hasLaggingView((last) => last.epoch < nextEpoch && last !== this.steps.at(-1));
   }
 
+  connectorsOf({ sources }: Cut): ViewProgress["connectors"] {
+    return new Map([...this.#epochs.importedFrom].filter(([topic]) => sources.has(topic)));
+  }
+
   requestEpoch(): void {
-    if (this.sourceTopics.length > 0) this.#epochs.request(Math.min(this.#intervalMs, epochIntervalMs));
+    if (this.sourceTopics.length > 0) this.#epochs.request(Math.min(this.intervalMs, epochIntervalMs));
   }
 
   published(progress: ViewProgress, offset: number): void {
@@ -254,11 +266,14 @@ export class TrackedView implements CutSource {
     if (step === undefined) return;
     const times = Array.from(step.sources, ([topic, ends]) =>
       sample?.ends.has(topic) && coversEnds(ends, sample.ends.get(topic))
-        ? (sample.boundaries.get(topic)?.completeMs ?? sample.timeMs)
+        ? (sample.completeMs.get(topic) ?? 0)
         : step.completeMs,
     );
     if (!holdsAt(step, this.#epochs.nowMs())) times.push(step.completeMs);
-    this.completeMs = Math.max(this.completeMs ?? 0, step.completeMs, Math.min(...times));
+    const completeMs = Math.max(step.completeMs, Math.min(...times));
+    if (this.completeMs !== undefined && completeMs <= this.completeMs) return;
+    this.completeMs = completeMs;
+    this.advancedMs = this.#epochs.kafka.cluster.world.clock.monotonicMs();
   }
 
   close(): void {

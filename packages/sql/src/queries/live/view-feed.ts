@@ -87,7 +87,9 @@ export class ViewFeed {
   }
 
   completeMsOf({ step, completeMs }: ViewProgress): number {
-    return Math.max(completeMs, (this.#view.steps.at(-1)?.step === step && this.#view.completeMs) || 0);
+    const ofStep = Math.max(completeMs, (this.#view.steps.at(-1)?.step === step && this.#view.completeMs) || 0);
+    // A query in stages on the way can be further behind.
+    return Math.min(ofStep, this.#view.running.completeness.lastCompleteMs);
   }
 
   /** Throws unless the server still has this version of the view. */

@@ -7,20 +7,25 @@ import {
   fetchCompleteness,
 } from "@samsa/client/internals";
 import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
+import { clockSkewMsMax } from "../../postgresql/epochs/cuts.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import type { RunningQuery } from "./running-query.ts";
 
 /** An outage must not delay the list of problems. */
 const boundariesWaitMs = 500;
+/** Three heartbeats of a database source. */
+const staleMsMin = 15_000;
 
 export class QueryCompleteness {
   readonly #running: RunningQuery;
   readonly #epochs: ServiceEpochs;
   readonly #probe: CompletenessProbe;
+  readonly #createdMs: number;
 
   constructor(running: RunningQuery, epochs: ServiceEpochs, signal: AbortSignal) {
     this.#running = running;
     this.#epochs = epochs;
+    this.#createdMs = epochs.kafka.cluster.world.clock.monotonicMs();
     this.#probe = new CompletenessProbe(epochs.kafka, signal, async () => {
       const ofWriters = this.#writersOf(this.#inputs).map(({ completeness }) =>
         completeness.completeMs(completenessWaitMs.single),
@@ -37,12 +42,41 @@ export class QueryCompleteness {
     const { view, stopReason } = this.#running;
     // A stopped view in stages still commits its offsets.
     if (stopReason !== undefined) return view?.completeMs;
-    if (view === undefined || this.#writersOf(view.allSourceTopics).length > 0) return this.#probe.read(waitMs);
-    return view.completeMs || undefined;
+    return this.#needsProbes ? this.#probe.read(waitMs) : view?.completeMs || undefined;
+  }
+
+  /** It waits for nothing, and is 0 if no time is known. */
+  get lastCompleteMs(): number {
+    return this.#needsProbes ? this.#probe.peek().completeMs : (this.#running.view?.completeMs ?? 0);
+  }
+
+  /** Whether that time stands still, or is older than different clocks can explain. A first read has no rows to be stale. */
+  get isStale(): boolean {
+    const { view } = this.#running;
+    const { clock } = this.#epochs.kafka.cluster.world;
+    if (view?.steps.length === 0) return false;
+    const { completeMs = 0, standstillMs } =
+      view === undefined || this.#needsProbes
+        ? this.#probe.peek()
+        : { completeMs: view.completeMs, standstillMs: clock.monotonicMs() - view.advancedMs };
+    const limitMs = staleMsMin + (view?.intervalMs ?? 0);
+    const ageMs = clock.nowMs() - completeMs;
+    if (ageMs <= limitMs) return false;
+    if (standstillMs > limitMs || this.#epochs.boundaries.silentConnectorsOf(this.upstreamTopics).length > 0)
+      return true;
+    // The last step of a quiet view can be old, and probes can have paused.
+    const isMeasured = !this.#needsProbes && completeMs > 0 && clock.monotonicMs() - this.#createdMs > limitMs;
+    return isMeasured && ageMs > limitMs + clockSkewMsMax;
+  }
+
+  /** Only its group tells how far a query in stages is, also one on the way. */
+  get #needsProbes(): boolean {
+    const { view } = this.#running;
+    return view === undefined || this.#writersOf(view.allSourceTopics).length > 0;
   }
 
   /** The topics that it reads, also through other queries. */
-  get #upstreamTopics(): string[] {
+  get upstreamTopics(): string[] {
     const topics = new Set(this.#inputs);
     for (const topic of topics)
       for (const { completeness } of this.#writersOf([topic]))
@@ -51,7 +85,7 @@ export class QueryCompleteness {
   }
 
   async silentConnectors(): Promise<readonly string[]> {
-    const topics = this.#upstreamTopics;
+    const topics = this.upstreamTopics;
     // The epochs keep the boundaries of a consistent view current.
     if (this.#running.view === undefined)
       await new Deadline(this.#epochs.kafka.cluster.world.clock, boundariesWaitMs).wait(

@@ -105,6 +105,7 @@ export class QueryErrorLog {
     this.#count++;
     this.#keep({ doing, reason });
     this.#inherited.push(`${doing}: ${reason}`);
+    this.#listener?.(`${doing}: ${reason}`);
   }
 
   readonly note: ProcessingLog = ({ code = "row-errors", doing, reason: whole, rows = 1 }) => {

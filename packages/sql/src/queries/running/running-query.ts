@@ -178,9 +178,14 @@ export class RunningQuery {
     return this.#failure;
   }
 
-  /** Why a view keeps its last state until it is replaced. */
+  /** Why a view keeps its last state until it is replaced, or until a table is read again. */
   get stopReason(): string | undefined {
-    return this.watch?.status.get("stop");
+    return this.watch?.status.get("stop") ?? this.watch?.sources.stopReason;
+  }
+
+  /** Why a view is stopped or may be wrong. */
+  get viewProblems(): Problem[] {
+    return this.watch === undefined ? [] : [...this.watch.status.problems, ...this.watch.sources.problems];
   }
 
   /** Those on this server, the worst first. */
@@ -188,7 +193,7 @@ export class RunningQuery {
     return mergeProblems([
       ...problemIfAny("query-failed", "", [this.#failure?.reason]),
       ...problemIfAny("query-stalled", "", this.#progress.reasonsAt(this.#environment.world.clock.monotonicMs())),
-      ...(this.watch?.status.problems ?? []),
+      ...this.viewProblems,
       ...this.problems.unacknowledged,
     ]);
   }

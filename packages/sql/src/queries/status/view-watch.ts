@@ -2,12 +2,14 @@
 import type { QueryEnvironment, RunningQuery } from "../running/running-query.ts";
 import { InputWatch } from "./input-watch.ts";
 import { MigrationWatch } from "./migration-watch.ts";
+import { SourceWatch } from "./source-watch.ts";
 import { ViewStatus } from "./view-status.ts";
 
 export interface ViewWatch {
   readonly status: ViewStatus;
   readonly input: InputWatch;
   readonly migrations: MigrationWatch;
+  readonly sources: SourceWatch;
 }
 
 /** Returns undefined unless the query is that of a view. */
@@ -20,5 +22,10 @@ export function watchView(
   if (!("relation" in plan)) return undefined;
   const status = new ViewStatus(statusTopic, id, logger);
   const options = { running, sources: plan.sources, status, kafka, logger, signal };
-  return { status, input: new InputWatch(options), migrations: new MigrationWatch(options, epochs) };
+  return {
+    status,
+    input: new InputWatch(options),
+    migrations: new MigrationWatch(options, epochs),
+    sources: new SourceWatch(options, epochs),
+  };
 }

@@ -45,8 +45,8 @@ export async function* applyStatements(
   );
   yield* configureConnectors(sources, context);
   let steps: Step[];
+  const completed: InSession[] = [];
   try {
-    const completed: InSession[] = [];
     for (const each of all)
       for (const statement of await complete(each, context)) completed.push({ ...each, statement });
     // A table that the import has left out can explain an error of the plan.
@@ -56,7 +56,7 @@ export async function* applyStatements(
       catalogue: state.catalogue,
       drop,
       principal,
-      isStopped: (id) => state.queries.get(id)?.stopReason !== undefined,
+      isStopped: (id) => state.queries.get(id)?.watch?.status.get("stop") !== undefined,
       optionsOf: (each) => state.applyOptions(each),
     });
   } catch (error) {
@@ -72,6 +72,7 @@ export async function* applyStatements(
   // A view is only dropped when those that take its place have their rows and their sinks.
   const drops = steps.splice(steps.findLastIndex(({ change }) => change.action !== "drop") + 1);
   yield* runSteps(steps, context);
+  if (!dryRun) await rememberConnectors(completed, context);
   if (!dryRun) yield* awaitViews(all, steps, context);
   yield* configureConnectors(sinks, context);
   yield* runSteps(drops, context);
@@ -121,6 +122,15 @@ async function* runSteps(steps: readonly Step[], context: ApplyContext): AsyncGe
   }
 }
 
+/** A table that 0.10 has imported is unchanged, so the plan has no step for it. */
+async function rememberConnectors(completed: readonly InSession[], { state }: ApplyContext): Promise<void> {
+  for (const { statement, properties } of withType("create source", completed)) {
+    const old = state.catalogue.sources.get(statement.name.name)?.declaration;
+    if (old !== undefined && statement.connector !== undefined && old.connector !== statement.connector)
+      await state.change({ ...statement, isReplacing: true, isIfNotExists: false }, properties);
+  }
+}
+
 async function* awaitViews(
   all: readonly InSession[],
   steps: readonly Step[],
@@ -132,8 +142,10 @@ async function* awaitViews(
     const isChanged = withType("create view", steps).some((step) => step.statement.name === statement.name);
     const tracked = epochs.views.get(view?.topic ?? "");
     // An interrupted run can have left a view without its first rows.
-    if (view === undefined || !(isChanged || (tracked?.steps.length === 0 && !tracked.running.query.isPaused)))
-      continue;
+    const lacksRows = tracked?.steps.length === 0 && !tracked.running.query.isPaused;
+    // The wait fails with the reason, unless the table is back.
+    const lacksTable = tracked?.running.watch?.sources.stopReason !== undefined;
+    if (view === undefined || !(isChanged || lacksRows || lacksTable)) continue;
     const deadline = new Deadline(world.clock, waitTimeoutOf(properties, waitMsMax), signal);
     yield* reportProgress(awaitFresh([view], { epochs, queries: state.queries, deadline }), view.name, context);
   }

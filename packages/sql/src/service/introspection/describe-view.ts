@@ -33,7 +33,7 @@ export async function describeView(
     hasLiveQueries: source.view.hasEpochs,
     liveQueryCount: running?.view === undefined ? 0 : ViewFeed.subscriberCountOf(running.view),
     indexes: (source.view.indexes ?? []).map((index) => printIndex(index, source)),
-    problems: running?.watch?.status.problems ?? [],
+    problems: running?.viewProblems ?? [],
     replacement: next && [replacementLine(next), ...(ofNext?.progress ?? [])].join("\n  "),
     operators: listOperators(
       buildViewDataflow(current.plan, viewTasksOf(current.properties)).root,

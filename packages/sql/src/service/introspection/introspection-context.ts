@@ -34,7 +34,7 @@ export interface IntrospectionContext {
 
 export interface QueryStatus
   extends Pick<RunningQuery, "state" | "failure" | "tasks">,
-    Partial<Pick<RunningQuery, "describeView" | "completeness" | "query" | "watch" | "view">> {
+    Partial<Pick<RunningQuery, "describeView" | "completeness" | "query" | "viewProblems" | "view">> {
   readonly problems: Pick<RunningQuery["problems"], "count" | "last" | "summary">;
 }
 

@@ -38,6 +38,8 @@ export interface StatementToLog {
   readonly fingerprint?: string | undefined;
   /** For a new view, or its next version. */
   readonly historyStart?: HistoryStart | undefined;
+  /** For a stream or table with the columns of a database's table: its connector. */
+  readonly connector?: string | undefined;
   /** Written by a server, not by a user. The statement is only a comment then. */
   readonly transition?: ViewTransition;
   /** The authenticated user. */

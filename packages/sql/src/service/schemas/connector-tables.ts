@@ -3,7 +3,7 @@ import { type Clock, messageOf, sleep } from "@samsa/env";
 import type { ApplyStatementOptions } from "../../catalogue/apply-statement.ts";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { FormatName } from "../../formats/row-format.ts";
-import { foldName } from "../../parser/names.ts";
+import { defaultSpelling, foldName } from "../../parser/names.ts";
 import type { Identifier } from "../../parser/tree.ts";
 import { readSourceProperties } from "../../sources/source-properties.ts";
 import { StatementError } from "../../statement-error.ts";
@@ -65,7 +65,21 @@ async function importSchema(statement: ImportSchema, context: ConnectorTablesCon
   const refusals = finished.flatMap(({ outcome }) => (outcome.type === "refused" ? outcome.reason : []));
   if (refusals[0] !== undefined && (statement.only !== undefined || refusals.length === finished.length))
     throw new Error(refusals[0]);
-  return finished.flatMap((each) => statementsOf(each, statement, context.catalogue));
+  const statements = finished.flatMap((each) => statementsOf(each, statement, context.catalogue));
+  const { text, at } = statement;
+  const notices = goneTableNotices(connector, all, context.catalogue);
+  return notices.length === 0 ? statements : [...statements, { type: "without effect", text, notices, at }];
+}
+
+function goneTableNotices(connector: string, all: readonly DefinedTable[], { sources }: Catalogue): string[] {
+  return [...sources.values()]
+    .filter(
+      ({ topic, declaration }) => declaration?.connector === connector && !all.some((each) => each.topic === topic),
+    )
+    .map(
+      ({ name }) =>
+        `The connector ${connector} no longer reads the table of ${defaultSpelling(name)}. Replace its views, and DROP it.`,
+    );
 }
 
 function importedNameOf(table: DefinedTable, { prefix, at }: ImportSchema): Identifier {
@@ -137,7 +151,13 @@ async function fetchTables(api: ConnectApi, connector: string, topic?: string): 
     formatsByConverter.get(name.replace(" with schema", "")),
   );
   if (keyFormat === undefined || valueFormat === undefined) return "one of its converters writes no fields";
-  return found.tables.map((table) => ({ ...table, keyFormat, valueFormat, getsTopic: found.creates_topics }));
+  return found.tables.map((table) => ({
+    ...table,
+    connector,
+    keyFormat,
+    valueFormat,
+    getsTopic: found.creates_topics,
+  }));
 }
 
 /** The connector gives a topic the settings that its copies need. Returns the tables that have not got theirs. */

@@ -19,6 +19,7 @@ import { isSameType } from "../../values/sql-type.ts";
 import type { ConnectorTable } from "../connect-api.ts";
 
 export interface DefinedTable extends ConnectorTable {
+  readonly connector: string;
   readonly keyFormat: FormatName;
   readonly valueFormat: FormatName;
   /** Whether the connector creates the topic while the table is empty. */
@@ -60,6 +61,7 @@ export function withDefinedColumns(create: CreateSource, table: DefinedTable, ca
     notices: [...(create.notices ?? []), ...notices],
     createsTopic: !table.getsTopic,
     isFromDefinition: true,
+    connector: table.connector,
   };
 }
 
