@@ -122,6 +122,16 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has ended a transaction that no coordinator would have ended."
+      - alert: SamsaHangingTransactionEnded
+        expr: increase(samsa_hanging_transactions_ended_total[1h]) > 0
+          summary: "{{ $labels.instance }} has ended a transaction that no coordinator would have ended."
+          action: "samsa health"
+      - alert: SamsaViewStale
+        expr: time() - samsa_view_complete_timestamp_seconds > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} serves the view {{ $labels.view }} with rows that are over a minute old."
           action: "samsa health"
       - alert: SamsaBackupOld
         expr: time() - max by (job) (samsa_backup_last_timestamp_seconds) > 2 * 86400

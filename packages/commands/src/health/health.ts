@@ -10,6 +10,7 @@ import {
   unreachableClusterFinding,
   withCompatibleSeverities,
 } from "@samsa/health";
+import { compareSeverities } from "@samsa/health/problems";
 import { type Command, InvalidArgumentError } from "commander";
 import { commandLinePrefix } from "../calling/invocation.ts";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
@@ -28,6 +29,7 @@ import { readServerWorkloads } from "./server-workloads.ts";
 interface HealthOptions extends NodeStopCheckOptions {
   readonly without?: readonly number[];
   readonly ignore?: readonly string[];
+  readonly failOn?: readonly string[];
 }
 
 /** The share of `--timeout` after which a node that does not respond counts as down. */
@@ -38,16 +40,18 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .option("--without <ids>", "check only whether these nodes may stop now, such as 2 or 2,5", parseNodeIds)
     .option("--erase", "with --without: check that no partition and no quorum is lost with their disks")
     .option("--wait [seconds]", "with --without: wait until they may, or at most this long", parseWholeNumber)
-    .option("--ignore <codes>", "leave out findings with these codes, such as single-replicas", parseFindingCodes);
+    .option("--ignore <codes>", "leave out findings with these codes, such as single-replicas", parseFindingCodes)
+    .option("--fail-on <codes>", "count notices with these codes as warnings, such as view-stale", parseFindingCodes);
   addClusterOptions(command);
   addOutputOptions(command);
   defineAcknowledge(command, terminal);
   setUsage(command, { example: "samsa health --ignore single-replicas" });
   command.action(async (options: HealthOptions) => {
-    const { without, wait, ignore, timeout = 0 } = options;
+    const { without, wait, ignore, failOn, timeout = 0 } = options;
     if (wait !== undefined && without === undefined) throw new StartError("--wait requires --without.");
     if (options.erase && without === undefined) throw new StartError("--erase requires --without.");
     if (ignore !== undefined && without !== undefined) throw new StartError("--ignore cannot be used with --without.");
+    if (failOn !== undefined && without !== undefined) throw new StartError("--fail-on cannot be used with --without.");
     const nodeTimeoutMs = timeout * nodeTimeoutShare;
     await using kafka = await openKafka(options);
     if (without !== undefined) return await checkNodesCanStop(terminal, kafka, without, { ...options, nodeTimeoutMs });
@@ -55,6 +59,11 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     const connection = connectionArguments(command, options);
     const findings = all
       .filter(({ code }) => ignore?.includes(code) !== true)
+      .map(
+        (each): HealthFinding =>
+          each.severity === "notice" && failOn?.includes(each.code) ? { ...each, severity: "warning" } : each,
+      )
+      .sort(compareSeverities)
       .map((each) => runnable(each, connection));
     const count = findings.filter(isActionableFinding).length;
     const summary = count === 0 ? "The cluster is healthy.\n" : "";

@@ -8,9 +8,9 @@ import {
   type ProblemSource,
   silentSourceProblem,
 } from "@samsa/health/problems";
+import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import type { ViewWarning } from "../live/protocol.ts";
 import { defaultSpelling } from "../parser/names.ts";
-import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import type { ServiceEpochs } from "../queries/epochs/service-epochs.ts";
 import { findStaleness } from "../queries/status/staleness.ts";
 import type { ProcessingError } from "../records/graph-context.ts";
