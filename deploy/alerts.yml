@@ -122,9 +122,6 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has ended a transaction that no coordinator would have ended."
-      - alert: SamsaHangingTransactionEnded
-        expr: increase(samsa_hanging_transactions_ended_total[1h]) > 0
-          summary: "{{ $labels.instance }} has ended a transaction that no coordinator would have ended."
           action: "samsa health"
       - alert: SamsaViewStale
         expr: time() - samsa_view_complete_timestamp_seconds > 60
