@@ -70,6 +70,11 @@ export class PostgresServer {
     await sql.end();
   }
 
+  /** Since its last start. */
+  get log(): string {
+    return this.#daemon?.output() ?? "";
+  }
+
   async kill(): Promise<void> {
     await this.#daemon?.end("SIGKILL");
   }

@@ -7,7 +7,7 @@
  */
 
 import type { Clock, Timer } from "@samsa/env";
-import type { Sql } from "postgres";
+import type { ReservedSql, Sql } from "postgres";
 import { probeIntervalMs, silenceMsMax, silentConnectionError } from "../../silent-connection.ts";
 import { quoteIdentifier } from "../catalog/table-catalog.ts";
 import { formatLsn } from "../lsn.ts";
@@ -21,6 +21,8 @@ const heldMessagesMax = 10_000;
 const heldBytesMax = 16 * 1024 * 1024;
 /** PostgreSQL's `wal_sender_timeout` is a minute by default. */
 const statusIntervalMs = 5000;
+/** PostgreSQL first sends the rest of the current transaction, which can be large. */
+const closeTimeoutSeconds = 1;
 
 const [walData, keepalive, standbyStatus] = [..."wkr"].map((letter) => letter.charCodeAt(0));
 const walDataHeaderBytes = 25;
@@ -38,7 +40,7 @@ interface ByteStream {
   write(bytes: Buffer): unknown;
   pause(): unknown;
   resume(): unknown;
-  destroy(): unknown;
+  end(): unknown;
 }
 
 export interface ReplicationMessage {
@@ -61,6 +63,7 @@ export interface ReplicationStreamStart {
 
 export class ReplicationStream {
   readonly #sql: Sql;
+  readonly #connection: ReservedSql;
   readonly #stream: ByteStream;
   readonly #clock: Clock;
   readonly #isDecoding: () => Promise<boolean>;
@@ -75,9 +78,16 @@ export class ReplicationStream {
   /** Counted in intervals of the timer, so that a suspended worker does not blame the server. */
   #silentMs = 0;
 
-  private constructor(sql: Sql, stream: ByteStream, clock: Clock, confirmedLsn: bigint, probe: () => Promise<boolean>) {
+  private constructor(
+    { sql, connection }: { readonly sql: Sql; readonly connection: ReservedSql },
+    stream: ByteStream,
+    clock: Clock,
+    confirmedLsn: bigint,
+    probe: () => Promise<boolean>,
+  ) {
     this.#isDecoding = probe;
     this.#sql = sql;
+    this.#connection = connection;
     this.#stream = stream;
     this.#clock = clock;
     this.#confirmedLsn = confirmedLsn;
@@ -116,7 +126,7 @@ export class ReplicationStream {
         )
         .writable();
       const probe = () => isDecoding(() => createPool(address, name));
-      return new ReplicationStream(sql, stream as unknown as ByteStream, clock, start.lsn, probe);
+      return new ReplicationStream({ sql, connection }, stream as unknown as ByteStream, clock, start.lsn, probe);
     } catch (error) {
       await sql.end({ timeout: 0 });
       throw error;
@@ -152,9 +162,13 @@ export class ReplicationStream {
 
   async close(): Promise<void> {
     this.#timer?.cancel();
+    const timeout = this.#failure === undefined ? closeTimeoutSeconds : 0;
     this.#fail(new Error("the replication stream is closed"));
-    this.#stream.destroy();
-    await this.#sql.end({ timeout: 0 });
+    // This sends CopyDone. PostgreSQL logs the CopyFail of a destroyed stream as a FATAL error.
+    this.#stream.end();
+    this.#stream.resume();
+    this.#connection.release();
+    await this.#sql.end({ timeout });
   }
 
   #fail(error: Error): void {
