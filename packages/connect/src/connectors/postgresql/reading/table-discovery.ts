@@ -78,6 +78,7 @@ import {
   describeTableAlteration,
   isKeyRedefined,
   isRepublished,
+  mayHaveRows,
   partitionsWithNewFiles,
   removedTableFingerprint,
   type TableFingerprint,
@@ -346,7 +347,8 @@ export class TableDiscovery {
       const isTruncateRequested = request !== undefined && (await this.#canTruncate(table, mark, request));
       const isRekeyed =
         canTruncate || hasLostRows || isTruncateRequested || (earlier?.isRekeyed === true && loading.has(table));
-      marks.set(name, isRekeyed ? { ...mark, isRekeyed } : mark);
+      const hasRows = published === undefined && (mayHaveRows(earlier) || (cause !== undefined && !table.isToPublish));
+      marks.set(name, { ...mark, ...(isRekeyed && { isRekeyed }), ...(hasRows && { hasRows }) });
       readable.push(table);
       if (beforeReset?.has(name) && !isRekeyed && mark.key.length + customKey.length > 0)
         await this.replacedRows.begin(name, this.#topicOf(table));
@@ -355,7 +357,7 @@ export class TableDiscovery {
           this.#context.logger.info("A table needs a snapshot", { table: name, cause });
         loading.expect(table, {
           isStreamed: !isFirst && published !== undefined,
-          hasRows: earlier !== undefined && earlier.entry !== null,
+          hasRows: mayHaveRows(earlier),
         });
       }
       if (isRekeyed) loading.requireTruncate(table);
@@ -372,7 +374,9 @@ export class TableDiscovery {
     if (isFirst) await this.#reportEarlierRecords(marks);
     yield* this.replacedRows.store();
     if (isFirst || progress() !== progressBefore) yield position();
-    yield* this.#known.store(new Map([...marks, ...(isFirst ? [] : this.#formerTables(marks))]));
+    // A table can return after the reset of a database, when its topic still has the earlier rows.
+    const earlierNames = isFirst ? [...(beforeReset ?? [])] : this.#namesWithRows();
+    yield* this.#known.store(new Map([...marks, ...formerTablesOf(earlierNames, marks)]));
     yield* this.#options.definitions.store(marks);
     // The tables are stored as unfinished.
     for (const { completion } of requests.values()) yield completion;
@@ -521,12 +525,8 @@ export class TableDiscovery {
     return { states, publisher: { settings, user, publication }, all };
   }
 
-  /** The most recent ones first. Their deletions are lost, which the status reports if they are read again. */
-  #formerTables(marks: ReadonlyMap<string, TableFingerprint>): (readonly [string, TableFingerprint])[] {
-    return [...(this.#known.tables ?? [])]
-      .filter(([name, { entry }]) => entry !== null && !marks.has(name))
-      .slice(0, formerTablesMax)
-      .map(([name]) => [name, removedTableFingerprint]);
+  #namesWithRows(): string[] {
+    return [...(this.#known.tables ?? [])].flatMap(([name, mark]) => (mayHaveRows(mark) ? name : []));
   }
 
   get #takesSnapshots(): boolean {
@@ -551,7 +551,7 @@ export class TableDiscovery {
     const { problems } = this.#options;
     const name = formatTableName(table);
     const isReplaced =
-      earlier !== undefined && earlier.entry !== null && (earlier.id !== table.id || isRepublished(earlier, state));
+      earlier !== undefined && mayHaveRows(earlier) && (earlier.id !== table.id || isRepublished(earlier, state));
     // A truncate record precedes the snapshot of a table without a key.
     const hasKey = tableFingerprintOf(state, undefined).key.length > 0 || this.#customKeyOf(name) !== undefined;
     if (isReplaced && !this.#followsLostRows && (hasKey || !this.#takesSnapshots)) {
@@ -600,9 +600,20 @@ export class TableDiscovery {
 
 const unreadFault = (cause: string): TableFault => ({ kind: "unread", reason: `The cause is that ${cause}.` });
 
+/** The most recent ones first. Their deletions are lost, which the status reports if they are read again. */
+function formerTablesOf(
+  names: readonly string[],
+  marks: ReadonlyMap<string, TableFingerprint>,
+): (readonly [string, TableFingerprint])[] {
+  return names
+    .filter((name) => !marks.has(name))
+    .slice(0, formerTablesMax)
+    .map((name) => [name, removedTableFingerprint]);
+}
+
 /** The table was replaced or not published for some time, or a partition was dropped or detached. */
 function hasRemovedRows(earlier: TableFingerprint, state: CurrentTableDefinition): boolean {
-  if (earlier.entry === null) return false;
+  if (!mayHaveRows(earlier)) return false;
   const remaining = new Set(state.table.partitions.map(({ id }) => id));
   return (
     earlier.id !== state.table.id ||

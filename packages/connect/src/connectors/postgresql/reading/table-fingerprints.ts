@@ -17,6 +17,8 @@ export interface TableFingerprint {
   readonly fileId: number;
   /** The id of its entry in the publication; null if it has none. */
   readonly entry: string | null;
+  /** It has no entry, but its topic may have rows: those of an earlier table or entry, or of a snapshot. */
+  readonly hasRows?: true;
   /** Changes when the publication leaves out operations for a moment. */
   readonly publication?: PublicationVersion | undefined;
   /** Changes when the table leaves its schema and returns. */
@@ -47,6 +49,9 @@ export const removedTableFingerprint: TableFingerprint = {
   key: [],
   partitions: [],
 };
+
+export const mayHaveRows = (mark: TableFingerprint | undefined): boolean =>
+  mark !== undefined && (mark.entry !== null || mark.hasRows === true);
 
 export interface CurrentTableDefinition {
   readonly table: PostgresTableInfo;
