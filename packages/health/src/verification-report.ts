@@ -48,6 +48,16 @@ export interface SourceSnapshots {
   readonly unseen?: readonly string[];
 }
 
+/** What keeps a database source from reading all its tables. */
+export interface SourceRepairs {
+  /** Why it cannot continue at its offsets, so that they must be reset. */
+  readonly lost_position?: string | undefined;
+  /** It cannot start before the statements have run. */
+  readonly is_blocked: boolean;
+  /** SQL that the source's role may not run, in its order. */
+  readonly statements: readonly string[];
+}
+
 export interface TableCopies {
   readonly table: string;
   readonly topic: string;

@@ -21,6 +21,7 @@ import { parseConnectorArguments, parseJsonArgument } from "./connector-file.ts"
 import { mostSevereConnectorState } from "./connector-state.ts";
 import { formatConnectorTable } from "./connector-table.ts";
 import { defineCopyCommand } from "./copy.ts";
+import { defineRepairCommand } from "./repair.ts";
 import { defineVerifyCommand } from "./verify.ts";
 
 interface ConnectOptions extends ServerOptions, DryRunOptions {
@@ -85,6 +86,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     terminal,
     opened,
   );
+  defineRepairCommand(action("repair", "shop"), terminal, opened);
   const change = (word: string, description: string, method: string, path: string, message: string) =>
     action(word, "lines")
       .description(description)

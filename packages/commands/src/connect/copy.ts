@@ -1,25 +1,23 @@
 /** `samsa connect copy`: creates a source with `profile=copy` and its sinks, and waits for the snapshot. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { formatCount } from "@samsa/health";
-import type { SourceSnapshots } from "@samsa/health/verification";
 import { type Command, Option } from "commander";
 import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
 import { printResult } from "../terminal/output.ts";
-import { createProgressPrinter } from "../terminal/progress.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import {
   type ConnectorConfig,
   type ConnectRestClient,
   connectorPath,
-  type ListedConnector,
   type WorkerOpener,
   WorkerResponseError,
 } from "./connect-service.ts";
 import { connectorFailureReasons, mostSevereConnectorState } from "./connector-state.ts";
 import { formatConnectorTable } from "./connector-table.ts";
 import { type PlannedConnector, planCopy, withStoredSettings } from "./copy-plan.ts";
+import { connectorsNamed, waitForSnapshot } from "./snapshot-wait.ts";
 
 interface CopyOptions {
   readonly to?: readonly string[];
@@ -33,8 +31,6 @@ interface Validation {
 
 const pollIntervalMs = 1000;
 const sinkStartPollsMax = 10;
-/** A task finds an added table within seconds, unless it cannot read it. */
-const discoveryPollsMax = 30;
 
 export function defineCopyCommand(command: Command, terminal: Terminal, open: WorkerOpener): void {
   command
@@ -109,40 +105,6 @@ async function errorsOf(service: ConnectRestClient, { name, config }: PlannedCon
   const path = `/connector-plugins/${config["connector.class"]}/config/validate?targets=true`;
   const { configs } = await service.request<Validation>("PUT", path, { ...config, name });
   return configs.flatMap(({ value }) => value.errors.map((error) => `${name}, ${value.name}: ${error}`));
-}
-
-async function connectorsNamed(service: ConnectRestClient, names: readonly string[]): Promise<ListedConnector[]> {
-  const all = await service.request<Record<string, ListedConnector>>(
-    "GET",
-    "/connectors?expand=status&expand=progress",
-  );
-  return names.flatMap((name) => all[name] ?? []);
-}
-
-/** Returns the tables, or undefined if the source does not run. */
-async function waitForSnapshot(
-  service: ConnectRestClient,
-  name: string,
-  terminal: Terminal,
-): Promise<readonly string[] | undefined> {
-  const print = createProgressPrinter(terminal);
-  for (let poll = 0; ; poll++, await sleep(pollIntervalMs)) {
-    const {
-      tables,
-      unfinished,
-      unseen = [],
-    } = await service.request<SourceSnapshots>("GET", `${connectorPath(name)}/snapshots`);
-    const [source] = await connectorsNamed(service, [name]);
-    const state = source && mostSevereConnectorState(source);
-    if (source === undefined || state === "FAILED" || state === "STOPPED" || state === "PAUSED") return undefined;
-    const awaited = new Set([...unfinished, ...(poll < discoveryPollsMax ? unseen : [])]);
-    if (awaited.size === 0 && state === "RUNNING") return tables.filter((table) => !unseen.includes(table));
-    const rows = formatCount(source.progress?.records ?? 0, "row", "en");
-    const reason = state === "RUNNING" ? "" : ` The source is ${state}. ${source.status.tasks[0]?.trace ?? ""}`;
-    print(
-      `Snapshot: ${tables.length - awaited.size} of ${formatCount(tables.length, "table", "en")}, ${rows}.${reason}`,
-    );
-  }
 }
 
 /** A sink would find the new topics only at its next refresh of the metadata. */

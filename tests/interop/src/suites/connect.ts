@@ -134,6 +134,10 @@ export const connectSuites: readonly Suite[] = [
     ],
   ),
   ...covering(
+    ["packages/commands/src/connect", "packages/connect/src/connectors/postgresql/reading"],
+    [{ name: "database-resets", needs: ["postgres-server"], short: { only: /owner's role|DROP DATABASE/ } }],
+  ),
+  ...covering(
     ["packages/sql/src/service/apply", "packages/sql/src/system-catalog", "packages/commands/src/sql"],
     [{ name: "sql-apply", needs: ["postgres-server"], core: true }],
   ),

@@ -1,4 +1,5 @@
 /** What sources and targets provide for a verification. It is not public. */
+import type { SourceRepairs } from "@samsa/health/verification";
 import { type SourceConnector, type SourceDefinition, source } from "../connector.ts";
 import type {
   ConnectorContext,
@@ -43,6 +44,8 @@ export interface DatabaseTables extends AsyncDisposable {
   unfinished(offsetOf: OffsetReader): readonly string[];
   /** The tables that the task has not found yet, if `unfinished` lacks them. It never finds one that it may not read. */
   unseen?(offsetOf: OffsetReader): readonly string[];
+  /** Changes nothing. The position can seem lost if the source commits a later one meanwhile. */
+  findRepairs?(offsetOf: OffsetReader): Promise<SourceRepairs>;
   /** Returns a test of whether the source has committed all changes that the database has now. */
   mark(): Promise<(offsetOf: OffsetReader) => boolean>;
 }

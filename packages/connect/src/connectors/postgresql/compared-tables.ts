@@ -18,6 +18,7 @@ import { createPostgresRecordBuilder, tableMappingSettingsOf } from "./reading/r
 import type { DiscoveredTable } from "./reading/table-discovery.ts";
 import { CatalogTableMappings } from "./reading/table-mappings.ts";
 import { TableSnapshot } from "./reading/table-snapshot.ts";
+import { findPostgresRepairs } from "./repairs.ts";
 import { Publication } from "./replication/publication.ts";
 import { readCommittedWalEnd } from "./replication/wal-end.ts";
 import { capturedTableFilter, type postgresSettingDefinitions, topicPrefixOf } from "./settings.ts";
@@ -98,6 +99,7 @@ export async function openPostgresTables(
     tables,
     unfinished: (offsetOf) => positionIn(offsetOf)?.unfinished ?? tables.map((table) => table.name),
     unseen: (offsetOf) => listUnseenTables({ offsetOf }, prefix, tables),
+    findRepairs: (offsetOf) => findPostgresRepairs(context, { database, address }, offsetOf({ server: prefix })),
     async mark() {
       const sleep = (delayMs: number) => sleepOrThrow(context.clock, delayMs, context.signal);
       const end = await readCommittedWalEnd(database, { isUrgent: false, sleep });

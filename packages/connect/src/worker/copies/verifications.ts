@@ -1,6 +1,12 @@
 /** The verifications of a worker, one for each source. Clients poll them, because they can take hours. */
 import type { Timer } from "@samsa/env";
-import type { CopyResult, SourceSnapshots, TableCopies, VerificationReport } from "@samsa/health/verification";
+import type {
+  CopyResult,
+  SourceRepairs,
+  SourceSnapshots,
+  TableCopies,
+  VerificationReport,
+} from "@samsa/health/verification";
 import { readConnectorConfiguration } from "../../configuration/connector-configuration.ts";
 import { ConnectError, messageWithCauses } from "../../connect-error.ts";
 import type { ComparableSource, DatabaseTables, OffsetReader } from "../../connector/rows/comparable.ts";
@@ -119,6 +125,34 @@ export class Verifications {
         has_failed: [connector.name, copy].some((each) => tableFailureOf(this.#setup, each, name)),
       })),
     }));
+  }
+
+  /** Rejects with ConnectError. */
+  async repairsOf(connector: ConfiguredConnector): Promise<SourceRepairs> {
+    const { name } = connector;
+    const { storage } = this.#setup;
+    const readOffsets = async (): Promise<string> => {
+      await storage.ofSources.caughtUp();
+      return JSON.stringify(storage.offsets.of(name));
+    };
+    const opened = await this.#open(connector, new AbortController().signal);
+    await using database = opened.database;
+    if (database.findRepairs === undefined)
+      throw new ConnectError(
+        400,
+        `Only a PostgreSQL source can be repaired. To begin ${name} again, stop it, reset its offsets and resume it.`,
+      );
+    const before = await readOffsets();
+    const repairs = await database
+      .findRepairs((partition) => storage.offsets.get(name, partition))
+      .catch((error) => {
+        throw new ConnectError(
+          500,
+          `The database could not be checked: ${opened.source.hide(messageWithCauses(error))}`,
+        );
+      });
+    // A source that still commits has not lost its position.
+    return (await readOffsets()) === before ? repairs : { ...repairs, lost_position: undefined };
   }
 
   close(): void {

@@ -598,7 +598,10 @@ export class TableDiscovery {
   }
 }
 
-const unreadFault = (cause: string): TableFault => ({ kind: "unread", reason: `The cause is that ${cause}.` });
+const unreadFault = (cause: string): TableFault => ({
+  kind: "unread",
+  reason: `The cause is that ${cause}. samsa connect repair prints the statements for all tables.`,
+});
 
 /** The most recent ones first. Their deletions are lost, which the status reports if they are read again. */
 function formerTablesOf(

@@ -31,7 +31,7 @@ import type { ReplicationSlot } from "./slot.ts";
 import { findSharedLogEnd, type TimelineHistory } from "./timelines.ts";
 
 export const resnapshotHint =
-  "To start again with a snapshot of all rows, stop the connector, delete its offsets and resume it.";
+  "To start again with a snapshot of all rows, stop the connector, delete its offsets and resume it. samsa connect repair does that.";
 
 export interface ReplicationContext {
   readonly database: PostgresSession;
@@ -70,7 +70,7 @@ export async function readDatabaseIdentity(database: Queries): Promise<string | 
 
 /** Returns undefined if the connector starts from the beginning. */
 export async function resolveStoredPosition(
-  context: Context,
+  context: Pick<Context, "config">,
   replication: ReplicationContext,
   offset: PostgresOffset | undefined,
   { database: identity, timelines }: ServerIdentity,
@@ -110,7 +110,7 @@ export async function resolveStoredPosition(
 
 /** Continues at `sharedLsn`, from where the server's log differs from the one that was read. */
 function startAfterFailover(
-  { config }: Context,
+  { config }: Pick<Context, "config">,
   stored: Pick<StartPosition, "position" | "writtenLsn">,
   sharedLsn: bigint,
 ): StartPosition {
@@ -129,7 +129,7 @@ function startAfterFailover(
 
 /** Empty unless the offset is Debezium's. */
 async function migrationProblems(
-  { config }: Context,
+  { config }: Pick<Context, "config">,
   { database, slot }: ReplicationContext,
   offset: PostgresOffset,
 ): Promise<Problem[]> {

@@ -1,0 +1,49 @@
+/** Waits for the snapshot of a database source, and prints its progress. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { formatCount } from "@samsa/health";
+import type { SourceSnapshots } from "@samsa/health/verification";
+import { createProgressPrinter } from "../terminal/progress.ts";
+import type { Terminal } from "../terminal/terminal.ts";
+import { type ConnectRestClient, connectorPath, type ListedConnector } from "./connect-service.ts";
+import { mostSevereConnectorState } from "./connector-state.ts";
+
+const pollIntervalMs = 1000;
+/** A task finds an added table within seconds, unless it cannot read it. */
+const discoveryPollsMax = 30;
+
+export async function connectorsNamed(
+  service: ConnectRestClient,
+  names: readonly string[],
+): Promise<ListedConnector[]> {
+  const all = await service.request<Record<string, ListedConnector>>(
+    "GET",
+    "/connectors?expand=status&expand=progress",
+  );
+  return names.flatMap((name) => all[name] ?? []);
+}
+
+/** Returns the tables, or undefined if the source does not run. */
+export async function waitForSnapshot(
+  service: ConnectRestClient,
+  name: string,
+  terminal: Terminal,
+): Promise<readonly string[] | undefined> {
+  const print = createProgressPrinter(terminal);
+  for (let poll = 0; ; poll++, await sleep(pollIntervalMs)) {
+    const {
+      tables,
+      unfinished,
+      unseen = [],
+    } = await service.request<SourceSnapshots>("GET", `${connectorPath(name)}/snapshots`);
+    const [source] = await connectorsNamed(service, [name]);
+    const state = source && mostSevereConnectorState(source);
+    if (source === undefined || state === "FAILED" || state === "STOPPED" || state === "PAUSED") return undefined;
+    const awaited = new Set([...unfinished, ...(poll < discoveryPollsMax ? unseen : [])]);
+    if (awaited.size === 0 && state === "RUNNING") return tables.filter((table) => !unseen.includes(table));
+    const rows = formatCount(source.progress?.records ?? 0, "row", "en");
+    const reason = state === "RUNNING" ? "" : ` The source is ${state}. ${source.status.tasks[0]?.trace ?? ""}`;
+    print(
+      `Snapshot: ${tables.length - awaited.size} of ${formatCount(tables.length, "table", "en")}, ${rows}.${reason}`,
+    );
+  }
+}
