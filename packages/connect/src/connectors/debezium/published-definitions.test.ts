@@ -25,15 +25,15 @@ test("a change needs a snapshot unless it adds, drops or widens a column, also a
     [mappingOf({}), undefined],
     [mappingOf({ a: "numeric(5,2)" }), undefined],
     [mappingOf({ a: "numeric(9,2)" }), undefined],
-    [mappingOf({ a: "numeric(9,3)" }), "values"],
+    [mappingOf({ a: "numeric(9,3)" }), ["a"]],
     [mappingOf({ a: "numeric(9,3)" }), undefined],
     [mappingOf({}), undefined],
-    [mappingOf({ a: "text" }), "values"],
+    [mappingOf({ a: "text" }), ["a"]],
     [mappingOf({ id: "uuid" }), "keys"],
     [mappingOf({ id: "uuid" }, []), "keys"],
   ] as const) {
     const definitions = new PublishedDefinitions({ offsets, publishesDefinitions: true }, true);
-    assert.equal(definitions.define("t", mapping), expected, mapping.columnTypes);
+    assert.deepEqual(definitions.define("t", mapping), expected, mapping.columnTypes);
     offsets = definitions.store(read).map(({ partition = {}, offset }) => ({ partition, offset }));
   }
 });
@@ -42,7 +42,7 @@ for (const takesSnapshots of [true, false])
   test(`a type that only changes have is ${takesSnapshots ? "outdated" : "not outdated without snapshots"}`, () => {
     const definitions = new PublishedDefinitions({ publishesDefinitions: true }, takesSnapshots);
     definitions.define("t", mappingOf({ a: "text" }));
-    assert.equal(definitions.noteChanges("t", mappingOf({ a: "boolean" })), takesSnapshots ? "values" : undefined);
+    assert.deepEqual(definitions.noteChanges("t", mappingOf({ a: "boolean" })), takesSnapshots ? ["a"] : undefined);
     const stored = parseDefinitionNote(definitions.store(read).at(-1)?.offset);
     assert.deepEqual(
       stored && outdatedColumnsOf(stored).map(({ sqlType }) => sqlType),

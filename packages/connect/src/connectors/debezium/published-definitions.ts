@@ -27,8 +27,11 @@ interface TableMapping {
 
 type Layout = Pick<TableDefinition, "columns" | "key">;
 
-/** What copies must get again. With `keys`, their earlier rows must be deleted first. */
-export type Outdated = "values" | "keys" | undefined;
+/** What copies must get again: the values of these columns, or with `keys` all rows, after the earlier ones are deleted. */
+export type Outdated = readonly string[] | "keys" | undefined;
+
+const outdatedValuesOf = (columns: readonly ColumnDefinition[]): Outdated =>
+  columns.length === 0 ? undefined : [...new Set(columns.map(({ name }) => name))];
 
 export class PublishedDefinitions {
   readonly isEnabled: boolean;
@@ -57,14 +60,18 @@ export class PublishedDefinitions {
     const { formerColumns = [], formerKeys = [] } = earlier ?? {};
     const current = { table, topic: mapping.topic, source, ...this.#layoutOf(mapping), formerColumns, formerKeys };
     const outdated = this.#set(current, earlier ?? current);
-    if (earlier === undefined || outdated !== undefined) return outdated;
+    if (earlier === undefined || outdated === "keys") return outdated;
     const isReadded = ({ name }: ColumnDefinition): boolean => earlier.columns.every((each) => each.name !== name);
     // A setting such as decimal.handling.mode changes only the type of the values.
     const isRetyped = ({ name, type, sqlType }: ColumnDefinition): boolean =>
       earlier.columns.some(
         (each) => each.name === name && each.sqlType === sqlType && kindOf(each.type) !== kindOf(type),
       );
-    return outdatedColumnsOf(current).some(isReadded) || current.columns.some(isRetyped) ? "values" : undefined;
+    return outdatedValuesOf([
+      ...current.columns.filter(({ name }) => outdated?.includes(name)),
+      ...outdatedColumnsOf(current).filter(isReadded),
+      ...current.columns.filter(isRetyped),
+    ]);
   }
 
   /** Takes the mapping of changes, which can be from between two states of the catalog. Call `define` first. */
@@ -109,7 +116,7 @@ export class PublishedDefinitions {
     if (!isKnown) return undefined;
     const changed = outdatedColumnsOf({ ...next, formerColumns: former.columns });
     if (!isSameKey(former.key, key) || changed.some(({ name }) => key.includes(name))) return "keys";
-    return changed.length > 0 ? "values" : undefined;
+    return outdatedValuesOf(changed);
   }
 
   #layoutOf({ envelope, keySchema, columnTypes }: TableMapping): Layout {

@@ -13,6 +13,7 @@ test("a WAL position round-trips through its source offset", () => {
   const positions: PostgresSourcePosition[] = [
     { lsn: 26394264n, partial: undefined, unfinished: [] },
     { lsn: 26394264n, partial: { commitLsn: 26400000n, changes: 7 }, unfinished: ["shop.items"] },
+    { lsn: 26394264n, partial: undefined, unfinished: ["shop.items"], outdatedColumns: { "shop.items": ["note"] } },
     { lsn: 26394264n, partial: undefined, unfinished: [], ahead: { heldTableId: 9, commitLsn: 26400000n, changes: 2 } },
   ];
   for (const position of positions)

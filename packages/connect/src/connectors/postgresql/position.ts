@@ -7,15 +7,20 @@
  * them, so either can continue where the other stopped.
  */
 
-export interface PostgresSourcePosition {
-  /** The end of the last transaction that is written as a whole. */
-  readonly lsn: bigint;
-  /** Undefined if none is written in part. */
-  readonly partial: PartialTransaction | undefined;
+export interface SnapshotProgress {
   /** Tables of which not all rows are written, as "schema.table". */
   readonly unfinished: readonly string[];
   /** For some of `unfinished`: the primary key up to which their rows are written. */
   readonly lastKeys?: Readonly<Record<string, readonly string[]>>;
+  /** For those of `unfinished` whose topics have all rows: the columns that are outdated in some. */
+  readonly outdatedColumns?: Readonly<Record<string, readonly string[]>>;
+}
+
+export interface PostgresSourcePosition extends SnapshotProgress {
+  /** The end of the last transaction that is written as a whole. */
+  readonly lsn: bigint;
+  /** Undefined if none is written in part. */
+  readonly partial: PartialTransaction | undefined;
   /** Defined if the position has stayed at a change of a locked table, while other tables have continued. */
   readonly ahead?: AheadPosition;
 }
@@ -50,6 +55,8 @@ export type PostgresOffset = {
   readonly samsa_unfinished?: string;
   /** JSON of `lastKeys`. */
   readonly samsa_last_keys?: string;
+  /** JSON of `outdatedColumns`. Earlier versions ignore it. */
+  readonly samsa_outdated_columns?: string;
   /** The fields of `ahead`. Earlier versions ignore them, and write those changes again. */
   readonly samsa_held_table?: number;
   readonly samsa_ahead_commit?: number;
@@ -78,6 +85,9 @@ export function sourceOffsetToWalPosition(offset: PostgresOffset | undefined): P
       partial: commitLsn === undefined ? undefined : { commitLsn: BigInt(commitLsn), changes: changes ?? 0 },
       unfinished: JSON.parse(offset.samsa_unfinished ?? "[]") as string[],
       ...(offset.samsa_last_keys !== undefined && { lastKeys: JSON.parse(offset.samsa_last_keys) }),
+      ...(offset.samsa_outdated_columns !== undefined && {
+        outdatedColumns: JSON.parse(offset.samsa_outdated_columns),
+      }),
       ...(heldTableId !== undefined && { ahead: { heldTableId, commitLsn: BigInt(aheadLsn), changes: aheadChanges } }),
     };
   }
@@ -122,6 +132,7 @@ export function walPositionToSourceOffset({
   partial,
   unfinished,
   lastKeys = {},
+  outdatedColumns = {},
   ahead,
 }: PostgresSourcePosition): PostgresOffset {
   const end = Number(lsn);
@@ -136,6 +147,7 @@ export function walPositionToSourceOffset({
     ...(unfinished.length > 0 ? { snapshot: "INITIAL", snapshot_completed: false } : {}),
     samsa_unfinished: JSON.stringify(unfinished),
     ...(Object.keys(lastKeys).length > 0 && { samsa_last_keys: JSON.stringify(lastKeys) }),
+    ...(Object.keys(outdatedColumns).length > 0 && { samsa_outdated_columns: JSON.stringify(outdatedColumns) }),
     ...(ahead && {
       samsa_held_table: ahead.heldTableId,
       samsa_ahead_commit: Number(ahead.commitLsn),

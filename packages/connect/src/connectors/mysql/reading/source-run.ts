@@ -190,7 +190,7 @@ export class MysqlSourceRun {
     this.repair(name, this.definitions.define(name, shape));
   }
 
-  repair(table: string, outdated: Outdated): void {
+  repair(table: string, outdated: Outdated | "values"): void {
     if (outdated !== undefined) this.readAgain(table);
     if (outdated === "keys")
       this.position = { ...this.position, rekeyed: [...new Set(this.position.rekeyed).add(table)] };

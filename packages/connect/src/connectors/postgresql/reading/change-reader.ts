@@ -11,7 +11,7 @@ import type { SourceRecord } from "../../../connector/index.ts";
 import { formatTableName } from "../catalog/table-catalog.ts";
 import type { ReplicationMessage } from "../connections/replication-stream.ts";
 import type { PgoutputChange, PgoutputMessage } from "../pgoutput.ts";
-import type { AheadPosition, PartialTransaction, PostgresSourcePosition } from "../position.ts";
+import type { AheadPosition, PartialTransaction, PostgresSourcePosition, SnapshotProgress } from "../position.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
 import type { EnumLabels } from "./enum-labels.ts";
 import type { PendingChangeBuffer, StreamPosition } from "./pending-changes.ts";
@@ -22,7 +22,7 @@ export interface WalChangeReaderOptions {
   readonly pending: PendingChangeBuffer;
   readonly labels: EnumLabels;
   readonly writesTruncates: boolean;
-  snapshots(): Pick<PostgresSourcePosition, "unfinished" | "lastKeys">;
+  snapshots(): SnapshotProgress;
   isSurveyDue(): boolean;
   untilVisible(transactionId: number): Promise<unknown>;
   noteTruncate(tableId: number): void;

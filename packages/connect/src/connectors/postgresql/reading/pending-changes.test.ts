@@ -12,7 +12,7 @@ test("updates of a row that a query has not found are superseded until its delet
   const shape = { tableId: 1, identity: [0], columns } as unknown as PostgresTableMapping;
   const buffer = new PendingChangeBuffer({
     records: { ofChange: () => [{}] } as unknown as PostgresRecordBuilder,
-    loading: new TablesInSnapshot([]),
+    loading: new TablesInSnapshot({ unfinished: [] }),
     batchSize: 1,
     skipped: new Set(),
     reselect: async () => [[undefined]],
@@ -41,7 +41,7 @@ async function batchesOf(updates: number, valueBytes: number): Promise<{ ids: un
     records: {
       ofChange: (_: unknown, { after }: { after: unknown[] }) => [after[1]],
     } as unknown as PostgresRecordBuilder,
-    loading: new TablesInSnapshot([]),
+    loading: new TablesInSnapshot({ unfinished: [] }),
     batchSize: updates,
     writesWholeRows: true,
     skipped: new Set(),

@@ -54,7 +54,7 @@ export function createPostgresReaderComponents(
 ): PostgresReaderComponents {
   const { config, name, sleep } = context;
   const prefix = topicPrefixOf(config, name);
-  const loading = new TablesInSnapshot(position.unfinished, config.profile === "copy" ? position.lastKeys : {});
+  const loading = new TablesInSnapshot(config.profile === "copy" ? position : { ...position, lastKeys: {} });
   const problems = problemReporterOf(context);
   const { raise } = problems;
   const settings = tableMappingSettingsOf(config, prefix, database.moneyScale);
@@ -122,7 +122,7 @@ export function createPostgresReaderComponents(
     raise,
     writesTruncates: !skipped.has("t"),
     noteTruncate: (tableId) => survey.noteTruncate(tableId),
-    snapshots: () => ({ unfinished: loading.unfinished, lastKeys: loading.lastKeys }),
+    snapshots: () => loading.progress,
     untilVisible,
   });
   return { loading, survey, problems, shapes, records, changes };

@@ -48,7 +48,9 @@ export class SurveyedDefinitions {
     this.#surveyed.set(name, state);
     for (const shape of this.#announced)
       if (formatTableName(shape) === name) found.push(this.#published.noteChanges(name, shape));
-    return found.includes("keys") ? "keys" : found.find((each) => each !== undefined);
+    if (found.includes("keys")) return "keys";
+    const outdated = found.flatMap((each) => each ?? []);
+    return outdated.length > 0 ? outdated : undefined;
   }
 
   /** Ends a survey. */

@@ -81,6 +81,7 @@ import {
   mayHaveRows,
   partitionsWithNewFiles,
   removedTableFingerprint,
+  type SnapshotCause,
   type TableFingerprint,
   tableFingerprintOf,
 } from "./table-fingerprints.ts";
@@ -266,7 +267,7 @@ export class TableDiscovery {
     const { states, publisher, all } = await this.#read(!isFirst && this.#known.tables === undefined);
     if (!isFirst) this.#reportRemovedRows(states, new Set(all.map(formatTableName)));
     if (!isFirst) this.#reportAlteredPublication(publisher);
-    const progress = (): string => JSON.stringify([loading.unfinished, loading.lastKeys]);
+    const progress = (): string => JSON.stringify(loading.progress);
     const progressBefore = progress();
     const marks = new Map<string, TableFingerprint>();
     const current = problemIfAny("source-not-read", "", [
@@ -313,11 +314,12 @@ export class TableDiscovery {
       const outdated = unreadable === undefined ? await this.#options.definitions.survey(table, state) : undefined;
       const hasLostRows =
         outdated === "keys" || (this.#followsLostRows && earlier !== undefined && hasRemovedRows(earlier, state));
-      const cause =
-        found ??
-        (outdated && "a type or its key has changed") ??
-        (hasLostRows ? "rows were removed without changes" : undefined) ??
-        (request && "it was requested");
+      const cause = mergeCauses([
+        found,
+        outdated && { reason: "a type or its key has changed", ...(outdated !== "keys" && { columns: outdated }) },
+        hasLostRows ? { reason: "rows were removed without changes" } : undefined,
+        request && { reason: "it was requested" },
+      ]);
       const unread = [
         unpublishable && `Changes are not read: ${unpublishable}`,
         ...partitionWarnings(table, published),
@@ -354,11 +356,11 @@ export class TableDiscovery {
         await this.replacedRows.begin(name, this.#topicOf(table));
       if (cause !== undefined) {
         if (!isFirst && !loading.has(table))
-          this.#context.logger.info("A table needs a snapshot", { table: name, cause });
-        loading.expect(table, {
-          isStreamed: !isFirst && published !== undefined,
-          hasRows: mayHaveRows(earlier),
-        });
+          this.#context.logger.info("A table needs a snapshot", { table: name, cause: cause.reason });
+        const history = { isStreamed: !isFirst && published !== undefined, hasRows: mayHaveRows(earlier) };
+        // Only a unique key lets the snapshot replace each row by itself.
+        const hasUniqueKey = mark.key.length > 0 && customKey.length === 0 && !hasNewKey;
+        loading.expect(table, history, hasUniqueKey && history.isStreamed ? cause.columns : undefined);
       }
       if (isRekeyed) loading.requireTruncate(table);
     }
@@ -538,8 +540,8 @@ export class TableDiscovery {
     return this.#takesSnapshots && this.#context.config.profile === "copy";
   }
 
-  #firstCause({ isToPublish }: DiscoveredTable): string | undefined {
-    return this.#takesSnapshots || isToPublish ? "the connector is new" : undefined;
+  #firstCause({ isToPublish }: DiscoveredTable): SnapshotCause | undefined {
+    return this.#takesSnapshots || isToPublish ? { reason: "the connector is new" } : undefined;
   }
 
   async #causeOfSnapshot(
@@ -547,7 +549,7 @@ export class TableDiscovery {
     state: CurrentTableDefinition,
     earlier: TableFingerprint | undefined,
     hasNewKey: boolean,
-  ): Promise<string | undefined> {
+  ): Promise<SnapshotCause | undefined> {
     const { problems } = this.#options;
     const name = formatTableName(table);
     const isReplaced =
@@ -563,19 +565,20 @@ export class TableDiscovery {
         ),
       );
     }
-    if (table.isToPublish) return "it is not published yet";
+    if (table.isToPublish) return { reason: "it is not published yet" };
     if (table.published === undefined) return undefined;
-    if (earlier?.id !== table.id) return this.#takesSnapshots ? "it is new" : undefined;
-    if (isRepublished(earlier, state)) return this.#takesSnapshots ? "its entry in the publication is new" : undefined;
+    if (earlier?.id !== table.id) return this.#takesSnapshots ? { reason: "it is new" } : undefined;
+    if (isRepublished(earlier, state))
+      return this.#takesSnapshots ? { reason: "its entry in the publication is new" } : undefined;
     const readsAgain = this.#takesSnapshots && this.#context.config["snapshot.on.alter"];
-    if (hasNewKey) return readsAgain ? "its key has changed" : undefined;
+    if (hasNewKey) return readsAgain ? { reason: "its key has changed" } : undefined;
     const alteration = await describeTableAlteration(earlier, state, this.#alterationChecks(table));
     if (alteration === undefined || readsAgain) return alteration;
     problems.raise(
       createProblem(
         "rows-outdated",
         name,
-        `The records of ${name} may be outdated, because ${alteration}. With snapshot.on.alter=true and snapshot.mode=initial, such tables are read again.`,
+        `The records of ${name} may be outdated, because ${alteration.reason}. With snapshot.on.alter=true and snapshot.mode=initial, such tables are read again.`,
       ),
     );
     return undefined;
@@ -602,6 +605,14 @@ const unreadFault = (cause: string): TableFault => ({
   kind: "unread",
   reason: `The cause is that ${cause}. samsa connect repair prints the statements for all tables.`,
 });
+
+/** The result has the first reason. */
+function mergeCauses(given: readonly (SnapshotCause | undefined)[]): SnapshotCause | undefined {
+  const causes = given.filter((cause) => cause !== undefined);
+  const hasColumns = causes.every(({ columns }) => columns !== undefined);
+  const columns = causes.flatMap((cause) => cause.columns ?? []);
+  return causes[0] && { reason: causes[0].reason, ...(hasColumns && { columns }) };
+}
 
 /** The most recent ones first. Their deletions are lost, which the status reports if they are read again. */
 function formerTablesOf(

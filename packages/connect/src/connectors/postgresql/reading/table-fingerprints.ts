@@ -205,6 +205,13 @@ export function isKeyRedefined(
   return before.length !== now.length || !now.every(isSame);
 }
 
+/** Why a table needs a snapshot. */
+export interface SnapshotCause {
+  readonly reason: string;
+  /** Set if the topic has all rows, and only these columns are outdated in them. */
+  readonly columns?: readonly string[];
+}
+
 export interface AlterTableChecks {
   /** Whether records have the column. */
   isWritten(column: CatalogColumn): boolean;
@@ -219,9 +226,10 @@ export async function describeTableAlteration(
   earlier: TableFingerprint,
   current: CurrentTableDefinition,
   { isWritten, isEmpty }: AlterTableChecks,
-): Promise<string | undefined> {
+): Promise<SnapshotCause | undefined> {
   const { table, columns, partitionEntries } = current;
-  if (current.isAlteredUnseen) return "a column or its type was altered before the connector stored its definition";
+  if (current.isAlteredUnseen)
+    return { reason: "a column or its type was altered before the connector stored its definition" };
   const known = new Set(earlier.partitions.map(([id]) => id));
   const newLevelsOf = newLevelFinder(earlier);
   for (const partition of table.partitions.filter(({ id }) => !known.has(id))) {
@@ -232,20 +240,31 @@ export async function describeTableAlteration(
       rewritten: partition.fileId !== partition.id,
     };
     const [event] = Object.entries(events).find(([, hasHappened]) => hasHappened) ?? [];
-    if (event !== undefined && !(await isEmpty(partition))) return `the partition ${partition.table} was ${event}`;
+    if (event !== undefined && !(await isEmpty(partition)))
+      return { reason: `the partition ${partition.table} was ${event}` };
   }
-  const isRewritten = hasNewFiles(earlier, table);
-  for (const column of columns.filter(isWritten)) {
-    const { position, name, typeId, isFilled, version } = column;
-    const [, oldName, , , oldVersion] = earlier.columns.find(([at]) => at === position) ?? [];
-    if (oldName === undefined) {
-      const isReplacement = earlier.columns.some(([, former]) => former === name);
-      if (isFilled || isReplacement || isRewritten) return `the column ${name} was added`;
-    } else if (oldName !== name) return `the column ${oldName} was renamed`;
-    else if (isTypeAltered(earlier, current, typeId)) return `the type of the column ${name} was altered`;
-    else if (isColumnRewritten(earlier, table, columnMark(column))) return `the column ${name} was rewritten`;
-    else if (isVirtual(column) && (oldVersion ?? version) !== version) return `the column ${name} was altered`;
-    else if (earlier.omitted?.includes(position)) return `the column ${name} was excluded`;
+  const altered = columns
+    .filter(isWritten)
+    .flatMap((column) => describeColumnAlteration(earlier, current, column) ?? []);
+  return altered[0] && { reason: altered[0].reason, columns: altered.flatMap(({ columns }) => columns) };
+}
+
+function describeColumnAlteration(
+  earlier: TableFingerprint,
+  current: CurrentTableDefinition,
+  column: CatalogColumn,
+): Required<SnapshotCause> | undefined {
+  const { position, name, typeId, isFilled, version } = column;
+  const [, oldName, , , oldVersion] = earlier.columns.find(([at]) => at === position) ?? [];
+  const because = (reason: string): Required<SnapshotCause> => ({ reason, columns: [name] });
+  if (oldName === undefined) {
+    const isReplacement = earlier.columns.some(([, former]) => former === name);
+    const hasValues = isFilled || isReplacement || hasNewFiles(earlier, current.table);
+    return hasValues ? because(`the column ${name} was added`) : undefined;
   }
-  return undefined;
+  if (oldName !== name) return { reason: `the column ${oldName} was renamed`, columns: [oldName, name] };
+  if (isTypeAltered(earlier, current, typeId)) return because(`the type of the column ${name} was altered`);
+  if (isColumnRewritten(earlier, current.table, columnMark(column))) return because(`the column ${name} was rewritten`);
+  if (isVirtual(column) && (oldVersion ?? version) !== version) return because(`the column ${name} was altered`);
+  return earlier.omitted?.includes(position) ? because(`the column ${name} was excluded`) : undefined;
 }

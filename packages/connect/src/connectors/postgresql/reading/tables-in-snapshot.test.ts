@@ -19,7 +19,7 @@ const truncate = { value: { value: "truncate" } };
 
 /** The snapshot contains the transactions before 100. */
 function restarted({ isRequested = false } = {}): TablesInSnapshot {
-  const loading = new TablesInSnapshot(["public.items"]);
+  const loading = new TablesInSnapshot({ unfinished: ["public.items"] });
   if (isRequested) loading.requireTruncate(keyed);
   loading.claim([keyed]);
   assert(loading.begin("100:100:"));
@@ -103,4 +103,22 @@ test("the PostgreSQL source emits a keyless table's older changes before a snaps
     records,
   );
   assert.equal(loading.takeTruncate(keyless), true);
+});
+
+test("a table is exact but for its altered columns, also after a restart, until another cause concerns whole rows", () => {
+  const history = { isStreamed: true, hasRows: true };
+  const widenings = [
+    (loading: TablesInSnapshot) => loading.expect(keyed, history),
+    (loading: TablesInSnapshot) => loading.requireTruncate(keyed),
+  ];
+  for (const widen of widenings) {
+    const first = new TablesInSnapshot({ unfinished: [] });
+    first.expect(keyed, history, ["a"]);
+    const loading = new TablesInSnapshot(first.progress);
+    loading.expect(keyed, history, ["b", "a"]);
+    assert.deepEqual(loading.outdatedColumns, { "public.items": ["a", "b"] });
+    widen(loading);
+    loading.expect(keyed, history, ["c"]);
+    assert.deepEqual(loading.outdatedColumns, {});
+  }
 });

@@ -9,11 +9,14 @@
  * 4. Later changes of rows without a key are held until the table's rows are written. A truncate record precedes each
  *    snapshot after the first, so a restart may forget them.
  * 5. A snapshot in the order of the primary key continues after its last key. The rows before it get all their changes.
+ * 6. By 1 to 3, a snapshot without a truncate record writes each row as it is at that point of the stream. So if only some
+ *    columns were outdated, the others stay exact between any two transactions.
  */
 import type { SourceRecord } from "../../../connector/index.ts";
 import { estimateValueBytes } from "../../../connector/values/value-bytes.ts";
 import { formatTableName, type TableName } from "../catalog/table-catalog.ts";
 import type { PgoutputChange, PgoutputTuple } from "../pgoutput.ts";
+import type { SnapshotProgress } from "../position.ts";
 import type { MappedColumn, PostgresTableMapping } from "../records/table-mapping.ts";
 import { SnapshotVisibility } from "../snapshot-visibility.ts";
 
@@ -46,6 +49,8 @@ interface Attempt {
 interface Loading {
   history: TableCaptureHistory;
   beginsWithTruncate?: true;
+  /** Undefined if whole rows can be missing or outdated. */
+  outdatedColumns?: readonly string[] | undefined;
   attempt: Attempt | undefined;
   /** Transactions that were left out, and that the table's next snapshot must contain. */
   readonly earlier: Set<number>;
@@ -65,11 +70,29 @@ export class TablesInSnapshot {
   #isReading = false;
   #progress: (() => void)[] = [];
 
-  /** `unfinished`: the tables that an earlier run of the connector may have begun. */
-  constructor(unfinished: readonly string[], lastKeys: Readonly<Record<string, readonly string[]>> = {}) {
+  /** It takes the progress of an earlier run, which may have begun these tables. */
+  constructor({ unfinished, lastKeys = {}, outdatedColumns = {} }: SnapshotProgress) {
     this.#lastKeys = new Map(Object.entries(lastKeys));
     const history = { isStreamed: true, hasRows: true };
-    for (const name of unfinished) this.#tables.set(name, { history, attempt: undefined, earlier: new Set() });
+    for (const name of unfinished)
+      this.#tables.set(name, {
+        history,
+        outdatedColumns: outdatedColumns[name],
+        attempt: undefined,
+        earlier: new Set(),
+      });
+  }
+
+  get progress(): Required<SnapshotProgress> {
+    const { unfinished, lastKeys, outdatedColumns } = this;
+    return { unfinished, lastKeys, outdatedColumns };
+  }
+
+  get outdatedColumns(): Readonly<Record<string, readonly string[]>> {
+    const entries = [...this.#tables].flatMap(([name, { outdatedColumns: own }]) =>
+      own ? [[name, own] as const] : [],
+    );
+    return Object.fromEntries(entries);
   }
 
   get unfinished(): readonly string[] {
@@ -94,18 +117,23 @@ export class TablesInSnapshot {
     return this.#tables.get(formatTableName(table))?.history.hasRows === true;
   }
 
-  expect(table: TableName, history: TableCaptureHistory): void {
+  /** Without `outdatedColumns`, whole rows can be missing or outdated. */
+  expect(table: TableName, history: TableCaptureHistory, outdatedColumns?: readonly string[]): void {
     this.#lastKeys.delete(formatTableName(table));
     const known = this.#tables.get(formatTableName(table));
-    if (known === undefined)
-      this.#tables.set(formatTableName(table), { history, attempt: undefined, earlier: new Set() });
-    else if (known.attempt !== undefined) known.attempt.isOutdated = true;
+    const loading: Loading = known ?? { history, outdatedColumns: [], attempt: undefined, earlier: new Set() };
+    this.#tables.set(formatTableName(table), loading);
+    if (loading.attempt !== undefined) loading.attempt.isOutdated = true;
+    const before = loading.outdatedColumns;
+    loading.outdatedColumns = before && outdatedColumns && [...new Set([...before, ...outdatedColumns])];
   }
 
   /** The table's key was redefined, or a user has requested it: its next snapshots begin with a truncate record. */
   requireTruncate(table: TableName): void {
     const loading = this.#tables.get(formatTableName(table));
-    if (loading !== undefined) loading.beginsWithTruncate = true;
+    if (loading === undefined) return;
+    loading.beginsWithTruncate = true;
+    loading.outdatedColumns = undefined;
   }
 
   /** Whether `requireTruncate` applies to the current snapshot. */

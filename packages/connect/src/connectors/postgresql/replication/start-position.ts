@@ -120,7 +120,7 @@ function startAfterFailover(
   if (config["snapshot.on.lost.position"]) throw new PositionLost(detail);
   return {
     // The rows of an interrupted snapshot can have such changes too, so it begins again.
-    position: { ...position, lastKeys: {} },
+    position: { ...position, lastKeys: {}, outdatedColumns: {} },
     origin: "rewound",
     writtenLsn: sharedLsn,
     warnings: [createProblem("changes-missing", "", detail)],
