@@ -103,6 +103,8 @@ export { shareCalls } from "./progress/share-calls.ts";
 export { SourceBoundaries } from "./progress/source-boundaries.ts";
 export { isUnread, type SourceFault } from "./progress/source-completeness.ts";
 export {
+  isPartialBoundary,
+  type PartialBoundary,
   parseSourceProgressTopic,
   type SourceProgress,
   sourceHeartbeatMs,

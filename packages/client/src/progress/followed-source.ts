@@ -15,7 +15,7 @@ import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../offsets/list-
 import { appendBatch } from "../producer/fenced-writer.ts";
 import { type PartitionTail, readPartitionTail } from "./partition-tail.ts";
 import { shareCalls } from "./share-calls.ts";
-import { type ConnectorClaim, isUnread } from "./source-completeness.ts";
+import { type ConnectorClaim, claimFor, type IgnoresColumns, isUnread } from "./source-completeness.ts";
 import {
   parseSourceProgressTopic,
   sourceHeartbeatMs,
@@ -38,6 +38,7 @@ export interface SourceBoundary {
   /** It has all that the database committed before this time; 0 if no such time is known yet. */
   readonly completeMs: number;
   readonly fault?: TableFault | undefined;
+  readonly partial?: ConnectorClaim["partial"];
 }
 
 export interface FollowedSourceOptions {
@@ -147,7 +148,7 @@ export class FollowedSource {
    * Resolves when the topics have all that the database has committed by now, are not read, or have lost their
    * boundaries. The connector need not have listed them yet.
    */
-  async waitUntilFresh(stableEnds: TopicEnds, deadline: Deadline): Promise<void> {
+  async waitUntilFresh(stableEnds: TopicEnds, deadline: Deadline, ignoresColumns?: IgnoresColumns): Promise<void> {
     let offset: number | undefined;
     let failure: KafkaError | undefined;
     const isBehind = (topic: string): boolean => {
@@ -156,7 +157,8 @@ export class FollowedSource {
       if ((source === undefined && !this.writes(topic)) || this.#isSuperseded) return false;
       if (this.#isSilent && this.#hasOtherRecords(topic)) return false;
       if (offset === undefined || (source?.completeOffset ?? 0) <= offset) return true;
-      return this.writes(topic) && !this.#progressOf(topic)?.ends && !isUnread(this.faultOf(topic));
+      const { ends } = claimFor(topic, this.#reportOf(topic, 0), ignoresColumns);
+      return this.writes(topic) && ends === undefined && !isUnread(this.faultOf(topic));
     };
     const findBehind = (): string | undefined => [...stableEnds.keys()].find(isBehind);
     for (let topic = findBehind(); topic !== undefined; topic = findBehind()) {
@@ -212,11 +214,20 @@ export class FollowedSource {
   #reportOf(topic: string, partitions: number): SourceBoundary {
     const [connector, progress, fault] = [this.connector, this.#progressOf(topic), this.faultOf(topic)];
     const completeMs = (progress?.ends && fault === undefined ? this.reader.source : progress)?.completeMs ?? 0;
-    if (!progress?.ends) return { connector, ends: undefined, completeMs, fault };
     // Exactly the reported ends: all servers must agree on them, whichever aborted records they have seen.
-    const length = Math.max(partitions, progress.ends.length);
-    const ends = Array.from({ length }, (_, partition) => progress.ends?.[partition] ?? 0);
-    return { connector, ends, completeMs, fault };
+    const padded = (ends: readonly number[]): number[] =>
+      Array.from({ length: Math.max(partitions, ends.length) }, (_, partition) => ends[partition] ?? 0);
+    if (progress?.ends) return { connector, ends: padded(progress.ends), completeMs, fault };
+    const { source } = this.reader;
+    const partial =
+      source?.reportsFaults && progress?.partial
+        ? {
+            ...progress.partial,
+            ends: padded(progress.partial.ends),
+            completeMs: fault ? completeMs : source.completeMs,
+          }
+        : undefined;
+    return { connector, ends: undefined, completeMs, fault, ...(partial && { partial }) };
   }
 
   #tailsOf(topic: string): readonly PartitionTail[] {

@@ -10,7 +10,9 @@ import type { Kafka } from "../kafka.ts";
 import { FollowedSource, listStableEnds, type SourceBoundary, type TopicEnds } from "./followed-source.ts";
 import { shareCalls } from "./share-calls.ts";
 import {
+  claimFor,
   decideCompleteness,
+  type IgnoresColumns,
   isUnread,
   type SampledEnds,
   type SourceCompleteness,
@@ -108,7 +110,7 @@ export class SourceBoundaries {
    * Resolves, for those of the topics that a database source writes, with ends that include everything that their
    * databases committed before the call. Concurrent calls share requests. The timeout's error names the connector.
    */
-  async fresh(topics: readonly string[], deadline: Deadline): Promise<TopicEnds> {
+  async fresh(topics: readonly string[], deadline: Deadline, ignoresColumns?: IgnoresColumns): Promise<TopicEnds> {
     const hasWriter = (topic: string): boolean =>
       this.#topics.has(topic) && this.#writersOf([topic]).some((source) => source.writes(topic));
     if (!topics.every(hasWriter)) {
@@ -129,15 +131,17 @@ export class SourceBoundaries {
     const ends = new Map<string, readonly number[]>();
     const waitFor = async (source: FollowedSource): Promise<void> => {
       const own = new Map([...before].filter(([topic]) => this.#writersOf([topic]).includes(source)));
-      await source.waitUntilFresh(own, deadline);
+      await source.waitUntilFresh(own, deadline, ignoresColumns);
       for (const [topic, { length }] of own) {
         const boundary = source.writes(topic) ? this.#boundaryOf(topic, length) : undefined;
-        if (boundary?.ends !== undefined) ends.set(topic, boundary.ends);
+        const bounded = boundary && claimFor(topic, boundary, ignoresColumns).ends;
+        if (bounded !== undefined) ends.set(topic, bounded);
       }
     };
     await Promise.all(writers.map(waitFor));
     // A connector that is deleted and added again has another progress topic.
-    if (this.#writersOf(topics).some((source) => !writers.includes(source))) return this.fresh(topics, deadline);
+    if (this.#writersOf(topics).some((source) => !writers.includes(source)))
+      return this.fresh(topics, deadline, ignoresColumns);
     const mixed = written.filter((topic) => !ends.has(topic) && hasWriter(topic));
     for (const [topic, stable] of mixed.length > 0 ? await listEnds(mixed) : []) {
       // The marker of the connector's last transaction may still be on its way.

@@ -1,5 +1,5 @@
 /** Decides up to when a reader of a topic has everything that the topic's origin had committed. Without evidence, that is unknown. */
-import type { TableFault } from "./source-progress.ts";
+import type { PartialBoundary, TableFault } from "./source-progress.ts";
 import { coversEnds } from "./topic-ends.ts";
 
 /** `unknown`: the topic is a database's table, but no connector accounts for it. */
@@ -12,6 +12,20 @@ export interface ConnectorClaim {
   readonly ends: readonly number[] | undefined;
   readonly completeMs: number;
   readonly fault?: SourceFault | undefined;
+  /** It replaces `ends` and `completeMs` for a reader that ignores its outdated columns. */
+  readonly partial?: (PartialBoundary & { readonly completeMs: number }) | undefined;
+}
+
+/** Whether a reader of the topic uses none of these columns. */
+export type IgnoresColumns = (topic: string, columns: readonly string[]) => boolean;
+
+/** Returns the part of a claim that holds for a reader. By default that uses all columns. */
+export function claimFor(
+  topic: string,
+  claim: ConnectorClaim,
+  ignoresColumns?: IgnoresColumns,
+): Pick<ConnectorClaim, "ends" | "completeMs"> {
+  return claim.partial && ignoresColumns?.(topic, claim.partial.outdatedColumns) ? claim.partial : claim;
 }
 
 export interface SourceEvidence {
@@ -25,6 +39,7 @@ export interface SourceEvidence {
 export interface SampledEnds {
   readonly ends: readonly number[] | undefined;
   readonly sampledMs: number;
+  readonly ignoresColumns?: IgnoresColumns;
 }
 
 export interface SourceCompleteness {
@@ -37,7 +52,7 @@ const worstFirst: readonly SourceFault["kind"][] = ["removed", "unread", "differ
 
 export function decideCompleteness(
   { topic, claims, importedFrom }: SourceEvidence,
-  { ends, sampledMs }: SampledEnds,
+  { ends, sampledMs, ignoresColumns }: SampledEnds,
 ): SourceCompleteness {
   if (claims.length === 0) {
     // The log of any other topic is the original, so its end is the evidence.
@@ -45,7 +60,9 @@ export function decideCompleteness(
     const reason = `The connector ${importedFrom} publishes no progress for ${topic}. It was removed, has not started, or does not read that table.`;
     return { completeMs: 0, fault: { kind: "unknown", reason } };
   }
-  const times = claims.map((claim) => (coversEnds(ends, claim.ends) ? claim.completeMs : 0));
+  const times = claims
+    .map((claim) => claimFor(topic, claim, ignoresColumns))
+    .map((claim) => (coversEnds(ends, claim.ends) ? claim.completeMs : 0));
   const faults = claims.flatMap(({ fault }) => fault ?? []);
   const [fault] = faults.sort((one, other) => worstFirst.indexOf(one.kind) - worstFirst.indexOf(other.kind));
   return { completeMs: Math.min(...times), fault };

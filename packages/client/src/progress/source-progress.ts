@@ -23,6 +23,12 @@ export interface TableFault {
   readonly reason: string;
 }
 
+/** A boundary of a table whose snapshot only renews some columns, as after ALTER TABLE. It holds for the others. */
+export interface PartialBoundary {
+  readonly ends: readonly number[];
+  readonly outdatedColumns: readonly string[];
+}
+
 export interface TopicProgress {
   /** Empty while the topic does not exist. */
   readonly topicId: string;
@@ -33,6 +39,8 @@ export interface TopicProgress {
   /** While `ends` is null or there is a fault: the source's `completeMs` when the topic was last complete. */
   readonly completeMs?: number;
   readonly fault?: TableFault;
+  /** Only while `ends` is null, so readers that do not know it wait. */
+  readonly partial?: PartialBoundary;
 }
 
 export interface SourceProgress {
@@ -46,7 +54,7 @@ export interface SourceProgress {
   readonly completeOffset: number;
   /** Since the boundary, the connector has committed records without their position in the database. */
   readonly isAheadOfPosition?: boolean;
-  /** Faults are valid only with it, because a worker of 0.10 leaves those of a newer one in the topic. */
+  /** Faults and partial boundaries are valid only with it, because a worker of 0.10 leaves those of a newer one in the topic. */
   readonly reportsFaults?: boolean;
 }
 
@@ -75,9 +83,16 @@ export function parseSourceProgressTopic(name: string): SourceProgressName | und
 
 /** Returns undefined for a tombstone, and for any other format. */
 export function parseTopicProgress(value: Buffer | null): TopicProgress | undefined {
-  const { topicId, written, ends, completeMs, fault } = parseFields(value);
+  const { topicId, written, ends, completeMs, fault, partial } = parseFields(value);
   if (typeof topicId !== "string" || !isOffsets(written) || (ends !== null && !isOffsets(ends))) return undefined;
-  return { topicId, written, ends, ...(isCount(completeMs) && { completeMs }), ...(isFault(fault) && { fault }) };
+  return {
+    topicId,
+    written,
+    ends,
+    ...(isCount(completeMs) && { completeMs }),
+    ...(isFault(fault) && { fault }),
+    ...(isPartialBoundary(partial) && { partial }),
+  };
 }
 
 /** Returns undefined for a tombstone, and for any other format. */
@@ -98,6 +113,11 @@ export function parseSourceProgress(value: Buffer | null): SourceProgress | unde
 
 const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
 const isOffsets = (value: unknown): value is number[] => Array.isArray(value) && value.every(isCount);
+
+export function isPartialBoundary(value: unknown): value is PartialBoundary {
+  const { ends, outdatedColumns: names } = (value ?? {}) as Partial<PartialBoundary>;
+  return isOffsets(ends) && Array.isArray(names) && names.every((name) => typeof name === "string");
+}
 
 function isFault(value: unknown): value is TableFault {
   const { kind, reason } = (value ?? {}) as Partial<TableFault>;

@@ -8,7 +8,7 @@ import { json } from "@samsa/client";
 import { scaledBudget, type World } from "@samsa/env";
 import { parseRoundedJson } from "@samsa/values";
 import type { Data, SourceBatch, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
-import type { SourceTables } from "../connector/rows/boundaries.ts";
+import type { OutdatedColumns, SourceTables } from "../connector/rows/boundaries.ts";
 import { estimateValueBytes } from "../connector/values/value-bytes.ts";
 import { copyData, copyMembers } from "../converters/copy-data.ts";
 import { canonicalJson } from "../storage/json-objects.ts";
@@ -38,6 +38,7 @@ export interface Boundary {
   /** The topics that are not at this point. */
   readonly uncovered: readonly string[];
   readonly tables: SourceTables;
+  readonly outdatedColumns: OutdatedColumns | undefined;
 }
 
 export class SourceQueue {
@@ -86,9 +87,15 @@ export class SourceQueue {
   }
 
   /** Sets a boundary after the records that were added. */
-  mark(position: unknown, uncovered: readonly string[], tables: SourceTables): void {
+  mark(position: unknown, uncovered: readonly string[], tables: SourceTables, outdatedColumns?: OutdatedColumns): void {
     const records = this.#addedRecords;
-    this.#boundaries[records === this.#takenRecords ? "taken" : "waiting"] = { records, position, uncovered, tables };
+    this.#boundaries[records === this.#takenRecords ? "taken" : "waiting"] = {
+      records,
+      position,
+      uncovered,
+      tables,
+      outdatedColumns,
+    };
   }
 
   /** The boundary that directly follows the taken records. */

@@ -1,5 +1,8 @@
 /** Views and their sink through the migrations of a PostgreSQL database. */
 import assert from "node:assert/strict";
+import { mkdtempDisposableSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { after, test } from "node:test";
 import { freePorts } from "../targets.ts";
 import { eventually } from "./copied-database.ts";
@@ -95,4 +98,71 @@ test("after a dropped column and its remedy, the sink is right and health has no
   await post("samsa/wait", { name: "copy" });
   assert.deepEqual(await inPostgres("copy", "SELECT sum(total) FROM totals"), ["1112.5"]);
   assert.doesNotMatch((await samsa("health")).stdout.toString(), /The query|SQL/);
+});
+
+async function select(sql: string, properties: object = { "samsa.fresh": "true" }): Promise<string> {
+  const response = await post("query-stream", { sql, properties });
+  return response.match(/^\["(.*)"\]/m)?.[1] ?? assert.fail(response);
+}
+
+test("during the snapshot of a new column, only the views that read it wait", async () => {
+  await migrate(`CREATE TABLE accounts (id int PRIMARY KEY, cents int); CREATE TABLE transfers (id serial PRIMARY KEY, cents int);
+    INSERT INTO accounts SELECT generate_series(1, 3000), 0`);
+  await run(`${importAll} CREATE MATERIALIZED VIEW audit AS
+    SELECT (SELECT sum(cents) FROM accounts) AS held, (SELECT coalesce(sum(cents), 0) FROM transfers) AS moved;`);
+  let moved = 0;
+  async function transferAndRead(): Promise<void> {
+    moved += 2;
+    await migrate(`UPDATE accounts SET cents = cents + 1 WHERE id IN (${moved}, ${3000 - moved});
+      INSERT INTO transfers (cents) VALUES (2)`);
+    assert.equal(await select("SELECT (held - moved)::text FROM audit;", {}), "0");
+    assert.equal(await select("SELECT held || ' ' || moved FROM audit;"), `${moved} ${moved}`);
+  }
+  await transferAndRead();
+  const unfinished = async (): Promise<string> =>
+    JSON.parse(await connector("GET", "shop/snapshots")).unfinished.join();
+  const holding = postgres.connect("shop");
+  // A snapshot waits for the transactions that were running at its start.
+  const { creating } = await holding.begin(async (sql) => {
+    await sql.unsafe("SELECT pg_current_xact_id()");
+    await migrate("ALTER TABLE accounts ADD fee int NOT NULL DEFAULT 1");
+    await transferAndRead();
+    assert.equal(await unfinished(), "public.accounts");
+    await connector("POST", "shop/restart?includeTasks=true");
+    await transferAndRead();
+    await run(`${importAll} CREATE MATERIALIZED VIEW fees AS SELECT sum(fee) AS fees FROM accounts;`);
+    const impatient = { "samsa.wait.timeout.ms": "1500" };
+    await assert.rejects(select("SELECT fees::text FROM fees;", impatient), /waits for the snapshot/);
+    await assert.rejects(
+      select("SELECT sum(fee)::text FROM accounts;", { ...impatient, "samsa.fresh": "true" }),
+      /in a snapshot/,
+    );
+    return { creating: select("SELECT fees::text FROM fees;", {}) };
+  });
+  await holding.end();
+  while ((await unfinished()) !== "") await transferAndRead();
+  assert.equal(await creating, "3000");
+  await transferAndRead();
+});
+
+test("an apply keeps the key of a view that gains a one-to-one join, and gives an unused table its new key", async () => {
+  await migrate(`CREATE TABLE teams (id int PRIMARY KEY); CREATE TABLE tags (id int PRIMARY KEY, n int NOT NULL);
+    CREATE TABLE profiles (id int PRIMARY KEY, "teamId" int UNIQUE, motto text);
+    INSERT INTO teams VALUES (1); INSERT INTO profiles VALUES (5, 1, 'onward')`);
+  using folder = mkdtempDisposableSync(join(tmpdir(), "samsa-views-"));
+  const file = join(folder.path, "views.sql");
+  const apply = async (query: string): Promise<string> => {
+    writeFileSync(file, `${importAll} CREATE MATERIALIZED VIEW listed AS ${query};`);
+    return (await samsa("sql", "apply", file)).stdout.toString();
+  };
+  await apply("SELECT id FROM teams");
+  await migrate("ALTER TABLE tags DROP CONSTRAINT tags_pkey, ADD PRIMARY KEY (id, n)");
+  const joined = 'SELECT t.id, motto FROM teams t LEFT JOIN profiles p ON p."teamId" = t.id';
+  assert.match(await apply(joined), /^drop table tags\ncreate table tags\nreplace view listed\n/);
+  assert.doesNotMatch(await apply(joined), /table|view/);
+  assert.equal(await select("SELECT motto FROM listed WHERE id = 1;"), "onward");
+  await migrate(
+    `ALTER TABLE profiles DROP CONSTRAINT "profiles_teamId_key"; INSERT INTO profiles VALUES (6, 1, 'upward')`,
+  );
+  await eventually(async () => assert.match(await run("DESCRIBE listed;"), /Several rows have the same key/));
 });

@@ -30,9 +30,15 @@ export interface BoundarySource<Position> {
   confirm?(position: Position): Promise<boolean>;
 }
 
+/** By topic. */
+export type OutdatedColumns = ReadonlyMap<string, readonly string[]>;
+
 export interface BoundaryMarker<Position> extends Disposable {
-  /** The records yielded so far are the database's state at the position, except in the topics `uncovered`. */
-  mark(position: Position, uncovered: readonly string[], tables: SourceTables): void;
+  /**
+   * The records yielded so far are the database's state at the position, except in the topics `uncovered`. Those of
+   * them in `outdatedColumns` differ only in these columns.
+   */
+  mark(position: Position, uncovered: readonly string[], tables: SourceTables, outdatedColumns?: OutdatedColumns): void;
 }
 
 /** Must be called before the first record. Resolves with undefined if the worker may not publish boundaries. */

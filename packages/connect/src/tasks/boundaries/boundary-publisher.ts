@@ -25,7 +25,15 @@ import { BoundaryChecks } from "./boundary-checks.ts";
 import { type Completeness, DatabaseProbes } from "./database-probes.ts";
 import { loadTimeoutMs, progressTopicOf, removeProgressTopics, requireProgressTopic } from "./progress-topic.ts";
 import { findTableFaults } from "./table-faults.ts";
-import { afterBoundary, afterListing, afterWrite, isWhole, listTopics, unknownTopic } from "./topic-progress.ts";
+import {
+  afterBoundary,
+  afterListing,
+  afterWrite,
+  isWhole,
+  listTopics,
+  unknownTopic,
+  withPartialBoundary,
+} from "./topic-progress.ts";
 import { TopicRoutes } from "./topic-routes.ts";
 
 /** While records are written, the database is probed so often. */
@@ -49,6 +57,9 @@ interface Progress extends Completeness {
 }
 
 type Faults = ReadonlyMap<string, TableFault>;
+
+const coverageOf = ({ uncovered, outdatedColumns }: Boundary): string =>
+  JSON.stringify([uncovered, ...(outdatedColumns ?? [])]);
 
 export class BoundaryPublisher {
   readonly topic: string;
@@ -122,7 +133,7 @@ export class BoundaryPublisher {
     if (this.#nowMs - this.#lastMs.published > sourceHeartbeatMs + tickMs) return true;
     if (boundary === undefined || !this.#accepts(boundary)) return false;
     const last = this.#progress.boundary;
-    if (last?.records !== boundary.records || last.uncovered.join() !== boundary.uncovered.join()) return true;
+    if (last?.records !== boundary.records || coverageOf(last) !== coverageOf(boundary)) return true;
     return this.#progress.faults !== this.#faultsAt(boundary) || this.#probes.isAnyReached(boundary.position);
   }
 
@@ -231,7 +242,10 @@ export class BoundaryPublisher {
       const fault = faults.get(topic);
       // No snapshot of such a table is under way, so the readers of its history need not wait.
       const isCovered = !uncovered.has(topic) || fault?.kind === "removed";
-      topics.set(topic, afterBoundary(progress, isCovered, before.completeMs, fault));
+      // Transforms can rename columns, and compute others from them.
+      const columns =
+        isCovered || this.#options.routing.hasTransforms ? undefined : boundary.outdatedColumns?.get(topic);
+      topics.set(topic, withPartialBoundary(afterBoundary(progress, isCovered, before.completeMs, fault), columns));
     }
     const reached = [before, ...this.#probes.takeReached(boundary.position)];
     const completeMs = Math.max(...reached.map((each) => each.completeMs));

@@ -47,6 +47,17 @@ export function afterBoundary(
   return { topicId, written, ends: isCovered ? written : null, completeMs: lastMs, ...(fault && { fault }) };
 }
 
+/** At a boundary. `outdatedColumns`: defined if it covers the topic's other columns. */
+export function withPartialBoundary(
+  progress: TopicProgress,
+  outdatedColumns: readonly string[] | undefined,
+): TopicProgress {
+  const { partial: before, ...rest } = progress;
+  const partial = outdatedColumns && { ends: progress.written, outdatedColumns };
+  if (JSON.stringify(partial) === JSON.stringify(before)) return progress;
+  return partial === undefined ? rest : { ...rest, partial };
+}
+
 /** Takes in aborted records and those of other writers. `isExact`: no marker of the connector is on its way. */
 export function afterListing(progress: TopicProgress, { id, ends }: ListedTopic, isExact: boolean): TopicProgress {
   if (ends === undefined) return progress;

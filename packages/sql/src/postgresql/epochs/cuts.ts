@@ -8,6 +8,8 @@
  */
 import { areSameEnds, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
 
+export type OutdatedColumns = ReadonlyMap<string, readonly string[]>;
+
 export interface Epoch {
   readonly number: number;
   /** It counts only the full epochs. */
@@ -23,6 +25,8 @@ export interface Epoch {
   readonly completeMs: ReadonlyMap<string, number>;
   /** The tables whose connectors no longer read them. Their ends are older than those of the others. */
   readonly unread?: readonly string[] | undefined;
+  /** By topic, the columns that a snapshot is renewing. The epoch is only for views that read none of them. */
+  readonly outdatedColumns?: OutdatedColumns;
 }
 
 export interface PublishedView {

@@ -9,13 +9,15 @@ import {
   createTopic,
   Deadline,
   fetchAvailableEnds,
+  isPartialBoundary,
   isUnread,
+  type PartialBoundary,
   type SourceBoundaries,
   type SourceBoundary,
   type TopicEnds,
   topicEndsOf,
 } from "@samsa/client/internals";
-import { type Epoch, isPartOf, rankOf } from "../../postgresql/epochs/cuts.ts";
+import { type Epoch, isPartOf, type OutdatedColumns, rankOf } from "../../postgresql/epochs/cuts.ts";
 import { smallSegments } from "../../postgresql/epochs/shared-store.ts";
 import { Turns } from "../turns.ts";
 import { partialEpochsMax } from "./epoch-pacing.ts";
@@ -27,6 +29,8 @@ export interface SourceSample {
   readonly ends: TopicEnds;
   /** By topic, the time up to which a reader with these ends is complete. */
   readonly completeMs: ReadonlyMap<string, number>;
+  /** The ends and times of these topics hold only for a reader of their other columns. */
+  readonly outdatedColumns: OutdatedColumns;
   readonly boundaries: ReadonlyMap<string, SourceBoundary>;
 }
 
@@ -110,16 +114,29 @@ export class EpochLog {
     }
     const boundaries = await this.#boundaries.latest(new Map(ends));
     const outdated = this.#connectorsBehind(newest, boundaries);
+    const outdatedColumns = new Map<string, readonly string[]>();
     for (const [topic, boundary] of boundaries) {
-      const bounded = outdated.has(boundary.connector) ? newest?.ends.get(topic) : boundary.ends;
+      const [bounded, columns] = outdated.has(boundary.connector)
+        ? [newest?.ends.get(topic), newest?.outdatedColumns?.get(topic)]
+        : [(boundary.partial ?? boundary).ends, boundary.partial?.outdatedColumns];
+      if (columns !== undefined) outdatedColumns.set(topic, columns);
       if (bounded === undefined) ends.delete(topic);
       else ends.set(topic, bounded);
     }
     for (const [topic, own] of ends) {
       if (!available.has(topic) && !boundaries.has(topic)) continue;
-      completeMs.set(topic, this.#boundaries.completenessOf(topic, { ends: own, sampledMs: timeMs }).completeMs);
+      // Each view checks the epoch's columns itself.
+      const ignoresColumns = (_: string, columns: readonly string[]): boolean =>
+        columns.every((name) => outdatedColumns.get(topic)?.includes(name));
+      const sampled = { ends: own, sampledMs: timeMs, ignoresColumns };
+      completeMs.set(topic, this.#boundaries.completenessOf(topic, sampled).completeMs);
     }
-    this.sample = { boundaries, completeMs, ends: new Map([...ends].filter(([topic]) => available.has(topic))) };
+    this.sample = {
+      boundaries,
+      completeMs,
+      outdatedColumns,
+      ends: new Map([...ends].filter(([topic]) => available.has(topic))),
+    };
     const unread = topics.filter((topic) => {
       const boundary = boundaries.get(topic);
       return boundary && outdated.has(boundary.connector) ? newest?.unread?.includes(topic) : isUnread(boundary?.fault);
@@ -127,7 +144,11 @@ export class EpochLog {
     const hasViews = newest?.only === undefined || only?.every((topic) => newest.only?.includes(topic));
     // A view must not wait for a table that is read again.
     const hasResumed = newest?.unread?.some((topic) => topics.includes(topic) && !unread.includes(topic));
-    if (newest !== undefined && hasViews && !isDue && !hasResumed && isPartOf(ends, newest.ends)) return true;
+    const hasSameColumns = topics.every(
+      (topic) => String(outdatedColumns.get(topic)) === String(newest?.outdatedColumns?.get(topic)),
+    );
+    const isUnchanged = newest !== undefined && !hasResumed && hasSameColumns && isPartOf(ends, newest.ends);
+    if (isUnchanged && hasViews && !isDue) return true;
     if (offset < this.#nextOffset) return false;
     const number = newest === undefined ? offset : newest.number + 1;
     const value = JSON.stringify({
@@ -138,7 +159,7 @@ export class EpochLog {
       only,
       timeMs,
       clockMs,
-      ends: Object.fromEntries(ends),
+      ...encodeEnds(ends, outdatedColumns),
       completeMs: Object.fromEntries([...completeMs].filter(([, ms]) => ms !== timeMs)),
       unread: unread.length === 0 ? undefined : unread,
     });
@@ -156,7 +177,8 @@ export class EpochLog {
   /** Another server has read later boundaries of these. An epoch goes back only if a source has lost records. */
   #connectorsBehind(epoch: Epoch | undefined, boundaries: SourceSample["boundaries"]): Set<string> {
     const behind = [...boundaries].filter(
-      ([topic, { ends }]) => !coversEnds(ends, epoch?.ends.get(topic)) && this.#boundaries.mayBeOutdated(topic),
+      ([topic, { ends, partial }]) =>
+        !coversEnds(ends ?? partial?.ends, epoch?.ends.get(topic)) && this.#boundaries.mayBeOutdated(topic),
     );
     return new Set(behind.map(([, { connector }]) => connector));
   }
@@ -194,6 +216,31 @@ export async function ensureInternalTopic(
   if (found?.error !== undefined) await createTopic(kafka, { name, partitions: 1, configs: settings });
 }
 
+/** Topics with outdated columns are apart, so the views on a server of 0.10 wait for their snapshots. */
+function encodeEnds(ends: TopicEnds, outdatedColumns: OutdatedColumns): object {
+  const partial = Array.from(outdatedColumns, ([topic, columns]) => [
+    topic,
+    { ends: ends.get(topic), outdatedColumns: columns },
+  ]);
+  return {
+    ends: Object.fromEntries([...ends].filter(([topic]) => !outdatedColumns.has(topic))),
+    partial: partial.length === 0 ? undefined : Object.fromEntries(partial),
+  };
+}
+
+function decodeEnds(json: {
+  readonly ends: object;
+  readonly partial?: object;
+}): Pick<Epoch, "ends" | "outdatedColumns"> {
+  const partial = Object.entries(json.partial ?? {}).filter((entry): entry is [string, PartialBoundary] =>
+    isPartialBoundary(entry[1]),
+  );
+  return {
+    ends: new Map([...topicEndsOf(json.ends), ...partial.map(([topic, { ends }]) => [topic, ends] as const)]),
+    outdatedColumns: new Map(partial.map(([topic, { outdatedColumns }]) => [topic, outdatedColumns])),
+  };
+}
+
 function decodeEpoch(value: string, offset: number): Epoch | undefined {
   try {
     const json = JSON.parse(value);
@@ -206,9 +253,7 @@ function decodeEpoch(value: string, offset: number): Epoch | undefined {
       [number, fullNumber, timeMs, clockMs, ...completeMs.values()].every(
         (each) => Number.isSafeInteger(each) && each >= 0,
       );
-    return isValid
-      ? { number, fullNumber, only, timeMs, clockMs, completeMs, unread, ends: topicEndsOf(json.ends) }
-      : undefined;
+    return isValid ? { number, fullNumber, only, timeMs, clockMs, completeMs, unread, ...decodeEnds(json) } : undefined;
   } catch {
     return undefined;
   }

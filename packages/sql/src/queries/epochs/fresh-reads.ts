@@ -65,9 +65,11 @@ async function awaitCurrentVersions(
     }),
   );
   const earlier: readonly ViewProgress[] = views.flatMap(({ steps }) => steps);
+  const ignoresColumns = (topic: string, columns: readonly string[]): boolean =>
+    !sources.some((source) => source.topic === topic) && !views.some((view) => view.readsColumns(topic, columns));
   const [written, bounded] = await Promise.all([
     fetchHighWatermarks(epochs.kafka.cluster, topics, deadline),
-    epochs.boundaries.fresh(topics, deadline),
+    epochs.boundaries.fresh(topics, deadline, ignoresColumns),
   ]);
   const direct = sources.map(({ topic }) => topic);
   const counted = context.isOfSink && path.length === 0 ? epochs.boundaries.withoutRemoved(direct) : direct;
@@ -135,7 +137,8 @@ export function explainWait(
   if (query.isPaused) return `${subject} is paused.`;
   for (const topic of view.sourceTopics) {
     const boundary = epochs.log.sample?.boundaries.get(topic);
-    if (boundary !== undefined && boundary.ends === undefined)
+    const isAwaited = boundary?.partial === undefined || view.readsColumns(topic, boundary.partial.outdatedColumns);
+    if (boundary !== undefined && boundary.ends === undefined && isAwaited)
       return `${subject} waits for the snapshot of ${topic} by the connector ${boundary.connector}.`;
   }
   return `${subject} ${view.steps.length === 0 ? "has not finished its first read" : "is behind its sources"}. DESCRIBE shows its progress.`;

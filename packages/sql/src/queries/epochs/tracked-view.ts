@@ -11,7 +11,7 @@ import {
 import type { InternalRunOptions, WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { allSteps, hasClock } from "../../postgresql/dataflow/steps.ts";
-import { type Cut, cutAt, fitsEpoch, holdsAt, rankOf } from "../../postgresql/epochs/cuts.ts";
+import { type Cut, cutAt, fitsEpoch, holdsAt, type OutdatedColumns, rankOf } from "../../postgresql/epochs/cuts.ts";
 import { smallSegments } from "../../postgresql/epochs/shared-store.ts";
 import { type CutSource, ViewTask } from "../../postgresql/epochs/view-task.ts";
 import { buildWholeTopology } from "../../postgresql/epochs/whole-topology.ts";
@@ -21,6 +21,7 @@ import type { RunningQuery } from "../running/running-query.ts";
 import { ensureInternalTopic } from "./epoch-log.ts";
 import { epochIntervalMs } from "./epoch-pacing.ts";
 import { isLoaded, type LogTail } from "./log-tails.ts";
+import { createColumnTest } from "./read-columns.ts";
 import type { ServiceEpochs } from "./service-epochs.ts";
 import { createSuccession, type ViewVersionLog, withRetirement } from "./succession.ts";
 
@@ -52,6 +53,7 @@ export class TrackedView implements CutSource {
   readonly #epochs: ServiceEpochs;
   readonly #versions: ViewVersionLog;
   readonly #hasClock: boolean;
+  readonly #readsOwnColumns: ReturnType<typeof createColumnTest>;
   #topicId: string | undefined;
   /** The newest epoch and steps at the last `notify`. */
   #news: readonly unknown[] = [];
@@ -68,6 +70,7 @@ export class TrackedView implements CutSource {
     this.#epochs = epochs;
     this.advancedMs = epochs.kafka.cluster.world.clock.monotonicMs();
     this.#hasClock = hasClock(this.graph.view.dataflow.root);
+    this.#readsOwnColumns = createColumnTest(this.graph.view.dataflow.root);
     this.tail = epochs.tails.follow(progressTopic, {
       prepare: async () => {
         await this.createProgressTopic();
@@ -146,6 +149,16 @@ export class TrackedView implements CutSource {
     return [...new Set([...this.sourceTopics, ...this.inputViews.flatMap((view) => view.allSourceTopics)])];
   }
 
+  /** Whether it, or a view that it reads, uses one of these columns of a database's table. */
+  readsColumns(topic: string, columns: readonly string[]): boolean {
+    return this.#readsOwnColumns(topic, columns) || this.inputViews.some((view) => view.readsColumns(topic, columns));
+  }
+
+  #readsAny(outdated: OutdatedColumns | undefined): boolean {
+    for (const [topic, columns] of outdated ?? []) if (this.readsColumns(topic, columns)) return true;
+    return false;
+  }
+
   createProgressTopic(): Promise<void> {
     return ensureInternalTopic(this.#epochs.kafka, this.tail.topic, { "cleanup.policy": "compact", ...smallSegments });
   }
@@ -198,6 +211,7 @@ export class TrackedView implements CutSource {
     const stops = (topic: string): boolean => this.running.watch?.sources.stopsAt(topic) === true;
     return this.#epochs.log.recent
       .filter(({ number, unread }) => number >= first && !unread?.some(stops))
+      .filter(({ outdatedColumns }) => !this.#readsAny(outdatedColumns))
       .flatMap((epoch) => cutAt(epoch, sourceTopics, inputViews, this.#hasClock) ?? []);
   }
 
@@ -269,7 +283,7 @@ export class TrackedView implements CutSource {
         ? (sample.completeMs.get(topic) ?? 0)
         : step.completeMs,
     );
-    if (!holdsAt(step, this.#epochs.nowMs())) times.push(step.completeMs);
+    if (!holdsAt(step, this.#epochs.nowMs()) || this.#readsAny(sample?.outdatedColumns)) times.push(step.completeMs);
     const completeMs = Math.max(step.completeMs, Math.min(...times));
     if (this.completeMs !== undefined && completeMs <= this.completeMs) return;
     this.completeMs = completeMs;

@@ -211,7 +211,10 @@ export class PostgresSourceRun {
   #markBoundary({ boundaries, changes: { boundary }, loading }: Running): void {
     if (boundary === undefined) return;
     const uncovered = this.#topicsOf([...loading.unfinished, ...boundary.locked]);
-    boundaries?.mark({ lsn: boundary.lsn, survey: this.#schedule.last }, uncovered, this.#tables);
+    const outdated = Object.entries(loading.outdatedColumns)
+      .filter(([table]) => !boundary.locked.includes(table))
+      .map(([table, columns]) => [this.#topicsOf([table]).join(), columns] as const);
+    boundaries?.mark({ lsn: boundary.lsn, survey: this.#schedule.last }, uncovered, this.#tables, new Map(outdated));
   }
 
   #topicsOf(tables: readonly string[]): string[] {

@@ -1,0 +1,29 @@
+/** Which columns of a database's tables a view reads, so that it can continue while a snapshot renews others. */
+import { relationOfSource } from "../../planning/read-source.ts";
+import { allSteps, type DataflowStep, type ScanStep } from "../../postgresql/dataflow/steps.ts";
+import { timeColumnsOf } from "../../records/source-changes.ts";
+
+/** Columns match in any case, and Avro and Protobuf replace some characters. So similar names count as equal. */
+const comparableName = (name: string): string => name.toUpperCase().replaceAll(/[^A-Z0-9]/g, "");
+
+/** Returns a test of whether the dataflow reads one of these columns of a topic. */
+export function createColumnTest(root: DataflowStep): (topic: string, columns: readonly string[]) => boolean {
+  const scans = allSteps(root).flatMap((step) =>
+    step.type === "scan" ? { topic: step.source.topic, names: namesReadBy(step) } : [],
+  );
+  return (topic, columns) =>
+    scans.some(
+      ({ topic: own, names }) =>
+        own === topic && (names === "all" || columns.some((name) => names.has(comparableName(name)))),
+    );
+}
+
+function namesReadBy({ source, columns, key = [] }: ScanStep): ReadonlySet<string> | "all" {
+  // Without the envelope, one column has the whole row. A computed column can depend on any other.
+  if (source.envelope !== "DEBEZIUM" || source.columns.some(({ role }) => role === "computed")) return "all";
+  const indexes = [...columns, ...key, ...timeColumnsOf(source)];
+  const read = relationOfSource(source, source.name).columns.filter((_, index) => indexes.includes(index));
+  const names = read.map(({ name }) => name);
+  const former = [...(source.formerColumns ?? [])].flatMap(([name, now]) => (now && names.includes(now) ? name : []));
+  return new Set([...names, ...former].map(comparableName));
+}
