@@ -13,7 +13,10 @@ const { clock } = createRealWorld({ logger: silentLogger });
 const offsets = [{ topic: "orders", partition: 0, offset: 5 }];
 
 /** Commits to a coordinator at generation 2, as a member that learns of this generation after its first try. */
-async function commit({ isAwaited }: Pick<GroupOffsetCommit, "isAwaited">): Promise<number> {
+async function commit(
+  { isAwaited }: Pick<GroupOffsetCommit, "isAwaited">,
+  refusal: number = errorCode.ILLEGAL_GENERATION,
+): Promise<number> {
   let generation = 1;
   let tries = 0;
   const cluster = {
@@ -29,7 +32,7 @@ async function commit({ isAwaited }: Pick<GroupOffsetCommit, "isAwaited">): Prom
     },
     async send() {
       tries++;
-      const code = generation === 2 ? errorCode.NONE : errorCode.ILLEGAL_GENERATION;
+      const code = generation === 2 ? errorCode.NONE : refusal;
       return { topics: [{ name: "orders", partitions: [{ partitionIndex: 0, errorCode: code }] }] };
     },
   };
@@ -44,6 +47,10 @@ async function commit({ isAwaited }: Pick<GroupOffsetCommit, "isAwaited">): Prom
 
 test("an offset commit during a rebalance is retried once the member knows the new generation", async () => {
   assert.equal(await commit({ isAwaited: false }), 2);
+});
+
+test("an offset commit of a member whose group is lost is retried once the member has rejoined", async () => {
+  assert.equal(await commit({ isAwaited: false }, errorCode.GROUP_ID_NOT_FOUND), 2);
 });
 
 test("an offset commit that blocks a rebalance fails with ILLEGAL_GENERATION instead of being retried", async () => {

@@ -1,4 +1,5 @@
 /** Which errors of partitions and groups are temporary. */
+import { errorCode } from "@samsa/protocol";
 import { KafkaError } from "../kafka-error.ts";
 import type { GroupOffsetCommit } from "./group-identity.ts";
 
@@ -41,7 +42,9 @@ export function createOffsetCommitError(
   what: string,
   { isAwaited, group }: GroupOffsetCommit,
 ): KafkaError {
-  const error = KafkaError.ofCode(code, what, null, {
+  // A member whose group is lost rejoins. Earlier versions of the requests have the second code for that.
+  const isGroupLost = code === errorCode.GROUP_ID_NOT_FOUND && group.generation >= 0;
+  const error = KafkaError.ofCode(isGroupLost ? errorCode.ILLEGAL_GENERATION : code, what, null, {
     group: `READ on the group ${group.groupId}`,
     topic: "READ on the topic",
     "transactional id": "WRITE on the transactional id",

@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
+import { errorCode } from "@samsa/protocol";
 import type { Cluster } from "../../../cluster/cluster.ts";
 import { Deadline } from "../../../cluster/deadline.ts";
 import type { RequestBuilder } from "../../../connections/api.ts";
@@ -60,6 +61,37 @@ test("after a lost heartbeat response, the next heartbeat reports the member's f
   assert.deepEqual(reported, [[], [0, 1], undefined, undefined, [0, 1]]);
   // Only a heartbeat with everything in it gets the assignment once more.
   assert.deepEqual(isCompleteBatch.slice(0, 5), [true, true, false, false, true]);
+});
+
+test("a member whose group is lost gives up its partitions and rejoins, but fails if the join finds no group", async () => {
+  const epochs: number[] = [];
+  const failed = Promise.withResolvers<unknown>();
+  const cluster = {
+    world: createRealWorld({ logger: silentLogger }),
+    metadata: { topics: new Map([[topic.name, topic]]), errors: new Map() },
+    persist: (_what: string, _deadline: unknown, attempt: () => Promise<unknown>) => attempt(),
+    async send(_target: unknown, _api: unknown, messageOf: RequestBuilder<Heartbeat>) {
+      epochs.push((messageOf(1) as Heartbeat).memberEpoch);
+      return epochs.length === 1 ? { ...response, assignment } : { errorCode: errorCode.GROUP_ID_NOT_FOUND };
+    },
+  };
+  const membership = createConsumerMembership({
+    explainWait: async () => ({ isStable: true, wait: undefined }),
+    cluster: cluster as unknown as Cluster,
+    logger: silentLogger,
+    settings: resolveConsumerSettings({ group: "g" }, 1),
+    groupId: "g",
+    topics: new SubscribedTopics("orders", silentLogger),
+  });
+  const lost: unknown[] = [];
+  membership.start({
+    assigned() {},
+    revoked: async () => {},
+    lost: (parts) => lost.push(...parts),
+    failed: failed.resolve,
+  });
+  assert.match(String(await failed.promise), /GROUP_ID_NOT_FOUND/);
+  assert.deepEqual([epochs.slice(0, 3), lost.length], [[0, 1, 0], 2]);
 });
 
 for (const [condition, isSent, expected] of [

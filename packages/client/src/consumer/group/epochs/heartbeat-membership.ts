@@ -173,7 +173,9 @@ export class HeartbeatMembership<Part> implements Membership<Part> {
   async #recover(owner: AssignmentListener<Part>, error: KafkaError): Promise<void> {
     this.#group.logger.debug("The member rejoins its group", { error: error.message });
     this.#mustSendOwned = true;
-    if (error.code === "FENCED_MEMBER_EPOCH" || error.code === "UNKNOWN_MEMBER_ID") {
+    // The coordinator may have lost the whole group in a power failure. At a join, that code means another kind of group.
+    const isGroupLost = error.code === "GROUP_ID_NOT_FOUND" && this.#epoch > joiningEpoch;
+    if (isGroupLost || error.code === "FENCED_MEMBER_EPOCH" || error.code === "UNKNOWN_MEMBER_ID") {
       const lost = this.#owned;
       this.#owned = [];
       this.#epoch = joiningEpoch;
