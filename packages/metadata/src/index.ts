@@ -24,12 +24,14 @@ export {
   UnsupportedFeatureLevelError,
 } from "./features/feature-levels.ts";
 export { groupsClaimError, registrationFeatures } from "./features/group-acls.ts";
+export { logReportsFeature } from "./features/log-reports.ts";
 export { type MetadataImageUpdateSource, MetadataLoader, type MetadataPublisher } from "./loading/metadata-loader.ts";
 export { SnapshotGenerator, type SnapshotGeneratorOptions } from "./loading/snapshot-generator.ts";
 export type { ControllerOperation, ForwardedClient, RequestContext } from "./operation/control-operation.ts";
 export type { ControllerConfig } from "./operation/controller-config.ts";
 export { effectiveNodeConfig } from "./operation/effective-configuration.ts";
 export { invalidTopicNameReason } from "./operation/topic-name.ts";
+export { leaderlessPartitions } from "./partitions/partition-elections.ts";
 export { describeClientQuotas } from "./quotas/describe-client-quotas.ts";
 export type { MetadataRecord } from "./records/metadata-record.ts";
 export { metadataRecordSerde } from "./records/metadata-record-serde.ts";

@@ -93,6 +93,7 @@ const requests: readonly Row[] = [
   { api: "UPDATE_RAFT_VOTER", role: "controller", version: 0, request: {}, refused: [cluster] },
   { api: "VOTE", role: "controller", version: 2, request: {}, refused: [cluster] },
   { api: "ALTER_PARTITION", role: "controller", version: 3, request: {}, refused: [cluster] },
+  { api: "REPORT_REPLICA_LOGS", role: "controller", version: 0, request: {}, refused: [cluster] },
   { api: "ASSIGN_REPLICAS_TO_DIRS", role: "controller", version: 0, request: {}, refused: [cluster] },
   { api: "BROKER_HEARTBEAT", role: "controller", version: 2, request: {}, refused: [cluster] },
   { api: "BROKER_REGISTRATION", role: "controller", version: 4, request: {}, refused: [cluster] },
@@ -314,6 +315,7 @@ const kafkaChecks: ReadonlyMap<string, readonly Check[]> = new Map([
   // Samsa's own.
   ["RECOVER_TOPICS", [{ resource: "CLUSTER", operation: "CREATE" }]],
   ["EXPORT_METADATA", ["CLUSTER_ACTION", "DESCRIBE"].map((operation) => ({ resource: "CLUSTER", operation }))],
+  ["REPORT_REPLICA_LOGS", [{ resource: "CLUSTER", operation: "CLUSTER_ACTION" }]],
   ["HOLD_FOR_BACKUP", [{ resource: "CLUSTER", operation: "CLUSTER_ACTION" }]],
   ["RESTORE_METADATA", ["CLUSTER_ACTION", "ALTER"].map((operation) => ({ resource: "CLUSTER", operation }))],
   ["RESTORE_RECORDS", [{ resource: "CLUSTER", operation: "CLUSTER_ACTION" }]],

@@ -30,6 +30,7 @@ import { brokerHeartbeatHandler } from "./controller/broker-heartbeat.ts";
 import { brokerRegistrationHandler } from "./controller/broker-registration.ts";
 import { controllerRegistrationHandler } from "./controller/controller-registration.ts";
 import { envelopeHandler } from "./controller/envelope.ts";
+import { reportReplicaLogsHandler } from "./controller/report-replica-logs.ts";
 import { consumerGroupDescribeHandler } from "./groups/consumer-group-describe.ts";
 import { consumerGroupHeartbeatHandler } from "./groups/consumer-group-heartbeat.ts";
 import { deleteGroupsHandler } from "./groups/delete-groups.ts";
@@ -236,6 +237,7 @@ const controllerHandlers = {
   REMOVE_RAFT_VOTER: removeRaftVoterHandler,
   UPDATE_RAFT_VOTER: updateRaftVoterHandler,
   RESTORE_METADATA: restoreMetadataHandler,
+  REPORT_REPLICA_LOGS: reportReplicaLogsHandler,
 } satisfies HandlerTable;
 
 /** The handlers of each kind of listener, by API key. */

@@ -2,7 +2,7 @@
 
 import type { World } from "@samsa/env";
 import type { LogStore } from "@samsa/log";
-import { type Controller, registrationFeatures } from "@samsa/metadata";
+import { type Controller, logReportsFeature, registrationFeatures } from "@samsa/metadata";
 import { emptyMetadataImage } from "@samsa/metadata/image";
 import { randomUuid } from "@samsa/protocol";
 import { Balancer } from "../balancer/balancer.ts";
@@ -27,6 +27,7 @@ import { openRemoteStorage } from "../remote-storage/open-remote-storage.ts";
 import type { RemoteStorage } from "../remote-storage/remote-storage.ts";
 import { CutOffFailover } from "../replication/cut-off-failover.ts";
 import { LinkMonitor } from "../replication/link-monitor.ts";
+import { ReplicaLogReporter } from "../replication/replica-log-reporter.ts";
 import { NodeCertificates } from "../tls/node-tls.ts";
 import { TableTopicRegistry } from "../topics/table-topic-registry.ts";
 import { BrokerLifecycle } from "./joining/broker-lifecycle.ts";
@@ -124,11 +125,17 @@ async function openParts(startup: NodeStartupContext, configuration: EffectiveCo
   const { partitions, replication } = opened;
   opened.whenVisible((image) => tls.update(image));
   opened.whenVisible((image) => quotas.update(image, configuration.at(image)));
-  const { controller, channel, loader } = await openController(startup, raft);
+  const { controller, channel, loader } = await openController(startup, raft, () => logReporter.reportAll());
   loader.addPublisher({ name: "logs", onMetadataUpdate: (_, image) => logs.metadataChanged(image) });
   const brokerEpoch = () => broker.current?.brokerEpoch ?? -1;
   const requested = { controller: channel.controller, quorum: channel.quorum };
   const joined = { configuration, listeners, raft, ...requested, partitions, replication, brokerEpoch };
+  const logReporter: ReplicaLogReporter = new ReplicaLogReporter(world, {
+    ...joined,
+    nodeId: config.nodeId,
+    failed: startup.options.onFault,
+  });
+  startup.closeWith(async () => logReporter.close());
   const remoteStorage = openRemoteStorage(world, {
     config,
     clusterId: startup.options.clusterId,
@@ -196,6 +203,7 @@ async function openParts(startup: NodeStartupContext, configuration: EffectiveCo
     remoteStorage,
     tables,
     linkMonitor,
+    logReporter,
     serverPeers,
     services,
   };
@@ -219,6 +227,7 @@ function followMetadata(startup: NodeStartupContext, parts: OpenedParts, store: 
   broker.current = brokerLifecycle(startup, parts, { store, cordoned, slowDisks });
   whenVisible((image) => broker.current?.metadataChanged(image));
   loader.addPublisher(partitions);
+  loader.addPublisher(parts.logReporter);
   return broker.current;
 }
 
@@ -243,7 +252,7 @@ function brokerLifecycle(
     clusterId,
     incarnationId: randomUuid(world.random.bytes(16)),
     rack: config.rack,
-    features: registrationFeatures(config.properties),
+    features: [...registrationFeatures(config.properties), logReportsFeature],
     listeners: advertised.filter(({ name }) => !isControllerListener(config, name)),
     onlineDirectoryIds: () => directoriesThatAre("online"),
     offlineDirectoryIds: () => directoriesThatAre("offline"),
@@ -278,6 +287,8 @@ async function join(startup: NodeStartupContext, parts: OpenedParts): Promise<vo
   startup.closeWith(() => lifecycle.stop());
   startup.closeWith(() => replication.close());
   await startup.unlessBroken(registerBroker(startup, { ...parts, lifecycle }));
+  // A killed broker may have stayed unfenced, so that no later image prompts its report.
+  parts.logReporter.reportAll();
   // Coordinators append without a request, so they must not begin in the leader epochs from before the start.
   for (const { topic } of [services.groups, services.transactions, services.shareCoordinator]) {
     topic.update(partitions.visible);

@@ -30,7 +30,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .addOption(
       new Option(
         "--election-type <type>",
-        "preferred: the first replica, if it is in sync; unclean: any live replica if none is in sync, which can lose records",
+        "preferred: the first replica, if it is in sync; unclean: the most complete live replica if none is in sync, which can lose records",
       )
         .choices(["preferred", "unclean"])
         .default("preferred"),

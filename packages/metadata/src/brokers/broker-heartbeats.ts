@@ -10,6 +10,8 @@ import assert from "node:assert";
 interface TrackedBroker {
   readonly id: number;
   fenced: boolean;
+  /** Whether it has been unfenced since its registration, or since this controller became active. */
+  wasUnfenced: boolean;
   lastContactMs: number;
   /** The last metadata offset that the broker has replayed; -1 until it reports one. */
   metadataOffset: number;
@@ -73,6 +75,7 @@ export class BrokerHeartbeatTracker {
       broker = {
         id: brokerId,
         fenced: true,
+        wasUnfenced: false,
         lastContactMs: 0,
         metadataOffset: -1,
         controlledShutdownOffset: undefined,
@@ -81,6 +84,7 @@ export class BrokerHeartbeatTracker {
       this.#brokers.set(brokerId, broker);
     }
     broker.fenced = contact.fenced;
+    broker.wasUnfenced ||= !contact.fenced;
     broker.lastContactMs = contact.nowMs;
     broker.metadataOffset = contact.metadataOffset;
     // A fenced broker is no longer in controlled shutdown: its next heartbeat may let it stop at once.
@@ -106,6 +110,12 @@ export class BrokerHeartbeatTracker {
   /** A session lasts until the broker is fenced, even after its timeout. */
   hasSession(brokerId: number): boolean {
     return this.#brokers.get(brokerId)?.fenced === false;
+  }
+
+  /** Whether the broker may be on its way from its registration to being unfenced. */
+  isStarting(brokerId: number, nowMs: number): boolean {
+    const broker = this.#brokers.get(brokerId);
+    return broker?.wasUnfenced === false && nowMs < broker.lastContactMs + this.#sessionTimeoutMs;
   }
 
   /**

@@ -47,6 +47,7 @@ export { isNoticedByClients } from "./keys/client-facing-keys.ts";
 export { type ConfigKey, type ConfigScope, configKeysOfScope } from "./keys/config-definition.ts";
 export type { ConfigType, ConfigValue } from "./keys/config-value.ts";
 export { parseDurationMs } from "./keys/duration.ts";
+export { waitForAllReplicasError, waitForAllReplicasKey } from "./keys/election-keys.ts";
 export {
   type HostAndPort,
   parseBootstrapServers,

@@ -46,6 +46,8 @@ import { listPartitionReassignmentsRequest } from "@samsa/protocol/messages/list
 import { listPartitionReassignmentsResponse } from "@samsa/protocol/messages/list-partition-reassignments-response";
 import { renewDelegationTokenRequest } from "@samsa/protocol/messages/renew-delegation-token-request";
 import { renewDelegationTokenResponse } from "@samsa/protocol/messages/renew-delegation-token-response";
+import { reportReplicaLogsRequest } from "@samsa/protocol/messages/report-replica-logs-request";
+import { reportReplicaLogsResponse } from "@samsa/protocol/messages/report-replica-logs-response";
 import { restoreMetadataRequest } from "@samsa/protocol/messages/restore-metadata-request";
 import { restoreMetadataResponse } from "@samsa/protocol/messages/restore-metadata-response";
 import { unregisterBrokerRequest } from "@samsa/protocol/messages/unregister-broker-request";
@@ -71,6 +73,7 @@ import {
 } from "../partitions/alter-partition-reassignments.ts";
 import { assignReplicasToDirs } from "../partitions/assign-replicas-to-dirs.ts";
 import { electLeaders } from "../partitions/elect-leaders.ts";
+import { reportReplicaLogs } from "../partitions/report-replica-logs.ts";
 import { alterClientQuotas } from "../quotas/alter-client-quotas.ts";
 import { expireDelegationToken, renewDelegationToken } from "../tokens/change-delegation-token.ts";
 import { createDelegationToken } from "../tokens/create-delegation-token.ts";
@@ -161,6 +164,7 @@ export const controllerApis = {
   restoreMetadata: api("clients", restoreMetadataRequest, restoreMetadataResponse, restoreMetadata),
   allocateProducerIds: api("brokers", allocateProducerIdsRequest, allocateProducerIdsResponse, allocateProducerIds),
   assignReplicasToDirs: api("brokers", assignReplicasToDirsRequest, assignReplicasToDirsResponse, assignReplicasToDirs),
+  reportReplicaLogs: api("brokers", reportReplicaLogsRequest, reportReplicaLogsResponse, reportReplicaLogs),
   alterPartition: api("in-sync sets", alterPartitionRequest, alterPartitionResponse, alterPartition),
   registerController: api(
     "heartbeats",

@@ -7,10 +7,12 @@
  * changes are dropped and their requests fail with NOT_CONTROLLER; responses are sent in the order of their offsets.
  */
 import assert from "node:assert";
-import type { Clock, Logger, Random, Timer } from "@samsa/env";
+import { type Clock, type Logger, type Random, sleep, type Timer } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import type { BrokerHeartbeatRequest } from "@samsa/protocol/messages/broker-heartbeat-request";
 import type { BrokerHeartbeatResponse } from "@samsa/protocol/messages/broker-heartbeat-response";
+import type { ElectLeadersRequest } from "@samsa/protocol/messages/elect-leaders-request";
+import type { ElectLeadersResponse } from "@samsa/protocol/messages/elect-leaders-response";
 import type { UpdateFeaturesRequest } from "@samsa/protocol/messages/update-features-request";
 import type { UpdateFeaturesResponse } from "@samsa/protocol/messages/update-features-response";
 import {
@@ -41,11 +43,9 @@ import {
 } from "../operation/control-operation.ts";
 import type { ControllerConfig } from "../operation/controller-config.ts";
 import { effectiveNodeConfig } from "../operation/effective-configuration.ts";
-import {
-  electionsPerRoundMax,
-  preferredElectionRecords,
-  uncleanElectionRecords,
-} from "../partitions/leader-balance.ts";
+import { awaitsLogReports } from "../partitions/elect-leaders.ts";
+import { electionsPerRoundMax, preferredElectionRecords } from "../partitions/leader-balance.ts";
+import { ReplicaLogReports } from "../partitions/replica-log-reports.ts";
 import { ControllerMutationQuotas } from "../quotas/mutation-quotas.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { expiredTokenRecords } from "../tokens/change-delegation-token.ts";
@@ -54,9 +54,12 @@ import { controllerActivationRecords } from "./activation.ts";
 import { type ControllerRequests, controllerApis, createControllerRequests } from "./controller-apis.ts";
 import { fenceBrokerIfKilled, isUncleanElection } from "./early-fencing.ts";
 import { PeriodicTask } from "./periodic-task.ts";
+import { UncleanElections } from "./unclean-elections.ts";
 
 /** The most responses that may wait for a commit at the same time. */
 const waitingResponsesMax = 10_000;
+/** How often a requested unclean election checks whether the logs are reported. */
+const reportsPollMs = 50;
 
 export interface ControllerOptions {
   readonly clock: Clock;
@@ -85,18 +88,20 @@ interface Leadership {
   readonly epoch: number;
   readonly heartbeats: BrokerHeartbeatTracker;
   readonly mutationQuotas: ControllerMutationQuotas;
+  readonly replicaLogs: ReplicaLogReports;
   /** Includes everything appended, committed or not. */
   image: MetadataImage;
   readonly appends: Append[];
   waiting: number;
   sessionTimer: Timer | undefined;
   readonly tasks: PeriodicTask[];
-  /** Also in `tasks`. */
-  uncleanElections: PeriodicTask | undefined;
+  uncleanElections: UncleanElections | undefined;
 }
 
 const { operation: updateFeatures } = controllerApis.updateFeatures;
 const { operation: brokerHeartbeat } = controllerApis.brokerHeartbeat;
+const { operation: electLeaders } = controllerApis.electLeaders;
+const { operation: reportReplicaLogs } = controllerApis.reportReplicaLogs;
 
 const notController: ApiError = {
   code: errorCode.NOT_CONTROLLER,
@@ -123,6 +128,11 @@ export class Controller implements RaftListener<MetadataRecord> {
     ),
     updateFeatures: (request, context) => this.#updateFeatures(request, context),
     brokerHeartbeat: (request, context) => this.#brokerHeartbeat(request, context),
+    electLeaders: (request, context) => this.#electLeaders(request, context),
+    reportReplicaLogs: (request, context) => {
+      this.#leadership?.uncleanElections?.logsReported();
+      return this.#write(reportReplicaLogs, request, context);
+    },
   };
 
   constructor(options: ControllerOptions) {
@@ -157,6 +167,16 @@ export class Controller implements RaftListener<MetadataRecord> {
   #brokerHeartbeat(request: BrokerHeartbeatRequest, context: RequestContext): Promise<BrokerHeartbeatResponse> {
     this.#noteContact(request);
     return this.#write(brokerHeartbeat, request, context);
+  }
+
+  /** An unclean election waits for the logs of the running replicas, for at most a session. */
+  async #electLeaders(request: ElectLeadersRequest, context: RequestContext): Promise<ElectLeadersResponse> {
+    const { clock, config } = this.#options;
+    const deadlineMs = clock.monotonicMs() + config.sessionTimeoutMs;
+    const isWaiting = (): boolean =>
+      this.#leadership !== undefined && awaitsLogReports(this.#state(this.#leadership), request);
+    while (clock.monotonicMs() < deadlineMs && isWaiting()) await sleep(clock, reportsPollMs);
+    return this.#write(electLeaders, request, context);
   }
 
   handleCommit(batch: CommittedBatch<MetadataRecord>): void {
@@ -238,6 +258,7 @@ export class Controller implements RaftListener<MetadataRecord> {
       epoch,
       heartbeats,
       mutationQuotas: new ControllerMutationQuotas(),
+      replicaLogs: new ReplicaLogReports(),
       image,
       appends: [],
       waiting: 0,
@@ -264,6 +285,7 @@ export class Controller implements RaftListener<MetadataRecord> {
     this.#logger.info("No longer the active controller", { epoch: leadership.epoch });
     leadership.sessionTimer?.cancel();
     for (const task of leadership.tasks) task.cancel();
+    leadership.uncleanElections?.cancel();
     for (const append of leadership.appends) for (const waiter of append.waiters) waiter.refused(notController);
   }
 
@@ -304,6 +326,7 @@ export class Controller implements RaftListener<MetadataRecord> {
       kraftVersion: raft.kraftVersion,
       heartbeats: leadership.heartbeats,
       mutationQuotas: leadership.mutationQuotas,
+      replicaLogs: leadership.replicaLogs,
     };
   }
 
@@ -330,11 +353,12 @@ export class Controller implements RaftListener<MetadataRecord> {
     for (const record of records) {
       delta.replay(record);
       if (isUncleanElection(record)) this.uncleanElections++;
+      if (record.type === "RegisterBrokerRecord") leadership.replicaLogs.removeBroker(record.message.brokerId);
     }
     leadership.image = delta.apply({ ...leadership.image.provenance, lastContainedOffset: lastOffset });
     leadership.appends.push({ lastOffset, image: leadership.image, waiters: [] });
     trackSessions(leadership.heartbeats, records, { baseOffset, nowMs: clock.monotonicMs() });
-    if (records.some(allowsUncleanElection)) leadership.uncleanElections?.runSoon();
+    leadership.uncleanElections?.recordsAppended(records);
   }
 
   #trackRegistrations({ records, baseOffset }: CommittedBatch<MetadataRecord>): void {
@@ -350,11 +374,8 @@ export class Controller implements RaftListener<MetadataRecord> {
   #startTasks(leadership: Leadership): void {
     const { clock, config } = this.#options;
     const own = effectiveNodeConfig(emptyConfigurationsImage, config);
-    const start = (intervalMs: number, run: () => boolean) => {
-      const task = new PeriodicTask(clock, { intervalMs, run });
-      leadership.tasks.push(task);
-      return task;
-    };
+    const start = (intervalMs: number, run: () => boolean) =>
+      leadership.tasks.push(new PeriodicTask(clock, { intervalMs, run }));
     // An idle cluster writes a record now and then, so that followers and observers know that they are up to date.
     if (config.idleIntervalMsMax > 0) {
       start(config.idleIntervalMsMax, () => {
@@ -364,11 +385,15 @@ export class Controller implements RaftListener<MetadataRecord> {
     }
     if (own.boolean("auto.leader.rebalance.enable")) {
       const intervalMs = own.number("leader.imbalance.check.interval.seconds") * 1000;
-      start(intervalMs, () => this.#balanceLeaders(leadership, preferredElectionRecords));
+      start(intervalMs, () => this.#balanceLeaders(leadership));
     }
-    leadership.uncleanElections = start(own.number("unclean.leader.election.interval.ms"), () =>
-      this.#balanceLeaders(leadership, uncleanElectionRecords),
-    );
+    leadership.uncleanElections = new UncleanElections({
+      clock,
+      logger: this.#logger,
+      intervalMs: own.number("unclean.leader.election.interval.ms"),
+      state: () => this.#state(leadership),
+      append: (records) => this.#tryAppend(leadership, records) === undefined,
+    });
     if (delegationTokenSecretKey(own) !== undefined)
       start(own.number("delegation.token.expiry.check.interval.ms"), () => this.#removeOverTokens(leadership));
   }
@@ -381,8 +406,8 @@ export class Controller implements RaftListener<MetadataRecord> {
   }
 
   /** Returns true if there may be more partitions to elect leaders for. */
-  #balanceLeaders(leadership: Leadership, recordsOf: (state: ControllerState) => MetadataRecord[]): boolean {
-    const records = recordsOf(this.#state(leadership));
+  #balanceLeaders(leadership: Leadership): boolean {
+    const records = preferredElectionRecords(this.#state(leadership));
     if (records.length === 0) return false;
     this.#logger.info("Electing leaders", { partitions: records.length });
     return this.#tryAppend(leadership, records) === undefined && records.length >= electionsPerRoundMax;
@@ -413,11 +438,6 @@ export class Controller implements RaftListener<MetadataRecord> {
 
 /** The batch size for divisible records: a broker can be in more in-sync sets than fit into one batch. */
 const recordsPerBatchMax = 10_000;
-
-/** A partition without a leader may be waiting for this setting. */
-function allowsUncleanElection({ type, message }: MetadataRecord): boolean {
-  return type === "ConfigRecord" && message.name === "unclean.leader.election.enable" && message.value === "true";
-}
 
 /**
  * The delay before fencing is tried again, when the log had no room for the records or the broker waits for others. The

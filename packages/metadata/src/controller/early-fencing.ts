@@ -9,10 +9,12 @@
  *
  * Invariants: any contact of the suspect ends the suspicion; early fencing never elects an unclean leader.
  */
+import assert from "node:assert";
 import { type Clock, type Logger, sleep } from "@samsa/env";
 import { brokerFencingRecords, unchangedRegistrationRecord } from "../brokers/broker-fencing.ts";
-import { leaderRecoveryState } from "../image/partition-image.ts";
+import { leaderRecoveryState, noLeader } from "../image/partition-image.ts";
 import type { ControllerState } from "../operation/control-operation.ts";
+import { PartitionLeaderElector } from "../partitions/partition-elections.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 
 /** The delays before the probes: a process that is ending may close its listener after its connections. */
@@ -54,7 +56,7 @@ export async function fenceBrokerIfKilled(options: EarlyFencingOptions, brokerId
     const { state, broker } = found;
     if (state.heartbeats.hasFailedAlone(brokerId, sinceMs)) {
       const records = brokerFencingRecords(state, broker);
-      if (!records.some(isUncleanElection) && append(records))
+      if (!needsUncleanElection(state, brokerId, records) && append(records))
         logger.warn("Fencing a broker whose connection has closed and whose port refuses new ones", {
           broker: brokerId,
         });
@@ -62,6 +64,20 @@ export async function fenceBrokerIfKilled(options: EarlyFencingOptions, brokerId
     }
     await pause(checkIntervalMs);
   }
+}
+
+/** Also if the records leave a partition without a leader until the other replicas have reported their logs. */
+function needsUncleanElection(state: ControllerState, brokerId: number, records: readonly MetadataRecord[]): boolean {
+  const elections = new PartitionLeaderElector(state);
+  return records.some((record) => {
+    if (record.type !== "PartitionChangeRecord" || record.message.leader !== noLeader) return isUncleanElection(record);
+    const { topicId, partitionId: partitionIndex } = record.message;
+    const topic = state.image.topics.topicById(topicId);
+    const partition = topic?.partitions.get(partitionIndex);
+    assert(topic !== undefined && partition !== undefined, "a changed partition must exist");
+    const requested = { change: { remove: brokerId }, wait: "none" } as const;
+    return elections.uncleanElection({ topic, partitionIndex, partition }, requested).kind === "elected";
+  });
 }
 
 export function isUncleanElection({ type, message }: MetadataRecord): boolean {

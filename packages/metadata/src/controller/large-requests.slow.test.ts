@@ -11,6 +11,7 @@ import { emptyMetadataImage, type MetadataImage } from "../image/metadata-image.
 import { lostDirectoryId } from "../image/partition-image.ts";
 import type { ControllerState } from "../operation/control-operation.ts";
 import { assignReplicasToDirs } from "../partitions/assign-replicas-to-dirs.ts";
+import { ReplicaLogReports } from "../partitions/replica-log-reports.ts";
 import { ControllerMutationQuotas } from "../quotas/mutation-quotas.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { newPartitionRecord } from "../replicas/partition-assignment.ts";
@@ -34,6 +35,7 @@ const nothing = {
   image: { topics: { topic: () => undefined, topicById: () => undefined } },
   config: { deleteTopicEnable: true },
   mutationQuotas: new ControllerMutationQuotas(),
+  replicaLogs: new ReplicaLogReports(),
 } as unknown as ControllerState;
 
 /** How often `handle` reads the name of each element, for a thousand elements. */
@@ -187,6 +189,7 @@ test("the controller handles the replicas of an offline log directory in one pas
     kraftVersion: 0,
     heartbeats,
     mutationQuotas: new ControllerMutationQuotas(),
+    replicaLogs: new ReplicaLogReports(),
   };
   const partitions = Array.from({ length: elements }, (_, partitionIndex) => ({ partitionIndex }));
   const request = {

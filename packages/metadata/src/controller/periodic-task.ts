@@ -14,6 +14,7 @@ export class PeriodicTask {
   readonly #clock: Clock;
   readonly #options: PeriodicTaskOptions;
   #timer: Timer | undefined;
+  #dueMs = 0;
 
   /** The first run is after one interval. */
   constructor(clock: Clock, options: PeriodicTaskOptions) {
@@ -22,9 +23,9 @@ export class PeriodicTask {
     this.#runIn(options.intervalMs);
   }
 
-  runSoon(): void {
-    this.cancel();
-    this.#runIn(turnMs);
+  /** Brings the next run forward, and never delays it. */
+  runWithin(delayMs = turnMs): void {
+    if (this.#clock.monotonicMs() + delayMs < this.#dueMs) this.#runIn(delayMs);
   }
 
   cancel(): void {
@@ -32,7 +33,12 @@ export class PeriodicTask {
   }
 
   #runIn(delayMs: number): void {
-    const run = () => this.#runIn(this.#options.run() ? turnMs : this.#options.intervalMs);
+    const run = (): void => {
+      this.#runIn(this.#options.intervalMs);
+      if (this.#options.run()) this.runWithin();
+    };
+    this.cancel();
+    this.#dueMs = this.#clock.monotonicMs() + delayMs;
     this.#timer = this.#clock.setTimer(delayMs, run, { background: true });
   }
 }

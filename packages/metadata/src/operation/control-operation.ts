@@ -6,6 +6,7 @@ import type { Random } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import type { BrokerHeartbeatTracker } from "../brokers/broker-heartbeats.ts";
 import type { MetadataImage } from "../image/metadata-image.ts";
+import type { ReplicaLogReports } from "../partitions/replica-log-reports.ts";
 import type { ControllerMutationQuotas } from "../quotas/mutation-quotas.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import type { ControllerConfig } from "./controller-config.ts";
@@ -49,6 +50,7 @@ export interface ControllerState {
   readonly kraftVersion: number;
   readonly heartbeats: BrokerHeartbeatTracker;
   readonly mutationQuotas: ControllerMutationQuotas;
+  readonly replicaLogs: ReplicaLogReports;
 }
 
 export interface RequestContext {

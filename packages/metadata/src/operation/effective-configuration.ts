@@ -3,6 +3,7 @@
 import { configResourceType } from "@samsa/protocol";
 import { BrokerConfig } from "../configuration/broker-config.ts";
 import { type DynamicConfigScope, dynamicConfigErrorsByKey } from "../configuration/dynamic-broker-config.ts";
+import { waitForAllReplicasKey } from "../configuration/keys/election-keys.ts";
 import { effectiveTopicConfigValue } from "../configuration/topic-config.ts";
 import type { ConfigurationsImage } from "../image/configurations-image.ts";
 import type { TopicImage } from "../image/topics-image.ts";
@@ -51,6 +52,18 @@ export function minInSyncReplicas(state: ControllerState, topic: TopicImage): nu
 
 export function isUncleanElectionEnabled(state: ControllerState, topic: TopicImage): boolean {
   return topicSetting(state, topic.name, "unclean.leader.election.enable") === true;
+}
+
+/** The topic's own value, else the cluster's default. Apache Kafka stores any value; only `true` enables the wait. */
+export function waitsForAllReplicas(
+  { image: { configurations }, config }: ControllerState,
+  topic: TopicImage,
+): boolean {
+  const value =
+    configurations.properties(configResourceType.topic, topic.name).get(waitForAllReplicasKey) ??
+    configurations.properties(configResourceType.broker, "").get(waitForAllReplicasKey) ??
+    config.staticProperties.get(waitForAllReplicasKey);
+  return value?.trim().toLowerCase() === "true";
 }
 
 function topicSetting(state: ControllerState, topicName: string, key: string) {

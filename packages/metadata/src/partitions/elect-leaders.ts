@@ -1,6 +1,7 @@
 /**
  * ElectLeaders (KIP-183, KIP-460): a preferred election makes the first replica the leader again; an unclean one elects
- * any live replica if none is in sync, and can lose records. Versions 0 to 2; 1: the type of election.
+ * the most complete live replica if none is in sync, and can lose records.
+ * Versions 0 to 2; 1: the type of election.
  */
 import { errorCode } from "@samsa/protocol";
 import type { ElectLeadersRequest } from "@samsa/protocol/messages/elect-leaders-request";
@@ -16,6 +17,7 @@ import {
   recordsPerRequestMax,
   recordsTooLargeError,
 } from "../operation/control-operation.ts";
+import { leaderlessPartitions, PartitionLeaderElector } from "./partition-elections.ts";
 import { PartitionChangeCollector } from "./requested-changes.ts";
 
 /** ElectionType in the protocol. */
@@ -55,6 +57,22 @@ export const electLeaders: ControllerOperation<ElectLeadersRequest, ElectLeaders
   },
   refuse,
 };
+
+/** Whether the request would elect a leader before a running replica has reported its log. */
+export function awaitsLogReports(
+  state: ControllerState,
+  { electionType, topicPartitions }: ElectLeadersRequest,
+): boolean {
+  if (kinds[electionType] !== "unclean") return false;
+  const names = topicPartitions?.flatMap(({ topic, partitions }) => partitions.map((index) => `${topic}-${index}`));
+  const requested = names && new Set(names);
+  const elections = new PartitionLeaderElector(state);
+  return [...leaderlessPartitions(state.image.topics)].some(
+    (each) =>
+      (requested?.has(`${each.topic.name}-${each.partitionIndex}`) ?? true) &&
+      elections.uncleanElection(each, { election: "unclean", wait: "running" }).kind === "waiting",
+  );
+}
 
 function refuse({ topicPartitions }: ElectLeadersRequest, error: ApiError): ElectLeadersResponse {
   const replicaElectionResults = results(topicPartitions ?? [], () => error);
@@ -103,7 +121,10 @@ function elect(
   if (partitionOfTopic === undefined) return unknown(`No such partition as ${topicName}-${partitionId}`);
   const { leader, replicas } = partitionOfTopic.partition;
   if (kind === "preferred" ? leader === replicas[0] : leader !== noLeader) return notNeeded;
-  return changes.change(partitionOfTopic, { target: {}, election: kind }) === undefined
-    ? notAvailable[kind]
-    : undefined;
+  const change = changes.change(partitionOfTopic, {
+    target: {},
+    election: kind,
+    ...(kind === "unclean" && { wait: "none" }),
+  });
+  return change === undefined ? notAvailable[kind] : undefined;
 }

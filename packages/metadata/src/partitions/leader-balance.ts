@@ -1,9 +1,7 @@
 /**
- * Periodic elections: partitions go back to their preferred leaders (`auto.leader.rebalance.enable`), and partitions
- * without a leader get one if an unclean election is allowed. The number of elections per round is limited, so that
- * requests are not delayed.
+ * Periodic elections: partitions go back to their preferred leaders (`auto.leader.rebalance.enable`). The number of
+ * elections per round is limited, so that requests are not delayed.
  */
-import { noLeader } from "../image/partition-image.ts";
 import type { ControllerState } from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { PartitionLeaderElector } from "./partition-elections.ts";
@@ -12,24 +10,13 @@ import { PartitionLeaderElector } from "./partition-elections.ts";
 export const electionsPerRoundMax = 1000;
 
 export function preferredElectionRecords(state: ControllerState): MetadataRecord[] {
-  return electEach(state, "preferred");
-}
-
-export function uncleanElectionRecords(state: ControllerState): MetadataRecord[] {
-  return electEach(state, "unclean");
-}
-
-function electEach(state: ControllerState, election: "preferred" | "unclean"): MetadataRecord[] {
   const records: MetadataRecord[] = [];
   const elections = new PartitionLeaderElector(state);
   for (const topic of state.image.topics.byName.values()) {
     for (const [partitionIndex, partition] of topic.partitions) {
       if (records.length >= electionsPerRoundMax) return records;
-      const { leader, replicas } = partition;
-      const isRequested =
-        election === "preferred" ? leader !== replicas[0] : leader === noLeader && elections.mayBeUnclean(topic);
-      if (!isRequested) continue;
-      const message = elections.change({ topic, partitionIndex, partition }, { target: {}, election });
+      if (partition.leader === partition.replicas[0]) continue;
+      const message = elections.change({ topic, partitionIndex, partition }, { target: {}, election: "preferred" });
       if (message !== undefined) records.push({ type: "PartitionChangeRecord", version: 2, message });
     }
   }

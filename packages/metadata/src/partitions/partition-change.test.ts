@@ -4,6 +4,7 @@ import test from "node:test";
 import fc from "fast-check";
 import { applyPartitionChange, noLeader, type PartitionImage } from "../image/partition-image.ts";
 import { buildPartitionChange } from "./partition-change.ts";
+import { decideUncleanElection, type ReplicaStatus } from "./unclean-election.ts";
 
 function partition(parts: Partial<PartitionImage>): PartitionImage {
   return {
@@ -41,6 +42,14 @@ function changed(before: PartitionImage, scenario: Scenario): PartitionImage {
     election: scenario.unclean ? "unclean" : "clean",
     elrEnabled: scenario.elr ?? true,
     minInSyncReplicas: scenario.minInSyncReplicas ?? 1,
+    uncleanLeader(ids, lastKnownLeader) {
+      const replicas = ids.map(
+        (id): ReplicaStatus => ({ id, state: scenario.live.includes(id) ? "unknown" : "missing" }),
+      );
+      const isAllowed = scenario.unclean === true;
+      const result = decideUncleanElection({ replicas, lastKnownLeader, isAllowed, wait: "missing" });
+      return result.kind === "elected" ? result.leader : undefined;
+    },
     newDirectory: (id) => `new-${id}`,
   });
   return change === undefined ? before : applyPartitionChange(before, change);

@@ -2,8 +2,8 @@
  * Computes the next state of a partition as a PartitionChangeRecord; a pure function. The caller gives the target ISR
  * or replicas. This completes a reassignment if possible, elects a leader if needed, and updates the eligible leader
  * replicas (KIP-966). Election rules: the leader stays if it is eligible; else the first eligible replica in the ISR
- * (in the ELR, if the ISR is empty); else the last known leader; else, if unclean elections are allowed, any live
- * replica, which can lose records.
+ * (in the ELR, if the ISR is empty); else the result of an unclean election, which can lose records
+ * (`unclean-election.ts`).
  *
  * Invariants: a broker is never in both ISR and ELR; an ISR becomes empty only if eligible leader replicas are enabled;
  * an unclean election leaves an ISR of one and marks the partition as recovering; replicas are removed only with a new
@@ -37,6 +37,8 @@ export interface PartitionChangeInput {
   readonly minInSyncReplicas: number;
   /** A replica that restarted after an unclean shutdown, and may have lost records. */
   readonly uncleanShutdownReplica?: number | undefined;
+  /** Returns the leader if there is no clean candidate, or undefined if none is elected yet. */
+  readonly uncleanLeader: (replicas: readonly number[], lastKnownLeader: number | undefined) => number | undefined;
   /** Returns the directory of a replica that is new in the partition. */
   readonly newDirectory: (brokerId: number) => string;
 }
@@ -114,7 +116,7 @@ function targetElr(input: PartitionChangeInput, { isr, replicas }: ReplicaAssign
 }
 
 function electLeader(
-  { partition, election, elrEnabled, isAcceptableLeader }: PartitionChangeInput,
+  { partition, election, elrEnabled, isAcceptableLeader, uncleanLeader }: PartitionChangeInput,
   { isr, replicas }: ReplicaAssignment,
   elr: readonly number[],
 ): { leader: number; unclean: boolean } {
@@ -127,13 +129,13 @@ function electLeader(
   if (mayLead(partition.leader)) return { leader: partition.leader, unclean: false };
   const clean = replicas.find(mayLead);
   if (clean !== undefined) return { leader: clean, unclean: false };
-  const [lastKnownLeader, ...others] = partition.lastKnownElr;
-  const hasNoOther = elrEnabled && elr.length === 0 && isr.length === 0;
-  if (hasNoOther && lastKnownLeader !== undefined && others.length === 0 && isAcceptableLeader(lastKnownLeader)) {
-    return { leader: lastKnownLeader, unclean: true };
-  }
-  const any = election === "unclean" ? replicas.find(isAcceptableLeader) : undefined;
-  return any === undefined ? { leader: noLeader, unclean: false } : { leader: any, unclean: true };
+  const leader = uncleanLeader(replicas, elrEnabled ? lastKnownLeaderOf({ ...partition, isr, elr }) : undefined);
+  return leader === undefined ? { leader: noLeader, unclean: false } : { leader, unclean: true };
+}
+
+/** Returns undefined while a replica is in sync or eligible. */
+export function lastKnownLeaderOf({ isr, elr, lastKnownElr }: PartitionImage): number | undefined {
+  return isr.length === 0 && elr.length === 0 && lastKnownElr.length === 1 ? lastKnownElr[0] : undefined;
 }
 
 /**

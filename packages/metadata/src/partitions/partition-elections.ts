@@ -1,18 +1,30 @@
 /** Computes the PartitionChangeRecords for all partitions affected when a broker joins, leaves or has lost data. */
 import type { PartitionChangeRecord } from "@samsa/protocol/messages/partition-change-record";
 import { elrFeature } from "../features/feature-levels.ts";
+import { reportsLogs } from "../features/log-reports.ts";
 import { directoryIdOfReplica, noLeader, type PartitionImage } from "../image/partition-image.ts";
-import type { TopicImage } from "../image/topics-image.ts";
+import type { TopicImage, TopicsImage } from "../image/topics-image.ts";
 import type { ControllerState } from "../operation/control-operation.ts";
-import { isUncleanElectionEnabled, minInSyncReplicas } from "../operation/effective-configuration.ts";
+import {
+  isUncleanElectionEnabled,
+  minInSyncReplicas,
+  waitsForAllReplicas,
+} from "../operation/effective-configuration.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { defaultDirectoryId, isActiveBroker, isOnlineDirectory } from "../replicas/broker-availability.ts";
 import {
   buildPartitionChange,
   type ElectionType,
   emptyPartitionChange,
+  lastKnownLeaderOf,
   type PartitionChangeInput,
 } from "./partition-change.ts";
+import {
+  decideUncleanElection,
+  type ElectionWait,
+  type ReplicaStatus,
+  type UncleanElectionResult,
+} from "./unclean-election.ts";
 
 /** Exactly one of `remove`, `add` and `uncleanShutdown` is set. The image does not contain the change yet. */
 export interface BrokerStateChange {
@@ -70,6 +82,21 @@ export interface RequestedPartitionChange extends Pick<PartitionChangeInput, "ta
   readonly election?: ElectionType;
   /** If omitted, the brokers are in the state that the image shows. */
   readonly change?: BrokerStateChange;
+  /** For an unclean election. If omitted, the topic's configuration determines it. */
+  readonly wait?: ElectionWait;
+}
+
+interface TopicPolicy {
+  readonly uncleanElection: boolean;
+  readonly wait: ElectionWait;
+  readonly minInSyncReplicas: number;
+}
+
+export function* leaderlessPartitions(topics: TopicsImage): IterableIterator<TopicAndPartitionImage> {
+  for (const topic of topics.byName.values()) {
+    for (const [partitionIndex, partition] of topic.partitions)
+      if (isLeaderless(partition)) yield { topic, partitionIndex, partition };
+  }
 }
 
 /**
@@ -79,7 +106,7 @@ export interface RequestedPartitionChange extends Pick<PartitionChangeInput, "ta
 export class PartitionLeaderElector {
   readonly #state: ControllerState;
   readonly #elrEnabled: boolean;
-  readonly #policies = new Map<string, { uncleanElection: boolean; minInSyncReplicas: number }>();
+  readonly #policies = new Map<string, TopicPolicy>();
 
   constructor(state: ControllerState) {
     this.#state = state;
@@ -90,10 +117,31 @@ export class PartitionLeaderElector {
     return this.#policy(topic).uncleanElection;
   }
 
+  waitsForAll(topic: TopicImage): boolean {
+    return this.#policy(topic).wait === "all";
+  }
+
+  reportsLogs(brokerId: number): boolean {
+    const broker = this.#state.image.cluster.broker(brokerId);
+    return broker !== undefined && reportsLogs(broker);
+  }
+
+  /** Returns what an election of a partition without a clean candidate would result in now. */
+  uncleanElection(
+    partitionOfTopic: TopicAndPartitionImage,
+    requested: Omit<RequestedPartitionChange, "target"> = {},
+  ): UncleanElectionResult {
+    const { partition } = partitionOfTopic;
+    const lastKnownLeader = this.#elrEnabled ? lastKnownLeaderOf(partition) : undefined;
+    return this.#decide(partitionOfTopic, requested, { replicas: partition.replicas, lastKnownLeader });
+  }
+
   change(
-    { topic, partitionIndex, partition }: TopicAndPartitionImage,
-    { target, election, change = {} }: RequestedPartitionChange,
+    partitionOfTopic: TopicAndPartitionImage,
+    requested: RequestedPartitionChange,
   ): PartitionChangeRecord | undefined {
+    const { topic, partitionIndex, partition } = partitionOfTopic;
+    const { target, election, change = {} } = requested;
     const { uncleanElection, minInSyncReplicas } = this.#policy(topic);
     return buildPartitionChange({
       topicId: topic.id,
@@ -105,21 +153,61 @@ export class PartitionLeaderElector {
       elrEnabled: this.#elrEnabled,
       minInSyncReplicas,
       uncleanShutdownReplica: change.uncleanShutdown,
+      uncleanLeader: (replicas, lastKnownLeader) => {
+        const result = this.#decide(partitionOfTopic, requested, { replicas, lastKnownLeader });
+        return result.kind === "elected" ? result.leader : undefined;
+      },
       newDirectory: (brokerId) => defaultDirectoryId(this.#state.image.cluster, brokerId),
     });
   }
 
-  #policy(topic: TopicImage) {
+  #decide(
+    partitionOfTopic: TopicAndPartitionImage,
+    { election, change = {}, wait }: Omit<RequestedPartitionChange, "target">,
+    { replicas, lastKnownLeader }: { replicas: readonly number[]; lastKnownLeader: number | undefined },
+  ): UncleanElectionResult {
+    const policy = this.#policy(partitionOfTopic.topic);
+    return decideUncleanElection({
+      replicas: replicas.map((id) => replicaStatus(this.#state, change, id, partitionOfTopic)),
+      lastKnownLeader,
+      isAllowed: election === undefined ? policy.uncleanElection : election === "unclean",
+      wait: wait ?? policy.wait,
+    });
+  }
+
+  #policy(topic: TopicImage): TopicPolicy {
     let policy = this.#policies.get(topic.id);
     if (policy === undefined) {
+      const uncleanElection = isUncleanElectionEnabled(this.#state, topic);
+      const boundedWait = uncleanElection ? "running" : "missing";
       policy = {
-        uncleanElection: isUncleanElectionEnabled(this.#state, topic),
+        uncleanElection,
+        wait: waitsForAllReplicas(this.#state, topic) ? "all" : boundedWait,
         minInSyncReplicas: minInSyncReplicas(this.#state, topic),
       };
       this.#policies.set(topic.id, policy);
     }
     return policy;
   }
+}
+
+function replicaStatus(
+  state: ControllerState,
+  change: BrokerStateChange,
+  id: number,
+  { topic, partitionIndex, partition }: TopicAndPartitionImage,
+): ReplicaStatus {
+  const broker = state.image.cluster.broker(id);
+  if (broker === undefined) return { id, state: "unregistered" };
+  if (id === change.uncleanShutdown) return { id, state: "starting" };
+  if (id === change.remove) return { id, state: "missing" };
+  if (id !== change.add && !isActiveBroker(broker))
+    return { id, state: state.heartbeats.isStarting(id, state.nowMs) ? "starting" : "missing" };
+  const log = state.replicaLogs.get(id, { topicId: topic.id, partitionIndex, leaderEpoch: partition.leaderEpoch });
+  if (log === "offline") return { id, state: "missing" };
+  if (!mayLead(state, change, id, partition)) return { id, state: log?.endOffset === 0 ? "replaced" : "missing" };
+  if (log !== undefined) return { id, state: "reported", log };
+  return { id, state: reportsLogs(broker) ? "reporting" : "unknown" };
 }
 
 function mayLead(

@@ -7,7 +7,7 @@ import { auditLevelKey, auditTopicKey } from "@samsa/broker/audit-event";
 import { StartError } from "@samsa/commands/calling";
 import { defaultReplayBytesMax, defaultScrubConfig, defaultUnsyncedBytesMax, type ScrubConfig } from "@samsa/log";
 import { balancerEnableKey, balancerKeys } from "@samsa/metadata/balancing";
-import { groupsClaimKey, groupsClaimOptionalKey } from "@samsa/metadata/configuration";
+import { groupsClaimKey, groupsClaimOptionalKey, waitForAllReplicasKey } from "@samsa/metadata/configuration";
 import {
   commonServerSettingKeys,
   readIntegerSetting,
@@ -102,6 +102,12 @@ export const samsaNodeSettingKeys: readonly SettingDefinition[] = [
       description:
         "Whether formatting enables [the balancer](../operate/balancer.md) for a new cluster. Afterwards only the cluster-wide setting counts.",
     })),
+  {
+    key: waitForAllReplicasKey,
+    defaultValue: false,
+    description:
+      "Whether [an election without a clean candidate](recovery.md#elections-without-a-clean-candidate) waits for all replicas, instead of one broker session. Controllers read it. The cluster-wide setting and a topic's override it.",
+  },
   { key: disklessEnableKey, description: "`true` keeps all data in remote storage, like `--diskless`." },
   {
     key: groupsClaimKey,

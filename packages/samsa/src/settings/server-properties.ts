@@ -16,6 +16,7 @@ import {
   dynamicOnlyKeys,
   findUnsupportedFeatures,
   stripListenerPrefix,
+  waitForAllReplicasError,
 } from "@samsa/metadata/configuration";
 import { checkServerSettings } from "@samsa/servers";
 import { replaceDeprecatedKeys } from "./renamed-keys.ts";
@@ -43,7 +44,8 @@ export function validateServerProperties(
 ): ServerProperties {
   const settings = new Map(replaceDeprecatedKeys(written));
   const config = BrokerConfig.ofFile(settings);
-  const error = config.firstError() ?? unbuilt(config) ?? brokerConfigError(config);
+  const error =
+    config.firstError() ?? unbuilt(config) ?? brokerConfigError(config) ?? waitForAllReplicasError(settings);
   const unknown = unknownKeys(settings);
   // A typo in a required key is reported as a missing key, so the misspelled key is added to the message.
   if (error !== undefined)

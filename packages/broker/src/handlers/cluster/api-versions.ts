@@ -131,21 +131,22 @@ function describeListener(exchange: RequestResponseExchange<unknown, ApiVersions
 }
 
 const telemetryApis: ReadonlySet<number> = new Set([apiKey.GET_TELEMETRY_SUBSCRIPTIONS, apiKey.PUSH_TELEMETRY]);
-const backupApis: ReadonlySet<number> = new Set([
+const samsaOnlyApis: ReadonlySet<number> = new Set([
   ...[apiKey.EXPORT_METADATA, apiKey.HOLD_FOR_BACKUP],
   ...[apiKey.RESTORE_METADATA, apiKey.RESTORE_RECORDS],
+  apiKey.REPORT_REPLICA_LOGS,
 ]);
 
 /**
  * Clients log a line when they may push metrics, so these APIs are offered only while there are subscriptions.
- * RecoverTopics is offered only by brokers with remote storage, and the APIs for backups only to Samsa's client.
+ * RecoverTopics is offered only by brokers with remote storage, and Samsa's other APIs only to Samsa's client.
  */
 function offered(
   { role, client }: ClientConnection,
   { handlers, partitions, recoveries }: NodeServices,
 ): RequestHandler[] {
   const isOffered = ({ apiKey: key }: RequestHandler) =>
-    backupApis.has(key) ? client.name === "samsa" : key !== apiKey.RECOVER_TOPICS || recoveries !== undefined;
+    samsaOnlyApis.has(key) ? client.name === "samsa" : key !== apiKey.RECOVER_TOPICS || recoveries !== undefined;
   const all = [...handlers[role].values()].filter(isOffered);
   if (hasMetricSubscriptions(partitions.visible.configurations)) return all;
   return all.filter((handler) => !telemetryApis.has(handler.apiKey));

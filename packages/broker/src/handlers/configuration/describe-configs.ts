@@ -19,6 +19,7 @@ import {
   describeTopicConfigs,
   groupsClaimKey,
   groupsClaimOptionalKey,
+  waitForAllReplicasKey,
 } from "@samsa/metadata/configuration";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import {
@@ -186,11 +187,12 @@ function brokerConfigs(
   broker: BrokerConfig,
   { nodeId, tablesFolder }: NodeServices["config"],
 ): Described {
-  const withBalancer = (config: DescribedConfig): DescribedConfig => {
-    const value = isBalancerKey(config.name) ? broker.layers.clusterWide.get(config.name) : undefined;
+  const withClusterValue = (config: DescribedConfig): DescribedConfig => {
+    const isPublic = isBalancerKey(config.name) || config.name === waitForAllReplicasKey;
+    const value = isPublic ? broker.layers.clusterWide.get(config.name) : undefined;
     return value === undefined ? config : { ...config, value, isSensitive: false, readOnly: false };
   };
-  if (name === "") return { configs: describeClusterWideBrokerConfigs(broker).map(withBalancer) };
+  if (name === "") return { configs: describeClusterWideBrokerConfigs(broker).map(withClusterValue) };
   if (!brokerIdForm.test(name)) return invalid(`Broker id must be an integer, but it is: ${name}`);
   if (Number(name) !== nodeId) {
     return invalid(`Unexpected broker id, expected ${nodeId} or empty string, but received ${name}`);
@@ -200,6 +202,7 @@ function brokerConfigs(
     ["samsa.tables.location", tablesFolder],
     [compatibilityKey, broker.layers.fixed.get(compatibilityKey)],
     [healthCompatibilityKey, broker.layers.fixed.get(healthCompatibilityKey)],
+    [waitForAllReplicasKey, broker.layers.fixed.get(waitForAllReplicasKey)],
     [groupsClaimKey, broker.layers.fixed.get(groupsClaimKey)],
     [groupsClaimOptionalKey, broker.layers.fixed.get(groupsClaimOptionalKey)],
   ]);
@@ -209,5 +212,5 @@ function brokerConfigs(
   };
   const withFormerName = (config: DescribedConfig): DescribedConfig[] =>
     config.name === "samsa.tables.location" ? [config, { ...config, name: "samsa.tables.place" }] : [config];
-  return { configs: describeBrokerConfigs(broker).map(withPublicValue).map(withBalancer).flatMap(withFormerName) };
+  return { configs: describeBrokerConfigs(broker).map(withPublicValue).map(withClusterValue).flatMap(withFormerName) };
 }

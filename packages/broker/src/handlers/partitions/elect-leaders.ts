@@ -1,6 +1,6 @@
 /**
- * ElectLeaders (key 43): elects the preferred replica (KIP-183), or any live one if no in-sync replica is left
- * (KIP-460). Versions 0 to 2.
+ * ElectLeaders (key 43): elects the preferred replica (KIP-183), or the most complete live one if no in-sync
+ * replica is left (KIP-460). Versions 0 to 2.
  *
  * 1: the election type; 2: flexible.
  */

@@ -35,6 +35,7 @@ export interface OpenedController {
 export async function openController(
   startup: NodeStartupContext,
   raft: RaftClient<MetadataRecord>,
+  leaderChanged: () => void,
 ): Promise<OpenedController> {
   const { world, options } = startup;
   const { config, clusterId } = options;
@@ -88,6 +89,7 @@ export async function openController(
         startup.refuse(error);
       }
       channel.leaderChanged();
+      leaderChanged();
     },
     beginShutdown() {
       controller.beginShutdown();

@@ -2,7 +2,7 @@
  * Replicas whose log directory is gone, and which start again with an empty log in another one.
  *
  * The controller elects no replica whose directory is offline. If it learned at once that such a replica is in an
- * online directory, the empty log could become the leader's, and the other replicas would truncate theirs. So nothing
+ * online directory, a controller that compares no logs could elect the empty one, and the other replicas would truncate theirs. So nothing
  * is reported until another replica leads, or none is left that may have the records.
  */
 import { isOnlineDirectory } from "@samsa/metadata";

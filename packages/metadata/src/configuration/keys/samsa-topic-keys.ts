@@ -7,6 +7,7 @@
  */
 import type { ConfigKeyFacts } from "@samsa/protocol/config-keys";
 import { retentionResumeKey, unfinishedRestoreKey } from "./backup-keys.ts";
+import { waitForAllReplicasKey } from "./election-keys.ts";
 import { standbySourceKey, standbyStateKey } from "./standby-keys.ts";
 
 interface SamsaTopicKey extends Pick<ConfigKeyFacts, "type" | "valid"> {
@@ -23,6 +24,13 @@ export const samsaTopicKeys: readonly SamsaTopicKey[] = [
     type: "BOOLEAN",
     default: "true",
     documentation: "Whether brokers check the topic's files for corruption in the background.",
+  },
+  {
+    name: waitForAllReplicasKey,
+    type: "BOOLEAN",
+    default: "false",
+    documentation:
+      "Whether an election without a clean candidate waits for all replicas, instead of one broker session. The cluster's setting of that name is the default.",
   },
   {
     name: "samsa.table.name",
