@@ -5,6 +5,7 @@ import { checkBrokerHealthReports } from "./checks/brokers.ts";
 import { checkClientState } from "./checks/client-state.ts";
 import { checkDeadLetters } from "./checks/dead-letters.ts";
 import { checkDisks } from "./checks/disks.ts";
+import { checkWaitingElections } from "./checks/elections.ts";
 import { checkEndedTransactions } from "./checks/ended-transactions.ts";
 import { createFinding, type HealthFinding } from "./checks/finding.ts";
 import { checkLateRecords } from "./checks/late-records.ts";
@@ -31,6 +32,7 @@ const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
   checkLinks,
   checkDisks,
   checkPartitions,
+  checkWaitingElections,
   checkBrokerHealthReports,
   checkBrokerSettingsMatch,
   checkTablesLocation,

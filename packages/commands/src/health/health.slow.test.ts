@@ -172,17 +172,31 @@ fault(
   },
 );
 
+fault("a partition whose last leader returns with an empty disk gets a leader without an operator", async (cluster) => {
+  await create(cluster, "paid", [2, 3]);
+  await cluster.stop(3);
+  await produce(cluster, "paid", 1);
+  cluster.kill(2);
+  cluster.loseDisk(2);
+  await cluster.pause(10_000);
+  await cluster.start();
+});
+
 fault(
-  "a partition whose last leader returns with an empty disk gets a leader by the election that samsa health prints",
+  "samsa health names the eligible replica that a partition awaits, and its command elects a running one",
   async (cluster) => {
-    await create(cluster, "paid", [2, 3]);
-    await cluster.stop(3);
-    await produce(cluster, "paid", 1);
-    cluster.kill(2);
-    cluster.loseDisk(2);
-    await cluster.pause(10_000);
+    await cluster.join(4);
+    await create(cluster, "paid", [2, 3, 4]);
+    for (const id of [4, 3, 2]) await cluster.stop(id);
+    await cluster.start([3]);
+    const findings = await cluster.findings("node-down", "node-down", "election-waiting", "min-insync-replicas-1");
+    const waiting = findings.find(({ code }) => code === "election-waiting") ?? assert.fail();
+    assert.deepEqual([waiting.nodes, waiting.topics], [[2], ["paid"]]);
+    assert.match(waiting.cause, /waits for node 2, which had all committed records/);
+    await cluster.follow(waiting);
+    await cluster.findings("node-down", "node-down", "min-insync-replicas-1");
     await cluster.start();
-    await cluster.follow((await cluster.findings("partitions-offline"))[0]);
+    await succeed(cluster, "configs alter --topic=paid min.insync.replicas=2");
   },
 );
 

@@ -19,6 +19,7 @@ const clusterFindingReleases = {
   "voter-lagging": "0.5",
   "voter-replaced": "0.5",
   "partitions-offline": "0.5",
+  "election-waiting": "0.11",
   "replicas-out-of-sync": "0.5",
   "single-replicas": "0.5",
   "no-spare-replica": "0.5",

@@ -22,7 +22,7 @@ function offline(state: ClusterState): HealthFinding[] {
     ([topic, ofTopic]) =>
       createFinding("partitions-offline", "critical", {
         cause: `Without a leader: ${formatPartitionSummary(ofTopic)}. Their brokers run, but none is known to have all records.`,
-        advice: "Elect one of the replicas. Records that it has not copied are lost:",
+        advice: "Elect the most complete replica. Records that it has not copied are lost:",
         command: `samsa elect-leaders --election-type unclean --topic=${topic} --partition ${ofTopic.map(({ partition }) => partition).join()}`,
         topics: [topic],
       }),

@@ -75,6 +75,8 @@ export interface ClusterState extends ReplicationState {
   readonly hangingTransactions: readonly HangingTransactionState[];
   /** The dynamic settings of all brokers. Apache Kafka hides the values of Samsa's, which are then empty. */
   readonly clusterConfigs: ReadonlyMap<string, string>;
+  /** The eligible leader replicas of the partitions without a leader, by `<topic>-<partition>`. */
+  readonly eligibleReplicas?: ReadonlyMap<string, readonly number[]>;
   readonly queues?: readonly QueueState[];
   readonly deadLetterTopics?: readonly DeadLetterTopic[];
   readonly sqlServices?: readonly SqlServiceState[];

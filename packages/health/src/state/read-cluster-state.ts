@@ -22,6 +22,7 @@ import type {
   PartitionState,
   ReplicationState,
 } from "./cluster-state.ts";
+import { readEligibleReplicas } from "./eligible-replicas.ts";
 import { readClusterMetadata, resultOrKafkaError } from "./read-metadata.ts";
 import { readSqlServices, type SqlServiceState } from "./sql-services.ts";
 import { topicKeys } from "./topic-settings.ts";
@@ -71,6 +72,7 @@ export async function readClusterState(
       described.length === replicas.brokers.length ? reader.applications() : noApplications,
       up.length === replicas.brokers.length ? reader.deadLetterTopics() : [],
     ]);
+  const eligibleReplicas = await readEligibleReplicas(kafka, replicas, options.nodeTimeoutMs ?? defaultNodeTimeoutMs);
   const ownTopics = [...new Set(replicas.partitions.map(({ topic }) => topic))].filter(
     (topic) => !topicConfigs.get(topic)?.get(standbySourceKey),
   );
@@ -91,6 +93,7 @@ export async function readClusterState(
     reassignments,
     hangingTransactions,
     clusterConfigs,
+    eligibleReplicas,
     queues,
     ...applications,
     sqlServices,
