@@ -50,6 +50,8 @@ async function follow(name: string, role: "app" | "reader", settings: object = {
   return {
     migrate,
     readFresh,
+    untilTrusted: () =>
+      eventually(async () => assert.match(await post("ksql", { ksql: `DESCRIBE ${name};` }), /"warnings":\[\]/)),
     async recreate(): Promise<void> {
       await connector("PUT", `${name}/stop`);
       await eventually(() => inPostgres("postgres", `DROP DATABASE ${name} WITH (FORCE)`));
@@ -69,7 +71,7 @@ async function follow(name: string, role: "app" | "reader", settings: object = {
 }
 
 test("with the owner's role, a view follows a dropped and seeded schema by itself", async () => {
-  const { migrate, readFresh } = await follow("owned", "app");
+  const { migrate, untilTrusted, readFresh } = await follow("owned", "app");
   await migrate(`${dropSchema}; ${seed(1)}`);
   assert.equal(await readFresh(), "1");
   await migrate(dropSchema);
@@ -78,10 +80,11 @@ test("with the owner's role, a view follows a dropped and seeded schema by itsel
   assert.equal(await readFresh(), "3");
   await migrate("INSERT INTO notes VALUES (4)");
   assert.equal(await readFresh(), "3,4");
+  await untilTrusted();
 });
 
 test("after DROP DATABASE, repair starts the source again, also before the tables exist", async () => {
-  const { migrate, readFresh, recreate, repair } = await follow("dropped", "app");
+  const { migrate, untilTrusted, readFresh, recreate, repair } = await follow("dropped", "app");
   assert.deepEqual(await repair(), { actions: [], statements: [] });
   await recreate();
   await migrate(seed(1));
@@ -94,10 +97,11 @@ test("after DROP DATABASE, repair starts the source again, also before the table
   await migrate(seed(2));
   assert.equal(await readFresh(), "2");
   assert.doesNotMatch(postgres.log, /invalid standby message|unexpected EOF on standby/);
+  await untilTrusted();
 });
 
 test("with a role that only reads, repair prints the statements after which the view has the new rows", async () => {
-  const { migrate, readFresh, recreate, repair } = await follow("granted", "reader");
+  const { migrate, untilTrusted, readFresh, recreate, repair } = await follow("granted", "reader");
   const resets = [() => migrate(`${dropSchema}; ${seed(1)}`), () => recreate().then(() => migrate(seed(2)))];
   for (const [index, reset] of resets.entries()) {
     await reset();
@@ -105,21 +109,24 @@ test("with a role that only reads, repair prints the statements after which the 
     assert.deepEqual((await repair()).statements, []);
     assert.equal(await readFresh(), String(index + 1));
   }
+  await untilTrusted();
 });
 
 test("the rows that are deleted while a readable table is not published leave its view", async () => {
-  const { migrate, readFresh } = await follow("unpublished", "reader");
+  const { migrate, untilTrusted, readFresh } = await follow("unpublished", "reader");
   await migrate(`${dropSchema}; ${seed(1)}; GRANT USAGE ON SCHEMA public TO reader; GRANT SELECT ON notes TO reader`);
   await assert.rejects(readFresh(), /not in the publication/);
   await eventually(async () => assert.match(await connector("GET", "unpublished/snapshots"), /"unfinished":\[\]/));
   await migrate("UPDATE notes SET id = 2; ALTER PUBLICATION samsa_unpublished ADD TABLE notes");
   assert.equal(await readFresh(), "2");
+  await untilTrusted();
 });
 
 test("without profile=copy, repair removes the rows of a replaced table", async () => {
-  const { migrate, readFresh, repair } = await follow("plain", "app", {});
+  const { migrate, untilTrusted, readFresh, repair } = await follow("plain", "app", {});
   await migrate(`${dropSchema}; ${seed(1)}`);
   await untilStatus("plain", /was replaced/);
   assert.match((await repair()).actions.join(), /snapshot of public.notes/);
   await eventually(async () => assert.equal(await readFresh(), "1"));
+  await untilTrusted();
 });

@@ -112,6 +112,15 @@ test("a database source publishes boundaries", async (t) => {
     });
   await t.waitFor(sample, patience);
 
+  await t.test("the tables of a source have their unique indexes besides the primary key", async () => {
+    await run("CREATE UNIQUE INDEX once ON debits (id); CREATE INDEX often ON credits (id)");
+    const { tables } = (await worker.call("GET", "/connectors/plain/tables")) as { tables: Record<string, unknown>[] };
+    assert.deepEqual(Object.fromEntries(tables.map(({ table, unique }) => [table, unique])), {
+      "public.debits": [["id"]],
+      "public.credits": [],
+    });
+  });
+
   await t.test("a fresh read has the last commit, and needs no heartbeat after a write to another table", async () => {
     const timesMs: number[] = [];
     for (let round = 0; round < 20; round++) {

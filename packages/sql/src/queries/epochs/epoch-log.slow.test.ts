@@ -1,6 +1,6 @@
 /** The epochs that a server appends for the boundaries that it has read. */
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { SourceBoundaries } from "@samsa/client/internals";
 import { silentLogger } from "@samsa/env";
@@ -8,16 +8,21 @@ import { startNode } from "samsa";
 import { EpochLog } from "./epoch-log.ts";
 import { isLoaded, LogTails } from "./log-tails.ts";
 
-test("an epoch goes back for a source that has lost records, but not for boundaries that are read late", async (t) => {
-  await using node = await startNode();
-  await using kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });
-  await using stack = new AsyncDisposableStack();
+async function openLog(t: TestContext, stack: AsyncDisposableStack) {
+  const node = stack.use(await startNode());
+  const kafka = stack.use(new Kafka({ brokers: node.bootstrapServers, logger: silentLogger }));
   const { signal } = stack.adopt(new AbortController(), (closing) => closing.abort());
   const boundaries = new SourceBoundaries(kafka, { logger: silentLogger, changed() {} });
   const log = new EpochLog(kafka, "epochs", new LogTails(kafka, silentLogger, signal, () => {}), boundaries);
   stack.defer(() => log.close());
   await kafka.admin().topics.create([{ name: "a" }, { name: "b" }]);
   await t.waitFor(() => assert(isLoaded(log.tail)), { timeout: 60_000 });
+  return { kafka, boundaries, log, signal };
+}
+
+test("an epoch goes back for a source that has lost records, but not for boundaries that are read late", async (t) => {
+  await using stack = new AsyncDisposableStack();
+  const { boundaries, log, signal } = await openLog(t, stack);
   async function epochAfter(pace: "prompt" | "slow", topics: string[], end: number) {
     const boundary = { connector: "shop", ends: [end], completeMs: 0 };
     boundaries.latest = async () => new Map(topics.map((topic) => [topic, boundary]));
@@ -29,4 +34,27 @@ test("an epoch goes back for a source that has lost records, but not for boundar
   assert.deepEqual(await epochAfter("slow", ["a", "b"], 4), { a: [5] });
   assert.deepEqual(await epochAfter("slow", ["a", "b"], 6), { a: [6], b: [6] });
   assert.deepEqual(await epochAfter("prompt", ["a", "b"], 2), { a: [2], b: [2] });
+});
+
+test("an epoch lists outdated columns apart from its ends, and another one follows when they are renewed", async (t) => {
+  await using stack = new AsyncDisposableStack();
+  const { kafka, boundaries, log, signal } = await openLog(t, stack);
+  const partial = { ends: [5], outdatedColumns: ["fee"], completeMs: 0 };
+  for (const boundary of [{ ends: undefined, partial }, { ends: [5] }]) {
+    boundaries.latest = async () => new Map([["a", { connector: "shop", completeMs: 0, ...boundary }]]);
+    for (let sample = 0; sample < 2; sample++)
+      await log.update(["a"], { clockMs: 0, isDue: false, dueInMs: 1 }, signal);
+  }
+  assert.deepEqual(
+    log.recent.map(({ ends, outdatedColumns }) => [ends.get("a"), outdatedColumns?.get("a")]),
+    [
+      [[5], ["fee"]],
+      [[5], undefined],
+    ],
+  );
+  // A server of 0.10 reads only these.
+  const ends: unknown[] = [];
+  await using consumer = kafka.consumer({ topics: "epochs", from: "earliest", until: "end" });
+  for await (const { value } of consumer) ends.push(JSON.parse(String(value)).ends);
+  assert.deepEqual(ends, [{}, { a: [5] }]);
 });
