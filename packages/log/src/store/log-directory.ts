@@ -116,7 +116,8 @@ export class LogDirectory {
   readonly futures = new Map<string, PartitionLog>();
   /** Copies found at the start, until `recoverFutureLogs` has processed them. */
   readonly foundFutures: PartitionLog[] = [];
-  readonly previousBrokerEpoch: number;
+  /** The epoch of a broker that shut down cleanly; -1 if it did not, or if its logs have lost records since. */
+  previousBrokerEpoch: number;
   /** The epoch of a broker that was killed without losing any data here; -1 if data may have been lost. */
   intactSinceEpoch: number;
   /**
@@ -269,6 +270,7 @@ export class LogDirectory {
         cleanedUpTo: await this.#readOffsets(cleanerCheckpointFileName),
         replayPoints: await this.#readReplayPoints(),
       };
+      if (this.#lacksLog(names, checkpoints.highWatermarks)) this.previousBrokerEpoch = -1;
       const { clock } = this.context.world;
       const disk = new Disk(this.context.world, startupDiskLatencyLimits);
       const slice = new TimeSlice(clock);
@@ -281,6 +283,12 @@ export class LogDirectory {
       if (!(error instanceof FileSystemError)) throw error;
       this.#fail(error);
     }
+  }
+
+  /** Whether the directory of a log that had committed records is gone. */
+  #lacksLog(names: readonly string[], highWatermarks: Offsets): boolean {
+    const present = new Set([...names, ...this.#untouched, metadataLogDirectoryName]);
+    return [...highWatermarks].some(([name, offset]) => offset > 0 && !present.has(name));
   }
 
   async #partitionNames(isUntouched: (topic: string) => boolean): Promise<string[]> {
@@ -332,6 +340,7 @@ export class LogDirectory {
       },
     );
     if (loaded.isDamaged) this.intactSinceEpoch = -1;
+    if (loaded.isDamaged && parsed.kind === "partition") this.previousBrokerEpoch = -1;
     const log = new PartitionLog(new PartitionLogState(context, loaded));
     if (parsed.kind === "future") this.foundFutures.push(log);
     else this.partitions.set(name, log);

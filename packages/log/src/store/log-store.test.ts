@@ -75,6 +75,27 @@ test("the log store reports no data loss after a process kill, but possible loss
   assert.deepStrictEqual([after.intactSinceEpoch, after.previousBrokerEpoch], [-1, 43], "a clean stop");
 });
 
+test("a shutdown does not count as clean if a log with committed records is shorter or gone at the next start", async () => {
+  const epochAfter = async (change: (t: TestStore) => Promise<unknown>): Promise<number> => {
+    const t = new TestStore(["/data"]);
+    await t.open();
+    await t.create("empty", 0);
+    for (const log of [await t.create("a", 0), await t.create("deleted", 0)]) {
+      await t.append(log, "a");
+      log.updateHighWatermark(1);
+    }
+    await t.settle(t.store.delete([{ topic: "deleted", partition: 0 }], (_, error) => assert.ifError(error)));
+    await t.settle(t.store.close({ brokerEpoch: 42 }));
+    await t.settle(change(t));
+    await t.open();
+    await t.create("new", 0);
+    return t.store.previousBrokerEpoch;
+  };
+  assert.strictEqual(await epochAfter((t) => t.world.files.removeTree("/data/empty-0")), 42);
+  assert.strictEqual(await epochAfter((t) => t.world.files.removeTree("/data/a-0")), -1);
+  assert.strictEqual(await epochAfter((t) => t.world.files.replace(`/data/a-0/${"0".repeat(20)}.log`, "")), -1);
+});
+
 test("the log store reports possible loss if older copies overwrite a killed broker's files in place", async () => {
   const t = new TestStore(["/data"]);
   const path = "/data/.samsa_running";

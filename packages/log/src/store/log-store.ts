@@ -317,7 +317,7 @@ export class LogStore {
     return { rounds: this.#scrub.rounds, lastRound: this.#scrub.lastRound };
   }
 
-  /** The broker epoch from the last shutdown if that was clean in every directory; -1 otherwise. */
+  /** The broker epoch from the last shutdown if that was clean in every directory, and no log is damaged or gone; else -1. */
   get previousBrokerEpoch(): number {
     return sameEpoch(this.#directories.map((directory) => directory.previousBrokerEpoch));
   }
