@@ -231,12 +231,13 @@ test("the markers of a deleted dead letter topic do not hide the letters of its 
 const wholeTopic = (topics: string) => readAll(kafka.consumer({ topics, from: "earliest", until: "end" }));
 const dayMs = 86_400_000;
 
-for (const [days, retention, keepsTime] of [
+for (const [days, retention, keepsTime, flags = "--all"] of [
   [30, -1, true],
   [5, 7 * dayMs, true],
   [6.9, 7 * dayMs, false],
+  [4, 7 * dayMs, false, "--all --current-time"],
 ] as const)
-  test(`a letter has the time of its failure, and a redrive after ${days} days ${keepsTime ? "restores the original time" : "outlives the retention"}`, async () => {
+  test(`a letter has the time of its failure, and a redrive ${flags} after ${days} days ${keepsTime ? "restores the original time" : "gives the current time"}`, async () => {
     const topic = `aged-${days}`;
     const startedMs = Date.now() - 1000;
     const timestamp = Math.floor(startedMs - days * dayMs);
@@ -245,7 +246,7 @@ for (const [days, retention, keepsTime] of [
     for (const offset of [0, 1]) {
       await consume(topic, topic);
       assert((await wholeTopic(`${topic}-dead`)).every((letter) => letter.timestamp >= startedMs));
-      await samsa(`redrive ${topic}-dead --all`);
+      await samsa(`redrive ${topic}-dead ${flags}`);
       const copy = (await wholeTopic(topic))[offset + 1] ?? assert.fail("no copy");
       assert(keepsTime ? copy.timestamp === timestamp : copy.timestamp >= startedMs);
       const origin = { topic, partition: 0, offset, timestamp, group: topic, to: topic };

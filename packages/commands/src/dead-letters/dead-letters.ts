@@ -62,6 +62,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         ...resolving("redrive", [
           resolvedOption(),
           option("--to <topic>", "send them to this topic instead"),
+          option("--current-time", "give the records the current time instead of their original one"),
           option("--force", "also send those that a streams application would count twice or drop as late"),
         ]),
         example: "samsa dead-letters redrive orders-dead --error timeout",

@@ -14,6 +14,7 @@ type Content = Pick<StoredRecord, "key" | "value" | "timestamp"> & Pick<DeadLett
 
 export interface SenderOptions {
   readonly to?: string;
+  readonly currentTime?: true;
   readonly dryRun?: true;
   readonly timeout: number;
 }
@@ -137,6 +138,7 @@ export class LetterSender {
 
   async #keepsTime(topic: string, timestamp: number, letter: DeadLetter): Promise<boolean> {
     const { clock, compatibility } = this.#kafka.cluster.world;
+    if (this.#options.currentTime) return false;
     // Kafka Streams and releases before 0.10 do not take the event time from the header.
     if (letter.writer === "streams" && letter.timestamp === null) return true;
     if (letter.writer !== "streams" && isReleaseUpTo(compatibility, "0.9")) return false;
