@@ -6,6 +6,7 @@
  * The version is that of row-bytes.ts. The numbers have two little-endian bytes.
  */
 
+import assert from "node:assert";
 import { ByteWriter } from "../../formats/byte-writer.ts";
 import { rowBytesVersion } from "../../formats/row-bytes-form.ts";
 import { Entry, EntryBytes } from "./entry.ts";
@@ -61,6 +62,11 @@ export class BlockBuilder {
   add(entry: Entry): void {
     const out = this.#out;
     const size = entry.end - entry.start;
+    const last = this.#starts.at(-1);
+    assert(
+      last === undefined || entry.follows(out.view, out.end - out.length + last),
+      "the keys of a block must ascend",
+    );
     if (out.length + size + 2 * (this.#starts.length + 3) > blockBytesMax) this.finish();
     if (this.#starts.length === 0) out.byte(rowBytesVersion);
     this.#starts.push(out.length);

@@ -79,6 +79,11 @@ export class Entry {
     return compareEntryAt(this.source.view, this.start, other);
   }
 
+  /** Whether its key comes after that of the entry at `start`. */
+  follows(view: DataView, start: number): boolean {
+    return compareEntryAt(view, start, this) < 0;
+  }
+
   /** Appends its bytes before `end`. */
   copyTo(out: ByteWriter, end: number): void {
     out.reserve(end - this.start);

@@ -4,6 +4,7 @@
  * flush, because a changelog would keep the deletion of each new id for a day.
  */
 
+import assert from "node:assert";
 import { toBufferView } from "@samsa/values";
 import { decodeRowBytes } from "../../formats/read-row.ts";
 import { encodeRowBytes } from "../../formats/write-row.ts";
@@ -13,6 +14,8 @@ import { Block } from "./block.ts";
 /** 0 is the kind of a `PagedStore`. A row of garbage lists blocks that only a frozen store needs. */
 export const rowKinds = { journal: 1, run: 2, block: 3, garbage: 4 } as const;
 type RowKind = (typeof rowKinds)[keyof typeof rowKinds];
+
+export const lostStateMessage = "The view's changelog has lost a part of its state. REFRESH the view.";
 
 const idBytes = 6;
 const cacheBytesMax = 512 * 1024;
@@ -49,14 +52,14 @@ export class LsmRows {
     return this.#cachedBytes > cacheBytesMax;
   }
 
-  /** It is valid until `dropCache`. */
-  cachedBlock(id: number): Block {
-    return this.#blocks.get(id) ?? this.#load(id);
+  /** It is valid until `dropCache`. `lastKey` is the one that its run has for it. */
+  cachedBlock(id: number, lastKey: string): Block {
+    return this.#blocks.get(id) ?? this.#load(id, lastKey);
   }
 
   readBlock(id: number, spare?: Buffer): Block {
     const row = this.#storage.rows.get(keyOf(rowKinds.block, id), spare);
-    if (row === undefined) throw new Error("The view's changelog has lost a part of its state. REFRESH the view.");
+    assert(row !== undefined, lostStateMessage);
     return new Block(row.value);
   }
 
@@ -101,9 +104,10 @@ export class LsmRows {
     spares.buffers.push(...this.#buffers.splice(0).slice(0, spares.countMax - spares.buffers.length));
   }
 
-  #load(id: number): Block {
+  #load(id: number, lastKey: string): Block {
     const spare = spares.buffers.pop() ?? Buffer.allocUnsafeSlow(spares.bytes);
     const block = this.readBlock(id, spare);
+    assert(block.lastEntry.key === lastKey, "A block of the view's state is not that of its run. REFRESH the view.");
     this.#buffers.push(spare);
     this.#blocks.set(id, block);
     this.#cachedBytes += Math.max(spares.bytes, block.bytes.length);

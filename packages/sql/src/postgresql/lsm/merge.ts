@@ -1,5 +1,6 @@
 /** Merges new blocks with the newest runs of a shard. A block that overlaps no other is kept, so ascending keys are written once. */
 
+import assert from "node:assert";
 import { type Block, BlockBuilder, blockBytesMax } from "./block.ts";
 import { Entry } from "./entry.ts";
 import { buildFilter, filteredEntriesMax } from "./key-filter.ts";
@@ -114,6 +115,7 @@ function standsAlone(own: Cursor, cursors: readonly Cursor[]): boolean {
 
 function appendBlock(results: RunContent[], block: Block, id: number, splits: boolean): void {
   let run = results.at(-1);
+  assert(run === undefined || block.entryAt(0, new Entry()).key > run.bound, "the blocks of a run must ascend");
   if (run === undefined || (splits && run.bytes >= shardBytes)) {
     run = { bound: "", lastKeys: [], blockIds: [], bytes: 0, entries: 0, deletions: 0, filter: "" };
     results.push(run);

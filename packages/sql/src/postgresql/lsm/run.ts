@@ -1,12 +1,13 @@
 /** Blocks in the order of their keys. The last key of each is in memory, so a search reads one of them. */
 
+import assert from "node:assert";
 import { decodeRowBytes } from "../../formats/read-row.ts";
 import { encodeRowBytes } from "../../formats/write-row.ts";
 import type { Block } from "./block.ts";
 import { Entry, searchEntries } from "./entry.ts";
 import { passesFilter } from "./key-filter.ts";
 import { type Direction, type Layer, lowerBound } from "./layer.ts";
-import { type LsmRows, rowKinds } from "./lsm-rows.ts";
+import { type LsmRows, lostStateMessage, rowKinds } from "./lsm-rows.ts";
 
 export interface RunContent {
   /** The highest key that the run's shard takes. */
@@ -43,6 +44,9 @@ export class Run implements Layer {
   #index = 0;
 
   constructor(rows: LsmRows, content: RunContent, rowIds: readonly number[]) {
+    const { lastKeys, blockIds, bound } = content;
+    assert(blockIds.length > 0 && blockIds.length === lastKeys.length, "a run must have a block for each last key");
+    assert((lastKeys.at(-1) as string) <= bound, "the keys of a run must be within its shard");
     this.content = content;
     this.rowIds = rowIds;
     this.#rows = rows;
@@ -69,6 +73,7 @@ export class Run implements Layer {
       ) as StoredRun;
       yield new Run(rows, { bound, lastKeys, blockIds, bytes, entries, deletions, filter }, ids.splice(0));
     }
+    assert(parts.length === 0, lostStateMessage);
   }
 
   /** Like `seek`, but it has no entry if the run lacks all keys with that hash. */
@@ -100,10 +105,12 @@ export class Run implements Layer {
   }
 
   #load(blockIndex: number, direction: Direction): void {
-    const { blockIds } = this.content;
+    const { blockIds, lastKeys } = this.content;
     const exists = blockIndex >= 0 && blockIndex < blockIds.length;
     this.#blockIndex = blockIndex;
-    this.#block = exists ? this.#rows.cachedBlock(blockIds[blockIndex] as number) : undefined;
+    this.#block = exists
+      ? this.#rows.cachedBlock(blockIds[blockIndex] as number, lastKeys[blockIndex] as string)
+      : undefined;
     this.#moveTo(direction > 0 ? 0 : (this.#block?.count ?? 0) - 1);
   }
 
