@@ -1,5 +1,5 @@
 /** The connected operators of one task, or of a whole query that runs in one process. */
-import type { ChangeOperator, Emit, Work } from "../operators/operator.ts";
+import type { ChangeOperator, Emit, RowOrigin, Work } from "../operators/operator.ts";
 import { Backlog, type TransactionBudget } from "../state/backlog.ts";
 import type { OperatorStore } from "../state/operator-store.ts";
 import type { DataflowStep, OperatorStep, RepartitionStep, ScanStep, StepContext } from "./steps.ts";
@@ -34,6 +34,7 @@ export class Circuit {
   /** Where changes enter. */
   readonly inlets: Map<ScanStep | RepartitionStep, Emit> = new Map();
   readonly stores: OperatorStore[] = [];
+  readonly origin: RowOrigin = { timestamp: -1 };
   /** Since the last flush began. */
   bufferedBytes = 0;
   /** The value of `now()` in the next flush. */
@@ -71,6 +72,7 @@ export class Circuit {
       let backlog: Backlog | undefined;
       const operator = step.create({
         emit,
+        origin: this.origin,
         store: store as OperatorStore,
         report: this.#report,
         isFinal,

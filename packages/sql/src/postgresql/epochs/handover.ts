@@ -76,9 +76,9 @@ export class Handover {
     this.#store.timestamp = circuit.timestamp;
     this.#difference = new RowDifference(this.#store, format);
     this.#roundStartMs = context.kafka.cluster.world.clock.monotonicMs();
-    circuit.divert = (row, weight) => {
+    circuit.divert = (row, weight, timestamp) => {
       const record = encodeViewRecord(format, row, weight, log);
-      if (record !== undefined) this.#difference.addComputed(record);
+      if (record !== undefined) this.#difference.addComputed(record, timestamp);
     };
   }
 
@@ -130,10 +130,9 @@ export class Handover {
 
   /** Like that of the circuit. It needs no key to continue, because it removes what it has sent. */
   *publish(): Generator<void, string | undefined, undefined> {
-    const { timestamp } = this.#circuit;
     let [rows, bytes] = [0, 0];
-    for (const record of this.#difference.take()) {
-      if (record !== undefined) this.#context.send({ ...record, topic: this.#topic, partition: undefined, timestamp });
+    for (const record of this.#difference.take(this.#circuit.timestamp)) {
+      if (record !== undefined) this.#context.send({ ...record, topic: this.#topic, partition: undefined });
       bytes += record?.value?.length ?? 0;
       if (++rows >= publishing.rowsMax || bytes > publishing.bytesMax) break;
       yield;

@@ -21,9 +21,16 @@ interface Change {
   digest?: string | null;
   /** The value of the next version. */
   value?: Buffer | null;
+  timestamp?: number;
 }
 
-type Entry = readonly [key: Uint8Array, hasNullKey: boolean, digest: string | null, value: Uint8Array | null];
+type Entry = readonly [
+  key: Uint8Array,
+  hasNullKey: boolean,
+  digest: string | null,
+  value: Uint8Array | null,
+  timestamp?: number | null,
+];
 
 /** Changes are sorted before they are stored, so that each block is read once for this many bytes. */
 const changesBytesMax = 16 * 1024 * 1024;
@@ -45,17 +52,20 @@ export class RowDifference {
     this.#changeOf(record).digest = digestOf(record);
   }
 
-  addComputed(record: ComparedRecord): void {
-    this.#changeOf(record).value = record.value;
+  addComputed(record: ComparedRecord, timestamp: number): void {
+    const change = this.#changeOf(record);
+    change.value = record.value;
+    change.timestamp = timestamp;
   }
 
   *save(): Work {
     for (const [name, change] of [...this.#changes].sort(([one], [other]) => compareKeys(one, other))) {
       const stored = this.#store.get(name) as Entry | undefined;
       const { key, hasNullKey, digest = stored?.[2] ?? null, value = stored?.[3] ?? null } = change;
+      const timestamp = change.timestamp ?? stored?.[4] ?? null;
       yield this.#store.put(
         name,
-        (digest ?? value) === null ? undefined : ([key, hasNullKey, digest, value] satisfies Entry),
+        (digest ?? value) === null ? undefined : ([key, hasNullKey, digest, value, timestamp] satisfies Entry),
       );
     }
     this.#changes.clear();
@@ -63,14 +73,15 @@ export class RowDifference {
     this.#store.save();
   }
 
-  /** Removes the saved keys, and yields the record of each that differs, or else undefined. */
-  *take(): Generator<ComparedRecord | undefined, void, undefined> {
+  /** Removes the saved keys, and yields the record of each that differs, or else undefined. A deletion gets `newestMs`. */
+  *take(newestMs: number): Generator<(ComparedRecord & { readonly timestamp: number }) | undefined, void, undefined> {
     for (const [name, entry] of this.#store.scan("\x01", "")) {
-      const [key, hasNullKey, digest, value] = entry as Entry;
+      const [key, hasNullKey, digest, value, timestamp] = entry as Entry;
       const record = {
         key: toBufferView(key),
         value: value && toBufferView(value),
         headers: this.#format.headersFor(hasNullKey),
+        timestamp: timestamp ?? newestMs,
       };
       this.#store.put(name, undefined);
       yield digestOf(record) === digest ? undefined : record;

@@ -24,7 +24,7 @@ import {
 import type { ViewHost } from "../graph/stage-operator.ts";
 import { encodeViewRecord, type ViewRecordFormat } from "../graph/view-records.ts";
 import { LsmStore } from "../lsm/lsm-store.ts";
-import type { Work } from "../operators/operator.ts";
+import { timestampOfRow, type Work } from "../operators/operator.ts";
 import { currentResult } from "../operators/result-rows.ts";
 import type { TransactionBudget } from "../state/backlog.ts";
 import type { OperatorStore } from "../state/operator-store.ts";
@@ -68,7 +68,7 @@ export class WholeCircuit {
   /** The bytes that were sent to the view's topic. */
   writtenBytes = 0;
   /** Gets the changes of the result while another version of the view has the topic. */
-  divert: ((row: Row, weight: number) => void) | undefined;
+  divert: ((row: Row, weight: number, timestamp: number) => void) | undefined;
   readonly #view: ViewDefinition;
   readonly #context: WholeTaskContext;
   readonly #circuit: Circuit;
@@ -104,8 +104,10 @@ export class WholeCircuit {
         ),
     });
     this.#circuit.add(root, (row, weight) => {
-      if (this.divert !== undefined) this.divert(row, weight);
-      else if (storedBy === undefined) this.#write(row, weight, this.timestamp);
+      if (this.divert === undefined && storedBy !== undefined) return;
+      const timestamp = timestampOfRow(this.#circuit.origin, this.timestamp);
+      if (this.divert === undefined) this.#write(row, weight, timestamp);
+      else this.divert(row, weight, timestamp);
     });
   }
 

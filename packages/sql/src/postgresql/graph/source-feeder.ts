@@ -12,7 +12,7 @@ import type { Row, SqlValue } from "../../values/sql-value.ts";
 import type { Circuit } from "../dataflow/circuit.ts";
 import type { ScanStep } from "../dataflow/steps.ts";
 import type { TableRecord } from "../operators/latest-rows.ts";
-import { type Emit, pickColumns } from "../operators/operator.ts";
+import { type Emit, pickColumns, type RowOrigin } from "../operators/operator.ts";
 
 export interface FedRecord extends Omit<SourceRecord, "key"> {
   readonly key: Buffer | null;
@@ -46,13 +46,14 @@ export interface MigrationGuard {
 export interface ScanInlet {
   readonly step: ScanStep;
   readonly emit: Emit;
+  readonly origin: RowOrigin;
 }
 
 /** Stands for a large value that a database's update has not sent. The task with the previous row fills it in. */
 const unchanged: SqlValue = [];
 
-export function scansBySource({ inlets }: Circuit): Map<DataSource, ScanInlet[]> {
-  const scans = [...inlets].flatMap(([step, emit]) => (step.type === "scan" ? [{ step, emit }] : []));
+export function scansBySource({ inlets, origin }: Circuit): Map<DataSource, ScanInlet[]> {
+  const scans = [...inlets].flatMap(([step, emit]) => (step.type === "scan" ? [{ step, emit, origin }] : []));
   return Map.groupBy(scans, ({ step }) => step.source);
 }
 
@@ -126,11 +127,12 @@ export function createSourceFeeder(
     const change = decoder.changeOf(record, origin, previous);
     if (stopsAt(decoder.fits, origin, record.timestamp) || change === undefined) return;
     const { partition } = origin;
-    for (const { step, emit } of scans) {
+    for (const scan of scans) {
+      const { step, emit } = scan;
       const { columns, key } = step;
       const row = change === "truncate" ? null : change.row && pickColumns(change.row, columns);
       if (key === undefined) {
-        if (row !== null) emit(row, 1);
+        if (row !== null) emitAt(scan, row, record.timestamp);
       } else if (change === "truncate") emit([null, partition, record.timestamp, null, []] satisfies TableRecord, 1);
       else if (change.key !== null) {
         const kept = row?.includes(unchanged) ? [...row.keys()].filter((index) => row[index] === unchanged) : [];
@@ -144,6 +146,12 @@ export function createSourceFeeder(
     const { row, fits, timestamp } = origin.decoded;
     if (stopsAt(fits, origin, timestamp) || row === null) return;
     decoder.complete(row, record, origin);
-    for (const { step, emit } of scans) emit(pickColumns(row, step.columns), 1);
+    for (const scan of scans) emitAt(scan, pickColumns(row, scan.step.columns), record.timestamp);
   };
+}
+
+function emitAt({ emit, origin }: ScanInlet, row: Row, timestamp: number): void {
+  origin.timestamp = timestamp;
+  emit(row, 1);
+  origin.timestamp = -1;
 }

@@ -7,7 +7,7 @@ import type { ProcessingLog } from "../../records/graph-context.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { Circuit } from "../dataflow/circuit.ts";
 import type { DataflowStep } from "../dataflow/steps.ts";
-import type { Emit, Work } from "../operators/operator.ts";
+import { type Emit, timestampOfRow, type Work } from "../operators/operator.ts";
 import { batchingOperator, receiveBatch } from "./change-batches.ts";
 import { CommitWork } from "./commit-work.ts";
 import {
@@ -162,6 +162,7 @@ export class StageOperator implements Operator {
     const record = encodeViewRecord(this.#parts.format, row, weight, this.#parts.log);
     if (record === undefined) return;
     const { key, value, headers } = record;
-    this.#context.forwardTo(sink, { key, value, timestamp: this.#timestamp, headers });
+    const timestamp = timestampOfRow(this.#circuit.origin, this.#timestamp);
+    this.#context.forwardTo(sink, { key, value, timestamp, headers });
   }
 }

@@ -3,13 +3,13 @@ import type { Row } from "../../values/sql-value.ts";
 import { estimateBytes } from "../../values/value-bytes.ts";
 import { type ChangeContext, type ChangeOperator, concatRows, type Evaluate } from "./operator.ts";
 
-type WaitingRow = readonly [weight: number, row: Row];
+type WaitingRow = readonly [weight: number, row: Row, timestamp: number];
 
 /** The longest list that is emitted at once, by the number of expansions directly below. Their lengths multiply. */
 const immediateTuplesMax = [256, 16];
 
 export function expandOperator(evaluate: Evaluate, depth: number, context: ChangeContext): ChangeOperator {
-  const { emit, buffer } = context;
+  const { emit, origin, buffer } = context;
   const backlog = context.openBacklog();
   const tuplesMax = immediateTuplesMax[depth] ?? 1;
   const waiting: WaitingRow[] = [];
@@ -18,15 +18,21 @@ export function expandOperator(evaluate: Evaluate, depth: number, context: Chang
   function add(row: Row, weight: number): void {
     const tuples = waiting.length > 0 || backlog?.hasWork ? undefined : tuplesOf(row, weight);
     if (tuples === undefined || tuples.length > tuplesMax) {
-      waiting.push([weight, row]);
+      waiting.push([weight, row, origin.timestamp]);
       buffer(estimateBytes(row));
     } else for (const tuple of tuples) emit(concatRows(row, tuple), weight);
   }
 
   function* expand(job: Row): Generator<void, undefined, undefined> {
-    const [weight, row] = job as WaitingRow;
+    // The backlogs of 0.10 have no timestamp.
+    const [weight, row, timestamp = -1] = job as WaitingRow;
     const tuples = tuplesOf(row, weight);
-    for (const tuple of tuples) yield emit(concatRows(row, tuple), weight);
+    for (const tuple of tuples) {
+      origin.timestamp = timestamp;
+      emit(concatRows(row, tuple), weight);
+      origin.timestamp = -1;
+      yield;
+    }
     yield backlog?.countResults(tuples.length);
   }
 

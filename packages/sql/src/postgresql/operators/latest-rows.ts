@@ -39,7 +39,7 @@ export function latestRowsOperator(
   { table, keepsDeletions }: LatestRowsOptions,
   context: ChangeContext,
 ): ChangeOperator {
-  const { emit, store, report } = context;
+  const { emit, origin, store, report } = context;
   const { layout } = store;
   const records = new ChangeSet();
 
@@ -55,7 +55,10 @@ export function latestRowsOperator(
     store.put(key, after.length > 0 && (row !== null || keepsDeletions) ? after : undefined);
     if (isIdentical(old, row)) return;
     if (old !== null) emit(old, -1);
-    if (row !== null) emit(row, 1);
+    if (row === null) return;
+    origin.timestamp = (after.at(-1) as Version)[1];
+    emit(row, 1);
+    origin.timestamp = -1;
   }
 
   function completed(row: Row, unchanged: readonly number[], previous: Row | null): Row {

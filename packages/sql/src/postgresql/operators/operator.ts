@@ -29,8 +29,22 @@ export interface ChangeOperator {
   expire?(watermarkMs: number): Work;
 }
 
+/**
+ * The timestamp of the one record that the row being emitted comes from, or else -1. Whoever sets it resets it after
+ * `emit`, so an operator that buffers the row must remember it.
+ */
+export interface RowOrigin {
+  timestamp: number;
+}
+
+/** `newestMs` is the time of the task's newest input, which is not ahead of the clock. */
+export function timestampOfRow({ timestamp }: RowOrigin, newestMs: number): number {
+  return timestamp < 0 ? newestMs : Math.min(timestamp, newestMs);
+}
+
 export interface ChangeContext {
   readonly emit: Emit;
+  readonly origin: RowOrigin;
   /** Only for steps that keep something. */
   readonly store: OperatorStore;
   /** Counts memory that is kept until the next flush. */

@@ -12,7 +12,7 @@ import { isIdentical } from "../state/row-map.ts";
 import { keyOfColumns } from "../state/sort-keys.ts";
 import { bufferedInput } from "./buffered-input.ts";
 import type { ChangeContext, ChangeOperator } from "./operator.ts";
-import { requireWeight } from "./operator.ts";
+import { requireWeight, timestampOfRow } from "./operator.ts";
 
 /** The columns of the unique key. Those in `partitionBy` choose the task. */
 export interface ResultKey {
@@ -57,11 +57,17 @@ export function resultRowsOperator(
   context: ChangeContext,
   { reportsDuplicates = false } = {},
 ): ChangeOperator {
-  const { store, emit } = context;
+  const { store, emit, origin } = context;
   const columns = [...resultKey.partitionBy, ...resultKey.others];
   const buffered = new ChangeSet();
+  const buffer = bufferedInput(buffered, context);
+  const timestamps = new Map<Row | undefined, number>();
+  const add = (row: Row, weight: number): void => {
+    if (origin.timestamp >= 0) timestamps.set(row, origin.timestamp);
+    buffer(row, weight);
+  };
   return {
-    inputs: [bufferedInput(buffered, context)],
+    inputs: [add],
     *flush() {
       for (const { key, changes } of yield* buffered.takeGroups(columns, (row) => resultStoreKey(row, resultKey))) {
         const entry = store.get(key);
@@ -69,13 +75,16 @@ export function resultRowsOperator(
         for (const { weight } of rows) requireWeight(weight);
         const duplicates = reportsDuplicates ? Number(rows.length > 1) - Number(rowsOf(entry ?? []).length > 1) : 0;
         if (duplicates !== 0) context.report("storing a row", duplicateKeyReason, duplicates);
-        store.put(key, entryOf(store.timestamp, rows));
         const old = entry && currentResult(entry).value;
         const row = rows.at(-1)?.row;
+        origin.timestamp = timestamps.get(row) ?? -1;
+        store.put(key, entryOf(timestampOfRow(origin, store.timestamp), rows));
         if (row === undefined) emit(old as Row, -1);
         else if (old === undefined || !isIdentical(old, row)) emit(row, 1);
+        origin.timestamp = -1;
         yield;
       }
+      timestamps.clear();
     },
   };
 }
