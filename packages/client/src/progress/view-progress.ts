@@ -23,6 +23,8 @@ export interface ViewProgress {
   readonly connectors?: ReadonlyMap<string, string> | undefined;
   /** Set if the rows depend on `now()`: its values for which they hold. */
   readonly clock?: readonly [fromMs: number, untilMs: number] | undefined;
+  /** Set if the rows are computed from a paused view that lacks the epoch. `sources` leaves out those of that view. */
+  readonly hasPausedInput?: true | undefined;
 }
 
 export const progressKeys = { step: "step", pending: "pending" } as const;
@@ -69,6 +71,7 @@ export function decodeViewProgress(value: Buffer | string | null): ViewProgress 
       views: topicEndsOf(views),
       clock,
       ...(connectors && { connectors: new Map(Object.entries(connectors)) }),
+      ...(json.hasPausedInput === true && { hasPausedInput: true }),
     };
   } catch {
     return undefined;

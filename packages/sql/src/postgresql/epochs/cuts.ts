@@ -35,7 +35,7 @@ export interface PublishedView {
   readonly steps: readonly ViewProgress[];
 }
 
-export type Cut = Pick<ViewProgress, "epoch" | "completeMs" | "sources" | "views" | "clock">;
+export type Cut = Pick<ViewProgress, "epoch" | "completeMs" | "sources" | "views" | "clock" | "hasPausedInput">;
 
 /** The clocks of servers may differ by this much. `now()` stands still instead of going back so little. */
 export const clockSkewMsMax = 60_000;
@@ -55,9 +55,23 @@ export function cutAt(
   return {
     epoch: epoch.number,
     clock: followsClock || steps.some(({ clock }) => clock) ? [epoch.clockMs, untilMs] : undefined,
-    completeMs: Math.min(...all.map((topic) => epoch.completeMs.get(topic) ?? epoch.timeMs)),
+    completeMs: Math.min(
+      ...all.map((topic) => epoch.completeMs.get(topic) ?? epoch.timeMs),
+      ...steps.flatMap(({ hasPausedInput, completeMs }) => (hasPausedInput ? [completeMs] : [])),
+    ),
     sources: new Map(all.map((topic) => [topic, epoch.ends.get(topic) ?? []])),
     views: new Map(steps.flatMap((step, index) => viewEndsOf(views[index] as PublishedView, step))),
+    ...(steps.some(({ hasPausedInput }) => hasPausedInput) && { hasPausedInput: true }),
+  };
+}
+
+/** Returns a paused view with a last step that fits the epoch, so that its reader goes on with those rows. */
+export function heldAt(epoch: Epoch, view: PublishedView): PublishedView {
+  const last = view.steps.at(-1);
+  if (last === undefined || last.epoch > epoch.number || fitsEpoch(last, epoch)) return view;
+  return {
+    topic: view.topic,
+    steps: [{ ...last, sources: new Map(), views: new Map(), clock: undefined, hasPausedInput: true }],
   };
 }
 
@@ -96,6 +110,7 @@ export function fitsEpoch(step: Cut, { ends, clockMs }: Epoch): boolean {
 }
 
 export function isSameCut(one: Cut, other: Cut): boolean {
+  if (one.hasPausedInput !== other.hasPausedInput) return false;
   // A replaced view can have fewer sources.
   if (one.sources.size !== other.sources.size || one.views.size !== other.views.size) return false;
   // It can also follow the clock in another way.

@@ -7,6 +7,7 @@
  * forgotten, the rows are frozen with these logs.
  */
 
+import assert from "node:assert";
 import type { Row } from "../../values/sql-value.ts";
 import { estimateBytes } from "../../values/value-bytes.ts";
 import { LsmStore } from "../lsm/lsm-store.ts";
@@ -68,6 +69,7 @@ export class ResultStore extends LsmStore {
   }
 
   override put(key: string, entry: Row | undefined): void {
+    assert(!this.needsClearing, "the undo log of the last step must be cleared before the next one");
     this.indexes.rowChanges(key, entry);
     if (this.#step > 0) this.#remember(key, entry, this.get(key));
     super.put(key, entry);
@@ -149,6 +151,7 @@ export class ResultStore extends LsmStore {
 
   /** Called when the step's last transaction is committed. */
   published(step: number = this.#step + 1): void {
+    assert(step > this.#step, "the steps of a view must ascend");
     for (const snapshot of this.#snapshots)
       for (const [key, { before }] of this.#changes) snapshot.preserve(key, before);
     this.#history = this.#nextHistory;

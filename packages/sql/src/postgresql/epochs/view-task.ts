@@ -18,6 +18,7 @@ import type { ViewIndex } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { type Cut, endsOf, isSameCut } from "./cuts.ts";
 import { Handover, type Succession } from "./handover.ts";
+import { assertFollows, type Phase } from "./phases.ts";
 import { type BacklogKind, type ReadTurns, turnRecordsMin } from "./read-turns.ts";
 import { ViewTaskMoved } from "./result-snapshot.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
@@ -63,12 +64,6 @@ export interface ViewTaskOptions extends ViewDefinition {
   /** Set for each version of a view but the first. */
   readonly succession?: Succession | undefined;
 }
-
-type Phase =
-  | { readonly name: "published" }
-  /** It has no cut after a restart, or when the inputs were read beyond the last one. */
-  | { readonly name: "reading"; readonly cut: Cut | undefined }
-  | { readonly name: "publishing"; readonly cut: Cut; readonly afterKey: string };
 
 /** `cut` is a progress without the view's ends. */
 type StoredPhase = readonly [step: number, watermarkMs: number, name: Phase["name"], cut: string, afterKey: string];
@@ -257,6 +252,7 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   #enter(phase: Phase): void {
+    assertFollows(this.#phase, phase);
     this.#phase = phase;
     const cut = phase.name === "reading" ? phase.cut : undefined;
     this.#epoch = Math.max(this.#epoch, cut?.epoch ?? 0);
@@ -315,7 +311,7 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   async #endStep(cut: Cut): Promise<void> {
-    const { epoch, completeMs, sources, views } = cut;
+    const { epoch, completeMs, sources, views, hasPausedInput } = cut;
     const clock = this.circuit.validityAt(cut);
     const { writtenBytes } = this.circuit;
     this.#step = (this.#handover?.end() ?? this.#step) + 1;
@@ -328,7 +324,19 @@ export class ViewTask implements WholeTaskProcessor {
         : await this.#context.endsOf(this.#options.target.topic);
     const writer = this.#options.succession?.queryId;
     const connectors = this.#options.cuts.connectorsOf(cut);
-    const progress = { writer, step: this.#step, epoch, completeMs, topicId, ends, sources, views, connectors, clock };
+    const progress = {
+      writer,
+      step: this.#step,
+      epoch,
+      completeMs,
+      topicId,
+      ends,
+      sources,
+      views,
+      connectors,
+      clock,
+      hasPausedInput,
+    };
     const offset = await this.#context.announce(progressKeys.step, encodeViewProgress(progress), true);
     this.#last = { progress, writtenBytes };
     if (offset !== undefined) this.#committing = { offset, ended: Promise.withResolvers() };

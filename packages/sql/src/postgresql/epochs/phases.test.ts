@@ -1,0 +1,45 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { InMemoryStoreRows } from "@samsa/streams/internals";
+import type { Cut } from "./cuts.ts";
+import { assertFollows, type Phase } from "./phases.ts";
+import { rowsPrefix } from "./result-indexes.ts";
+import { ResultStore } from "./result-store.ts";
+
+const cutAt = (epoch: number): Cut => ({ epoch, completeMs: 0, sources: new Map(), views: new Map() });
+const [early, late] = [cutAt(7), cutAt(9)];
+const phases = {
+  published: { name: "published" },
+  "no cut": { name: "reading", cut: undefined },
+  "reading 7": { name: "reading", cut: early },
+  "reading 9": { name: "reading", cut: late },
+  "publishing 9": { name: "publishing", cut: late, afterKey: "" },
+  "after a": { name: "publishing", cut: late, afterKey: "a" },
+  "after b": { name: "publishing", cut: late, afterKey: "b" },
+} as const satisfies Record<string, Phase>;
+const successors: Readonly<Record<string, readonly string[]>> = {
+  published: ["no cut", "reading 7", "reading 9"],
+  "no cut": ["no cut", "reading 7", "reading 9"],
+  "reading 7": ["no cut", "reading 7", "reading 9"],
+  "reading 9": ["no cut", "reading 9", "publishing 9"],
+  "publishing 9": ["published", "no cut", "reading 9", "publishing 9", "after a", "after b"],
+  "after a": ["published", "after a", "after b"],
+  "after b": ["published", "after b"],
+};
+
+test("a step fails an assertion if it skips a phase, goes to an earlier epoch, or reads after it has published rows", () => {
+  for (const [from, before] of Object.entries(phases))
+    for (const [to, after] of Object.entries(phases))
+      if (successors[from]?.includes(to)) assertFollows(before, after);
+      else assert.throws(() => assertFollows(before, after), /a view cannot go from/, `${from} to ${to}`);
+});
+
+test("a result fails an assertion if a step repeats, or begins before the last one's undo log is cleared", () => {
+  const storage = () => ({ rows: new InMemoryStoreRows(() => 1), writeChange() {} });
+  const result = new ResultStore(storage(), storage(), 1, false);
+  assert.throws(() => result.published(1), /must ascend/);
+  result.put(`${rowsPrefix}a`, [0, 1, [1]]);
+  result.storeUndoLog();
+  result.published(2);
+  assert.throws(() => result.put(`${rowsPrefix}a`, undefined), /must be cleared/);
+});
