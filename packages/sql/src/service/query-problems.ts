@@ -21,6 +21,7 @@ import type { CatalogueAndQueries } from "../users/visible-state.ts";
 import type { ExpiringTables } from "./expiring-tables.ts";
 import type { IntrospectionContext, QueryStatus } from "./introspection/introspection-context.ts";
 import { hiddenReason } from "./introspection/introspection-context.ts";
+import { describePausedInputs } from "./paused-inputs.ts";
 
 /** It has no time, because a server outside the nodes writes its problems whenever they change. */
 const staleViewProblem = createProblem("view-stale", "", "The view's rows can be old.");
@@ -110,11 +111,13 @@ function* viewProblemsOf(
 
 /** Why these views, or those that they are computed from, may be wrong or are stopped. */
 export function findViewDoubts(sources: readonly DataSource[], state: IntrospectionContext["state"]): string[] {
-  return Array.from(viewProblemsOf(sources, state), ({ name, queryId, problem: { code, details } }) => {
+  const doubts = Array.from(viewProblemsOf(sources, state), ({ name, queryId, problem: { code, details } }) => {
     const subject = state.catalogue.sources.has(name) ? `The view ${defaultSpelling(name)}` : "An input";
     const effect = code === "view-stopped" ? "is stopped at its last good state" : "may be wrong";
     return `${subject} ${effect}. ${state.mayReadInputOf?.(queryId) === false ? hiddenDoubt : details.join(" ")}`;
   });
+  const readers = Array.from(queriesBehind(sources, state.queries), ({ query }) => query);
+  return [...doubts, ...describePausedInputs(readers, state)];
 }
 
 /** It has no names and no reason, so a page may see it. */

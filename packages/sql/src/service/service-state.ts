@@ -37,6 +37,7 @@ import { withStatementAuthor } from "../users/authorship.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import { type LoggedStatement, StatementLog } from "./log/statement-log.ts";
 import { createStatementTopic } from "./log/statement-topic.ts";
+import { terminatedViewTopics } from "./paused-inputs.ts";
 import { prepareStatement } from "./prepare-statement.ts";
 import { reportProblems, type ServiceHost } from "./problem-reports.ts";
 import {
@@ -330,6 +331,7 @@ export class SqlServiceState {
         declaration?.connector ? [[topic, declaration.connector]] : [],
       ),
     );
+    this.epochs.terminatedTopics = terminatedViewTopics(this.#catalogue);
     for (const [id, running] of this.#running) {
       const query = queries.get(id);
       if (query === undefined) {

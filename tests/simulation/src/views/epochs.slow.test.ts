@@ -84,7 +84,7 @@ async function checkSteps(
   queryOf: (step: VersionedStep) => string,
   source: SourceWriter,
 ): Promise<void> {
-  for (const [index, { step, epoch, ends, sources }] of steps.entries()) {
+  for (const [index, { step, epoch, ends, sources, hasPausedInput }] of steps.entries()) {
     const before = steps[index - 1];
     const upToEnd = written.filter(({ partition, offset }) => offset < (ends[partition] ?? 0));
     const own = upToEnd.filter(({ partition, offset }) => offset >= (before?.ends[partition] ?? 0));
@@ -95,8 +95,9 @@ async function checkSteps(
       [...sources].every(([topic, each]) => coversEnds(each, before?.sources.get(topic))),
       `the offsets ascend from ${[...(before?.sources ?? [])]} to ${[...sources]}`,
     );
-    assert(source.isBoundary(sources), "no transaction of the database is split");
     assert.equal(new Set(own.map(({ key }) => key)).size, own.length, "a step writes each key once");
+    if (hasPausedInput) continue;
+    assert(source.isBoundary(sources), "no transaction of the database is split");
     const nextRecords = ends.flatMap(
       (end, partition) => written.find((each) => each.partition === partition && each.offset >= end) ?? [],
     );

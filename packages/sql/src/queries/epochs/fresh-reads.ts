@@ -81,6 +81,7 @@ async function awaitCurrentVersions(
   const isFresh = (step: ViewProgress | undefined): boolean =>
     step !== undefined &&
     !isOutdated(step) &&
+    !step.hasPausedInput &&
     [...step.views].every(([topic, ends]) => hasVersion(epochs.views.get(topic), ends)) &&
     (step.clock === undefined || nowMs < step.clock[1]) &&
     [...step.sources].every(([topic, ends]) => coversEnds(ends, needed.get(topic)));

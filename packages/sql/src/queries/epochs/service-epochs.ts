@@ -26,6 +26,8 @@ export class ServiceEpochs {
   readonly versions: Set<TrackedView> = new Set();
   /** Also those in stages, which can be between a view and its original sources. */
   readonly queries: Set<RunningQuery> = new Set();
+  /** Those of the views without a query. */
+  terminatedTopics: ReadonlySet<string> = new Set();
   readonly kafka: Kafka;
   /** The clock of `now()`. */
   readonly nowMs: () => number;
@@ -37,7 +39,8 @@ export class ServiceEpochs {
   readonly sampling: Turns = new Turns();
   readonly pacing: EpochPacing;
   readonly readTurns: ReadTurns;
-  readonly #topic: string;
+  /** That of the epochs. */
+  readonly topic: string;
   readonly #logger: Logger;
   readonly #clock: Clock;
   readonly #closing = new AbortController();
@@ -57,7 +60,7 @@ export class ServiceEpochs {
   constructor(kafka: Kafka, topic: string, logger: Logger, nowMs: () => number) {
     this.nowMs = nowMs;
     this.kafka = kafka;
-    this.#topic = topic;
+    this.topic = topic;
     this.#logger = logger;
     this.#clock = kafka.cluster.world.clock;
     this.pacing = new EpochPacing(this.#clock, this.views);
@@ -73,7 +76,7 @@ export class ServiceEpochs {
   /** It is opened for the first view, so a service without one has no such topic. */
   get log(): EpochLog {
     if (this.#log === undefined) {
-      this.#log = new EpochLog(this.kafka, this.#topic, this.tails, this.boundaries, this.sampling);
+      this.#log = new EpochLog(this.kafka, this.topic, this.tails, this.boundaries, this.sampling);
       this.#log.onEpoch = this.pacing.arrived;
       this.#log.isNeeded = (epoch) =>
         this.hasLaggingView((last) => last.epoch <= epoch.number && fitsEpoch(last, epoch));
@@ -223,7 +226,7 @@ export class ServiceEpochs {
       if (this.#problem === undefined && !this.#closing.signal.aborted)
         this.#logger.warn(`Views cannot advance: ${messageOf(error)}`);
       this.#problem = messageOf(error);
-      if (this.kafka.cluster.metadata.errors.has(this.#topic)) this.tails.restart(log.tail);
+      if (this.kafka.cluster.metadata.errors.has(this.topic)) this.tails.restart(log.tail);
       return quietIntervalMs;
     }
   }

@@ -11,11 +11,12 @@ import {
 import type { InternalRunOptions, WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { allSteps, hasClock } from "../../postgresql/dataflow/steps.ts";
-import { type Cut, cutAt, fitsEpoch, holdsAt, type OutdatedColumns, rankOf } from "../../postgresql/epochs/cuts.ts";
+import { type Cut, cutAt, fitsEpoch, heldAt, holdsAt, type OutdatedColumns, rankOf } from "../../postgresql/epochs/cuts.ts";
 import { smallSegments } from "../../postgresql/epochs/shared-store.ts";
 import { type CutSource, ViewTask } from "../../postgresql/epochs/view-task.ts";
 import { buildWholeTopology } from "../../postgresql/epochs/whole-topology.ts";
 import { settingValueOf, watermarkOptionsOf } from "../../settings/settings.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
 import type { DataSource, ViewIndex } from "../../sources/source.ts";
 import type { RunningQuery } from "../running/running-query.ts";
 import { ensureInternalTopic } from "./epoch-log.ts";
@@ -104,7 +105,17 @@ export class TrackedView implements CutSource {
 
   /** A replacement can have made it consistent since this view was planned. */
   #isConsistent({ topic, view }: DataSource): boolean {
+    if (this.#takesLastRows && this.#epochs.terminatedTopics.has(topic)) return false;
     return view !== undefined && (view.hasEpochs || this.#epochs.views.has(topic));
+  }
+
+  /** Whether it goes on with the last rows of a paused or terminated input, as a view in stages does. */
+  get #takesLastRows(): boolean {
+    return !isPostgresql(this.running.query);
+  }
+
+  #holds(input: TrackedView): boolean {
+    return this.#takesLastRows && input.isPaused && input.steps.length > 0;
   }
 
   /** False until it is known whether the view has a step. Around a replacement it has one, if of the other version. */
@@ -116,7 +127,11 @@ export class TrackedView implements CutSource {
   /** Whether it, or a view that it reads, takes no steps. */
   get isStopped(): boolean {
     const { failure, stopReason, query } = this.running;
-    return (failure ?? stopReason) !== undefined || query.isPaused || this.inputViews.some((view) => view.isStopped);
+    return (
+      (failure ?? stopReason) !== undefined ||
+      query.isPaused ||
+      this.inputViews.some((view) => view.isStopped && !this.#holds(view))
+    );
   }
 
   get isPaused(): boolean {
@@ -212,7 +227,10 @@ export class TrackedView implements CutSource {
     return this.#epochs.log.recent
       .filter(({ number, unread }) => number >= first && !unread?.some(stops))
       .filter(({ outdatedColumns }) => !this.#readsAny(outdatedColumns))
-      .flatMap((epoch) => cutAt(epoch, sourceTopics, inputViews, this.#hasClock) ?? []);
+      .flatMap((epoch) => {
+        const inputs = inputViews.map((view) => (this.#holds(view) ? heldAt(epoch, view) : view));
+        return cutAt(epoch, sourceTopics, inputs, this.#hasClock) ?? [];
+      });
   }
 
   rankOf(cut: Cut): number {
@@ -283,7 +301,7 @@ export class TrackedView implements CutSource {
         ? (sample.completeMs.get(topic) ?? 0)
         : step.completeMs,
     );
-    if (!holdsAt(step, this.#epochs.nowMs()) || this.#readsAny(sample?.outdatedColumns)) times.push(step.completeMs);
+    if (step.hasPausedInput || !holdsAt(step, this.#epochs.nowMs()) || this.#readsAny(sample?.outdatedColumns)) times.push(step.completeMs);
     const completeMs = Math.max(step.completeMs, Math.min(...times));
     if (this.completeMs !== undefined && completeMs <= this.completeMs) return;
     this.completeMs = completeMs;

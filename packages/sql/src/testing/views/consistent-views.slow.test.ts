@@ -129,21 +129,53 @@ test("a quiet view is current, and writes no progress while other views change",
 
 test("a timeout names the paused view, and a SELECT before the first step warns in the older dialects", async () => {
   const { id } = runningOf("debits").query;
-  await run(
-    `PAUSE ${id}; INSERT INTO transfers VALUES (1, 2, 5); CREATE MATERIALIZED VIEW late AS SELECT count(*) FROM debits;`,
-  );
+  const waitingView = (name: string): string =>
+    `SET 'samsa.sql.dialect' = 'postgresql'; CREATE MATERIALIZED VIEW ${name} AS SELECT count(*) FROM debits;`;
+  await run(`PAUSE ${id}; INSERT INTO transfers VALUES (1, 2, 5); ${waitingView("late")}`);
   const impatient = { "samsa.wait.timeout.ms": "1500" };
   await assert.rejects(select("SELECT * FROM late", { ...fresh, ...impatient }), /The view DEBITS is paused/);
   await assert.rejects(select("SELECT * FROM late", { ...postgresql, ...impatient }), /The view DEBITS is paused/);
   assert.match(await select("SELECT * FROM late", {}), /no rows before its first step/);
-  assert.equal(await select("SELECT * FROM balance", {}), "0,41");
-  await run("CREATE MATERIALIZED VIEW doomed AS SELECT count(*) FROM debits;");
+  await run(waitingView("doomed"));
   const ended = assert.rejects(select("SELECT * FROM doomed", postgresql), /DOOMED was dropped/);
   await select("SELECT * FROM doomed", {});
   await run("DROP MATERIALIZED VIEW doomed;");
   await ended;
   await run(`RESUME ${id};`);
   assert.equal(await select("SELECT count, seen FROM late, balance"), "5,42");
+});
+
+test("the reader of a paused or terminated view goes on with its last rows, waits in the dialect postgresql, and names it", async (t) => {
+  const query = "SELECT sum(cents) AS cents FROM sales JOIN prices USING (item)";
+  await run(`CREATE TABLE offers (id INT PRIMARY KEY, item INT, cents INT) WITH (KAFKA_TOPIC = 'offers', FORMAT = 'JSON', PARTITIONS = 1);
+    CREATE STREAM sales (item INT) WITH (KAFKA_TOPIC = 'sales', FORMAT = 'JSON', PARTITIONS = 1);
+    INSERT INTO offers VALUES (1, 1, 5); INSERT INTO sales VALUES (1);
+    CREATE MATERIALIZED VIEW prices AS SELECT item, min(cents) AS cents FROM offers GROUP BY item;
+    CREATE MATERIALIZED VIEW going AS ${query};
+    CREATE MATERIALIZED VIEW above AS SELECT cents FROM going;
+    SET 'samsa.sql.dialect' = 'postgresql'; CREATE MATERIALIZED VIEW waiting AS ${query};`);
+  assert.equal(await select("SELECT * FROM above, waiting"), "5,5");
+  const { id } = runningOf("prices").query;
+  const shows = (view: string, expected: RegExp) =>
+    t.waitFor(async () => assert.match(await select(`SELECT * FROM ${view}`, {}), expected), {
+      ...waiting,
+      interval: 50,
+    });
+
+  await run(`PAUSE ${id};`);
+  const pausedMs = kafka.cluster.world.clock.nowMs();
+  await run("INSERT INTO offers VALUES (2, 1, 4); INSERT INTO sales VALUES (1);");
+  await shows("above", /^10 .*The view prices is paused, so going goes on with its last rows/);
+  await shows("waiting", /^5 .*The view prices is paused, so waiting waits for it/);
+  assert.match(await run("DESCRIBE going;"), /The view prices is paused/);
+  await assert.rejects(select("SELECT * FROM above", { ...fresh, "samsa.wait.timeout.ms": "500" }), /PRICES is paused/);
+  assert((runningOf("above").view?.steps.at(-1)?.completeMs ?? Number.NaN) <= pausedMs);
+  await run(`RESUME ${id};`);
+  assert.equal(await select("SELECT * FROM above, waiting"), "8,8");
+
+  await run(`TERMINATE ${id}; INSERT INTO offers VALUES (3, 1, 3); INSERT INTO sales VALUES (1);`);
+  await shows("above", /^12 .*The view prices is terminated, so going goes on/);
+  await shows("waiting", /^8 .*The view prices is terminated, so waiting waits/);
 });
 
 test("a step of several transactions stays hidden, continues on another server, and publishes each row once", async (t) => {
