@@ -5,6 +5,7 @@ import { planSelect } from "../ksqldb/plan/plan-select.ts";
 import { spelledLike } from "../parser/names.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { outputTopicPrefixOf } from "../settings/settings.ts";
+import { isPostgresql } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";
 import { readOnlyReason } from "../sources/source.ts";
 import type { SourceProperties } from "../sources/source-properties.ts";
@@ -79,7 +80,7 @@ export function createSource(
     warnings: declarationNotices(source),
     topic: {
       name: source.topic,
-      properties: options.leavesTablesUncompacted ? properties : withRowsKept(properties, source),
+      properties: options.leavesTablesUncompacted ? properties : withRowsKept(properties, source, context),
       isTable: kind === "TABLE",
       isCreatedIfMissing: source.ownsTopic ?? create.createsTopic,
     },
@@ -88,21 +89,21 @@ export function createSource(
 }
 
 /** Streams and consumers of a table's topic get each change for as long as with the default retention. */
-const compactionLagMs = 7 * 24 * 60 * 60 * 1000;
+export const compactionLagMs: number = 7 * 24 * 60 * 60 * 1000;
 
 /**
  * Retention would delete the rows of a table that do not change. A database's changes are all kept, since one can lack
- * a key or a large value.
+ * a key or a large value. Scripts of the older dialects can delete records by offset, which needs the policy `delete`.
  */
 function withRowsKept(
   properties: SourceProperties,
   { kind, envelope, hasStatedCleanup }: DataSource,
+  context: PlanContext,
 ): SourceProperties {
   if (kind !== "TABLE" || hasStatedCleanup) return properties;
-  return {
-    ...properties,
-    ...(envelope === undefined ? { cleanupPolicy: "compact", compactionLagMs } : { retentionMs: -1 }),
-  };
+  if (envelope !== undefined) return { ...properties, retentionMs: -1 };
+  if (isPostgresql(context)) return { ...properties, cleanupPolicy: "compact", compactionLagMs };
+  return { ...properties, cleanupPolicy: "compact,delete", retentionMs: -1, retentionBytes: -1, compactionLagMs };
 }
 
 /** A read-only table has a query that materializes its rows for lookups, as in ksqlDB. */

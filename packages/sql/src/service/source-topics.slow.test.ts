@@ -54,7 +54,7 @@ test("a declared table's new topic keeps its rows unless it states otherwise, an
   await topics.create([{ name: "existing", partitions: 1 }]);
   for (const [server, name, more, settings] of [
     [earlier, "earlier", "", "delete 604800000"],
-    [service, "plain", "", "compact 604800000"],
+    [service, "plain", "", "compact,delete -1"],
     [service, "existing", "", "delete 604800000"],
     [service, "limited", ", RETENTION_MS=5000", "delete 5000"],
     [service, "deleting", ", CLEANUP_POLICY='delete'", "delete 604800000"],
@@ -76,6 +76,39 @@ test("a declared table's new topic keeps its rows unless it states otherwise, an
   await configs.alter([{ type: "topic", name: "existing", set: { "cleanup.policy": "compact" } }]);
   await topics.delete(["earlier"]);
   await waitUntil(async () => (await list()).length === 0);
+});
+
+test("the new topic of an older dialect's table can be emptied, and takes keyless records once it has a stream", async () => {
+  await using service = await openSqlService({
+    brokers,
+    serviceId: "both",
+    stateDirectory: directory,
+    logger: silentLogger,
+  });
+  const { configs, records, topics } = kafka.admin();
+  const own = { "cleanup.policy": "compact,delete", "retention.ms": "-1" };
+  await topics.create([{ name: "own", partitions: 1, configs: own }]);
+  for (const [name, dialect, settings] of [
+    ["visits", "standard", "delete -1"],
+    ["own", "standard", "compact,delete -1"],
+    ["strict", "postgresql", "compact 604800000"],
+  ] as const) {
+    const properties = `WITH (KAFKA_TOPIC='${name}', FORMAT='JSON', PARTITIONS=1)`;
+    const run = (text: string) =>
+      service.execute(`SET 'samsa.sql.dialect' = '${dialect}'; ${text}`, {
+        properties: new Map(),
+        variables: new Map(),
+      });
+    await run(`CREATE TABLE ${name} (k INT PRIMARY KEY, n INT) ${properties};`);
+    const [deleted] = await records.delete([{ topic: name, partition: 0, offset: 0 }]);
+    assert.equal(deleted?.error?.code, name === "strict" ? "POLICY_VIOLATION" : undefined);
+    await run(`CREATE STREAM all_${name} (n INT) ${properties};`);
+    const keys = Object.keys(own);
+    const [topic] = await configs.describe([{ type: "topic", name }], { keys });
+    assert.equal(keys.map((key) => topic?.configs?.find((each) => each.name === key)?.value).join(" "), settings);
+  }
+  await kafka.producer().send("visits", { value: "{}" });
+  assert.deepEqual(await service.problems.list(), []);
 });
 
 test("a new query warns if its topic would delete the results of a row that is a month old", async () => {

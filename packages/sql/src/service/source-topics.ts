@@ -15,7 +15,7 @@ export async function ensureTopic(
 ): Promise<void> {
   const { topics } = kafka.admin();
   const [there] = await topics.describe([name]);
-  const { partitions, replicas, retentionMs, cleanupPolicy, compactionLagMs } = properties;
+  const { partitions, replicas, retentionMs, retentionBytes, cleanupPolicy, compactionLagMs } = properties;
   if (there !== undefined && there.error === undefined) {
     const count = there.partitions.length;
     if (partitions === undefined || partitions === count) return;
@@ -28,6 +28,7 @@ export async function ensureTopic(
   if (isTable && likeTopic !== undefined) configs["cleanup.policy"] = "compact";
   if (cleanupPolicy !== undefined) configs["cleanup.policy"] = cleanupPolicy;
   if (retentionMs !== undefined) configs["retention.ms"] = String(retentionMs);
+  if (retentionBytes !== undefined) configs["retention.bytes"] = String(retentionBytes);
   const count = partitions ?? (likeTopic === undefined ? undefined : await partitionsOf(kafka, likeTopic));
   const topic = {
     name,

@@ -17,6 +17,7 @@ export interface SourceProperties {
   readonly cleanupPolicy?: string;
   /** `min.compaction.lag.ms` of a new topic. No statement can set it. */
   readonly compactionLagMs?: number;
+  readonly retentionBytes?: number;
   readonly keyFormat?: FormatName;
   readonly valueFormat?: FormatName;
   readonly keyDelimiter?: string;
