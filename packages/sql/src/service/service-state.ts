@@ -40,6 +40,8 @@ import { createStatementTopic } from "./log/statement-topic.ts";
 import { terminatedViewTopics } from "./paused-inputs.ts";
 import { prepareStatement } from "./prepare-statement.ts";
 import { reportProblems, type ServiceHost } from "./problem-reports.ts";
+import { stopCompactionForStreams } from "./streamed-tables.ts";
+import { checkViewAccess } from "./view-access.ts";
 import {
   requireAdvancingSources,
   requireKeptStages,
@@ -183,13 +185,21 @@ export class SqlServiceState {
     user?: AuthenticatedUser,
   ): Promise<ExecutedStatement> {
     const { kafka, environment, functions, registry } = this.#options;
-    const statement = given.type === "create view" && !this.#options.keepsStages ? withDefaultTasks(given) : given;
+    let before = this.#catalogue;
+    let warnings: string[] = [];
     let checked: StatementOutcome = { catalogue: this.#catalogue, message: "" };
     const done = await this.#log.write(async () => {
-      const before = this.#catalogue;
-      const { result, overloads } = functions.recordOverloads(() =>
-        applyStatement(statement, before, this.applyOptions(properties)),
-      );
+      before = this.#catalogue;
+      const apply = (own: CatalogueStatement) =>
+        functions.recordOverloads(() => applyStatement(own, before, this.applyOptions(properties)));
+      let statement = given.type === "create view" && !this.#options.keepsStages ? withDefaultTasks(given) : given;
+      let { result, overloads } = apply(statement);
+      const access = await checkViewAccess(given, result, before, environment);
+      warnings = access.warnings;
+      if (access.needsStages) {
+        statement = given;
+        ({ result, overloads } = apply(given));
+      }
       checked = withoutNeedlessReplacement(statement, result, this);
       if (checked.catalogue === before) return undefined;
       this.#outdated.check(statement);
@@ -231,8 +241,12 @@ export class SqlServiceState {
       for (const subject of outcome.deletedSubjects ?? []) await registry.delete(subject);
     }
     // The logged text does not show that it is from a definition.
-    const { message } = statement.type === "create source" && statement.isFromDefinition ? checked : outcome;
-    return { ...outcome, message, number };
+    const { message } = given.type === "create source" && given.isFromDefinition ? checked : outcome;
+    warnings.push(
+      ...(outcome.warnings ?? []),
+      ...(await stopCompactionForStreams(user?.kafka ?? kafka, before, outcome.catalogue)),
+    );
+    return { ...outcome, message, warnings, number };
   }
 
   /** Also stops the queries on this server. */

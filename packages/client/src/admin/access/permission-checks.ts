@@ -70,6 +70,26 @@ export async function permittedTopics(
   return permitted;
 }
 
+/** Returns the operations that the user lacks, by topic. A topic that does not exist also needs CREATE. */
+export async function missingTopicOperations(
+  kafka: Kafka,
+  names: readonly string[],
+  required: readonly Operation[],
+): Promise<ReadonlyMap<string, readonly Operation[]>> {
+  const topics = await describeOperations(kafka, names);
+  const missing = new Map<string, Operation[]>();
+  for (const name of names) {
+    const topic = topics.get(name);
+    // A broker that describes a topic permits at least that, so this one does not report operations.
+    if (topic?.operations.size === 0) continue;
+    const operations = required.filter((operation) => topic?.operations.has(operation) !== true);
+    const mustCreate = topic?.exists !== true && topic?.operations.has("CREATE") !== true;
+    if (mustCreate && !(await hasClusterPermission(kafka, "CREATE"))) operations.unshift("CREATE");
+    if (operations.length > 0) missing.set(name, operations);
+  }
+  return missing;
+}
+
 /** Returns the names that start with a prefix of `samsa acls add --owner`, unless an ACL denies the user that topic. */
 export async function ownedNames(kafka: Kafka, names: readonly string[]): Promise<ReadonlySet<string>> {
   if (names.length === 0) return new Set();

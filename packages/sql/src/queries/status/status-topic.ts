@@ -55,6 +55,10 @@ export class StatusTopic {
     return this.#loading;
   }
 
+  get name(): string {
+    return this.#replayed.name;
+  }
+
   get isLoaded(): boolean {
     return this.#state === "followed";
   }
