@@ -2,9 +2,11 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { TransactionMarkerAppender } from "@samsa/broker/simulated";
 import { assertGrowth } from "@samsa/env/simulated";
 import { endSession, failTransaction, type Session, sqlStateOf } from "@samsa/sql";
 import { OneNode } from "../client/one-node.ts";
+import { readWholeTopic } from "../streams/read-whole.ts";
 import { SqlServers } from "./sql-servers.ts";
 
 /** Resolves to the tag, the names and the rows, or to the SQLSTATE. */
@@ -177,3 +179,43 @@ test("writes by key cost the same at ten times the rows", async () => {
     });
   await assertGrowth(100, measure, { roundTrips: "constant", networkBytes: "constant" });
 });
+
+test("no epoch splits a commit whose markers are written at different times, while another session causes epochs", (t) =>
+  play(async (connect, node) => {
+    const [writer, other] = [connect(), connect()];
+    for (const name of ["b", "c"]) await writer(`CREATE TABLE ${name} (id int PRIMARY KEY, n int)`);
+    await writer("INSERT INTO b VALUES (1, 0)");
+    await writer(
+      "CREATE MATERIALIZED VIEW spread AS SELECT min(n), max(n) FROM (SELECT n FROM a UNION SELECT n FROM b) x",
+    );
+    await writer("CREATE MATERIALIZED VIEW busy AS SELECT count(*) FROM c");
+    await writer("SELECT * FROM spread, busy");
+    // In a cluster, the leaders of the partitions get their markers one after the other.
+    const { append } = TransactionMarkerAppender.prototype;
+    t.mock.method(
+      TransactionMarkerAppender.prototype,
+      "append",
+      async function (this: TransactionMarkerAppender, ...[marker, at]: Parameters<typeof append>) {
+        if (at.topic === "b") await node.sleep(300);
+        return append.call(this, marker, at);
+      },
+    );
+    let isWriting = true;
+    const causeEpochs = async (): Promise<void> => {
+      for (let id = 0; isWriting; id++) {
+        await other("INSERT INTO c VALUES ($1, 0)", id);
+        await other("SELECT * FROM busy");
+      }
+    };
+    const causing = causeEpochs();
+    for (let count = 1; count <= 3; count++) {
+      for (const text of ["BEGIN", "UPDATE a SET n = n + 1", "UPDATE b SET n = n + 1", "COMMIT"]) await writer(text);
+      assert.equal(await writer("SELECT * FROM spread"), `SELECT 1 | min,max | ${count},${count}`);
+    }
+    isWriting = false;
+    await causing;
+    assert.deepEqual(
+      (await readWholeTopic(node.kafka, "spread")).map(({ value }) => Object.values(JSON.parse(String(value))).join()),
+      ["0,0", "1,1", "2,2", "3,3"],
+    );
+  }));
