@@ -59,7 +59,7 @@ export async function fetchCompleteness(
     });
   const times = boundaries.withoutRemoved(names).flatMap((name) => {
     const step = steps.get(name);
-    if (step !== undefined) return ofStep(step);
+    if (step !== undefined) return step.hasPausedInput ? step.completeMs : ofStep(step);
     if (steps.has(name)) return 0;
     // A missing topic has nothing to read.
     return topics.has(name) ? ofSource(name) : nowMs;

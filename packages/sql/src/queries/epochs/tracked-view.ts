@@ -11,7 +11,15 @@ import {
 import type { InternalRunOptions, WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { allSteps, hasClock } from "../../postgresql/dataflow/steps.ts";
-import { type Cut, cutAt, fitsEpoch, heldAt, holdsAt, type OutdatedColumns, rankOf } from "../../postgresql/epochs/cuts.ts";
+import {
+  type Cut,
+  cutAt,
+  fitsEpoch,
+  heldAt,
+  holdsAt,
+  type OutdatedColumns,
+  rankOf,
+} from "../../postgresql/epochs/cuts.ts";
 import { smallSegments } from "../../postgresql/epochs/shared-store.ts";
 import { type CutSource, ViewTask } from "../../postgresql/epochs/view-task.ts";
 import { buildWholeTopology } from "../../postgresql/epochs/whole-topology.ts";
@@ -301,7 +309,8 @@ export class TrackedView implements CutSource {
         ? (sample.completeMs.get(topic) ?? 0)
         : step.completeMs,
     );
-    if (step.hasPausedInput || !holdsAt(step, this.#epochs.nowMs()) || this.#readsAny(sample?.outdatedColumns)) times.push(step.completeMs);
+    if (step.hasPausedInput || !holdsAt(step, this.#epochs.nowMs()) || this.#readsAny(sample?.outdatedColumns))
+      times.push(step.completeMs);
     const completeMs = Math.max(step.completeMs, Math.min(...times));
     if (this.completeMs !== undefined && completeMs <= this.completeMs) return;
     this.completeMs = completeMs;

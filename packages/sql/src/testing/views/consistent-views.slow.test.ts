@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { json } from "@samsa/client";
+import { fetchCompleteness, SourceBoundaries } from "@samsa/client/internals";
 import { silentLogger } from "@samsa/env";
 import { startTestNodeFixture } from "../../../tools/node-fixture.ts";
 import { ViewTaskMoved } from "../../postgresql/epochs/result-snapshot.ts";
@@ -159,23 +160,25 @@ test("the reader of a paused or terminated view goes on with its last rows, wait
   const shows = (view: string, expected: RegExp) =>
     t.waitFor(async () => assert.match(await select(`SELECT * FROM ${view}`, {}), expected), {
       ...waiting,
-      interval: 50,
+      interval: 200,
     });
 
   await run(`PAUSE ${id};`);
   const pausedMs = kafka.cluster.world.clock.nowMs();
   await run("INSERT INTO offers VALUES (2, 1, 4); INSERT INTO sales VALUES (1);");
-  await shows("above", /^10 .*The view prices is paused, so going goes on with its last rows/);
-  await shows("waiting", /^5 .*The view prices is paused, so waiting waits for it/);
+  await shows("above", /^10 .*The view prices is paused, so going goes on with its last rows/s);
+  await shows("waiting", /^5 .*The view prices is paused, so waiting waits for it/s);
   assert.match(await run("DESCRIBE going;"), /The view prices is paused/);
   await assert.rejects(select("SELECT * FROM above", { ...fresh, "samsa.wait.timeout.ms": "500" }), /PRICES is paused/);
-  assert((runningOf("above").view?.steps.at(-1)?.completeMs ?? Number.NaN) <= pausedMs);
+  const boundaries = new SourceBoundaries(kafka, { logger: silentLogger, changed() {} });
+  const ofSinks = await fetchCompleteness(kafka, boundaries, ["above"]).finally(() => boundaries.close());
+  assert(ofSinks.completeMs <= pausedMs, "a sink of the reader is not current");
   await run(`RESUME ${id};`);
   assert.equal(await select("SELECT * FROM above, waiting"), "8,8");
 
   await run(`TERMINATE ${id}; INSERT INTO offers VALUES (3, 1, 3); INSERT INTO sales VALUES (1);`);
-  await shows("above", /^12 .*The view prices is terminated, so going goes on/);
-  await shows("waiting", /^8 .*The view prices is terminated, so waiting waits/);
+  await shows("above", /^12 .*The view prices is terminated, so going goes on/s);
+  await shows("waiting", /^8 .*The view prices is terminated, so waiting waits/s);
 });
 
 test("a step of several transactions stays hidden, continues on another server, and publishes each row once", async (t) => {
