@@ -34,10 +34,7 @@ test("with the ACLs of 0.9, a new view runs in stages and names the missing ones
   const view = (name: string, more = ""): string =>
     `CREATE MATERIALIZED VIEW ${name} ${more} AS SELECT sum(n) AS n FROM s;`;
 
-  assert.match(
-    await run(view("staged")),
-    /runs in stages.*lacks CREATE, READ, WRITE on the topic \S+_epochs, and .*_status/,
-  );
+  assert.match(await run(view("staged")), /runs in stages.*lacks READ, WRITE on the topic \S+_epochs, and .*_status/);
   for await (const { value } of kafka.consumer({ topics: "staged", from: "earliest" }))
     if (String(value) === '{"n":5}') break;
   assert.match(await run(view("stated", "WITH (TASKS = 1)")), /has no rows while the server's own user lacks/);
