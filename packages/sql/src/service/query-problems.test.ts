@@ -43,7 +43,7 @@ test("a user who may see only a view is warned of errors in its rows and its inp
   const viewOf = (into: string, read: string) => {
     const problems = new QueryErrorLog(into, { clock, logger: silentLogger });
     problems.note({ doing: "evaluating N", reason: "4111 is too large" });
-    return [into, { query: { id: into, into, reads: [read], plan: { relation: {} } }, problems }] as const;
+    return [into, { query: { id: into, into, reads: [read], plan: { relation: {}, sources: [] } }, problems }] as const;
   };
   const view = { name: "TOTALS" };
   const state = {
