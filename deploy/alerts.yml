@@ -117,6 +117,12 @@ groups:
         annotations:
           summary: "The {{ $labels.kind }} {{ $labels.name }} has the problem {{ $labels.code }}."
           action: "samsa health"
+      - alert: SamsaRecordsTruncated
+        expr: samsa_truncated_record_ranges > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has truncated records that may have been acknowledged."
+          action: "samsa health"
       - alert: SamsaHangingTransactionEnded
         expr: increase(samsa_hanging_transactions_ended_total[1h]) > 0
         labels: { severity: warning }

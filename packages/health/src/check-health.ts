@@ -18,6 +18,7 @@ import { checkBrokerSettingsMatch } from "./checks/settings.ts";
 import { checkSqlServices } from "./checks/sql-services.ts";
 import { checkStandby } from "./checks/standby.ts";
 import { checkTablesLocation } from "./checks/tables.ts";
+import { checkTruncatedRecords } from "./checks/truncated-records.ts";
 import {
   checkConnectorsQueriesAndTables,
   checkHangingTransactions,
@@ -33,6 +34,7 @@ const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
   checkDisks,
   checkPartitions,
   checkWaitingElections,
+  checkTruncatedRecords,
   checkBrokerHealthReports,
   checkBrokerSettingsMatch,
   checkTablesLocation,

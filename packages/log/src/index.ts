@@ -4,7 +4,7 @@ export { defaultScrubConfig, type ScrubConfig, type ScrubRoundStatistics } from 
 export type { DamagedBatch } from "./checking/scrub-partition.ts";
 export type { CleanerConfig } from "./compaction/log-cleaner.ts";
 export { parseEpochEntries } from "./files/checkpoint-file.ts";
-export { bootstrapCheckpointFileName, fitsFutureDirectoryName, metadataLogDirectoryName } from "./files/file-names.ts";
+export { bootstrapCheckpointFileName, fitsFutureDirectoryName, metadataLogDirectoryName, parentDirectoryOf } from "./files/file-names.ts";
 export {
   LogDirectoryError,
   lockDirectory,
@@ -36,3 +36,4 @@ export {
   type LogStoreOptions,
 } from "./store/log-store.ts";
 export { makeLogDirectory } from "./store/make-log-directory.ts";
+export { defaultTruncatedBytesMax, type KeptTruncation, listTruncationFiles, readTruncation, removeTruncation, truncationFilePath, writeTruncation } from "./files/truncation-files.ts";

@@ -58,6 +58,7 @@ export async function buildCommandLine(
   addStorage(program);
   addSecurity(program);
   addDumpLog(program);
+  addTruncatedRecords(program);
   addCompletion(program);
   for (const command of program.commands) checkUnusedOptions(command, terminal.writeMessage);
   await addClusterCommands(program, terminal, isCalled, allClusterCommands);
@@ -183,6 +184,22 @@ function addDumpLog(program: Command): void {
     if (options.verify !== undefined) process.exitCode = await verifyLogs(options.verify);
     else if (options.files !== undefined) process.exitCode = await dumpLog({ ...options, files: options.files });
     else command.error("error: --files or --verify is required");
+  });
+}
+
+function addTruncatedRecords(program: Command): void {
+  const command = program
+    .command("truncated-records")
+    .description("print the records that replicas have kept when they were truncated, or delete them")
+    .argument("<directory>", "a log directory; its node may be running")
+    .option("--topic <topic>", "only the records of this topic")
+    .addOption(new Option("--json", "one line of JSON for each record, with its time and headers").conflicts("delete"))
+    .option("--delete", "delete the records instead, which ends the finding of samsa health")
+    .option("--dry-run", "show what --delete would delete, and change nothing");
+  setUsage(command, { example: "samsa truncated-records ./data" });
+  command.action(async (directory: string, options) => {
+    const { truncatedRecords } = await import("./commands/truncated-records.ts");
+    process.exitCode = await truncatedRecords(directory, options);
   });
 }
 

@@ -99,6 +99,8 @@ export interface NodeConfig {
   readonly diskReserveBytes?: number | undefined;
   /** `samsa.log.unsynced.max.bytes`; undefined disables the steady writeback. */
   readonly unsyncedBytesMax?: number | undefined;
+  /** `samsa.log.truncated.max.bytes` */
+  readonly truncatedBytesMax?: number | undefined;
   /** `samsa.log.replay.max.bytes`; undefined disables replay points. */
   readonly replayBytesMax?: number | undefined;
   /** `request.timeout.ms`: the timeout of controller requests, forwarded or in-process. */

@@ -1,8 +1,8 @@
 /** Opens a node's parts in order and closes them in the reverse order; `node.ts` gives the overview. */
 
 import type { World } from "@samsa/env";
-import type { LogStore } from "@samsa/log";
 import { type Controller, logReportsFeature, registrationFeatures } from "@samsa/metadata";
+import { defaultTruncatedBytesMax, type LogStore } from "@samsa/log";
 import { emptyMetadataImage } from "@samsa/metadata/image";
 import { randomUuid } from "@samsa/protocol";
 import { Balancer } from "../balancer/balancer.ts";
@@ -26,6 +26,7 @@ import { NodeQuotas } from "../quotas/node-quotas.ts";
 import { openRemoteStorage } from "../remote-storage/open-remote-storage.ts";
 import type { RemoteStorage } from "../remote-storage/remote-storage.ts";
 import { CutOffFailover } from "../replication/cut-off-failover.ts";
+import { TruncatedRecords } from "../replication/truncated-records.ts";
 import { LinkMonitor } from "../replication/link-monitor.ts";
 import { ReplicaLogReporter } from "../replication/replica-log-reporter.ts";
 import { NodeCertificates } from "../tls/node-tls.ts";
@@ -158,6 +159,15 @@ async function openParts(startup: NodeStartupContext, configuration: EffectiveCo
     opened.whenVisible((image) => defaults.update(image));
     startup.closeWith(() => defaults.close());
   }
+  const truncatedRecords = new TruncatedRecords(world, {
+    directories: config.logDirectories,
+    bytesMax: config.truncatedBytesMax ?? defaultTruncatedBytesMax,
+  });
+  closeLater(truncatedRecords);
+  replication.lostRecords = {
+    truncatedRecords,
+    uncleanLeaderEpoch: ({ topicId, index }) => loader.uncleanLeaderEpochs.of(topicId, index),
+  };
   const tables = new TableTopicRegistry(config, partitions);
   opened.whenVisible((image) => tables.update(image));
   const { atBrokers } = startup.options.interNodeSecurity;
@@ -176,6 +186,7 @@ async function openParts(startup: NodeStartupContext, configuration: EffectiveCo
     failedLinks: linkMonitor.failures,
     certificates: tls.expiries,
     remoteStorage: remoteStorage?.health ?? null,
+    truncatedRecords: truncatedRecords.report,
     journalProblem: world.journal?.problem,
   });
   const services = createNodeServices(startup, {

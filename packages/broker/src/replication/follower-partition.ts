@@ -14,6 +14,7 @@ import { batchesUpToEpoch, recordBatch, recordBatchHeaderBytes } from "@samsa/pr
 import type { HostedPartition, RemoteLogAccess } from "../partitions/partition.ts";
 import type { FollowerFetchPosition } from "./follower-session.ts";
 import type { LeaderOffsetClient } from "./leader-offset-client.ts";
+import type { TruncatedRecords } from "./truncated-records.ts";
 
 /** The first pause after an error; each further one in a row is twice as long. */
 const firstPauseMs = 50;
@@ -23,6 +24,13 @@ interface EpochEnd {
   readonly endOffset: Int64;
 }
 
+/** What a follower needs for records that its leader lacks. */
+export interface LostRecordsContext {
+  readonly truncatedRecords: Pick<TruncatedRecords, "keep">;
+  /** The last leader epoch that began with an unclean election; -1 if none is known. */
+  uncleanLeaderEpoch(partition: HostedPartition): number;
+}
+
 export interface FollowerPartitionOptions {
   readonly nodeId: number;
   readonly clock: Clock;
@@ -30,6 +38,7 @@ export interface FollowerPartitionOptions {
   readonly leaderLog: (followed: FollowerPartition) => Pick<LeaderOffsetClient, "offsets" | "lastRemoteRecord">;
   /** Undefined if the node has no remote storage. */
   readonly remoteRecords?: RemoteLogAccess | undefined;
+  readonly lostRecords?: LostRecordsContext | undefined;
   /** A new replica of a tiered topic gets only what is not in remote storage yet. */
   readonly beginsAtRemoteEnd?: boolean;
   /** `replica.fetch.backoff.ms` */
@@ -193,8 +202,10 @@ export class FollowerPartition {
     const { startOffset, endOffset } = await this.#options.leaderLog(this).offsets();
     const { log } = this.partition;
     const { gapOffset } = log;
-    if (gapOffset !== undefined) await this.#truncateTo(gapOffset);
-    else if (endOffset < log.logEndOffset) {
+    if (gapOffset !== undefined) {
+      await this.#keepLostRecords(Math.max(gapOffset, endOffset));
+      await this.#truncateTo(gapOffset);
+    } else if (endOffset < log.logEndOffset) {
       this.#options.logger.warn("Truncating the log, because the leader's log ends earlier", {
         partition: log.name,
         leaderEnd: endOffset,
@@ -211,25 +222,34 @@ export class FollowerPartition {
     const producerSnapshot = isRemote
       ? await this.#options.remoteRecords?.producersAt(this.partition, offset)
       : undefined;
+    // The copy can take long, and the next leadership would wait for it within the change.
+    if (offset !== log.gapOffset) await this.#keepLostRecords(offset);
     await this.#change(async (own) => {
       const isAtGap = offset === own.gapOffset;
-      if (!isAtGap) this.#warnOfLostRecords(offset);
       await own.truncateTo(offset, producerSnapshot);
       if (isAtGap) own.forgetGap();
     });
   }
 
-  /** The high watermark is outdated after a crash, but a leader must also have all records of its own epoch. */
-  #warnOfLostRecords(to: number): void {
-    const { name, logEndOffset, highWatermark, latestEpoch } = this.partition.log;
-    const expectedEnd = latestEpoch === this.leaderEpoch ? logEndOffset : highWatermark;
-    if (to >= expectedEnd) return;
-    this.#options.logger.warn("Truncating records that may have been acknowledged, because the leader lacks them", {
+  /**
+   * A cleanly elected leader has all committed records, so only those below the high watermark count. That is outdated
+   * after a crash, so all count if the leader has lost records of its own epoch, or after an unclean election.
+   */
+  async #keepLostRecords(to: number): Promise<void> {
+    const { partition } = this;
+    const { logger, lostRecords } = this.#options;
+    const { name, logEndOffset, highWatermark, latestEpoch } = partition.log;
+    const uncleanEpoch = lostRecords?.uncleanLeaderEpoch(partition) ?? -1;
+    const mayLackAny = latestEpoch === this.leaderEpoch || uncleanEpoch > partition.log.epochOfOffset(logEndOffset - 1);
+    const isCurrent = (): boolean => partition.leaderEpoch === this.leaderEpoch && !partition.isRemoved;
+    if (to >= (mayLackAny ? logEndOffset : highWatermark) || !isCurrent()) return;
+    logger.warn("Truncating records that may have been acknowledged, because the leader lacks them", {
       partition: name,
       from: logEndOffset,
       to,
       highWatermark,
     });
+    await lostRecords?.truncatedRecords.keep(partition.log, to, isCurrent);
   }
 
   /**

@@ -15,7 +15,7 @@ import { type FetchRequest, fetchRequest } from "@samsa/protocol/messages/fetch-
 import { type FetchResponse, fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import type { HostedPartition, RemoteLogAccess } from "../partitions/partition.ts";
 import { type FetchSizeLimits, nextPartitionFetchBytes } from "./fetch-size.ts";
-import { FollowerPartition } from "./follower-partition.ts";
+import { FollowerPartition, type LostRecordsContext } from "./follower-partition.ts";
 import { type FollowerFetchPosition, FollowerFetchSessionClient } from "./follower-session.ts";
 import { LeaderOffsetClient } from "./leader-offset-client.ts";
 
@@ -52,6 +52,7 @@ export interface ReplicaFetcherContext {
   received(partition: HostedPartition, bytes: number): void;
   /** Undefined if the node has no remote storage. */
   readonly remoteRecords: RemoteLogAccess | undefined;
+  readonly lostRecords: LostRecordsContext | undefined;
   /** `follower.fetch.last.tiered.offset.enable` */
   readonly beginsAtRemoteEnd: boolean;
 }
@@ -94,6 +95,7 @@ export class ReplicaFetcher {
       logger,
       leaderLog: (of) => this.#leaderLog(of),
       remoteRecords: this.#context.remoteRecords,
+      lostRecords: this.#context.lostRecords,
       beginsAtRemoteEnd: this.#context.beginsAtRemoteEnd,
       pauseMsMax: fetchSettings.backoffMs,
       done: () => this.#endPause?.(),

@@ -14,6 +14,7 @@ import { type BrokerRegistration, emptyMetadataImage, type MetadataImage } from 
 import { TrafficCounters } from "../metrics/topic-counters.ts";
 import type { HostedPartition, PartitionContext, RemoteLogAccess } from "../partitions/partition.ts";
 import type { IsrChange } from "../partitions/partition-leadership.ts";
+import type { LostRecordsContext } from "./follower-partition.ts";
 import { type AlterPartitionSender, type IsrChangeCounts, IsrChangeQueue } from "./isr-change-queue.ts";
 import { ReplicaFetcher, type ReplicaFetcherContext, type ReplicaFetchSettings } from "./replica-fetcher.ts";
 import { ReplicationQuota } from "./replication-quota.ts";
@@ -42,6 +43,8 @@ export class ReplicationService implements PartitionContext, ReplicaFetcherConte
   readonly traffic = new TrafficCounters();
   /** Set before the partitions are created. */
   remoteRecords: RemoteLogAccess | undefined;
+  /** Set before the partitions are created. */
+  lostRecords: LostRecordsContext | undefined;
   lagTimeMaxMs: number;
   fetchSettings: ReplicaFetchSettings;
   readonly #options: ReplicationServiceOptions;

@@ -29,6 +29,8 @@ export {
   describeServersRequest,
   describeServersResponse,
   type EndedTransaction,
+  type TruncatedRange,
+  type TruncatedRecordsReport,
   type FailedLink,
   type PeerServerRequest,
   type ServerDescription,

@@ -68,6 +68,23 @@ export interface EndedTransaction {
   readonly endedMs: number;
 }
 
+/** Offsets that a replica has truncated although they may have been acknowledged. */
+export interface TruncatedRange {
+  readonly topic: string;
+  readonly partition: number;
+  readonly firstOffset: number;
+  readonly endOffset: number;
+  /** The records below it were kept. */
+  readonly keptEndOffset: number;
+}
+
+export interface TruncatedRecordsReport {
+  readonly directory: string;
+  readonly count: number;
+  /** The first ones of `count`. */
+  readonly ranges: readonly TruncatedRange[];
+}
+
 /** What health checks need to know about a broker, and Kafka's protocol does not report. */
 export interface BrokerHealth {
   readonly disks: readonly DiskHealth[];
@@ -87,6 +104,8 @@ export interface BrokerHealth {
   readonly journalProblem?: string | undefined;
   /** Undefined before 0.8. */
   readonly clientState?: readonly ClientStateUsage[];
+  /** Undefined before 0.11. */
+  readonly truncatedRecords?: readonly TruncatedRecordsReport[];
   /** Those of the last day. Undefined before 0.11. */
   readonly endedTransactions?: readonly EndedTransaction[];
 }

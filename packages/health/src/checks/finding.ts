@@ -21,6 +21,7 @@ const clusterFindingReleases = {
   "partitions-offline": "0.5",
   "election-waiting": "0.11",
   "replicas-out-of-sync": "0.5",
+  "records-truncated": "0.11",
   "single-replicas": "0.5",
   "no-spare-replica": "0.5",
   "min-insync-replicas-1": "0.5",

@@ -12,6 +12,7 @@ import { MetadataDelta } from "../image/metadata-delta.ts";
 import { emptyMetadataImage, imageToRecords, type MetadataImage } from "../image/metadata-image.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { type MetadataImageUpdate, MetadataLogReplayer } from "./log-replay.ts";
+import { UncleanLeaderEpochs } from "./unclean-leader-epochs.ts";
 
 /** What led to an image. */
 export interface MetadataImageUpdateSource {
@@ -28,6 +29,7 @@ export interface MetadataPublisher {
 }
 
 export class MetadataLoader implements RaftListener<MetadataRecord> {
+  readonly uncleanLeaderEpochs = new UncleanLeaderEpochs();
   readonly #logger: Logger;
   readonly #replay = new MetadataLogReplayer();
   readonly #publishers: MetadataPublisher[] = [];
@@ -64,7 +66,9 @@ export class MetadataLoader implements RaftListener<MetadataRecord> {
 
   handleCommit(batch: CommittedBatch<MetadataRecord>): void {
     this.#unpublishedBytes += batch.sizeInBytes;
-    for (const update of this.#replay.replayBatch(batch)) this.#publish(update, "log", batch.lastOffset + 1);
+    const updates = this.#replay.replayBatch(batch);
+    this.uncleanLeaderEpochs.replayed(batch.records, this.image);
+    for (const update of updates) this.#publish(update, "log", batch.lastOffset + 1);
   }
 
   handleLoadSnapshot(snapshot: LoadedSnapshot<MetadataRecord>): void {

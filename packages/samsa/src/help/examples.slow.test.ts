@@ -18,11 +18,11 @@ import { allExamples, type Example } from "./testing.ts";
 /** These serve on a fixed port, or need a database or a store. `unused-input.test.ts` parses them. */
 const onlyParsed =
   /^(start|console|gateway|registry|sql (server|schema)|connect (worker|copy|verify|repair|snapshot)|remote-storage re.*)$/;
-const ofFiles = /^(security|storage|dump-log|completion)/;
+const ofFiles = /^(security|storage|dump-log|truncated-records|completion)/;
 const ofThreeNodes = /^(cluster (remove|unregister)|quorum remove-controller)$/;
 const ofStandby = /^standby/;
 /** These need the result of an example that is listed after them. */
-const late = ["security certificate", "storage info", "dump-log", "health acknowledge", "connect remove", "standby"];
+const late = ["security certificate", "storage info", "dump-log", "truncated-records", "health acknowledge", "connect remove", "standby"];
 const examples = (await allExamples()).toSorted((a, b) => late.indexOf(a.name) - late.indexOf(b.name));
 const examplesOf = (pattern: RegExp): Example[] => examples.filter(({ name }) => pattern.test(name));
 

@@ -29,7 +29,7 @@ const commandsByTask: Readonly<Record<string, readonly string[]>> = {
     "api-versions",
   ],
   "Separate servers:": ["registry", "gateway"],
-  "This machine:": ["storage", "dump-log", "completion"],
+  "This machine:": ["storage", "dump-log", "truncated-records", "completion"],
 };
 
 const examples = [

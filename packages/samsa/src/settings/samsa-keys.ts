@@ -5,7 +5,7 @@
 
 import { auditLevelKey, auditTopicKey } from "@samsa/broker/audit-event";
 import { StartError } from "@samsa/commands/calling";
-import { defaultReplayBytesMax, defaultScrubConfig, defaultUnsyncedBytesMax, type ScrubConfig } from "@samsa/log";
+import { defaultReplayBytesMax, defaultScrubConfig, defaultTruncatedBytesMax, defaultUnsyncedBytesMax, type ScrubConfig } from "@samsa/log";
 import { balancerEnableKey, balancerKeys } from "@samsa/metadata/balancing";
 import { groupsClaimKey, groupsClaimOptionalKey, waitForAllReplicasKey } from "@samsa/metadata/configuration";
 import {
@@ -23,6 +23,7 @@ const sendfileBytesMinKey = "samsa.sendfile.min.bytes";
 export const replicationFactorMaxKey = "samsa.default.replication.factor.max";
 const unsyncedBytesMaxKey = "samsa.log.unsynced.max.bytes";
 const replayBytesMaxKey = "samsa.log.replay.max.bytes";
+const truncatedBytesMaxKey = "samsa.log.truncated.max.bytes";
 const diskReserveKey = "samsa.disk.reserve.bytes";
 export const disklessEnableKey = "samsa.diskless.enable";
 const disklessIntervalKey = "samsa.diskless.interval.ms";
@@ -55,6 +56,13 @@ const numberKeys = [
     lowest: -1,
     description:
       "How many bytes of a log directory the start after a kill or a power failure reads at most. A lower value needs more syncs while the node runs. With -1 the start reads the newest segment of each partition, as in Apache Kafka.",
+  },
+  {
+    key: truncatedBytesMaxKey,
+    defaultValue: defaultTruncatedBytesMax,
+    lowest: 0,
+    description:
+      "How many bytes of [truncated records](recovery.md#truncated-records) a log directory keeps. Beyond it, only their offsets are reported.",
   },
   {
     key: diskReserveKey,
@@ -139,6 +147,11 @@ export function scrubConfigOf(settings: ReadonlyMap<string, string>): ScrubConfi
     intervalMs: intervalMs < 0 ? Number.POSITIVE_INFINITY : intervalMs,
     bytesPerSecondMax: readIntegerSetting(settings, scrubRateKey, keys.get(scrubRateKey)),
   };
+}
+
+/** Throws `StartError` if the value is not an integer in range. */
+export function truncatedBytesMaxOf(settings: ReadonlyMap<string, string>): number {
+  return readIntegerSetting(settings, truncatedBytesMaxKey, keys.get(truncatedBytesMaxKey));
 }
 
 /** Throws `StartError` if the value is not an integer in range. */

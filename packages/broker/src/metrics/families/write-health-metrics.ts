@@ -67,6 +67,14 @@ const ofHangingTransactions: readonly MetricFamily<number>[] = [
   ),
 ];
 
+const ofTruncations: readonly MetricFamily<number>[] = [
+  defineGauge(
+    "samsa_truncated_record_ranges",
+    "Truncations of records that may have been acknowledged, until they are deleted with samsa truncated-records",
+    (count) => count,
+  ),
+];
+
 const ofCertificate: readonly MetricFamily<number>[] = [
   defineGauge("samsa_certificate_expiry_timestamp_seconds", "When a listener's certificate expires", (ms) => ms / 1000),
 ];
@@ -108,7 +116,9 @@ export function* writeHealthMetrics(
   text: PrometheusTextWriter,
   { health, raft, world, partitions, producerBudget, hangingTransactions }: NodeServices,
 ): IncrementalMetricsWrite {
-  const { disks, diskLatencies = [], certificates, clientState = [] } = health();
+  const { disks, diskLatencies = [], certificates, clientState = [], truncatedRecords = [] } = health();
+  const truncations = truncatedRecords.reduce((sum, { count }) => sum + count, 0);
+  yield* text.write(ofTruncations, [{ labels: "", subject: truncations }]);
   yield* text.write(
     ofClientState,
     clientState.map((subject) => ({ labels: formatMetricLabels({ kind: subject.kind }), subject })),
