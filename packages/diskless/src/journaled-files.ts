@@ -39,7 +39,7 @@ export function createJournaledFileSystem(options: JournaledFileSystemOptions): 
   return {
     open: async (path, mode) => (isChanged(path, mode) ? changes.open(path, mode) : files.open(path, mode)),
     openNow: (path, mode) => (isChanged(path, mode) ? changes.open(path, mode) : files.openNow(path, mode)),
-    makeDirectory: (path) => (isInside(path) ? changes.makeDirectory(path) : files.makeDirectory(path)),
+    makeDirectory: (path, options) => (isInside(path) ? changes : files).makeDirectory(path, options),
     rename: async (from, to) => (isMoved(from, to) ? changes.rename(from, to) : files.rename(from, to)),
     renameNow: (from, to) => (isMoved(from, to) ? changes.rename(from, to) : files.renameNow(from, to)),
     renameToNew: async (from, to) => (isMoved(from, to) ? changes.renameToNew(from, to) : files.renameToNew(from, to)),
@@ -91,9 +91,9 @@ class DirectoryChanges {
   }
 
   /** Need not be synchronous, because creating a file in the directory records it, too. */
-  async makeDirectory(path: string): Promise<void> {
+  async makeDirectory(path: string, options: Parameters<FileSystem["makeDirectory"]>[1]): Promise<void> {
     const { files, tree, recorder } = this.#options;
-    await files.makeDirectory(path);
+    await files.makeDirectory(path, options);
     const name = this.#relative(path);
     if (!tree.has(name)) recorder.record(["mkdir", name]);
   }

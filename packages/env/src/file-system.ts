@@ -103,6 +103,8 @@ export interface ReplaceFileOptions {
 export interface CreationOptions {
   /** They are output, such as a table, which all users may read who can read its folder. */
   readonly isForOtherPrograms?: boolean | undefined;
+  /** `makeDirectory` fails with ENOENT if the parent is missing. */
+  readonly withoutParents?: boolean;
 }
 
 export interface FileLock {

@@ -4,7 +4,12 @@ export { defaultScrubConfig, type ScrubConfig, type ScrubRoundStatistics } from 
 export type { DamagedBatch } from "./checking/scrub-partition.ts";
 export type { CleanerConfig } from "./compaction/log-cleaner.ts";
 export { parseEpochEntries } from "./files/checkpoint-file.ts";
-export { bootstrapCheckpointFileName, fitsFutureDirectoryName, metadataLogDirectoryName, parentDirectoryOf } from "./files/file-names.ts";
+export {
+  bootstrapCheckpointFileName,
+  fitsFutureDirectoryName,
+  metadataLogDirectoryName,
+  parentDirectoryOf,
+} from "./files/file-names.ts";
 export {
   LogDirectoryError,
   lockDirectory,
@@ -14,6 +19,15 @@ export {
   writeMetaProperties,
 } from "./files/meta-properties.ts";
 export { isDiskFull } from "./files/storage-error.ts";
+export {
+  defaultTruncatedBytesMax,
+  type KeptTruncation,
+  listTruncationFiles,
+  readTruncation,
+  removeTruncation,
+  truncationFilePath,
+  writeTruncation,
+} from "./files/truncation-files.ts";
 export { defaultLogConfig, type LogConfig } from "./log-config.ts";
 export { CoalescedTask } from "./long-work/coalesced-task.ts";
 export { ByteRateThrottle } from "./long-work/throttle.ts";
@@ -27,6 +41,7 @@ export { encodeOpenTransactionsSnapshot, openTransactionsInSnapshot } from "./pr
 export { ProducerBudget } from "./producers/producer-budget.ts";
 export { defaultReplayBytesMax } from "./recovery/replay-budget.ts";
 export type { ClosedSegment } from "./segments/closed-segment.ts";
+export { makeFolderInLogDirectory } from "./store/formatted-directory.ts";
 export type { LogDirectory } from "./store/log-directory.ts";
 export {
   type CreatePartitionOptions,
@@ -36,4 +51,3 @@ export {
   type LogStoreOptions,
 } from "./store/log-store.ts";
 export { makeLogDirectory } from "./store/make-log-directory.ts";
-export { defaultTruncatedBytesMax, type KeptTruncation, listTruncationFiles, readTruncation, removeTruncation, truncationFilePath, writeTruncation } from "./files/truncation-files.ts";

@@ -67,7 +67,7 @@ export async function openPartitionLog(world: World, options: PartitionLogOption
     foundNoRoom() {},
     directoryFailed: options.failed ?? (() => {}),
   };
-  await world.files.makeDirectory(directory);
+  await world.files.makeDirectory(directory, { withoutParents: true });
   const recoveryPoint = options.recoveryPoint ?? 0;
   const loaded = await loadPartition(context, {
     directory,

@@ -96,7 +96,7 @@ export async function withTestNode(
   const world = simulation.world(testNodeHost);
   const pool = createBufferPool({ bytesMax: 1 << 26, poison: true });
   const whole = async () => {
-    await formatSimulatedNode(world, testNodeConfig, { clusterId: "testclustertestcluster" });
+    await formatSimulatedNode(world, { ...testNodeConfig, ...options.config }, { clusterId: "testclustertestcluster" });
     const start = async () => {
       const node = await createNode(
         world,

@@ -1,6 +1,6 @@
 /** Opens this node's replica of the metadata log: its partition log, and raft on top of it. */
 import type { BufferPool, World } from "@samsa/env";
-import { type LogDirectory, openPartitionLog, type PartitionLog } from "@samsa/log";
+import { type LogDirectory, makeFolderInLogDirectory, openPartitionLog, type PartitionLog } from "@samsa/log";
 import { type MetadataRecord, metadataRecordSerde } from "@samsa/metadata";
 import { createRaftClient, type RaftClient } from "@samsa/raft";
 import { controllerEndpoints, staticQuorumVoters } from "../configuration/controller-options.ts";
@@ -34,8 +34,7 @@ export interface OpenRaftOptions {
 /** Does not start the replica yet. */
 export async function openRaft(world: World, options: OpenRaftOptions): Promise<RaftClient<MetadataRecord>> {
   const { config, pool, advertised, directoryId, onFault } = options;
-  const directory = `${config.metadataLogDirectory}/${metadataTopic}-0`;
-  await world.files.makeDirectory(directory);
+  const directory = await makeFolderInLogDirectory(world.files, config.metadataLogDirectory, `${metadataTopic}-0`);
   const log = await openPartitionLog(world, {
     directory,
     topic: metadataTopic,

@@ -24,7 +24,7 @@ export async function formatSimulatedNode(
 ): Promise<void> {
   const { nodeId, logDirectories, metadataLogDirectory, quorumBootstrapServers } = config;
   const endpoints = quorumBootstrapServers.map((server) => ({ name: "CONTROLLER", ...server }));
-  for (const path of logDirectories) {
+  for (const path of new Set([...logDirectories, metadataLogDirectory])) {
     const voter = path === metadataLogDirectory ? initialVoters.find((each) => each.nodeId === nodeId) : undefined;
     const directoryId = voter?.directoryId ?? randomUuid(world.random.bytes(16));
     await world.files.makeDirectory(path);

@@ -204,7 +204,9 @@ function synced(sync: typeof fs.fsync, descriptor: number): Promise<void> {
  */
 async function makeDirectories(path: string, options: CreationOptions | undefined): Promise<void> {
   const missing: string[] = [];
-  for (let next = resolve(path); !(await makeOneDirectory(next, options)); next = dirname(next)) missing.push(next);
+  if (options?.withoutParents === true) missing.push(resolve(path));
+  else
+    for (let next = resolve(path); !(await makeOneDirectory(next, options)); next = dirname(next)) missing.push(next);
   for (const next of missing.reverse()) {
     if (!(await makeOneDirectory(next, options))) throw Object.assign(new Error(`mkdir ${next}`), { code: "ENOENT" });
   }

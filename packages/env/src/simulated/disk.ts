@@ -9,7 +9,7 @@
  * nothing that it had written.
  */
 import assert from "node:assert";
-import { FileSystemError } from "../file-system.ts";
+import { type CreationOptions, FileSystemError } from "../file-system.ts";
 import {
   type CrashLosses,
   DirectoryInode,
@@ -84,7 +84,9 @@ export class SimulatedDisk {
     return created;
   }
 
-  makeDirectory(path: string): void {
+  makeDirectory(path: string, { withoutParents = false }: CreationOptions = {}): void {
+    // It throws if the parent is missing.
+    if (withoutParents) this.#locate("makeDirectory", path);
     let directory = this.root;
     for (const name of namesOf(path)) {
       let node = directory.current.get(name);

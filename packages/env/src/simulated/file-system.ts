@@ -1,5 +1,6 @@
 /** The file system of one simulated host, for one run of its process. */
 import {
+  type CreationOptions,
   completed,
   type File,
   type FileLock,
@@ -117,8 +118,8 @@ export class SimulatedFileSystem implements FileSystem {
     );
   }
 
-  makeDirectory(path: string): Promise<void> {
-    return this.call("makeDirectory", path, () => this.#disk.makeDirectory(path));
+  makeDirectory(path: string, options?: CreationOptions): Promise<void> {
+    return this.call("makeDirectory", path, () => this.#disk.makeDirectory(path, options));
   }
 
   rename(from: string, to: string): Promise<void> {

@@ -25,7 +25,15 @@ export const defaultTruncatedBytesMax = 256 * 1024 * 1024;
 
 const batchesSuffix = ".truncated.log";
 const descriptionSuffix = ".truncated.json";
-const numberFields = ["partition", "firstOffset", "endOffset", "keptEndOffset", "highWatermark", "sizeInBytes", "truncatedMs"];
+const numberFields = [
+  "partition",
+  "firstOffset",
+  "endOffset",
+  "keptEndOffset",
+  "highWatermark",
+  "sizeInBytes",
+  "truncatedMs",
+];
 
 /** The name begins with the offset, as `dump-log` requires. `id` must tell it from other truncations. */
 export function truncationFilePath(directory: string, firstOffset: number, id: string): string {

@@ -87,7 +87,7 @@ export class ReplicaMover {
     assert(name !== undefined, "the topic name is too long for a move");
     const directory = `${target.path}/${name}`;
     const context = target.futureContext;
-    await files.makeDirectory(directory);
+    await target.makeFolder(name);
     try {
       const found = { recoveryPoint: 0, logStartOffset: 0, highWatermark: 0, isClean: false };
       const loaded = await loadPartition(context, { directory, topic, topicId, partition, config, ...found });

@@ -45,6 +45,7 @@ import { ReplayBudget } from "../recovery/replay-budget.ts";
 import { formatReplayPoints, parseReplayPoints, type ReplayPoint } from "../recovery/replay-point.ts";
 import { consumeRunningMarker, removeRunningMarker, writeRunningMarker } from "../recovery/running-marker.ts";
 import type { StorageContext } from "../storage-context.ts";
+import { makeFolderInLogDirectory, notFormattedError, requireFormatted } from "./formatted-directory.ts";
 import { makeLogDirectory } from "./make-log-directory.ts";
 
 /** The most partitions of a directory that are loaded or closed at the same time. */
@@ -66,6 +67,8 @@ export interface OpenDirectoryOptions {
   readonly path: string;
   readonly clusterId: string;
   readonly nodeId: number;
+  /** See `LogStoreOptions`. */
+  readonly areFormatted?: boolean;
   readonly unsyncedBytesMax?: number | undefined;
   readonly replayBytesMax?: number | undefined;
   /** Returns whether the node can start without this directory. If undefined, it needs all of them. */
@@ -204,7 +207,7 @@ export class LogDirectory {
   }
 
   /**
-   * Locks the directory and reads its ids, or creates them if it is empty. If the disk fails and `mayBeOffline` allows
+   * Locks the directory and reads its ids, or creates them if it is empty and need not be formatted. If the disk fails and `mayBeOffline` allows
    * it, the directory is offline. Rejects with `FileSystemError` otherwise, and with `LogDirectoryError` if it must not
    * be used.
    */
@@ -224,11 +227,13 @@ export class LogDirectory {
   static async #openOnline(shared: SharedStorageContext, options: OpenDirectoryOptions): Promise<LogDirectory> {
     const { world } = shared;
     const { path } = options;
-    await makeLogDirectory(world.files, path);
+    if (options.areFormatted === true) await requireFormatted(world.files, path);
+    else await makeLogDirectory(world.files, path);
     const lock = await lockDirectory(world, path);
     try {
       const stored = await readMetaProperties(world, path);
       if (stored !== undefined) checkMetaProperties(path, stored, options);
+      else if (options.areFormatted === true) throw notFormattedError(path);
       const id = stored?.directoryId ?? randomUuid(world.random.bytes(16));
       if (stored?.directoryId === undefined) {
         await writeMetaProperties(world, path, {
@@ -279,6 +284,8 @@ export class LogDirectory {
         await this.#loadOne(name, disk, { configFor, checkpoints, isTiered });
         if (slice.isOver) await slice.pause();
       });
+      // The list of partitions may be that of an empty mount point.
+      await requireFormatted(this.context.world.files, this.path);
     } catch (error) {
       if (!(error instanceof FileSystemError)) throw error;
       this.#fail(error);
@@ -344,6 +351,16 @@ export class LogDirectory {
     const log = new PartitionLog(new PartitionLogState(context, loaded));
     if (parsed.kind === "future") this.foundFutures.push(log);
     else this.partitions.set(name, log);
+  }
+
+  /** Rejects with `FileSystemError`. The directory goes offline if its disk has vanished. */
+  async makeFolder(name: string): Promise<void> {
+    try {
+      await makeFolderInLogDirectory(this.context.world.files, this.path, name);
+    } catch (error) {
+      if (error instanceof FileSystemError && error.code === "ENOENT") this.#fail(error);
+      throw error;
+    }
   }
 
   /** Sets aside the untouched partition of a deleted topic, because a new topic has the same name. */
@@ -479,6 +496,8 @@ export class LogDirectory {
   async #replaceCheckpoint(name: string, content: string): Promise<void> {
     try {
       const { disk, world } = this.context;
+      // Open files outlive an unmounted disk, so this is what notices it.
+      await requireFormatted(world.files, this.path);
       await disk.checkpoints.measure(() => world.files.replace(`${this.path}/${name}`, content));
     } catch (error) {
       if (!(error instanceof FileSystemError)) throw error;

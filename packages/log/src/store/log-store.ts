@@ -118,6 +118,8 @@ export interface LogStoreOptions {
   readonly directories: readonly string[];
   readonly clusterId: string;
   readonly nodeId: number;
+  /** A directory without meta.properties has failed. By default it is created and formatted. */
+  readonly areFormatted?: boolean;
   /**
    * Returns whether the node can start without this directory, as long as one is online. If undefined, it needs all of
    * them.
@@ -386,7 +388,7 @@ export class LogStore {
     await directory.setUntouchedAside(options.topic, options.partition);
     const isNew = (await statWithLatencyGuard(directory.context, path)) === undefined;
     try {
-      await files.makeDirectory(path);
+      await directory.makeFolder(partitionDirectoryName(options.topic, options.partition));
       const found = { recoveryPoint: 0, logStartOffset: 0, highWatermark: 0, isClean: false };
       const loaded = await loadPartition(directory.context, { ...options, directory: path, ...found });
       return new PartitionLog(new PartitionLogState(directory.context, loaded));
@@ -706,7 +708,7 @@ function sameEpoch([first = -1, ...others]: readonly number[]): number {
 async function markTiered({ files }: World, directories: readonly LogDirectory[]): Promise<void> {
   const first = directories.find(({ state }) => state === "online");
   if (first === undefined) return;
-  await files.makeDirectory(`${first.path}/${remoteIndexCacheDirectoryName}`);
+  await first.makeFolder(remoteIndexCacheDirectoryName);
   await files.syncDirectory(first.path);
 }
 

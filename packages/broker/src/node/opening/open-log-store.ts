@@ -97,6 +97,7 @@ export class LogStoreLoader {
     const { config, pool, clusterId } = options;
     const store = await LogStore.open(world, {
       directories: [...config.logDirectories],
+      areFormatted: true,
       mayBeOffline: (path) => path !== config.metadataLogDirectory,
       isGivenUp: () => startup.isGivenUp,
       locked: (directories) => this.#locked.resolve(directories),

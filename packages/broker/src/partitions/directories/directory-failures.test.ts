@@ -101,6 +101,53 @@ test("a broker that starts with an unreadable log directory registers its other 
     { config: twoDirectories },
   ));
 
+/** An unmounted disk leaves its mount point, or nothing if the log directory is below that. */
+async function unmount({ simulation }: TestNode, leftover: "an empty folder" | "nothing"): Promise<void> {
+  const { files } = simulation.world(testNodeHost);
+  await files.rename("/other", "/unmounted");
+  if (leftover === "an empty folder") await files.makeDirectory("/other");
+}
+
+async function assertOtherIsOffline(running: TestNode, leftover: "an empty folder" | "nothing"): Promise<void> {
+  await until(running, () => registeredDirectories(running)?.length === 1);
+  const { files } = running.simulation.world(testNodeHost);
+  assert.deepStrictEqual(await files.list("/other").catch(() => "nothing"), leftover === "nothing" ? leftover : []);
+}
+
+for (const leftover of ["an empty folder", "nothing"] as const) {
+  test(`a log directory is offline and is not created again if its disk leaves ${leftover} before the start`, () =>
+    withTestNode(
+      async (running) => {
+        await createTwoTopics(running);
+        const lost = await topicIn(running, "/other");
+        await running.restart(() => unmount(running, leftover));
+        await assertOtherIsOffline(running, leftover);
+        assert.strictEqual(leaderOf(running, lost), noLeader);
+      },
+      { config: twoDirectories },
+    ));
+
+  test(`a new partition takes a log directory offline whose disk has left ${leftover}`, () =>
+    withTestNode(
+      async (running) => {
+        await unmount(running, leftover);
+        await createTwoTopics(running);
+        await assertOtherIsOffline(running, leftover);
+      },
+      { config: twoDirectories },
+    ));
+}
+
+test("an idle log directory whose disk was unmounted goes offline at its next checkpoint", () =>
+  withTestNode(
+    async (running) => {
+      await unmount(running, "an empty folder");
+      await sleep(running.simulation.world("client").clock, 5000);
+      await until(running, () => registeredDirectories(running)?.length === 1);
+    },
+    { config: twoDirectories },
+  ));
+
 test("a node stops when its last log directory fails, also with a separate metadata directory", () =>
   withTestNode(
     async (running) => {
