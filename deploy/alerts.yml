@@ -103,6 +103,22 @@ groups:
         annotations:
           summary: "The group {{ $labels.consumergroup }} has lag in partitions where it commits nothing."
           action: "samsa groups describe {{ $labels.consumergroup }}"
+      # A group that starts at the end of a quiet topic has no offset either, so records must have arrived.
+      - alert: SamsaGroupWithoutOffset
+        expr: sum by (job, consumergroup) (samsa_consumergroup_backlog_without_offset > min_over_time(samsa_consumergroup_backlog_without_offset[1d]))
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The group {{ $labels.consumergroup }} gets records in partitions where it has never committed."
+          action: "samsa groups describe {{ $labels.consumergroup }}"
+      # A single offset is usually the marker of a transaction.
+      - alert: SamsaGroupRecordsDeleted
+        expr: sum by (job, consumergroup) (samsa_consumergroup_deleted_records > 1)
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Records were deleted before the group {{ $labels.consumergroup }} has read them."
+          action: "samsa groups describe {{ $labels.consumergroup }}"
       - alert: SamsaWorkloadFailed
         expr: max by (job, kind, name, code) (samsa_problems{severity="critical"}) > 0
         for: 2m

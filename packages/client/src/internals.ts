@@ -20,6 +20,12 @@ export { stalledMemberTag } from "./admin/groups/describe-streams-group.ts";
 export { eventTimeEntries, eventTimeOfOffset } from "./admin/groups/event-time.ts";
 export { explainWait } from "./admin/groups/explain-wait.ts";
 export { explainGroupWaits, explainMissingTopics, subscriptionOf } from "./admin/groups/group-waits.ts";
+export {
+  explainOffsetGaps,
+  findAssignedPartitions,
+  findOffsetGaps,
+  type OffsetGap,
+} from "./admin/groups/offset-gaps.ts";
 export type { TopicToCreate } from "./admin/topics.ts";
 export {
   checkCall,

@@ -12,7 +12,7 @@ import type { ReplicationService } from "../replication/replication.ts";
 /** How long a page waits for other nodes. */
 const timeoutMs = 1000;
 const partitionsPerRequestMax = 10_000;
-const latestTimestamp = -1;
+const timestamps = { end: -1, start: -2 } as const;
 const consumer = -1;
 const listOffsetsApi = { request: listOffsetsRequest, response: listOffsetsResponse, lowestVersion: 4 };
 
@@ -20,6 +20,8 @@ export interface PartitionHighWatermark {
   readonly topic: string;
   readonly partition: number;
   end: number | undefined;
+  /** The log start offset. */
+  start?: number | undefined;
 }
 
 export interface HighWatermarkLookupOptions {
@@ -35,14 +37,14 @@ export class HighWatermarkLookup {
     this.#options = options;
   }
 
-  /** Sets each `end` that is known in time. */
-  find(requested: readonly PartitionHighWatermark[]): Promise<void> {
+  /** Sets each `end`, or each `start`, that is known in time. */
+  find(requested: readonly PartitionHighWatermark[], field: "end" | "start" = "end"): Promise<void> {
     const { partitions, clock } = this.#options;
     const elsewhere = new Map<number, PartitionHighWatermark[]>();
     for (const each of requested) {
       const here = partitions.get(each.topic, each.partition);
       if (here?.isLeader === true) {
-        each.end = here.log.highWatermark;
+        each[field] = field === "end" ? here.log.highWatermark : here.log.logStartOffset;
         continue;
       }
       const leader = partitions.visible.topics.topic(each.topic)?.partitions.get(each.partition)?.leader ?? -1;
@@ -51,7 +53,9 @@ export class HighWatermarkLookup {
       elsewhere.set(leader, ofLeader);
       ofLeader.push(each);
     }
-    const responses = Array.from(elsewhere, ([leader, ofLeader]) => this.#request(leader, ofLeader).catch(() => {}));
+    const responses = Array.from(elsewhere, ([leader, ofLeader]) =>
+      this.#request(leader, ofLeader, field).catch(() => {}),
+    );
     return new Promise((resolve) => {
       const timer = clock.setTimer(timeoutMs, resolve, { background: true });
       void Promise.all(responses).then(() => {
@@ -61,7 +65,7 @@ export class HighWatermarkLookup {
     });
   }
 
-  async #request(leader: number, requested: readonly PartitionHighWatermark[]): Promise<void> {
+  async #request(leader: number, requested: readonly PartitionHighWatermark[], field: "end" | "start"): Promise<void> {
     const { replication } = this.#options;
     const address = replication.addressOf(leader);
     if (address === undefined) return;
@@ -75,7 +79,7 @@ export class HighWatermarkLookup {
           partitions: [...new Set(ends.map(({ partition }) => partition))].map((partitionIndex) => ({
             partitionIndex,
             currentLeaderEpoch: -1,
-            timestamp: latestTimestamp,
+            timestamp: timestamps[field],
           })),
         })),
       };
@@ -86,7 +90,7 @@ export class HighWatermarkLookup {
             .filter((partition) => partition.errorCode === errorCode.NONE)
             .map(({ partitionIndex, offset }) => [partitionIndex, Number(offset)]),
         );
-        for (const each of byTopic.get(name) ?? []) each.end = found.get(each.partition);
+        for (const each of byTopic.get(name) ?? []) each[field] = found.get(each.partition);
       }
     }
   }

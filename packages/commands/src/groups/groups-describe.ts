@@ -1,6 +1,6 @@
 /** `samsa groups describe`: shows the partitions, the members or the state of groups. */
 import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
-import { explainGroupWaits } from "@samsa/client/internals";
+import { explainGroupWaits, explainOffsetGaps, findOffsetGaps, type OffsetGap } from "@samsa/client/internals";
 import { formatAssignment } from "../cluster-command/partition-names.ts";
 import { formatGroupMembers, formatGroupOffsets, formatGroupState } from "../kafka-output/groups.ts";
 import { compareTopicPartitions } from "../terminal/by-partition.ts";
@@ -30,6 +30,8 @@ interface Position extends TopicPartition {
   readonly lag: number | null;
   /** The age of the first record that has not been read. */
   readonly waitingMs: number | null;
+  /** What the lag does not show; undefined if there is nothing. */
+  readonly gap?: Pick<OffsetGap, "kind" | "records">;
   readonly memberId: string | null;
   readonly host: string | null;
   readonly clientId: string | null;
@@ -42,6 +44,10 @@ export const formatLagTime = (ms: number | null) => (ms === null || ms === 0 ? "
 /** Returns `unknownCellText` instead of the text if its request has failed. */
 export const cellTextOrUnknown = ({ error }: { readonly error?: KafkaError | undefined }, text: string | number) =>
   error === undefined ? text : unknownCellText;
+
+export function printOffsetGaps(terminal: Terminal, groupId: string, gaps: readonly OffsetGap[]): void {
+  for (const sentence of explainOffsetGaps(gaps)) terminal.writeMessage(`Group ${groupId}: ${sentence}.`);
+}
 
 export async function describeGroups(
   terminal: Terminal,
@@ -60,7 +66,13 @@ export async function describeGroups(
     groups.map(async (group) => ({ group: group.groupId, found: await resultOrKafkaError(positionsOf(admin, group)) })),
   )) {
     if (KafkaError.is(found)) failed.push({ group, error: found });
-    else positions.push(...found);
+    else {
+      positions.push(...found);
+      const gaps = found.flatMap(({ topic, partition, gap }) =>
+        gap === undefined ? [] : { topic, partition, ...gap },
+      );
+      printOffsetGaps(terminal, group, gaps);
+    }
   }
   printErrors(terminal, [...positions, ...failed]);
   for (const { groupId, state, members } of groups)
@@ -139,6 +151,8 @@ async function positionsOf(admin: Admin, { groupId, members }: Group): Promise<P
       const none = { topic, partition, offset: null, leaderEpoch: -1, endOffset, lag: null, waitingMs: null };
       return error === undefined ? none : { ...none, error };
     });
+  const assigned = unread.filter(({ error }) => error === undefined);
+  const [gaps = []] = await findOffsetGaps(admin, [{ offsets, assigned }]);
   return [...offsets, ...unread].toSorted(compareTopicPartitions).map((position) => {
     const member = owners.find(isSame(position))?.member;
     const reader = {
@@ -146,7 +160,8 @@ async function positionsOf(admin: Admin, { groupId, members }: Group): Promise<P
       host: member?.host ?? null,
       clientId: member?.clientId ?? null,
     };
-    return { group: groupId, ...position, ...reader };
+    const gap = gaps.find(isSame(position));
+    return { group: groupId, ...position, ...(gap && { gap: { kind: gap.kind, records: gap.records } }), ...reader };
   });
 }
 

@@ -3,6 +3,7 @@
  * lag, and a summary.
  */
 import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
+import { findAssignedPartitions, findOffsetGaps, type OffsetGap } from "@samsa/client/internals";
 import {
   type OutputOptions,
   type PartialResultError,
@@ -12,7 +13,7 @@ import {
 } from "../terminal/output.ts";
 import { formatTable, unknownCellText } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { cellTextOrUnknown, formatLagTime } from "./groups-describe.ts";
+import { cellTextOrUnknown, formatLagTime, printOffsetGaps } from "./groups-describe.ts";
 import { fetchShareGroupLag } from "./share-groups-describe.ts";
 
 type ListedGroup = Awaited<ReturnType<Admin["groups"]["list"]>>[number];
@@ -20,6 +21,8 @@ type ListedGroup = Awaited<ReturnType<Admin["groups"]["list"]>>[number];
 interface GroupLag extends ListedGroup {
   /** Null if it is not known; `error` is the reason. */
   readonly lag: number | null;
+  /** What the lag does not show; undefined if there is nothing. */
+  readonly gaps?: readonly OffsetGap[];
   readonly error?: KafkaError | undefined;
 }
 
@@ -53,12 +56,13 @@ export async function showGroupsOverview(
   const isCut = isForUsers && options.allGroups !== true && groups.length > shownMax;
   const rows = await withWaits(admin, isCut ? chosen.slice(0, shownMax) : chosen);
   printErrors(terminal, [...missing, ...rows]);
+  if (options.json !== true) for (const { groupId, gaps = [] } of rows) printOffsetGaps(terminal, groupId, gaps);
   const shown = () =>
     formatTable(rows, {
       GROUP: ({ groupId }) => groupId,
       TYPE: ({ type }) => type,
       STATE: ({ state }) => state,
-      LAG: ({ lag }) => lag ?? unknownCellText,
+      LAG: ({ lag, gaps }) => (lag === 0 && gaps !== undefined ? "-" : (lag ?? unknownCellText)),
       WAITING: (row) => cellTextOrUnknown(row, formatLagTime(row.waitingMs)),
     });
   printResult(terminal, options, [...rows, ...missing], () => (isCut ? `${shown()}${summary(groups)}` : shown()));
@@ -66,7 +70,11 @@ export async function showGroupsOverview(
 
 /** Groups with unknown lag come first, because theirs may be the largest. */
 function lagOf({ group }: Counted): number {
-  return group.lag ?? Number.MAX_SAFE_INTEGER;
+  const uncounted = (group.gaps ?? []).reduce(
+    (sum, { kind, records }) => (kind === "no-offset" ? sum + records : sum),
+    0,
+  );
+  return group.lag === null ? Number.MAX_SAFE_INTEGER : group.lag + uncounted;
 }
 
 function summary(groups: readonly Counted[]): string {
@@ -77,10 +85,21 @@ function summary(groups: readonly Counted[]): string {
 
 async function counted(admin: Admin, groups: readonly ListedGroup[]): Promise<Counted[]> {
   const others = groups.flatMap(({ groupId, type }) => (type === "share" ? [] : groupId));
-  const found = await resultOrKafkaError(admin.groups.offsetsOf(others));
+  const running = groups.flatMap(({ groupId, type, state }) => (type === "share" || state === "Empty" ? [] : groupId));
+  const [found, assigned] = await Promise.all([
+    resultOrKafkaError(admin.groups.offsetsOf(others)),
+    findAssignedPartitions(admin, running),
+  ]);
   const offsetsOf = new Map(KafkaError.is(found) ? [] : found.map((each) => [each.groupId, each]));
+  const gapsOf = await findOffsetGaps(
+    admin,
+    groups.map(({ groupId }) => {
+      const offsets = offsetsOf.get(groupId)?.offsets;
+      return { offsets: offsets ?? [], assigned: (offsets && assigned.get(groupId)) ?? [] };
+    }),
+  );
   return Promise.all(
-    groups.map(async (group): Promise<Counted> => {
+    groups.map(async (group, at): Promise<Counted> => {
       // Brokers do not report the offset of the next record for a share group.
       if (group.type === "share")
         return { group: { ...group, ...(await fetchShareGroupLag(admin, group.groupId)) }, behind: [] };
@@ -89,8 +108,9 @@ async function counted(admin: Admin, groups: readonly ListedGroup[]): Promise<Co
         : (offsetsOf.get(group.groupId) ?? {});
       const error = refusal ?? offsets.find((position) => position.error)?.error;
       if (error !== undefined) return { group: { ...group, lag: null, error }, behind: [] };
+      const gaps = gapsOf[at] ?? [];
       return {
-        group: { ...group, lag: offsets.reduce((sum, { lag = 0 }) => sum + lag, 0) },
+        group: { ...group, lag: offsets.reduce((sum, { lag = 0 }) => sum + lag, 0), ...(gaps.length > 0 && { gaps }) },
         behind: offsets.filter(({ lag = 0 }) => lag > 0),
       };
     }),

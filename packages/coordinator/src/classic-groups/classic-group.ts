@@ -9,10 +9,10 @@
 import { errorCode } from "@samsa/protocol";
 import type { GroupMetadataValue } from "@samsa/protocol/messages/group-metadata-value";
 import type { JoinGroupRequestProtocol } from "@samsa/protocol/messages/join-group-request";
-import type { CoordinatedGroup, MemberIdentity } from "../groups/group.ts";
+import type { AssignedPartitions, CoordinatedGroup, MemberIdentity } from "../groups/group.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import { type ClassicMember, memberProtocolMetadata, newClassicMember } from "./classic-member.ts";
-import { parseSubscribedTopics } from "./subscribed-topics.ts";
+import { parseAssignedPartitions, parseSubscribedTopics } from "./subscribed-topics.ts";
 
 export type ClassicGroupStateName = "Empty" | "PreparingRebalance" | "CompletingRebalance" | "Stable";
 
@@ -181,6 +181,11 @@ export class ClassicGroup implements CoordinatedGroup {
 
   checkDelete(): number {
     return this.stateName === "Empty" ? errorCode.NONE : errorCode.NON_EMPTY_GROUP;
+  }
+
+  *assignedPartitions(): Generator<AssignedPartitions> {
+    if (this.protocolType !== consumerProtocolType) return;
+    for (const { assignment } of this.members.values()) yield* parseAssignedPartitions(assignment);
   }
 
   isSubscribedTo(topic: string): boolean {

@@ -5,7 +5,7 @@
 import type { TopicsImage } from "@samsa/metadata/image";
 import type { Assignment } from "../groups/assignment.ts";
 import { isSameSet } from "../groups/assignment.ts";
-import type { CommittedTopic } from "../groups/group.ts";
+import type { AssignedPartitions, CommittedTopic } from "../groups/group.ts";
 import { ModernGroup } from "../groups/modern-group.ts";
 import { emptyPartitionEpochs } from "../groups/partition-epochs.ts";
 import { type ConsumerGroupRecord, groupTombstones } from "./consumer-group-records.ts";
@@ -77,6 +77,14 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
       case "ConsumerGroupRegularExpression":
         this.#replayRegex(record);
     }
+  }
+
+  *assignedPartitions(topics: TopicsImage): Generator<AssignedPartitions> {
+    for (const { assigned } of this.members.values())
+      for (const [topicId, partitions] of assigned) {
+        const topic = topics.topicById(topicId)?.name;
+        if (topic !== undefined) yield { topic, partitions: partitions.keys() };
+      }
   }
 
   isSubscribedTo(topic: string): boolean {

@@ -1,4 +1,5 @@
 /** What every type of group provides for offset requests, lists and deletion. */
+import type { TopicsImage } from "@samsa/metadata/image";
 import type { GroupRecord } from "./group-record.ts";
 
 /**
@@ -21,6 +22,11 @@ export interface CommittedTopic {
   readonly partitions: readonly { readonly partitionIndex: number }[];
 }
 
+export interface AssignedPartitions {
+  readonly topic: string;
+  readonly partitions: Iterable<number>;
+}
+
 export interface CoordinatedGroup {
   readonly id: string;
   readonly type: "classic" | "consumer" | "share" | "streams";
@@ -37,6 +43,8 @@ export interface CoordinatedGroup {
   checkOffsetDelete(): number;
   /** Returns the error code if the group cannot be deleted, or NONE. */
   checkDelete(): number;
+  /** The partitions that members read. A share group lacks it, because it commits no offsets. */
+  assignedPartitions?(topics: TopicsImage): Iterable<AssignedPartitions>;
   /** Whether members subscribe to the topic, so that its offsets neither expire nor can be deleted. */
   isSubscribedTo(topic: string): boolean;
   /**

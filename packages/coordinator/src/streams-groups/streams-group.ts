@@ -3,7 +3,7 @@
  * internal topics, and assigns tasks to the members.
  */
 import type { TopicsImage } from "@samsa/metadata/image";
-import type { CommittedTopic } from "../groups/group.ts";
+import type { AssignedPartitions, CommittedTopic } from "../groups/group.ts";
 import { ModernGroup } from "../groups/modern-group.ts";
 import {
   clientTagsToMap,
@@ -72,6 +72,12 @@ export class StreamsGroup extends ModernGroup<StreamsMember> {
   /** An empty group keeps its topology, but its offsets can expire. */
   isSubscribedTo(topic: string): boolean {
     return this.members.size > 0 && this.#sources.has(topic);
+  }
+
+  *assignedPartitions(): Generator<AssignedPartitions> {
+    for (const { assigned } of this.members.values())
+      for (const [topic, subtopologyId] of this.#sources)
+        yield { topic, partitions: assigned.active.get(subtopologyId)?.keys() ?? [] };
   }
 
   deletionRecords(): StreamsGroupRecord[] {

@@ -5,7 +5,7 @@
 import type { GroupCoordinatorState } from "@samsa/coordinator";
 import type { Int64 } from "@samsa/protocol";
 import type { GroupCoordinator } from "../../coordinators/group-coordinator.ts";
-import type { HighWatermarkLookup } from "../high-watermark-lookup.ts";
+import type { HighWatermarkLookup, PartitionHighWatermark } from "../high-watermark-lookup.ts";
 import {
   defineGauge,
   formatMetricLabels,
@@ -47,12 +47,9 @@ const ofManager: readonly MetricFamily<GroupCounts>[] = [
   ),
 ];
 
-interface Committed {
-  readonly topic: string;
-  readonly partition: number;
+/** Its start and end are undefined if its leader does not respond. */
+interface Committed extends PartitionHighWatermark {
   readonly offset: Int64;
-  /** Undefined if its leader does not respond. */
-  end: number | undefined;
 }
 
 const ofOffsets: readonly MetricFamily<Committed>[] = [
@@ -60,6 +57,19 @@ const ofOffsets: readonly MetricFamily<Committed>[] = [
   defineGauge("kafka_consumergroup_lag", "Lag of the group in records", ({ offset, end }) => {
     return end === undefined ? undefined : Math.max(0, end - Number(offset));
   }),
+  defineGauge(
+    "samsa_consumergroup_deleted_records",
+    "The part of the lag that is deleted, and that the group will skip; absent if there is none",
+    ({ offset, start = 0 }) => (start > offset ? start - Number(offset) : undefined),
+  ),
+];
+
+const ofUncommitted: readonly MetricFamily<PartitionHighWatermark>[] = [
+  defineGauge(
+    "samsa_consumergroup_backlog_without_offset",
+    "Records in a partition that a member has, and in which the group has no committed offset",
+    ({ start, end }) => (start === undefined || end === undefined ? undefined : Math.max(0, end - start)),
+  ),
 ];
 
 export function* writeGroupMetrics(
@@ -69,9 +79,11 @@ export function* writeGroupMetrics(
 ): IncrementalMetricsWrite {
   const counts = new GroupCounts();
   const committed: LabelledMetricSubject<Committed>[] = [];
+  const uncommitted: LabelledMetricSubject<PartitionHighWatermark>[] = [];
   for (const state of groups.states()) {
-    for (const { stateName } of state.groups.values()) {
-      counts.add(stateName);
+    for (const group of state.groups.values()) {
+      counts.add(group.stateName);
+      for (const each of uncommittedOf(state, group.id)) uncommitted.push(each);
       yield;
     }
     for (const each of offsetsOf(state)) {
@@ -81,9 +93,28 @@ export function* writeGroupMetrics(
   }
   counts.offsets = committed.length;
   yield* text.write(ofManager, unlabelledMetricSubjects(counts));
-  if (committed.length === 0) return;
-  yield logEnds.find(committed.map(({ subject }) => subject));
+  const partitions = [...committed, ...uncommitted].map(({ subject }) => subject);
+  if (partitions.length === 0) return;
+  yield Promise.all([logEnds.find(partitions, "end"), logEnds.find(partitions, "start")]).then(() => {});
   yield* text.write(ofOffsets, committed);
+  yield* text.write(ofUncommitted, uncommitted);
+}
+
+/** The leader of a classic group can assign a partition twice, or one that does not exist. */
+function uncommittedOf(
+  { groups, offsets, services }: GroupCoordinatorState,
+  consumergroup: string,
+): Iterable<LabelledMetricSubject<PartitionHighWatermark>> {
+  const { topics } = services.image();
+  const found = new Map<string, LabelledMetricSubject<PartitionHighWatermark>>();
+  for (const { topic, partitions } of groups.get(consumergroup)?.assignedPartitions?.(topics) ?? [])
+    for (const partition of partitions) {
+      const exists = topics.topic(topic)?.partitions.has(partition) === true;
+      if (!exists || offsets.stable.get(consumergroup, topic, partition) !== undefined) continue;
+      const labels = formatMetricLabels({ consumergroup, topic, partition });
+      found.set(labels, { labels, subject: { topic, partition, end: undefined } });
+    }
+  return found.values();
 }
 
 function* offsetsOf({ offsets: { stable } }: GroupCoordinatorState): Generator<LabelledMetricSubject<Committed>> {

@@ -28,13 +28,17 @@ interface PartitionLag extends TopicPartition {
 /** Limits the requests for groups without committed offsets, which each need their own. */
 const concurrentGroupsMax = 100;
 
-export async function fetchGroupLags(admin: Admin, names: readonly string[]): Promise<GroupLag[]> {
+export async function fetchGroupLags(
+  admin: Admin,
+  names: readonly string[],
+  committed: ReturnType<Admin["groups"]["offsetsOf"]> = admin.groups.offsetsOf(names),
+): Promise<GroupLag[]> {
   const unknown = (name: string, error: unknown): GroupLag => {
     if (!KafkaError.is(error)) throw error;
     return { name, lag: null, worst: null, trouble: errorMessageOf(error) };
   };
   try {
-    return await mapConcurrently(await admin.groups.offsetsOf(names), concurrentGroupsMax, async (group) => {
+    return await mapConcurrently(await committed, concurrentGroupsMax, async (group) => {
       const { groupId: name } = group;
       if (group.error !== undefined) return unknown(name, group.error);
       if (group.offsets.length > 0) return sumPartitionLags(name, group.offsets);

@@ -52,7 +52,7 @@ test("the console lists groups without their lag, and fetches the lag only for s
   assert.deepEqual([groups, missing], [[{ name: "billing", type: "classic", state: "Empty" }], []]);
   const [billing, gone] = await measureGroups.handle(context, { groups: ["billing", "gone"] });
   const worst = { topic: "orders", partition: 0, lag: 5 };
-  assert.deepEqual(billing, { name: "billing", members: 0, lag: 5, worst, trouble: null });
+  assert.deepEqual(billing, { name: "billing", members: 0, lag: 5, worst, trouble: null, gaps: [] });
   assert.deepEqual([gone?.members, gone?.lag], [null, 0]);
   const lags = await readGroupLags.handle(context, { groups: ["billing"] });
   assert.deepEqual(lags, [{ name: "billing", lag: 5, worst, trouble: null }]);
@@ -60,7 +60,10 @@ test("the console lists groups without their lag, and fetches the lag only for s
 
 test("a group is shown with its members, including assigned partitions without committed offsets", async () => {
   const consumer = await startReader("reports");
-  const { group, partitions } = await progressOf("reports");
+  const { group, partitions, gaps } = await progressOf("reports");
+  const [measured] = await measureGroups.handle(running.context, { groups: ["reports"] });
+  for (const [sentence] of [gaps, measured?.gaps ?? []])
+    assert.match(sentence ?? "", /^No offset is committed in orders-\d, orders-\d, so up to 10 records/);
   assert.deepEqual([group?.type, group?.state, group?.members[0]?.partitions.length], ["classic", "Stable", 2]);
   const shown = partitions.map(({ partition, offset, endOffset, lag }) => [partition, offset, endOffset, lag]);
   assert.deepEqual(shown.sort(), [

@@ -1,6 +1,12 @@
 /** The live state of a group: its members, its offset in each partition, and its read rate. */
 import { KafkaError, type TopicPartition } from "@samsa/client";
-import { Deadline, explainGroupWaits, subscriptionOf } from "@samsa/client/internals";
+import {
+  Deadline,
+  explainGroupWaits,
+  explainOffsetGaps,
+  findOffsetGaps,
+  subscriptionOf,
+} from "@samsa/client/internals";
 import { Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
 import { errorMessageOf } from "../failure.ts";
@@ -29,6 +35,8 @@ export interface GroupProgress {
   readonly subscription: readonly string[];
   /** Why members get no records. */
   readonly waits: readonly string[];
+  /** What the lag does not show. */
+  readonly gaps: readonly string[];
   readonly partitions: readonly PartitionProgress[];
   /** The rates over all partitions together; null until there is enough data. */
   readonly rates: ConsumeAndProduceRates | null;
@@ -57,10 +65,11 @@ export const groupProgress = defineLiveFeed({
         endOffset,
       }));
       rates.add(clock.monotonicMs(), progress);
-      const [waitingMs, shared, waits] = await Promise.all([
+      const [waitingMs, shared, waits, [found = []]] = await Promise.all([
         waiting.waitingMs(positions),
         isShared ? sharedRecords(context, name, positions) : undefined,
         explainGroupWaits(admin, group),
+        isShared ? [] : findOffsetGaps(admin, [{ offsets: positions, assigned: read }]),
       ]);
       const names = new Set(read.map(partitionName));
       const partitions = positions.map((position, index): PartitionProgress => {
@@ -81,7 +90,8 @@ export const groupProgress = defineLiveFeed({
         : Math.max(0, ...partitions.map((each) => each.waitingMs ?? 0));
       const outlook = outlookFor(group.members.length > 0, lag, longest, rates.whole);
       const subscription = subscriptionOf(group.members);
-      return { group, subscription, waits, partitions, rates: rates.whole, outlook, trouble: null };
+      const gaps = explainOffsetGaps(found);
+      return { group, subscription, waits, gaps, partitions, rates: rates.whole, outlook, trouble: null };
     };
     await pollEverySecond(clock, signal, async () => {
       try {
@@ -93,6 +103,7 @@ export const groupProgress = defineLiveFeed({
           group: null,
           subscription: [],
           waits: [],
+          gaps: [],
           partitions: [],
           rates: null,
           outlook: null,

@@ -1,4 +1,5 @@
 /** The members and the lag of the groups that are visible on the page. */
+import { explainOffsetGaps, findOffsetGaps } from "@samsa/client/internals";
 import { Type } from "typebox";
 import { describeGroupOfAnyType } from "../../groups/describe-any-group.ts";
 import { fetchGroupLags, type GroupLag } from "../../groups/group-lag.ts";
@@ -10,19 +11,28 @@ const groupsMax = 200;
 export interface GroupMetrics extends GroupLag {
   /** Null if the coordinator does not respond. */
   readonly members: number | null;
+  /** What the lag does not show. */
+  readonly gaps: readonly string[];
 }
 
 export const measureGroups = defineApiOperation({
   access: "read",
   input: Type.Object({ groups: Type.Array(Type.String(), { maxItems: groupsMax }) }),
   async handle({ admin }, { groups }): Promise<GroupMetrics[]> {
-    const counting = groups.map((name) =>
-      describeGroupOfAnyType(admin, name).then(
-        (group) => group.members.length,
-        () => null,
-      ),
-    );
-    const [members, lags] = await Promise.all([Promise.all(counting), fetchGroupLags(admin, groups)]);
-    return lags.map((lag, index) => ({ ...lag, members: members[index] ?? null }));
+    const describing = groups.map((name) => describeGroupOfAnyType(admin, name).catch(() => undefined));
+    const committed = admin.groups.offsetsOf(groups);
+    const [described, lags] = await Promise.all([Promise.all(describing), fetchGroupLags(admin, groups, committed)]);
+    // The lags have the reason of a failure.
+    const positions = (await committed.catch(() => [])).map(({ offsets }, index) => {
+      const group = described[index];
+      const members = offsets === undefined || group?.type === "share" ? [] : (group?.members ?? []);
+      return { offsets: offsets ?? [], assigned: members.flatMap(({ partitions }) => partitions) };
+    });
+    const gaps = await findOffsetGaps(admin, positions);
+    return lags.map((lag, index) => ({
+      ...lag,
+      members: described[index]?.members.length ?? null,
+      gaps: explainOffsetGaps(gaps[index] ?? []),
+    }));
   },
 });

@@ -124,6 +124,7 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
     [partitions, trueLags, isShared],
   );
   const lag = partitions.reduce((sum, each) => sum + (each.lag ?? 0), 0);
+  const isLagUnknown = lag === 0 && state.gaps.length > 0;
   const waitingMs = Math.max(0, ...partitions.map((each) => each.waitingMs ?? 0));
   const forecast = outlook === null ? <span className="quiet">measuring …</span> : formatLagForecast(outlook);
   const errors = [...new Set(partitions.flatMap(({ trouble }) => trouble ?? []))];
@@ -132,7 +133,7 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
       {errors.map((message) => (
         <ErrorNotice key={message} error={{ message }} />
       ))}
-      {state.waits.map((message) => (
+      {[...state.waits, ...state.gaps].map((message) => (
         <p key={message} className="notice warning" role="status">
           {message}.
         </p>
@@ -140,7 +141,7 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
       <dl className="figures">
         <div>
           <dt>Lag</dt>
-          <dd>{formatRecordCount(lag)}</dd>
+          <dd>{isLagUnknown ? "no offset" : formatRecordCount(lag)}</dd>
         </div>
         <div>
           <dt>Trend</dt>
@@ -148,11 +149,11 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
         </div>
         <div>
           <dt>Age of the oldest unconsumed record</dt>
-          <dd>{waitingMs === 0 ? "none" : formatDuration(waitingMs)}</dd>
+          <dd>{isLagUnknown ? "unknown" : waitingMs === 0 ? "none" : formatDuration(waitingMs)}</dd>
         </div>
         <div>
           <dt>Outlook</dt>
-          <dd>{partitions.length === 0 ? "reads nothing" : forecast}</dd>
+          <dd>{partitions.length === 0 ? "reads nothing" : isLagUnknown ? "unknown" : forecast}</dd>
         </div>
       </dl>
       <OffsetsNote figures="Lag and trend" />

@@ -98,7 +98,10 @@ function columnsWith(measured: ReadonlyMap<string, Measured>): TableColumn<Liste
       width: "7rem",
       isAmount: true,
       sortName: "lag",
-      cell: ({ name }) => amount(measured.get(name)?.lag),
+      cell: ({ name }) => {
+        const { lag, gaps = [] } = measured.get(name) ?? {};
+        return lag === 0 && gaps.length > 0 ? "no offset" : amount(lag);
+      },
     },
     {
       title: "Furthest behind",
@@ -110,6 +113,8 @@ function columnsWith(measured: ReadonlyMap<string, Measured>): TableColumn<Liste
 
 function Worst({ measured }: { readonly measured: Measured | undefined }) {
   if (measured?.trouble) return <span className="quiet">{measured.trouble}</span>;
+  const gaps = measured?.gaps.join(". ");
+  if (gaps) return <span title={gaps}>{gaps}</span>;
   if (!measured?.worst) return null;
   const { topic, partition, lag } = measured.worst;
   return (
