@@ -58,7 +58,9 @@ export function simulatedNodeConfig(options: SimulatedNodeOptions): NodeConfig {
     metadataLogDirectory: directories[0] ?? "",
     requestTimeoutMs: 30_000,
     ...("samsa.disk.reserve.bytes" in settings && { diskReserveBytes: Number(settings["samsa.disk.reserve.bytes"]) }),
-    ...("samsa.log.truncated.max.bytes" in settings && { truncatedBytesMax: Number(settings["samsa.log.truncated.max.bytes"]) }),
+    ...("samsa.log.truncated.max.bytes" in settings && {
+      truncatedBytesMax: Number(settings["samsa.log.truncated.max.bytes"]),
+    }),
     properties: new Map([...properties].filter(([, value]) => value !== "")),
     brokerLifecycle: {
       heartbeatIntervalMs: Number(settings["broker.heartbeat.interval.ms"] ?? 2000),

@@ -29,10 +29,10 @@ export {
   describeServersRequest,
   describeServersResponse,
   type EndedTransaction,
-  type TruncatedRange,
-  type TruncatedRecordsReport,
   type FailedLink,
   type PeerServerRequest,
   type ServerDescription,
   type ServerState,
+  type TruncatedRange,
+  type TruncatedRecordsReport,
 } from "./servers-message.ts";

@@ -51,7 +51,8 @@ export async function truncatedRecords(given: string, options: TruncatedRecordsO
     }
   }
   writer.flush();
-  if (found === 0 && exitCode === 0) writer.stderr(`${directory} has no truncated records${options.topic === undefined ? "" : " of this topic"}.`);
+  if (found === 0 && exitCode === 0)
+    writer.stderr(`${directory} has no truncated records${options.topic === undefined ? "" : " of this topic"}.`);
   return exitCode;
 }
 
@@ -89,7 +90,16 @@ function format({ topic, partition }: KeptTruncation, record: KeptRecord, { json
   const [key, value] = [textOrBase64(record.key), textOrBase64(record.value)];
   if (!json) return [`${topic}-${partition}`, offset, JSON.stringify(key), JSON.stringify(value)].join("\t");
   const headers = record.headers.map((header) => ({ key: header.key, value: textOrBase64(header.value) }));
-  return JSON.stringify({ topic, partition, offset, timestamp: Number(timestamp), key, value, headers, isTransactional });
+  return JSON.stringify({
+    topic,
+    partition,
+    offset,
+    timestamp: Number(timestamp),
+    key,
+    value,
+    headers,
+    isTransactional,
+  });
 }
 
 function textOrBase64(bytes: Buffer | null): string | { readonly base64: string } | null {

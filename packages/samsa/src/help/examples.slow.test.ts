@@ -22,7 +22,15 @@ const ofFiles = /^(security|storage|dump-log|truncated-records|completion)/;
 const ofThreeNodes = /^(cluster (remove|unregister)|quorum remove-controller)$/;
 const ofStandby = /^standby/;
 /** These need the result of an example that is listed after them. */
-const late = ["security certificate", "storage info", "dump-log", "truncated-records", "health acknowledge", "connect remove", "standby"];
+const late = [
+  "security certificate",
+  "storage info",
+  "dump-log",
+  "truncated-records",
+  "health acknowledge",
+  "connect remove",
+  "standby",
+];
 const examples = (await allExamples()).toSorted((a, b) => late.indexOf(a.name) - late.indexOf(b.name));
 const examplesOf = (pattern: RegExp): Example[] => examples.filter(({ name }) => pattern.test(name));
 

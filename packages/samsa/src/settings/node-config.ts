@@ -28,11 +28,11 @@ import { parseRemoteStorageConfig } from "./remote-storage.ts";
 import {
   diskReserveBytesOf,
   replayBytesMaxOf,
-  truncatedBytesMaxOf,
   replicationFactorMaxKey,
   replicationFactorMaxOf,
   scrubConfigOf,
   sendfileBytesMinOf,
+  truncatedBytesMaxOf,
   unsyncedBytesMaxOf,
 } from "./samsa-keys.ts";
 

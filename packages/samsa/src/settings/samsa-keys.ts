@@ -5,7 +5,13 @@
 
 import { auditLevelKey, auditTopicKey } from "@samsa/broker/audit-event";
 import { StartError } from "@samsa/commands/calling";
-import { defaultReplayBytesMax, defaultScrubConfig, defaultTruncatedBytesMax, defaultUnsyncedBytesMax, type ScrubConfig } from "@samsa/log";
+import {
+  defaultReplayBytesMax,
+  defaultScrubConfig,
+  defaultTruncatedBytesMax,
+  defaultUnsyncedBytesMax,
+  type ScrubConfig,
+} from "@samsa/log";
 import { balancerEnableKey, balancerKeys } from "@samsa/metadata/balancing";
 import { groupsClaimKey, groupsClaimOptionalKey, waitForAllReplicasKey } from "@samsa/metadata/configuration";
 import {

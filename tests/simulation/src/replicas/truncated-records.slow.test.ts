@@ -106,7 +106,10 @@ test("a late replica keeps whole batches up to samsa.log.truncated.max.bytes, an
       await scene.electShorterLog();
       await scene.bringBack();
       assert.deepEqual(scene.kept, ["1:b", "2:c"]);
-      assert.match((await scene.findings())[0]?.cause ?? "", /offsets 1 to 3, of which those from 3 on could not be kept/);
+      assert.match(
+        (await scene.findings())[0]?.cause ?? "",
+        /offsets 1 to 3, of which those from 3 on could not be kept/,
+      );
     },
     { "samsa.log.truncated.max.bytes": "150" },
   ));
