@@ -100,6 +100,20 @@ test("a late replica keeps acknowledged records above its checkpointed high wate
     assert.deepEqual(await scene.findings(), []);
   }));
 
+test("a replica that comes too late after a power failure of all replicas keeps what the elected one has lost", () =>
+  play(async (scene) => {
+    const { cluster } = scene;
+    await scene.send("b");
+    cluster.losePower(1, { unsynced: "kept" });
+    cluster.losePower(2, { unsynced: "lost" });
+    await cluster.start([2]);
+    await scene.pass(25_000);
+    await scene.kafka.admin().partitions.electLeaders([partition], { election: "unclean" });
+    await scene.send("new");
+    await scene.bringBack();
+    assert.deepEqual(scene.kept, ["0:a", "1:b"]);
+  }));
+
 test("a late replica keeps whole batches up to samsa.log.truncated.max.bytes, and reports the rest", () =>
   play(
     async (scene) => {
