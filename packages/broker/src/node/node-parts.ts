@@ -1,8 +1,8 @@
 /** Opens a node's parts in order and closes them in the reverse order; `node.ts` gives the overview. */
 
 import type { World } from "@samsa/env";
-import { type Controller, logReportsFeature, registrationFeatures } from "@samsa/metadata";
 import { defaultTruncatedBytesMax, type LogStore } from "@samsa/log";
+import { type Controller, logReportsFeature, registrationFeatures } from "@samsa/metadata";
 import { emptyMetadataImage } from "@samsa/metadata/image";
 import { randomUuid } from "@samsa/protocol";
 import { Balancer } from "../balancer/balancer.ts";
