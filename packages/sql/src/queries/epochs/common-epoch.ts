@@ -37,8 +37,6 @@ type Steps = readonly (ViewProgress | undefined)[];
 
 /** The wait for something that is on its way, and that the query can do without. */
 const briefMs = 1000;
-/** A task moves only after a longer silence of its server, such as a paused process. */
-const ownershipMs = 10_000;
 const firstReadTimeoutMs = 300_000;
 
 export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochReadOptions): Promise<void> {
@@ -46,9 +44,9 @@ export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochR
   const within = (timeoutMs: number): Deadline => new Deadline(epochs.kafka.cluster.world.clock, timeoutMs, signal);
   const views = reads.map(({ view }) => view);
   // The usual case needs no timer.
-  const nowMs = epochs.kafka.cluster.world.clock.monotonicMs();
   const areHere = views.every(
-    (view) => isOwned(view, nowMs) && (options.skipsCommitWait || view.task?.commitEnded === undefined) && view.isKnown,
+    ({ task, isKnown, lease }) =>
+      task !== undefined && (options.skipsCommitWait || task.commitEnded === undefined) && isKnown && lease.check(),
   );
   const newest = areHere ? epochs.commonSteps(views) : undefined;
   if (newest && reads.every((read, index) => read.pin(newest[index]) && read.store)) return options.onPinned?.(newest);
@@ -84,15 +82,11 @@ export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochR
   }
 }
 
-const isOwned = ({ task, ownedUntilMs }: TrackedView, nowMs: number): boolean =>
-  task !== undefined && nowMs < ownedUntilMs;
-
 /** A program that has seen a step in the topic, in the group or on another server must see it here too. */
 async function learnLastSteps(views: readonly TrackedView[], epochs: ServiceEpochs, deadline: Deadline): Promise<void> {
+  await Promise.all(views.map(({ task, lease }) => task && lease.wait()));
   for (const { task } of views) if (task?.commitEnded !== undefined) await deadline.wait(task.commitEnded);
-  const nowMs = epochs.kafka.cluster.world.clock.monotonicMs();
-  const unsure = views.filter((view) => !isOwned(view, nowMs));
-  const tails = unsure.map(({ tail }) => tail);
+  const tails = views.flatMap(({ task, tail }) => (task === undefined ? [tail] : []));
   if (tails.length === 0) return;
   const topics = tails.map(({ topic }) => topic);
   const ends = await fetchAvailableEnds(epochs.kafka.cluster, topics, { isReadCommitted: false, deadline }).catch(
@@ -101,8 +95,6 @@ async function learnLastSteps(views: readonly TrackedView[], epochs: ServiceEpoc
   const areRead = (): boolean =>
     tails.every(({ topic, state }) => (state?.fetchOffset ?? 0) >= (ends?.get(topic)?.[0] ?? 0));
   await epochs.until(() => areRead() || undefined, deadline);
-  // Also without a response, so that a server without brokers does not delay each read. Its reads have a warning.
-  for (const view of unsure) view.ownedUntilMs = nowMs + ownershipMs;
 }
 
 /** The dialect `postgresql` waits for a common epoch. The others warn, and take the newest step of each view. */

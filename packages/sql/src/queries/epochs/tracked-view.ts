@@ -32,6 +32,7 @@ import { epochIntervalMs } from "./epoch-pacing.ts";
 import { isLoaded, type LogTail } from "./log-tails.ts";
 import { createColumnTest } from "./read-columns.ts";
 import type { ServiceEpochs } from "./service-epochs.ts";
+import { StepLease } from "./step-lease.ts";
 import { createSuccession, type ViewVersionLog, withRetirement } from "./succession.ts";
 
 /** Beyond `max`, only the `recent` steps and those of remembered epochs are kept. */
@@ -55,8 +56,7 @@ export class TrackedView implements CutSource {
   completeMs: number | undefined;
   /** By the monotonic clock: when `completeMs` last advanced. */
   advancedMs: number;
-  /** By the monotonic clock: until when this server may assume that no other one has taken the task. */
-  ownedUntilMs: number = Number.NEGATIVE_INFINITY;
+  readonly lease: StepLease;
   /** Its `commit.interval.ms`. */
   readonly intervalMs: number;
   readonly #epochs: ServiceEpochs;
@@ -96,6 +96,7 @@ export class TrackedView implements CutSource {
         return progress !== undefined;
       },
     });
+    this.lease = new StepLease(this.tail, epochs);
     epochs.versions.add(this);
     if (query.properties.has("commit.interval.ms") && this.intervalMs <= epochIntervalMs)
       running.closing.addEventListener("abort", epochs.pacing.hurry([this]));

@@ -1,0 +1,53 @@
+/**
+ * A server answers from its own task without asking the brokers. After a pause of its process, another server can have
+ * that task and later steps. So reads rely on the known steps only for a short time after these were compared with the topic.
+ */
+import { Deadline, fetchAvailableEnds } from "@samsa/client/internals";
+import type { LogTail } from "./log-tails.ts";
+import type { ServiceEpochs } from "./service-epochs.ts";
+
+/** Less than any session timeout, which must pass before a task is taken away. */
+const leaseMs = 2000;
+const timeoutMs = 1000;
+/** A server without brokers must not delay each read. Its reads get a warning instead. */
+const leaseWithoutResponseMs = 10_000;
+
+export class StepLease {
+  readonly #tail: LogTail;
+  readonly #epochs: ServiceEpochs;
+  #endMs = Number.NEGATIVE_INFINITY;
+  #renewing: Promise<void> | undefined;
+
+  constructor(tail: LogTail, epochs: ServiceEpochs) {
+    this.#tail = tail;
+    this.#epochs = epochs;
+  }
+
+  /** Renews it in the background after half of its time, so steady reads never wait. */
+  check(): boolean {
+    const leftMs = this.#endMs - this.#epochs.kafka.cluster.world.clock.monotonicMs();
+    if (leftMs < leaseMs / 2)
+      this.#renewing ??= this.#renew().finally(() => {
+        this.#renewing = undefined;
+      });
+    return leftMs > 0;
+  }
+
+  async wait(): Promise<void> {
+    // A renewal from before a pause proves nothing.
+    for (let attempt = 0; attempt < 2 && !this.check(); attempt++) await this.#renewing;
+  }
+
+  async #renew(): Promise<void> {
+    const { cluster } = this.#epochs.kafka;
+    const { topic } = this.#tail;
+    const startMs = cluster.world.clock.monotonicMs();
+    const deadline = new Deadline(cluster.world.clock, timeoutMs);
+    const ends = await fetchAvailableEnds(cluster, [topic], { isReadCommitted: true, deadline }).catch(() => undefined);
+    const end = ends?.get(topic)?.[0];
+    const isRead = (): true | undefined => (this.#tail.state?.fetchOffset ?? 0) >= (end ?? 0) || undefined;
+    const isConfirmed = end !== undefined && (await this.#epochs.until(isRead, deadline));
+    const wasPaused = cluster.world.clock.monotonicMs() - startMs > leaseMs;
+    this.#endMs = startMs + (isConfirmed || wasPaused ? leaseMs : leaseWithoutResponseMs);
+  }
+}
