@@ -287,7 +287,11 @@ export class FollowedSource {
     const bytes = batch.finish({ compression: compression.NONE, ...anonymous });
     try {
       const options = { deadline: this.#deadline(), isDurable: false };
-      return await appendBatch(cluster, { topic: this.reader.topic.name, partition: 0 }, bytes, options);
+      const { topic, position } = this.reader;
+      const offset = await appendBatch(cluster, { topic: topic.name, partition: 0 }, bytes, options);
+      // The records of the former topic would pass for a response.
+      if (offset < position) throw new KafkaError("UNKNOWN_TOPIC_ID", `${topic.name} was created again.`);
+      return offset;
     } catch (error) {
       if (!KafkaError.is(error) || error.code !== "TOPIC_AUTHORIZATION_FAILED") throw error;
       this.#mayRequest = false;

@@ -87,9 +87,9 @@ export class SourceBoundaries {
     return this.completenessOf(topic, { ends: undefined, sampledMs: 0 }).fault;
   }
 
-  /** Call it after `fresh`. Throws if a connector has responded that it does not read one of these tables. */
-  requireRead(topics: readonly string[]): void {
-    for (const topic of topics) {
+  /** Call it after `fresh`. Throws if a connector has responded that it does not read one of these tables, and returns the other faults. */
+  requireRead(topics: readonly string[]): SourceFault[] {
+    return topics.flatMap((topic) => {
       const fault = this.faultOf(topic);
       if (isUnread(fault)) throw new Error(fault?.reason);
       const [writer] = fault === undefined ? [] : this.#writersOf([topic]);
@@ -97,7 +97,8 @@ export class SourceBoundaries {
         throw new Error(
           `The connector ${writer.connector} does not read the table of ${topic}. Include it, or replace the views that read it.`,
         );
-    }
+      return fault ?? [];
+    });
   }
 
   /** A sink can subscribe to all topics of a database, where those of removed tables stay. They count only if it has no others. */

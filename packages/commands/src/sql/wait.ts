@@ -71,9 +71,7 @@ async function waitWithoutSql(
   await waitForSink(kafka, name, deadline, async (topics) => {
     const ofDatabases = await boundaries.fresh(topics, deadline);
     if (hasQueries && ofDatabases.size < topics.length) throw refusal;
-    const counted = boundaries.withoutRemoved(topics);
-    boundaries.requireRead(counted);
-    for (const { reason } of counted.flatMap((topic) => boundaries.faultOf(topic) ?? [])) warnings.add(reason);
+    for (const { reason } of boundaries.requireRead(boundaries.withoutRemoved(topics))) warnings.add(reason);
   }).finally(() => boundaries.close());
   return [...warnings];
 }

@@ -1,6 +1,7 @@
 /** The live queries and one-off reads of one user. A query is planned again after each failure, and for a replaced view. */
 
 import { KafkaError } from "@samsa/client";
+import type { SourceFault } from "@samsa/client/internals";
 import { foregroundSliceMs, messageOf, sleep, TimeSlice } from "@samsa/env";
 import { createPlanContext } from "../catalogue/apply-statement.ts";
 import {
@@ -107,12 +108,16 @@ export class LiveQueries implements LiveSource {
       const select = await PreparedSelect.create(statement, [], { ...this.#parts, session, text });
       const { columns, encode } = encoderOf(select.columns.map(({ name, type }) => ({ written: name, type })));
       const rows: string[] = [];
-      for await (const batch of select.run([], { signal }))
+      let faults: readonly SourceFault[] | undefined;
+      const onFresh = (found: readonly SourceFault[]): void => {
+        faults = found;
+      };
+      for await (const batch of select.run([], { signal, onFresh }))
         for (const row of batch.map(encode)) {
           memory.add(entryBytes + 2 * row.length);
           rows.push(row);
         }
-      return { columns, rows, warning: findViewWarning(select.sources, this.#parts.state, isFresh) };
+      return { columns, rows, warning: findViewWarning(select.sources, this.#parts.state, faults) };
     } catch (thrown) {
       signal.throwIfAborted();
       const { error, message } = classify(thrown);

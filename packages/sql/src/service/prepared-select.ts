@@ -1,7 +1,7 @@
 /** A SELECT that is planned once and runs many times. It is planned again after a change of the catalogue. */
 
 import type { Kafka } from "@samsa/client";
-import { Deadline } from "@samsa/client/internals";
+import type { SourceFault } from "@samsa/client/internals";
 import { createPlanContext } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
@@ -13,10 +13,9 @@ import { awaitSwitches } from "../queries/postgresql/replaced-views.ts";
 import { withScanReader } from "../queries/postgresql/scan-rows.ts";
 import type { QueryForwarder } from "../queries/pull/forward-query.ts";
 import type { QueryMemory } from "../queries/query-memory.ts";
-import { findStaleness } from "../queries/status/staleness.ts";
 import type { TableWriter } from "../queries/writes/table-writer.ts";
 import { timeZoneOf } from "../settings/postgresql-settings.ts";
-import { isFreshRead, waitTimeoutOf } from "../settings/settings.ts";
+import { isFreshRead } from "../settings/settings.ts";
 import { postgresqlVersion } from "../settings/statement-version.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
 import type { StandardSelect } from "../statements/views.ts";
@@ -26,10 +25,10 @@ import { type CatalogueAndQueries, stateVisibleToUser } from "../users/visible-s
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { PreparedStatement, QueryResultColumn, Session, StatementRun, StatementRunOptions } from "./engine.ts";
-import { findViewErrors } from "./query-problems.ts";
+import { findReadWarnings } from "./query-problems.ts";
 import type { SqlServiceState } from "./service-state.ts";
 import { ChangedColumnsError, isSameForDrivers } from "./sessions/changed-columns.ts";
-import { awaitOwnWrites, ownRowsReader } from "./sessions/own-writes.ts";
+import { awaitOwnWrites, ownRowsReader, waitDeadlineOf } from "./sessions/own-writes.ts";
 import { changeSetting } from "./sessions/session-settings.ts";
 import { requireUsableSession } from "./sessions/session-state.ts";
 import { createStatementLog } from "./sessions/statement-log.ts";
@@ -111,7 +110,14 @@ export class PreparedSelect implements PreparedStatement {
     });
   }
 
-  async *run(values: Row, { signal, onNotice }: StatementRunOptions): StatementRun {
+  async *run(
+    values: Row,
+    {
+      signal,
+      onNotice,
+      onFresh,
+    }: StatementRunOptions & { readonly onFresh?: (faults: readonly SourceFault[]) => void },
+  ): StatementRun {
     const {
       kafka,
       state,
@@ -145,13 +151,12 @@ export class PreparedSelect implements PreparedStatement {
         plan.checkedMs = clock.monotonicMs();
       }
       await awaitOwnWrites(select.sources, this.#context, options);
-      if (isFreshRead(properties))
-        await awaitFresh(select.sources, {
-          ...options,
-          deadline: new Deadline(clock, waitTimeoutOf(properties), signal),
-        });
-      for (const error of findViewErrors(select.sources, visible)) log(error);
-      for (const error of findStaleness(select.sources, state.epochs, isFreshRead(properties))) log(error);
+      const faults = isFreshRead(properties)
+        ? await awaitFresh(select.sources, { ...options, deadline: waitDeadlineOf(options) })
+        : undefined;
+      if (faults !== undefined) onFresh?.(faults);
+      for (const error of findReadWarnings(select.sources, visible, { epochs: state.epochs, faults, withRows: true }))
+        log(error);
       let count = 0;
       for await (const rows of withScanReader(select, options, pullBatches)) {
         count += rows.length;

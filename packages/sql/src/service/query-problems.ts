@@ -1,5 +1,6 @@
 /** The problems of the persistent queries on this server, as one user may see and acknowledge them. */
 
+import type { SourceFault } from "@samsa/client/internals";
 import {
   canAcknowledge,
   createProblem,
@@ -12,7 +13,7 @@ import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import type { ViewWarning } from "../live/protocol.ts";
 import { defaultSpelling } from "../parser/names.ts";
 import type { ServiceEpochs } from "../queries/epochs/service-epochs.ts";
-import { findStaleness } from "../queries/status/staleness.ts";
+import { findStaleness, warningsOfFaults } from "../queries/status/staleness.ts";
 import type { ProcessingError } from "../records/graph-context.ts";
 import type { DataSource } from "../sources/source.ts";
 import { requirePermissions } from "../users/require-permissions.ts";
@@ -120,18 +121,36 @@ export function findViewDoubts(sources: readonly DataSource[], state: Introspect
   return [...doubts, ...describePausedInputs(readers, state)];
 }
 
-/** It has no names and no reason, so a page may see it. */
+/** It has no names and no reason, so a page may see it. `faults`: those that a fresh read has found. */
 export function findViewWarning(
   sources: readonly DataSource[],
   state: IntrospectionContext["state"] & { readonly epochs: ServiceEpochs },
-  isFresh = false,
+  faults?: readonly SourceFault[],
 ): ViewWarning | undefined {
   const codes = Array.from(viewProblemsOf(sources, state), ({ problem }) => problem.code);
   if (codes.length > 0) return codes.includes("view-stopped") ? "view-stopped" : "view-in-doubt";
-  return findStaleness(sources, state.epochs, isFresh).length > 0 ? "view-stale" : undefined;
+  return (faults ?? findStaleness(sources, state.epochs)).length > 0 ? "view-stale" : undefined;
 }
 
-const hiddenDoubt = "It needs REFRESH or another definition. Users who may read its input see the reason.";
+/** All warnings of a SELECT about its sources. `faults`: those that a fresh read has found. */
+export function findReadWarnings(
+  sources: readonly DataSource[],
+  state: CatalogueAndQueries,
+  {
+    epochs,
+    faults,
+    withRows,
+  }: {
+    readonly epochs: ServiceEpochs;
+    readonly faults: readonly SourceFault[] | undefined;
+    readonly withRows: boolean;
+  },
+): ProcessingError[] {
+  const errors = findViewErrors(sources, state, { withRows });
+  return [...errors, ...(faults === undefined ? findStaleness(sources, epochs) : warningsOfFaults(faults, errors))];
+}
+
+const hiddenDoubt = "Users who may read its input see the reason and the remedy.";
 
 /** The doubts and the errors in rows of these views, and of those that they read, until they end or are acknowledged. */
 export function findViewErrors(

@@ -1,7 +1,7 @@
 /** A server of a service: executes statements and runs queries. */
 
 import type { Kafka } from "@samsa/client";
-import { Deadline, waitForSink } from "@samsa/client/internals";
+import { Deadline, type SourceFault, waitForSink } from "@samsa/client/internals";
 import type { FileLock, Logger, World } from "@samsa/env";
 import { withLineFeeds } from "@samsa/env";
 import type { ProblemSource } from "@samsa/health/problems";
@@ -19,7 +19,6 @@ import { printTopic } from "../queries/print-topic.ts";
 import { isForwardedRequest, type QueryForwarder } from "../queries/pull/forward-query.ts";
 import { type QueryMemory, withAccount } from "../queries/query-memory.ts";
 import { QueryErrorLog } from "../queries/running/query-error-log.ts";
-import { findSourceFaults, findStaleness } from "../queries/status/staleness.ts";
 import type { TableWriter } from "../queries/writes/table-writer.ts";
 import { timeZoneOf } from "../settings/postgresql-settings.ts";
 import { dialectOf, dialectSetting, isFreshRead, isVariableSubstitutionEnabled } from "../settings/settings.ts";
@@ -58,7 +57,7 @@ import { createRowInserter } from "./inserter.ts";
 import { LiveQueries } from "./live-queries.ts";
 import { PreparedSelect } from "./prepared-select.ts";
 import type { ServiceHost } from "./problem-reports.ts";
-import { createQueryProblemSource, findViewDoubts, findViewErrors } from "./query-problems.ts";
+import { createQueryProblemSource, findReadWarnings, findViewDoubts } from "./query-problems.ts";
 import { declareConnectorTables } from "./schemas/connector-tables.ts";
 import { inferSourceColumns } from "./schemas/infer-source.ts";
 import type { SqlServiceState } from "./service-state.ts";
@@ -298,8 +297,8 @@ export class SqlService implements SqlEngine {
     const warnings = new Set<string>();
     const awaitTopics = async (topics: readonly string[]): Promise<void> => {
       const sources = topics.map((topic) => ({ topic }));
-      await awaitFresh(sources, { epochs, queries, deadline, isOfSink: true });
-      for (const reason of findSourceFaults(epochs.boundaries.withoutRemoved(topics), epochs)) warnings.add(reason);
+      for (const { reason } of await awaitFresh(sources, { epochs, queries, deadline, isOfSink: true }))
+        warnings.add(reason);
     };
     const [source] = [name, name.toUpperCase()].flatMap((each) => catalogue.sources.get(each) ?? []);
     if (source !== undefined) {
@@ -401,9 +400,9 @@ export class SqlService implements SqlEngine {
     const problems = new QueryErrorLog(query.id, { clock: world.clock, logger });
     const isStrict = dialectOf(properties) === "postgresql";
     const isFresh = kind === "pull" && isFreshRead(properties);
-    const warn = (sources: readonly DataSource[]): void => {
-      const errors = findViewErrors(sources, state, { withRows: isStrict });
-      for (const error of [...errors, ...findStaleness(sources, this.#parts.state.epochs, isFresh)])
+    const warn = (sources: readonly DataSource[], faults?: readonly SourceFault[]): void => {
+      const { epochs } = this.#parts.state;
+      for (const error of findReadWarnings(sources, state, { epochs, faults, withRows: isStrict }))
         problems.inherit(error);
     };
     if ("root" in select && !isFresh) warn(select.sources);

@@ -1,6 +1,6 @@
 /** Starts a pull or push query in either dialect. */
 
-import { Deadline } from "@samsa/client/internals";
+import { Deadline, type SourceFault } from "@samsa/client/internals";
 import type { Clock } from "@samsa/env";
 import { sourcesReadByStep } from "../catalogue/new-query.ts";
 import type { SelectStatement } from "../ksqldb/parser/select.ts";
@@ -36,7 +36,7 @@ import type { QueryResult, ResultRow } from "./engine.ts";
 export interface SelectOptions extends EpochReadOptions {
   readonly clock: Clock;
   /** Called when a fresh read has waited, because that can end a warning or bring one. */
-  readonly onFresh?: (sources: readonly DataSource[]) => void;
+  readonly onFresh?: (sources: readonly DataSource[], faults: readonly SourceFault[]) => void;
 }
 
 type Started = Pick<QueryResult, "columns" | "postgresqlTypes" | "isTable" | "limit" | "rows">;
@@ -123,8 +123,11 @@ async function* pullResults(
 ): AsyncGenerator<ResultRow> {
   const { properties, clock, signal } = options;
   if (isFreshRead(properties)) {
-    await awaitFresh(sources, { ...options, deadline: new Deadline(clock, waitTimeoutOf(properties), signal) });
-    options.onFresh?.(sources);
+    const faults = await awaitFresh(sources, {
+      ...options,
+      deadline: new Deadline(clock, waitTimeoutOf(properties), signal),
+    });
+    options.onFresh?.(sources, faults);
   }
   for await (const columns of rows) yield { columns };
 }

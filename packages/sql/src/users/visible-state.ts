@@ -47,13 +47,13 @@ export async function stateVisibleToUser(
   };
 }
 
-/** Checks only the input of queries with row errors, so most statements need no request for it. */
+/** Checks only the input of queries with problems, so most statements need no request for it. */
 async function readableTopics(
   { catalogue, queries }: SqlServiceState,
   user: AuthenticatedUser,
 ): Promise<ReadonlySet<string>> {
   const topics = [...catalogue.queries.values()]
-    .filter(({ id }) => (queries.get(id)?.problems.count ?? 0) > 0)
+    .filter(({ id }) => (queries.get(id)?.problems.count ?? 0) + (queries.get(id)?.viewProblems.length ?? 0) > 0)
     .flatMap(({ reads }) => reads.flatMap((name) => catalogue.sources.get(name)?.topic ?? []));
   return permittedTopics(user.kafka, topics, "READ");
 }

@@ -5,6 +5,7 @@ import {
   type Deadline,
   fetchAvailableEnds,
   fetchHighWatermarks,
+  type SourceFault,
   type TopicEnds,
   type ViewProgress,
 } from "@samsa/client/internals";
@@ -26,12 +27,15 @@ export interface FreshContext {
 
 const pollMs = { min: 2, max: 100 };
 
-/** `path` has the queries that wait for these sources. A query can write to a topic that it reads. */
+/**
+ * Returns why the sources may still lack commits. `path` has the queries that wait for these sources. A query can write
+ * to a topic that it reads.
+ */
 export async function awaitFresh(
   sources: readonly Pick<DataSource, "topic">[],
   context: FreshContext,
   path: readonly RunningQuery[] = [],
-): Promise<void> {
+): Promise<SourceFault[]> {
   for (;;)
     try {
       return await awaitCurrentVersions(sources, context, path);
@@ -45,21 +49,22 @@ async function awaitCurrentVersions(
   sources: readonly Pick<DataSource, "topic">[],
   context: FreshContext,
   path: readonly RunningQuery[],
-): Promise<void> {
+): Promise<SourceFault[]> {
   const { epochs, queries, deadline } = context;
   const nowMs = epochs.nowMs();
   const views = [...new Set(sources.flatMap(({ topic }) => epochs.views.get(topic) ?? []))];
   const upstream = new Set(views);
   for (const view of upstream) for (const input of view.inputViews) upstream.add(input);
   const topics = [...new Set(sources.flatMap(({ topic }) => epochs.views.get(topic)?.allSourceTopics ?? [topic]))];
-  if (topics.length === 0) return;
+  if (topics.length === 0) return [];
+  const faults: SourceFault[] = [];
   const writers = [...queries.values()].filter(
     (query) => topics.includes(query.target.topic) && !path.includes(query) && !query.query.replacement,
   );
   await Promise.all(
     writers.map(async (writer) => {
       throwIfStopped(writer);
-      await awaitFresh(sourcesReadByPlan(writer.query.plan), context, [...path, writer]);
+      faults.push(...(await awaitFresh(sourcesReadByPlan(writer.query.plan), context, [...path, writer])));
       await awaitCaughtUp(writer, context);
       throwIfStopped(writer);
     }),
@@ -69,11 +74,12 @@ async function awaitCurrentVersions(
     !sources.some((source) => source.topic === topic) && !views.some((view) => view.readsColumns(topic, columns));
   const [written, bounded] = await Promise.all([
     fetchHighWatermarks(epochs.kafka.cluster, topics, deadline),
-    epochs.boundaries.fresh(topics, deadline, ignoresColumns),
+    epochs.boundaries.fresh(topics, deadline, ignoresColumns).then((ends) => {
+      // A fault that ends later still holds for these ends.
+      faults.push(...requireReadSources(sources, epochs, context.isOfSink === true && path.length === 0));
+      return ends;
+    }),
   ]);
-  const direct = sources.map(({ topic }) => topic);
-  const counted = context.isOfSink && path.length === 0 ? epochs.boundaries.withoutRemoved(direct) : direct;
-  epochs.boundaries.requireRead(counted.flatMap((topic) => epochs.views.get(topic)?.allSourceTopics ?? topic));
   const needed: TopicEnds = new Map([...written, ...bounded]);
   // An earlier step is beyond the end of a topic only if that was created again or has lost records.
   const isOutdated = (step: ViewProgress): boolean =>
@@ -91,13 +97,23 @@ async function awaitCurrentVersions(
     for (const { running } of views) throwIfStopped(running);
     return epochs.commonSteps(views)?.every(isFresh) || undefined;
   };
-  if (views.length === sources.length && areFresh()) return;
+  if (views.length === sources.length && areFresh()) return faults;
   await awaitStable(needed, epochs.kafka, deadline, "The fresh read");
   const release = epochs.pacing.hurry(views);
   epochs.request(0);
-  if (await epochs.until(areFresh, deadline, [...upstream]).finally(release)) return;
+  if (await epochs.until(areFresh, deadline, [...upstream]).finally(release)) return faults;
   const reason = explainWait(views, epochs, ({ steps }) => !isFresh(steps.at(-1)));
   throw deadline.endError("The fresh read", new KafkaError("TIMED_OUT", reason));
+}
+
+function requireReadSources(
+  sources: readonly Pick<DataSource, "topic">[],
+  { boundaries, views }: ServiceEpochs,
+  isOfSink: boolean,
+): SourceFault[] {
+  const direct = sources.map(({ topic }) => topic);
+  const counted = isOfSink ? boundaries.withoutRemoved(direct) : direct;
+  return boundaries.requireRead(counted.flatMap((topic) => views.get(topic)?.allSourceTopics ?? topic));
 }
 
 function throwIfStopped({ stopReason, target, view }: RunningQuery): void {
