@@ -100,14 +100,16 @@ test("a database source publishes boundaries", async (t) => {
     return counts;
   }
 
-  for (const table of ["debits", "credits", "ignored"]) await run(`CREATE TABLE ${table} (id int PRIMARY KEY)`);
+  for (const table of ["debits", "credits", "members", "ignored"])
+    await run(`CREATE TABLE ${table} (id int PRIMARY KEY)`);
   await run(transfer(10));
+  await run("INSERT INTO members (id) VALUES (1)");
   for (const [name, own] of Object.entries(connectors))
     await worker.call("PUT", `/connectors/${name}/config`, {
       ...config,
       ...own,
       ...(!isBinlog && { "slot.name": name, "publication.name": name }),
-      "table.include.list": "public.debits,public.credits",
+      "table.include.list": "public.debits,public.credits,public.members",
       "topic.creation.default.partitions": "2",
     });
   await t.waitFor(sample, patience);
@@ -152,6 +154,38 @@ test("a database source publishes boundaries", async (t) => {
       assert.ok((await checkCuts()).some((count) => count > before && count < rows));
     },
   );
+
+  await t.test("a boundary after a table was dropped or renamed says so, and a returning table ends that", async () => {
+    const [debits, members, plain] = ["copy.public.debits", "copy.public.members", "plain.public.members"];
+    const latest = async () => boundaries.latest(new Map([...(await stableEnds()), [members, []]]));
+    const faultsOf = async (topic: string): Promise<string[]> => {
+      await boundaries.fresh([topic], deadline());
+      return boundaries.requireRead([topic]).map(({ kind }) => kind);
+    };
+    assert.deepEqual([await faultsOf(members), await faultsOf(plain)], [[], []]);
+    for (const [remove, restore] of [
+      ["ALTER TABLE members RENAME TO former", "ALTER TABLE former RENAME TO members"],
+      ["DROP TABLE members", "CREATE TABLE members (id int PRIMARY KEY)"],
+    ] as const) {
+      const before = (await boundaries.fresh([debits], deadline())).get(debits);
+      await run(remove);
+      await run(transfer(1));
+      let first = await latest();
+      await t.waitFor(async () => {
+        first = await latest();
+        assert.notDeepEqual(first.get(debits)?.ends, before);
+      }, patience);
+      assert.deepEqual([first.get(debits)?.fault, first.get(members)?.fault?.kind], [undefined, "removed"]);
+      for (const topic of [members, plain])
+        await assert.rejects(faultsOf(topic), /no longer reads the table public.members/);
+      assert.deepEqual(boundaries.withoutRemoved([debits, members]), [debits]);
+      await run(restore);
+      // Only PostgreSQL's source with the profile deletes the rows of the former table by itself.
+      assert.deepEqual([await faultsOf(members), await faultsOf(plain)], [isBinlog ? ["differs"] : [], ["differs"]]);
+      if (isBinlog) await worker.call("POST", "/connectors/copy/snapshots", { table: "public.members" });
+      await t.waitFor(async () => assert.deepEqual(await faultsOf(members), []), patience);
+    }
+  });
 
   if (other === undefined) return;
   await t.test("a table whose snapshot waits for a lock holds back only its own topic", async () => {

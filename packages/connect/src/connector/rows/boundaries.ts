@@ -15,6 +15,8 @@ export type ProbeCause = "request" | "heartbeat";
 
 export interface BoundarySource<Position> {
   readonly topicPrefix: string;
+  /** Returns the topic of a table, as problems name that, before transforms. */
+  topicOf(table: string): string;
   /** Returns the topics of all its tables, before transforms. */
   topics(): readonly string[];
   /** The same for those that earlier runs have read, and that it no longer reads. */

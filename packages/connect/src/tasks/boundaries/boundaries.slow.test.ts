@@ -11,13 +11,18 @@ import { openTestWorker, type TestWorker, waitUntil } from "../../testing/open-w
 
 /** The log of each connector's database. `a` and `b` are rows of these tables, and `;` is a commit. */
 const logs = new Map<string, string>();
+/** The connectors whose databases do not respond. */
+const unreachable = new Set<string>();
 const scripted = source({
   config: {},
   async *read(context) {
     const { name } = context;
+    await (context as InternalSourceContext).announceBoundaries?.(name);
+    while (unreachable.has(name)) await context.sleep(5);
     const tables = { topics: [`${name}.a`, `${name}.b`], faults: new Map() };
     using boundaries = await (context as InternalSourceContext).openBoundaries?.<number>({
       topicPrefix: name,
+      topicOf: (table) => `${name}.${table}`,
       topics: () => tables.topics,
       async probe() {
         const end = (logs.get(name) ?? "").lastIndexOf(";") + 1;
@@ -78,7 +83,7 @@ async function start(name: string, config: Record<string, string> = {}, topicPre
   });
   await written;
   return {
-    ...{ a, b, kafka, latest, fresh, append },
+    ...{ a, b, kafka, reader, latest, fresh, append },
     async pause() {
       await opened.worker.setTarget(name, "PAUSED");
       await opened.reaches(name, "PAUSED", 0);
@@ -223,9 +228,29 @@ test("a recreated topic and a restored progress topic have no boundaries until t
   assert.deepEqual((await shop.latest(shop.b))?.ends, [2]);
   await recreate((await findProgressTopic("restored")) ?? "");
   await shop.untilReleased(shop.b);
+  await assert.rejects(shop.fresh(shop.b, 500), /connector restored to start/);
   await opened.worker.setTarget("restored", "STARTED");
   await shop.append("a;");
   assert.deepEqual(await shop.fresh(shop.a), [3]);
+});
+
+test("a fresh read waits for a connector that was added again and cannot start, also if its reader knows the former one", async () => {
+  await using shop = await start("again");
+  const table = "again.public.a";
+  for (let round = 0; round < 5; round++) await shop.fresh(shop.a);
+  await shop.kafka.admin().topics.create([{ name: table, partitions: 1 }]);
+  await opened.worker.delete("again");
+  await waitUntil(shop.kafka, async () => (await findProgressTopic("again")) === undefined);
+  unreachable.add("again");
+  await opened.worker.configure("again", { "connector.class": "scripted" });
+  await waitUntil(shop.kafka, async () => (await findProgressTopic("again")) !== undefined);
+  assert.equal(await shop.fresh(shop.a), undefined, "the former connector's records are no response");
+  await waitUntil(shop.kafka, async () => (await shop.latest(table)) === undefined && !!shop.reader.faultOf(table));
+  await assert.rejects(shop.fresh(table, 200), /connector again to start and update again.public.a timed out/);
+  assert.equal(shop.reader.completenessOf(table, { ends: [0], sampledMs: 1 }).completeMs, 0);
+  unreachable.delete("again");
+  await shop.append("a;");
+  assert.deepEqual(await shop.fresh(shop.a), [4]);
 });
 
 test("a running connector whose progress topic is deleted creates it again", async () => {

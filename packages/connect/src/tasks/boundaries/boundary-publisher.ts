@@ -15,6 +15,7 @@ import {
   type TopicProgress,
 } from "@samsa/client/internals";
 import { messageOf, type Timer } from "@samsa/env";
+import { createProblem } from "@samsa/health/problems";
 import type { TopicRouting } from "../../connector/context.ts";
 import type { BoundarySource } from "../../connector/rows/boundaries.ts";
 import type { OutgoingRecord } from "../interceptors.ts";
@@ -29,6 +30,7 @@ import {
   afterBoundary,
   afterListing,
   afterWrite,
+  hasLostRecords,
   isWhole,
   listTopics,
   unknownTopic,
@@ -299,6 +301,22 @@ export class BoundaryPublisher {
     this.#progress = { ...this.#progress, topics: new Map([...this.#progress.topics].filter(isKept)) };
   }
 
+  /** Only with the profile `copy` does a topic keep all rows. A snapshot that is under way brings them back. */
+  #reportLoss(topic: string, { written, ends, fault }: TopicProgress): void {
+    const { configuration, problems } = this.#context;
+    const hadRows = ends !== null && fault?.kind !== "removed" && written.some((offset) => offset > 0);
+    if (!hadRows || configuration.own.profile !== "copy") return;
+    const prefix = `${this.#options.source.topicPrefix}.`;
+    const subject = topic.startsWith(prefix) ? topic.slice(prefix.length) : topic;
+    problems.raise(
+      createProblem(
+        "rows-outdated",
+        subject,
+        `The topic ${topic} was created again or has lost records, so it can lack rows.`,
+      ),
+    );
+  }
+
   /** Returns the topics that exist, or undefined if the brokers do not respond. The next heartbeat tries again. */
   async #list(names: readonly string[], { isExact }: { readonly isExact: boolean }) {
     const listed = await listTopics(this.#context.kafka, [this.topic, ...names]).catch((error: unknown) => {
@@ -311,6 +329,7 @@ export class BoundaryPublisher {
     const topics = new Map(this.#progress.topics);
     for (const name of names) {
       const [known, found] = [topics.get(name) ?? unknownTopic, listed?.get(name)];
+      if (found !== undefined && hasLostRecords(known, found, isExact)) this.#reportLoss(name, known);
       topics.set(name, found === undefined ? known : afterListing(known, found, isExact));
     }
     this.#progress = { ...this.#progress, topics };

@@ -2,7 +2,6 @@
 import type { TableFault } from "@samsa/client/internals";
 import type { Problem, ProblemCode } from "@samsa/health/problems";
 import type { BoundarySource, SourceTables } from "../../connector/rows/boundaries.ts";
-import { sanitizeTopicName } from "../../connectors/debezium/envelope-schema.ts";
 import type { TopicRoutes } from "./topic-routes.ts";
 
 /** With these, a topic may have other rows than its table. */
@@ -18,7 +17,7 @@ const differenceCodes: ReadonlySet<ProblemCode> = new Set([
 
 export interface FaultEvidence {
   readonly connector: string;
-  readonly source: Pick<BoundarySource<unknown>, "topicPrefix" | "affectsAllTables">;
+  readonly source: Pick<BoundarySource<unknown>, "topicPrefix" | "topicOf" | "affectsAllTables">;
   readonly routes: Pick<TopicRoutes, "targetsOf">;
   readonly tables: SourceTables;
   /** The topics of all tables that the source has read at some time, after transforms. */
@@ -36,7 +35,7 @@ export function findTableFaults(evidence: FaultEvidence): ReadonlyMap<string, Ta
     const { code, subject } = problem;
     const isOfAll = source.affectsAllTables?.(problem) === true;
     if (!isOfAll && !differenceCodes.has(code)) continue;
-    const topic = sanitizeTopicName(`${topicPrefix}.${subject}`);
+    const topic = source.topicOf(subject);
     // The subject is a table, a topic, or empty for all.
     const affected =
       isOfAll || subject === "" ? read : [subject, ...routes.targetsOf(tables.topics.includes(topic) ? [topic] : [])];

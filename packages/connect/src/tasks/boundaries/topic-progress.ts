@@ -58,12 +58,23 @@ export function withPartialBoundary(
   return partial === undefined ? rest : { ...rest, partial };
 }
 
+/** Whether the topic was created again, or is shorter than what the connector has written. */
+export function hasLostRecords(
+  { topicId, written }: TopicProgress,
+  { id, ends }: ListedTopic,
+  isExact: boolean,
+): boolean {
+  if (ends === undefined) return false;
+  return (
+    (topicId !== "" && topicId !== id) ||
+    (isExact && written.some((offset, partition) => offset > (ends[partition] ?? 0)))
+  );
+}
+
 /** Takes in aborted records and those of other writers. `isExact`: no marker of the connector is on its way. */
 export function afterListing(progress: TopicProgress, { id, ends }: ListedTopic, isExact: boolean): TopicProgress {
   if (ends === undefined) return progress;
-  const isRecreated = progress.topicId !== "" && progress.topicId !== id;
-  const hasLostRecords = isExact && progress.written.some((offset, partition) => offset > (ends[partition] ?? 0));
-  if (isRecreated || hasLostRecords) return { topicId: id, written: ends, ends: null };
+  if (hasLostRecords(progress, { id, ends }, isExact)) return { topicId: id, written: ends, ends: null };
   // Readers must see the records of a writer that takes the table over.
   if (progress.fault?.kind === "removed" && progress.topicId === id) return progress;
   const length = Math.max(ends.length, progress.written.length);

@@ -86,6 +86,7 @@ export class BinlogChangeReader {
   async *follow(): SourceBatches<readonly SnapshotRequest[]> {
     const { context } = this.#reading;
     let requests: readonly SnapshotRequest[] = [];
+    this.#markBoundary();
     for (let polledMs = Number.NEGATIVE_INFINITY; !this.haveTablesChanged; yield* this.#step()) {
       if (context.clock.monotonicMs() - polledMs < requestPollMs) continue;
       polledMs = context.clock.monotonicMs();
@@ -165,7 +166,12 @@ export class BinlogChangeReader {
       this.#yieldedMs = clock.monotonicMs();
       yield reading.batch();
     }
-    reading.markBoundary();
+    this.#markBoundary();
+  }
+
+  /** A boundary also vouches for the list of tables. But other tables must not wait for the end of a requested snapshot. */
+  #markBoundary(): void {
+    if (!this.haveTablesChanged || this.#reading.requestedTables.length > 0) this.#reading.markBoundary();
   }
 
   /** The rows that are already written may only be skipped in their own transaction. */

@@ -218,6 +218,7 @@ export class MysqlSourceRun {
     const binlog = stack.use(new BinlogProbe(this.database));
     const opening = (this.context as InternalSourceContext).openBoundaries?.<MysqlSourcePosition>({
       topicPrefix: sanitizeTopicName(this.shapeSettings.prefix),
+      topicOf: (table) => this.#topicOf(table),
       topics: () => this.#topicsOf([...this.tables.keys()]),
       formerTopics: () => this.#topicsOf([...this.excludedTables.keys()]),
       probe: () => binlog.probe(),
@@ -247,7 +248,11 @@ export class MysqlSourceRun {
   }
 
   #topicsOf(tables: readonly string[]): string[] {
-    return tables.map((table) => sanitizeTopicName(`${this.shapeSettings.prefix}.${table}`));
+    return tables.map((table) => this.#topicOf(table));
+  }
+
+  #topicOf(table: string): string {
+    return sanitizeTopicName(`${this.shapeSettings.prefix}.${table}`);
   }
 
   batch(): SourceBatch {

@@ -191,6 +191,7 @@ export class PostgresSourceRun {
   ): Promise<Running["boundaries"]> {
     return this.#context.openBoundaries?.<BoundaryPosition>({
       topicPrefix: sanitizeTopicName(this.#partition.server),
+      topicOf: (table) => this.#topicOf(table),
       topics: () => this.#tables.topics,
       formerTopics: () => this.#topicsOf(survey.formerNames),
       affectsAllTables: (problem) =>
@@ -213,12 +214,16 @@ export class PostgresSourceRun {
     const uncovered = this.#topicsOf([...loading.unfinished, ...boundary.locked]);
     const outdated = Object.entries(loading.outdatedColumns)
       .filter(([table]) => !boundary.locked.includes(table))
-      .map(([table, columns]) => [this.#topicsOf([table]).join(), columns] as const);
+      .map(([table, columns]) => [this.#topicOf(table), columns] as const);
     boundaries?.mark({ lsn: boundary.lsn, survey: this.#schedule.last }, uncovered, this.#tables, new Map(outdated));
   }
 
   #topicsOf(tables: readonly string[]): string[] {
-    return tables.map((table) => sanitizeTopicName(`${this.#partition.server}.${table}`));
+    return tables.map((table) => this.#topicOf(table));
+  }
+
+  #topicOf(table: string): string {
+    return sanitizeTopicName(`${this.#partition.server}.${table}`);
   }
 
   async *#take(item: Item, running: Running): AsyncGenerator<SourceBatch> {
@@ -262,7 +267,7 @@ export class PostgresSourceRun {
     yield* survey.run(() => this.#batch([], changes.position), options);
     end(survey.identities);
     const topics = this.#topicsOf(survey.readable.map(formatTableName));
-    const faults = new Map(Array.from(survey.faults, ([table, fault]) => [this.#topicsOf([table]).join(), fault]));
+    const faults = new Map(Array.from(survey.faults, ([table, fault]) => [this.#topicOf(table), fault]));
     const textOf = (tables: SourceTables): string => JSON.stringify([tables.topics, [...tables.faults]]);
     if (textOf({ topics, faults }) !== textOf(this.#tables)) this.#tables = { topics, faults };
   }
