@@ -67,7 +67,10 @@ test("views and sinks of a quiet database are current", async () => {
   await eventually(async () => assert(Math.min(...(await completeTimesMs())) > quietMs));
   for (const view of ["whole", "staged"]) assert.match(await run(`DESCRIBE ${view};`), /complete up to: \d/);
   assert.match(await run("DESCRIBE CONNECTOR `to-whole`;"), /"completeMs":\d/);
-  assert.doesNotMatch((await samsa("health")).stdout.toString(), /The query|The connector|application/);
+  assert.doesNotMatch(
+    (await samsa("health", "--fail-on", "view-stale")).stdout.toString(),
+    /The query|The connector|application/,
+  );
   const origin = `http://127.0.0.1:${consolePort}`;
   const headers = { origin, "content-type": "application/json" };
   const flow = await (await fetch(`${origin}/api/readDataFlow`, { method: "POST", headers, body: "{}" })).text();
@@ -84,4 +87,5 @@ test("behind a stopped connector nothing is current, and waits and health name i
   for (const name of ["whole", "staged", "mixed", "to-whole", "to-mixed"])
     assert.match(stdout, new RegExp(`${name}\\w*: It waits`, "i"));
   assert(Math.max(...(await completeTimesMs())) < stoppedMs);
+  await assert.rejects(samsa("health", "--fail-on", "view-stale"), /exit 1.*WARNING view-stale/s);
 });

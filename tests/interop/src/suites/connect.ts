@@ -138,6 +138,16 @@ export const connectSuites: readonly Suite[] = [
     [{ name: "database-resets", needs: ["postgres-server"], short: { only: /owner's role|DROP DATABASE/ } }],
   ),
   ...covering(
+    ["packages/client/src/progress", "packages/connect/src/tasks/boundaries", "packages/sql/src/queries/status"],
+    [
+      {
+        name: "view-evidence",
+        needs: ["postgres-server"],
+        short: { environment: { SAMSA_ROUNDS: "4", SAMSA_SEEDS: "1" } },
+      },
+    ],
+  ),
+  ...covering(
     ["packages/sql/src/service/apply", "packages/sql/src/system-catalog", "packages/commands/src/sql"],
     [{ name: "sql-apply", needs: ["postgres-server"], core: true }],
   ),

@@ -36,8 +36,9 @@ export async function startCopyingNode(postgres: PostgresServer, settings: Recor
   const copy = (name: string, url: string, targets: readonly string[], ...others: string[]) =>
     samsa("connect", "copy", name, url, ...others, ...targets.flatMap((target) => ["--to", target]));
 
+  const connectUrl = `http://127.0.0.1:${connectPort}`;
   const connector = (method: string, path: string, body?: object) =>
-    request(method, `http://127.0.0.1:${connectPort}/connectors/${path}`, body);
+    request(method, `${connectUrl}/connectors/${path}`, body);
   const untilStatus = (name: string, pattern: RegExp) =>
     eventually(async () => assert.match(await connector("GET", `${name}/status`), pattern));
   const untilHealthy = (name: string) => untilStatus(name, /^(?!.*"trace":").*"tasks".*RUNNING/);
@@ -56,5 +57,5 @@ export async function startCopyingNode(postgres: PostgresServer, settings: Recor
       await untilCopyHas(query, await inPostgres("shop", query), database);
   }
 
-  return { node, samsa, copy, connector, untilStatus, untilHealthy, inPostgres, untilCopyHas, untilCopied };
+  return { node, samsa, copy, connectUrl, connector, untilStatus, untilHealthy, inPostgres, untilCopyHas, untilCopied };
 }

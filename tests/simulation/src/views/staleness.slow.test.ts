@@ -1,0 +1,163 @@
+/** A view that is not known to be current says so, and a healthy one does not. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type SourceProgress, sourceProgressTopic, type TableFault } from "@samsa/client/internals";
+import { StreamsNode } from "../streams/streams-node.ts";
+import { SqlServers } from "./sql-servers.ts";
+
+const dialect = "SET 'samsa.sql.dialect' = 'postgresql';";
+const tables = `${dialect}
+  CREATE TABLE t (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', CLEANUP_POLICY = 'delete');
+  CREATE TABLE u (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = 'u', FORMAT = 'JSON', CLEANUP_POLICY = 'delete');`;
+const total = "SELECT sum(n) AS total FROM t";
+const progressTopic = sourceProgressTopic({ owner: "00000000", topicPrefix: "db" });
+
+function driverOf(node: StreamsNode) {
+  const servers = new SqlServers(node, "memory");
+  const producer = node.kafka.producer();
+  return {
+    node,
+    servers,
+    put: (topic: string, id: number, n: number) => producer.send(topic, { key: `${id}`, value: JSON.stringify({ n }) }),
+    /** A heartbeat of a connector that reads `t`. One of 0.10 does not report faults. */
+    async publish(fault?: TableFault, { reportsFaults = true } = {}): Promise<void> {
+      const [progress, table] = await node.kafka.admin().topics.describe([progressTopic, "t"]);
+      const [end] = await node.kafka.admin().records.offsets([{ topic: "t", partition: 0 }], "latest");
+      const ends = [end?.offset ?? 0];
+      const value = JSON.stringify({ topicId: table?.id, written: ends, ends, fault });
+      const { offset } = await producer.send(progressTopic, { key: "topic:t", value });
+      const source: SourceProgress = {
+        version: 1,
+        connector: "db",
+        progressTopicId: progress?.id ?? "",
+        completeMs: Math.floor(node.nowMs),
+        completeOffset: offset,
+        reportsFaults,
+      };
+      await producer.send(progressTopic, { key: "source", value: JSON.stringify(source) });
+    },
+    /** Returns the rows and the warnings. */
+    async select(host: string, view: string): Promise<string> {
+      const session = { properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() };
+      const result = await servers.on(host).query(`SELECT * FROM ${view};`, session, new AbortController());
+      assert(result.type === "rows");
+      const rows: string[] = [];
+      for await (const { columns } of result.rows) rows.push(columns.join());
+      return [...rows, result.problems?.summary ?? []].flat().join(" ");
+    },
+    /** Collects the changes of a live query's warning. */
+    follow(host: string, view: string): string[] {
+      const warnings: string[] = [];
+      servers.on(host).live.follow({ sql: [`SELECT * FROM ${view}`], values: [] }, (update) => {
+        const warning = "error" in update ? update.error : (update.warning ?? "none");
+        if (warnings.at(-1) !== warning) warnings.push(warning);
+      });
+      return warnings;
+    },
+    problemCodes: async (host: string) => (await servers.on(host).problems.list()).map(({ code }) => code).sort(),
+  };
+}
+
+function scenario(title: string, play: (sql: ReturnType<typeof driverOf>) => Promise<void>): void {
+  test(title, () =>
+    StreamsNode.with({ t: 1, u: 1, [progressTopic]: 1 }, async (node) => {
+      const sql = driverOf(node);
+      await sql.put("t", 1, 1);
+      await sql.servers.start("one");
+      await play(sql);
+      for (const host of [...sql.servers.running.keys()]) await sql.servers.stop(host);
+    }),
+  );
+}
+
+scenario(
+  "healthy views of quiet sources have no warning, also in stages or after a long time without reads",
+  async (sql) => {
+    await sql.servers.execute(
+      "one",
+      `${tables} CREATE MATERIALIZED VIEW whole AS ${total};
+      CREATE MATERIALIZED VIEW staged WITH (TASKS = 2) AS ${total};
+      CREATE MATERIALIZED VIEW mixed AS SELECT * FROM staged;`,
+    );
+    await sql.servers.select("one", "SELECT * FROM mixed", "on");
+    const warnings = sql.follow("one", "whole");
+    for (const seconds of [1, 25, 130]) {
+      await sql.node.sleep(1000 * seconds);
+      for (const view of ["whole", "staged", "mixed"]) assert.equal(await sql.select("one", view), "1");
+      assert.deepEqual(await sql.problemCodes("one"), []);
+    }
+    assert.deepEqual(warnings, ["none"]);
+  },
+);
+
+scenario("behind a silent connector, SELECTs, live queries and problems warn until its next heartbeat", async (sql) => {
+  await sql.publish();
+  await sql.servers.execute(
+    "one",
+    `${tables} CREATE MATERIALIZED VIEW whole AS ${total}; CREATE MATERIALIZED VIEW staged WITH (TASKS = 2) AS ${total};`,
+  );
+  const warnings = sql.follow("one", "whole");
+  await sql.node.sleep(8000);
+  for (const view of ["whole", "staged"]) assert.equal(await sql.select("one", view), "1");
+  await sql.node.sleep(12_000);
+  for (const view of ["whole", "staged"])
+    assert.match(await sql.select("one", view), /^1 .*only complete up to .*waits for the connector db/s);
+  assert.deepEqual(await sql.problemCodes("one"), ["source-silent", "source-silent", "view-stale", "view-stale"]);
+  await sql.publish();
+  await sql.node.sleep(8000);
+  for (const view of ["whole", "staged"]) assert.equal(await sql.select("one", view), "1");
+  assert.deepEqual(warnings, ["none", "view-stale", "none"]);
+});
+
+scenario("a view stops before later changes while a table is not read, and continues by itself", async (sql) => {
+  await sql.put("u", 1, 10);
+  await sql.publish();
+  const joined = "SELECT t.n + u.n AS total FROM t JOIN u USING (id)";
+  await sql.servers.execute(
+    "one",
+    `${tables} CREATE MATERIALIZED VIEW whole AS ${joined}; CREATE MATERIALIZED VIEW staged WITH (TASKS = 2) AS ${joined};
+      CREATE MATERIALIZED VIEW other AS SELECT n FROM u;`,
+  );
+  const warnings = sql.follow("one", "whole");
+  await sql.node.sleep(4000);
+  const removed = { kind: "removed", reason: "It is gone." } as const;
+  await sql.publish(removed);
+  await sql.put("u", 1, 20);
+  await sql.node.sleep(4000);
+  assert.match(await sql.select("one", "whole"), /^11 .*is stopped.*It is gone/s);
+  assert.match(await sql.select("one", "staged"), /^21 .*may be wrong.*It is gone/s);
+  assert.equal(await sql.select("one", "other"), "20");
+  // A worker of 0.10 leaves the record with the fault in the topic.
+  await sql.publish(removed, { reportsFaults: false });
+  await sql.node.sleep(4000);
+  assert.equal(await sql.select("one", "whole"), "21");
+  await sql.publish({ kind: "differs", reason: "It lacks rows." });
+  await sql.put("u", 1, 30);
+  await sql.node.sleep(4000);
+  assert.match(await sql.select("one", "whole"), /^31 .*may be wrong.*It lacks rows/s);
+  assert.deepEqual(warnings, ["none", "view-stopped", "none", "view-in-doubt"]);
+});
+
+scenario("a server that is cut off from the brokers warns about its rows", async (sql) => {
+  await sql.servers.execute("one", `${tables} CREATE MATERIALIZED VIEW whole AS ${total};`);
+  assert.equal(await sql.select("one", "whole"), "1");
+  const warnings = sql.follow("one", "whole");
+  await sql.node.sleep(2000);
+  sql.node.simulation.network.isolate("one");
+  await sql.node.sleep(18_000);
+  assert.match(await sql.select("one", "whole"), /^1 .*only complete up to/s);
+  sql.node.simulation.network.healAll();
+  await sql.node.until("the warning has ended", () => warnings.length > 2, 120_000);
+  assert.deepEqual(warnings, ["none", "view-stale", "none"]);
+});
+
+scenario("the first read of a server that was paused does not go back behind its view's new task", async (sql) => {
+  await sql.servers.execute("one", `${tables} CREATE MATERIALIZED VIEW whole AS ${total};`);
+  assert.equal(await sql.select("one", "whole"), "1");
+  await sql.servers.start("two");
+  sql.node.simulation.freeze("one");
+  await sql.put("t", 2, 1);
+  assert.deepEqual(await sql.servers.select("two", "SELECT total::int FROM whole", "on"), ["[2]"]);
+  sql.node.simulation.thaw("one");
+  assert.match(await sql.select("one", "whole"), /^2/);
+});
