@@ -181,6 +181,24 @@ test("the reader of a paused or terminated view goes on with its last rows, wait
   await shows("waiting", /^8 .*The view prices is terminated, so waiting waits/s);
 });
 
+test("the rows of a filter have the times of their records, also if they are stored or come from a replacement", async () => {
+  await run("CREATE STREAM ticks (ms BIGINT) WITH (KAFKA_TOPIC = 'ticks', FORMAT = 'JSON', PARTITIONS = 2);");
+  const nowMs = Math.floor(kafka.cluster.world.clock.nowMs());
+  for (const [index, age] of [1, 3, 4, 2].entries()) {
+    const ms = nowMs - 60_000 * age;
+    await producer.send("ticks", { partition: index % 2, timestamp: ms, value: { ms } });
+  }
+  const view = "MATERIALIZED VIEW ticked WITH (STORED = true) AS SELECT ms";
+  for (const text of [`CREATE ${view} FROM ticks;`, `CREATE OR REPLACE ${view}, 1 AS n FROM ticks;`]) {
+    await run(text);
+    assert.equal(await select("SELECT count(*) FROM ticked WHERE ROWTIME = ms"), "4");
+  }
+  const offsetsMs: number[] = [];
+  const records = kafka.consumer({ topics: "ticked", value: json<{ ms: number }>(), from: "earliest", until: "end" });
+  for await (const { timestamp, value } of records) offsetsMs.push(timestamp - (value?.ms ?? 0));
+  assert.deepEqual(offsetsMs, Array(8).fill(0));
+});
+
 test("a step of several transactions stays hidden, continues on another server, and publishes each row once", async (t) => {
   await run(
     "CREATE MATERIALIZED VIEW wide AS SELECT i, sum(n) AS total FROM numbers, generate_series(1, 60000) i GROUP BY i;",
