@@ -1,3 +1,4 @@
+/** A SQL server whose own user lacks the permissions for consistent views. */
 import assert from "node:assert/strict";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

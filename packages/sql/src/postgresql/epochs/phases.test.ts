@@ -1,3 +1,4 @@
+/** The assertions on the order of a view's phases and steps. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { InMemoryStoreRows } from "@samsa/streams/internals";
