@@ -71,7 +71,7 @@ export async function describeGroups(
       const gaps = found.flatMap(({ topic, partition, gap }) =>
         gap === undefined ? [] : { topic, partition, ...gap },
       );
-      printOffsetGaps(terminal, group, gaps);
+      if (options.json !== true) printOffsetGaps(terminal, group, gaps);
     }
   }
   printErrors(terminal, [...positions, ...failed]);

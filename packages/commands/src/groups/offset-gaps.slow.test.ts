@@ -55,7 +55,8 @@ test("samsa groups shows no lag of 0 for a member without an offset, and keeps t
 });
 
 test("samsa groups describe says that a partition has no offset, and that unread records are deleted", async () => {
-  const { stdout, stderr } = await groups("describe", "classic", "stopped", "--json");
+  const { stderr } = await groups("describe", "classic", "stopped");
+  const { stdout } = await groups("describe", "classic", "stopped", "--json");
   assert.deepEqual(stderr.trim().split("\n"), [noOffset, deleted]);
   const shown = JSON.parse(stdout).map(({ lag, gap }: { lag: number; gap?: object }) => [lag, gap]);
   assert.deepEqual(shown, [
