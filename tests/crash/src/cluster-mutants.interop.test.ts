@@ -19,6 +19,13 @@ const quorum = ["packages/raft/src/quorum/random-faults.ts", "runQuorumWithRando
 const refusedClients = ["tests/simulation/src/refusals/clients-scenario.ts", "runRefusedClients"] as const;
 const refusedGroups = ["tests/simulation/src/refusals/groups-scenario.ts", "runRefusedGroups"] as const;
 const cluster = ["tests/simulation/src/cluster/cluster-scenario.ts", "runClusterScenario"] as const;
+const allReplicas = ["tests/simulation/src/power/all-replicas-scenario.ts", "runAllReplicasScenario"] as const;
+
+const withoutLogReports = {
+  file: "packages/metadata/src/features/log-reports.ts",
+  from: "return features.some(({ name }) => name === logReportsFeature.name);",
+  to: "return features === undefined;",
+};
 
 const mutants: readonly ClusterMutant[] = [
   {
@@ -70,9 +77,16 @@ const mutants: readonly ClusterMutant[] = [
         from: "if (!isDirectoryAssignmentDeferred(partition, image, { nodeId, directoryId }))",
         to: "if (isDirectoryAssignmentDeferred !== undefined)",
       },
+      withoutLogReports,
     ],
     scenario: cluster,
     seeds: 40,
+  },
+  {
+    name: "elect the last known leader without comparing logs",
+    changes: [withoutLogReports],
+    scenario: allReplicas,
+    seeds: 10,
   },
   {
     name: "retry a batch with new sequence numbers",
