@@ -1,3 +1,4 @@
+/** The time up to which a source is complete, for each kind of evidence. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type ConnectorClaim, decideCompleteness } from "./source-completeness.ts";

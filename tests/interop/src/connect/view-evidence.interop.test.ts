@@ -3,6 +3,8 @@
  * time has every commit before it. After the advised remedies, each view equals its query.
  */
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { after, test } from "node:test";
 import { seedsOf } from "@samsa/env/seeds";
 import { SeededPrng } from "@samsa/env/simulated";
@@ -19,7 +21,7 @@ const waitTimeoutMs = 1000;
 
 const postgres = await PostgresServer.start();
 const [sqlPort, pgPort] = await freePorts(2);
-const { node, connector, connectUrl, inPostgres } = await startCopyingNode(postgres, {
+const { node, samsa: command, connector, connectUrl, inPostgres } = await startCopyingNode(postgres, {
   "authorizer.class.name": "",
   "samsa.servers": "connect,sql",
   "samsa.sql.port": String(sqlPort),
@@ -171,3 +173,40 @@ for (const seed of seedsOf(2))
     for (const view of views) await samsa.unsafe(`DROP MATERIALIZED VIEW ${view.name}`);
     await connector("DELETE", name);
   });
+
+test("a deploy refuses a view of a renamed table and repairs it with the new name; without its connector it warns", async () => {
+  const view: View = { name: "visible", query: () => "", history: [] };
+  const change = (statements: string) => inPostgres("teams", statements);
+  const apply = (members: string) => {
+    const path = join(node.setup.directory, "views.sql");
+    writeFileSync(
+      path,
+      `IMPORT FOREIGN SCHEMA public FROM SERVER teams INTO public;
+       CREATE MATERIALIZED VIEW visible AS SELECT id, body FROM ${members} JOIN notes USING (id);`,
+    );
+    return command("sql", "apply", path);
+  };
+  await inPostgres("postgres", "CREATE DATABASE teams");
+  await change(`CREATE TABLE members (id int PRIMARY KEY); INSERT INTO members VALUES (1), (2);
+    CREATE TABLE notes (id int PRIMARY KEY, body text); INSERT INTO notes VALUES (1, 'old'), (2, 'old')`);
+  await connector("PUT", "teams/config", { "connector.class": "postgresql", url: postgres.url("teams"), profile: "copy" });
+  await apply("members");
+  const { rows: before } = await read(view, false);
+  await change("ALTER TABLE members RENAME TO memberships; DELETE FROM memberships WHERE id = 1");
+  await change("UPDATE notes SET body = 'new'");
+  await assert.rejects(apply("members"), /no longer reads the table public.members/);
+  const stopped = await read(view, false);
+  assert.deepEqual(stopped.rows, before);
+  assert.match(stopped.doubts.join(), /visible is stopped.*public.members/);
+  await apply("memberships");
+  const rows = new Map([[2, "new"]]);
+  await eventually(async () => assert.deepEqual(await read(view, true), { rows, doubts: [] }));
+
+  await connector("DELETE", "teams");
+  await eventually(async () => {
+    const removed = await read(view, true);
+    assert.deepEqual(removed.rows, rows);
+    assert.match(removed.doubts.join(), /connector teams publishes no progress/);
+  });
+  assert.match((await command("wait", "visible")).stdout.toString(), /may not be up to date.*connector teams/s);
+});

@@ -143,7 +143,7 @@ export const connectSuites: readonly Suite[] = [
       {
         name: "view-evidence",
         needs: ["postgres-server"],
-        short: { environment: { SAMSA_ROUNDS: "4", SAMSA_SEEDS: "1" } },
+        short: { environment: { SAMSA_ROUNDS: "4", SAMSA_SEEDS: "1" }, only: /a read that claims/ },
       },
     ],
   ),

@@ -1,3 +1,4 @@
+/** Which topics get a fault, and what its reason tells. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createProblem, type Problem } from "@samsa/health/problems";
