@@ -183,13 +183,17 @@ fault("a partition whose last leader returns with an empty disk gets a leader wi
 });
 
 fault(
-  "samsa health names the eligible replica that a partition awaits, and its command elects a running one",
+  "samsa health names the eligible replica that a partition awaits, its command elects a running one, and the next one reads the truncated records",
   async (cluster) => {
     await cluster.join(4);
     await create(cluster, "paid", [2, 3, 4]);
-    for (const id of [4, 3, 2]) await cluster.stop(id);
+    for (const id of [4, 3]) await cluster.stop(id);
+    await produce(cluster, "paid", 1);
+    await cluster.stop(2);
     await cluster.start([3]);
-    const findings = await cluster.findings("node-down", "node-down", "election-waiting", "min-insync-replicas-1");
+    const findings = await cluster.findings("node-down", "node-down", "min-insync-replicas-1", "election-waiting");
+    // Scripts of 0.10 know only the code of the node.
+    await succeed(cluster, "health --ignore node-down");
     const waiting = findings.find(({ code }) => code === "election-waiting") ?? assert.fail();
     assert.deepEqual([waiting.nodes, waiting.topics], [[2], ["paid"]]);
     assert.match(waiting.cause, /waits for node 2, which had all committed records/);
@@ -197,6 +201,10 @@ fault(
     await cluster.findings("node-down", "node-down", "min-insync-replicas-1");
     await cluster.start();
     await succeed(cluster, "configs alter --topic=paid min.insync.replicas=2");
+    const [{ command }] = await cluster.findings("records-truncated");
+    assert.match(command ?? "", / truncated-records \/data$/);
+    const { files } = cluster.simulation.world("node-2");
+    for (const name of await files.list("/data")) if (name.includes(".truncated.")) await files.remove(`/data/${name}`);
   },
 );
 

@@ -10,6 +10,7 @@ import {
   unreachableClusterFinding,
   withCompatibleSeverities,
 } from "@samsa/health";
+import { isLocalCommand } from "@samsa/health/finding-command";
 import { compareSeverities } from "@samsa/health/problems";
 import { type Command, InvalidArgumentError } from "commander";
 import { commandLinePrefix } from "../calling/invocation.ts";
@@ -96,11 +97,12 @@ function connectionArguments(command: Command, { bootstrapServer, commandConfig 
   return commandConfig === undefined ? brokers : `${brokers} --command-config ${shellQuote(commandConfig)}`;
 }
 
-/** The command can be copied as it is. `samsa security` works on files, and has no connection. */
+/** The command can be copied as it is. */
 function runnable(finding: HealthFinding, connection: string): HealthFinding {
-  const words = finding.command?.slice("samsa ".length);
-  if (words === undefined) return finding;
-  return { ...finding, command: `${commandLinePrefix()} ${words}${words.startsWith("security ") ? "" : connection}` };
+  const { command } = finding;
+  if (command === null) return finding;
+  const words = command.slice("samsa ".length);
+  return { ...finding, command: `${commandLinePrefix()} ${words}${isLocalCommand(command) ? "" : connection}` };
 }
 
 function textOf({ severity, code, cause, advice, command }: HealthFinding, consoleUrl: string | undefined): string {

@@ -5,6 +5,7 @@ import { createFinding, type HealthFinding } from "./finding.ts";
 import { formatNodeList, formatPartitionSummary } from "./formatting.ts";
 import { downBrokerIds } from "./replicas.ts";
 
+/** It is a notice, because the finding of the node or disk already fails the check, unless a script ignores that. */
 export function checkWaitingElections(state: ClusterState): HealthFinding[] {
   const down = downBrokerIds(state);
   const failedDisks = brokersWithFailedDisks(state);
@@ -27,7 +28,7 @@ export function checkWaitingElections(state: ClusterState): HealthFinding[] {
     const reason = isClean
       ? "which had all committed records"
       : "which may have records that the running replicas lack";
-    return createFinding("election-waiting", "critical", {
+    return createFinding("election-waiting", "notice", {
       cause: `Without a leader: ${formatPartitionSummary(partitions)}. The election waits for ${formatNodeList(nodes)}, ${reason}.`,
       advice: `Bring ${isClean && nodes.length > 1 ? "one of " : ""}${formatNodeList(nodes)} back. Or elect the most complete running replica; records that it lacks are lost:`,
       command: `samsa elect-leaders --election-type unclean --topic=${topic} --partition ${partitions.map(({ partition }) => partition).join()}`,

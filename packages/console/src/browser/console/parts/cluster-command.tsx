@@ -1,4 +1,5 @@
 /** A command for the cluster that the page shows, and the description of the console. */
+import { isLocalCommand } from "@samsa/health/finding-command";
 import { type UseQueryResult, useQuery } from "@tanstack/react-query";
 import { type ApiResult, callApi } from "../api.ts";
 import { CommandSnippet } from "./command.tsx";
@@ -28,8 +29,7 @@ export function ClusterCommandSnippet({ line, words = [], input }: ClusterComman
     const worker = connectAddress && !defaultConnectAddress.test(connectAddress) ? ["--url", connectAddress] : [];
     return <CommandSnippet words={[...words, ...worker, ...(userName === null ? [] : ["--user", userName])]} />;
   }
-  // It works on files, and has no connection.
-  if (line?.startsWith("samsa security ")) return <CommandSnippet line={line} words={[]} />;
+  if (line !== undefined && isLocalCommand(line)) return <CommandSnippet line={line} words={[]} />;
   const flags = address === defaultAddress ? [] : ["--bootstrap-server", address];
   const file = loginFile ?? (userName === null ? null : "client.properties");
   const login = file === null ? [] : ["--command-config", file];
