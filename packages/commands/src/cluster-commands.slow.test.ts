@@ -77,6 +77,11 @@ test("in samsa topics, the options of kafka-topics.sh and the short syntax have 
   assert.equal((await samsa("topics", "delete", "pa.*")).output, "Deleted topic paid.\n");
 });
 
+test("an invalid value of a setting that topics do not list by default is not called an unknown setting", async () => {
+  const { stderr } = await samsa("configs", "alter", "topic", "orders", "samsa.election.wait.for.all.replicas=yes");
+  assert.match(stderr, /Invalid value yes/);
+});
+
 test("a misspelled command-line argument gets a one-line error with a suggestion", async () => {
   for (const [args, sentence] of [
     [["topics", "descrbe", "orders"], 'Unknown action "samsa topics descrbe"; did you mean describe?'],

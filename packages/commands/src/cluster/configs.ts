@@ -306,7 +306,10 @@ async function alter(
   const outcomes = await configs.alter([{ type, name, set: Object.fromEntries(set), remove }], {
     validateOnly: options.dryRun === true,
   });
-  if (outcomes[0]?.error?.code === "INVALID_CONFIG") await refuseUnknownKeys(configs, { type, name }, [...set.keys()]);
+  const refusal = outcomes[0]?.error;
+  // A description lacks Samsa's own keys until they are set, so it cannot overrule a broker that knows the key.
+  if (refusal?.code === "INVALID_CONFIG" && !refusal.message.includes("Invalid value"))
+    await refuseUnknownKeys(configs, { type, name }, [...set.keys()]);
   const altered = successfulOutcomes(terminal, outcomes);
   const isDone = altered.length > 0;
   const title = name === "" ? "all brokers" : `${type} ${name}`;
