@@ -168,13 +168,14 @@ test("each panel of the dashboard has data, and the alerts use only metrics that
   const missing: string[] = [];
   for (const name of new Set(read("alerts.yml").match(/\b(kafka|samsa)_\w+/g)))
     if ((await valuesOf(name)).length === 0) missing.push(name);
-  // These nodes have no TLS, remote storage, stuck group, problem, backup or standby topic.
+  // These nodes have no TLS, remote storage, stuck group, problem, view, backup or standby topic.
   assert.deepEqual(missing, [
     "samsa_certificate_expiry_timestamp_seconds",
     "kafka_server_brokertopicmetrics_remotecopylagsegments",
     "samsa_consumergroup_backlog_without_offset",
     "samsa_consumergroup_deleted_records",
     "samsa_problems",
+    "samsa_view_complete_timestamp_seconds",
     "samsa_backup_last_timestamp_seconds",
     "samsa_standby_complete_timestamp_seconds",
   ]);
