@@ -26,7 +26,7 @@ export class ServiceEpochs {
   readonly versions: Set<TrackedView> = new Set();
   /** Also those in stages, which can be between a view and its original sources. */
   readonly queries: Set<RunningQuery> = new Set();
-  /** Those of the views without a query. */
+  /** Those of the consistent views without a query. */
   terminatedTopics: ReadonlySet<string> = new Set();
   readonly kafka: Kafka;
   /** The clock of `now()`. */

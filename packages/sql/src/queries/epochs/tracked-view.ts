@@ -127,6 +127,16 @@ export class TrackedView implements CutSource {
     return this.#takesLastRows && input.isPaused && input.steps.length > 0;
   }
 
+  /** Directly, or through other views. */
+  get #readsPausedView(): boolean {
+    return this.inputViews.some((view) => view.isPaused || view.#readsPausedView);
+  }
+
+  /** An input of an older dialect can have gone on with such rows. Its states then belong to no single epoch. */
+  #hasLastRows({ hasPausedInput, sources }: Cut): boolean {
+    return hasPausedInput === true || [...sources.keys()].some((topic) => this.#epochs.terminatedTopics.has(topic));
+  }
+
   /** False until it is known whether the view has a step. Around a replacement it has one, if of the other version. */
   get isKnown(): boolean {
     const { lineage, retirement } = this.running.query;
@@ -139,6 +149,7 @@ export class TrackedView implements CutSource {
     return (
       (failure ?? stopReason) !== undefined ||
       query.isPaused ||
+      (!this.#takesLastRows && this.#readsPausedView) ||
       this.inputViews.some((view) => view.isStopped && !this.#holds(view))
     );
   }
@@ -239,7 +250,8 @@ export class TrackedView implements CutSource {
       .flatMap((epoch) => {
         const inputs = inputViews.map((view) => (this.#holds(view) ? heldAt(epoch, view) : view));
         return cutAt(epoch, sourceTopics, inputs, this.#hasClock) ?? [];
-      });
+      })
+      .filter((cut) => this.#takesLastRows || !this.#hasLastRows(cut));
   }
 
   rankOf(cut: Cut): number {

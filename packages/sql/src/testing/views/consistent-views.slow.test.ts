@@ -154,8 +154,9 @@ test("the reader of a paused or terminated view goes on with its last rows, wait
     CREATE MATERIALIZED VIEW prices AS SELECT item, min(cents) AS cents FROM offers GROUP BY item;
     CREATE MATERIALIZED VIEW going AS ${query};
     CREATE MATERIALIZED VIEW above AS SELECT cents FROM going;
-    SET 'samsa.sql.dialect' = 'postgresql'; CREATE MATERIALIZED VIEW waiting AS ${query};`);
-  assert.equal(await select("SELECT * FROM above, waiting"), "5,5");
+    SET 'samsa.sql.dialect' = 'postgresql'; CREATE MATERIALIZED VIEW waiting AS ${query};
+    CREATE MATERIALIZED VIEW topmost AS SELECT cents FROM above;`);
+  assert.equal(await select("SELECT * FROM above, waiting, topmost"), "5,5,5");
   const { id } = runningOf("prices").query;
   const shows = (view: string, expected: RegExp) =>
     t.waitFor(async () => assert.match(await select(`SELECT * FROM ${view}`, {}), expected), {
@@ -168,17 +169,24 @@ test("the reader of a paused or terminated view goes on with its last rows, wait
   await run("INSERT INTO offers VALUES (2, 1, 4); INSERT INTO sales VALUES (1);");
   await shows("above", /^10 .*The view prices is paused, so going goes on with its last rows/s);
   await shows("waiting", /^5 .*The view prices is paused, so waiting waits for it/s);
+  await shows("topmost", /^5 .*The view prices is paused, so topmost waits for it/s);
   assert.match(await run("DESCRIBE going;"), /The view prices is paused/);
   await assert.rejects(select("SELECT * FROM above", { ...fresh, "samsa.wait.timeout.ms": "500" }), /PRICES is paused/);
   const boundaries = new SourceBoundaries(kafka, { logger: silentLogger, changed() {} });
   const ofSinks = await fetchCompleteness(kafka, boundaries, ["above"]).finally(() => boundaries.close());
   assert(ofSinks.completeMs <= pausedMs, "a sink of the reader is not current");
   await run(`RESUME ${id};`);
-  assert.equal(await select("SELECT * FROM above, waiting"), "8,8");
+  assert.equal(await select("SELECT * FROM above, waiting, topmost"), "8,8,8");
 
   await run(`TERMINATE ${id}; INSERT INTO offers VALUES (3, 1, 3); INSERT INTO sales VALUES (1);`);
   await shows("above", /^12 .*The view prices is terminated, so going goes on/s);
   await shows("waiting", /^8 .*The view prices is terminated, so waiting waits/s);
+  await assert.rejects(select("SELECT * FROM topmost", { ...fresh, "samsa.wait.timeout.ms": "1000" }), /timed out/);
+  await shows("topmost", /^8 .*The view prices is terminated, so topmost waits/s);
+  const published: string[] = [];
+  for await (const { value } of kafka.consumer({ topics: "topmost", from: "earliest", until: "end" }))
+    if (value !== null) published.push(String(value));
+  assert.deepEqual(published, ['{"cents":5}', '{"cents":8}'], "it has had no state that never existed");
 });
 
 test("the rows of a filter have the times of their records, also if they are stored or come from a replacement", async () => {
