@@ -90,6 +90,7 @@ test("the new topic of an older dialect's table can be emptied, and takes keyles
   await topics.create([{ name: "own", partitions: 1, configs: own }]);
   for (const [name, dialect, settings] of [
     ["visits", "standard", "delete -1"],
+    ["dropped", "standard", "delete -1"],
     ["own", "standard", "compact,delete -1"],
     ["strict", "postgresql", "compact 604800000"],
   ] as const) {
@@ -102,6 +103,7 @@ test("the new topic of an older dialect's table can be emptied, and takes keyles
     await run(`CREATE TABLE ${name} (k INT PRIMARY KEY, n INT) ${properties};`);
     const [deleted] = await records.delete([{ topic: name, partition: 0, offset: 0 }]);
     assert.equal(deleted?.error?.code, name === "strict" ? "POLICY_VIOLATION" : undefined);
+    if (name === "dropped") await run(`DROP TABLE ${name};`);
     await run(`CREATE STREAM all_${name} (n INT) ${properties};`);
     const keys = Object.keys(own);
     const [topic] = await configs.describe([{ type: "topic", name }], { keys });

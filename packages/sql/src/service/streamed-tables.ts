@@ -1,5 +1,6 @@
 /** A stream over a table's topic needs each record, also those without a key, which a compacted topic refuses. */
 import { type Kafka, KafkaError } from "@samsa/client";
+import { permittedTopics } from "@samsa/client/internals";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import { compactionLagMs } from "../catalogue/create-source.ts";
 
@@ -15,8 +16,8 @@ export async function stopCompactionForStreams(kafka: Kafka, before: Catalogue, 
   const warnings: string[] = [];
   for (const { name, kind, topic } of after.sources.values()) {
     if (kind !== "STREAM" || before.sources.has(name)) continue;
-    if (![...before.sources.values()].some((each) => each.kind === "TABLE" && each.topic === topic)) continue;
-    const error = await stopCompaction(kafka, topic).catch((failure: unknown) => {
+    const hasTable = [...before.sources.values()].some((each) => each.kind === "TABLE" && each.topic === topic);
+    const error = await stopCompaction(kafka, topic, hasTable).catch((failure: unknown) => {
       if (KafkaError.is(failure)) return failure;
       throw failure;
     });
@@ -28,7 +29,10 @@ export async function stopCompactionForStreams(kafka: Kafka, before: Catalogue, 
   return warnings;
 }
 
-async function stopCompaction(kafka: Kafka, name: string): Promise<KafkaError | undefined> {
+async function stopCompaction(kafka: Kafka, name: string, hasTable: boolean): Promise<KafkaError | undefined> {
+  // The table can have been dropped. Most streams never had one, so they cause neither a denial nor a warning.
+  if (!hasTable && !(await permittedTopics(kafka, [name], "DESCRIBE_CONFIGS").catch(() => undefined))?.has(name))
+    return undefined;
   const { configs } = kafka.admin();
   const [found] = await configs.describe([{ type: "topic", name }], { keys: Object.keys(settingsOfTable) });
   if (found === undefined || found.error !== undefined) return found?.error;
