@@ -276,7 +276,9 @@ test("after a kill or power failure at any point of a compaction, the latest rec
     const seenEndings = new Set<string>();
     for (let steps = 0; !wasThrough; steps++) {
       const t = await opened();
-      for (let index = 0; index < 40; index++) await t.append(keyed(`k${index % 3}`, `v${index}`.padEnd(60, ".")));
+      // Each segment has the only record of some key, so the loss of any one shows.
+      for (let index = 0; index < 40; index++)
+        await t.append(keyed(index % 4 === 0 ? `once${index}` : `k${index % 3}`, `v${index}`.padEnd(60, ".")));
       t.log.updateHighWatermark(40);
       const before = latestOf(await committed(t));
       const range = t.log.cleanableRange(0);

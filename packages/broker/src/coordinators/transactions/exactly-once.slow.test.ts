@@ -19,6 +19,7 @@ const faults = ["stops", "is killed", "loses power"] as const;
 class Copying {
   readonly #kafka: Kafka;
   readonly #readers = new Set<Consumer<Buffer | null, string>>();
+  readonly #failing = new Set(Array.from({ length: rounds }, (_, round) => `${round}-10`));
   #isOver = false;
 
   constructor(kafka: Kafka) {
@@ -29,7 +30,13 @@ class Copying {
   async run(transactionalId: string): Promise<void> {
     while (!this.#isOver) {
       const producer = this.#kafka.producer({ transactionalId });
-      const reader = this.#kafka.consumer({ topics: "in", group: "g", from: "earliest", value: text });
+      const reader = this.#kafka.consumer({
+        topics: "in",
+        group: "g",
+        from: "earliest",
+        value: text,
+        autoCommit: false,
+      });
       this.#readers.add(reader);
       try {
         for await (const record of reader) {
@@ -38,6 +45,8 @@ class Copying {
             void transaction.send("out", { partition, value });
             void transaction.send("out", { partition: (partition + 1) % 3, value: `${value}'` });
             await transaction.commit(record);
+            // A fault seldom falls between the offsets and the end of a transaction.
+            if (this.#failing.delete(value)) throw new Error("The copier has crashed.");
           });
         }
       } catch {
