@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { installFor } from "../tests/interop/src/suite-steps.ts";
-import { report, runSteps, type StepResult } from "./steps.ts";
+import { printFailure, report, runSteps, type StepResult } from "./steps.ts";
 import { longestWithoutPassFirst, passesFile, readPasses, writePasses } from "./tests/passes.ts";
 import { rotate } from "./tests/rotate.ts";
 import { type RotatedStep, rotatedSteps } from "./tests/rotated-steps.ts";
@@ -53,10 +53,15 @@ function onPassed({ name }: RotatedStep): void {
   else console.log(`This pass is not recorded, because the files differ from ${commit}.`);
 }
 
+function onFailed(result: StepResult, repeat: string): void {
+  printFailure(result);
+  console.log(`To repeat it at ${commit}: ${repeat}\n`);
+}
+
 const seed = randomInt(1000, 2 ** 30);
 console.log(`Running tests of ${commit} for ${minutes} minutes, with SAMSA_FIRST_SEED=${seed}.`);
 const { results, repeats } = await rotate({
-  ...{ steps, passes, seed, secondsOf, run, onPassed },
+  ...{ steps, passes, seed, secondsOf, run, onPassed, onFailed },
   concurrency: args.includes("--two") ? 2 : 1,
   secondsLeft: () => minutes * 60 - process.uptime(),
 });

@@ -150,7 +150,7 @@ function printLine(name: string, results: readonly StepResult[]): void {
 }
 
 /** The cause of a crash is not in the runner's list of failures but before it, so only passed tests are left out. */
-function printFailure({ step, output }: StepResult): void {
+export function printFailure({ step, output }: StepResult): void {
   const [log = "", failures = ""] = output.split("✖ failing tests:");
   const lines = log.split("\n").filter((line) => !/^\s*[✔▶]|^ℹ \w+ [\d.]+$|^$/.test(line));
   const shown = [...lines.slice(-failureLinesMax), ...failures.split("\n", failureLinesMax)];

@@ -18,17 +18,23 @@ function nights(failing = ""): () => Promise<{ ran: string; repeats: readonly st
   let clock = 1000;
   return async () => {
     const end = clock + 150;
+    const reported: string[] = [];
+    let failures = 0;
     const { results, repeats } = await rotate({
       ...{ steps, passes, seed: 77, concurrency: 1 },
       secondsLeft: () => end - clock,
       secondsOf: ({ name }) => times[name]!,
       onPassed: ({ name }) => passes.set(name, { commit: "abc", time: `${clock}` }),
+      onFailed: (_, repeat) => reported.push(repeat),
       async run(step) {
+        assert.equal(reported.length, failures, "a failure is reported before the next step");
+        if (step.name === failing) failures++;
         assert.equal(step.environment?.SAMSA_FIRST_SEED, "77");
         clock += times[step.name]!;
         return { step, status: step.name === failing ? "FAILED" : "ok", seconds: 0, output: "" };
       },
     });
+    assert.deepEqual(reported, repeats);
     return { ran: results.map(({ step }) => step.name).join(), repeats };
   };
 }

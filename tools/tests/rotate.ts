@@ -12,6 +12,8 @@ interface Rotation {
   secondsOf(step: RotatedStep): number;
   run(step: RotatedStep): Promise<StepResult>;
   onPassed(step: RotatedStep): void;
+  /** Called at once, because an interrupted run has no outcome. */
+  onFailed(result: StepResult, repeat: string): void;
 }
 
 interface Outcome {
@@ -32,7 +34,11 @@ export async function rotate(rotation: Rotation): Promise<Outcome> {
       const result = await rotation.run({ ...step, environment: { ...step.environment, SAMSA_FIRST_SEED: `${seed}` } });
       results.push(result);
       if (hasPassed(result.status)) rotation.onPassed(step);
-      else repeats.push(`SAMSA_FIRST_SEED=${seed} ${step.command}`);
+      else {
+        const repeat = `SAMSA_FIRST_SEED=${seed} ${step.command}`;
+        repeats.push(repeat);
+        rotation.onFailed(result, repeat);
+      }
     }
   };
   await Promise.all(Array.from({ length: concurrency }, work));
