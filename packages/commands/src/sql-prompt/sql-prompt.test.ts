@@ -199,9 +199,7 @@ test("the SQL prompt prints a one-line error if its address is unreachable or is
   );
 });
 
-test("the SQL prompt reads multi-line statements and streams rows; Ctrl-C ends the query, and a second Ctrl-C exits", {
-  timeout: 20_000,
-}, async () => {
+test("the SQL prompt reads multi-line statements and streams rows; Ctrl-C ends the query, and a second Ctrl-C exits", async () => {
   const typing = startSqlPrompt([server.address], 40);
   await typing.until("sql> ");
   assert.match(typing.screen, /^Connected to http:\S+, version 1\.2, service default_\./);
@@ -226,9 +224,7 @@ test("the SQL prompt reads multi-line statements and streams rows; Ctrl-C ends t
   assert.equal(readFileSync(join(directory, "samsa/sql-history"), "utf8"), "SELECT * FROM t EMIT CHANGES;\nwhat;\n");
 });
 
-test("pasted lines run one by one at the SQL prompt, and earlier input is recalled from history", {
-  timeout: 20_000,
-}, async () => {
+test("pasted lines run one by one at the SQL prompt, and earlier input is recalled from history", async () => {
   const typing = startSqlPrompt([server.address]);
   await typing.until("sql> ");
   typing.press("show it;\rSELECT *\rFROM t; DESC");
