@@ -190,14 +190,14 @@ test("the reader of a paused or terminated view goes on with its last rows, wait
 });
 
 test("the rows of a filter have the times of their records, also if they are stored or come from a replacement", async () => {
-  await run("CREATE STREAM ticks (ms BIGINT) WITH (KAFKA_TOPIC = 'ticks', FORMAT = 'JSON', PARTITIONS = 2);");
+  await run("CREATE STREAM times (ms BIGINT) WITH (KAFKA_TOPIC = 'times', FORMAT = 'JSON', PARTITIONS = 2);");
   const nowMs = Math.floor(kafka.cluster.world.clock.nowMs());
   for (const [index, age] of [1, 3, 4, 2].entries()) {
     const ms = nowMs - 60_000 * age;
-    await producer.send("ticks", { partition: index % 2, timestamp: ms, value: { ms } });
+    await producer.send("times", { partition: index % 2, timestamp: ms, value: { ms } });
   }
   const view = "MATERIALIZED VIEW ticked WITH (STORED = true) AS SELECT ms";
-  for (const text of [`CREATE ${view} FROM ticks;`, `CREATE OR REPLACE ${view}, 1 AS n FROM ticks;`]) {
+  for (const text of [`CREATE ${view} FROM times;`, `CREATE OR REPLACE ${view}, 1 AS n FROM times;`]) {
     await run(text);
     assert.equal(await select("SELECT count(*) FROM ticked WHERE ROWTIME = ms"), "4");
   }
