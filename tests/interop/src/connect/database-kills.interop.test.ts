@@ -127,7 +127,7 @@ test(`every PostgreSQL change arrives exactly once despite ${kills} kills`, { ti
   await addConnector("search", { "connector.class": "opensearch", url: others.searchUrl, ...topics });
   for (let kill = 0; kill < kills; kill++) {
     if (kill % 3 === 0) await load.grow(kill);
-    if (kill % 6 === 1) await load.addHugeTransaction(kill);
+    if (kill % 6 === 4) await load.addHugeTransaction(kill);
     await sleep(randomInt(1000, 4000));
     const victim = ["worker", "database", "broker"][kill % 3];
     context.diagnostic(`killing the ${victim}`);

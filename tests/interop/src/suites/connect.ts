@@ -79,7 +79,7 @@ export const connectSuites: readonly Suite[] = [
       {
         name: "database-kills",
         needs: ["postgres-server", "redis", "search"],
-        short: { environment: { SAMSA_CONNECT_KILLS: "2" } },
+        short: { environment: { SAMSA_CONNECT_KILLS: "3" } },
       },
       {
         name: "long-database-kills",
