@@ -9,7 +9,8 @@ import type { Consumer } from "../../consumer/consumer.ts";
 import { Kafka } from "../../kafka.ts";
 import { text } from "../../values/value-type.ts";
 
-const fetchWaitMsMax = 60_000;
+/** Far above the timeout of a test, which therefore fails if it waits for a fetch. */
+const fetchWaitMsMax = 3_600_000;
 let node: RunningNode;
 let kafka: Kafka;
 
@@ -43,7 +44,7 @@ async function has(values: readonly string[], value: string): Promise<void> {
   while (!values.includes(value)) await new Promise((resolve) => setImmediate(resolve));
 }
 
-test("a seek or a resumed partition interrupts a long-polling fetch", { timeout: 20_000 }, async () => {
+test("a seek or a resumed partition interrupts a long-polling fetch", async () => {
   const topic = "quiet";
   await kafka.admin().topics.create([{ name: topic, partitions: 2 }]);
   const producer = kafka.producer();
@@ -63,7 +64,7 @@ test("a seek or a resumed partition interrupts a long-polling fetch", { timeout:
   await consumer.close();
 });
 
-test("a new record or a newly subscribed topic ends a long-polling fetch", { timeout: 20_000 }, async () => {
+test("a new record or a newly subscribed topic ends a long-polling fetch", async () => {
   const topic = "growing";
   await kafka.admin().topics.create([{ name: topic, partitions: 1 }]);
   const producer = kafka.producer();
