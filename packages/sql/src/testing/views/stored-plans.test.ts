@@ -11,7 +11,19 @@ import { parseStoredPlans, recordPlan, storedPlanSources } from "./stored-plans.
 import { planOfView, planView } from "./view-plans.ts";
 
 const service = openTestService();
-runStatements(service, storedPlanSources("postgresql"));
+runStatements(
+  service,
+  `${storedPlanSources("postgresql")}
+  CREATE STREAM timed (a int, ms bigint) WITH (KAFKA_TOPIC = 'timed', FORMAT = 'JSON', TIMESTAMP = 'ms');`,
+);
+
+/** Fingerprints of 0.10 with texts that the planner makes up, and that no other quick test has. */
+const rarePlans = [
+  ["91a6a0526a923742", "SELECT t.id, u.b FROM t JOIN u ON t.a = u.a OR t.b = u.b"],
+  ["7da6fa50f7b77400", "SELECT t.id, u.b FROM t JOIN u USING (a) WHERE t.a IN (1, 2, 3, 4, 5, 6)"],
+  ["78d38ab3811b88cd", "SELECT a, max(rowtime) FROM timed GROUP BY a"],
+  ["3e4af6074f98373e", "SELECT id FROM w WHERE at > now() AND due > CURRENT_DATE AND at::timestamp < LOCALTIMESTAMP"],
+] as const;
 
 /** Gives each column and each expression of a plan a new label. */
 function relabel(part: unknown, visited = new Set<unknown>()): void {
@@ -25,7 +37,8 @@ test("a new label changes EXPLAIN, and leaves the fingerprint of 0.10", () => {
   const lines = parseStoredPlans(readFileSync(new URL("testdata/plans-0.10.tsv", import.meta.url), "utf8")).filter(
     ([dialect, tasks]) => dialect === "postgresql" && tasks === "consistent",
   );
-  for (const [, , fingerprint, , query = ""] of lines.filter((_, index) => index % 4 === 0)) {
+  const sample = lines.filter((_, index) => index % 4 === 0).map(([, , fingerprint, , query]) => [fingerprint, query]);
+  for (const [fingerprint, query = ""] of [...sample, ...rarePlans]) {
     const plan = { ...planView(service, query), isOneTask: true };
     relabel(plan.relation);
     const dataflow = buildViewDataflow(plan, 1);
