@@ -143,27 +143,28 @@ for (const protocol of ["classic", "consumer"] as const) {
             if (--left === 0) break;
           }
         };
+        // The member would continue from its own position, and commit over lost offsets.
+        const offsets = async (): Promise<number[]> =>
+          (await kafka.admin().groups.offsets("g")).map(({ offset }) => offset);
         await write("a");
         await copy(3);
         const killed = coordinatorOf(cluster, "__consumer_offsets", "g");
         cluster.kill(killed);
+        assert.deepEqual(await offsets(), [1, 1, 1]);
         await write("b");
         await copy(3);
         await cluster.start([killed]);
         await cluster.until(() => cluster.isWhole);
         const stopped = coordinatorOf(cluster, "__consumer_offsets", "g");
         await cluster.stop(stopped);
+        assert.deepEqual(await offsets(), [2, 2, 2]);
         await write("c");
         await copy(3);
         await cluster.start([stopped]);
         const values = ["a0", "a1", "a2", "b0", "b1", "b2", "c0", "c1", "c2"];
         assert.deepEqual(await committed(kafka, "out", 9), values);
         await reader.close();
-        const offsets = await kafka.admin().groups.offsets("g");
-        assert.deepEqual(
-          offsets.map(({ offset }) => offset),
-          [3, 3, 3],
-        );
+        assert.deepEqual(await offsets(), [3, 3, 3]);
       },
     ));
 }

@@ -90,6 +90,8 @@ test(`each event sourcing command is applied once despite ${kills} kills (${brok
   }
   await program.during(sending);
   context.diagnostic(`${commandCount} commands were sent ${sent} times`);
+  // Whether a timeout repeats a command depends on the machine's speed, so one of each life is repeated here.
+  await program.during(Promise.all(Array.from({ length: kills + 1 }, (_, life) => send(life * commandsPerLife))));
   // One last command for each account. When its event has been read, all earlier ones have been too.
   const last = Array.from({ length: accountCount }, (_, account) => commandCount + account);
   await program.during(Promise.all(last.map(send)));
