@@ -268,3 +268,24 @@ test("a live query and EMIT CHANGES need READ on their view, and lose it with th
   await assert.rejects(rows.next(), /no permission to READ the topic visitors/);
   await becomes("denied");
 });
+
+test("a user with READ only on a view is warned of an input's row with an error, without its reason", async (t) => {
+  const [dora, server] = [authenticate("dora"), authenticate("server")];
+  const strict: Session = { properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() };
+  await server.execute(
+    `CREATE TABLE divisors (n int PRIMARY KEY); INSERT INTO divisors VALUES (0), (1);
+    CREATE MATERIALIZED VIEW ratios AS SELECT n, 1 / n AS x FROM divisors;
+    CREATE MATERIALIZED VIEW shares AS SELECT sum(x) AS x FROM ratios;`,
+    strict,
+  );
+  await allow("User:dora", "READ", "shares");
+  async function warningsOf(user: SqlService): Promise<string> {
+    const result = await user.query("SELECT x FROM shares;", strict, t);
+    assert(result.type === "rows");
+    await Array.fromAsync(result.rows);
+    return result.problems?.summary ?? "";
+  }
+  await t.waitFor(async () => assert.match(await warningsOf(dora), /It has rows with errors/), { timeout: 60_000 });
+  assert.doesNotMatch(await warningsOf(dora), /zero|ratios|divisors/i);
+  assert.match(await warningsOf(server), /view ratios.*zero/);
+});
