@@ -162,6 +162,7 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
     case "write rows":
       return writeRows(statement, context);
     case "without effect":
+      if (statement.failure !== undefined) throw new StatementError(statement, statement.failure);
       return succeeded("statement/skip", "Skipped.");
     case "session control": {
       const losses: string[] = [];

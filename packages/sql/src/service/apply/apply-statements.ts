@@ -76,6 +76,8 @@ export async function* applyStatements(
   if (!dryRun) yield* awaitViews(all, steps, context);
   yield* configureConnectors(sinks, context);
   yield* runSteps(drops, context);
+  for (const { statement } of withType("without effect", completed))
+    if (statement.failure !== undefined) throw new StatementError(statement, statement.failure);
 }
 
 /** Records are only sampled again with OR REPLACE, since they would change what an unchanged statement means. */

@@ -12,7 +12,7 @@ import type { ImportSchema } from "../../statements/postgresql/import-schema.ts"
 import type { Statement } from "../../statements/statement.ts";
 import { ConnectApi, type ConnectRequestSender } from "../connect-api.ts";
 import { type DefinedTable, withDefinedColumns } from "./defined-columns.ts";
-import { importTable, missingKeyText, statementsOf, type TableImport } from "./table-import.ts";
+import { failureOf, importTable, missingKeyText, statementsOf, type TableImport } from "./table-import.ts";
 
 export interface ConnectorTablesContext {
   readonly catalogue: Catalogue;
@@ -68,7 +68,9 @@ async function importSchema(statement: ImportSchema, context: ConnectorTablesCon
   const statements = finished.flatMap((each) => statementsOf(each, statement, context.catalogue));
   const { text, at } = statement;
   const notices = goneTableNotices(connector, all, context.catalogue);
-  return notices.length === 0 ? statements : [...statements, { type: "without effect", text, notices, at }];
+  const [failure] = finished.flatMap((each) => failureOf(each, context.catalogue) ?? []);
+  if (notices.length === 0 && failure === undefined) return statements;
+  return [...statements, { type: "without effect", text, notices, ...(failure && { failure }), at }];
 }
 
 function goneTableNotices(connector: string, all: readonly DefinedTable[], { sources }: Catalogue): string[] {

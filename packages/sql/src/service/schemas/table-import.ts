@@ -33,6 +33,9 @@ export const missingKeyText = ({ table, topic }: DefinedTable): string =>
 const isImported = ({ declaration, kind, isReadOnly, envelope }: DataSource): boolean =>
   declaration !== undefined && kind === "TABLE" && !isReadOnly && envelope === "DEBEZIUM";
 
+const isUsed = (source: DataSource, catalogue: Catalogue): boolean =>
+  Object.values(queriesUsingSource(source, catalogue)).some((queries) => queries.length > 0);
+
 /** `tables`: all of the import. Throws if it is unclear which table a name means. */
 export function importTable(
   table: DefinedTable,
@@ -82,10 +85,17 @@ function declare(table: DefinedTable, name: Identifier, { catalogue, applyOption
     return [withDefinedColumns(create, table, catalogue)];
   } catch (error) {
     if (!(error instanceof StatementError) || old === undefined) throw error;
-    if (Object.values(queriesUsingSource(old, catalogue)).some((queries) => queries.length > 0)) throw error;
+    if (isUsed(old, catalogue)) throw error;
     // Nothing depends on its earlier key, and its topic stays.
     return [{ type: "drop source", kind: "TABLE", isIfExists: true, name, isTopicDeleted: false, at }, asNew];
   }
+}
+
+/** Queries that read a table by an outdated definition can be wrong, so a deploy must not succeed. */
+export function failureOf({ table, name, outcome }: TableImport, catalogue: Catalogue): string | undefined {
+  const old = catalogue.sources.get(name.name);
+  if (outcome.type !== "refused" || old?.topic !== table.topic || !isUsed(old, catalogue)) return undefined;
+  return `${outcome.reason} The other tables are not affected.`;
 }
 
 export function statementsOf(

@@ -8,6 +8,8 @@ export interface StatementWithoutEffect extends SyntaxNode {
   readonly type: "without effect";
   readonly text: string;
   readonly notices: readonly string[];
+  /** It fails with this message when its turn comes. An import ends so, after it has changed the tables that it can. */
+  readonly failure?: string;
 }
 
 /** The first words of statements, and why these have no effect. */
