@@ -211,6 +211,10 @@ export class FollowedSource {
     return this.reader.source?.reportsFaults ? this.reader.topics.get(topic)?.fault : undefined;
   }
 
+  droppedColumnsOf(topic: string): readonly string[] {
+    return (this.reader.source?.reportsFaults && this.#progressOf(topic)?.droppedColumns) || [];
+  }
+
   #reportOf(topic: string, partitions: number): SourceBoundary {
     const [connector, progress, fault] = [this.connector, this.#progressOf(topic), this.faultOf(topic)];
     const completeMs = (progress?.ends && fault === undefined ? this.reader.source : progress)?.completeMs ?? 0;

@@ -87,6 +87,11 @@ export class SourceBoundaries {
     return this.completenessOf(topic, { ends: undefined, sampledMs: 0 }).fault;
   }
 
+  /** The columns that the topic's table has lost. Call it after `latest` or `fresh`. */
+  droppedColumnsOf(topic: string): string[] {
+    return this.#writersOf([topic]).flatMap((source) => source.droppedColumnsOf(topic));
+  }
+
   /** Call it after `fresh`. Throws if a connector has responded that it does not read one of these tables, and returns the other faults. */
   requireRead(topics: readonly string[]): SourceFault[] {
     return topics.flatMap((topic) => {

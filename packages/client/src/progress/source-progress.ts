@@ -41,6 +41,8 @@ export interface TopicProgress {
   readonly fault?: TableFault;
   /** Only while `ends` is null, so readers that do not know it wait. */
   readonly partial?: PartialBoundary;
+  /** The columns that the table has lost. No record shows that until a row changes. */
+  readonly droppedColumns?: readonly string[];
 }
 
 export interface SourceProgress {
@@ -54,7 +56,7 @@ export interface SourceProgress {
   readonly completeOffset: number;
   /** Since the boundary, the connector has committed records without their position in the database. */
   readonly isAheadOfPosition?: boolean;
-  /** Faults and partial boundaries are valid only with it, because a worker of 0.10 leaves those of a newer one in the topic. */
+  /** Faults, partial boundaries and dropped columns are valid only with it, because a worker of 0.10 leaves those of a newer one in the topic. */
   readonly reportsFaults?: boolean;
 }
 
@@ -83,7 +85,7 @@ export function parseSourceProgressTopic(name: string): SourceProgressName | und
 
 /** Returns undefined for a tombstone, and for any other format. */
 export function parseTopicProgress(value: Buffer | null): TopicProgress | undefined {
-  const { topicId, written, ends, completeMs, fault, partial } = parseFields(value);
+  const { topicId, written, ends, completeMs, fault, partial, droppedColumns } = parseFields(value);
   if (typeof topicId !== "string" || !isOffsets(written) || (ends !== null && !isOffsets(ends))) return undefined;
   return {
     topicId,
@@ -92,6 +94,7 @@ export function parseTopicProgress(value: Buffer | null): TopicProgress | undefi
     ...(isCount(completeMs) && { completeMs }),
     ...(isFault(fault) && { fault }),
     ...(isPartialBoundary(partial) && { partial }),
+    ...(isNames(droppedColumns) && { droppedColumns }),
   };
 }
 
@@ -113,10 +116,12 @@ export function parseSourceProgress(value: Buffer | null): SourceProgress | unde
 
 const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
 const isOffsets = (value: unknown): value is number[] => Array.isArray(value) && value.every(isCount);
+const isNames = (value: unknown): value is string[] =>
+  Array.isArray(value) && value.every((name) => typeof name === "string");
 
 export function isPartialBoundary(value: unknown): value is PartialBoundary {
-  const { ends, outdatedColumns: names } = (value ?? {}) as Partial<PartialBoundary>;
-  return isOffsets(ends) && Array.isArray(names) && names.every((name) => typeof name === "string");
+  const { ends, outdatedColumns } = (value ?? {}) as Partial<PartialBoundary>;
+  return isOffsets(ends) && isNames(outdatedColumns);
 }
 
 function isFault(value: unknown): value is TableFault {

@@ -120,6 +120,7 @@ test("a database source publishes boundaries", async (t) => {
     assert.deepEqual(Object.fromEntries(tables.map(({ table, unique }) => [table, unique])), {
       "public.debits": [["id"]],
       "public.credits": [],
+      "public.members": [],
     });
   });
 
@@ -184,6 +185,19 @@ test("a database source publishes boundaries", async (t) => {
       assert.deepEqual([await faultsOf(members), await faultsOf(plain)], [isBinlog ? ["differs"] : [], ["differs"]]);
       if (isBinlog) await worker.call("POST", "/connectors/copy/snapshots", { table: "public.members" });
       await t.waitFor(async () => assert.deepEqual(await faultsOf(members), []), patience);
+    }
+  });
+
+  await t.test("a boundary names the columns that a quiet table has lost", async () => {
+    const members = "copy.public.members";
+    for (const [change, dropped] of [
+      ["ADD note int", []],
+      ["DROP note", ["note"]],
+      ["ADD note int", []],
+    ] as const) {
+      await run(`ALTER TABLE members ${change}`);
+      await boundaries.fresh([members], deadline());
+      assert.deepEqual(boundaries.droppedColumnsOf(members), dropped);
     }
   });
 

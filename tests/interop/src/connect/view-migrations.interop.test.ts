@@ -105,6 +105,30 @@ async function select(sql: string, properties: object = { "samsa.fresh": "true" 
   return response.match(/^\["(.*)"\]/m)?.[1] ?? assert.fail(response);
 }
 
+test("a column that a quiet table loses stops only its views, until it returns", async () => {
+  await migrate(`CREATE TABLE rooms (id int PRIMARY KEY, owner_id int, "floorNo" int); CREATE TABLE visits (id serial PRIMARY KEY);
+    INSERT INTO rooms VALUES (1, 7, 2)`);
+  const view = (name: string, column: string): string => `CREATE OR REPLACE MATERIALIZED VIEW ${name} AS
+    SELECT concat((SELECT max(${column}) FROM rooms), ':', (SELECT count(*) FROM visits)) AS line;`;
+  await run(`${importAll} ${view("owners", "owner_id")} ${view("floors", '"floorNo"')}`);
+  assert.equal(await select("SELECT line FROM owners;"), "7:0");
+  await migrate("ALTER TABLE rooms DROP owner_id");
+  await assert.rejects(select("SELECT line FROM owners;"), /rooms.owner_id was renamed or dropped/);
+  await migrate("INSERT INTO visits DEFAULT VALUES");
+  assert.equal(await select("SELECT line FROM floors;"), "2:1");
+  assert.equal(await select("SELECT line FROM owners;", {}), "7:0");
+  await migrate("ALTER TABLE rooms ADD owner_id int DEFAULT 8");
+  assert.equal(await select("SELECT line FROM owners;"), "8:1");
+  // The former names differ only in an underscore and in their case.
+  await migrate(`ALTER TABLE rooms RENAME owner_id TO "ownerId"; ALTER TABLE rooms RENAME "floorNo" TO floorno`);
+  await run(`${importAll} ${view("owners", '"ownerId"')}`);
+  assert.deepEqual(
+    [await select("SELECT line FROM owners;"), await select("SELECT line FROM floors;")],
+    ["8:1", "2:1"],
+  );
+  await run("DROP MATERIALIZED VIEW owners; DROP MATERIALIZED VIEW floors;");
+});
+
 test("during the snapshot of a new column, only the views that read it wait", async () => {
   await migrate(`CREATE TABLE accounts (id int PRIMARY KEY, cents int); CREATE TABLE transfers (id serial PRIMARY KEY, cents int);
     INSERT INTO accounts SELECT generate_series(1, 3000), 0`);
@@ -165,4 +189,23 @@ test("an apply keeps the key of a view that gains a one-to-one join, and gives a
     `ALTER TABLE profiles DROP CONSTRAINT "profiles_teamId_key"; INSERT INTO profiles VALUES (6, 1, 'upward')`,
   );
   await eventually(async () => assert.match(await run("DESCRIBE listed;"), /Several rows have the same key/));
+});
+
+test("an import and an apply change the other tables, and then fail for a used table with another key", async () => {
+  await migrate("CREATE TABLE marks (id int PRIMARY KEY, n int NOT NULL); CREATE TABLE sheets (id int PRIMARY KEY)");
+  const counted = "CREATE MATERIALIZED VIEW counted AS SELECT count(*) FROM marks;";
+  await run(`${importAll} ${counted}`);
+  await migrate(
+    "ALTER TABLE marks DROP CONSTRAINT marks_pkey, ADD PRIMARY KEY (id, n); ALTER TABLE sheets ADD title text",
+  );
+  await assert.rejects(run(importAll), /key of marks has changed/);
+  using folder = mkdtempDisposableSync(join(tmpdir(), "samsa-views-"));
+  const file = join(folder.path, "views.sql");
+  assert.match(await run("DESCRIBE sheets;"), /title/i);
+  writeFileSync(file, `${importAll} ${counted} CREATE MATERIALIZED VIEW titles AS SELECT count(title) FROM sheets;`);
+  await assert.rejects(samsa("sql", "apply", "--dry-run", file), /exit 1.*key of marks has changed/s);
+  await assert.rejects(samsa("sql", "apply", file), /exit 1.*key of marks has changed/s);
+  assert.equal(await select("SELECT count::text FROM titles;"), "0");
+  await run("DROP MATERIALIZED VIEW counted;");
+  await samsa("sql", "apply", file);
 });

@@ -8,6 +8,8 @@ export interface SourceTables {
   readonly topics: readonly string[];
   /** What the catalog shows now. The worker adds removed tables, and the source's stored problems. */
   readonly faults: ReadonlyMap<string, TableFault>;
+  /** The columns that tables have lost. */
+  readonly droppedColumns?: ReadonlyMap<string, readonly string[]>;
 }
 
 /** `request`: a reader waits for the result. */

@@ -34,6 +34,7 @@ import {
   isWhole,
   listTopics,
   unknownTopic,
+  withDroppedColumns,
   withPartialBoundary,
 } from "./topic-progress.ts";
 import { TopicRoutes } from "./topic-routes.ts";
@@ -245,9 +246,11 @@ export class BoundaryPublisher {
       // No snapshot of such a table is under way, so the readers of its history need not wait.
       const isCovered = !uncovered.has(topic) || fault?.kind === "removed";
       // Transforms can rename columns, and compute others from them.
-      const columns =
-        isCovered || this.#options.routing.hasTransforms ? undefined : boundary.outdatedColumns?.get(topic);
-      topics.set(topic, withPartialBoundary(afterBoundary(progress, isCovered, before.completeMs, fault), columns));
+      const { hasTransforms } = this.#options.routing;
+      const outdated = isCovered || hasTransforms ? undefined : boundary.outdatedColumns?.get(topic);
+      const dropped = hasTransforms ? undefined : boundary.tables.droppedColumns?.get(topic);
+      const next = withPartialBoundary(afterBoundary(progress, isCovered, before.completeMs, fault), outdated);
+      topics.set(topic, withDroppedColumns(next, dropped));
     }
     const reached = [before, ...this.#probes.takeReached(boundary.position)];
     const completeMs = Math.max(...reached.map((each) => each.completeMs));

@@ -58,6 +58,12 @@ export function withPartialBoundary(
   return partial === undefined ? rest : { ...rest, partial };
 }
 
+export function withDroppedColumns(progress: TopicProgress, names: readonly string[] | undefined): TopicProgress {
+  if (String(names) === String(progress.droppedColumns)) return progress;
+  const { droppedColumns: _, ...rest } = progress;
+  return names === undefined ? rest : { ...rest, droppedColumns: names };
+}
+
 /** Whether the topic was created again, or is shorter than what the connector has written. */
 export function hasLostRecords(
   { topicId, written }: TopicProgress,

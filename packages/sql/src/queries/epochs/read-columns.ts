@@ -2,6 +2,7 @@
 import { relationOfSource } from "../../planning/read-source.ts";
 import { allSteps, type DataflowStep, type ScanStep } from "../../postgresql/dataflow/steps.ts";
 import { timeColumnsOf } from "../../records/source-changes.ts";
+import type { DataSource } from "../../sources/source.ts";
 
 /** Columns match in any case, and Avro and Protobuf replace some characters. So similar names count as equal. */
 const comparableName = (name: string): string => name.toUpperCase().replaceAll(/[^A-Z0-9]/g, "");
@@ -16,6 +17,23 @@ export function createColumnTest(root: DataflowStep): (topic: string, columns: r
       ({ topic: own, names }) =>
         own === topic && (names === "all" || columns.some((name) => names.has(comparableName(name)))),
     );
+}
+
+export interface ReadColumn {
+  readonly source: DataSource;
+  readonly name: string;
+}
+
+/** Those that it reads from the rows of change events, without keys. */
+export function listReadColumns(root: DataflowStep): ReadColumn[] {
+  return allSteps(root).flatMap((step) => {
+    if (step.type !== "scan" || step.source.envelope !== "DEBEZIUM") return [];
+    const { source, columns } = step;
+    const read = relationOfSource(source, source.name).columns.filter((_, index) => columns.includes(index));
+    return source.columns
+      .filter(({ name, role }) => role === "value" && read.some((each) => each.name === name))
+      .map(({ name }) => ({ source, name }));
+  });
 }
 
 function namesReadBy({ source, columns, key = [] }: ScanStep): ReadonlySet<string> | "all" {

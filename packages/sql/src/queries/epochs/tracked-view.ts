@@ -30,7 +30,7 @@ import type { RunningQuery } from "../running/running-query.ts";
 import { ensureInternalTopic } from "./epoch-log.ts";
 import { epochIntervalMs } from "./epoch-pacing.ts";
 import { isLoaded, type LogTail } from "./log-tails.ts";
-import { createColumnTest } from "./read-columns.ts";
+import { createColumnTest, listReadColumns, type ReadColumn } from "./read-columns.ts";
 import type { ServiceEpochs } from "./service-epochs.ts";
 import { StepLease } from "./step-lease.ts";
 import { createSuccession, type ViewVersionLog, withRetirement } from "./succession.ts";
@@ -57,6 +57,7 @@ export class TrackedView implements CutSource {
   /** By the monotonic clock: when `completeMs` last advanced. */
   advancedMs: number;
   readonly lease: StepLease;
+  readonly readColumns: readonly ReadColumn[];
   /** Its `commit.interval.ms`. */
   readonly intervalMs: number;
   readonly #epochs: ServiceEpochs;
@@ -80,6 +81,7 @@ export class TrackedView implements CutSource {
     this.advancedMs = epochs.kafka.cluster.world.clock.monotonicMs();
     this.#hasClock = hasClock(this.graph.view.dataflow.root);
     this.#readsOwnColumns = createColumnTest(this.graph.view.dataflow.root);
+    this.readColumns = listReadColumns(this.graph.view.dataflow.root);
     this.tail = epochs.tails.follow(progressTopic, {
       prepare: async () => {
         await this.createProgressTopic();
@@ -243,7 +245,9 @@ export class TrackedView implements CutSource {
   cutsFrom(first: number): Cut[] {
     const { inputViews, sourceTopics } = this;
     if (inputViews.length < this.#viewTopics.length) return [];
-    const stops = (topic: string): boolean => this.running.watch?.sources.stopsAt(topic) === true;
+    const sources = this.running.watch?.sources;
+    if (sources?.lacksColumn) return [];
+    const stops = (topic: string): boolean => sources?.stopsAt(topic) === true;
     return this.#epochs.log.recent
       .filter(({ number, unread }) => number >= first && !unread?.some(stops))
       .filter(({ outdatedColumns }) => !this.#readsAny(outdatedColumns))

@@ -14,7 +14,7 @@ import { isPostgresql } from "../../settings/statement-version.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import type { WatchOptions } from "./input-watch.ts";
-import { migrationRemedyOf, statementNameOf } from "./remedies.ts";
+import { columnNameOf, migrationRemedyOf, missingColumnCause, statementNameOf } from "./remedies.ts";
 
 interface WatchedColumn {
   readonly source: DataSource;
@@ -146,9 +146,8 @@ export class MigrationWatch implements MigrationGuard {
   #report(column: WatchedColumn, { state, isKey, change }: Fault): void {
     const { status, running } = this.#options;
     const { source } = column;
-    const name = `${statementNameOf(source)}.${statementNameOf(column)}`;
-    const cause =
-      state === "missing" ? "was renamed or dropped in the database" : `${change}, and a value does not fit`;
+    const name = columnNameOf(column);
+    const cause = state === "missing" ? missingColumnCause : `${change}, and a value does not fit`;
     const remedy = isKey
       ? `DROP ${statementNameOf(source)} and its views, and declare them again.`
       : migrationRemedyOf(source, running.target);

@@ -7,6 +7,11 @@ export function statementNameOf({ name }: Pick<DataSource, "name">): string {
   return /^[A-Z_][A-Z0-9_]*$/.test(name) ? defaultSpelling(name) : `\`${name.replaceAll("`", "``")}\``;
 }
 
+export const columnNameOf = (column: { readonly source: DataSource; readonly name: string }): string =>
+  `${statementNameOf(column.source)}.${statementNameOf(column)}`;
+
+export const missingColumnCause = "was renamed or dropped in the database";
+
 export const refreshStatementOf = (view: DataSource): string => `REFRESH MATERIALIZED VIEW ${statementNameOf(view)};`;
 
 export function migrationRemedyOf(source: DataSource, view: DataSource): string {

@@ -358,8 +358,8 @@ export class BinlogChangeReader {
     if (hasCascade) await this.#addCascade(table);
     // With MariaDB's enforce_storage_engine, even OPTIMIZE changes the engine.
     this.#redefined.set(name, table);
-    // Such as a partition that has become a table.
-    if (!tables.has(name)) this.haveTablesChanged = true;
+    // A partition can have become a table. The next boundary must know which columns the table has lost.
+    if (!tables.has(name) || columns.ADD.length + columns.DROP.length > 0) this.haveTablesChanged = true;
     // A column that is added again is null, while copies keep its earlier values.
     const dropped = new Set([...(droppedColumns.get(name) ?? []), ...columns.DROP]);
     const readded = columns.ADD.filter((column) => dropped.delete(column));

@@ -233,6 +233,7 @@ export class MysqlSourceRun {
     this.#boundaryTables ??= {
       topics: this.#topicsOf([...this.tables.keys()].filter((name) => !this.#dropped.has(name))),
       faults: new Map(),
+      droppedColumns: this.definitions.droppedColumns,
     };
     this.#boundaries?.mark(
       this.position,

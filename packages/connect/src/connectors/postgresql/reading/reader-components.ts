@@ -35,6 +35,7 @@ const lockNotAvailable = "55P03";
 export interface PostgresReaderComponents {
   readonly loading: TablesInSnapshot;
   readonly survey: TableDiscovery;
+  readonly definitions: SurveyedDefinitions;
   readonly problems: ProblemReporter;
   readonly shapes: TableMappings;
   readonly records: PostgresRecordBuilder;
@@ -125,7 +126,7 @@ export function createPostgresReaderComponents(
     snapshots: () => loading.progress,
     untilVisible,
   });
-  return { loading, survey, problems, shapes, records, changes };
+  return { loading, survey, definitions, problems, shapes, records, changes };
 }
 
 export function createPostgresRecordBuilder(

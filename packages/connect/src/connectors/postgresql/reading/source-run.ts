@@ -260,7 +260,7 @@ export class PostgresSourceRun {
   }
 
   async *#runSurvey(
-    { survey, changes }: PostgresReaderComponents,
+    { survey, changes, definitions }: PostgresReaderComponents,
     options: { isFirst: boolean },
   ): AsyncGenerator<SourceBatch> {
     const end = await this.#schedule.begin();
@@ -268,8 +268,10 @@ export class PostgresSourceRun {
     end(survey.identities);
     const topics = this.#topicsOf(survey.readable.map(formatTableName));
     const faults = new Map(Array.from(survey.faults, ([table, fault]) => [this.#topicOf(table), fault]));
-    const textOf = (tables: SourceTables): string => JSON.stringify([tables.topics, [...tables.faults]]);
-    if (textOf({ topics, faults }) !== textOf(this.#tables)) this.#tables = { topics, faults };
+    const found = { topics, faults, droppedColumns: definitions.droppedColumns };
+    const textOf = (tables: SourceTables): string =>
+      JSON.stringify([tables.topics, [...tables.faults], [...(tables.droppedColumns ?? [])]]);
+    if (textOf(found) !== textOf(this.#tables)) this.#tables = found;
   }
 
   async #measureLag(running: Running): Promise<void> {

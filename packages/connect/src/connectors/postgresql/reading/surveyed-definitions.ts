@@ -23,6 +23,10 @@ export class SurveyedDefinitions {
     return this.#announced.length > 0;
   }
 
+  get droppedColumns(): PublishedDefinitions["droppedColumns"] {
+    return this.#published.droppedColumns;
+  }
+
   announce(shape: PostgresTableMapping): void {
     if (!this.#published.isCurrent(formatTableName(shape), shape)) this.#announced.push(shape);
   }
