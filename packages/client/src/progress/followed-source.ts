@@ -39,6 +39,7 @@ export interface SourceBoundary {
   readonly completeMs: number;
   readonly fault?: TableFault | undefined;
   readonly partial?: ConnectorClaim["partial"];
+  readonly droppedColumns?: readonly string[];
 }
 
 export interface FollowedSourceOptions {
@@ -221,7 +222,9 @@ export class FollowedSource {
     // Exactly the reported ends: all servers must agree on them, whichever aborted records they have seen.
     const padded = (ends: readonly number[]): number[] =>
       Array.from({ length: Math.max(partitions, ends.length) }, (_, partition) => ends[partition] ?? 0);
-    if (progress?.ends) return { connector, ends: padded(progress.ends), completeMs, fault };
+    const droppedColumns = this.droppedColumnsOf(topic);
+    const known = { connector, completeMs, fault, ...(droppedColumns.length > 0 && { droppedColumns }) };
+    if (progress?.ends) return { ...known, ends: padded(progress.ends) };
     const { source } = this.reader;
     const partial =
       source?.reportsFaults && progress?.partial
@@ -231,7 +234,7 @@ export class FollowedSource {
             completeMs: fault ? completeMs : source.completeMs,
           }
         : undefined;
-    return { connector, ends: undefined, completeMs, fault, ...(partial && { partial }) };
+    return { ...known, ends: undefined, ...(partial && { partial }) };
   }
 
   #tailsOf(topic: string): readonly PartitionTail[] {

@@ -17,8 +17,6 @@ import { inferPostgresColumnType } from "../postgresql-sink/column-type.ts";
 
 /** The oldest former columns and keys of a table are forgotten. */
 const formerMax = 1000;
-/** Each progress record of a table repeats them. Views notice the others at its next record. */
-const droppedColumnsMax = 16;
 
 interface TableMapping {
   readonly topic: string;
@@ -55,14 +53,14 @@ export class PublishedDefinitions {
     }
   }
 
-  /** By topic, the columns that its table has lost last. Readers match a name in any case. */
+  /** By topic, the columns that its table has lost. Readers match a name in any case. */
   get droppedColumns(): ReadonlyMap<string, readonly string[]> {
     const dropped = new Map<string, readonly string[]>();
     for (const { topic, columns, formerColumns, isRemoved } of this.#tables.values()) {
       if (isRemoved || formerColumns.length === 0) continue;
       const present = new Set(columns.map(({ name }) => name.toUpperCase()));
       const names = new Set(formerColumns.flatMap(({ name }) => (present.has(name.toUpperCase()) ? [] : name)));
-      if (names.size > 0) dropped.set(topic, [...names].slice(-droppedColumnsMax));
+      if (names.size > 0) dropped.set(topic, [...names]);
     }
     return dropped;
   }

@@ -282,7 +282,7 @@ test("a user with READ only on a view is warned of an input's row with an error,
   async function warningsOf(user: SqlService): Promise<string> {
     const result = await user.query("SELECT x FROM shares;", strict, t);
     assert(result.type === "rows");
-    await Array.fromAsync(result.rows);
+    for await (const { columns } of result.rows) assert.equal(columns.length, 1);
     return result.problems?.summary ?? "";
   }
   await t.waitFor(async () => assert.match(await warningsOf(dora), /It has rows with errors/), { timeout: 60_000 });

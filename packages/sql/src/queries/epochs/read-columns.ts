@@ -24,10 +24,14 @@ export interface ReadColumn {
   readonly name: string;
 }
 
-/** Those that it reads from the rows of change events, without keys. */
+/** Whether it is one of these columns of the topic's table, in any case. */
+export const isAmong = ({ source, name }: ReadColumn, topic: string, names: readonly string[]): boolean =>
+  source.topic === topic && names.some((each) => each.toUpperCase() === name.toUpperCase());
+
+/** Those that it reads from the tables of databases, without keys. */
 export function listReadColumns(root: DataflowStep): ReadColumn[] {
   return allSteps(root).flatMap((step) => {
-    if (step.type !== "scan" || step.source.envelope !== "DEBEZIUM") return [];
+    if (step.type !== "scan" || step.source.envelope !== "DEBEZIUM" || step.source.kind !== "TABLE") return [];
     const { source, columns } = step;
     const read = relationOfSource(source, source.name).columns.filter((_, index) => columns.includes(index));
     return source.columns

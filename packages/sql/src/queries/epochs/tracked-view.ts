@@ -317,8 +317,9 @@ export class TrackedView implements CutSource {
     ];
     if (sampled === undefined && news.every((each, index) => each === this.#news[index])) return;
     this.#news = news;
-    this.task?.notify(sampled);
     const { sample } = this.#epochs.log;
+    if (sample !== undefined) this.running.watch?.migrations.noteBoundaries(sample.boundaries);
+    this.task?.notify(sampled);
     const step = this.steps.at(-1);
     if (step === undefined) return;
     const times = Array.from(step.sources, ([topic, ends]) =>

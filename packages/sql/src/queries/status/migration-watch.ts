@@ -4,9 +4,10 @@
  *
  *     missing ─▶ present              the column is new
  *     present ─▶ missing              it was dropped or renamed
- *     present ─▶ missing ─▶ present   harmless among the records from before the view, where only the end counts
+ *     present ─▶ missing ─▶ present   harmless among the records from before the view, where only the end counts, and
+ *                                     where the connector has reported the absence (`ReturnedColumns`)
  */
-import { coversEnds, Deadline, type TopicEnds } from "@samsa/client/internals";
+import { coversEnds, Deadline, type SourceBoundary, type TopicEnds } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
 import type { ColumnFit } from "../../formats/column-fits.ts";
 import type { MigrationGuard, RecordPlace } from "../../postgresql/graph/source-feeder.ts";
@@ -15,6 +16,7 @@ import type { DataSource } from "../../sources/source.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import type { WatchOptions } from "./input-watch.ts";
 import { columnNameOf, migrationRemedyOf, missingColumnCause, statementNameOf } from "./remedies.ts";
+import { ReturnedColumns } from "./returned-columns.ts";
 
 interface WatchedColumn {
   readonly source: DataSource;
@@ -42,6 +44,7 @@ export class MigrationWatch implements MigrationGuard {
   readonly #options: WatchOptions;
   readonly #epochs: ServiceEpochs;
   readonly #columns = new Map<DataSource, WatchedColumn[]>();
+  readonly #returned = new ReturnedColumns();
   #wait: SnapshotWait | undefined;
 
   constructor(options: WatchOptions, epochs: ServiceEpochs) {
@@ -68,6 +71,7 @@ export class MigrationWatch implements MigrationGuard {
           column.faults.delete(partition);
         if (fit.state !== "unfit") continue;
       }
+      if (fit.state === "missing" && this.#returned.explains(column, place)) continue;
       const fault = { ...fit, ...place };
       column.faults.set(partition, fault);
       if (this.#isHistory(source, place)) continue;
@@ -76,9 +80,15 @@ export class MigrationWatch implements MigrationGuard {
     }
   }
 
+  /** Call it for each sample of a consistent view's sources. */
+  noteBoundaries(boundaries: ReadonlyMap<string, SourceBoundary>): void {
+    const { view, query } = this.#options.running;
+    if (view !== undefined && isPostgresql(query)) this.#returned.note(boundaries, view.readColumns);
+  }
+
   /** Whether a consistent view may read up to these ends. */
   allows(ends: TopicEnds): boolean {
-    if (this.isStopped) return false;
+    if (this.isStopped || !this.#returned.allows(ends)) return false;
     if (this.#wait === undefined) return true;
     const { name, ends: own } = this.#wait;
     return name === "held" ? !covers(own, ends) : covers(ends, own);

@@ -2,6 +2,7 @@
 import { type Deadline, isUnread } from "@samsa/client/internals";
 import { createProblem, type Problem, problemIfAny } from "@samsa/health/problems";
 import { isPostgresql } from "../../settings/statement-version.ts";
+import { isAmong } from "../epochs/read-columns.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import type { WatchOptions } from "./input-watch.ts";
 import { columnNameOf, migrationRemedyOf, missingColumnCause } from "./remedies.ts";
@@ -41,11 +42,8 @@ export class SourceWatch {
   get #columnReason(): string | undefined {
     const { view, target } = this.#running;
     for (const topic of this.#stopping) {
-      const dropped = this.#boundaries.droppedColumnsOf(topic).map((name) => name.toUpperCase());
-      if (dropped.length === 0) continue;
-      const lost = view?.readColumns.find(
-        ({ source, name }) => source.topic === topic && dropped.includes(name.toUpperCase()),
-      );
+      const dropped = this.#boundaries.droppedColumnsOf(topic);
+      const lost = view?.readColumns.find((column) => isAmong(column, topic, dropped));
       if (lost !== undefined)
         return `The column ${columnNameOf(lost)} ${missingColumnCause}. ${migrationRemedyOf(lost.source, target)}`;
     }
