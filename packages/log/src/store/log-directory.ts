@@ -207,9 +207,9 @@ export class LogDirectory {
   }
 
   /**
-   * Locks the directory and reads its ids, or creates them if it is empty and need not be formatted. If the disk fails and `mayBeOffline` allows
-   * it, the directory is offline. Rejects with `FileSystemError` otherwise, and with `LogDirectoryError` if it must not
-   * be used.
+   * Locks the directory and reads its ids, or creates them if it is empty and need not be formatted. If the disk fails
+   * and `mayBeOffline` allows it, the directory is offline. Rejects with `FileSystemError` otherwise, and with
+   * `LogDirectoryError` if it must not be used.
    */
   static async open(shared: SharedStorageContext, options: OpenDirectoryOptions): Promise<LogDirectory> {
     try {
@@ -496,9 +496,12 @@ export class LogDirectory {
   async #replaceCheckpoint(name: string, content: string): Promise<void> {
     try {
       const { disk, world } = this.context;
-      // Open files outlive an unmounted disk, so this is what notices it.
-      await requireFormatted(world.files, this.path);
-      await disk.checkpoints.measure(() => world.files.replace(`${this.path}/${name}`, content));
+      // Both calls are measured, because a disk that hangs blocks the first.
+      await disk.checkpoints.measure(async () => {
+        // Open files outlive an unmounted disk, so this is what notices it.
+        await requireFormatted(world.files, this.path);
+        await world.files.replace(`${this.path}/${name}`, content);
+      });
     } catch (error) {
       if (!(error instanceof FileSystemError)) throw error;
       if (isDiskFull(error)) {
