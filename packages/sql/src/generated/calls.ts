@@ -19,7 +19,7 @@ export const methodsOfSql: Readonly<Record<"with" | "run" | "apply" | "query" | 
   "live": {"caller":"sql.live","parameters":[{"name":"pieces","shape":{"list":"any"},"isOptional":false}],"isPromise":false},
   "all": {"caller":"sql.all","parameters":[{"name":"pieces","shape":{"list":"any"},"isOptional":false}],"isPromise":true},
   "one": {"caller":"sql.one","parameters":[{"name":"pieces","shape":{"list":"any"},"isOptional":false}],"isPromise":true},
-  "wait": {"caller":"sql.wait","parameters":[{"name":"name","shape":"text","isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number"}},"isOptional":true}],"isPromise":true},
+  "wait": {"caller":"sql.wait","parameters":[{"name":"name","shape":"text","isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","onNotice?":"function"}},"isOptional":true}],"isPromise":true},
   "print": {"caller":"sql.print","parameters":[{"name":"topic","shape":"text","isOptional":false},{"name":"options","shape":{"fields":{"from?":{"words":["earliest","latest"]},"limit?":"number"}},"isOptional":true}],"isPromise":false},
   "insert": {"caller":"sql.insert","parameters":[{"name":"target","shape":"text","isOptional":false},{"name":"rows","shape":"object","isOptional":false}],"isPromise":true},
 };

@@ -182,10 +182,15 @@ export class Sql implements AsyncDisposable {
   /**
    * Resolves when a view or a sink has everything that was committed before the call, in a database or in a topic. The
    * error of a timeout names the step that is behind. `timeoutMs` is by default `samsa.wait.timeout.ms`, or 30 seconds.
+   * `onNotice` gets each reason why the result may still differ from its source. By default these are not reported.
    */
-  async wait(name: string, { timeoutMs }: { readonly timeoutMs?: number } = {}): Promise<void> {
+  async wait(
+    name: string,
+    { timeoutMs, onNotice }: { readonly timeoutMs?: number; readonly onNotice?: (message: string) => void } = {},
+  ): Promise<void> {
     const { signal } = this.#options;
-    await this.#service.wait(name, { timeoutMs: timeoutMs ?? waitTimeoutOf(this.#session().properties), signal });
+    const options = { timeoutMs: timeoutMs ?? waitTimeoutOf(this.#session().properties), signal };
+    for (const warning of await this.#service.wait(name, options)) onNotice?.(warning);
   }
 
   /** Iterates over the records of a topic as lines of text. Their format is detected, and named in the first lines. */

@@ -117,6 +117,24 @@ test("a program moves the clock of its views, is told if it goes back, and then 
   assert.deepEqual(await sql.all`SELECT id FROM active;`, []);
 });
 
+test("a program's wait resolves for a view in doubt, and passes the reason to onNotice", async (t) => {
+  const options = { brokers, logger: silentLogger, serviceId: "doubt_", stateDirectory: `${directory}/doubt` };
+  await using sql = await openSql(options);
+  await sql.run`CREATE STREAM clicks (n INT) WITH (KAFKA_TOPIC = 'clicks', FORMAT = 'JSON', PARTITIONS = 1);
+    INSERT INTO clicks VALUES (1);
+    CREATE MATERIALIZED VIEW clicked AS SELECT count(*) AS n FROM clicks;`;
+  const notices: string[] = [];
+  const wait = () => sql.wait("clicked", { onNotice: (message) => notices.push(message) });
+  await wait();
+  assert.equal(notices.join(), "");
+  await kafka.admin().topics.delete(["clicks"]);
+  await kafka.admin().topics.create([{ name: "clicks", partitions: 1 }]);
+  await t.waitFor(async () => {
+    await wait();
+    assert.match(notices.join(), /may be wrong/);
+  }, waiting);
+});
+
 test("a quiet view is current, and writes no progress while other views change", async (t) => {
   await run("CREATE MATERIALIZED VIEW quiet AS SELECT count(*) FROM numbers;");
   assert.equal(await select("SELECT * FROM quiet"), "0");
