@@ -11,6 +11,8 @@ export interface SnapshotResult {
 export interface ProblemReporter {
   /** Stores the problem until it ends. A source's position does not move before that. */
   readonly raise: RaiseProblem;
+  /** Whether the problem was raised, and has neither ended nor been acknowledged. */
+  isUnacknowledged(code: ProblemCode, subject: string): boolean;
   end(code: ProblemCode, subject: string): void;
   /** Replaces the problems that end with their cause. */
   setCurrent(problems: readonly Problem[]): void;

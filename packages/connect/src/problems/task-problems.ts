@@ -114,6 +114,10 @@ export class TaskProblems implements ProblemReporter {
     return this.#offsetOf(noteKeys.problem(this.#options.task, code, this.#options.hide(subject))) !== undefined;
   }
 
+  isUnacknowledged(code: ProblemCode, subject: string): boolean {
+    return this.stored.some((each) => each.code === code && each.subject === this.#options.hide(subject));
+  }
+
   end(code: ProblemCode, subject: string): void {
     const partition = noteKeys.problem(this.#options.task, code, this.#options.hide(subject));
     if (this.#offsetOf(partition) === undefined) return;

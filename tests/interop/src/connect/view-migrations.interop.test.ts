@@ -134,6 +134,31 @@ test("a column that a quiet table loses stops only its views, until it returns",
   await run("DROP MATERIALIZED VIEW owners; DROP MATERIALIZED VIEW floors;");
 });
 
+test("after a temporary column or a lost topic, the connector reads the table again and the doubt ends", async () => {
+  await migrate("CREATE TABLE forms (id int PRIMARY KEY, v int, w int); INSERT INTO forms VALUES (1, 1, 2)");
+  await run(
+    `${importAll} CREATE MATERIALIZED VIEW filled AS SELECT string_agg(v || ':' || w, ',') AS line FROM forms;`,
+  );
+  const isRepaired = (line: string) =>
+    eventually(async () => {
+      assert.doesNotMatch(await post("samsa/wait", { name: "filled" }), /rows-outdated/);
+      assert.doesNotMatch(await connector("GET", "shop/status"), /rows-outdated/);
+      assert.equal(await select("SELECT line FROM filled;"), line);
+    });
+  await migrate("ALTER TABLE forms ADD draft int; UPDATE forms SET draft = 5; ALTER TABLE forms RENAME draft TO final");
+  await isRepaired("1:2");
+  await run(importAll);
+  assert.equal(await select("SELECT final::text FROM forms;"), "5");
+  const swap = "ALTER TABLE forms RENAME v TO t; ALTER TABLE forms RENAME w TO v; ALTER TABLE forms RENAME t TO w";
+  await migrate(`${swap}; UPDATE forms SET v = 3; ${swap}`);
+  await isRepaired("1:3");
+  await run("DROP MATERIALIZED VIEW filled;");
+  await samsa("topics", "delete", "shop.public.forms");
+  await migrate("INSERT INTO forms VALUES (2)");
+  await eventually(async () => assert.equal(await select("SELECT sum(id)::text FROM forms;"), "3"));
+  await eventually(async () => assert.doesNotMatch(await connector("GET", "shop/status"), /rows-outdated/));
+});
+
 test("during the snapshot of a new column, only the views that read it wait", async () => {
   await migrate(`CREATE TABLE accounts (id int PRIMARY KEY, cents int); CREATE TABLE transfers (id serial PRIMARY KEY, cents int);
     INSERT INTO accounts SELECT generate_series(1, 3000), 0`);

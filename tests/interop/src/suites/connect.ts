@@ -129,7 +129,9 @@ export const connectSuites: readonly Suite[] = [
       {
         name: "view-migrations",
         needs: ["postgres-server"],
-        short: { only: /a wider type|after a rename|earlier type|a quiet table loses|during the snapshot/ },
+        short: {
+          only: /a wider type|after a rename|earlier type|a quiet table loses|a temporary column|during the snapshot/,
+        },
       },
     ],
   ),

@@ -222,6 +222,13 @@ export const temporaryColumnProblem = (table: TableName, column: string): Proble
     `${formatTableName(table)} was changed while another column was named ${column}, so copies may differ.`,
   );
 
+export const temporaryKeyProblem = (table: TableName): Problem =>
+  createProblem(
+    "rows-not-deleted",
+    formatTableName(table),
+    `${formatTableName(table)} was changed while a column of its key had another name, so copies can keep rows with other keys.`,
+  );
+
 export const invisibleCommitProblem = (table: TableName): Problem =>
   createProblem(
     "rows-outdated",

@@ -65,11 +65,13 @@ import {
   relationWithoutWalWarning,
   replicaIdentityProblem,
   temporaryColumnProblem,
+  temporaryKeyProblem,
   temporaryNameProblem,
   unpublishableTableProblem,
   unpublishedOperationWarnings,
 } from "../table-problems.ts";
 import { EnumLabels } from "./enum-labels.ts";
+import { RepairBudget } from "./repair-budget.ts";
 import type { TableIdentities } from "./survey-schedule.ts";
 import type { SurveyedDefinitions } from "./surveyed-definitions.ts";
 import {
@@ -137,6 +139,7 @@ export class TableDiscovery {
   readonly #ignoredKeyColumnWarnings: ReturnType<typeof ignoredKeyColumnCheck>;
   readonly #known: SnapshottedTables<TableFingerprint>;
   readonly #catalog = new QueryCache();
+  readonly #repairs = new RepairBudget();
   readonly #remembered = new Map<number, RememberedTable>();
   /** All tables and partitions at the last survey, by their ids. A table is its own root. */
   #relations = new Map<number, SurveyedRelation>();
@@ -216,9 +219,10 @@ export class TableDiscovery {
   /** A column can lose its name and get it back, too. Otherwise its table has got a snapshot, or a report. */
   reportTemporaryColumn(table: TableName, relation: PgoutputRelation, catalog: readonly CatalogColumn[]): void {
     const other = this.#unknownColumnsOf(relation).find((name) => !catalog.some((each) => each.name === name));
-    if (other === undefined || this.#options.loading.has(table)) return;
-    if (catalog.some(({ name, isGenerated }) => !isGenerated && !relation.columns.some((each) => each.name === name)))
-      this.#options.problems.raise(temporaryColumnProblem(table, other));
+    const unsent = catalog.filter(
+      ({ name, isGenerated }) => !isGenerated && !relation.columns.some((each) => each.name === name),
+    );
+    if (other !== undefined && unsent.length > 0) this.#reportMisnamed(table, other, unsent);
   }
 
   /** Two columns can swap their names and swap them back. `own`: the relation's columns, which a partition can order differently. */
@@ -233,9 +237,20 @@ export class TableDiscovery {
       marks.some(([at, known]) => at === position && known === name);
     const kept = new Set(catalog.filter(isKept).map(({ name }) => name));
     const sent = relation.columns.map(({ name }) => name).filter((name) => kept.has(name));
-    const moved = own.filter(({ name }) => sent.includes(name)).find(({ name }, index) => name !== sent[index]);
-    if (moved !== undefined && !this.#options.loading.has(table))
-      this.#options.problems.raise(temporaryColumnProblem(table, moved.name));
+    const moved = own.filter(({ name }) => sent.includes(name)).filter(({ name }, index) => name !== sent[index]);
+    if (moved[0] !== undefined) this.#reportMisnamed(table, moved[0].name, moved);
+  }
+
+  /** Changes have had the column `sentName`, and not the values of `columns`. */
+  #reportMisnamed(table: TableName, sentName: string, columns: readonly CatalogColumn[]): void {
+    const { loading, problems } = this.#options;
+    if (this.#repairsRows ? loading.awaitsRows(table) : loading.has(table)) return;
+    problems.raise(temporaryColumnProblem(table, sentName));
+    const customKey = this.#customKeyOf(formatTableName(table));
+    const isKey = ({ name, isPrimaryKey, isInIdentityIndex }: CatalogColumn): boolean =>
+      customKey?.includes(name) ?? (isPrimaryKey || isInIdentityIndex);
+    // The repair has no truncate record, so records with other keys would stay unreported.
+    if (this.#repairsRows && columns.some(isKey)) problems.raise(temporaryKeyProblem(table));
   }
 
   /** PostgreSQL has not announced the relation under its table's new name, so its changes since then were misplaced. */
@@ -319,6 +334,7 @@ export class TableDiscovery {
         outdated && { reason: "a type or its key has changed", ...(outdated !== "keys" && { columns: outdated }) },
         hasLostRows ? { reason: "rows were removed without changes" } : undefined,
         request && { reason: "it was requested" },
+        published && unreadable === undefined ? this.#causeOfRepair(table) : undefined,
       ]);
       const unread = [
         unpublishable && `Changes are not read: ${unpublishable}`,
@@ -538,6 +554,22 @@ export class TableDiscovery {
   /** Whether a table is truncated and read again when it has lost rows without change events. */
   get #followsLostRows(): boolean {
     return this.#takesSnapshots && this.#context.config.profile === "copy";
+  }
+
+  /** Whether a table is read again when it has the problem `rows-outdated`. */
+  get #repairsRows(): boolean {
+    return this.#followsLostRows && this.#context.config["snapshot.on.alter"];
+  }
+
+  /** The problem is stored, so a restart does not forget the repair. */
+  #causeOfRepair(table: DiscoveredTable): SnapshotCause | undefined {
+    const { loading, problems } = this.#options;
+    if (!this.#repairsRows || !problems.isUnacknowledged("rows-outdated", formatTableName(table))) return undefined;
+    const nowMs = this.#context.clock.monotonicMs();
+    if (!loading.has(table))
+      return this.#repairs.take(table.id, nowMs) ? { reason: "its rows are outdated" } : undefined;
+    this.#repairs.extend(table.id, nowMs);
+    return undefined;
   }
 
   #firstCause({ isToPublish }: DiscoveredTable): SnapshotCause | undefined {

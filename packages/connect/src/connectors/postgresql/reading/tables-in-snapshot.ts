@@ -113,6 +113,13 @@ export class TablesInSnapshot {
     return this.#tables.size > 0 && this.#tables.has(formatTableName(table));
   }
 
+  /** Whether a snapshot is still to come that contains the changes which the stream has reached. */
+  awaitsRows(table: TableName): boolean {
+    return (
+      this.has(table) && !(this.#isReading && this.#tables.get(formatTableName(table))?.attempt?.isOutdated === false)
+    );
+  }
+
   hasRows(table: TableName): boolean {
     return this.#tables.get(formatTableName(table))?.history.hasRows === true;
   }
