@@ -98,6 +98,7 @@ export { partitionerNames, resolvePartitioner } from "./producer/partitioners/pa
 export type { AtomicWriteRecord } from "./producer/placing/encoded-record.ts";
 export { topicSizeLimits } from "./producer/producer-options.ts";
 export type { BatchSettings } from "./producer/sending/producer-batch.ts";
+export { TopicFence } from "./producer/topic-fence.ts";
 export {
   type Completeness,
   CompletenessProbe,

@@ -29,6 +29,7 @@ export type ConnectionPurpose =
   | "replication"
   | "metadata log"
   | "markers"
+  | "fenced records"
   | "transactions"
   | `records of ${ConnectionOwner}`
   | `${"fetches" | "group"} of ${ConnectionOwner}`;

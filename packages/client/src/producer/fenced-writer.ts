@@ -9,6 +9,7 @@ import { errorCode } from "@samsa/protocol";
 import { compression, RecordBatchWriter, type WritableValue } from "@samsa/protocol/records";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
+import type { ConnectionPurpose } from "../connections/connections.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { requirePartitionLeader } from "../offsets/list-offsets.ts";
 import type { TopicPartition } from "../offsets/topic-partition.ts";
@@ -88,12 +89,20 @@ export class FencedWriter {
   }
 }
 
+interface AppendOptions {
+  readonly deadline: Deadline;
+  readonly isDurable: boolean;
+  readonly purpose?: ConnectionPurpose;
+  /** Called before each request that can store the batch. */
+  readonly onAttempt?: () => void;
+}
+
 /** Returns the offset of the batch's first record. A missing topic is not created. */
 export function appendBatch(
   cluster: Cluster,
   { topic, partition }: TopicPartition,
   bytes: Buffer,
-  { deadline, isDurable }: { readonly deadline: Deadline; readonly isDurable: boolean },
+  { deadline, isDurable, purpose = "administration", onAttempt }: AppendOptions,
 ): Promise<number> {
   const what = `writing to ${topic}-${partition}`;
   return cluster.persist(what, deadline, async () => {
@@ -108,7 +117,8 @@ export function appendBatch(
       topicData,
       isDurable,
     };
-    const { responses } = await cluster.send({ broker }, produceApi, () => message, { deadline });
+    onAttempt?.();
+    const { responses } = await cluster.send({ broker }, produceApi, () => message, { deadline, purpose });
     const returned = responses[0]?.partitionResponses[0];
     const code = returned?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
     if (code !== errorCode.NONE) throw KafkaError.ofCode(code, what, returned?.errorMessage, "WRITE");

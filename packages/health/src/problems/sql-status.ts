@@ -6,6 +6,7 @@
  *   a server      report        its problems, while it has some and runs outside a node
  *   empty         acknowledge   a request to those servers
  *   empty         server        true once `samsa sql server` has run the service, so that it is expected to run
+ *   empty         writer        the id and the endpoint of the server to which the others pass their writes
  */
 import type { ProblemFilter } from "./problem.ts";
 
@@ -13,7 +14,12 @@ export interface AcknowledgeRequest extends ProblemFilter {
   readonly queryId: string;
 }
 
-export const sqlStatusNames = { report: "report", acknowledge: "acknowledge", server: "server" } as const;
+export const sqlStatusNames = {
+  report: "report",
+  acknowledge: "acknowledge",
+  server: "server",
+  writer: "writer",
+} as const;
 
 /** An older report is that of a server that was killed. */
 export const sqlReportAgeMsMax = 60_000;

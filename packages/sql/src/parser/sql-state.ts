@@ -57,6 +57,11 @@ const codes = {
 
 export type SqlCondition = keyof typeof codes;
 
+/** For the name that another server has sent. */
+export function conditionNamed(name: string | undefined): SqlCondition {
+  return name !== undefined && Object.hasOwn(codes, name) ? (name as SqlCondition) : "internal_error";
+}
+
 /** No property, because programs compare and print errors. */
 const conditions = new WeakMap<Error, SqlCondition>();
 

@@ -133,6 +133,14 @@ export async function countTopicOffsets(kafka: Kafka, topic: string): Promise<nu
   return ranges.reduce((sum, { startOffset, endOffset }) => sum + endOffset - startOffset, 0);
 }
 
+/** Markers of transactions do not count. */
+export async function hasRecords(kafka: Kafka, topic: string): Promise<boolean> {
+  const options = { endsWithLast: true, signal: new AbortController().signal };
+  for await (const records of readTopicRecords(kafka, new Map([[topic, "earliest"]]), options))
+    if (records.length > 0) return true;
+  return false;
+}
+
 /** All records of an added partition are new, so it is read from its start. */
 function addedPartitions({ cluster }: Kafka, partitions: readonly Partition[]): PartitionRange[] {
   return [...Map.groupBy(partitions, ({ state }) => state.topic)].flatMap(([topic, { length }]) => {

@@ -38,8 +38,9 @@ import type { IntrospectionContext } from "./introspection/introspection-context
 import { assertSchema } from "./schemas/assert-schema.ts";
 import type { ExecutedStatement } from "./service-state.ts";
 import { admitDefinition, controlSession } from "./sessions/control-session.ts";
-import { executeWrite, type WriteContext } from "./sessions/execute-write.ts";
+import { executeWrite } from "./sessions/execute-write.ts";
 import { changeSetting, checkedSetting, showSetting } from "./sessions/session-settings.ts";
+import type { WriteContext } from "./sessions/write-owner.ts";
 import { StatementFailed } from "./statement-failed.ts";
 import type { TransientQueries } from "./transient-queries.ts";
 import { findDroppedViewReaders } from "./view-readers.ts";

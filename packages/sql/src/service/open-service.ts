@@ -43,6 +43,7 @@ export async function openSqlService(
     directory = await claimStateDirectory(world.files, stateDirectory, serviceId);
     const registry = new RemoteRegistry(registryOptions, { world, logger });
     const prefix = sqlQueryPrefix(serviceId);
+    const statusTopic = new StatusTopic(kafka, sqlStatusTopic(serviceId), logger);
     const state = new SqlServiceState({
       kafka,
       registry,
@@ -61,7 +62,7 @@ export async function openSqlService(
         stateDirectory: directory.path,
         openStorage,
         prefix,
-        statusTopic: new StatusTopic(kafka, sqlStatusTopic(serviceId), logger),
+        statusTopic,
         epochs: new ServiceEpochs(kafka, `${prefix}epochs`, logger, nowMs),
         endpoint,
         viewEndpoint: endpoint ?? viewEndpoint,
@@ -73,7 +74,15 @@ export async function openSqlService(
     return new SqlService({
       kafka,
       producer,
-      writer: new TableWriter(kafka, prefix, state.epochs.sampling),
+      writer: new TableWriter({
+        kafka,
+        logger,
+        prefix,
+        statusTopic,
+        sampling: state.epochs.sampling,
+        endpoint: endpoint ?? viewEndpoint,
+        lastStatement: () => state.lastStatement,
+      }),
       expiringTables: new ExpiringTables(kafka),
       memory: new QueryMemory(queryBytesMax),
       world,

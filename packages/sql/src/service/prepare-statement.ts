@@ -9,7 +9,7 @@ import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { targetOfQuery } from "../catalogue/view-versions.ts";
 import { conditionError } from "../parser/sql-state.ts";
 import { buildQueryTopology } from "../queries/query-graph.ts";
-import { countTopicOffsets } from "../queries/topic-records.ts";
+import { hasRecords } from "../queries/topic-records.ts";
 import type { DataSource } from "../sources/source.ts";
 import { topicsAccessedByQuery, topicsOfOtherAuthors } from "../users/authorship.ts";
 import { hasAllPermissions, requirePermissions } from "../users/require-permissions.ts";
@@ -53,7 +53,7 @@ export async function prepareStatement(
   if (isShared && target !== undefined) await checkQueryTopics(kafka, query, target);
   for (const each of added) await requireHistory(own, each, catalogue);
   if (newTopic !== undefined) await requireUnusedTopic(kafka, newTopic, "a new table");
-  if (emptyTopic !== undefined && (await countTopicOffsets(kafka, emptyTopic)) > 0)
+  if (emptyTopic !== undefined && (await hasRecords(kafka, emptyTopic)))
     throw new Error(
       `The topic ${emptyTopic} has records, so the key and the existing columns of its table cannot change.`,
     );

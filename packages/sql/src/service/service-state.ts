@@ -164,6 +164,10 @@ export class SqlServiceState {
     void reportProblems({ problems, host, topic, world, logger, signal: this.#closing.signal });
   }
 
+  get lastStatement(): number {
+    return this.#log.last;
+  }
+
   caughtUp(number: number): Promise<void> {
     return this.#log.caughtUp(number);
   }

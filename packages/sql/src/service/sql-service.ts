@@ -19,6 +19,7 @@ import { printTopic } from "../queries/print-topic.ts";
 import { isForwardedRequest, type QueryForwarder } from "../queries/pull/forward-query.ts";
 import { type QueryMemory, withAccount } from "../queries/query-memory.ts";
 import { QueryErrorLog } from "../queries/running/query-error-log.ts";
+import { decodeLeaseRequest, leaseRequestProperty } from "../queries/writes/lease-messages.ts";
 import type { TableWriter } from "../queries/writes/table-writer.ts";
 import { timeZoneOf } from "../settings/postgresql-settings.ts";
 import { dialectOf, dialectSetting, isFreshRead, isVariableSubstitutionEnabled } from "../settings/settings.ts";
@@ -36,7 +37,7 @@ import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import { createUserProducer, type RecordProducer } from "../users/user-producer.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../users/visible-state.ts";
-import type { SqlType } from "../values/sql-type.ts";
+import { type SqlType, varcharType } from "../values/sql-type.ts";
 import { applyStatements } from "./apply/apply-statements.ts";
 import type { ApplyEvent } from "./apply/changes.ts";
 import type { ConnectRequestSender } from "./connect-api.ts";
@@ -183,7 +184,11 @@ export class SqlService implements SqlEngine {
     session: Session,
     { signal }: { readonly signal: AbortSignal },
   ): Promise<QueryResult | PrintResult> {
-    return this.runQuery(this.#parse(text, session), session, signal);
+    const forwardedWrite = session.properties.get(leaseRequestProperty);
+    if (forwardedWrite === undefined) return this.runQuery(this.#parse(text, session), session, signal);
+    const rows = this.#parts.writer.served.serve(decodeLeaseRequest(forwardedWrite), this.#parts, signal);
+    const columns = [{ name: "reply", type: varcharType, isKey: false }];
+    return { type: "rows", kind: "pull", queryId: "write", columns, isTable: false, rows };
   }
 
   async prepare(

@@ -16,17 +16,21 @@ export interface RecordProducer<Result = { readonly partition: number; readonly 
  */
 const refusals: ReadonlySet<string> = new Set(["TOPIC_AUTHORIZATION_FAILED", "CLUSTER_AUTHORIZATION_FAILED"]);
 
-export function createUserProducer({ principal, kafka }: AuthenticatedUser): RecordProducer {
-  const producer = kafka.limitedProducer<Uint8Array | null, Uint8Array | null>({}, topicSizeLimits);
+export function explainRefusal(error: unknown, { principal }: AuthenticatedUser, topic: string): unknown {
+  if (!KafkaError.is(error) || !refusals.has(error.code)) return error;
+  return conditionError("insufficient_privilege", `${principal} has no permission to WRITE the topic ${topic}.`, {
+    cause: error,
+  });
+}
+
+export function createUserProducer(user: AuthenticatedUser): RecordProducer {
+  const producer = user.kafka.limitedProducer<Uint8Array | null, Uint8Array | null>({}, topicSizeLimits);
   return {
     async send(topic, row) {
       try {
         return await producer.send(topic, row);
       } catch (error) {
-        if (!KafkaError.is(error) || !refusals.has(error.code)) throw error;
-        throw conditionError("insufficient_privilege", `${principal} has no permission to WRITE the topic ${topic}.`, {
-          cause: error,
-        });
+        throw explainRefusal(error, user, topic);
       }
     },
   };

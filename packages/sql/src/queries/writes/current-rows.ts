@@ -9,10 +9,10 @@ import { type StoredRecord, unpackRecord } from "../pull/latest-records.ts";
 import { decodeRecordsToRows, type RecordRowsOptions } from "../pull/record-rows.ts";
 import { readTopicRecords } from "../topic-records.ts";
 import { type PendingWrites, rowNameOf } from "./pending-writes.ts";
-import { keyIdentifier, type TableCache, type TableReadOptions } from "./table-cache.ts";
+import { keyIdentifier, type TableReader, type TableReadOptions } from "./table-cache.ts";
 
 interface CurrentRowsOptions extends TableReadOptions, Pick<RecordRowsOptions, "log" | "memory"> {
-  readonly tables: TableCache;
+  readonly tables: TableReader;
   readonly pending: PendingWrites | undefined;
 }
 

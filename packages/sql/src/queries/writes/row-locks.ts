@@ -1,5 +1,5 @@
 /**
- * The locks of one server on the rows that its transactions have written.
+ * The owner's locks on the rows that open transactions have written.
  *
  * A statement computes its rows first, and then locks them. If another transaction has released one of them since the
  * statement began, it may have read an old version. It then runs again, and keeps its locks.
@@ -10,36 +10,30 @@ import { conditionError } from "../../parser/sql-state.ts";
 export class RowLocks {
   readonly #owners = new Map<string, LockOwner>();
   /** For each running statement, the rows that were released since it began. */
-  readonly #watchers = new Set<Set<string>>();
+  readonly #watchers = new Map<LockOwner, Set<string>>();
 
-  async withLocks<Result>(
-    owner: LockOwner,
-    compute: () => Promise<Result>,
-    rowsOf: (result: Result) => readonly string[],
-    deadlineOf: () => Deadline,
-  ): Promise<Result> {
-    const released = new Set<string>();
-    this.#watchers.add(released);
-    try {
-      for (;;) {
-        released.clear();
-        const result = await compute();
-        // In one order, single statements do not deadlock.
-        const rows = rowsOf(result).toSorted();
-        const deadline = deadlineOf();
-        for (const row of rows) await this.#lock(row, owner, deadline);
-        if (!rows.some((row) => released.has(row))) return result;
-      }
-    } finally {
-      this.#watchers.delete(released);
-    }
+  /** Called when a statement begins. */
+  watch(owner: LockOwner): void {
+    this.#watchers.set(owner, new Set());
+  }
+
+  unwatch(owner: LockOwner): void {
+    this.#watchers.delete(owner);
+  }
+
+  /** Returns false if the statement must run again. With sorted rows, single statements do not deadlock. */
+  async lock(rows: readonly string[], owner: LockOwner, deadline: Deadline): Promise<boolean> {
+    for (const row of rows) await this.#lock(row, owner, deadline);
+    const released = this.#watchers.get(owner);
+    return !rows.some((row) => released?.has(row));
   }
 
   /** Releases all but the first `kept` locks. */
   release(owner: LockOwner, kept: number): void {
+    this.unwatch(owner);
     for (const row of owner.rows.splice(kept)) {
       this.#owners.delete(row);
-      for (const released of this.#watchers) released.add(row);
+      for (const released of this.#watchers.values()) released.add(row);
     }
     owner.release.resolve();
     owner.release = Promise.withResolvers();

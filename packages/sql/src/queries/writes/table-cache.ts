@@ -37,6 +37,8 @@ export function keyIdentifier(source: DataSource): (key: Uint8Array, headers?: r
     toBufferView(keyWithoutWindow(normalize?.(key, headers, () => {}) ?? key)).toString("latin1");
 }
 
+export type TableReader = Pick<TableCache, "current">;
+
 export class TableCache {
   readonly #tables = new Map<DataSource, { readonly table: CachedTable; expiry?: Timer }>();
   readonly #memory = new QueryMemory(cacheShare * defaultQueryBytesMax());
@@ -89,6 +91,11 @@ class CachedTable {
     this.#highest = new Map(
       source.columns.filter((column) => column.default === "identity").map(({ name }) => [name, 0n]),
     );
+  }
+
+  /** By partition, the offsets before which it has all records. */
+  get ends(): readonly number[] {
+    return Array.from(this.#nextOffsets, (offset) => offset ?? 0);
   }
 
   /** Returns the first of the numbers. */

@@ -9,9 +9,10 @@ import { isDialectSetting } from "../../settings/settings.ts";
 import { isTransactionEnd, type SessionControl } from "../../statements/postgresql/session-control.ts";
 import type { Statement } from "../../statements/statement.ts";
 import type { Session, StatementRunOptions } from "../engine.ts";
-import { commitWrites, type WriteContext } from "./execute-write.ts";
+import { commitWrites } from "./execute-write.ts";
 import { changeSetting, putProperty } from "./session-settings.ts";
 import { requireWritableSession, type Savepoint, type SessionTransaction, stateOfSession } from "./session-state.ts";
+import type { WriteContext } from "./write-owner.ts";
 
 type Notify = StatementRunOptions["onNotice"];
 
@@ -24,7 +25,7 @@ export async function controlSession(
   notify: Notify,
 ): Promise<string> {
   const { command, savepoint, isReadOnly } = statement;
-  const { session, writer, memory } = context;
+  const { session, memory } = context;
   const state = stateOfSession(session);
   if (savepoint !== undefined) return useSavepoint(statement, session, notify);
   if (isTransactionEnd(statement))
@@ -34,7 +35,7 @@ export async function controlSession(
     else {
       state.transaction = {
         status: "open",
-        pending: new PendingWrites(writer.locks, memory.openAccount()),
+        pending: new PendingWrites(memory.openAccount()),
         savepoints: [],
         locals: new Map(),
         definitions: 0,

@@ -1,41 +1,47 @@
 /** Executes INSERT, UPDATE and DELETE of the dialect `postgresql`: in the session's transaction, or in one of their own. */
 
-import { Deadline } from "@samsa/client/internals";
 import { toBufferView } from "@samsa/values";
 import { defaultSpelling } from "../../parser/names.ts";
 import { conditionError } from "../../parser/sql-state.ts";
+import { fieldsOfRow } from "../../postgresql/binding/row-expressions.ts";
 import { awaitFresh } from "../../queries/epochs/fresh-reads.ts";
 import type { RecordToInsert } from "../../queries/insert-values.ts";
 import { runStandardPull } from "../../queries/postgresql/pull.ts";
 import { withScanReader } from "../../queries/postgresql/scan-rows.ts";
 import { readCurrentRows } from "../../queries/writes/current-rows.ts";
-import { PendingWrites, rowNameOf } from "../../queries/writes/pending-writes.ts";
+import { PendingWrites, rowNameOf, type WriteBasis } from "../../queries/writes/pending-writes.ts";
 import type { PlannedWrite } from "../../queries/writes/plan-write.ts";
-import { keyIdentifier } from "../../queries/writes/table-cache.ts";
+import { keyIdentifier, type TableReader } from "../../queries/writes/table-cache.ts";
+import { needsOwner } from "../../queries/writes/table-claims.ts";
+import type { WriteLease } from "../../queries/writes/write-lease.ts";
 import type { WriteRequest, WrittenRow } from "../../queries/writes/write-target.ts";
-import { durationSettingMs } from "../../settings/postgresql-settings.ts";
-import { isFreshRead, waitTimeoutOf } from "../../settings/settings.ts";
-import type { DataSource, SourceColumn } from "../../sources/source.ts";
+import { isFreshRead } from "../../settings/settings.ts";
+import { columnsWithRole, type DataSource, type SourceColumn } from "../../sources/source.ts";
 import { fetchWriterSchemas } from "../../sources/writer-schemas.ts";
 import type { WriteRows } from "../../statements/postgresql/write-rows.ts";
 import { requirePermissions } from "../../users/require-permissions.ts";
 import { isSameType } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
-import type { Session, StatementRunOptions } from "../engine.ts";
-import type { SqlServiceDependencies } from "../sql-service.ts";
+import type { StatementRunOptions } from "../engine.ts";
 import type { SelectOptions } from "../start-select.ts";
 import { awaitOwnWrites, ownRowsReader, waitDeadlineOf } from "./own-writes.ts";
 import { requireWritableSession, stateOfSession } from "./session-state.ts";
 import { createStatementLog } from "./statement-log.ts";
-
-export interface WriteContext extends SqlServiceDependencies {
-  readonly session: Session;
-}
+import { leaseWaitOf, lockWaitOf, resumeTransaction, type WriteContext, withOwner } from "./write-owner.ts";
 
 interface WriteOptions {
   readonly signal: AbortSignal;
   readonly onNotice?: StatementRunOptions["onNotice"];
+}
+
+/** What one run of a statement has read of its table. */
+interface TargetReads {
+  readonly lease: WriteLease;
+  readonly tables: TableReader;
+  /** The end offsets at the first read. */
+  ends: readonly number[] | undefined;
+  readonly reserved: { readonly column: string; readonly first: bigint; readonly count: number }[];
 }
 
 /** Returns the rows of RETURNING, and PostgreSQL's command tag. */
@@ -45,15 +51,22 @@ export async function executeWrite(
   context: WriteContext,
   options: WriteOptions,
 ): Promise<{ readonly rows: readonly Row[]; readonly tag: string }> {
-  const { session, writer, memory } = context;
+  const { session, user, memory } = context;
   requireWritableSession(session);
   const state = stateOfSession(session);
-  const pending = state.transaction?.pending ?? new PendingWrites(writer.locks, memory.openAccount());
+  const pending = state.transaction?.pending ?? new PendingWrites(memory.openAccount());
   const isImplicit = state.transaction === undefined;
   try {
-    const written = await addRecords(plan, pending, context, options);
-    options.signal.throwIfAborted();
-    if (isImplicit) await commitWrites(pending, context);
+    if (user !== undefined) await requirePermissions(user, { writes: [plan.source.topic] });
+    await fetchWriterSchemas(plan.source);
+    const written = await withOwner(pending, needsOwner(plan.source), context, async (lease) => {
+      // A statement that is its own transaction simply runs again at a new owner.
+      if (isImplicit) pending.dropRecords(0);
+      const rows = await addRecords(plan, pending, lease, context, options);
+      options.signal.throwIfAborted();
+      if (isImplicit) await commitWith(lease, pending, context);
+      return rows;
+    });
     for (const loss of new Set(written.flatMap(({ record }) => record.losses))) options.onNotice?.(loss);
     const tag =
       command === "TRUNCATE" ? "TRUNCATE TABLE" : `${command === "INSERT" ? "INSERT 0" : command} ${written.length}`;
@@ -64,10 +77,14 @@ export async function executeWrite(
   }
 }
 
-export async function commitWrites(
-  { records, sources }: PendingWrites,
-  { session, writer, producer, user, state }: WriteContext,
-): Promise<void> {
+export async function commitWrites(pending: PendingWrites, context: WriteContext): Promise<void> {
+  const isOwned = [...pending.sources.values()].some(needsOwner);
+  await withOwner(pending, isOwned, context, (lease) => commitWith(lease, pending, context));
+}
+
+async function commitWith(lease: WriteLease, pending: PendingWrites, context: WriteContext): Promise<void> {
+  const { records, sources } = pending;
+  const { session, user, state } = context;
   if (records.length === 0) return;
   for (const { name, topic, columns } of sources.values()) {
     const now = state.catalogue.sources.get(name);
@@ -86,39 +103,39 @@ export async function commitWrites(
   const { written, freshSources } = stateOfSession(session);
   for (const topic of sources.keys()) written.add(topic);
   freshSources.clear();
-  await writer.commit(records, producer);
+  if (pending.hasChangedOwner) await resumeTransaction(pending, lease, context);
+  await lease.commit(records);
 }
 
 async function addRecords(
   plan: PlannedWrite,
   pending: PendingWrites,
+  lease: WriteLease,
   context: WriteContext,
   options: WriteOptions,
 ): Promise<readonly WrittenRow[]> {
   const { source } = plan;
-  const {
-    session,
-    user,
-    writer,
-    world: { clock },
-  } = context;
-  if (user !== undefined) await requirePermissions(user, { writes: [source.topic] });
-  await fetchWriterSchemas(source);
+  const { session, world } = context;
   const idOf = keyIdentifier(source);
   const nameOf = ({ key }: RecordToInsert): string | undefined =>
     source.kind === "TABLE" && key !== null ? rowNameOf(source, idOf(key)) : undefined;
-  const timeoutMs = durationSettingMs(session.properties, "lock_timeout") || waitTimeoutOf(session.properties);
-  const written = await writer.locks.withLocks(
-    pending.owner,
-    () => computeRows(plan, context, options),
-    (rows) => rows.flatMap(({ record }) => nameOf(record) ?? []),
-    () => new Deadline(clock, timeoutMs, options.signal),
-  );
+  let reads: TargetReads;
+  let written: WrittenRow[] | undefined;
+  for (;;) {
+    if (needsOwner(source)) await lease.begin(source, leaseWaitOf(session, options.signal));
+    reads = trackReads(source, lease, context);
+    written = await computeRows(plan, reads, context, options);
+    if (written === undefined) continue;
+    const rows = written.flatMap(({ record }) => nameOf(record) ?? []).sort();
+    if (await lease.lock(rows, lockWaitOf(session, options.signal))) break;
+  }
+  const basis = basisOf(source, reads);
   for (const { record } of written) {
-    const { key, value, timestamp = Math.floor(clock.nowMs()) } = record;
+    const { key, value, timestamp = Math.floor(world.clock.nowMs()) } = record;
     const position = { partition: -1, offset: pending.records.length, timestamp };
     pending.add({
       source,
+      basis,
       row: nameOf(record),
       key: key && toBufferView(key),
       value: value && toBufferView(value),
@@ -129,11 +146,38 @@ async function addRecords(
   return written;
 }
 
+function trackReads(target: DataSource, lease: WriteLease, { writer }: WriteContext): TargetReads {
+  const current: TableReader["current"] = async (source, options) => {
+    const table = await writer.tables.current(source, options);
+    if (source === target) reads.ends ??= table.ends;
+    return table;
+  };
+  const reads: TargetReads = { lease, tables: { current }, ends: undefined, reserved: [] };
+  return reads;
+}
+
+function basisOf(source: DataSource, { ends, reserved }: TargetReads): WriteBasis {
+  const [key, secondKey] = columnsWithRole(source, "key");
+  const isChecked = (column: string): boolean => ends !== undefined && column === key?.name && secondKey === undefined;
+  return reserved.every(({ column }) => isChecked(column)) ? (ends ?? "none") : "serial";
+}
+
+/** Another writer has used one of the statement's serial numbers since it got them. */
+function hasReservedNumber(existing: readonly Row[], source: DataSource, { reserved }: TargetReads): boolean {
+  return reserved.some(({ column, first, count }) => {
+    const index = fieldsOfRow(source).findIndex(({ name }) => name === column);
+    const numbers = existing.map((row) => BigInt((row[index] ?? 0) as number | bigint));
+    return numbers.some((number) => number >= first && number < first + BigInt(count));
+  });
+}
+
+/** Returns undefined if the statement must run again. */
 async function computeRows(
   { source, run }: PlannedWrite,
+  reads: TargetReads,
   context: WriteContext,
   { signal, onNotice }: WriteOptions,
-): Promise<WrittenRow[]> {
+): Promise<WrittenRow[] | undefined> {
   const {
     kafka,
     forwardQuery,
@@ -153,19 +197,20 @@ async function computeRows(
     signal,
     isForwarded: false,
     log: createStatementLog(onNotice),
-    readOwnRows: ownRowsReader(context, source),
+    readOwnRows: ownRowsReader({ ...context, writer: reads }, source),
   };
   try {
     const steps = run();
     for (let step = steps.next(); ; ) {
       if (step.done) return step.value;
       const rows: Row[] = [];
-      for await (const row of rowsFor(step.value, source, context, options)) {
+      for await (const row of rowsFor(step.value, source, reads, context, options)) {
         memory.add(3 * (entryBytes + estimateBytes(row)));
         rows.push(row);
       }
       // An aborted read ends early, without an error.
       signal.throwIfAborted();
+      if (step.value.type === "keys" && hasReservedNumber(rows, source, reads)) return undefined;
       step = steps.next(rows);
     }
   } finally {
@@ -176,14 +221,11 @@ async function computeRows(
 async function* rowsFor(
   request: WriteRequest,
   target: DataSource,
+  { lease, tables, reserved }: TargetReads,
   context: WriteContext,
   options: SelectOptions,
 ): AsyncGenerator<Row> {
-  const {
-    user,
-    session,
-    writer: { tables },
-  } = context;
+  const { user, session } = context;
   const sources = request.type === "select" ? request.select.sources : [target];
   if (user !== undefined) await requirePermissions(user, { reads: sources.map(({ topic }) => topic) });
   const reading = {
@@ -192,9 +234,11 @@ async function* rowsFor(
     pending: stateOfSession(session).transaction?.pending,
     deadline: waitDeadlineOf(options),
   };
-  if (request.type === "numbers")
-    yield [(await tables.current(target, reading)).reserve(request.column, request.count, request.above)];
-  else if (request.type === "keys")
+  if (request.type === "numbers") {
+    const first = await lease.reserve(target, request, leaseWaitOf(session, options.signal));
+    reserved.push({ ...request, first });
+    yield [first];
+  } else if (request.type === "keys")
     for await (const rows of readCurrentRows(target, request.keys, reading)) yield* rows;
   else {
     const { select } = request;

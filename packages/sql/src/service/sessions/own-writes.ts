@@ -7,7 +7,7 @@ import { conditionError } from "../../parser/sql-state.ts";
 import type { EpochReadOptions } from "../../queries/epochs/common-epoch.ts";
 import { awaitFresh } from "../../queries/epochs/fresh-reads.ts";
 import { readCurrentRows } from "../../queries/writes/current-rows.ts";
-import type { TableWriter } from "../../queries/writes/table-writer.ts";
+import type { TableReader } from "../../queries/writes/table-cache.ts";
 import { waitTimeoutOf } from "../../settings/settings.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { Session } from "../engine.ts";
@@ -17,7 +17,7 @@ import { stateOfSession } from "./session-state.ts";
 
 export interface OwnWritesContext {
   readonly session: Session;
-  readonly writer: TableWriter;
+  readonly writer: { readonly tables: TableReader };
   /** The service's own, because a user may not see all that a view reads. */
   readonly state: Pick<SqlServiceState, "catalogue">;
 }

@@ -22,9 +22,10 @@ import { isIntrospectionStatement } from "../introspection/introspect.ts";
 import { ChangedColumnsError } from "./changed-columns.ts";
 import { controlSession } from "./control-session.ts";
 import { entityTableOf } from "./entity-rows.ts";
-import { executeWrite, type WriteContext } from "./execute-write.ts";
+import { executeWrite } from "./execute-write.ts";
 import { changeSetting, showSetting } from "./session-settings.ts";
 import { requireUsableSession } from "./session-state.ts";
+import type { WriteContext } from "./write-owner.ts";
 
 interface CommandContext extends WriteContext {
   /** What the statement was parsed from. */

@@ -1,0 +1,91 @@
+/**
+ * The requests with which a server uses a lease at the owner of the writes. Each is a SELECT with the request in a
+ * property, so it has the user's login. The response has an empty row for each second of waiting, and then the reply.
+ */
+
+import { isPlainObject } from "@samsa/values";
+
+export const leaseRequestProperty = "request.samsa.write";
+
+/** The name of the stream or table, the key and the value in Base64, and the timestamp. */
+export type EncodedRecord = readonly [source: string, key: string | null, value: string | null, timestamp: number];
+
+export type LeaseOperation =
+  | { readonly type: "begin"; readonly source: string; readonly timeoutMs: number }
+  | {
+      readonly type: "reserve";
+      readonly source: string;
+      readonly column: string;
+      readonly count: number;
+      readonly above: string;
+      readonly timeoutMs: number;
+    }
+  | { readonly type: "lock"; readonly rows: readonly string[]; readonly hasMore: boolean; readonly timeoutMs: number }
+  | { readonly type: "add" | "commit"; readonly records: readonly EncodedRecord[] }
+  | { readonly type: "release"; readonly kept: number }
+  | { readonly type: "renew" | "close" };
+
+export type LeaseRequest = LeaseOperation & {
+  /** The owner's id, because another process can have its endpoint by now. */
+  readonly server: string;
+  readonly lease: string;
+  readonly isFirst: boolean;
+  /** The number of the last statement that the sender has replayed. */
+  readonly after: number;
+};
+
+export type LeaseResult = string | boolean | undefined;
+
+/** With `changed` and `unavailable`, the request has had no effect. */
+export type LeaseReply =
+  | { readonly status: "done"; readonly result: LeaseResult; readonly lockCount: number }
+  | { readonly status: "failed"; readonly message: string; readonly condition: string | undefined }
+  | { readonly status: "changed" | "unavailable" };
+
+/** An owner ends a lease without requests, because its server may be dead. */
+export const leaseTimeoutMs = 8000;
+
+type Check = (value: unknown) => boolean;
+
+const isText: Check = (value) => typeof value === "string";
+const isBoolean: Check = (value) => typeof value === "boolean";
+const isCount: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
+const isDuration: Check = (value) => typeof value === "number" && value >= 0;
+const listOf =
+  (check: Check): Check =>
+  (value) =>
+    Array.isArray(value) && value.every(check);
+const isRecord: Check = (value) =>
+  Array.isArray(value) &&
+  isText(value[0]) &&
+  [value[1], value[2]].every((bytes) => bytes === null || isText(bytes)) &&
+  Number.isSafeInteger(value[3]);
+
+const common = { server: isText, lease: isText, isFirst: isBoolean, after: Number.isSafeInteger };
+const fieldsByType: Readonly<Record<LeaseOperation["type"], Readonly<Record<string, Check>>>> = {
+  begin: { source: isText, timeoutMs: isDuration },
+  reserve: {
+    source: isText,
+    column: isText,
+    count: isCount,
+    above: (value) => typeof value === "string" && /^\d{1,19}$/.test(value),
+    timeoutMs: isDuration,
+  },
+  lock: { rows: listOf(isText), hasMore: isBoolean, timeoutMs: isDuration },
+  add: { records: listOf(isRecord) },
+  commit: { records: listOf(isRecord) },
+  release: { kept: isCount },
+  renew: {},
+  close: {},
+};
+
+export function decodeLeaseRequest(text: string): LeaseRequest {
+  const request: unknown = JSON.parse(text);
+  if (isPlainObject(request)) {
+    const { type } = request;
+    const fields = Object.entries(fieldsByType).find(([name]) => name === type)?.[1];
+    if (fields && Object.entries({ ...common, ...fields }).every(([name, check]) => check(request[name])))
+      return request as LeaseRequest;
+  }
+  throw new Error(`The property ${leaseRequestProperty} is invalid.`);
+}

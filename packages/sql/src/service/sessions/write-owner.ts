@@ -1,0 +1,69 @@
+/** Runs the steps of a transaction at the owner of the writes, and continues them if that changes. */
+
+import { Deadline } from "@samsa/client/internals";
+import { conditionError } from "../../parser/sql-state.ts";
+import type { PendingWrites } from "../../queries/writes/pending-writes.ts";
+import { needsOwner, OwnerChanged } from "../../queries/writes/table-claims.ts";
+import { requireNoConflict } from "../../queries/writes/write-conflicts.ts";
+import type { LeaseWait, WriteLease } from "../../queries/writes/write-lease.ts";
+import { durationSettingMs } from "../../settings/postgresql-settings.ts";
+import { waitTimeoutOf } from "../../settings/settings.ts";
+import type { Session } from "../engine.ts";
+import type { SqlServiceDependencies } from "../sql-service.ts";
+
+export interface WriteContext extends SqlServiceDependencies {
+  readonly session: Session;
+}
+
+export function leaseWaitOf({ properties }: Session, signal: AbortSignal): LeaseWait {
+  return { timeoutMs: waitTimeoutOf(properties), signal };
+}
+
+export function lockWaitOf({ properties }: Session, signal: AbortSignal): LeaseWait {
+  return { timeoutMs: durationSettingMs(properties, "lock_timeout") || waitTimeoutOf(properties), signal };
+}
+
+/** Calls `work` again after each change of the owner. Without `isOwned`, a transaction needs no lease of its own. */
+export async function withOwner<Result>(
+  pending: PendingWrites,
+  isOwned: boolean,
+  context: WriteContext,
+  work: (lease: WriteLease) => Promise<Result>,
+): Promise<Result> {
+  const { writer, session, world } = context;
+  let deadline: Deadline | undefined;
+  for (let failed: WriteLease | undefined; ; ) {
+    if (isOwned && (pending.lease === undefined || failed)) pending.lease = await writer.openLease(context, failed);
+    const lease = (isOwned && pending.lease) || writer.localLease(context);
+    try {
+      return await work(lease);
+    } catch (error) {
+      if (!(error instanceof OwnerChanged)) throw error;
+      deadline ??= new Deadline(world.clock, waitTimeoutOf(session.properties));
+      if (deadline.isOver || (isOwned && pending.lease !== lease))
+        throw conditionError("serialization_failure", "Other servers keep taking over the writes. Try again.");
+      failed = lease;
+      pending.hasChangedOwner ||= pending.records.length > 0;
+    } finally {
+      // The session can have ended meanwhile.
+      if (pending.lease !== lease) lease.close();
+    }
+  }
+}
+
+/** Takes the locks of the transaction at a new owner, and rejects if another one has used the time without them. */
+export async function resumeTransaction(
+  { records, sources, latest }: PendingWrites,
+  lease: WriteLease,
+  { session, kafka, world, writer }: WriteContext,
+): Promise<void> {
+  const { signal } = new AbortController();
+  const wait = leaseWaitOf(session, signal);
+  for (const source of sources.values()) if (needsOwner(source)) await lease.begin(source, wait);
+  await lease.lock([...latest.keys()].sort(), lockWaitOf(session, signal));
+  await requireNoConflict(records, writer.tables, {
+    kafka,
+    signal,
+    deadline: new Deadline(world.clock, wait.timeoutMs),
+  });
+}

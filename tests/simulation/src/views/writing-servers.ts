@@ -1,0 +1,161 @@
+/** Three brokers and two SQL servers that pass requests to each other, with connections as a driver has them. */
+
+import assert from "node:assert/strict";
+import { SimulatedCluster } from "@samsa/broker/simulated";
+import { Kafka } from "@samsa/client";
+import { Deadline } from "@samsa/client/internals";
+import { type Clock, messageOf, silentLogger, sleep } from "@samsa/env";
+import { isOneSeed } from "@samsa/env/seeds";
+import { createSimulation, type Simulation } from "@samsa/env/simulated";
+import {
+  endSession,
+  failTransaction,
+  openSqlService,
+  type QueryForwarder,
+  type SqlService,
+  sqlStateOf,
+} from "@samsa/sql";
+import { createMemoryStorage } from "@samsa/streams/internals";
+import { singleSeedLogger } from "../chosen-seeds.ts";
+
+export const sqlHosts = ["one", "two"] as const;
+
+/** `code` is the SQLSTATE, or `lost` if the server has not responded. */
+export class SqlFailure extends Error {
+  readonly code: string;
+
+  constructor(code: string, message: string) {
+    super(`${code}: ${message}`);
+    this.code = code;
+  }
+}
+
+/** Resolves to the rows, with `|` between their values. */
+export type SqlConnection = ((text: string) => Promise<string[]>) & { close(): void };
+
+interface Process {
+  readonly service: SqlService;
+  readonly clock: Clock;
+}
+
+const responseTimeoutMs = 40_000;
+
+export class WritingServers {
+  readonly simulation: Simulation;
+  readonly cluster: SimulatedCluster;
+  readonly clock: Clock;
+  /** Whether requests between the SQL servers get lost. */
+  isCut = false;
+  /** Called with the body of each request that a server has received from the other. */
+  onForward: (body: string) => void = () => {};
+  readonly #processes = new Map<string, Process>();
+
+  constructor(seed: number, settings: Readonly<Record<string, string>> = {}) {
+    this.simulation = createSimulation({ seed });
+    this.clock = this.simulation.world("director").clock;
+    this.cluster = new SimulatedCluster(this.simulation, {
+      nodes: 3,
+      settings: {
+        "offsets.topic.num.partitions": "1",
+        "transaction.state.log.num.partitions": "3",
+        "default.replication.factor": "3",
+        "min.insync.replicas": "2",
+        ...settings,
+      },
+    });
+  }
+
+  play(work: (servers: WritingServers) => Promise<void>): Promise<void> {
+    const playing = async (): Promise<void> => {
+      await this.cluster.start();
+      for (const host of sqlHosts) await this.start(host);
+      await work(this);
+    };
+    return this.simulation.settle(playing(), { eventsMax: 20_000_000 });
+  }
+
+  client(): Kafka {
+    const world = this.simulation.world("director");
+    return new Kafka({ brokers: this.cluster.bootstrapServers, world, logger: silentLogger });
+  }
+
+  async start(host: string): Promise<void> {
+    const world = this.simulation.world(host);
+    const options = {
+      brokers: this.cluster.bootstrapServers,
+      world,
+      stateDirectory: "/state",
+      logger: isOneSeed ? singleSeedLogger : silentLogger,
+      viewEndpoint: host,
+      forwardQuery: this.#forwarder(world.clock),
+    };
+    const service = await openSqlService(options, undefined, () => createMemoryStorage());
+    this.#processes.set(host, { service, clock: world.clock });
+  }
+
+  kill(host: string): void {
+    this.#processes.delete(host);
+    this.simulation.kill(host);
+    this.simulation.restart(host);
+  }
+
+  isRunning(host: string): boolean {
+    return this.#processes.has(host);
+  }
+
+  on(host: string): SqlService {
+    return this.#processes.get(host)?.service ?? assert.fail(`${host} does not run`);
+  }
+
+  connect(host: string): SqlConnection {
+    const { service, clock } = this.#processes.get(host) ?? assert.fail(`${host} does not run`);
+    const session = { properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() };
+    const execute = async (text: string): Promise<string[]> => {
+      // The timers of a frozen or killed process do not fire.
+      await sleep(clock, 1);
+      try {
+        const rows: string[] = [];
+        for await (const batch of (await service.prepare(text, session)).run([], new AbortController()))
+          rows.push(...batch.map((row) => row.join("|")));
+        return rows;
+      } catch (error) {
+        failTransaction(session);
+        throw new SqlFailure(sqlStateOf(error), messageOf(error));
+      }
+    };
+    const run = (text: string): Promise<string[]> =>
+      new Deadline(this.clock, responseTimeoutMs).within(execute(text), "no response").catch((error: unknown) => {
+        throw error instanceof SqlFailure ? error : new SqlFailure("lost", text);
+      });
+    return Object.assign(run, { close: () => void clock.setTimer(1, () => endSession(session)) });
+  }
+
+  /** Creates tables, and waits until both servers know them. */
+  async define(...statements: readonly string[]): Promise<void> {
+    for (const text of statements) await this.connect("one")(text);
+    await sleep(this.clock, 500);
+  }
+
+  #forwarder(ownClock: Clock): QueryForwarder {
+    const travel = async (clock: Clock): Promise<void> => {
+      await (this.isCut ? new Promise(() => {}) : sleep(clock, 1));
+    };
+    const open = async (endpoint: string, body: string, signal: AbortSignal) => {
+      const target = this.#processes.get(endpoint);
+      if (target === undefined) throw new Error("connection refused");
+      await travel(target.clock);
+      this.onForward(body);
+      const { sql, properties } = JSON.parse(body);
+      const session = { properties: new Map<string, string>(Object.entries(properties)), variables: new Map() };
+      return target.service.query(sql, session, { signal });
+    };
+    return async function* ({ endpoint, body, signal }) {
+      const result = await open(endpoint, body, signal);
+      assert(result.type === "rows");
+      for await (const { columns } of result.rows) {
+        await travel(ownClock);
+        yield JSON.stringify(columns);
+      }
+    };
+  }
+}
