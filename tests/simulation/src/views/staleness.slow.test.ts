@@ -90,6 +90,22 @@ scenario(
   },
 );
 
+scenario("a session reads its own write through a view whose other table has a silent connector", async (sql) => {
+  await sql.publish();
+  await sql.servers.execute(
+    "one",
+    `${tables} CREATE MATERIALIZED VIEW joined AS SELECT t.n + u.n AS n FROM t JOIN u USING (id);`,
+  );
+  await sql.node.sleep(2000);
+  const session = { properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() };
+  const rows: unknown[] = [];
+  for (const text of ["INSERT INTO u VALUES (1, 2)", "SELECT * FROM joined"]) {
+    const statement = await sql.servers.on("one").prepare(text, session);
+    for await (const batch of statement.run([], new AbortController())) rows.push(...batch);
+  }
+  assert.equal(rows.join(), "3");
+});
+
 scenario("behind a silent connector, SELECTs, live queries and problems warn until its next heartbeat", async (sql) => {
   await sql.publish();
   await sql.servers.execute(

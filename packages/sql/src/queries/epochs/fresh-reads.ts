@@ -23,6 +23,8 @@ export interface FreshContext {
   readonly deadline: Deadline;
   /** The sources are all topics of a sink. */
   readonly isOfSink?: boolean;
+  /** Limits the wait to these source topics. By default it is for all. */
+  readonly isAwaited?: (topic: string) => boolean;
 }
 
 const pollMs = { min: 2, max: 100 };
@@ -55,7 +57,8 @@ async function awaitCurrentVersions(
   const views = [...new Set(sources.flatMap(({ topic }) => epochs.views.get(topic) ?? []))];
   const upstream = new Set(views);
   for (const view of upstream) for (const input of view.inputViews) upstream.add(input);
-  const topics = [...new Set(sources.flatMap(({ topic }) => epochs.views.get(topic)?.allSourceTopics ?? [topic]))];
+  const all = [...new Set(sources.flatMap(({ topic }) => epochs.views.get(topic)?.allSourceTopics ?? [topic]))];
+  const topics = all.filter((topic) => context.isAwaited?.(topic) ?? true);
   if (topics.length === 0) return [];
   const faults: SourceFault[] = [];
   const writers = [...queries.values()].filter(
@@ -76,7 +79,8 @@ async function awaitCurrentVersions(
     fetchHighWatermarks(epochs.kafka.cluster, topics, deadline),
     epochs.boundaries.fresh(topics, deadline, ignoresColumns).then((ends) => {
       // A fault that ends later still holds for these ends.
-      faults.push(...requireReadSources(sources, epochs, context.isOfSink === true && path.length === 0));
+      if (context.isAwaited === undefined)
+        faults.push(...requireReadSources(sources, epochs, context.isOfSink === true && path.length === 0));
       return ends;
     }),
   ]);

@@ -45,9 +45,12 @@ export function awaitOwnWrites(
   const id = sources.map(({ topic }) => topic).join();
   if (freshSources.has(id)) return undefined;
   if (freshSources.size === freshSourcesMax) freshSources.clear();
-  const topics = [...sources.map(({ topic }) => topic), ...upstreamTopics(sources, state.catalogue)];
-  if (!topics.some((topic) => written.has(topic))) return undefined;
-  return awaitFresh(sources, { ...options, deadline: waitDeadlineOf(options) }).then(() => void freshSources.add(id));
+  // Other sources need not be fresh: their database may be down.
+  const isAwaited = (topic: string): boolean =>
+    [topic, ...upstreamTopics([{ topic }], state.catalogue)].some((each) => written.has(each));
+  if (!sources.some(({ topic }) => isAwaited(topic))) return undefined;
+  const deadline = waitDeadlineOf(options);
+  return awaitFresh(sources, { ...options, deadline, isAwaited }).then(() => void freshSources.add(id));
 }
 
 /** Reads the sources that the transaction has written, the `target` of a write, and own tables by their keys. */
@@ -73,7 +76,7 @@ export function waitDeadlineOf({ kafka, properties, signal }: EpochReadOptions):
 }
 
 /** The topics from which queries compute the sources, directly or not. */
-function upstreamTopics(given: readonly DataSource[], { sources, queries }: Catalogue): string[] {
+function upstreamTopics(given: readonly Pick<DataSource, "topic">[], { sources, queries }: Catalogue): string[] {
   const own = new Set(given.map(({ topic }) => topic));
   const all = new Set(own);
   for (const topic of all)
