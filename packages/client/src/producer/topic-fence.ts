@@ -228,7 +228,12 @@ export class TopicFence {
         baseSequence: state.sequence,
         isTransactional: false,
       });
-      const options = { deadline, isDurable: false, purpose: "fenced records", onAttempt: () => void attempts++ } as const;
+      const options = {
+        deadline,
+        isDurable: false,
+        purpose: "fenced records",
+        onAttempt: () => void attempts++,
+      } as const;
       const offset = await appendBatch(cluster, { topic: this.#topic.name, partition }, bytes, options);
       state.sequence += batch.length;
       return { status: "stored", partition, offset };

@@ -46,8 +46,6 @@ export class WritingServers {
   readonly clock: Clock;
   /** Whether requests between the SQL servers get lost. */
   isCut = false;
-  /** Called with the body of each request that a server has received from the other. */
-  onForward: (body: string) => void = () => {};
   readonly #processes = new Map<string, Process>();
 
   constructor(seed: number, settings: Readonly<Record<string, string>> = {}) {
@@ -103,10 +101,6 @@ export class WritingServers {
     return this.#processes.has(host);
   }
 
-  on(host: string): SqlService {
-    return this.#processes.get(host)?.service ?? assert.fail(`${host} does not run`);
-  }
-
   connect(host: string): SqlConnection {
     const { service, clock } = this.#processes.get(host) ?? assert.fail(`${host} does not run`);
     const session = { properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() };
@@ -144,7 +138,6 @@ export class WritingServers {
       const target = this.#processes.get(endpoint);
       if (target === undefined) throw new Error("connection refused");
       await travel(target.clock);
-      this.onForward(body);
       const { sql, properties } = JSON.parse(body);
       const session = { properties: new Map<string, string>(Object.entries(properties)), variables: new Map() };
       return target.service.query(sql, session, { signal });

@@ -1,0 +1,115 @@
+/** Writes with ACLs: those that one SQL server passes to another, and those of a server with few permissions. */
+import assert from "node:assert/strict";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { silentLogger } from "@samsa/env";
+import { openSqlService, type QueryForwarder, type SqlService } from "@samsa/sql";
+import { startNode } from "samsa";
+
+const users = { server: "1", anna: "2", ben: "3", limited: "4" };
+const node = await startNode({
+  users,
+  properties: {
+    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "super.users": "User:samsa-node;User:server",
+  },
+});
+const directory = await mkdtemp(join(tmpdir(), "samsa-sql-"));
+const admin = new Kafka(node.clientOptions);
+const opened: AsyncDisposable[] = [admin];
+after(async () => {
+  for (const each of opened.reverse()) await each[Symbol.asyncDispose]();
+  await node.stop();
+  await rm(directory, { recursive: true, force: true });
+});
+
+type UserName = keyof typeof users;
+
+const optionsOf = (name: UserName) => ({
+  ...node.clientOptions,
+  logger: silentLogger,
+  sasl: { mechanism: "PLAIN", username: name, password: users[name] } as const,
+});
+const sessionOf = (properties: object = { "samsa.sql.dialect": "postgresql" }) => ({
+  properties: new Map<string, string>(Object.entries(properties)),
+  variables: new Map(),
+});
+const noForwarding: QueryForwarder = () => assert.fail("this server is the owner");
+
+async function open(name: UserName, endpoint: string, warnings: string[] = []): Promise<SqlService> {
+  const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
+  const stateDirectory = join(directory, endpoint);
+  const service = await openSqlService({ ...optionsOf(name), logger, endpoint, stateDirectory });
+  opened.push(service);
+  return service;
+}
+
+function logIn(service: SqlService, name: UserName, forwardQuery: QueryForwarder = noForwarding): SqlService {
+  const kafka = new Kafka(optionsOf(name));
+  opened.push(kafka);
+  return service.as({ principal: `User:${name}`, kafka }, forwardQuery);
+}
+
+async function allow(name: UserName, resourceName: string, ...operations: ("READ" | "WRITE" | "ALL")[]): Promise<void> {
+  const rule = { principal: `User:${name}`, resourceName, resourceType: "TOPIC", patternType: "PREFIXED" } as const;
+  for (const { error } of await admin.admin().acls.create(operations.map((operation) => ({ ...rule, operation }))))
+    assert.equal(error, undefined);
+}
+
+async function run(service: SqlService, text: string): Promise<string> {
+  const rows: unknown[] = [];
+  for await (const batch of (await service.prepare(text, sessionOf())).run([], new AbortController()))
+    rows.push(...batch);
+  return rows.join();
+}
+
+const owner = await open("server", "owner:1");
+await allow("anna", "orders", "READ", "WRITE");
+await allow("ben", "orders", "READ");
+await run(owner, "CREATE TABLE orders (id serial PRIMARY KEY, n int)");
+await run(owner, "INSERT INTO orders (n) VALUES (0)");
+
+test("the owner checks the user's permissions for the writes that another server passes on", async () => {
+  const other = await open("server", "other:1");
+  let forwarded = 0;
+  const forwardAs = (name: UserName): QueryForwarder => {
+    const engine = logIn(owner, name);
+    return async function* ({ body, signal }) {
+      const { sql, properties } = JSON.parse(body);
+      const result = await engine.query(sql, sessionOf(properties), { signal });
+      assert(result.type === "rows");
+      forwarded++;
+      for await (const { columns } of result.rows) yield JSON.stringify(columns);
+    };
+  };
+  assert.equal(
+    await run(logIn(other, "anna", forwardAs("anna")), "INSERT INTO orders (n) VALUES (1), (2) RETURNING id"),
+    "2,3",
+  );
+  assert(forwarded > 0);
+  // The sender's own check passes, so only the owner can refuse.
+  await assert.rejects(
+    run(logIn(other, "anna", forwardAs("ben")), "DELETE FROM orders"),
+    /User:ben has no permission to WRITE the topic orders/,
+  );
+  assert.equal(await run(owner, "SELECT count(*) FROM orders"), "3");
+});
+
+test("an invalid forwarded write is refused", async () => {
+  for (const request of ["[]", '{"type":"constructor"}', '{"type":"lock","rows":[1]}'])
+    await assert.rejects(
+      owner.query("SELECT 1;", sessionOf({ "request.samsa.write": request }), new AbortController()),
+      /request.samsa.write is invalid/,
+    );
+});
+
+test("a server without a transactional id and the status topic writes single rows, and warns once", async () => {
+  await allow("limited", "_samsa-sql-default_-statements", "ALL");
+  const warnings: string[] = [];
+  const anna = logIn(await open("limited", "limited:1", warnings), "anna");
+  for (const n of ["1", "2"]) assert.equal(await run(anna, "UPDATE orders SET n = n + 1 WHERE id = 1 RETURNING n"), n);
+  assert.equal(warnings.filter((warning) => warning.includes("are not fenced")).length, 1);
+});
