@@ -208,8 +208,10 @@ export async function partitionRangesOf(kafka: Kafka, topics: StartPositions): P
     ids.set(topic.name, topic.id);
     return topic.partitions.map((_, partition) => ({ topic: topic.name, partition }));
   });
-  const ends = await admin.records.offsets(all, "latest", { isolation: "read_committed" });
-  const starts = await admin.records.offsets(all, "earliest");
+  const [ends, starts] = await Promise.all([
+    admin.records.offsets(all, "latest", { isolation: "read_committed" }),
+    admin.records.offsets(all, "earliest"),
+  ]);
   return ends.flatMap((end, index) => {
     const start = starts[index];
     if (end.error !== undefined) throw end.error;

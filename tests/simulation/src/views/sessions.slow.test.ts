@@ -125,6 +125,16 @@ test("a statement writes no row if the broker refuses one, and the next sees oth
     assert.equal(await sql("SELECT count(*) FROM a"), "SELECT 1 | count | 5");
   }));
 
+test("a transaction with a serial number commits after the server has renewed its claim on the table", () =>
+  play(async (connect, { sleep }) => {
+    const sql = connect();
+    await sql("CREATE TABLE b (name text PRIMARY KEY, number serial)");
+    for (const text of ["INSERT INTO b VALUES ('x')", "BEGIN", "INSERT INTO b VALUES ('y')"]) await sql(text);
+    await sleep(301_000);
+    assert.equal(await sql("COMMIT"), "COMMIT");
+    assert.equal(await sql("SELECT number FROM b ORDER BY 1"), "SELECT 2 | number | 1 | 2");
+  }));
+
 test("a request without a connection has a transaction only if it also ends it", () =>
   play(async (connect, _, servers) => {
     const sql = connect();

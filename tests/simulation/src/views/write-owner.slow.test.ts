@@ -199,6 +199,20 @@ for (const rows of [[1], [1, 2]])
       assert.deepEqual(await two("SELECT n FROM accounts WHERE id > 0 ORDER BY id"), ["1", "0", "7", "0"]);
     }));
 
+for (const rows of [[1], [1, 2]])
+  test(`of two owners that have read a row and write ${rows.length} rows, only the first commits`, () =>
+    play(async (servers, one, two) => {
+      servers.isCut = true;
+      for (const sql of [one, two]) for (const text of ["BEGIN", ...rows.map((id) => add(id))]) await sql(text);
+      assert.deepEqual([await codeOf(one("COMMIT")), await codeOf(two("COMMIT"))], ["done", "40001"]);
+    }));
+
+test("a large transaction is passed to the owner in parts", () =>
+  play(async (_, one, two) => {
+    await two("INSERT INTO transfers (tag) SELECT repeat('x', 100000) FROM generate_series(1, 7)");
+    assert.deepEqual(await one("SELECT count(*), sum(length(tag)) FROM transfers"), ["7|700000"]);
+  }));
+
 test("an owner that freezes in a forwarded commit gives 08007, and delays the next write by seconds", (t) =>
   play(async (servers, _, two) => {
     const { simulation, clock } = servers;

@@ -56,7 +56,6 @@ export class WritingServers {
       settings: {
         "offsets.topic.num.partitions": "1",
         "transaction.state.log.num.partitions": "3",
-        "default.replication.factor": "3",
         "min.insync.replicas": "2",
         ...settings,
       },

@@ -19,7 +19,7 @@ export interface WriteCredentials {
   readonly user?: AuthenticatedUser | undefined;
 }
 
-/** By topic. A stream without serial columns has none. */
+/** By topic. A stream has none. */
 type Claims = ReadonlyMap<string, TableClaim>;
 type BytesProducer = Producer<Uint8Array | null, Uint8Array | null>;
 

@@ -31,10 +31,8 @@ const turnMs = { min: 50, max: 250 };
 const entriesMax = 1000;
 const idleMsMax = 3_600_000;
 
-/** A stream without serial columns has nothing that two writers could break. */
-export function needsOwner({ kind, columns }: DataSource): boolean {
-  return kind === "TABLE" || columns.some((column) => column.default === "identity");
-}
+/** A stream has no keys, serial columns or locks. */
+export const needsOwner = ({ kind }: DataSource): boolean => kind === "TABLE";
 
 export function isPermanentRefusal(error: unknown): boolean {
   return KafkaError.is(error) && /AUTHORIZATION_FAILED$|^UNSUPPORTED|^INVALID_REQUEST$/.test(error.code);

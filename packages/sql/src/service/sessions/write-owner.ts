@@ -23,7 +23,7 @@ export function lockWaitOf({ properties }: Session, signal: AbortSignal): LeaseW
   return { timeoutMs: durationSettingMs(properties, "lock_timeout") || waitTimeoutOf(properties), signal };
 }
 
-/** Calls `work` again after each change of the owner. Without `isOwned`, a transaction needs no lease of its own. */
+/** Calls `work` again after each change of the owner. `isOwned` is false if it writes only streams. */
 export async function withOwner<Result>(
   pending: PendingWrites,
   isOwned: boolean,
