@@ -29,6 +29,7 @@ import {
 import { CoordinatorLookups } from "./coordinator-lookups.ts";
 import { Deadline } from "./deadline.ts";
 import { defaultConnectionPurpose } from "./default-connection-purpose.ts";
+import { FencedBrokerWatch } from "./fenced-brokers.ts";
 import { MetadataSource } from "./metadata-source.ts";
 import { sendToFirstAvailableBroker } from "./send-to-first-available-broker.ts";
 
@@ -62,7 +63,9 @@ export interface SendRequestOptions {
   readonly requestTimeoutMs?: number;
 }
 
+const metadataApi = { request: metadataRequest, response: metadataResponse };
 const metadataResponseMsMax = 30_000;
+const brokerListMsMax = 5000;
 const retryBackoffMs = { min: 100, max: 1000 };
 /** For a few milliseconds after each transaction a coordinator writes its markers, and cannot start the next one. */
 const concurrentBackoffMs = { min: 20, max: 200 };
@@ -82,6 +85,7 @@ export class Cluster {
   readonly #refused = new Set<string>();
   readonly #coordinators = new Map<string, BrokerAddress>();
   readonly #searches: CoordinatorLookups;
+  readonly #fenced: FencedBrokerWatch;
   #bootstrap: readonly BrokerAddress[];
 
   constructor(options: ClusterOptions) {
@@ -93,6 +97,24 @@ export class Cluster {
     const { world, metadataAgeMsMax } = options;
     const send = (topics: readonly string[] | null, mayCreate: boolean) => this.#requestMetadata(topics, mayCreate);
     this.#source = new MetadataSource({ world, metadataAgeMsMax, send });
+    this.#fenced = new FencedBrokerWatch({
+      clock: world.clock,
+      connections: options.connections,
+      listBrokers: async () => {
+        const deadline = new Deadline(world.clock, brokerListMsMax);
+        const { brokers } = await this.send("any", metadataApi, () => ({ topics: [] }), { deadline });
+        return brokers.map((each) => this.#reachable(each.nodeId, each));
+      },
+      refresh: () => this.#source.find().then(() => this.#brokerAddresses),
+      onFenced: (address) => {
+        for (const [key, each] of this.#coordinators)
+          if (formatBrokerAddress(each) === address) this.#coordinators.delete(key);
+      },
+    });
+  }
+
+  get #brokerAddresses(): BrokerAddress[] {
+    return Array.from(this.metadata.brokers.values(), (broker) => this.#reachable(broker.id, broker));
   }
 
   /** The latest metadata, which may be out of date. */
@@ -330,24 +352,25 @@ export class Cluster {
       });
     const address = this.#reachable(found.nodeId, { host: found.host, port: found.port });
     this.#coordinators.set(key, address);
+    this.#fenced.add(found.nodeId, address);
     return address;
   }
 
   /** Null in `topics` stands for all topics. */
   async #requestMetadata(topics: readonly string[] | null, mayCreate: boolean): Promise<MetadataResponse> {
     const { allowAutoTopicCreation: isAllowed, connections } = this.#options;
-    const api = { request: metadataRequest, response: metadataResponse };
     const deadline = new Deadline(this.world.clock, metadataResponseMsMax);
     const messageOf = (version: number) => ({
       topics: topics === null ? (version === 0 ? [] : null) : topics.map((name) => ({ name })),
       ...(version >= autoCreationVersion ? { allowAutoTopicCreation: mayCreate && isAllowed } : {}),
     });
-    const response = await this.send("any", api, messageOf, { deadline }).catch((error: unknown) => {
+    const response = await this.send("any", metadataApi, messageOf, { deadline }).catch((error: unknown) => {
       if (this.metadata.brokers.size > 0 && KafkaError.is(error) && error.code !== "CLOSED")
         this.activity.outages.metadataFailed(error);
       throw error;
     });
     this.activity.outages.metadataReceived();
+    for (const each of response.brokers) this.#fenced.add(each.nodeId, this.#reachable(each.nodeId, each));
     if (response.brokers.length > 0)
       connections.keepOnly([...response.brokers.map((each) => this.#reachable(each.nodeId, each)), ...this.#bootstrap]);
     return response;
@@ -366,7 +389,7 @@ export class Cluster {
    */
   #candidates(): BrokerAddress[] {
     const { connections } = this.#options;
-    const known = Array.from(this.metadata.brokers.values(), (broker) => this.#reachable(broker.id, broker));
+    const known = this.#brokerAddresses;
     const start = this.world.random.integer(Math.max(1, known.length));
     const drawn = [...known.slice(start), ...known.slice(0, start), ...this.#bootstrap];
     const addresses = new Map(drawn.map((address) => [formatBrokerAddress(address), address]));

@@ -38,10 +38,13 @@ export type ConnectionPurpose =
 export type ConnectionOwner = `${"consumer" | "producer"} ${number}`;
 
 interface PoolEntry {
+  readonly address: BrokerAddress;
   readonly backoff: Backoff;
   opening: Promise<BrokerConnection> | undefined;
   /** Aborts the opening of the connection. */
   ending: AbortController | undefined;
+  /** When `ending` was set, by the monotonic clock. */
+  openingSinceMs: number;
   connection: BrokerConnection | undefined;
 }
 
@@ -55,12 +58,20 @@ const gatewayBackoffMs = { min: 200, max: 30_000, jitterShare: 0.5 };
 const probeTimeoutMs = 5000;
 
 export class ConnectionPool {
+  /** Called for each request that expects a response, and for each new connection. */
+  onWait: (() => void) | undefined;
   readonly #world: World;
   readonly #settings: ConnectionSettings;
   readonly #entries = new Map<string, PoolEntry>();
   /** Includes replaced connections with requests in flight. */
   readonly #open = new Set<BrokerConnection>();
-  readonly #state: SharedConnectionState = { hasResponse: false, onRequest: () => this.#detector.watch() };
+  readonly #state: SharedConnectionState = {
+    hasResponse: false,
+    onRequest: () => {
+      this.#detector.watch();
+      this.onWait?.();
+    },
+  };
   readonly #detector: DeadConnectionDetector;
   #probes = 0;
   #isClosed = false;
@@ -92,7 +103,7 @@ export class ConnectionPool {
 
   #addEntry(key: string, address: BrokerAddress): PoolEntry {
     const backoff = new Backoff(this.#world, address.url === undefined ? reconnectBackoffMs : gatewayBackoffMs);
-    const entry = { backoff, opening: undefined, ending: undefined, connection: undefined };
+    const entry = { address, backoff, opening: undefined, ending: undefined, openingSinceMs: 0, connection: undefined };
     this.#entries.set(key, entry);
     return entry;
   }
@@ -142,6 +153,28 @@ export class ConnectionPool {
   keepOnly(addresses: readonly BrokerAddress[]): void {
     const kept = new Set(addresses.map(formatBrokerAddress));
     this.#end((key, { opening }) => opening === undefined && !kept.has(key.slice(key.lastIndexOf(" ") + 1)));
+  }
+
+  /** Returns, by address, for how long a new connection or the response to an idempotent request has been overdue. */
+  silenceMs(): Map<string, number> {
+    const silence = new Map<string, number>();
+    const add = (address: BrokerAddress, ms: number): void => {
+      const key = formatBrokerAddress(address);
+      silence.set(key, Math.max(ms, silence.get(key) ?? ms));
+    };
+    for (const connection of this.#open)
+      if (connection.inFlight > 0 && connection.isIdempotent) add(connection.address, connection.overdueMs());
+    for (const { address, ending, openingSinceMs } of this.#entries.values())
+      if (ending !== undefined) add(address, this.#world.clock.monotonicMs() - openingSinceMs);
+    return silence;
+  }
+
+  /** Fails the idempotent requests to this address, and the connections to it that are being opened. */
+  abandon(address: string): void {
+    for (const connection of this.#open)
+      if (formatBrokerAddress(connection.address) === address && connection.isIdempotent) connection.abandon();
+    for (const entry of this.#entries.values())
+      if (formatBrokerAddress(entry.address) === address) entry.ending?.abort();
   }
 
   /** Closes the connections of a producer or consumer that is closed. */
@@ -201,6 +234,8 @@ export class ConnectionPool {
       this.#checkOpen();
       const ending = new AbortController();
       entry.ending = ending;
+      entry.openingSinceMs = this.#world.clock.monotonicMs();
+      this.onWait?.();
       const opening = { settings, ending, client: this.#state };
       const connection = await BrokerConnection.open(this.#world, address, opening);
       entry.connection = connection;
