@@ -24,6 +24,7 @@ export { murmur2, murmur2PartitionForKey } from "./murmur2.ts";
 export { ProtocolError } from "./protocol-error.ts";
 export { Reader } from "./reader.ts";
 export { nextSessionEpoch } from "./session-epoch.ts";
+export { shortSessionTag } from "./short-session.ts";
 export { decodeOffsetFromTimestamp, encodeOffsetAsTimestamp } from "./timestamp-of-offset.ts";
 export { randomUuid, uuidFromBytes, uuidToBytes, zeroUuid } from "./uuid.ts";
 export { Writer } from "./writer.ts";

@@ -5,6 +5,7 @@ import type { ConfigurationsImage } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
 
 const msPerMinute = 60_000;
+const shortSessionTimeoutMs = 10_000;
 
 export function readGroupSettings(broker: BrokerConfig, configurations: ConfigurationsImage): GroupSettings {
   return {
@@ -51,7 +52,11 @@ function streamsGroupSettings(
   configurations: ConfigurationsImage,
 ): StreamsGroupSettings {
   const setting = settingsOf("streams", groupId, broker, configurations);
+  const isTimeoutChosen =
+    configurations.properties(configResourceType.group, groupId).has("streams.session.timeout.ms") ||
+    ["group.streams.session.timeout.ms", "group.streams.min.session.timeout.ms"].some((name) => broker.isSet(name));
   return {
+    shortSessionTimeoutMs: isTimeoutChosen ? undefined : shortSessionTimeoutMs,
     sessionTimeoutMs: setting("session.timeout.ms"),
     heartbeatIntervalMs: setting("heartbeat.interval.ms"),
     assignmentIntervalMs: setting("assignment.interval.ms"),

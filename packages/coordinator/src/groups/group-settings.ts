@@ -45,6 +45,8 @@ export interface ConsumerGroupSettings {
 export interface StreamsGroupSettings {
   /** `streams.session.timeout.ms`, `group.streams.session.timeout.ms` */
   readonly sessionTimeoutMs: number;
+  /** For members with `shortSessionTag`. Undefined if the operator has chosen the session timeout or its minimum. */
+  readonly shortSessionTimeoutMs?: number | undefined;
   /** `streams.heartbeat.interval.ms`, `group.streams.heartbeat.interval.ms` */
   readonly heartbeatIntervalMs: number;
   /** `streams.assignment.interval.ms`, `group.streams.assignment.interval.ms` */

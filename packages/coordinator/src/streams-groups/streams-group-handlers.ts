@@ -37,7 +37,7 @@ export const streamsGroupHandlers: GroupStateHandlers = {
 
 function setDeadlines(state: GroupCoordinatorState, group: StreamsGroup): void {
   for (const member of group.members.values()) {
-    setSessionTimeout(state, group.id, member.id);
+    setSessionTimeout(state, group.id, member);
     if (member.state === streamsMemberState.unrevoked) setRevocationDeadline(state, group.id, member);
   }
 }

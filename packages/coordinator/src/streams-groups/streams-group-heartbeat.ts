@@ -92,7 +92,7 @@ function heartbeat(
   const target = resolveTargetAssignment(update, updateStreamsGroupEpoch(update, change), statuses, change);
   const next = reconcileAndRecordMember(update, target, owned, change);
   if (isApiError(next)) return next;
-  change.whenAppended(() => setSessionTimeout(state, group.id, member.id));
+  change.whenAppended(() => setSessionTimeout(state, group.id, member));
   const hasOtherTasks =
     request.memberEpoch === specialMemberEpoch.joining || !isSameOwnedTasks(before.assigned, next.assigned);
   if (updated.configured.status !== undefined) statuses.push(updated.configured.status);
