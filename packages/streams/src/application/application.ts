@@ -20,6 +20,7 @@ import type { AssignedTask } from "../group/assigned-task.ts";
 import { updateGroupTopology } from "../group/changed-topology.ts";
 import { transactionalIdOf } from "../group/dead-instances.ts";
 import { fetchTargetTasks } from "../group/describe-group.ts";
+import { FormerMembers } from "../group/former-members.ts";
 import { GroupStatusHandler } from "../group/group-statuses.ts";
 import type { InstanceLock } from "../group/instance-locks.ts";
 import { KeyLocator } from "../group/key-locator.ts";
@@ -37,6 +38,7 @@ import { AddedPartitionsCheck, followGlobalTables } from "./follow-global-tables
 import { ApplicationInstance } from "./instance.ts";
 import { parseEndpoint, type RunSettings } from "./options.ts";
 import { createAtLeastOnceProducer, createExactlyOnceProducer, type StreamsProducer } from "./output/output.ts";
+import { RefusedStateError } from "./output/refused-state.ts";
 import { RejectedOutputRecords } from "./output/rejected-output-records.ts";
 import { TopicLimits } from "./output/topic-limits.ts";
 import { type ProcessedOffset, RepartitionTopicPurger } from "./repartition-purge.ts";
@@ -44,6 +46,7 @@ import { StartOffsets } from "./start-offsets.ts";
 import { type RestoreProgress, TaskOpener } from "./tasks/open-tasks.ts";
 import { PartitionTailers } from "./tasks/partition-tailers.ts";
 import { WatermarkRounds } from "./time/watermark-rounds.ts";
+import { WholeTask } from "./whole/whole-task.ts";
 
 export interface ApplicationDependencies {
   readonly kafka: Kafka;
@@ -118,15 +121,18 @@ export class Application implements AsyncDisposable {
     const handlesBadRecords = settings.onBadRecord !== "stop";
     const limits =
       handlesBadRecords || topology.watermarks ? new TopicLimits(kafka, topology, applicationId) : undefined;
-    const compressedTopics = settings.openWholeTask
-      ? Array.from(topology.stores.keys(), (store) => changelogTopicName(applicationId, store))
-      : [];
+    const changelogs = Array.from(topology.stores.keys(), (store) => changelogTopicName(applicationId, store));
+    const compressedTopics = settings.openWholeTask ? changelogs : [];
     this.#output = isExactlyOnce
       ? createExactlyOnceProducer(kafka, { transactionalId, transactionTimeoutMs, compressedTopics })
       : createAtLeastOnceProducer(
           kafka,
           handlesBadRecords
-            ? (step, source, cause) => handleFailure(new StepError(step, source, cause, "", topology.labels.of(step)))
+            ? (step, source, cause, topic) => {
+                const error = new StepError(step, source, cause, "", topology.labels.of(step));
+                if (changelogs.includes(topic)) throw new RefusedStateError(topic, error);
+                handleFailure(error);
+              }
             : undefined,
         );
     const startOffsets = new StartOffsets(kafka, logger, topology, settings);
@@ -162,6 +168,8 @@ export class Application implements AsyncDisposable {
     const { clock } = kafka.cluster.world;
     this.#pacing = new CommitPacing({ ...settings, clock, transactionTimeoutMs: callMsMax });
     const timePlan = new TimePlan(topology, applicationId);
+    const repartitionTopics = new Set(graph.flatMap((each) => each.repartitionSourceTopics.map(({ name }) => name)));
+    const formerMembers = settings.hasQuickFailover ? new FormerMembers({ kafka, logger, applicationId }) : undefined;
     const opener = new TaskOpener({
       timePlan,
       kafka,
@@ -178,6 +186,7 @@ export class Application implements AsyncDisposable {
       callMsMax,
       cachingTaskCount: () => this.#instance.tasks.filter(({ task }) => task.hasCache).length,
       openWholeTask: settings.openWholeTask,
+      stateTopics: settings.repartitionsState ? repartitionTopics : undefined,
       stopsAtBadRecord: !handlesBadRecords && topology.deciders.length === 0,
       unfinishedMax: () => this.#pacing.unfinishedMax,
       requestCommit: (urgency) => this.#instance.requestCommit(urgency),
@@ -192,7 +201,10 @@ export class Application implements AsyncDisposable {
       output: this.#output,
       isExactlyOnce,
       pacing: this.#pacing,
-      openActive: (task, signal, kept) => opener.openActive(task, signal, kept),
+      openActive: (task, signal, kept) => {
+        if (kept === undefined) formerMembers?.fence();
+        return opener.openActive(task, signal, kept);
+      },
       openStandby: (task, signal) => opener.openStandby(task, signal),
       inCurrentTopic: (offset) => startOffsets.inCurrentTopic(offset),
       sharedTurnOf: ({ subtopologyId }) => timePlan.readerAfter(Number(subtopologyId)),
@@ -212,7 +224,6 @@ export class Application implements AsyncDisposable {
       turn: () => new Promise((resolve) => kafka.cluster.world.clock.defer(resolve)),
     });
     this.#keyLocator = new KeyLocator(topology, applicationId, kafka.cluster);
-    const repartitionTopics = new Set(graph.flatMap((each) => each.repartitionSourceTopics.map(({ name }) => name)));
     const committed = (): ProcessedOffset[] => this.#instance.tasks.flatMap((task) => task.committedOffsets);
     this.#purge = new RepartitionTopicPurger({
       kafka,
@@ -259,6 +270,8 @@ export class Application implements AsyncDisposable {
         this.#update();
       },
       endpoint: settings.endpoint === undefined ? undefined : parseEndpoint(settings.endpoint),
+      hasQuickFailover: settings.hasQuickFailover === true,
+      hasAllWork: () => this.#instance.tasks.some((task) => task instanceof WholeTask),
       isStalled: () => this.problem !== undefined,
       endpointsChanged: (endpoints) => this.#keyLocator.update(endpoints),
       graphRefused: (deadline) =>

@@ -86,6 +86,17 @@ export interface InternalRunOptions extends RunOptions {
    * @internal
    */
   readonly openWholeTask?: WholeTaskOpener | undefined;
+  /**
+   * Requests a short session, sends more heartbeats, and aborts the transactions of former members. No step may then
+   * block the event loop for more than a few seconds.
+   * @internal
+   */
+  readonly hasQuickFailover?: boolean | undefined;
+  /**
+   * The records of repartition topics are changes of state, so none is skipped if its topic refuses it.
+   * @internal
+   */
+  readonly repartitionsState?: boolean | undefined;
 }
 
 export const defaultStateDirectory = "samsa-streams";

@@ -13,7 +13,7 @@ import {
   stalledMemberTag,
 } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
-import { descriptionTagKey, errorCode } from "@samsa/protocol";
+import { descriptionTagKey, errorCode, shortSessionTag } from "@samsa/protocol";
 import {
   type StreamsGroupHeartbeatRequestSubtopology,
   type StreamsGroupHeartbeatRequestTaskIds,
@@ -37,6 +37,9 @@ const fastMs = 200;
  * After this many fast heartbeats the member uses the broker's interval, because there may be more members than tasks.
  */
 const fastResponsesMax = 50;
+
+/** With `hasQuickFailover`. A member learns of a free task only from the response to a heartbeat. */
+const quickHeartbeatMs = { withAllWork: 2500, other: 1000 };
 
 export const streamsHeartbeatApi = { request: streamsGroupHeartbeatRequest, response: streamsGroupHeartbeatResponse };
 
@@ -63,6 +66,9 @@ export interface StreamsMembershipOptions {
   readonly graphRefused: (deadline: Deadline) => Promise<void>;
   /** Whether to ask all members of the group to stop. */
   readonly mustStopAll: () => boolean;
+  readonly hasQuickFailover: boolean;
+  /** Whether no other member can have a task with work. */
+  readonly hasAllWork: () => boolean;
   /** The group is told, so that `samsa health` can report it. */
   readonly isStalled: () => boolean;
 }
@@ -94,9 +100,7 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
     async send(member, deadline) {
       const isStalled = options.isStalled();
       wasStalled ||= isStalled;
-      const tags = wasStalled
-        ? { clientTags: [...tagsOf(options.description), ...(isStalled ? [stalledMemberTag] : [])] }
-        : {};
+      const tags = wasStalled ? { clientTags: [...tagsOf(options), ...(isStalled ? [stalledMemberTag] : [])] } : {};
       const messageOf = member.tracked(() => ({ ...message(options, member, endpointsEpoch), ...tags }));
       const response = await cluster.send({ group: groupId }, streamsHeartbeatApi, messageOf, { deadline });
       if (response.errorCode === errorCode.INVALID_REQUEST && member.isJoining && !wasGraphRefused) {
@@ -121,7 +125,12 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
       if (assignment !== null) hasTasks = assignment.length > 0;
       const isFast = (statuses.length > 0 || !hasTasks) && fastResponses++ < fastResponsesMax;
       if (!isFast && hasTasks) fastResponses = 0;
-      const { memberEpoch, heartbeatIntervalMs } = response;
+      const { memberEpoch } = response;
+      const quickMs = options.hasAllWork() ? quickHeartbeatMs.withAllWork : quickHeartbeatMs.other;
+      const heartbeatIntervalMs = Math.min(
+        response.heartbeatIntervalMs,
+        options.hasQuickFailover ? quickMs : Number.POSITIVE_INFINITY,
+      );
       return {
         memberEpoch,
         heartbeatIntervalMs: isFast ? Math.min(fastMs, heartbeatIntervalMs) : heartbeatIntervalMs,
@@ -132,10 +141,11 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
 }
 
 function message(
-  { applicationId, processId, rebalanceTimeoutMs, graph, description, endpoint, mustStopAll }: StreamsMembershipOptions,
+  options: StreamsMembershipOptions,
   { memberId, epoch, isJoining, owned }: HeartbeatMemberState<AssignedTask>,
   endpointsEpoch: number,
 ) {
+  const { applicationId, processId, rebalanceTimeoutMs, graph, endpoint, mustStopAll } = options;
   const ownedAs = (role: TaskRole): StreamsGroupHeartbeatRequestTaskIds[] | null => {
     if (isJoining) return [];
     return owned && bySubtopology(owned.filter((task) => task.role === role));
@@ -150,7 +160,7 @@ function message(
           topology: { epoch: 0, subtopologies: [...graph] },
           rebalanceTimeoutMs,
           processId,
-          clientTags: tagsOf(description),
+          clientTags: tagsOf(options),
           userEndpoint: endpoint ?? null,
         }
       : {}),
@@ -162,8 +172,11 @@ function message(
   };
 }
 
-function tagsOf(description: string | undefined): { key: string; value: string }[] {
-  return description === undefined ? [] : [{ key: descriptionTagKey, value: description }];
+function tagsOf({ description, hasQuickFailover }: StreamsMembershipOptions): { key: string; value: string }[] {
+  return [
+    ...(description === undefined ? [] : [{ key: descriptionTagKey, value: description }]),
+    ...(hasQuickFailover ? [shortSessionTag] : []),
+  ];
 }
 
 function bySubtopology(tasks: readonly AssignedTask[]): StreamsGroupHeartbeatRequestTaskIds[] {

@@ -70,6 +70,7 @@ export function sessionAggregateOperator<Key, Value, Total>(
         }
         total = add(total, value, key);
         if (cache && cached) return cache.replaceSessions(cached, near, session, total, record);
+        totals.checkPut(session, total, time);
         // A session with only this one timestamp keeps its key. All others get a new key.
         if (session.startMs < session.endMs) for (const each of near) remove(each, time);
         totals.put(session, total, time);

@@ -8,6 +8,7 @@ import type { StoreRows } from "../stores/rows.ts";
 import type { ChangelogWriter, StoreDefinition } from "../stores/store-definition.ts";
 import type { GlobalTables } from "./global-tables.ts";
 import type { RecordEffects } from "./record-effects.ts";
+import type { TaskCacheContext } from "./task-cache.ts";
 
 export interface TaskStoresContext {
   readonly applicationId: string;
@@ -17,6 +18,7 @@ export interface TaskStoresContext {
   readonly bugLogger?: Logger | undefined;
   /** `step` is the sending step, and `source` the record that the result comes from; undefined for timers. */
   readonly send: (record: OutgoingRecord, step: string, source: TopicRecord | undefined) => void;
+  readonly limits?: TaskCacheContext["limits"];
   readonly openRows: (store: string, definition: StoreDefinition) => StoreRows;
   /** Required if the application has global tables. */
   readonly globalTables?: GlobalTables;
@@ -67,6 +69,13 @@ export class TaskStores {
         send({ topic, partition, key, value, timestamp, headers }, `the store ${name}`, this.#task.record);
       noteEffect?.();
     };
-    return definition.open({ name, rows: openRows(name, definition), writeChange, logger: bugLogger });
+    const { limits } = this.#context;
+    const checkChange =
+      limits &&
+      ((bytes: number, timestamp: number): void => {
+        const refusal = limits.refusalOf({ topic, timestamp }, bytes);
+        if (refusal !== undefined) throw refusal;
+      });
+    return definition.open({ name, rows: openRows(name, definition), writeChange, checkChange, logger: bugLogger });
   }
 }

@@ -17,6 +17,11 @@ export interface StoreContext {
   readonly name: string;
   readonly rows: StoreRows;
   readonly writeChange: ChangelogWriter;
+  /**
+   * Throws if the changelog would refuse a change of this size and time.
+   * @internal
+   */
+  readonly checkChange?: ((bytes: number, timestamp: number) => void) | undefined;
   /** @internal */
   readonly logger?: Logger;
 }

@@ -101,6 +101,7 @@ export function versionedStore<Key, Value>(
     value: types.value,
     layout: "versions",
     changelog: { cleanup: "compact", historyMs },
+    isWriteRefusable: true,
     groupBytes: versionedKeyPrefixLength,
     isOrderedByTime: true,
     open: (context) => new VersionedStore(types, historyMs, context),

@@ -139,6 +139,14 @@ export class WindowStore<Key, Value> {
     return this.#bytes;
   }
 
+  /**
+   * Throws if the changelog would refuse that `put`.
+   * @internal
+   */
+  checkPut(window: Windowed<Key>, value: Value, timestamp: number): void {
+    this.#context.checkChange?.(this.keyBytes(window).length + (this.#bytes.ofValue(value)?.length ?? 0), timestamp);
+  }
+
   /** Sets the value of the window. Null deletes it. */
   put(window: Windowed<Key>, value: Value | null, timestamp: number): void {
     const { endMs } = window;

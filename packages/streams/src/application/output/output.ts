@@ -68,7 +68,9 @@ export function isTransactionLost({ code }: KafkaError): boolean {
 const commitMsMax = 60_000;
 
 /** Throws if the application must end. Undefined: any rejected result ends it. */
-type RefusalHandler = ((step: string, source: TopicRecord | undefined, cause: unknown) => void) | undefined;
+type RefusalHandler =
+  | ((step: string, source: TopicRecord | undefined, cause: unknown, topic: string) => void)
+  | undefined;
 
 export function createAtLeastOnceProducer(kafka: Kafka, handleRefusal: RefusalHandler): StreamsProducer {
   return new PlainOutput(kafka, handleRefusal);
@@ -76,6 +78,7 @@ export function createAtLeastOnceProducer(kafka: Kafka, handleRefusal: RefusalHa
 
 interface UnflushedRecord {
   readonly sent: Promise<SentRecord>;
+  readonly topic: string;
   readonly step: string | undefined;
   readonly source: TopicRecord | undefined;
 }
@@ -105,7 +108,7 @@ class PlainOutput implements StreamsProducer {
 
   send(record: OutgoingRecord, step?: string, source?: TopicRecord): Promise<SentRecord> {
     const sent = sendTo(this.#producer, record);
-    if (this.#handleRefusal !== undefined) this.#unflushed.push({ sent, step, source });
+    if (this.#handleRefusal !== undefined) this.#unflushed.push({ sent, topic: record.topic, step, source });
     return sent;
   }
 
@@ -148,10 +151,10 @@ class PlainOutput implements StreamsProducer {
     } catch (error) {
       const records = this.#unflushed.splice(0);
       if (this.#handleRefusal === undefined || !isRecordRefusal(error)) throw error;
-      for (const { sent, step, source } of records)
+      for (const { sent, topic, step, source } of records)
         await sent.catch((cause: unknown) => {
           if (step === undefined || !isRecordRefusal(cause)) throw cause;
-          this.#handleRefusal?.(step, source, cause);
+          this.#handleRefusal?.(step, source, cause, topic);
         });
       // The handler may have sent dead letters.
       await this.#flushAll();

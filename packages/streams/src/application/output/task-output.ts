@@ -2,10 +2,11 @@
 import type { SentRecord } from "@samsa/client";
 import type { Topology } from "../../graph/topology.ts";
 import type { OutgoingRecord, TopicRecord } from "../../records/topic-record.ts";
-import { StepError } from "../../runtime/step-error.ts";
+import { StepError, withReadableRecord } from "../../runtime/step-error.ts";
 import type { StoreToRestore } from "../tasks/store-restorer.ts";
 import { ChangelogBuffer } from "./changelog-buffer.ts";
 import type { StreamsProducer } from "./output.ts";
+import { RefusedStateError } from "./refused-state.ts";
 import type { RejectedOutputRecords } from "./rejected-output-records.ts";
 import type { TopicLimits } from "./topic-limits.ts";
 
@@ -20,6 +21,8 @@ export interface TaskRecordCollectorOptions {
   readonly topology?: Topology;
   readonly refused: RejectedOutputRecords;
   readonly limits?: TopicLimits | undefined;
+  /** Like those of changelogs, their records are never skipped. */
+  readonly stateTopics?: ReadonlySet<string> | undefined;
   /** Throws if the application must end. */
   readonly handleFailure: (error: StepError) => void;
   readonly requestCommit: () => void;
@@ -39,6 +42,8 @@ export class TaskRecordCollector {
   #writtenBytes = 0;
   #unflushedBytes = 0;
   #flushing: Promise<void> | undefined;
+  /** It is thrown by the next commit, because a step could catch it, or be skipped for it. */
+  #refusedState: StepError | undefined;
 
   constructor(output: StreamsProducer, stores: readonly StoreToRestore[], options: TaskRecordCollectorOptions) {
     this.#output = output;
@@ -66,8 +71,13 @@ export class TaskRecordCollector {
     this.#bufferedBytesMax = bytesMax;
   }
 
-  /** Must be called before each commit. */
+  /** Must be called before each commit. Throws if a changelog has refused a change that its store has taken. */
   sendChanges(): void {
+    if (this.#refusedState !== undefined) throw this.#refusedState;
+    this.#sendBuffered();
+  }
+
+  #sendBuffered(): void {
     this.#bufferedBytesMax = 0;
     this.#buffer.drain((record) => void this.#write(record, `the changelog ${record.topic}`, undefined));
   }
@@ -80,7 +90,11 @@ export class TaskRecordCollector {
       const error = new StepError(step, source, refusal, "", this.#options.topology?.labels.of(step));
       const store = this.#stores.find(({ changelog }) => changelog === record.topic);
       if (source !== undefined && store?.definition.isWriteRefusable) throw error;
-      handleFailure(error);
+      if (store === undefined && !this.#options.stateTopics?.has(record.topic)) handleFailure(error);
+      else {
+        this.#refusedState ??= withReadableRecord(new RefusedStateError(record.topic, error));
+        requestCommit();
+      }
       return;
     }
     if (refused.isSeeking) {
@@ -88,7 +102,7 @@ export class TaskRecordCollector {
       // The less is written between two commits, the less has to be repeated.
       requestCommit();
     } else if (this.#bufferedBytesMax === 0 || !this.#buffer.add(record)) void this.#write(record, step, source);
-    else if (this.#buffer.bytes > this.#bufferedBytesMax) this.sendChanges();
+    else if (this.#buffer.bytes > this.#bufferedBytesMax) this.#sendBuffered();
     if (this.#writtenBytes + this.#buffer.bytes > writtenBytesMax) requestCommit();
   };
 
@@ -105,7 +119,7 @@ export class TaskRecordCollector {
   /** Returns undefined if there is memory for more results, and otherwise a promise that resolves when there is. */
   readonly room = (): Promise<void> | undefined => {
     if (this.#unflushedBytes + this.#buffer.bytes <= unflushedBytesMax) return undefined;
-    this.sendChanges();
+    this.#sendBuffered();
     this.#flushing ??= this.#output.flush().then(() => {
       this.#unflushedBytes = 0;
       this.#flushing = undefined;
@@ -120,7 +134,7 @@ export class TaskRecordCollector {
   async takePositions(): Promise<Map<string, number>> {
     const positions = new Map<string, number>();
     for (const { name, changelog } of this.#stores) {
-      // A rejected record was handled as a bad one. The earlier position only makes a restore longer.
+      // An earlier position only makes a restore longer.
       const last = await this.#last.get(changelog)?.catch(() => undefined);
       if (last !== undefined) positions.set(name, last.offset + 1);
     }

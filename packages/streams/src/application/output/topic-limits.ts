@@ -10,6 +10,8 @@ import type { OutgoingRecord } from "../../records/topic-record.ts";
 /** How long the limits are used. */
 const keptMs = 5000;
 const timeoutMs = 2000;
+/** Those of a batch and of its one record. A broker's refusal of a change would end the application. */
+const changeOverheadBytes = 100;
 const keys = ["max.message.bytes", "message.timestamp.type", "message.timestamp.after.max.ms"];
 
 interface Limits {
@@ -23,6 +25,7 @@ export class TopicLimits {
   readonly #kafka: Kafka;
   /** A topic whose settings are denied is removed, because brokers log each denial. Only they refuse its records. */
   readonly #topics: Set<string>;
+  readonly #changelogs: ReadonlySet<string>;
   readonly #limits = new Map<string, Limits>();
   /** The last reading of the clock since the limits were fetched. Most records need no newer one. */
   #nowMs = -1;
@@ -34,9 +37,10 @@ export class TopicLimits {
       step.kind === "sink" && typeof step.topic === "string" ? [step.topic] : [],
     );
     const logged = [...topology.stores].filter(([, { changelog }]) => changelog !== false);
+    this.#changelogs = new Set(logged.map(([store]) => changelogTopicName(applicationId, store)));
     this.#topics = new Set([
       ...sinks.map((topic) => resolveTopicName(topology, applicationId, topic)),
-      ...logged.map(([store]) => changelogTopicName(applicationId, store)),
+      ...this.#changelogs,
     ]);
   }
 
@@ -66,10 +70,11 @@ export class TopicLimits {
     const limits = this.#limits.get(topic);
     if (limits === undefined) return undefined;
     const { bytesMax, aheadMsMax } = limits;
-    if (bytes > bytesMax)
+    const sentBytes = bytes + (this.#changelogs.has(topic) ? changeOverheadBytes : 0);
+    if (sentBytes > bytesMax)
       return new KafkaError(
         "MESSAGE_TOO_LARGE",
-        `a record for ${topic} has ${bytes} bytes, but max.message.bytes is ${bytesMax}`,
+        `a record for ${topic} has ${sentBytes} bytes, but max.message.bytes is ${bytesMax}`,
       );
     if (timestamp - Math.max(this.acceptedMs, this.#nowMs) <= aheadMsMax) return undefined;
     this.#nowMs = this.#kafka.cluster.world.clock.nowMs();

@@ -53,8 +53,8 @@ export class GraceBuffer<Key, Value> {
     const keyBytes = this.#nextKey(this.#bytes.ofKey(key), timestamp);
     const newValue = this.#bytes.ofValue(value);
     const bytes = encodeBufferedChange({ context, priorValue: null, oldValue: null, newValue, bufferTimeMs: 0 });
-    this.#context.rows.set(keyBytes, { value: bytes, timestamp });
     this.#context.writeChange(keyBytes, bytes, nowMs);
+    this.#context.rows.set(keyBytes, { value: bytes, timestamp });
     if (this.#nextEnd === undefined || keyBytes.compare(this.#nextEnd) < 0) this.#addNext({ keyBytes, timestamp });
   }
 
@@ -117,6 +117,7 @@ export function defineGraceBuffer<Key, Value>(
     value: valueType,
     changelog: { cleanup: "compact" },
     // All records are one group, ordered by time.
+    isWriteRefusable: true,
     groupBytes: () => 0,
     isOrderedByTime: true,
     open: (context) => new GraceBuffer(types, context),

@@ -51,12 +51,12 @@ export class JoinWindowStore<Key, Value> {
     const keyBytes = this.#bytes.ofKey(key);
     const valueBytes = value === null ? null : this.#bytes.ofValue(value);
     const numbered = this.#nextKey(keyBytes, timestamp);
+    writeChange(numbered, valueBytes, timestamp, headers);
     if (valueBytes !== null) {
       this.latestMs = Math.max(this.latestMs, timestamp);
       this.#sweep();
       if (timestamp >= this.#firstKeptMs) rows.set(numbered, { value: valueBytes, timestamp });
     }
-    writeChange(numbered, valueBytes, timestamp, headers);
   }
 
   /** Returns the records of a key between two timestamps, both included, the earliest first. */
@@ -110,6 +110,7 @@ export function defineJoinWindowStore<Key, Value>(
     value: types.value,
     // Each record has its own key, so none replaces another.
     changelog: { cleanup: "delete", retentionMs: types.retentionMs },
+    isWriteRefusable: true,
     groupBytes: (key) => key.length - bytesBehindKey,
     isOrderedByTime: true,
     open: (context) => new JoinWindowStore(types, context),

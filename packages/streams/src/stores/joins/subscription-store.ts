@@ -60,8 +60,8 @@ export class SubscriptionStore<ForeignKey, Key> {
     const { key: foreignKey, timestamp, headers } = record;
     const { primaryKey } = record.value;
     const key = this.#bytes.ofKey({ foreignKey, primaryKey });
-    this.#context.rows.set(key, value === null ? null : { value, timestamp });
     this.#context.writeChange(key, value, timestamp, headers);
+    this.#context.rows.set(key, value === null ? null : { value, timestamp });
   }
 
   readonly #keyName = (): string => `a key of the store ${this.#context.name}`;
@@ -114,6 +114,7 @@ export function defineSubscriptionStore<ForeignKey, Key>(
     changelog: { cleanup: "compact" },
     // The length and all but the last byte of the foreign key: a group must be shorter than its keys, even if the
     // primary key is empty.
+    isWriteRefusable: true,
     groupBytes: (key) => lengthBytes + key.readInt32BE(0) - 1,
     open: (context) => new SubscriptionStore(types, foreignKeyType, context),
   };
