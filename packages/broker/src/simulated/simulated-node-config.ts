@@ -74,6 +74,10 @@ export function simulatedNodeConfig(options: SimulatedNodeOptions): NodeConfig {
       fetchTimeoutMs: Number(settings["controller.quorum.fetch.timeout.ms"] ?? quorum.fetchTimeoutMs),
     },
     ...servingConfig,
+    network: {
+      ...servingConfig.network,
+      requestBytesMax: Number(settings["socket.request.max.bytes"] ?? servingConfig.network.requestBytesMax),
+    },
     logs: {
       ...servingConfig.logs,
       retentionCheckIntervalMs: Number(

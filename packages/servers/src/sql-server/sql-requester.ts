@@ -31,8 +31,9 @@ export function createQueryForwarder(options: QueryForwarderOptions = {}): Query
     signal.throwIfAborted();
     const ending = new AbortController();
     const abort = (): void => ending.abort(signal.reason);
-    const startTimer = () =>
-      clock.setTimer(responseTimeoutMs, () => ending.abort(new Error(`${endpoint} does not respond.`)));
+    const timeOut = (): void =>
+      ending.abort(Object.assign(new Error(`${endpoint} does not respond.`), { code: "ETIMEDOUT" }));
+    const startTimer = () => clock.setTimer(responseTimeoutMs, timeOut);
     let timer = startTimer();
     signal.addEventListener("abort", abort);
     try {

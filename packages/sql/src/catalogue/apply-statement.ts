@@ -101,6 +101,8 @@ export interface SourceTopic {
   readonly isTable: boolean;
   /** Without PARTITIONS it then gets the default of the brokers. */
   readonly isCreatedIfMissing?: boolean | undefined;
+  /** Settings of a new topic that are left out if the cluster refuses them. */
+  readonly optionalConfigs?: Readonly<Record<string, string>>;
 }
 
 const types: ReadonlySet<string> = new Set<CatalogueStatement["type"]>([

@@ -11,7 +11,7 @@ import type { DataSource } from "../sources/source.ts";
 /** Rejects with an Error whose message is shown to the user. */
 export async function ensureTopic(
   kafka: Kafka,
-  { name, properties, likeTopic, isTable, isCreatedIfMissing }: SourceTopic,
+  { name, properties, likeTopic, isTable, isCreatedIfMissing, optionalConfigs }: SourceTopic,
 ): Promise<void> {
   const { topics } = kafka.admin();
   const [there] = await topics.describe([name]);
@@ -37,10 +37,12 @@ export async function ensureTopic(
   };
   const create = (more: Record<string, string>) =>
     topics.create([{ ...topic, configs: { ...configs, ...more } }], { waitForQuota: "within-timeout" });
-  let [made] = await create(compactionLagMs === undefined ? {} : { "min.compaction.lag.ms": String(compactionLagMs) });
+  const optional: Record<string, string> = { ...optionalConfigs };
+  if (compactionLagMs !== undefined) optional["min.compaction.lag.ms"] = String(compactionLagMs);
+  let [made] = await create(optional);
   // The brokers' maximum lag can be shorter, or a provider can forbid the setting.
   const isRefused = made?.error?.code === "INVALID_CONFIG" || made?.error?.code === "POLICY_VIOLATION";
-  if (isRefused && compactionLagMs !== undefined) [made] = await create({});
+  if (isRefused && Object.keys(optional).length > 0) [made] = await create({});
   // Another server of the service may have created it first.
   if (made?.error !== undefined && made.error.code !== "TOPIC_ALREADY_EXISTS") throw made.error;
 }

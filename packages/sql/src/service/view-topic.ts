@@ -1,6 +1,7 @@
 /** The topic of a new materialized view. */
 import type { Kafka } from "@samsa/client";
 import type { SourceTopic } from "../catalogue/apply-statement.ts";
+import { viewTopicSettings } from "../queries/running/topic-settings.ts";
 import { countTopicOffsets } from "../queries/topic-records.ts";
 import { partitionsOf } from "./source-topics.ts";
 
@@ -13,7 +14,7 @@ export async function planViewTopic(kafka: Kafka, topic: SourceTopic): Promise<S
   const existing = await requireUnusedTopic(kafka, name, "a view");
   const partitions =
     properties.partitions ?? existing ?? Math.min(await partitionsOf(kafka, likeTopic), defaultPartitionsMax);
-  return { ...topic, properties: { ...properties, partitions } };
+  return { ...topic, properties: { ...properties, partitions }, optionalConfigs: viewTopicSettings };
 }
 
 /** Returns the number of partitions if the topic exists. Rejects unless it is empty and compacted then. */

@@ -9,19 +9,21 @@ import { singleSeedLogger } from "../chosen-seeds.ts";
 import type { OneNode } from "../client/one-node.ts";
 import { SimulatedDisk } from "../streams/simulated-disk.ts";
 
+type Scene = Pick<OneNode, "simulation" | "until"> & { readonly node: Pick<OneNode["node"], "address"> };
+
 export class SqlServers {
   readonly running: Map<string, SqlService> = new Map();
-  readonly #node: OneNode;
+  readonly #node: Scene;
   readonly #disks = new Map<string, SimulatedDisk>();
   readonly #storage: "disk" | "memory";
 
   /** A simulated disk stalls some commits, which would hide a latency. */
-  constructor(node: OneNode, storage: "disk" | "memory" = "disk") {
+  constructor(node: Scene, storage: "disk" | "memory" = "disk") {
     this.#storage = storage;
     this.#node = node;
   }
 
-  async start(host: string): Promise<void> {
+  async start(host: string, changes: Partial<Parameters<typeof openSqlService>[0]> = {}): Promise<void> {
     const { simulation, node } = this.#node;
     const world = simulation.world(host);
     const options = {
@@ -29,6 +31,7 @@ export class SqlServers {
       world,
       stateDirectory: "/state",
       logger: isOneSeed ? singleSeedLogger : silentLogger,
+      ...changes,
     };
     const service = await openSqlService(options, undefined, (applicationId) => {
       if (this.#storage === "memory") return createMemoryStorage();

@@ -23,6 +23,7 @@ import {
 } from "../graph/source-feeder.ts";
 import type { ViewHost } from "../graph/stage-operator.ts";
 import { encodeViewRecord, type ViewRecordFormat } from "../graph/view-records.ts";
+import { LostStateError } from "../lsm/lsm-rows.ts";
 import { LsmStore } from "../lsm/lsm-store.ts";
 import { timestampOfRow, type Work } from "../operators/operator.ts";
 import { currentResult } from "../operators/result-rows.ts";
@@ -233,6 +234,7 @@ export class WholeCircuit {
         try {
           for (const feed of feeders) feed(record as FedRecord, record as FedOrigin);
         } catch (error) {
+          if (error instanceof LostStateError) throw error;
           log({ code: "records-skipped", doing: "processing a record", reason: messageOf(error) });
         }
       },

@@ -20,6 +20,8 @@ import { pickColumns } from "../operators/operator.ts";
 import { rowBytesMax } from "./change-batches.ts";
 
 export interface ViewRecordFormat {
+  /** The size of the largest key and value that the topic takes; by default for Kafka's default limit. */
+  readonly rowBytesMax?: number;
   /** The values of the view's key columns. */
   readonly keyValuesOf: (row: Row) => Row;
   readonly keyOf: (row: Row) => Buffer;
@@ -74,12 +76,13 @@ export function encodeViewRecord(
   const key = format.keyOf(row);
   const value = weight < 0 ? null : format.valueOf(row);
   const headers = format.headersOf(row);
-  if (key.length + (value?.length ?? 0) <= rowBytesMax) return { key, value, headers };
+  const bytesMax = format.rowBytesMax ?? rowBytesMax;
+  if (key.length + (value?.length ?? 0) <= bytesMax) return { key, value, headers };
   log({
     doing: "writing a row",
-    reason: `The row is left out of the topic, because it has more than ${rowBytesMax} bytes.`,
+    reason: `The row is left out of the topic, because it has more than ${bytesMax} bytes.`,
   });
-  return key.length > rowBytesMax ? undefined : { key, value: null, headers };
+  return key.length > bytesMax ? undefined : { key, value: null, headers };
 }
 
 function encoder(write: JsonByteWriter<Row>): (row: Row) => Buffer {

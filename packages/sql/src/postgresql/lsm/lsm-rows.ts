@@ -15,7 +15,12 @@ import { Block } from "./block.ts";
 export const rowKinds = { journal: 1, run: 2, block: 3, garbage: 4 } as const;
 type RowKind = (typeof rowKinds)[keyof typeof rowKinds];
 
-export const lostStateMessage = "The view's changelog has lost a part of its state. REFRESH the view.";
+/** Release 0.10 skipped the records that the changelog refused. */
+export class LostStateError extends Error {
+  constructor() {
+    super("The view's changelog has lost a part of its state. REFRESH the view.");
+  }
+}
 
 const idBytes = 6;
 const cacheBytesMax = 512 * 1024;
@@ -59,7 +64,7 @@ export class LsmRows {
 
   readBlock(id: number, spare?: Buffer): Block {
     const row = this.#storage.rows.get(keyOf(rowKinds.block, id), spare);
-    assert(row !== undefined, lostStateMessage);
+    if (row === undefined) throw new LostStateError();
     return new Block(row.value);
   }
 

@@ -9,7 +9,6 @@
  *      run  │
  */
 
-import assert from "node:assert";
 import { decodeRowBytes } from "../../formats/read-row.ts";
 import { encodeRowBytes } from "../../formats/write-row.ts";
 import type { Row } from "../../values/sql-value.ts";
@@ -19,7 +18,7 @@ import { afterAllKeys, compareKeys } from "../state/sort-keys.ts";
 import { packedLayout, type StoreLayout } from "../state/store-layout.ts";
 import { Entry } from "./entry.ts";
 import { lastBound, lowerBound } from "./layer.ts";
-import { LsmRows, lostStateMessage, rowKinds } from "./lsm-rows.ts";
+import { LostStateError, LsmRows, rowKinds } from "./lsm-rows.ts";
 import { journaledBytesMax, Memtable } from "./memtable.ts";
 import { mergeRuns } from "./merge.ts";
 import { countRunsToMerge } from "./merge-policy.ts";
@@ -57,7 +56,7 @@ export class LsmStore implements OperatorStore {
     this.#tree = { memtable: new Memtable(), shards, bounds };
     this.#cursor = new TreeCursor(this.#tree, this.#rows);
     for (const { id, value } of this.#rows.readAll(rowKinds.journal)) {
-      assert(id === this.#journalIds.length, lostStateMessage);
+      if (id !== this.#journalIds.length) throw new LostStateError();
       const [size, items] = decodeRowBytes(value) as JournalRow;
       this.#size = size;
       this.#tree.memtable.replay(items);

@@ -7,7 +7,7 @@ import type { Block } from "./block.ts";
 import { Entry, searchEntries } from "./entry.ts";
 import { passesFilter } from "./key-filter.ts";
 import { type Direction, type Layer, lowerBound } from "./layer.ts";
-import { type LsmRows, lostStateMessage, rowKinds } from "./lsm-rows.ts";
+import { LostStateError, type LsmRows, rowKinds } from "./lsm-rows.ts";
 
 export interface RunContent {
   /** The highest key that the run's shard takes. */
@@ -73,7 +73,7 @@ export class Run implements Layer {
       ) as StoredRun;
       yield new Run(rows, { bound, lastKeys, blockIds, bytes, entries, deletions, filter }, ids.splice(0));
     }
-    assert(parts.length === 0, lostStateMessage);
+    if (parts.length > 0) throw new LostStateError();
   }
 
   /** Like `seek`, but it has no entry if the run lacks all keys with that hash. */

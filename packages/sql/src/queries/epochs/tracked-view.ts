@@ -27,10 +27,12 @@ import { settingValueOf, watermarkOptionsOf } from "../../settings/settings.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import type { DataSource, ViewIndex } from "../../sources/source.ts";
 import type { RunningQuery } from "../running/running-query.ts";
+import { fetchRowBytesMax } from "../running/topic-settings.ts";
 import { ensureInternalTopic } from "./epoch-log.ts";
 import { epochIntervalMs } from "./epoch-pacing.ts";
 import { isLoaded, type LogTail } from "./log-tails.ts";
 import { createColumnTest, listReadColumns, type ReadColumn } from "./read-columns.ts";
+import { OwnerWait } from "./owner-wait.ts";
 import type { ServiceEpochs } from "./service-epochs.ts";
 import { StepLease } from "./step-lease.ts";
 import { createSuccession, type ViewVersionLog, withRetirement } from "./succession.ts";
@@ -58,6 +60,7 @@ export class TrackedView implements CutSource {
   advancedMs: number;
   readonly lease: StepLease;
   readonly readColumns: readonly ReadColumn[];
+  readonly ownerWait: OwnerWait;
   /** Its `commit.interval.ms`. */
   readonly intervalMs: number;
   readonly #epochs: ServiceEpochs;
@@ -99,6 +102,7 @@ export class TrackedView implements CutSource {
       },
     });
     this.lease = new StepLease(this.tail, epochs);
+    this.ownerWait = new OwnerWait(epochs.kafka.cluster.world.clock);
     epochs.versions.add(this);
     if (query.properties.has("commit.interval.ms") && this.intervalMs <= epochIntervalMs)
       running.closing.addEventListener("abort", epochs.pacing.hurry([this]));
@@ -212,8 +216,9 @@ export class TrackedView implements CutSource {
   readonly #openTask = async (context: WholeTaskContext): Promise<WholeTaskProcessor> => {
     const deadline = new Deadline(context.kafka.cluster.world.clock, openTimeoutMs, context.signal);
     await this.running.watch?.sources.confirmStop(deadline);
-    const [firstEpoch] = await Promise.all([
+    const [firstEpoch, rowBytesMax] = await Promise.all([
       this.#epochs.sampleNow(deadline, this.#hasClock),
+      fetchRowBytesMax(context.kafka, this.topic, deadline.remaining),
       this.#versions.catchUp(deadline),
     ]);
     const succession = this.running.query.lineage && createSuccession(this, this.#epochs, this.#versions);
@@ -222,6 +227,7 @@ export class TrackedView implements CutSource {
     this.task = await ViewTask.open(
       {
         ...this.graph.view,
+        format: { ...this.graph.view.format, rowBytesMax },
         cuts: this,
         readTurns: this.#epochs.readTurns,
         guard: this.running.watch?.migrations,
@@ -234,6 +240,7 @@ export class TrackedView implements CutSource {
       context,
     );
     this.task.setIndexes(this.indexes);
+    this.ownerWait.reset();
     return withRetirement(this.task, context, this.running, this.#versions);
   };
 

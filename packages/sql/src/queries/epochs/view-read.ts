@@ -113,16 +113,25 @@ export class ViewRead {
     };
   }
 
-  /** After any other failure of that server, the topic is read. */
+  /** Returns the reason if a store will have the rows soon. After any other failure of that server, the topic is read. */
   async #forward({ step }: ViewProgress): Promise<TableRestoring | undefined> {
     const remote = RemoteView.of(this.view, step, this.#options.forwardQuery, this.#options.signal);
+    const { ownerWait, running } = this.view;
     try {
       this.store = remote && this.#readerOf(remote, await remote.fetchReadyIndexes());
-      return undefined;
+      if (remote !== undefined) ownerWait.reset();
     } catch (error) {
-      return error instanceof TableRestoring ? error : undefined;
+      if (error instanceof TableRestoring) return error;
+      if (!this.#options.signal.aborted && isUnreachable(error)) ownerWait.failed(step);
     }
+    if (!ownerWait.isWaiting(step) || this.#options.isForwarded) return undefined;
+    return new TableRestoring(`The server with the view ${running.target.name} cannot be reached. Try again later.`);
   }
+}
+
+/** The errors of sockets have a code, unlike a refusal by either server. */
+function isUnreachable(error: unknown): boolean {
+  return Error.isError(error) && ("code" in error || isUnreachable(error.cause));
 }
 
 /** Compaction removes only aborted records and markers there, so the step needs no extension. */

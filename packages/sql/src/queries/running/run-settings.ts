@@ -10,7 +10,7 @@ const viewBacklogCommitIntervalMs = 1000;
 export function toStreamsRunOptions(
   { plan, properties }: PersistentQuery,
   hasEpochs: boolean,
-): Pick<InternalRunOptions, "guarantee" | "commitIntervalMs" | "backlogCommitIntervalMs" | "transactionTimeoutMs"> {
+): Partial<InternalRunOptions> {
   // The end of a step requests its own commit.
   const commitIntervalMs = hasEpochs
     ? viewBacklogCommitIntervalMs
@@ -19,6 +19,8 @@ export function toStreamsRunOptions(
   if ("relation" in plan)
     return {
       guarantee: "exactly-once",
+      hasQuickFailover: true,
+      repartitionsState: true,
       commitIntervalMs,
       backlogCommitIntervalMs: Math.max(commitIntervalMs, viewBacklogCommitIntervalMs),
       transactionTimeoutMs: viewTransactionTimeoutMs + commitIntervalMs,

@@ -5,9 +5,16 @@ import { KafkaError } from "@samsa/client";
 import { backoffMs, type Logger, messageOf, sleep, type Timer, type World } from "@samsa/env";
 import { mergeProblems, type Problem, problemIfAny } from "@samsa/health/problems";
 import type { Application, RunOptions, TaskStatus } from "@samsa/streams";
-import { runWithStateStorage, type StateStorage } from "@samsa/streams/internals";
+import {
+  changelogTopicName,
+  RefusedStateError,
+  runWithStateStorage,
+  type StateStorage,
+} from "@samsa/streams/internals";
 import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
+import { sharedStoreName } from "../../postgresql/epochs/shared-store.ts";
+import { LostStateError } from "../../postgresql/lsm/lsm-rows.ts";
 import type { ProcessingError } from "../../records/graph-context.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
 import { fetchWriterSchemas } from "../../sources/writer-schemas.ts";
@@ -18,6 +25,7 @@ import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import type { ViewVersionLog } from "../epochs/succession.ts";
 import { TrackedView } from "../epochs/tracked-view.ts";
 import { buildQueryTopology, type QueryTopology } from "../query-graph.ts";
+import { refreshStatementOf } from "../status/remedies.ts";
 import type { StatusTopic } from "../status/status-topic.ts";
 import { type ViewWatch, watchView } from "../status/view-watch.ts";
 import { applicationIdOf, initialRebalanceDelayConfigs } from "./application-id.ts";
@@ -35,6 +43,7 @@ import { ProgressCheck, progressSampleIntervalMs } from "./progress-check.ts";
 import { QueryCompleteness } from "./query-completeness.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
 import { toStreamsRunOptions } from "./run-settings.ts";
+import { createViewChangelog, raiseTopicLimits } from "./topic-settings.ts";
 import { type ViewStatistics, viewStatistics } from "./view-statistics.ts";
 
 export interface QueryEnvironment {
@@ -73,6 +82,9 @@ const restartMs = { min: 1000, max: 60_000 };
  * waits for the start.
  */
 const startTimeoutMs = 10_000;
+
+/** The time that the brokers get to learn of a topic's new settings. */
+const settingsDelayMs = 250;
 
 /** A retiring view that is not sealed after this time leaves its group, which also lets the next version write. */
 const sealWaitMs = 5000;
@@ -384,6 +396,10 @@ export class RunningQuery {
       await this.#readySchema();
       await this.#fetchPartitionCounts();
       const options = this.#options();
+      if (this.view !== undefined) {
+        const changelog = changelogTopicName(options.applicationId, sharedStoreName);
+        await createViewChangelog(this.#environment.admin, changelog, { timeoutMs: startTimeoutMs });
+      }
       await this.#speedUp(options.applicationId);
       await this.#reportLostOffsets(options.applicationId);
       const application = await runWithStateStorage(
@@ -421,13 +437,29 @@ export class RunningQuery {
       application.ended.then(
         () => {},
         (error: unknown) => {
-          if (this.#application === application) this.#failed(error);
+          if (this.#application !== application) return;
+          if (error instanceof RefusedStateError) this.#work = this.#work.then(() => this.#raiseLimitsAndStart(error));
+          else this.#failed(error);
         },
       );
     } catch (error) {
       this.#failed(error);
     }
     logger.debug(`${this.#query.id} is ${this.state}`);
+  }
+
+  /** The query repeats its work since the last commit. */
+  async #raiseLimitsAndStart(error: RefusedStateError): Promise<void> {
+    const { admin, logger, world } = this.#environment;
+    const signal = this.#closing.signal;
+    this.#application = undefined;
+    const isRaised = await raiseTopicLimits(admin, error.topic, { timeoutMs: startTimeoutMs, signal }).catch(
+      () => false,
+    );
+    if (!isRaised) return this.#failed(error);
+    logger.info(`${this.#query.id} has raised the limits of ${error.topic}, which refused a record`);
+    await sleep(world.clock, settingsDelayMs, { signal });
+    await this.#start();
   }
 
   /**
@@ -474,7 +506,8 @@ export class RunningQuery {
     if (this.#application !== undefined && clock.monotonicMs() - this.#startedMs > restartMs.max) this.#restarts = 0;
     const delayMs = backoffMs(restartMs, this.#restarts++);
     this.#application = undefined;
-    const reason = messageOf(error);
+    const remedy = error instanceof LostStateError ? ` Run ${refreshStatementOf(this.target)}` : "";
+    const reason = messageOf(error) + remedy;
     this.#failure = { reason, timeMs: clock.nowMs() };
     logger.error(`${this.#query.id} failed and restarts in ${delayMs / 1000} s: ${reason}`);
     const isPassing = KafkaError.is(error) && (error.retriable || error.code === "TIMED_OUT");
