@@ -21,7 +21,13 @@ const waitTimeoutMs = 1000;
 
 const postgres = await PostgresServer.start();
 const [sqlPort, pgPort] = await freePorts(2);
-const { node, samsa: command, connector, connectUrl, inPostgres } = await startCopyingNode(postgres, {
+const {
+  node,
+  samsa: command,
+  connector,
+  connectUrl,
+  inPostgres,
+} = await startCopyingNode(postgres, {
   "authorizer.class.name": "",
   "samsa.servers": "connect,sql",
   "samsa.sql.port": String(sqlPort),
@@ -189,7 +195,11 @@ test("a deploy refuses a view of a renamed table and repairs it with the new nam
   await inPostgres("postgres", "CREATE DATABASE teams");
   await change(`CREATE TABLE members (id int PRIMARY KEY); INSERT INTO members VALUES (1), (2);
     CREATE TABLE notes (id int PRIMARY KEY, body text); INSERT INTO notes VALUES (1, 'old'), (2, 'old')`);
-  await connector("PUT", "teams/config", { "connector.class": "postgresql", url: postgres.url("teams"), profile: "copy" });
+  await connector("PUT", "teams/config", {
+    "connector.class": "postgresql",
+    url: postgres.url("teams"),
+    profile: "copy",
+  });
   await apply("members");
   const { rows: before } = await read(view, false);
   await change("ALTER TABLE members RENAME TO memberships; DELETE FROM memberships WHERE id = 1");
