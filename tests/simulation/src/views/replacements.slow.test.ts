@@ -134,7 +134,8 @@ scenario(
   async ({ node, servers, run }) => {
     await servers.start("two");
     await run(view("v WITH (TASKS = 2) AS SELECT id, 'old' AS x FROM t"));
-    await node.sleep(1000);
+    // A view in stages has no rows until its first commit.
+    await servers.select("two", "SELECT * FROM v", "on");
     const seen = new Set<string>();
     let isOver = false;
     const repeat = async (work: () => Promise<unknown>): Promise<void> => {
