@@ -14,6 +14,7 @@ import { findCoordinatorRequest } from "@samsa/protocol/messages/find-coordinato
 import { findCoordinatorResponse } from "@samsa/protocol/messages/find-coordinator-response";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { type MetadataResponse, metadataResponse } from "@samsa/protocol/messages/metadata-response";
+import { watchFencedBrokers } from "#fenced-brokers";
 import type { ApiDefinition, RequestBuilder } from "../connections/api.ts";
 import { type BrokerAddress, brokerAddressViaGateway, formatBrokerAddress } from "../connections/broker-address.ts";
 import type { BrokerConnection } from "../connections/broker-connection.ts";
@@ -29,7 +30,7 @@ import {
 import { CoordinatorLookups } from "./coordinator-lookups.ts";
 import { Deadline } from "./deadline.ts";
 import { defaultConnectionPurpose } from "./default-connection-purpose.ts";
-import { FencedBrokerWatch } from "./fenced-brokers.ts";
+import type { FencedBrokerWatch } from "./fenced-brokers.ts";
 import { MetadataSource } from "./metadata-source.ts";
 import { sendToFirstAvailableBroker } from "./send-to-first-available-broker.ts";
 
@@ -65,7 +66,6 @@ export interface SendRequestOptions {
 
 const metadataApi = { request: metadataRequest, response: metadataResponse };
 const metadataResponseMsMax = 30_000;
-const brokerListMsMax = 5000;
 const retryBackoffMs = { min: 100, max: 1000 };
 /** For a few milliseconds after each transaction a coordinator writes its markers, and cannot start the next one. */
 const concurrentBackoffMs = { min: 20, max: 200 };
@@ -85,7 +85,7 @@ export class Cluster {
   readonly #refused = new Set<string>();
   readonly #coordinators = new Map<string, BrokerAddress>();
   readonly #searches: CoordinatorLookups;
-  readonly #fenced: FencedBrokerWatch;
+  readonly #fenced: FencedBrokerWatch | undefined;
   #bootstrap: readonly BrokerAddress[];
 
   constructor(options: ClusterOptions) {
@@ -97,19 +97,15 @@ export class Cluster {
     const { world, metadataAgeMsMax } = options;
     const send = (topics: readonly string[] | null, mayCreate: boolean) => this.#requestMetadata(topics, mayCreate);
     this.#source = new MetadataSource({ world, metadataAgeMsMax, send });
-    this.#fenced = new FencedBrokerWatch({
+    this.#fenced = watchFencedBrokers({
       clock: world.clock,
       connections: options.connections,
-      listBrokers: async () => {
-        const deadline = new Deadline(world.clock, brokerListMsMax);
+      listBrokers: async (deadline) => {
         const { brokers } = await this.send("any", metadataApi, () => ({ topics: [] }), { deadline });
         return brokers.map((each) => this.#reachable(each.nodeId, each));
       },
       refresh: () => this.#source.find().then(() => this.#brokerAddresses),
-      onFenced: (address) => {
-        for (const [key, each] of this.#coordinators)
-          if (formatBrokerAddress(each) === address) this.#coordinators.delete(key);
-      },
+      coordinators: this.#coordinators,
     });
   }
 
@@ -352,7 +348,7 @@ export class Cluster {
       });
     const address = this.#reachable(found.nodeId, { host: found.host, port: found.port });
     this.#coordinators.set(key, address);
-    this.#fenced.add(found.nodeId, address);
+    this.#fenced?.add(found.nodeId, address);
     return address;
   }
 
@@ -370,7 +366,7 @@ export class Cluster {
       throw error;
     });
     this.activity.outages.metadataReceived();
-    for (const each of response.brokers) this.#fenced.add(each.nodeId, this.#reachable(each.nodeId, each));
+    for (const each of response.brokers) this.#fenced?.add(each.nodeId, this.#reachable(each.nodeId, each));
     if (response.brokers.length > 0)
       connections.keepOnly([...response.brokers.map((each) => this.#reachable(each.nodeId, each)), ...this.#bootstrap]);
     return response;

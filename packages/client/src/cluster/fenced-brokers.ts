@@ -8,8 +8,10 @@
 import type { Clock } from "@samsa/env";
 import { type BrokerAddress, formatBrokerAddress } from "../connections/broker-address.ts";
 import type { ConnectionPool } from "../connections/connections.ts";
+import { Deadline } from "./deadline.ts";
 
 const tickMs = 500;
+const brokerListMsMax = 5000;
 const silentMsMin = 1000;
 /** The interval grows with the silence, because a rebalance can take minutes. */
 const checkInterval = { minMs: 500, maxMs: 10_000, shareOfSilence: 0.05 };
@@ -18,10 +20,16 @@ export interface FencedBrokerWatchOptions {
   readonly clock: Clock;
   readonly connections: ConnectionPool;
   /** Requests the brokers without any topic, which is cheap also for a cluster that is overloaded. */
-  readonly listBrokers: () => Promise<readonly BrokerAddress[]>;
+  readonly listBrokers: (deadline: Deadline) => Promise<readonly BrokerAddress[]>;
   /** Refreshes the client's metadata, and returns its brokers. */
   readonly refresh: () => Promise<readonly BrokerAddress[]>;
-  readonly onFenced: (address: string) => void;
+  /** The known coordinators. A fenced broker is removed from them. */
+  readonly coordinators: Map<string, BrokerAddress>;
+}
+
+/** Returns undefined in web pages. */
+export function watchFencedBrokers(options: FencedBrokerWatchOptions): FencedBrokerWatch | undefined {
+  return new FencedBrokerWatch(options);
 }
 
 export class FencedBrokerWatch {
@@ -44,40 +52,64 @@ export class FencedBrokerWatch {
   #watch(): void {
     if (this.#isWatching || this.#addresses.size < 2) return;
     this.#isWatching = true;
-    const { clock, connections } = this.#options;
+    const { clock } = this.#options;
     const tick = async (): Promise<void> => {
       // Without metadata, the timeouts apply.
       await this.#check().catch(() => {});
       this.#isWatching = false;
-      if (connections.silenceMs().size > 0) this.#watch();
+      if (this.#silenceMs().size > 0) this.#watch();
     };
     // After a pause of this process, the responses that have arrived count first.
     clock.setTimer(tickMs, () => clock.defer(tick), { background: true });
   }
 
   async #check(): Promise<void> {
-    const { clock, connections, listBrokers, refresh, onFenced } = this.#options;
+    const { clock, listBrokers, refresh, coordinators } = this.#options;
     const silent = this.#silentBrokers([]);
     if (silent.size === 0) return;
     const { minMs, maxMs, shareOfSilence } = checkInterval;
     const intervalMs = Math.min(maxMs, Math.max(minMs, shareOfSilence * Math.min(...silent.values())));
     if (clock.monotonicMs() - this.#checkedMs < intervalMs) return;
     this.#checkedMs = clock.monotonicMs();
-    if (this.#silentBrokers(await listBrokers()).size === 0) return;
+    if (this.#silentBrokers(await listBrokers(new Deadline(clock, brokerListMsMax))).size === 0) return;
     // The new leaders must be known first, or the retries would go to the same broker.
     const unlisted = new Set(this.#silentBrokers([]).keys());
     for (const address of await refresh()) unlisted.delete(formatBrokerAddress(address));
     for (const address of unlisted) {
-      onFenced(address);
-      connections.abandon(address);
+      for (const [key, each] of coordinators) if (formatBrokerAddress(each) === address) coordinators.delete(key);
+      this.#abandon(address);
     }
+  }
+
+  /** Fails the idempotent requests to this address, and the connections to it that are being opened. */
+  #abandon(address: string): void {
+    const { open, entries } = this.#options.connections.contents;
+    for (const connection of open)
+      if (formatBrokerAddress(connection.address) === address && connection.isIdempotent) connection.abandon();
+    for (const entry of entries) if (formatBrokerAddress(entry.address) === address) entry.ending?.abort();
+  }
+
+  /** Returns, by address, for how long a new connection or the response to an idempotent request has been overdue. */
+  #silenceMs(): Map<string, number> {
+    const { clock, connections } = this.#options;
+    const { open, entries } = connections.contents;
+    const silence = new Map<string, number>();
+    const add = (address: BrokerAddress, ms: number): void => {
+      const key = formatBrokerAddress(address);
+      silence.set(key, Math.max(ms, silence.get(key) ?? ms));
+    };
+    for (const connection of open)
+      if (connection.inFlight > 0 && connection.isIdempotent) add(connection.address, connection.overdueMs());
+    for (const { address, ending, openingSinceMs } of entries)
+      if (ending !== undefined) add(address, clock.monotonicMs() - openingSinceMs);
+    return silence;
   }
 
   /** Returns for how long each one has been silent, by its address. */
   #silentBrokers(except: readonly BrokerAddress[]): Map<string, number> {
     const brokers = new Set(this.#addresses.values());
     for (const address of except) brokers.delete(formatBrokerAddress(address));
-    const all = [...this.#options.connections.silenceMs()];
+    const all = [...this.#silenceMs()];
     return new Map(all.filter(([address, silentMs]) => silentMs >= silentMsMin && brokers.has(address)));
   }
 }

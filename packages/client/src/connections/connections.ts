@@ -155,26 +155,9 @@ export class ConnectionPool {
     this.#end((key, { opening }) => opening === undefined && !kept.has(key.slice(key.lastIndexOf(" ") + 1)));
   }
 
-  /** Returns, by address, for how long a new connection or the response to an idempotent request has been overdue. */
-  silenceMs(): Map<string, number> {
-    const silence = new Map<string, number>();
-    const add = (address: BrokerAddress, ms: number): void => {
-      const key = formatBrokerAddress(address);
-      silence.set(key, Math.max(ms, silence.get(key) ?? ms));
-    };
-    for (const connection of this.#open)
-      if (connection.inFlight > 0 && connection.isIdempotent) add(connection.address, connection.overdueMs());
-    for (const { address, ending, openingSinceMs } of this.#entries.values())
-      if (ending !== undefined) add(address, this.#world.clock.monotonicMs() - openingSinceMs);
-    return silence;
-  }
-
-  /** Fails the idempotent requests to this address, and the connections to it that are being opened. */
-  abandon(address: string): void {
-    for (const connection of this.#open)
-      if (formatBrokerAddress(connection.address) === address && connection.isIdempotent) connection.abandon();
-    for (const entry of this.#entries.values())
-      if (formatBrokerAddress(entry.address) === address) entry.ending?.abort();
+  /** The open connections, and the entries, of which those with an `ending` are being opened. */
+  get contents(): { readonly open: Iterable<BrokerConnection>; readonly entries: Iterable<Readonly<PoolEntry>> } {
+    return { open: this.#open, entries: this.#entries.values() };
   }
 
   /** Closes the connections of a producer or consumer that is closed. */
