@@ -20,6 +20,8 @@ export const connectSuites: readonly Suite[] = [
       { name: "source-boundaries", needs: ["postgres-server"], brokers: both, core: true },
       { name: "mariadb-boundaries", needs: ["mariadb"], file: "source-boundaries", environment: { SAMSA_BINLOG: "1" } },
       ...onMysql("boundaries", "source-boundaries"),
+      { name: "mariadb-view-migrations", needs: ["mariadb"], file: "binlog-view-migrations" },
+      ...onMysql("view-migrations", "binlog-view-migrations"),
       { name: "followed-postgresql", needs: ["postgres-server"], core: true },
       {
         name: "followed-tables-mysql",

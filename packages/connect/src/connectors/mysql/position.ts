@@ -47,6 +47,8 @@ export interface MysqlSourcePosition extends BinlogPosition {
   readonly unfinished: readonly string[];
   /** Those of `unfinished` of which rows are written. */
   readonly begun: readonly string[];
+  /** Those of `begun` whose topics have all rows, with their only outdated columns in upper case. */
+  readonly outdatedColumns?: Readonly<Record<string, readonly string[]>>;
   /** The tables whose next snapshot begins with a truncate record, because their keys have changed. */
   readonly rekeyed?: readonly string[];
   /** The primary key up to which the rows are written, in a table of `begun` or for the request with this id. */
@@ -89,6 +91,7 @@ export function sourceOffsetToBinlogPosition(offset: SourceOffset | undefined): 
     unfinished: listIn(offset.samsa_unfinished),
     begun: listIn(offset.samsa_begun),
     ...(typeof offset.samsa_last_key === "string" && { lastKey: JSON.parse(offset.samsa_last_key) }),
+    ...(typeof offset.samsa_outdated === "string" && { outdatedColumns: JSON.parse(offset.samsa_outdated) }),
     ...(offset.samsa_rekeyed !== undefined && { rekeyed: listIn<string>(offset.samsa_rekeyed) }),
   };
   return { position, isForeign, isInSnapshot };
@@ -118,6 +121,9 @@ export function binlogPositionToSourceOffset(position: MysqlSourcePosition, time
     ...(position.gtidOfRows ? { samsa_gtid: position.gtidOfRows } : {}),
     samsa_prepared: JSON.stringify(prepared),
     ...(identity === undefined ? {} : { samsa_binlog: JSON.stringify(identity) }),
+    ...(Object.keys(position.outdatedColumns ?? {}).length > 0 && {
+      samsa_outdated: JSON.stringify(position.outdatedColumns),
+    }),
     ...(position.rekeyed?.length ? { samsa_rekeyed: JSON.stringify(position.rekeyed) } : {}),
     ...(position.lastKey?.request || begun.includes(position.lastKey?.table ?? "")
       ? { samsa_last_key: JSON.stringify(position.lastKey) }

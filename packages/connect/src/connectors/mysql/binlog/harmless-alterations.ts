@@ -26,20 +26,32 @@ const harmlessActions = [
   `FORCE|REMOVE PARTITIONING|${tableOption}( ${tableOption})*`,
 ];
 const harmlessAction = new RegExp(`^(${harmlessActions.join("|")})$`);
+/** It gives existing rows a value. A unique index can become the key. */
+const filledColumn = new RegExp(
+  String.raw`^ADD( COLUMN)?( IF NOT EXISTS)? \S+ (${nullableType}|TIMESTAMP)( (?!(AS|PRIMARY|KEY|UNIQUE|SERIAL|PARTITION|VERSIONING)\b)\S+)*$`,
+);
 
 /** `words`: those behind the table's name, with an empty one for each quoted name or text. */
 export function hasOnlyHarmlessActions(words: readonly string[]): boolean {
+  const actions = outlinesOf(words);
+  if (actions === undefined) return false;
+  // MariaDB gives existing rows the default that the same statement sets for a new column.
+  if (/\bADD /.test(actions.join()) && actions.join().includes(" SET DEFAULT ")) return false;
+  return actions.every((action) => harmlessAction.test(action));
+}
+
+/** Whether the actions are harmless, except that new columns can have values. */
+export const fillsOnlyNewColumns = (words: readonly string[]): boolean =>
+  outlinesOf(words)?.every((action) => harmlessAction.test(action) || filledColumn.test(action)) === true;
+
+/** One for each action. Undefined if the tokens may be wrong. */
+function outlinesOf(words: readonly string[]): string[] | undefined {
   // With NO_BACKSLASH_ESCAPES or a character set such as sjis, a text can end elsewhere than the tokens assume.
-  if (words.some((word) => /['"`\\]/.test(word))) return false;
+  if (words.some((word) => /['"`\\]/.test(word))) return undefined;
   let outline = words
     .map((word) => word || "?")
     .join(" ")
     .replace(/^(NOWAIT|WAIT \d+) /, "");
   for (let earlier = ""; earlier !== outline; ) [earlier, outline] = [outline, outline.replaceAll(/\([^()]*\)/g, "#")];
-  // MariaDB gives existing rows the default that the same statement sets for a new column.
-  if (/\bADD /.test(outline) && outline.includes(" SET DEFAULT ")) return false;
-  return outline
-    .replace(/ PARTITION \S+( , \S+)+/, " PARTITION ?")
-    .split(" , ")
-    .every((action) => harmlessAction.test(action));
+  return outline.replace(/ PARTITION \S+( , \S+)+/, " PARTITION ?").split(" , ");
 }

@@ -50,6 +50,25 @@ test("any other action of ALTER TABLE counts as changing rows, also behind a har
       assert.deepEqual(changedTables(`ALTER TABLE t ${actions}`), ["t"], actions);
 });
 
+test("ALTER TABLE keeps the other columns only if it fills new columns that are no key", () => {
+  function filledColumns(actions: string): readonly string[] | undefined {
+    const statement = parseBinlogStatement(`ALTER TABLE t ${actions}`, "shop", "mariadb");
+    return statement.type === "alter" && statement.keepsOtherColumns ? statement.columns.ADD : undefined;
+  }
+  for (const actions of [
+    "ADD a int NOT NULL, ADD COLUMN `b` varchar(5) DEFAULT 'x, y' AFTER a, ALGORITHM=INSTANT",
+    "ADD a timestamp(3) DEFAULT CURRENT_TIMESTAMP(3) ON UPDATE CURRENT_TIMESTAMP(3), ADD INDEX (a), ADD b json DEFAULT ('[]')",
+    "ADD a decimal(5, 2) DEFAULT -1.5, DROP c, ADD IF NOT EXISTS b int, ALTER b SET DEFAULT 5",
+  ])
+    assert.deepEqual(filledColumns(actions), ["A", "B"], actions);
+  for (const action of [
+    ...["ADD b serial", "ADD b int KEY", "ADD b int NOT NULL UNIQUE", "ADD PRIMARY KEY (a)", "ADD (b int DEFAULT 1)"],
+    ...["ADD SYSTEM VERSIONING", "ADD b int WITH SYSTEM VERSIONING", "ADD b int PARTITION BY HASH (b)"],
+    ...["CHANGE b c int", "RENAME COLUMN b TO c", "MODIFY b int AS (a)", "CONVERT TO CHARACTER SET utf8mb4"],
+  ])
+    assert.equal(filledColumns(`ADD a int DEFAULT 1, ${action}`), undefined, action);
+});
+
 test("statements that can change rows without row events name their tables", () => {
   for (const [sql, ...tables] of [
     ["ALTER IGNORE TABLE t ADD UNIQUE (a)", "t"],

@@ -1,6 +1,6 @@
 /** What the statements in the binlog mean for the rows of tables. A statement that is not listed here is unknown. */
 import type { MysqlServerFlavor } from "../settings.ts";
-import { hasOnlyHarmlessActions } from "./harmless-alterations.ts";
+import { fillsOnlyNewColumns, hasOnlyHarmlessActions } from "./harmless-alterations.ts";
 
 export interface TableName {
   readonly database: string;
@@ -13,6 +13,8 @@ export interface TableAlteration {
   readonly tables: readonly TableName[];
   /** It is known to keep all rows, and all values that are not generated. */
   readonly keepsRows: boolean;
+  /** It is known to keep them, except in the columns that it adds. */
+  readonly keepsOtherColumns: boolean;
   /** It can remove rows, or give them other keys. */
   readonly mayRemoveRows: boolean;
   readonly hasCascade: boolean;
@@ -127,6 +129,7 @@ function rebuilding(tables: readonly TableName[], keepsRows: boolean): TableAlte
     type: "alter",
     tables,
     keepsRows,
+    keepsOtherColumns: keepsRows,
     mayRemoveRows: !keepsRows,
     hasCascade: false,
     columns: { ADD: [], DROP: [] },
@@ -207,6 +210,7 @@ function alteration(tokens: Tokens): BinlogStatement {
     type: "alter",
     tables,
     keepsRows: !isIgnoring && !renamesColumn && hasOnlyHarmlessActions(actions),
+    keepsOtherColumns: !isIgnoring && !renamesColumn && fillsOnlyNewColumns(actions),
     mayRemoveRows: isIgnoring || actions.some((word) => /^(?:PARTITION|PRIMARY|TABLESPACE|ENGINE)$/.test(word)),
     hasCascade,
     columns,

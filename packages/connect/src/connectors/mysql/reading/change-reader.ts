@@ -86,7 +86,7 @@ export class BinlogChangeReader {
   async *follow(): SourceBatches<readonly SnapshotRequest[]> {
     const { context } = this.#reading;
     let requests: readonly SnapshotRequest[] = [];
-    this.#markBoundary();
+    this.markBoundary();
     for (let polledMs = Number.NEGATIVE_INFINITY; !this.haveTablesChanged; yield* this.#step()) {
       if (context.clock.monotonicMs() - polledMs < requestPollMs) continue;
       polledMs = context.clock.monotonicMs();
@@ -113,7 +113,7 @@ export class BinlogChangeReader {
   async *checkRedefinedTables(): SourceBatches {
     const reading = this.#reading;
     if (this.#redefined.size === 0) return;
-    const { unfinished } = reading.position;
+    const { unreadTables } = reading;
     for (const table of this.#redefined.values()) {
       // MySQL's binlog has a statement before its catalog has the result. A query waits for that commit, even if it fails.
       if (reading.database.flavor === "mysql") await reading.database.access(table).catch(() => {});
@@ -121,7 +121,7 @@ export class BinlogChangeReader {
       await reading.noteCatalog(table);
     }
     this.#redefined.clear();
-    if (reading.position.unfinished.length > unfinished.length) this.haveTablesChanged = true;
+    if (reading.unreadTables.length > unreadTables.length) this.haveTablesChanged = true;
     yield reading.batch();
     yield* reading.storeTables();
   }
@@ -166,11 +166,11 @@ export class BinlogChangeReader {
       this.#yieldedMs = clock.monotonicMs();
       yield reading.batch();
     }
-    this.#markBoundary();
+    this.markBoundary();
   }
 
   /** A boundary also vouches for the list of tables. But other tables must not wait for the end of a requested snapshot. */
-  #markBoundary(): void {
+  markBoundary(): void {
     if (!this.haveTablesChanged || this.#reading.requestedTables.length > 0) this.#reading.markBoundary();
   }
 
@@ -237,7 +237,7 @@ export class BinlogChangeReader {
 
   /** Changes before a snapshot are only written with a key, so that rows of an earlier attempt get their deletions. */
   #isInSnapshot(shape: MysqlTableMapping): boolean {
-    return shape.keySchema === undefined && this.#reading.position.unfinished.includes(fullTableName(shape));
+    return shape.keySchema === undefined && this.#reading.unreadTables.includes(fullTableName(shape));
   }
 
   async *#shapeOf(table: BinlogTable): SourceBatches<MysqlTableMapping | null> {
@@ -352,12 +352,14 @@ export class BinlogChangeReader {
   }
 
   async #alter(table: TableName, alteration: TableAlteration, at: TransactionEvent): Promise<void> {
-    const { keepsRows, mayRemoveRows, hasCascade, columns } = alteration;
+    const { keepsRows, keepsOtherColumns, mayRemoveRows, hasCascade, columns } = alteration;
     const { database, problems, droppedColumns, tables } = this.#reading;
     const name = fullTableName(table);
     if (hasCascade) await this.#addCascade(table);
     // With MariaDB's enforce_storage_engine, even OPTIMIZE changes the engine.
     this.#redefined.set(name, table);
+    // Another collation can change the order of the keys, so the snapshot cannot continue after its last one.
+    if (this.#reading.position.outdatedColumns?.[name] !== undefined) this.#reading.readAgain(name, []);
     // A partition can have become a table. The next boundary must know which columns the table has lost.
     if (!tables.has(name) || columns.ADD.length + columns.DROP.length > 0) this.haveTablesChanged = true;
     // A column that is added again is null, while copies keep its earlier values.
@@ -365,11 +367,13 @@ export class BinlogChangeReader {
     const readded = columns.ADD.filter((column) => dropped.delete(column));
     if (dropped.size > 0) droppedColumns.set(name, [...dropped]);
     else droppedColumns.delete(name);
-    if (keepsRows && readded.length === 0 && !(await hasUnstableGeneratedColumn(database, table))) return;
+    const fillsOnlyAdded =
+      keepsOtherColumns && readded.length === 0 && !(await hasUnstableGeneratedColumn(database, table));
+    if (keepsRows && fillsOnlyAdded) return;
     if (this.#reading.followsMigrations) {
       if (!tables.has(name)) return;
       this.haveTablesChanged = true;
-      this.#reading.readAgain(name);
+      this.#reading.readAgain(name, fillsOnlyAdded && !mayRemoveRows ? columns.ADD : undefined);
       return mayRemoveRows ? this.#truncate(table, at) : undefined;
     }
     problems.raise(

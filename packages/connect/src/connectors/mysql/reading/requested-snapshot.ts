@@ -20,9 +20,9 @@ import { beginUpToDateSnapshot, type SnapshotBinlogPosition, SnapshotLockTimeout
 import type { MysqlSourceRun, SourceBatches } from "./source-run.ts";
 
 /** With more changed keys than this, changes wait until the rows are written. */
-const changedKeysMax = 500_000;
+export const changedKeysMax = 500_000;
 /** DDL that waits for the snapshot can block a query of the catalog, and the snapshot waits for that query. */
-const lockWaitSeconds = 10;
+export const lockWaitSeconds = 10;
 
 export async function* writeRequestedSnapshot(
   reading: MysqlSourceRun,

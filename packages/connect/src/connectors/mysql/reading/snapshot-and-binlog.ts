@@ -32,6 +32,7 @@ import {
 } from "../position.ts";
 import { capturedTableFilter, isSnapshotEnabled, productNamesByFlavor } from "../settings.ts";
 import { BinlogChangeReader } from "./change-reader.ts";
+import { renewColumns } from "./column-snapshot.ts";
 import { handleEarlierRecords, reportDifferentDebeziumKeys, reportReturnedTables } from "./earlier-records.ts";
 import { writeRequestedSnapshot } from "./requested-snapshot.ts";
 import { writeSnapshot } from "./snapshot.ts";
@@ -124,6 +125,11 @@ async function* readRowsAndChanges(
   try {
     for (;;) {
       if (yield* updateTables(reading, changes, transactions)) await checkBinlog();
+      const [migrated] = Object.keys(reading.position.outdatedColumns ?? {});
+      if (migrated !== undefined) {
+        yield* renewColumns(reading, changes, migrated);
+        continue;
+      }
       if (isSnapshotOnly) return;
       const requests = yield* changes.follow();
       reading.requestedTables = requests.map(({ table }) => table);
@@ -170,8 +176,7 @@ async function* addTables(reading: MysqlSourceRun, tables: readonly CatalogTable
   const listed = new Set(reading.position.unfinished);
   const needed = names.filter((name) => listed.has(name) || !reading.tables.has(name));
   const unfinished = isSnapshotEnabled(reading.context.config) ? needed : [];
-  const begun = reading.position.begun.filter((name) => unfinished.includes(name));
-  reading.position = { ...reading.position, unfinished, begun };
+  reading.setUnfinished(unfinished);
   yield reading.batch();
   const current = new Set(names);
   for (const name of reading.tables.keys()) {
@@ -209,8 +214,8 @@ async function* updateTables(
   yield* addTables(reading, tables);
   const current = new Set(tables.map(fullTableName));
   const gone = [...reading.tables.keys()].filter((name) => !current.has(name));
-  if (gone.length === 0 && reading.position.unfinished.length === 0) return false;
-  const isSnapshotNeeded = reading.position.unfinished.length > 0;
+  const isSnapshotNeeded = reading.unreadTables.length > 0;
+  if (gone.length === 0 && !isSnapshotNeeded) return false;
   const end = await beginUpToDateSnapshot(reading, reading.database, isSnapshotNeeded ? async () => tables : undefined);
   if (!isSnapshotNeeded) await reading.database.query("ROLLBACK");
   const created = yield* changes.catchUp(end);
@@ -219,7 +224,7 @@ async function* updateTables(
   yield* reading.storeTables();
   // A table that was replaced on the way gets its snapshot in the next call.
   if (!isSnapshotNeeded) return false;
-  const isStopped = reading.position.unfinished.length > 0;
+  const isStopped = reading.unreadTables.length > 0;
   if (isStopped) transactions.stop();
   yield* writeSnapshot(reading, tables, end);
   await reading.database.query("ROLLBACK");

@@ -1,4 +1,4 @@
-/** Writes the rows of the unfinished tables, as they are in the open snapshot. */
+/** Writes the rows of the unread tables, as they are in the open snapshot. */
 
 import { createProblem } from "@samsa/health/problems";
 import { ConfigurationRefused } from "../../../connector/index.ts";
@@ -17,7 +17,7 @@ export async function* writeSnapshot(
   at: SnapshotBinlogPosition,
 ): SourceBatches {
   const { database } = reading;
-  const unfinished = new Set(reading.position.unfinished);
+  const unfinished = new Set(reading.unreadTables);
   for (const table of tables.filter((each) => unfinished.has(fullTableName(each)))) {
     const name = fullTableName(table);
     // Without it, the table could not be altered until the end of the snapshot.

@@ -228,7 +228,7 @@ export class MysqlSourceRun {
 
   /** Must be called between transactions. It does nothing while records wait, or a resumed transaction has not come. */
   markBoundary(): void {
-    const { rows, events, unfinished } = this.position;
+    const { rows, events, unfinished, outdatedColumns = {} } = this.position;
     if (this.records.fill > 0 || rows > 0 || events) return;
     this.#boundaryTables ??= {
       topics: this.#topicsOf([...this.tables.keys()].filter((name) => !this.#dropped.has(name))),
@@ -239,6 +239,7 @@ export class MysqlSourceRun {
       this.position,
       this.#topicsOf([...unfinished, ...this.requestedTables]),
       this.#boundaryTables,
+      new Map(Object.entries(outdatedColumns).map(([table, columns]) => [this.#topicOf(table), columns])),
     );
   }
 
@@ -287,16 +288,40 @@ export class MysqlSourceRun {
     return config.profile === "copy" && config["snapshot.on.alter"] && isSnapshotEnabled(config);
   }
 
-  readAgain(table: string): void {
+  /** The unfinished tables whose whole rows can be missing or outdated. The binlog stops for their snapshot. */
+  get unreadTables(): readonly string[] {
+    return this.position.unfinished.filter((table) => this.position.outdatedColumns?.[table] === undefined);
+  }
+
+  /** With `columns`, the table's topic lacks only the values of these. */
+  readAgain(table: string, columns?: readonly string[]): void {
+    const isUnread = this.unreadTables.includes(table) || this.requestedTables.includes(table);
+    const earlier = this.position.outdatedColumns?.[table] ?? [];
     this.finish(table);
-    const { unfinished, begun } = this.position;
-    this.position = { ...this.position, unfinished: [...unfinished, table], begun: [...begun, table] };
+    const { unfinished, begun, outdatedColumns } = this.position;
+    const own = columns === undefined || isUnread ? {} : { [table]: [...new Set([...earlier, ...columns])] };
+    this.position = {
+      ...this.position,
+      unfinished: [...unfinished, table],
+      begun: [...begun, table],
+      outdatedColumns: { ...outdatedColumns, ...own },
+    };
+  }
+
+  /** All other tables count as finished. */
+  setUnfinished(unfinished: readonly string[]): void {
+    const { begun, outdatedColumns = {} } = this.position;
+    const listed = new Set(unfinished);
+    this.position = {
+      ...this.position,
+      unfinished,
+      begun: begun.filter((table) => listed.has(table)),
+      outdatedColumns: Object.fromEntries(Object.entries(outdatedColumns).filter(([table]) => listed.has(table))),
+    };
   }
 
   finish(table: string): void {
-    const without = (tables: readonly string[]): string[] => tables.filter((each) => each !== table);
-    const { unfinished, begun } = this.position;
-    this.position = { ...this.position, unfinished: without(unfinished), begun: without(begun) };
+    this.setUnfinished(this.position.unfinished.filter((each) => each !== table));
     if (this.position.lastKey?.table === table) this.position = { ...this.position, lastKey: undefined };
   }
 }

@@ -1,0 +1,99 @@
+/**
+ * The snapshot of a table whose new columns have values, while changes continue.
+ *
+ * 1. No row is written until the binlog is read up to all changes that the snapshot can have.
+ * 2. The snapshot skips the rows that have changed since its position, because their changes have all columns.
+ * 3. So each row is written as it is at that point of the binlog, and the other columns stay exact between transactions.
+ * 4. It can end after any batch. The next snapshot continues after the last key, and earlier rows get all their changes.
+ */
+
+import {
+  type CatalogTable,
+  currentColumnRoles,
+  fullTableName,
+  readCatalogColumns,
+  readCatalogTables,
+} from "../catalog.ts";
+import { MysqlDatabase } from "../database.ts";
+import { buildMysqlTableMapping } from "../records/table-mapping.ts";
+import type { BinlogChangeReader } from "./change-reader.ts";
+import { encodeKey, keyOrderClauses, orderedKeyOf } from "./key-order.ts";
+import { changedKeysMax, lockWaitSeconds } from "./requested-snapshot.ts";
+import { reportInexactSnapshot, snapshotChangeOrigin } from "./snapshot.ts";
+import { beginUpToDateSnapshot, type SnapshotBinlogPosition } from "./snapshot-start.ts";
+import type { MysqlSourceRun, SourceBatches } from "./source-run.ts";
+
+/** Ends early if the tables have changed. A table whose snapshot could not continue later becomes an unread one. */
+export async function* renewColumns(reading: MysqlSourceRun, changes: BinlogChangeReader, name: string): SourceBatches {
+  changes.markBoundary();
+  const table = (await readCatalogTables(reading.database)).find((each) => fullTableName(each) === name);
+  if (!table?.isTransactional) return reading.readAgain(name);
+  const { address, flavor, clock } = reading.database;
+  // The run's own connection reads the catalog for the changes.
+  await using database = await MysqlDatabase.open(address, flavor, clock);
+  await reading.database.query(`SET lock_wait_timeout = ${lockWaitSeconds}`);
+  yield* writeRows(reading, changes, database, table);
+  reading.records.endTracking();
+  await reading.database.query("SET lock_wait_timeout = DEFAULT");
+  yield reading.batch();
+}
+
+async function* writeRows(
+  reading: MysqlSourceRun,
+  changes: BinlogChangeReader,
+  database: MysqlDatabase,
+  table: CatalogTable,
+): SourceBatches {
+  const { context, records, problems } = reading;
+  const name = fullTableName(table);
+  const outdated = reading.position.outdatedColumns?.[name];
+  const isAlteredAgain = (): boolean => reading.position.outdatedColumns?.[name] !== outdated;
+  const start = await beginUpToDateSnapshot(reading, database, async () => [table]);
+  const end = start.isExact ? start : await readBinlogEnd(reading.database);
+  const columns = (await database.access(table)) === "readable" ? await readCatalogColumns(database, table) : [];
+  const key = orderedKeyOf(reading, name, columns);
+  if (key.length === 0) return reading.readAgain(name);
+  yield* changes.catchUp(start);
+  yield* changes.checkRedefinedTables();
+  await reading.noteCatalog(table, table, columns);
+  yield reading.batch();
+  yield* reading.storeTables();
+  const roles = currentColumnRoles(table.roles, reading.tables.get(name));
+  const shape = buildMysqlTableMapping(table, columns, roles, reading.shapeSettings);
+  const changedKeys = records.trackChangedKeys(shape);
+  if (end !== start) yield* changes.catchUp(end);
+  if (isAlteredAgain()) return;
+  const { lastKey } = reading.position;
+  const last = lastKey?.table === name && lastKey.request === undefined ? lastKey.values : undefined;
+  // Only a snapshot of all rows ends the table's problems.
+  if (last === undefined) problems.beginSnapshot(name);
+  reading.noteKey(shape);
+  reportInexactSnapshot(reading, table, shape, start);
+  const origin = snapshotChangeOrigin(reading, start);
+  let rows = 0;
+  for await (const row of database.rows(table, columns, keyOrderClauses(table, key, last))) {
+    records.add(shape, null, row, origin);
+    rows++;
+    if (records.fill < 1) continue;
+    reading.position = { ...reading.position, lastKey: { table: name, values: encodeKey(key, row) } };
+    yield reading.batch();
+    changes.markBoundary();
+    context.signal.throwIfAborted();
+    for await (const batch of changes.followWaiting()) {
+      // One transaction can change any number of rows.
+      if (changedKeys.size >= changedKeysMax) records.endTracking();
+      yield batch;
+    }
+    yield* changes.checkRedefinedTables();
+    if (changes.haveTablesChanged || isAlteredAgain() || changedKeys.size >= changedKeysMax) return;
+  }
+  problems.endSnapshot(name, { hasTruncated: false });
+  reading.finish(name);
+  context.logger.info(`The rows of ${name} are read`, { rows });
+}
+
+/** It has no GTIDs, because those of MySQL can lack a transaction that is visible already. */
+async function readBinlogEnd(database: MysqlDatabase): Promise<SnapshotBinlogPosition> {
+  const { file, pos } = await (database.flavor === "mysql" ? database.binlogEnd() : database.snapshotPosition());
+  return { file, pos, gtids: "", isExact: true };
+}
