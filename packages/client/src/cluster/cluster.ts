@@ -97,7 +97,7 @@ export class Cluster {
     const { world, metadataAgeMsMax } = options;
     const send = (topics: readonly string[] | null, mayCreate: boolean) => this.#requestMetadata(topics, mayCreate);
     this.#source = new MetadataSource({ world, metadataAgeMsMax, send });
-    this.#fenced = watchFencedBrokers({
+    this.#fenced = watchFencedBrokers?.({
       clock: world.clock,
       connections: options.connections,
       listBrokers: async (deadline) => {

@@ -27,10 +27,9 @@ export interface FencedBrokerWatchOptions {
   readonly coordinators: Map<string, BrokerAddress>;
 }
 
-/** Returns undefined in web pages. */
-export function watchFencedBrokers(options: FencedBrokerWatchOptions): FencedBrokerWatch | undefined {
-  return new FencedBrokerWatch(options);
-}
+/** Undefined in web pages. */
+export const watchFencedBrokers: ((options: FencedBrokerWatchOptions) => FencedBrokerWatch) | undefined = (options) =>
+  new FencedBrokerWatch(options);
 
 export class FencedBrokerWatch {
   readonly #options: FencedBrokerWatchOptions;
