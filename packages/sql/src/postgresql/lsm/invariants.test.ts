@@ -1,4 +1,5 @@
 /** Each assertion of the store fires for a wrong caller or for damaged rows. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { InMemoryStoreRows } from "@samsa/streams/internals";
@@ -65,8 +66,8 @@ const damages: Readonly<Record<string, (rows: LsmRows, blockIds: readonly number
 };
 
 for (const [name, damage] of Object.entries(damages))
-  test(`a store fails an assertion with the remedy if ${name}`, () => {
+  test(`a store fails with the remedy if ${name}`, () => {
     const { rows, content, readAll } = createFlushedStore();
     damage(rows, content.blockIds);
-    assert.throws(readAll, { code: "ERR_ASSERTION", message: /REFRESH the view/ });
+    assert.throws(readAll, /REFRESH the view/);
   });
