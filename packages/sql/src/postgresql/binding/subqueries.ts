@@ -6,7 +6,7 @@ import { StatementError } from "../../statement-error.ts";
 import { booleanType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import type { CountedValues } from "../functions/accumulator.ts";
-import { emptyResult } from "../operators/aggregate.ts";
+import { emptyResult } from "../functions/accumulator.ts";
 import type { SubqueryExpression } from "../parser/query-tree.ts";
 import { aggregate, extend, withColumns } from "../relations/build.ts";
 import type { Relation } from "../relations/relation.ts";

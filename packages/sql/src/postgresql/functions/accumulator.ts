@@ -23,3 +23,17 @@ export type Accumulator =
 export type SortKeyOf = (value: SqlValue) => string;
 export type CountedValue = readonly [value: SqlValue, count: number];
 export type CountedValues = Iterable<CountedValue>;
+
+export function foldOf(accumulator: Accumulator & { readonly kind: "fold" | "distinct" }): Fold {
+  return accumulator.kind === "fold" ? accumulator : accumulator.fold;
+}
+
+export function initialState(accumulator: Accumulator): SqlValue {
+  return accumulator.kind === "fold" || accumulator.kind === "distinct" ? foldOf(accumulator).initial : null;
+}
+
+/** The result of a group without rows. */
+export function emptyResult(accumulator: Accumulator): SqlValue {
+  if (accumulator.kind === "list") return accumulator.result([]);
+  return accumulator.kind === "first" ? null : foldOf(accumulator).result(initialState(accumulator));
+}

@@ -2,7 +2,7 @@
 
 import { messageOf } from "@samsa/env";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
-import type { Accumulator, CountedValue, Fold } from "../functions/accumulator.ts";
+import { type Accumulator, type CountedValue, foldOf, initialState } from "../functions/accumulator.ts";
 import { type Change, ChangeSet } from "../state/change-set.ts";
 import { ExpiryIndex } from "../state/expiry-index.ts";
 import { groupPrefix } from "../state/operator-store.ts";
@@ -160,18 +160,4 @@ function sumOf(parts: readonly (readonly CountedValue[])[]): readonly CountedVal
   const counts: ValueCounts = new Map();
   for (const part of parts) for (const each of part) countValue(counts, each[0], each[1]);
   return [...counts.values()];
-}
-
-function foldOf(accumulator: Accumulator & { readonly kind: "fold" | "distinct" }): Fold {
-  return accumulator.kind === "fold" ? accumulator : accumulator.fold;
-}
-
-function initialState(accumulator: Accumulator): SqlValue {
-  return accumulator.kind === "fold" || accumulator.kind === "distinct" ? foldOf(accumulator).initial : null;
-}
-
-/** The result of a group without rows. */
-export function emptyResult(accumulator: Accumulator): SqlValue {
-  if (accumulator.kind === "list") return accumulator.result([]);
-  return accumulator.kind === "first" ? null : foldOf(accumulator).result(initialState(accumulator));
 }

@@ -8,7 +8,7 @@
  *         FILTER p.author = u.id                 AGGREGATE count(*) BY p.author
  */
 import { booleanType } from "../../values/sql-type.ts";
-import { emptyResult } from "../operators/aggregate.ts";
+import { emptyResult } from "../functions/accumulator.ts";
 import { extend } from "../relations/build.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Aggregate, Relation } from "../relations/relation.ts";
