@@ -9,7 +9,7 @@ export const library = {
   client: join(packages, "client/src/index.ts"),
   streams: join(packages, "streams/src/index.ts"),
   sql: join(packages, "sql/src/program/index.ts"),
-  live: join(packages, "sql/src/live/index.ts"),
+  live: join(packages, "sql/src/live-client/index.ts"),
   connect: join(packages, "connect/src/public.ts"),
   opentelemetry: join(packages, "client/src/diagnostics/opentelemetry.ts"),
   registry: join(packages, "registry/src/index.ts"),

@@ -4,9 +4,8 @@ export { createFunctionRegistry } from "./expressions/calls/registry.ts";
 export { isSqlFunction, type SqlFunction } from "./functions/sql-function.ts";
 export { SqlError } from "./parser/sql-error.ts";
 export { sqlStateOf } from "./parser/sql-state.ts";
-export type { QueryForwarder } from "./queries/pull/forward-query.ts";
+export type { QueryForwarder } from "./reads/pull/forward-query.ts";
 export type { AppliedChange, ApplyEvent } from "./service/apply/changes.ts";
-export type { ConnectRequestSender } from "./service/connect-api.ts";
 export type {
   PreparedStatement,
   PrintResult,
@@ -26,7 +25,8 @@ export { changeSetting } from "./service/sessions/session-settings.ts";
 export { endSession, failTransaction, transactionStatusOf } from "./service/sessions/session-state.ts";
 export type { SqlService } from "./service/sql-service.ts";
 export { StatementFailed } from "./service/statement-failed.ts";
-export { terminateCluster } from "./service/terminate-cluster.ts";
+export type { ConnectRequestSender } from "./service/statements/connect-api.ts";
+export { terminateCluster } from "./service/statements/terminate-cluster.ts";
 export { durationSettingMs, postgresqlSettingOf } from "./settings/postgresql-settings.ts";
 export { settingNameError } from "./settings/settings.ts";
 export { printStatement } from "./statements/print-statement.ts";

@@ -19,7 +19,7 @@ const covered: Readonly<Record<string, Suite["covers"]>> = {
   "live-prices": webPages,
   "pages-come-back": webPages,
   "web-gateway": webPages,
-  shop: ["examples/shop", "packages/sql/src/live", "packages/console/src/browser/console/pages/sql"],
+  shop: ["examples/shop", "packages/sql/src/live-client", "packages/console/src/browser/console/pages/sql"],
   manual: ["docs/README.md", "packages/console/src/browser/manual", "packages/console/tools/manual"],
 };
 const otherNeeds: Readonly<Record<string, Suite["needs"]>> = {

@@ -1,13 +1,13 @@
 /** CREATE MATERIALIZED VIEW: a read-only table, and the query that writes its topic. */
 
+import { buildViewDataflow, storesResult } from "../dataflow/build-dataflow.ts";
+import { hasClock, storeNames } from "../dataflow/steps.ts";
 import { printLiteral, spelledLike } from "../parser/names.ts";
 import type { WithClauseProperty } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { pseudoColumnNames, relationOfSource } from "../planning/read-source.ts";
 import { planEventTime } from "../postgresql/binding/event-time.ts";
 import { spelling } from "../postgresql/binding/scope.ts";
-import { buildViewDataflow, storesResult } from "../postgresql/dataflow/build-dataflow.ts";
-import { hasClock, storeNames } from "../postgresql/dataflow/steps.ts";
 import { planStandardQuery, type ResultField, type StandardPlan } from "../postgresql/plan-query.ts";
 import { crossProductWarnings } from "../postgresql/relations/cross-products.ts";
 import { outputTopicPrefixOf, viewTasksOf } from "../settings/settings.ts";

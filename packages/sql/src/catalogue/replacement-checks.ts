@@ -1,11 +1,11 @@
 /** What the next version of a view must keep for the readers of its topic. */
 
+import { buildViewDataflow } from "../dataflow/build-dataflow.ts";
+import { allSteps } from "../dataflow/steps.ts";
 import { defaultSpelling } from "../parser/names.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
 import { relationOfSource } from "../planning/read-source.ts";
 import { spellingOfColumn } from "../postgresql/binding/sources.ts";
-import { buildViewDataflow } from "../postgresql/dataflow/build-dataflow.ts";
-import { allSteps } from "../postgresql/dataflow/steps.ts";
 import { columnsWithRole, type DataSource, type SourceColumn } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import { formatPostgresqlType, printPostgresqlType } from "../values/postgresql-types.ts";

@@ -1,6 +1,6 @@
 /** A view's state is only read with the plan that wrote it. */
-import { buildViewDataflow } from "../postgresql/dataflow/build-dataflow.ts";
-import { fingerprintOf } from "../postgresql/dataflow/fingerprint.ts";
+import { buildViewDataflow } from "../dataflow/build-dataflow.ts";
+import { fingerprintOf } from "../dataflow/fingerprint.ts";
 import { viewTasksOf } from "../settings/settings.ts";
 import type { StatementOutcome } from "./apply-statement.ts";
 import { withMapEntry } from "./catalogue.ts";

@@ -1,7 +1,7 @@
 /** The interface for servers, prompts and programs: a service that executes statements and runs queries. */
 
 import type { ProblemSource } from "@samsa/health/problems";
-import type { LiveSource } from "../live/protocol.ts";
+import type { LiveSource } from "../live-client/protocol.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { ApplyEvent } from "./apply/changes.ts";

@@ -4,19 +4,19 @@ import { Kafka, type KafkaOptions } from "@samsa/client";
 import { loggerFromOptions, topicSizeLimits } from "@samsa/client/internals";
 import { createRealWorld, isReleaseUpTo, type Release } from "@samsa/env";
 import { sqlQueryPrefix, sqlStatusTopic } from "@samsa/health/problems";
+import { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { createFunctionRegistry } from "../expressions/calls/registry.ts";
 import { RemoteRegistry } from "../formats/registry/schema-registry.ts";
-import { ServiceEpochs } from "../queries/epochs/service-epochs.ts";
-import { QueryMemory } from "../queries/query-memory.ts";
-import type { QueryEnvironment } from "../queries/running/running-query.ts";
-import { StatusTopic } from "../queries/status/status-topic.ts";
-import { TableWriter } from "../queries/writes/table-writer.ts";
+import { QueryMemory } from "../reads/query-memory.ts";
+import type { QueryEnvironment } from "../running/running-query.ts";
 import { defaultSqlSemanticsVersion } from "../settings/statement-version.ts";
-import { ExpiringTables } from "./expiring-tables.ts";
+import { StatusTopic } from "../status/status-topic.ts";
+import { TableWriter } from "../writes/table-writer.ts";
 import type { SqlOptions } from "./options.ts";
 import { SqlServiceState } from "./service-state.ts";
 import { SqlService } from "./sql-service.ts";
 import { type ClaimedStateDirectory, claimStateDirectory } from "./state-directory.ts";
+import { ExpiringTables } from "./topics/expiring-tables.ts";
 
 /**
  * Resolves when all statements of the service are replayed, and its queries are starting. `release` is that of a node's

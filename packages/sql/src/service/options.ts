@@ -2,9 +2,9 @@
 import type { KafkaOptions } from "@samsa/client";
 import type { RegistryOptions } from "@samsa/registry/api";
 import type { SqlFunction } from "../functions/sql-function.ts";
-import type { QueryForwarder } from "../queries/pull/forward-query.ts";
+import type { QueryForwarder } from "../reads/pull/forward-query.ts";
 import type { AclLoader } from "../users/user.ts";
-import type { ConnectRequestSender } from "./connect-api.ts";
+import type { ConnectRequestSender } from "./statements/connect-api.ts";
 
 /** The options of `openSql`. Those of `new Kafka` are included. */
 export interface SqlOptions extends KafkaOptions {

@@ -25,10 +25,10 @@ import { declaredTasksOf, withDefaultTasks } from "../catalogue/view-tasks.ts";
 import { applyTransition, targetOfQuery, type ViewTransition, versionsOfView } from "../catalogue/view-versions.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
-import { PermissionWatcher } from "../queries/running/permission-watcher.ts";
-import { QueryCleanup } from "../queries/running/query-cleanup.ts";
-import { type QueryEnvironment, RunningQuery } from "../queries/running/running-query.ts";
-import { balanceViews } from "../queries/running/view-balancer.ts";
+import { PermissionWatcher } from "../running/permission-watcher.ts";
+import { QueryCleanup } from "../running/query-cleanup.ts";
+import { type QueryEnvironment, RunningQuery } from "../running/running-query.ts";
+import { balanceViews } from "../running/view-balancer.ts";
 import { defaultFormats, viewTasksProperty } from "../settings/settings.ts";
 import { type SqlSemanticsVersion, syntaxOf, versionOfSession } from "../settings/statement-version.ts";
 import { printStatement } from "../statements/print-statement.ts";
@@ -37,17 +37,17 @@ import { withStatementAuthor } from "../users/authorship.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import { type LoggedStatement, StatementLog } from "./log/statement-log.ts";
 import { createStatementTopic } from "./log/statement-topic.ts";
-import { terminatedViewTopics } from "./paused-inputs.ts";
-import { prepareStatement } from "./prepare-statement.ts";
-import { reportProblems, type ServiceHost } from "./problem-reports.ts";
-import { stopCompactionForStreams } from "./streamed-tables.ts";
-import { checkViewAccess } from "./view-access.ts";
+import { reportProblems, type ServiceHost } from "./problems/problem-reports.ts";
+import { prepareStatement } from "./statements/prepare-statement.ts";
+import { stopCompactionForStreams } from "./topics/streamed-tables.ts";
+import { terminatedViewTopics } from "./views/paused-inputs.ts";
+import { checkViewAccess } from "./views/view-access.ts";
 import {
   requireAdvancingSources,
   requireKeptStages,
   ViewReplacements,
   withoutNeedlessReplacement,
-} from "./view-replacements.ts";
+} from "./views/view-replacements.ts";
 
 export interface SqlServiceStateOptions
   extends Pick<ApplyStatementOptions, "keepsAllWindows" | "leavesTablesUncompacted"> {

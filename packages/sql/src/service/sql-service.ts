@@ -11,16 +11,13 @@ import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { SelectStatement } from "../ksqldb/parser/select.ts";
 import type { Token } from "../parser/lexer.ts";
 import { SqlError } from "../parser/sql-error.ts";
-import { awaitFresh } from "../queries/epochs/fresh-reads.ts";
-import { fetchNewestRecords } from "../queries/newest-records.ts";
-import { chooseDialect, type PlannedStandardSelect } from "../queries/postgresql/plan-select.ts";
-import { awaitSwitches } from "../queries/postgresql/replaced-views.ts";
-import { printTopic } from "../queries/print-topic.ts";
-import { isForwardedRequest, type QueryForwarder } from "../queries/pull/forward-query.ts";
-import { type QueryMemory, withAccount } from "../queries/query-memory.ts";
-import { QueryErrorLog } from "../queries/running/query-error-log.ts";
-import { decodeLeaseRequest, leaseRequestProperty } from "../queries/writes/lease-messages.ts";
-import type { TableWriter } from "../queries/writes/table-writer.ts";
+import { printTopic } from "../reads/print-topic.ts";
+import { isForwardedRequest, type QueryForwarder } from "../reads/pull/forward-query.ts";
+import { type QueryMemory, withAccount } from "../reads/query-memory.ts";
+import { chooseDialect, type PlannedStandardSelect } from "../reads/select/plan-select.ts";
+import { awaitSwitches } from "../reads/select/replaced-views.ts";
+import { awaitFresh } from "../reads/views/fresh-reads.ts";
+import { QueryErrorLog } from "../running/query-error-log.ts";
 import { timeZoneOf } from "../settings/postgresql-settings.ts";
 import { dialectOf, dialectSetting, isFreshRead, isVariableSubstitutionEnabled } from "../settings/settings.ts";
 import { isPostgresql, versionOfSession } from "../settings/statement-version.ts";
@@ -33,14 +30,16 @@ import { type ParseOptions, parseStatements } from "../statements/read-statement
 import { applySetting } from "../statements/settings.ts";
 import type { Statement } from "../statements/statement.ts";
 import { replaceTypeLookup } from "../system-catalog/type-lookup.ts";
+import { fetchNewestRecords } from "../topics/newest-records.ts";
 import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import { createUserProducer, type RecordProducer } from "../users/user-producer.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../users/visible-state.ts";
 import { type SqlType, varcharType } from "../values/sql-type.ts";
+import { decodeLeaseRequest, leaseRequestProperty } from "../writes/lease-messages.ts";
+import type { TableWriter } from "../writes/table-writer.ts";
 import { applyStatements } from "./apply/apply-statements.ts";
 import type { ApplyEvent } from "./apply/changes.ts";
-import type { ConnectRequestSender } from "./connect-api.ts";
 import type {
   ApplyRequest,
   PreparedStatement,
@@ -52,22 +51,23 @@ import type {
   StatementChangeListener,
 } from "./engine.ts";
 import type { Entity } from "./entities.ts";
-import { executeStatement, type StatementContext, validateStatements } from "./execute-statement.ts";
-import type { ExpiringTables } from "./expiring-tables.ts";
-import { createRowInserter } from "./inserter.ts";
-import { LiveQueries } from "./live-queries.ts";
-import { PreparedSelect } from "./prepared-select.ts";
-import type { ServiceHost } from "./problem-reports.ts";
-import { createQueryProblemSource, findReadWarnings, findViewDoubts } from "./query-problems.ts";
+import type { ServiceHost } from "./problems/problem-reports.ts";
+import { createQueryProblemSource, findReadWarnings, findViewDoubts } from "./problems/query-problems.ts";
 import { declareConnectorTables } from "./schemas/connector-tables.ts";
 import { inferSourceColumns } from "./schemas/infer-source.ts";
+import { LiveQueries } from "./selects/live-queries.ts";
+import { PreparedSelect } from "./selects/prepared-select.ts";
+import { type SelectOptions, startSelect, startStandardSelect } from "./selects/start-select.ts";
+import { TransientQueries, type TransientQuery } from "./selects/transient-queries.ts";
 import type { SqlServiceState } from "./service-state.ts";
 import { withWholeTransactions } from "./sessions/control-session.ts";
 import { prepareCommand } from "./sessions/prepare-command.ts";
 import { endSession, requireUsableSession } from "./sessions/session-state.ts";
 import { failingAtErrors } from "./sessions/statement-log.ts";
-import { type SelectOptions, startSelect, startStandardSelect } from "./start-select.ts";
-import { TransientQueries, type TransientQuery } from "./transient-queries.ts";
+import type { ConnectRequestSender } from "./statements/connect-api.ts";
+import { executeStatement, type StatementContext, validateStatements } from "./statements/execute-statement.ts";
+import { createRowInserter } from "./statements/inserter.ts";
+import type { ExpiringTables } from "./topics/expiring-tables.ts";
 import { substituteVariables } from "./variables.ts";
 
 export interface SqlServiceDependencies {

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { defaultUnavailablePlaceholder, typesHeaderName } from "@samsa/values";
-import { decodeRecordsToRows, type RecordRowsOptions } from "../queries/pull/record-rows.ts";
-import { buildQueryTopology } from "../queries/query-graph.ts";
-import { QueryMemory } from "../queries/query-memory.ts";
+import { decodeRecordsToRows, type RecordRowsOptions } from "../reads/pull/record-rows.ts";
+import { QueryMemory } from "../reads/query-memory.ts";
+import { buildQueryTopology } from "../running/query-graph.ts";
 import { findColumnWarnings } from "../service/schemas/column-warnings.ts";
 import { printSourceDefinition } from "../statements/print-source.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";

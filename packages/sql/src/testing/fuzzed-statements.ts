@@ -9,12 +9,12 @@ import { type Catalogue, findSource } from "../catalogue/catalogue.ts";
 import { targetOfQuery } from "../catalogue/view-versions.ts";
 import { planPullQuery } from "../ksqldb/plan/plan-pull.ts";
 import { planSelect } from "../ksqldb/plan/plan-select.ts";
-import { insertStatementToRecord } from "../queries/insert-values.ts";
-import { buildQueryTopology } from "../queries/query-graph.ts";
+import { buildQueryTopology } from "../running/query-graph.ts";
 import { defaultFormats, settingValueError } from "../settings/settings.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
 import { parseStatements } from "../statements/read-statements.ts";
 import type { Statement } from "../statements/statement.ts";
+import { insertStatementToRecord } from "../writes/insert-values.ts";
 import { openTestService, runStatements } from "./open-test-service.ts";
 import { createSourceStatements, validStatements } from "./valid-statements.ts";
 

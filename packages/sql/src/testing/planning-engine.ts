@@ -1,7 +1,7 @@
 /** An engine for tests of requests: it parses and plans everything, and executes nothing. */
 import type { QueryResult, RowInserter, Session, SqlEngine } from "../service/engine.ts";
-import { createRowInserter } from "../service/inserter.ts";
 import type { SqlServiceState } from "../service/service-state.ts";
+import { createRowInserter } from "../service/statements/inserter.ts";
 import { substituteVariables } from "../service/variables.ts";
 import { fuzzCatalogue, planStatements } from "./fuzzed-statements.ts";
 

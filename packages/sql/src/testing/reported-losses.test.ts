@@ -1,7 +1,7 @@
 /** Values that lose a part in INSERT, and schemas that no longer match the columns, are reported. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { createRowInserter } from "../service/inserter.ts";
+import { createRowInserter } from "../service/statements/inserter.ts";
 import type { CatalogueAndQueries } from "../users/visible-state.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
 import { avroRecordSchema, queryRowsAsJson, registerTestSerializer } from "./schema-records.ts";

@@ -8,7 +8,6 @@ import type { ColumnDefinition } from "../parser/columns.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import { windowColumnNames } from "../planning/read-source.ts";
 import { matchingName } from "../postgresql/binding/scope.ts";
-import { evaluateForColumn, rowTimeColumn } from "../queries/insert-values.ts";
 import { createRowReader, serializedKeyType } from "../records/row-reader.ts";
 import { dialectSetting } from "../settings/settings.ts";
 import { syntaxOf } from "../settings/statement-version.ts";
@@ -22,6 +21,7 @@ import { isSameValue } from "../values/comparing.ts";
 import { bigintType, formatSqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { formatSqlValue } from "../values/value-text.ts";
+import { evaluateForColumn, rowTimeColumn } from "../writes/insert-values.ts";
 import type { SqlTest } from "./test-file.ts";
 import { TestService, type TestTopicRecord } from "./test-service.ts";
 

@@ -1,17 +1,17 @@
 /** Runs INSERT, UPDATE or DELETE over rows in memory, without waiting. */
 
+import { pickColumns } from "../dataflow/operators/operator.ts";
 import { fieldsOfRow } from "../postgresql/binding/row-expressions.ts";
-import { pickColumns } from "../postgresql/operators/operator.ts";
-import { compareKeys, orderedKeyOfColumns } from "../postgresql/state/sort-keys.ts";
-import { LocalCircuit, type LocalQueryContext } from "../queries/postgresql/local-circuit.ts";
-import type { PlannedStandardSelect } from "../queries/postgresql/plan-select.ts";
-import { QueryMemory } from "../queries/query-memory.ts";
-import { highestNumber } from "../queries/writes/plan-insert.ts";
-import type { PlannedWrite } from "../queries/writes/plan-write.ts";
-import type { WriteRequest, WrittenRow } from "../queries/writes/write-target.ts";
+import { QueryMemory } from "../reads/query-memory.ts";
+import { LocalCircuit, type LocalQueryContext } from "../reads/select/local-circuit.ts";
+import type { PlannedStandardSelect } from "../reads/select/plan-select.ts";
 import { createStatementLog } from "../service/sessions/statement-log.ts";
 import type { DataSource } from "../sources/source.ts";
+import { compareKeys, orderedKeyOfColumns } from "../storage/sort-keys.ts";
 import type { Row } from "../values/sql-value.ts";
+import { highestNumber } from "../writes/plan-insert.ts";
+import type { PlannedWrite } from "../writes/plan-write.ts";
+import type { WriteRequest, WrittenRow } from "../writes/write-target.ts";
 
 type RowsOf = (source: DataSource) => readonly Row[];
 

@@ -111,8 +111,8 @@ export const clientSuites: readonly Suite[] = [
   ),
   ...covering(
     [
-      "packages/sql/src/postgresql/epochs",
-      "packages/sql/src/queries/epochs",
+      "packages/sql/src/views/task",
+      "packages/sql/src/epochs",
       "packages/streams/src/application/whole",
       "packages/client/src/progress",
       "packages/connect/src/tasks/boundaries",

@@ -111,11 +111,7 @@ export const connectSuites: readonly Suite[] = [
     ],
   ),
   ...covering(
-    [
-      "packages/sql/src/postgresql/graph",
-      "packages/connect/src/connectors/postgresql-sink",
-      "packages/lake/src/values",
-    ],
+    ["packages/sql/src/views/stages", "packages/connect/src/connectors/postgresql-sink", "packages/lake/src/values"],
     [{ name: "view-readers", needs: ["postgres-server", "tables"] }],
   ),
   ...covering(
@@ -126,7 +122,7 @@ export const connectSuites: readonly Suite[] = [
     ],
   ),
   ...covering(
-    ["packages/sql/src/queries/status", "packages/sql/src/service/schemas"],
+    ["packages/sql/src/status", "packages/sql/src/service/schemas"],
     [
       {
         name: "view-migrations",
@@ -142,7 +138,7 @@ export const connectSuites: readonly Suite[] = [
     [{ name: "database-resets", needs: ["postgres-server"], short: { only: /owner's role|DROP DATABASE/ } }],
   ),
   ...covering(
-    ["packages/client/src/progress", "packages/connect/src/tasks/boundaries", "packages/sql/src/queries/status"],
+    ["packages/client/src/progress", "packages/connect/src/tasks/boundaries", "packages/sql/src/status"],
     [
       {
         name: "view-evidence",

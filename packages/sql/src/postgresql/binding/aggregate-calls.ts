@@ -6,6 +6,7 @@ import { planAggregateCall } from "../../planning/plan-calls.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
+import { ascending, orderedKeyOfColumns, sortKey } from "../../storage/sort-keys.ts";
 import { jsonbOf } from "../../values/jsonb.ts";
 import type { SecondDigits } from "../../values/microseconds.ts";
 import { exactType, formatPostgresqlType, hasExactType } from "../../values/postgresql-types.ts";
@@ -36,7 +37,6 @@ import {
   tupleType,
   withoutRow,
 } from "../relations/scalar.ts";
-import { ascending, orderedKeyOfColumns, sortKey } from "../state/sort-keys.ts";
 import { keyScalar, sortableScalar } from "./comparable.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 

@@ -3,6 +3,7 @@
 import { conditionError } from "../../parser/sql-state.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
+import { sortKey } from "../../storage/sort-keys.ts";
 import { booleanType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import type { CountedValues } from "../functions/accumulator.ts";
@@ -26,7 +27,6 @@ import {
 import { outerColumnsOf, requireFewSteps } from "../relations/traverse.ts";
 import { join } from "../rules/place-join-condition.ts";
 import { decorrelate, unnestLateralJoin } from "../rules/unnest-lateral-join.ts";
-import { sortKey } from "../state/sort-keys.ts";
 import { comparedScalars } from "./comparable.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 import { type BoundQuery, correlationKeys } from "./scope.ts";

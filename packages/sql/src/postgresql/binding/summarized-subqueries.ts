@@ -1,5 +1,6 @@
 /** The subqueries whose rows are aggregated before the join: `ARRAY(SELECT …)` and `> ANY (SELECT …)`. */
 
+import { ascending, descending, orderedKey } from "../../storage/sort-keys.ts";
 import { booleanType } from "../../values/sql-type.ts";
 import { integerSumFold } from "../functions/folds.ts";
 import { operatorCall } from "../parser/nodes.ts";
@@ -8,7 +9,6 @@ import { aggregate } from "../relations/build.ts";
 import type { AggregateCall } from "../relations/relation.ts";
 import { type Column, columnScalar, comparisonScalar, computedScalar, type Scalar } from "../relations/scalar.ts";
 import { unnestLateralJoin } from "../rules/unnest-lateral-join.ts";
-import { ascending, descending, orderedKey } from "../state/sort-keys.ts";
 import { bindAggregateCall } from "./aggregate-calls.ts";
 import { comparedScalars } from "./comparable.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";

@@ -3,6 +3,7 @@
 import { messageOf } from "@samsa/env";
 import type { Expression } from "../../parser/expression-tree.ts";
 import { StatementError } from "../../statement-error.ts";
+import { ascending } from "../../storage/sort-keys.ts";
 import { booleanType, type SqlType, timestampType } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { withoutModifiers } from "../expressions/conversions.ts";
@@ -20,7 +21,6 @@ import {
   tupleType,
 } from "../relations/scalar.ts";
 import { outerColumnsOf } from "../relations/traverse.ts";
-import { ascending } from "../state/sort-keys.ts";
 import { asInstant } from "./event-time.ts";
 import { ExpressionBinder, intervalMsOf } from "./expression-binder.ts";
 import type { BindContext, BoundTable, Field } from "./scope.ts";

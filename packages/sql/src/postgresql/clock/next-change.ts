@@ -1,10 +1,10 @@
 /** Searches the time at which a value changes. It evaluates the expression itself, so no function needs an inverse. */
 import type { CompiledExpression } from "../../expressions/compiled.ts";
+import { isIdentical } from "../../storage/row-map.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { testOf } from "../expressions/comparisons.ts";
 import { comparedType, unify } from "../expressions/conversions.ts";
 import { dayMs, floorTo } from "../expressions/times.ts";
-import { isIdentical } from "../state/row-map.ts";
 import { atTime, type NextChange } from "./clock-columns.ts";
 import type { Motion } from "./motion.ts";
 

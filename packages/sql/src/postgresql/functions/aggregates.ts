@@ -1,6 +1,7 @@
 /** PostgreSQL's aggregate functions over one value, by the type of that value. */
 import { normalizeInteger, powerOfTen } from "@samsa/values";
 import { powerOfQuotient } from "../../functions/aggregates/moments.ts";
+import { ascending, descending, orderedKey, type SortOrder } from "../../storage/sort-keys.ts";
 import { decimalOfDouble, divideRounded, toDecimalType } from "../../values/decimals.ts";
 import { plainType } from "../../values/plain-types.ts";
 import { bigintType, type DecimalSqlType, doubleType, type SqlType, varcharType } from "../../values/sql-type.ts";
@@ -10,7 +11,6 @@ import { comparisonKeyOf } from "../expressions/comparison-keys.ts";
 import { addIntervals, divideInterval } from "../expressions/intervals.ts";
 import { numericDivision } from "../expressions/quotients.ts";
 import { decimalType, isInterval, secondDigitsOf } from "../expressions/types.ts";
-import { ascending, descending, orderedKey, type SortOrder } from "../state/sort-keys.ts";
 import type { Accumulator, Fold } from "./accumulator.ts";
 import { countFold, doubleOfQuotient, extremeFold, integerSumFold, statisticFold } from "./folds.ts";
 

@@ -1,9 +1,10 @@
 /** The plan of a standard query: a tree of a few relational operators, each with the facts that are known of its rows. */
+
+import type { JoinKind } from "../../dataflow/operators/join.ts";
 import type { DataSource } from "../../sources/source.ts";
+import type { SortOrder } from "../../storage/sort-keys.ts";
 import type { Accumulator } from "../functions/accumulator.ts";
 import type { WindowFunction } from "../functions/window-function.ts";
-import type { JoinKind } from "../operators/join.ts";
-import type { SortOrder } from "../state/sort-keys.ts";
 import type { Column, Comparison, IndexOf, Scalar } from "./scalar.ts";
 
 export type Relation = RelationNode & RelationFacts;

@@ -6,8 +6,9 @@
  *       READ a                            ─▶       EXTEND k = a.x + 1 (READ a)
  *       READ b                                     FILTER b.n > 0 (READ b)
  */
+
+import type { JoinKind } from "../../dataflow/operators/join.ts";
 import { booleanType } from "../../values/sql-type.ts";
-import type { JoinKind } from "../operators/join.ts";
 import { extend, withColumn } from "../relations/build.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Join, Relation } from "../relations/relation.ts";

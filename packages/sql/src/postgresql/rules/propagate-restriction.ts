@@ -7,6 +7,8 @@
  *       AGGREGATE BY p.author                   AGGREGATE BY p.author
  *         READ posts p                            FILTER p.author IN (5) (READ posts p)
  */
+
+import { sortKey } from "../../storage/sort-keys.ts";
 import { booleanType, isSameType } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { textOf } from "../expressions/texts.ts";
@@ -15,7 +17,6 @@ import { completeSides, type JoinSide, sidesOf } from "../relations/join-facts.t
 import type { Relation } from "../relations/relation.ts";
 import { type Column, columnScalar, computedScalar, isEquality, labelOf } from "../relations/scalar.ts";
 import { inputsOf, mapInputs } from "../relations/traverse.ts";
-import { sortKey } from "../state/sort-keys.ts";
 import { filter } from "./push-down-filter.ts";
 
 /** Stored fingerprints depend on it. */

@@ -8,16 +8,16 @@
 
 import { Deadline } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
-import { awaitFresh, type FreshContext } from "../../queries/epochs/fresh-reads.ts";
+import { awaitFresh, type FreshContext } from "../../reads/views/fresh-reads.ts";
 import { waitTimeoutOf } from "../../settings/settings.ts";
 import { StatementError } from "../../statement-error.ts";
 import type { CreateConnector } from "../../statements/connectors.ts";
 import type { Statement } from "../../statements/statement.ts";
-import { configOf } from "../change-connectors.ts";
-import { ConnectApi } from "../connect-api.ts";
 import type { ApplyRequest } from "../engine.ts";
-import { executeStatement, type StatementContext } from "../execute-statement.ts";
 import { declareConnectorTables } from "../schemas/connector-tables.ts";
+import { configOf } from "../statements/change-connectors.ts";
+import { ConnectApi } from "../statements/connect-api.ts";
+import { executeStatement, type StatementContext } from "../statements/execute-statement.ts";
 import type { ApplyEvent } from "./changes.ts";
 import { changeOf, type InSession, isCreate, readDeclarations, withType } from "./declarations.ts";
 import { listsValues, withEarlierParts } from "./declared-sources.ts";

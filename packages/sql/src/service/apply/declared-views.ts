@@ -11,7 +11,7 @@ import { type DataSource, isGeneratedKey } from "../../sources/source.ts";
 import type { CreateView } from "../../statements/views.ts";
 import { quoteName } from "../../system-catalog/type-names.ts";
 import { printPostgresqlType } from "../../values/postgresql-types.ts";
-import { viewSettingsOf } from "../view-replacements.ts";
+import { viewSettingsOf } from "../views/view-replacements.ts";
 import type { InSession } from "./declarations.ts";
 import { isSameSyntax } from "./same-syntax.ts";
 

@@ -3,8 +3,8 @@
 import { sleep } from "@samsa/env";
 import { versionsOfView } from "../../catalogue/view-versions.ts";
 import { defaultSpelling } from "../../parser/names.ts";
-import { explainWait, type FreshContext } from "../../queries/epochs/fresh-reads.ts";
-import { progressLines } from "../../queries/running/view-statistics.ts";
+import { explainWait, type FreshContext } from "../../reads/views/fresh-reads.ts";
+import { progressLines } from "../../running/view-statistics.ts";
 import type { CatalogueAndQueries } from "../../users/visible-state.ts";
 import type { ApplyEvent } from "./changes.ts";
 

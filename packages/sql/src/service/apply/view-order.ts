@@ -6,7 +6,7 @@ import { versionsOfView } from "../../catalogue/view-versions.ts";
 import { printAsWritten } from "../../parser/names.ts";
 import { dialectOf } from "../../settings/settings.ts";
 import type { CreateView } from "../../statements/views.ts";
-import { viewSettingsOf } from "../view-replacements.ts";
+import { viewSettingsOf } from "../views/view-replacements.ts";
 import type { InSession } from "./declarations.ts";
 import { haveSameColumns } from "./declared-views.ts";
 import { isSameSyntax } from "./same-syntax.ts";

@@ -2,12 +2,12 @@
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { guaranteeOf } from "../../catalogue/view-tasks.ts";
 import { versionsOfView } from "../../catalogue/view-versions.ts";
+import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
+import { allSteps, type DataflowStep, storeNames } from "../../dataflow/steps.ts";
+import { ViewFeed } from "../../live/view-feed.ts";
 import { defaultSpelling, printIdentifier } from "../../parser/names.ts";
 import { spellingOfColumn } from "../../postgresql/binding/sources.ts";
-import { buildViewDataflow } from "../../postgresql/dataflow/build-dataflow.ts";
-import { allSteps, type DataflowStep, storeNames } from "../../postgresql/dataflow/steps.ts";
-import { ViewFeed } from "../../queries/live/view-feed.ts";
-import type { ViewStatistics } from "../../queries/running/view-statistics.ts";
+import type { ViewStatistics } from "../../running/view-statistics.ts";
 import { viewTasksOf } from "../../settings/settings.ts";
 import type { DataSource, ViewIndex } from "../../sources/source.ts";
 import { formatTimestamp } from "../../values/time-text.ts";

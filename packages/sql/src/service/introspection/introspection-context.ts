@@ -5,10 +5,10 @@ import type { ApplyStatementOptions } from "../../catalogue/apply-statement.ts";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { FunctionRegistry } from "../../expressions/calls/registry.ts";
 import type { Token } from "../../parser/lexer.ts";
-import type { RunningQuery } from "../../queries/running/running-query.ts";
-import type { ConnectRequestSender } from "../connect-api.ts";
+import type { RunningQuery } from "../../running/running-query.ts";
 import type { Session } from "../engine.ts";
-import type { TransientQueries } from "../transient-queries.ts";
+import type { TransientQueries } from "../selects/transient-queries.ts";
+import type { ConnectRequestSender } from "../statements/connect-api.ts";
 
 export interface IntrospectionContext {
   readonly kafka: Kafka;

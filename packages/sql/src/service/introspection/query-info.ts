@@ -3,11 +3,11 @@
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { targetOfQuery } from "../../catalogue/view-versions.ts";
+import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
+import { printDataflow } from "../../dataflow/steps.ts";
 import { printPlanSteps } from "../../ksqldb/plan/print-steps.ts";
 import { defaultSpelling } from "../../parser/names.ts";
-import { buildViewDataflow } from "../../postgresql/dataflow/build-dataflow.ts";
-import { printDataflow } from "../../postgresql/dataflow/steps.ts";
-import { buildQueryTopology } from "../../queries/query-graph.ts";
+import { buildQueryTopology } from "../../running/query-graph.ts";
 import { viewTasksOf } from "../../settings/settings.ts";
 import type { DescribedQuery, QueryDisplayState, QueryError, QueryInfo } from "../entities.ts";
 import { type IntrospectionContext, type QueryStatus, queryStatusOf } from "./introspection-context.ts";

@@ -3,8 +3,8 @@
 import { StatementError } from "../../statement-error.ts";
 import type { DescribeFunctionOrConnector } from "../../statements/describe.ts";
 import type { ShowStatement } from "../../statements/show.ts";
-import { ConnectApi, missingConnectorErrorText } from "../connect-api.ts";
 import type { ConnectorDescription, ConnectorPlugins, ConnectorStateInfo, ConnectorsEntity } from "../entities.ts";
+import { ConnectApi, missingConnectorErrorText } from "../statements/connect-api.ts";
 import { describeSources } from "./describe-sources.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
 

@@ -11,8 +11,8 @@ import {
 import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
 import { matchFieldsToColumns } from "../../formats/typed/aligned-types.ts";
 import { sqlTypeOfValueType } from "../../formats/typed/sql-types.ts";
-import type { SampleRecord } from "../../queries/newest-records.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
+import type { SampleRecord } from "../../topics/newest-records.ts";
 import { hasOtherOrderThanText } from "../../values/plain-types.ts";
 import { formatSqlType, type SqlType } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";

@@ -10,7 +10,7 @@ import { StatementError } from "../../statement-error.ts";
 import type { CreateSource } from "../../statements/create-source.ts";
 import type { ImportSchema } from "../../statements/postgresql/import-schema.ts";
 import type { Statement } from "../../statements/statement.ts";
-import { ConnectApi, type ConnectRequestSender } from "../connect-api.ts";
+import { ConnectApi, type ConnectRequestSender } from "../statements/connect-api.ts";
 import { type DefinedTable, withDefinedColumns } from "./defined-columns.ts";
 import { failureOf, importTable, missingKeyText, statementsOf, type TableImport } from "./table-import.ts";
 

@@ -15,7 +15,7 @@ import { queryFinalRows } from "../../testing/final-rows.ts";
 import { openTestService } from "../../testing/open-test-service.ts";
 import { rowToJson } from "../../values/json-text.ts";
 import { formatPostgresqlType } from "../../values/postgresql-types.ts";
-import type { ConnectorTable } from "../connect-api.ts";
+import type { ConnectorTable } from "../statements/connect-api.ts";
 import { declareConnectorTables } from "./connector-tables.ts";
 import { findRecordWarnings } from "./record-warnings.ts";
 

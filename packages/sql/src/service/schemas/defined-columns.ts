@@ -16,7 +16,7 @@ import type { CreateSource } from "../../statements/create-source.ts";
 import { postgresqlDataType } from "../../values/postgresql-types.ts";
 import { resolveType } from "../../values/resolve-type.ts";
 import { isSameType } from "../../values/sql-type.ts";
-import type { ConnectorTable } from "../connect-api.ts";
+import type { ConnectorTable } from "../statements/connect-api.ts";
 
 export interface DefinedTable extends ConnectorTable {
   readonly connector: string;

@@ -2,10 +2,10 @@
 import { isPlainObject } from "@samsa/values";
 import { hasWrappedColumns } from "../../formats/create-format.ts";
 import { defaultSpelling } from "../../parser/names.ts";
-import type { SampleRecord } from "../../queries/newest-records.ts";
 import { loadRecordSchemas } from "../../records/row-reader.ts";
 import { SourceChangeDecoder } from "../../records/source-changes.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
+import type { SampleRecord } from "../../topics/newest-records.ts";
 import { tryParseJson } from "./topic-types.ts";
 
 const reasonsMax = 10;

@@ -25,9 +25,9 @@ import { formatOfSchema, tryDecodeWithRegistry } from "../../formats/registry/sc
 import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
 import { RegistrySubject } from "../../formats/registry/subject.ts";
 import type { FormatName, FormatSettings } from "../../formats/row-format.ts";
-import { tryDecodePrintableText } from "../../queries/detected-format.ts";
-import type { SampleRecord } from "../../queries/newest-records.ts";
 import { lastHeaderValue, recordOriginFromHeaders } from "../../records/row-reader.ts";
+import { tryDecodePrintableText } from "../../topics/detected-format.ts";
+import type { SampleRecord } from "../../topics/newest-records.ts";
 
 /** The keys or the values of a topic. */
 export interface DetectedKeyOrValueType {

@@ -4,15 +4,15 @@ import { Deadline } from "@samsa/client/internals";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import { defaultSpelling } from "../../parser/names.ts";
 import { conditionError } from "../../parser/sql-state.ts";
-import type { EpochReadOptions } from "../../queries/epochs/common-epoch.ts";
-import { awaitFresh } from "../../queries/epochs/fresh-reads.ts";
-import { readCurrentRows } from "../../queries/writes/current-rows.ts";
-import type { TableReader } from "../../queries/writes/table-cache.ts";
+import type { EpochReadOptions } from "../../reads/views/common-epoch.ts";
+import { awaitFresh } from "../../reads/views/fresh-reads.ts";
 import { waitTimeoutOf } from "../../settings/settings.ts";
 import type { DataSource } from "../../sources/source.ts";
+import { readCurrentRows } from "../../writes/current-rows.ts";
+import type { TableReader } from "../../writes/table-cache.ts";
 import type { Session } from "../engine.ts";
+import type { SelectOptions } from "../selects/start-select.ts";
 import type { SqlServiceState } from "../service-state.ts";
-import type { SelectOptions } from "../start-select.ts";
 import { stateOfSession } from "./session-state.ts";
 
 export interface OwnWritesContext {

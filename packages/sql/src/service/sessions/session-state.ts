@@ -1,8 +1,8 @@
 /** The transaction of a session, and what the session has written. */
 
 import { conditionError } from "../../parser/sql-state.ts";
-import type { PendingWrites, WriteMark } from "../../queries/writes/pending-writes.ts";
 import { postgresqlSettingOf } from "../../settings/postgresql-settings.ts";
+import type { PendingWrites, WriteMark } from "../../writes/pending-writes.ts";
 import type { Session } from "../engine.ts";
 
 export interface Savepoint {

@@ -2,12 +2,12 @@
 
 import { Deadline } from "@samsa/client/internals";
 import { conditionError } from "../../parser/sql-state.ts";
-import type { PendingWrites } from "../../queries/writes/pending-writes.ts";
-import { needsOwner, OwnerChanged } from "../../queries/writes/table-claims.ts";
-import { requireNoConflict } from "../../queries/writes/write-conflicts.ts";
-import type { LeaseWait, WriteLease } from "../../queries/writes/write-lease.ts";
 import { durationSettingMs } from "../../settings/postgresql-settings.ts";
 import { waitTimeoutOf } from "../../settings/settings.ts";
+import type { PendingWrites } from "../../writes/pending-writes.ts";
+import { needsOwner, OwnerChanged } from "../../writes/table-claims.ts";
+import { requireNoConflict } from "../../writes/write-conflicts.ts";
+import type { LeaseWait, WriteLease } from "../../writes/write-lease.ts";
 import type { Session } from "../engine.ts";
 import type { SqlServiceDependencies } from "../sql-service.ts";
 

@@ -6,11 +6,11 @@ import { json } from "@samsa/client";
 import { fetchCompleteness, SourceBoundaries } from "@samsa/client/internals";
 import { silentLogger } from "@samsa/env";
 import { startTestNodeFixture } from "../../../tools/node-fixture.ts";
-import { ViewTaskMoved } from "../../postgresql/epochs/result-snapshot.ts";
 import { openSql } from "../../program/open-sql.ts";
-import { countTopicOffsets } from "../../queries/topic-records.ts";
 import { openSqlService } from "../../service/open-service.ts";
 import type { SqlService } from "../../service/sql-service.ts";
+import { countTopicOffsets } from "../../topics/topic-records.ts";
+import { ViewTaskMoved } from "../../views/task/result-snapshot.ts";
 
 after(() => service[Symbol.asyncDispose]());
 const { brokers, kafka, directory } = await startTestNodeFixture();

@@ -5,12 +5,12 @@ import { createSimulation } from "@samsa/env/simulated";
 import { InMemoryStoreRows, type Operator, type OperatorContext, type StreamRecord } from "@samsa/streams/internals";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { viewFingerprintOf } from "../../catalogue/stored-plan.ts";
-import { groupPrefixLength, type StoreEntry } from "../../postgresql/state/operator-store.ts";
-import { PagedStore } from "../../postgresql/state/paged-store.ts";
-import { buildQueryTopology, type QueryTopology } from "../../queries/query-graph.ts";
 import type { ProcessingError } from "../../records/graph-context.ts";
+import { buildQueryTopology, type QueryTopology } from "../../running/query-graph.ts";
 import { viewTasksProperty } from "../../settings/settings.ts";
 import type { DataSource } from "../../sources/source.ts";
+import { groupPrefixLength, type StoreEntry } from "../../storage/operator-store.ts";
+import { PagedStore } from "../../storage/paged-store.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
 

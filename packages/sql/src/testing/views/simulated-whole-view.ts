@@ -3,11 +3,11 @@
 import { InMemoryStoreRows, type WholeTaskContext } from "@samsa/streams/internals";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { viewFingerprintOf } from "../../catalogue/stored-plan.ts";
-import { sharedStoreDefinition } from "../../postgresql/epochs/shared-store.ts";
-import { type ViewDefinition, WholeCircuit } from "../../postgresql/epochs/whole-circuit.ts";
-import { buildWholeTopology } from "../../postgresql/epochs/whole-topology.ts";
 import type { ProcessingError } from "../../records/graph-context.ts";
 import type { DataSource } from "../../sources/source.ts";
+import { sharedStoreDefinition } from "../../views/task/shared-store.ts";
+import { type ViewDefinition, WholeCircuit } from "../../views/task/whole-circuit.ts";
+import { buildWholeTopology } from "../../views/task/whole-topology.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
 import { type SimulatedInput, type SimulatedOutput, simulatedOutputOf } from "./simulated-view.ts";
 

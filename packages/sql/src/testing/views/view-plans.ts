@@ -1,6 +1,6 @@
 /** The plan of a view, without running it. */
-import { buildViewDataflow } from "../../postgresql/dataflow/build-dataflow.ts";
-import { allSteps } from "../../postgresql/dataflow/steps.ts";
+import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
+import { allSteps } from "../../dataflow/steps.ts";
 import { planStandardQuery, type StandardPlan } from "../../postgresql/plan-query.ts";
 import type { Relation } from "../../postgresql/relations/relation.ts";
 import { isEquality } from "../../postgresql/relations/scalar.ts";

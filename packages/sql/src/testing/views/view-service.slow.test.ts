@@ -7,9 +7,9 @@ import { silentLogger } from "@samsa/env";
 import { rebuild } from "@samsa/streams";
 import { fromBeginningSession, querySortedJsonRows, startTestNodeFixture } from "../../../tools/node-fixture.ts";
 import { openSql } from "../../program/open-sql.ts";
-import { readTopicRecords, type TopicRecord } from "../../queries/topic-records.ts";
 import { openSqlService } from "../../service/open-service.ts";
-import { terminateCluster } from "../../service/terminate-cluster.ts";
+import { terminateCluster } from "../../service/statements/terminate-cluster.ts";
+import { readTopicRecords, type TopicRecord } from "../../topics/topic-records.ts";
 
 after(() => service[Symbol.asyncDispose]());
 const { brokers, kafka, directory } = await startTestNodeFixture();

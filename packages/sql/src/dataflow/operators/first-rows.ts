@@ -1,0 +1,98 @@
+/** Top-N over rows whose place never improves. A row that is beyond the limit once stays there. */
+
+import { ChangeSet } from "../../storage/change-set.ts";
+import { RowMap } from "../../storage/row-map.ts";
+import { compareSortValues, type SortIndex } from "../../storage/sort-keys.ts";
+import type { Row } from "../../values/sql-value.ts";
+import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
+import { bufferedInput } from "./buffered-input.ts";
+import type { ChangeContext, ChangeOperator } from "./operator.ts";
+import type { OrderedOptions } from "./ordered.ts";
+import { clearClosedGroups, groupPrefixFunction } from "./window-groups.ts";
+
+interface Candidates {
+  readonly row: Row;
+  /** The rows of each place, the first place first. */
+  places: Row[][];
+}
+
+/** Leaves out the rows that are beyond the limit even among those of one flush. Rows that tie in `order` share a place. */
+export function candidatesOperator(
+  { partitionBy, order }: Pick<OrderedOptions, "partitionBy" | "order">,
+  limit: number,
+  { emit, buffer }: ChangeContext,
+): ChangeOperator {
+  const partitions = new RowMap<Candidates>(partitionBy, (row) => ({ row, places: [] }));
+
+  function add(row: Row): void {
+    const partition = partitions.entryOf(row);
+    const { places } = partition;
+    let place = places.length;
+    let sign = -1;
+    for (; place > 0; place--) {
+      sign = compareRows(row, places[place - 1]?.[0] as Row, order);
+      if (sign >= 0) break;
+    }
+    if (sign === 0) places[place - 1]?.push(row);
+    else if (place >= limit) return;
+    else if (places.length === 0) partition.places = [[row]];
+    else {
+      if (places.length >= limit) for (const dropped of places.pop() ?? []) buffer(-bytesOf(dropped));
+      places.splice(place, 0, [row]);
+    }
+    buffer(bytesOf(row));
+  }
+
+  return {
+    inputs: [(row, weight) => (weight > 0 ? add(row) : emit(row, weight))],
+    *flush() {
+      for (const { places } of partitions.take()) for (const rows of places) for (const row of rows) yield emit(row, 1);
+    },
+  };
+}
+
+/** Keeps only the first row of each partition, as DISTINCT ON does. It adds no column. */
+export function firstRowOperator(
+  { partitionBy, order, closing }: OrderedOptions,
+  context: ChangeContext,
+): ChangeOperator {
+  const { store, emit } = context;
+  const buffered = new ChangeSet();
+  const prefixOf = groupPrefixFunction(store, partitionBy, closing);
+  return {
+    inputs: [bufferedInput(buffered, context)],
+    *flush() {
+      for (const group of yield* buffered.takeGroups(partitionBy, prefixOf)) {
+        const old = store.get(group.key);
+        let first = old ?? group.row;
+        for (const { row } of group.changes) if (row !== first && compareRows(row, first, order) < 0) first = row;
+        if (first !== old) {
+          store.put(group.key, first);
+          if (old !== undefined) emit(old, -1);
+          emit(first, 1);
+        }
+        yield;
+      }
+    },
+    *expire(watermarkMs) {
+      if (closing !== undefined) yield* clearClosedGroups(store, watermarkMs);
+    },
+  };
+}
+
+function bytesOf(row: Row): number {
+  return entryBytes + estimateBytes(row);
+}
+
+/** Has the order of `orderedKeyOfColumns`. */
+function compareRows(one: Row, other: Row, order: readonly SortIndex[]): number {
+  for (const { index, isDescending, areNullsFirst } of order) {
+    const own = one[index] ?? null;
+    const given = other[index] ?? null;
+    if (own === given) continue;
+    if (own === null || given === null) return (own === null) === areNullsFirst ? -1 : 1;
+    const sign = compareSortValues(own, given);
+    if (sign !== 0) return isDescending ? -sign : sign;
+  }
+  return 0;
+}

@@ -1,0 +1,122 @@
+/**
+ * Turns the records of a table into changes: each retracts the previous row of its key.
+ *
+ * Producers with different partitioners write one key to several partitions. So the last record of each partition is
+ * kept, and the one with the greatest timestamp counts, in whatever order the partitions are read.
+ */
+
+import { ChangeSet } from "../../storage/change-set.ts";
+import { groupPrefix } from "../../storage/operator-store.ts";
+import { isIdentical } from "../../storage/row-map.ts";
+import { sortInSteps } from "../../storage/sort-in-steps.ts";
+import { sortKey } from "../../storage/sort-keys.ts";
+import type { Row } from "../../values/sql-value.ts";
+import { bufferedInput } from "./buffered-input.ts";
+import type { ChangeContext, ChangeOperator, Work } from "./operator.ts";
+
+/** Without a key it is a TRUNCATE, and without a row a deletion. `unchanged` columns keep their previous values. */
+export type TableRecord = readonly [
+  key: Row | null,
+  partition: number,
+  timestamp: number,
+  row: Row | null,
+  unchanged: readonly number[],
+];
+
+type Version = readonly [partition: number, timestamp: number, row: Row | null];
+
+export interface LatestRowsOptions {
+  readonly table: string;
+  /** False if each key has one partition, so that no older record can follow its deletion. */
+  readonly keepsDeletions: boolean;
+}
+
+/** All rows are one group, so that TRUNCATE finds them. */
+const rowsPrefix = groupPrefix("");
+const truncateKey = groupPrefix("truncate");
+
+export function latestRowsOperator(
+  { table, keepsDeletions }: LatestRowsOptions,
+  context: ChangeContext,
+): ChangeOperator {
+  const { emit, origin, store, report } = context;
+  const { layout } = store;
+  const records = new ChangeSet();
+
+  function keyOf(values: Row): string {
+    if (!layout.isPacked) return rowsPrefix + sortKey(values);
+    let key = rowsPrefix;
+    for (const value of values) key += layout.keyOf(value);
+    return key;
+  }
+
+  function replace(key: string, before: readonly Version[], after: readonly Version[]): void {
+    const [old, row] = [currentRow(before), currentRow(after)];
+    store.put(key, after.length > 0 && (row !== null || keepsDeletions) ? after : undefined);
+    if (isIdentical(old, row)) return;
+    if (old !== null) emit(old, -1);
+    if (row === null) return;
+    origin.timestamp = (after.at(-1) as Version)[1];
+    emit(row, 1);
+    origin.timestamp = -1;
+  }
+
+  function completed(row: Row, unchanged: readonly number[], previous: Row | null): Row {
+    if (previous === null)
+      report(
+        `reading ${table}`,
+        "A change event omits an unchanged large value that no earlier row has, so it is NULL.",
+        1,
+      );
+    return row.map((value, index) => (unchanged.includes(index) ? (previous?.[index] ?? null) : value));
+  }
+
+  function* truncate(partition: number, timestamp: number): Work {
+    for (const [key, value] of store.scan(rowsPrefix)) {
+      const versions = value as readonly Version[];
+      replace(
+        key,
+        versions,
+        versions.filter((version) => version[0] !== partition && version[1] >= timestamp),
+      );
+      yield;
+    }
+  }
+
+  /** The sort is stable, so the records of one key keep their order. */
+  function* apply(batch: readonly TableRecord[]): Work {
+    const withKey = (record: TableRecord) => ({ key: keyOf(record[0] as Row), record });
+    for (const { key, record } of layout.isPacked ? yield* sortInSteps(batch, withKey) : batch.map(withKey)) {
+      const [, partition, timestamp, given, unchanged] = record;
+      const before = (store.get(key) ?? []) as readonly Version[];
+      const row = given === null || unchanged.length === 0 ? given : completed(given, unchanged, currentRow(before));
+      const after: Version[] = [[partition, timestamp, row]];
+      for (const version of before) if (version[0] !== partition) after.push(version);
+      if (after.length > 1) after.sort((one, other) => one[1] - other[1] || one[0] - other[0]);
+      yield replace(key, before, after);
+    }
+  }
+  return {
+    inputs: [bufferedInput(records, context)],
+    *flush() {
+      const [changes, batch] = [records.take(), [] as TableRecord[]];
+      if (changes.length === 0) return;
+      let truncated = store.get(truncateKey) as Version | undefined;
+      for (const { row } of changes) {
+        const [values, partition, timestamp] = row as TableRecord;
+        if (values === null) {
+          yield* apply(batch.splice(0));
+          if (truncated === undefined || timestamp > truncated[1]) truncated = [partition, timestamp, null];
+          store.write(truncateKey, truncated);
+          yield* truncate(partition, timestamp);
+        } else if (truncated === undefined || partition === truncated[0] || timestamp >= truncated[1])
+          batch.push(row as TableRecord);
+      }
+      yield* apply(batch);
+    },
+  };
+}
+
+function currentRow(versions: readonly Version[]): Row | null {
+  return versions.at(-1)?.[2] ?? null;
+}

@@ -1,0 +1,260 @@
+/**
+ * The epochs of a service, in a topic that any of its servers appends to. There is no leader: a record names the offset
+ * that its writer has expected, and is valid only there. So each epoch was sampled after the one before it was written.
+ */
+
+import type { Kafka, Producer } from "@samsa/client";
+import {
+  coversEnds,
+  createTopic,
+  Deadline,
+  fetchAvailableEnds,
+  isPartialBoundary,
+  isUnread,
+  type PartialBoundary,
+  type SourceBoundaries,
+  type SourceBoundary,
+  type TopicEnds,
+  topicEndsOf,
+} from "@samsa/client/internals";
+import { Turns } from "../topics/turns.ts";
+import { type Epoch, isPartOf, type OutdatedColumns, rankOf } from "../views/task/cuts.ts";
+import { smallSegments } from "../views/task/shared-store.ts";
+import { partialEpochsMax } from "./epoch-pacing.ts";
+import type { LogTail, LogTails } from "./log-tails.ts";
+import type { ClockSample } from "./view-clock.ts";
+
+/** The sources as this server last saw them. It lacks those that were unavailable. */
+export interface SourceSample {
+  readonly ends: TopicEnds;
+  /** By topic, the time up to which a reader with these ends is complete. */
+  readonly completeMs: ReadonlyMap<string, number>;
+  /** The ends and times of these topics hold only for a reader of their other columns. */
+  readonly outdatedColumns: OutdatedColumns;
+  readonly boundaries: ReadonlyMap<string, SourceBoundary>;
+}
+
+const version = 1;
+const configs = { "cleanup.policy": "delete", "retention.ms": "3600000", ...smallSegments };
+/** An epoch is remembered for this many times its rank, so that slow views still meet. */
+const keptPerRank = 16;
+/** A partial epoch can be the newest that two views have in common, until they have published a full one. */
+const keptPartial = 3 * partialEpochsMax;
+const sampleTimeoutMs = 3000;
+
+export class EpochLog {
+  /** The oldest comes first. */
+  recent: readonly Epoch[] = [];
+  sample: SourceSample | undefined;
+  /** When the newest epoch arrived, by the monotonic clock. */
+  arrivedMs: number = Number.NEGATIVE_INFINITY;
+  readonly tail: LogTail;
+  onEpoch: (epoch: Epoch) => void = () => {};
+  /** An old epoch is remembered while this holds. */
+  isNeeded: (epoch: Epoch) => boolean = () => false;
+  readonly #sampling: Turns;
+  readonly #kafka: Kafka;
+  readonly #boundaries: SourceBoundaries;
+  readonly #producer: Producer<string, string>;
+  /** The offset after the last record that was taken. */
+  #nextOffset = 0;
+
+  constructor(
+    kafka: Kafka,
+    topic: string,
+    tails: LogTails,
+    boundaries: SourceBoundaries,
+    sampling: Turns = new Turns(),
+  ) {
+    this.#sampling = sampling;
+    this.#kafka = kafka;
+    this.#boundaries = boundaries;
+    this.#producer = kafka.producer({ lingerMs: 0 });
+    this.tail = tails.follow(topic, {
+      prepare: async () => {
+        this.#nextOffset = 0;
+        await ensureInternalTopic(kafka, topic, configs);
+      },
+      take: ({ value, offset }) => {
+        this.#take(String(value), offset);
+        // Without a recent epoch, this server writes one.
+        return true;
+      },
+    });
+  }
+
+  /**
+   * Appends an epoch if one of the topics has changed, the clock `isDue`, or the newest one is for fewer views. Returns
+   * false if another server's record came first.
+   */
+  async update(
+    topics: readonly string[],
+    { clockMs, isDue }: ClockSample,
+    signal: AbortSignal,
+    only?: Epoch["only"],
+  ): Promise<boolean> {
+    const { cluster } = this.#kafka;
+    const { clock } = cluster.world;
+    const offset = Math.max(this.#nextOffset, this.tail.state?.fetchOffset ?? 0);
+    const newest = this.recent.at(-1);
+    const timeMs = Math.floor(clock.nowMs());
+    const available = await this.#sampling.run(() =>
+      fetchAvailableEnds(cluster, topics, {
+        isReadCommitted: true,
+        deadline: new Deadline(clock, sampleTimeoutMs, signal),
+      }),
+    );
+    const ends = new Map<string, readonly number[]>(available);
+    const completeMs = new Map<string, number>();
+    for (const topic of topics) {
+      const last = newest?.ends.get(topic);
+      if (newest === undefined || last === undefined || ends.has(topic)) continue;
+      ends.set(topic, last);
+      completeMs.set(topic, newest.completeMs.get(topic) ?? newest.timeMs);
+    }
+    const boundaries = await this.#boundaries.latest(new Map(ends));
+    const outdated = this.#connectorsBehind(newest, boundaries);
+    const outdatedColumns = new Map<string, readonly string[]>();
+    for (const [topic, boundary] of boundaries) {
+      const [bounded, columns] = outdated.has(boundary.connector)
+        ? [newest?.ends.get(topic), newest?.outdatedColumns?.get(topic)]
+        : [(boundary.partial ?? boundary).ends, boundary.partial?.outdatedColumns];
+      if (columns !== undefined) outdatedColumns.set(topic, columns);
+      if (bounded === undefined) ends.delete(topic);
+      else ends.set(topic, bounded);
+    }
+    for (const [topic, own] of ends) {
+      if (!available.has(topic) && !boundaries.has(topic)) continue;
+      // Each view checks the epoch's columns itself.
+      const ignoresColumns = (_: string, columns: readonly string[]): boolean =>
+        columns.every((name) => outdatedColumns.get(topic)?.includes(name));
+      const sampled = { ends: own, sampledMs: timeMs, ignoresColumns };
+      completeMs.set(topic, this.#boundaries.completenessOf(topic, sampled).completeMs);
+    }
+    this.sample = {
+      boundaries,
+      completeMs,
+      outdatedColumns,
+      ends: new Map([...ends].filter(([topic]) => available.has(topic))),
+    };
+    const unread = topics.filter((topic) => {
+      const boundary = boundaries.get(topic);
+      return boundary && outdated.has(boundary.connector) ? newest?.unread?.includes(topic) : isUnread(boundary?.fault);
+    });
+    const hasViews = newest?.only === undefined || only?.every((topic) => newest.only?.includes(topic));
+    // A view must not wait for a table that is read again.
+    const hasResumed = newest?.unread?.some((topic) => topics.includes(topic) && !unread.includes(topic));
+    const hasSameColumns = topics.every(
+      (topic) => String(outdatedColumns.get(topic)) === String(newest?.outdatedColumns?.get(topic)),
+    );
+    const isUnchanged = newest !== undefined && !hasResumed && hasSameColumns && isPartOf(ends, newest.ends);
+    if (isUnchanged && hasViews && !isDue) return true;
+    if (offset < this.#nextOffset) return false;
+    const number = newest === undefined ? offset : newest.number + 1;
+    const value = JSON.stringify({
+      version,
+      offset,
+      number,
+      fullNumber: newest === undefined ? number : newest.fullNumber + Number(only === undefined),
+      only,
+      timeMs,
+      clockMs,
+      ...encodeEnds(ends, outdatedColumns),
+      completeMs: Object.fromEntries([...completeMs].filter(([, ms]) => ms !== timeMs)),
+      unread: unread.length === 0 ? undefined : unread,
+    });
+    const sending = this.#producer.send(this.tail.topic, { partition: 0, value });
+    const sent = await new Deadline(clock, 10 * sampleTimeoutMs, signal).within(sending, "an epoch was not stored");
+    if (sent.offset === offset) this.#take(value, offset);
+    return sent.offset === offset;
+  }
+
+  /** An unsent epoch does not matter. */
+  async close(): Promise<void> {
+    await this.#producer.close({ timeoutMs: 0 }).catch(() => {});
+  }
+
+  /** Another server has read later boundaries of these. An epoch goes back only if a source has lost records. */
+  #connectorsBehind(epoch: Epoch | undefined, boundaries: SourceSample["boundaries"]): Set<string> {
+    const behind = [...boundaries].filter(
+      ([topic, { ends, partial }]) =>
+        !coversEnds(ends ?? partial?.ends, epoch?.ends.get(topic)) && this.#boundaries.mayBeOutdated(topic),
+    );
+    return new Set(behind.map(([, { connector }]) => connector));
+  }
+
+  #take(value: string, offset: number): void {
+    if (offset < this.#nextOffset) return;
+    this.#nextOffset = offset + 1;
+    const epoch = decodeEpoch(value, offset);
+    if (epoch === undefined) return;
+    // The numbers ascend also if the topic was created again.
+    const number = Math.max(epoch.number, (this.recent.at(-1)?.number ?? -1) + 1);
+    const fullNumber = Math.max(
+      epoch.fullNumber,
+      (this.recent.at(-1)?.fullNumber ?? -1) + Number(epoch.only === undefined),
+    );
+    const kept = this.recent.filter((each) =>
+      each.only === undefined
+        ? fullNumber - each.fullNumber < keptPerRank * rankOf(each) || this.isNeeded(each)
+        : number - each.number < keptPartial,
+    );
+    const taken = { ...epoch, number, fullNumber };
+    this.recent = [...kept, taken];
+    this.onEpoch(taken);
+    this.arrivedMs = this.#kafka.cluster.world.clock.monotonicMs();
+  }
+}
+
+/** The user of an existing topic needs no permission to create it. */
+export async function ensureInternalTopic(
+  kafka: Kafka,
+  name: string,
+  settings: Readonly<Record<string, string>>,
+): Promise<void> {
+  const [found] = await kafka.admin().topics.describe([name]);
+  if (found?.error !== undefined) await createTopic(kafka, { name, partitions: 1, configs: settings });
+}
+
+/** Topics with outdated columns are apart, so the views on a server of 0.10 wait for their snapshots. */
+function encodeEnds(ends: TopicEnds, outdatedColumns: OutdatedColumns): object {
+  const partial = Array.from(outdatedColumns, ([topic, columns]) => [
+    topic,
+    { ends: ends.get(topic), outdatedColumns: columns },
+  ]);
+  return {
+    ends: Object.fromEntries([...ends].filter(([topic]) => !outdatedColumns.has(topic))),
+    partial: partial.length === 0 ? undefined : Object.fromEntries(partial),
+  };
+}
+
+function decodeEnds(json: {
+  readonly ends: object;
+  readonly partial?: object;
+}): Pick<Epoch, "ends" | "outdatedColumns"> {
+  const partial = Object.entries(json.partial ?? {}).filter((entry): entry is [string, PartialBoundary] =>
+    isPartialBoundary(entry[1]),
+  );
+  return {
+    ends: new Map([...topicEndsOf(json.ends), ...partial.map(([topic, { ends }]) => [topic, ends] as const)]),
+    outdatedColumns: new Map(partial.map(([topic, { outdatedColumns }]) => [topic, outdatedColumns])),
+  };
+}
+
+function decodeEpoch(value: string, offset: number): Epoch | undefined {
+  try {
+    const json = JSON.parse(value);
+    const completeMs = new Map<string, number>(Object.entries(json.completeMs));
+    const { number, fullNumber, only, timeMs, clockMs, unread } = json;
+    const isValid =
+      json.version === version &&
+      json.offset === offset &&
+      [only, unread].every((topics) => topics === undefined || Array.isArray(topics)) &&
+      [number, fullNumber, timeMs, clockMs, ...completeMs.values()].every(
+        (each) => Number.isSafeInteger(each) && each >= 0,
+      );
+    return isValid ? { number, fullNumber, only, timeMs, clockMs, completeMs, unread, ...decodeEnds(json) } : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,240 @@
+/** The consistent views of a service as one server sees them, and when it samples their sources. */
+
+import type { Kafka } from "@samsa/client";
+import { Deadline, SourceBoundaries, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
+import { type Clock, type Logger, messageOf } from "@samsa/env";
+import type { RunningQuery } from "../running/running-query.ts";
+import type { DataSource } from "../sources/source.ts";
+import { Turns } from "../topics/turns.ts";
+import { fitsEpoch, stepsAt } from "../views/task/cuts.ts";
+import { ReadTurns } from "../views/task/read-turns.ts";
+import { ViewTaskMoved } from "../views/task/result-snapshot.ts";
+import { EpochLog } from "./epoch-log.ts";
+import { EpochPacing, epochIntervalMs } from "./epoch-pacing.ts";
+import { isLoaded, LogTails } from "./log-tails.ts";
+import type { TrackedView } from "./tracked-view.ts";
+import { type ClockSample, sampleClock } from "./view-clock.ts";
+
+/** Tasks report new records. These samples find added partitions, and confirm that quiet sources are quiet. */
+const quietIntervalMs = 1000;
+const sampleIntervalMsMin = 20;
+
+export class ServiceEpochs {
+  /** By their topics. */
+  readonly views: Map<string, TrackedView> = new Map();
+  /** Also those that are being built, or have just been replaced. */
+  readonly versions: Set<TrackedView> = new Set();
+  /** Also those in stages, which can be between a view and its original sources. */
+  readonly queries: Set<RunningQuery> = new Set();
+  /** Those of the consistent views without a query. */
+  terminatedTopics: ReadonlySet<string> = new Set();
+  readonly kafka: Kafka;
+  /** The clock of `now()`. */
+  readonly nowMs: () => number;
+  readonly tails: LogTails;
+  readonly boundaries: SourceBoundaries;
+  /** By topic, the connectors from which the catalogue's tables were imported. */
+  importedFrom: ReadonlyMap<string, string> = new Map();
+  /** A commit of SQL's writes takes a turn, so that no sample of this server falls between its markers. */
+  readonly sampling: Turns = new Turns();
+  readonly pacing: EpochPacing;
+  readonly readTurns: ReadTurns;
+  /** That of the epochs. */
+  readonly topic: string;
+  readonly #logger: Logger;
+  readonly #clock: Clock;
+  readonly #closing = new AbortController();
+  readonly #waiters = new Set<() => void>();
+  #log: EpochLog | undefined;
+  /** The shortest interval that was requested since the last sample began. */
+  #requestedMs = Number.POSITIVE_INFINITY;
+  #begunCount = 0;
+  /** The number of the last sample that the newest epoch includes. */
+  #confirmedCount = 0;
+  /** The number of the last sample that must have the current time. */
+  #timedCount = 0;
+  /** The number of the last sample that must be for all views. */
+  #fullCount = 0;
+  #problem: string | undefined;
+
+  constructor(kafka: Kafka, topic: string, logger: Logger, nowMs: () => number) {
+    this.nowMs = nowMs;
+    this.kafka = kafka;
+    this.topic = topic;
+    this.#logger = logger;
+    this.#clock = kafka.cluster.world.clock;
+    this.pacing = new EpochPacing(this.#clock, this.views);
+    this.readTurns = new ReadTurns(this.#clock);
+    this.tails = new LogTails(kafka, logger, this.#closing.signal, () => this.notify());
+    this.boundaries = new SourceBoundaries(kafka, {
+      logger,
+      changed: () => this.request(epochIntervalMs),
+      importedFrom: (topic) => this.importedFrom.get(topic),
+    });
+  }
+
+  /** It is opened for the first view, so a service without one has no such topic. */
+  get log(): EpochLog {
+    if (this.#log === undefined) {
+      this.#log = new EpochLog(this.kafka, this.topic, this.tails, this.boundaries, this.sampling);
+      this.#log.onEpoch = this.pacing.arrived;
+      this.#log.isNeeded = (epoch) =>
+        this.hasLaggingView((last) => last.epoch <= epoch.number && fitsEpoch(last, epoch));
+      void this.#run(this.#log);
+    }
+    return this.#log;
+  }
+
+  /** Why there are no new epochs. */
+  get problem(): string | undefined {
+    return this.#log?.tail.problem ?? this.#problem;
+  }
+
+  /** Samples the sources once the newest epoch has this age. */
+  request(intervalMs: number): void {
+    if (intervalMs >= this.#requestedMs) return;
+    this.#requestedMs = intervalMs;
+    this.#wakeWaiters();
+  }
+
+  /** Returns the number of an epoch that has all stable records and boundaries from before the call, and with `needsClock` its time. */
+  async sampleNow(deadline: Deadline, needsClock = false): Promise<number> {
+    const { log } = this;
+    const needed = this.#begunCount + 1;
+    this.#fullCount = needed;
+    if (needsClock) this.#timedCount = needed;
+    this.request(0);
+    const epoch = await this.until(() => (this.#confirmedCount >= needed ? log.recent.at(-1) : undefined), deadline);
+    if (epoch === undefined) throw deadline.endError(`waiting for an epoch${this.problem ? ` (${this.problem})` : ""}`);
+    return epoch.number;
+  }
+
+  /** Returns the steps of the newest epoch that all views have published. */
+  commonSteps(views: readonly TrackedView[]): readonly ViewProgress[] | undefined {
+    if (views.some(({ steps }) => steps.length === 0)) return undefined;
+    if (views.length <= 1) return views.flatMap(({ steps }) => steps.slice(-1));
+    for (const epoch of this.log.recent.toReversed()) {
+      const steps = stepsAt(epoch, views);
+      if (steps !== undefined) return steps;
+    }
+    return undefined;
+  }
+
+  /** Whether a running view with such a last step lacks the newest epoch. */
+  hasLaggingView(matches: (last: ViewProgress) => boolean): boolean {
+    const newest = this.log.recent.at(-1);
+    for (const view of this.views.values()) {
+      const last = view.steps.at(-1);
+      if (last && newest && matches(last) && !fitsEpoch(last, newest) && !view.isStopped) return true;
+    }
+    return false;
+  }
+
+  /** Calls `find` after each change until it has a result. Returns undefined at the deadline. Rejects if a view is dropped. */
+  async until<Result>(
+    find: () => Result | undefined,
+    deadline: Deadline,
+    views: readonly TrackedView[] = [],
+  ): Promise<Result | undefined> {
+    for (;;) {
+      const found = find();
+      if (found !== undefined || deadline.hasEnded || this.#closing.signal.aborted) return found;
+      const dropped = views.find((view) => this.views.get(view.topic) !== view);
+      if (dropped?.running.query.retirement && this.views.has(dropped.topic))
+        throw viewReplacedError(dropped.running.target);
+      if (dropped !== undefined)
+        throw new Error(`The view ${dropped.running.target.name} was dropped, or this server is stopping.`);
+      await this.#nextChange(deadline);
+    }
+  }
+
+  notify(sampled?: TopicEnds): void {
+    for (const view of this.versions) view.notify(sampled);
+    this.#wakeWaiters();
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort();
+    this.boundaries.close();
+    this.#wakeWaiters();
+    await this.#log?.close();
+  }
+
+  #wakeWaiters(): void {
+    for (const wake of this.#waiters) wake();
+  }
+
+  async #nextChange(deadline: Deadline): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#waiters.add(resolve);
+    await deadline.wait(promise);
+    this.#waiters.delete(resolve);
+  }
+
+  async #run(log: EpochLog): Promise<void> {
+    const clock = this.#clock;
+    for (let lastMs = 0, retryAtMs = 0; !this.#closing.signal.aborted; ) {
+      const dueMs = Math.max(retryAtMs, this.#nextSampleMs(log, lastMs));
+      const waitMs = isLoaded(log.tail) && this.versions.size > 0 ? dueMs - clock.monotonicMs() : quietIntervalMs;
+      if (waitMs > 0) await this.#nextChange(new Deadline(clock, Math.ceil(waitMs)));
+      else {
+        lastMs = clock.monotonicMs();
+        const backoffMs = await this.#sample(log);
+        retryAtMs = clock.monotonicMs() + backoffMs;
+      }
+    }
+  }
+
+  #nextSampleMs(log: EpochLog, lastMs: number): number {
+    if (this.#requestedMs === 0) return 0;
+    const { pauseEndMs } = this.pacing;
+    if (lastMs < pauseEndMs) {
+      // No task may report new records: those here do not fetch, and that of an urgent view can be on another server.
+      const intervalMs = Math.max(sampleIntervalMsMin, Math.min(this.#requestedMs, epochIntervalMs));
+      return this.pacing.urgentTopics.length === 0 ? pauseEndMs : Math.min(pauseEndMs, lastMs + intervalMs);
+    }
+    const requestedAtMs = Math.max(log.arrivedMs + this.#requestedMs, lastMs + sampleIntervalMsMin);
+    const clockAtMs = Math.max(
+      this.#clock.monotonicMs() + this.#sampleClock(log).dueInMs,
+      Math.max(lastMs, log.arrivedMs) + epochIntervalMs,
+    );
+    return Math.min(requestedAtMs, clockAtMs, lastMs + quietIntervalMs);
+  }
+
+  #sampleClock({ recent }: EpochLog): ClockSample {
+    const sample = sampleClock(this.nowMs(), recent.at(-1), this.views.values());
+    return this.#confirmedCount < this.#timedCount ? { ...sample, isDue: true } : sample;
+  }
+
+  /** Returns the least time until the next one. */
+  async #sample(log: EpochLog): Promise<number> {
+    const [number, requestedMs] = [++this.#begunCount, this.#requestedMs];
+    const topics = new Set([...this.versions].flatMap(({ sourceTopics }) => sourceTopics));
+    this.#requestedMs = Number.POSITIVE_INFINITY;
+    const urgent = this.pacing.isPausing && this.#confirmedCount >= this.#fullCount ? this.pacing.urgentTopics : [];
+    const only = urgent.length === 0 ? undefined : urgent;
+    try {
+      const isCurrent = await log.update([...topics], this.#sampleClock(log), this.#closing.signal, only);
+      this.#problem = undefined;
+      if (isCurrent) this.#confirmedCount = number;
+      // The other server's epoch can lack the urgent views of this one.
+      else this.request(only ? 0 : Math.min(requestedMs, epochIntervalMs));
+      this.notify(log.sample?.ends);
+      // Two servers that retry in step would invalidate each other's records again.
+      return isCurrent ? 0 : this.kafka.cluster.world.random.integer(sampleIntervalMsMin);
+    } catch (error) {
+      if (this.#problem === undefined && !this.#closing.signal.aborted)
+        this.#logger.warn(`Views cannot advance: ${messageOf(error)}`);
+      this.#problem = messageOf(error);
+      if (this.kafka.cluster.metadata.errors.has(this.topic)) this.tails.restart(log.tail);
+      return quietIntervalMs;
+    }
+  }
+}
+
+/** A read that has returned no row starts again after it. */
+export function viewReplacedError({ name }: DataSource): ViewTaskMoved {
+  return new ViewTaskMoved("REBALANCE_IN_PROGRESS", `The view ${name} was replaced during the query. Try again.`, {
+    retriable: true,
+  });
+}

@@ -1,0 +1,132 @@
+/**
+ * Passes a view's topic from one query to the next. The old one can no longer write if it is sealed, or if its group is
+ * empty: a task reads the log of statements to its end before it works.
+ */
+import {
+  coversEnds,
+  Deadline,
+  fetchAvailableEnds,
+  fetchHighWatermarks,
+  readLastProgress,
+} from "@samsa/client/internals";
+import { backoffMs } from "@samsa/env";
+import { describeStreamsGroup, type WholeTaskContext, type WholeTaskProcessor } from "@samsa/streams/internals";
+import type { Catalogue } from "../catalogue/catalogue.ts";
+import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import type { ViewTransition } from "../catalogue/view-versions.ts";
+import type { RunningQuery } from "../running/running-query.ts";
+import { partitionRangesOf } from "../topics/topic-records.ts";
+import type { Inheritance, Succession } from "../views/task/handover.ts";
+import type { ViewTask } from "../views/task/view-task.ts";
+import type { ServiceEpochs } from "./service-epochs.ts";
+import { StepRecords } from "./step-records.ts";
+import type { TrackedView } from "./tracked-view.ts";
+
+/** What the queries of views need from the log of statements. */
+export interface ViewVersionLog {
+  readonly catalogue: Catalogue;
+  /** Resolves when the catalogue has all statements from before the call. */
+  catchUp(deadline: Deadline): Promise<void>;
+  /** Retries until the transition is logged or obsolete, and never rejects. */
+  advance(query: PersistentQuery, action: ViewTransition["action"], reason?: string): Promise<void>;
+  /** Rejects if this version would lose history unasked. */
+  requireHistory(query: PersistentQuery): Promise<void>;
+}
+
+const pollMs = { min: 10, max: 500 };
+const attemptTimeoutMs = 10_000;
+
+export function createSuccession(view: TrackedView, epochs: ServiceEpochs, log: ViewVersionLog): Succession {
+  const { kafka } = epochs;
+  const { cluster } = kafka;
+  const { topic, running } = view;
+  const attempt = (signal: AbortSignal): Deadline => new Deadline(cluster.world.clock, attemptTimeoutMs, signal);
+
+  async function tryInherit(deadline: Deadline): Promise<Inheritance | undefined> {
+    for (const id of running.query.lineage?.predecessorIds ?? []) {
+      if (log.catalogue.queries.get(id)?.retirement === "sealed") continue;
+      if ((await describeStreamsGroup(kafka, running.applicationIdOf(id), deadline))?.members.length) return undefined;
+    }
+    const topics = [topic, view.tail.topic];
+    const written = await fetchHighWatermarks(cluster, topics, deadline);
+    const stable = await fetchAvailableEnds(cluster, topics, { isReadCommitted: true, deadline });
+    if (!topics.every((each) => coversEnds(stable.get(each), written.get(each)))) return undefined;
+    const last = await readLastProgress(cluster, view.tail.topic, deadline);
+    return (
+      last && { ends: written.get(topic) ?? [], step: last.step?.step ?? 0, epoch: await epochs.sampleNow(deadline) }
+    );
+  }
+
+  return {
+    queryId: running.query.id,
+    begin: () => log.requireHistory(running.query),
+    async *readPublished(starts, given, signal) {
+      const ranges = await partitionRangesOf(kafka, new Map([[topic, "earliest"]]));
+      const ends = given ?? ranges.map(({ endOffset }) => endOffset);
+      const records = new StepRecords(
+        kafka,
+        topic,
+        ranges.map(({ partition, startOffset }) => Math.max(startOffset, starts[partition] ?? 0)),
+      );
+      try {
+        for await (const batch of records.upTo(ends, signal))
+          yield batch.flatMap(({ key, value, headers, partition, offset }) =>
+            key?.length ? { key, value, partition, offset, headers: headers?.headers ?? [] } : [],
+          );
+      } finally {
+        records.close();
+      }
+    },
+    async takeOver(signal) {
+      await log.advance(running.query, "switch");
+      if (running.query.replacement?.stage === "building")
+        return attempt(signal)
+          .sleep(pollMs.max)
+          .then(() => undefined);
+      for (let tries = 0; ; tries++) {
+        await attempt(signal).sleep(backoffMs(pollMs, tries));
+        signal.throwIfAborted();
+        const inheritance = await tryInherit(attempt(signal));
+        if (inheritance !== undefined) return inheritance;
+      }
+    },
+  };
+}
+
+/** Stops the task when its query retires. One more commit proves that it was the owner then, and so it seals the query. */
+export function withRetirement(
+  task: ViewTask,
+  { requestCommit }: WholeTaskContext,
+  running: RunningQuery,
+  log: ViewVersionLog,
+): WholeTaskProcessor {
+  let stage: "working" | "sealing" | "sealed" = running.query.retirement ? "sealing" : "working";
+  const isRetiring = (): boolean => stage !== "working" || running.duty !== "writing";
+  const cancelIfStopped = (): void => {
+    if (running.query.replacement && running.stopReason) void log.advance(running.query, "cancel", running.stopReason);
+  };
+  cancelIfStopped();
+  return {
+    get hasWork() {
+      return isRetiring() ? stage !== "sealed" : task.hasWork;
+    },
+    process() {
+      if (!isRetiring()) return task.process();
+      if (stage !== "sealed") requestCommit();
+      return false;
+    },
+    async prepareCommit() {
+      if (stage !== "working") return;
+      if (isRetiring()) stage = "sealing";
+      await task.prepareCommit();
+    },
+    committed() {
+      cancelIfStopped();
+      task.committed();
+      if (stage !== "sealing") return;
+      stage = "sealed";
+      void log.advance(running.query, "seal");
+    },
+    close: () => task.close(),
+  };
+}

@@ -1,0 +1,23 @@
+/** The value of `now()` in views, and when it needs an epoch. It needs none until the rows of a view would change. */
+import { clockSkewMsMax, type Epoch, holdsAt } from "../views/task/cuts.ts";
+import type { TrackedView } from "./tracked-view.ts";
+
+export interface ClockSample {
+  readonly clockMs: number;
+  readonly isDue: boolean;
+  /** Infinite if no view waits for the clock. */
+  readonly dueInMs: number;
+}
+
+export function sampleClock(nowMs: number, newest: Epoch | undefined, views: Iterable<TrackedView>): ClockSample {
+  const lastMs = newest?.clockMs ?? 0;
+  const clockMs = nowMs < lastMs - clockSkewMsMax ? nowMs : Math.max(nowMs, lastMs);
+  let dueInMs = Number.POSITIVE_INFINITY;
+  for (const { steps } of views) {
+    const step = steps.at(-1);
+    // Otherwise the view has an epoch to take already, which a paused one never does.
+    if (step?.clock !== undefined && holdsAt(step, lastMs))
+      dueInMs = Math.min(dueInMs, holdsAt(step, clockMs) ? step.clock[1] - clockMs : 0);
+  }
+  return { clockMs, isDue: dueInMs === 0, dueInMs };
+}

@@ -1,0 +1,144 @@
+/** Plans a live query twice: as a function of one row for the view's changes, and as a SELECT for its first rows. */
+
+import { evaluator } from "../dataflow/flow.ts";
+import { plannedRowCount } from "../postgresql/binding/row-counts.ts";
+import { planStandardQuery, type ResultField, type StandardPlan } from "../postgresql/plan-query.ts";
+import type { Extend, Filter, Relation, Scan } from "../postgresql/relations/relation.ts";
+import type { Column } from "../postgresql/relations/scalar.ts";
+import { type PlannedStandardSelect, planStandardSelect, type SelectContext } from "../reads/select/plan-select.ts";
+import type { ProcessingLog } from "../records/graph-context.ts";
+import type { DataSource } from "../sources/source.ts";
+import { StatementError } from "../statement-error.ts";
+import type { StandardSelect } from "../statements/views.ts";
+import { type SortIndex, sortKey } from "../storage/sort-keys.ts";
+import type { Row, SqlValue } from "../values/sql-value.ts";
+
+/** Its results have the fields, the values of ORDER BY, and the view's key. */
+export interface LivePlan {
+  readonly source: DataSource;
+  readonly fields: readonly Pick<ResultField, "written" | "type">[];
+  readonly order: readonly SortIndex[];
+  readonly key: readonly number[];
+  readonly offset: number;
+  readonly limit: number | undefined;
+  readonly equalities: Equalities;
+  /** Takes a row of the view, laid out as in `ReadStep`. Returns undefined if it fails a condition. */
+  readonly resultOf: (row: Row) => Row | undefined;
+  readonly planFirstRows: (count: number | undefined) => PlannedStandardSelect;
+}
+
+/** A row can only match if the `keyOfColumns` of these columns is one of `keys`. */
+export interface Equalities {
+  readonly columns: readonly number[];
+  readonly keys: readonly string[];
+}
+
+/** Several lists after IN multiply. Beyond this, further ones are only checked for each row. */
+const equalityKeysMax = 1000;
+
+/** Whether the plan takes one consistent view row by row. */
+export function isLivePlan({ relation }: StandardPlan): boolean {
+  const [first] = rowStepsOf(relation);
+  return first.type === "scan" && first.source.view?.hasEpochs === true;
+}
+
+/** Throws StatementError if the query cannot be live. */
+export function planLiveQuery(statement: StandardSelect, context: SelectContext, log: ProcessingLog): LivePlan {
+  const { limit, offset, ...query } = statement.query;
+  const plan = planStandardQuery({ query, queryText: context.text.slice(query.at.start) }, context.plan, "push");
+  const [first, ...steps] = rowStepsOf(plan.relation);
+  if (first.type !== "scan" || !isLivePlan(plan)) throw new StatementError(query, refusalOf(first));
+  const { fields, order } = plan;
+  return {
+    source: first.source,
+    fields: fields.map(({ written, type }) => ({ written, type })),
+    order: order.map(({ column: _, ...direction }, index) => ({ ...direction, index: fields.length + index })),
+    key: first.keys[0].map((_, index) => fields.length + order.length + index),
+    offset: plannedRowCount(offset, context.plan) ?? 0,
+    limit: plannedRowCount(limit, context.plan),
+    equalities: equalitiesOf(first, steps),
+    resultOf: compileSteps(first, steps, resultColumnsOf(plan), log),
+    planFirstRows: planFirstRows.bind(undefined, { ...statement, query }, context),
+  };
+}
+
+function refusalOf(first: Relation): string {
+  if (first.type !== "scan")
+    return "A live query reads one view, with columns, conditions, ORDER BY and LIMIT. Put a join, an aggregate, DISTINCT, a subquery or a window function into a materialized view, and follow that.";
+  const { name, view } = first.source;
+  return view === undefined
+    ? `A live query reads a view, and ${name} is none. Create one with CREATE MATERIALIZED VIEW.`
+    : `A live query needs a consistent view, and ${name} runs in stages. Replace it with one that has TASKS = 1.`;
+}
+
+/** Returns the steps at the end that take one row at a time, after their input. */
+function rowStepsOf(relation: Relation): [Relation, ...(Filter | Extend)[]] {
+  return relation.type === "filter" || relation.type === "extend"
+    ? [...rowStepsOf(relation.input), relation]
+    : [relation];
+}
+
+function resultColumnsOf({ relation, fields, order }: StandardPlan): Column[] {
+  const [scan] = rowStepsOf(relation);
+  return [...[...fields, ...order].map(({ column }) => column), ...scan.keys[0]];
+}
+
+function planFirstRows(
+  { emit: _, ...statement }: StandardSelect,
+  context: SelectContext,
+  limit: number | undefined,
+): PlannedStandardSelect {
+  const plan = planStandardSelect(statement, context);
+  const fields = resultColumnsOf(plan).map((column) => ({ ...column, written: column.name, column, isKey: false }));
+  return { ...plan, fields, limit };
+}
+
+function equalitiesOf(scan: Scan, steps: readonly (Filter | Extend)[]): Equalities {
+  const conditions = steps.flatMap((step) => (step.type === "filter" ? step.conditions : []));
+  const columns: number[] = [];
+  let keys = [""];
+  for (const [index, column] of scan.columns.entries()) {
+    const values = conditions.find(({ restriction }) => restriction?.column === column)?.restriction?.values;
+    if (values === undefined || (keys.length > 1 && keys.length * values.length > equalityKeysMax)) continue;
+    columns.push(index);
+    keys = keys.flatMap((key) => values.map((value) => key + sortKey(value)));
+  }
+  return { columns, keys };
+}
+
+function compileSteps(
+  scan: Scan,
+  steps: readonly (Filter | Extend)[],
+  results: readonly Column[],
+  log: ProcessingLog,
+): LivePlan["resultOf"] {
+  const layout = [...scan.columns, ...steps.flatMap((step) => (step.type === "extend" ? [step.column] : []))];
+  const context = { report: reporterOf(log) };
+  const expressions = steps.flatMap((step) =>
+    step.type === "filter"
+      ? step.conditions.map((condition) => ({ evaluate: evaluator(condition, { layout }, context) }))
+      : [{ evaluate: evaluator(step.definition, { layout }, context), index: layout.indexOf(step.column) }],
+  );
+  return evaluateRow.bind(
+    undefined,
+    expressions,
+    results.map((column) => layout.indexOf(column)),
+  );
+}
+
+function reporterOf(log: ProcessingLog): (doing: string, reason: string) => void {
+  return (doing, reason) => log({ doing, reason });
+}
+
+/** An expression without an index is a condition. A closure would keep the whole plan of each subscriber. */
+function evaluateRow(
+  expressions: readonly { readonly evaluate: (row: Row, weight: number) => SqlValue; readonly index?: number }[],
+  results: readonly number[],
+  given: Row,
+): Row | undefined {
+  const row = [...given];
+  for (const { evaluate, index } of expressions)
+    if (index !== undefined) row[index] = evaluate(row, 1);
+    else if (evaluate(row, 1) !== true) return undefined;
+  return results.map((index) => row[index] ?? null);
+}

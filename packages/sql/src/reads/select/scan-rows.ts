@@ -1,0 +1,125 @@
+/** The current rows for the scans of a pull query: by their keys if conditions name these, and otherwise all. */
+
+import { allSteps, type ScanStep } from "../../dataflow/steps.ts";
+import { printIdentifier, printTextLiteral } from "../../parser/names.ts";
+import { relationOfSource } from "../../planning/read-source.ts";
+import type { ReadStep } from "../../planning/steps.ts";
+import type { DataSource } from "../../sources/source.ts";
+import { isLogOfRows } from "../../sources/source.ts";
+import { StatementError } from "../../statement-error.ts";
+import { formatSqlValue } from "../../values/value-text.ts";
+import { ViewTaskMoved } from "../../views/task/result-snapshot.ts";
+import { recordPositionColumns } from "../pull/forward-query.ts";
+import { combineLookupKeys, type LookupKey, tableScanRefusal } from "../pull/key-lookup.ts";
+import { readSourceRows } from "../pull/source-rows.ts";
+import { withEventLoopYields } from "../pull/time-slices.ts";
+import { type EpochReadOptions, pinCommonEpoch } from "../views/common-epoch.ts";
+import { type ViewNeeds, ViewRead } from "../views/view-read.ts";
+import type { PlannedStandardSelect } from "./plan-select.ts";
+import type { ScanReader } from "./pull.ts";
+import { withCurrentVersions } from "./replaced-views.ts";
+
+/** A query starts again if the task of a view moves before its first row. The last try asks no other server. */
+const triesMax = 3;
+
+/** Runs the query with a reader that has all its consistent views at one epoch. */
+export async function* withScanReader<Item, Options extends EpochReadOptions>(
+  given: PlannedStandardSelect,
+  options: Options,
+  run: (plan: PlannedStandardSelect, read: ScanReader, options: Options) => AsyncIterable<Item>,
+): AsyncGenerator<Item, void, undefined> {
+  for (let tries = 1, hasBegun = false; ; tries++) {
+    const plan = withCurrentVersions(given, options.epochs);
+    const views = openViews(plan, tries < triesMax ? options : { ...options, forwardQuery: undefined });
+    try {
+      if (views.size > 0) await pinCommonEpoch([...views.values()], options);
+      for await (const item of run(plan, createScanReader(views, options), options)) {
+        hasBegun = true;
+        yield item;
+      }
+      return;
+    } catch (error) {
+      if (options.signal.aborted) return;
+      if (hasBegun || tries === triesMax || !(error instanceof ViewTaskMoved)) throw error;
+    } finally {
+      for (const view of views.values()) view.close();
+    }
+  }
+}
+
+function openViews(plan: PlannedStandardSelect, options: EpochReadOptions): Map<DataSource, ViewRead> {
+  const views = new Map<DataSource, ViewRead>();
+  for (const [source, needs] of needsOfViews(plan)) {
+    const view = options.epochs.views.get(source.topic);
+    if (view !== undefined) views.set(source, new ViewRead(view, needs, options));
+  }
+  return views;
+}
+
+const knownNeeds = new WeakMap<PlannedStandardSelect, readonly (readonly [DataSource, ViewNeeds])[]>();
+
+function needsOfViews(plan: PlannedStandardSelect): readonly (readonly [DataSource, ViewNeeds])[] {
+  const needs =
+    knownNeeds.get(plan) ??
+    [...scansOf(plan)].flatMap(([source, scans]) => (source.view ? [[source, needsOf(source, scans)] as const] : []));
+  knownNeeds.set(plan, needs);
+  return needs;
+}
+
+function createScanReader(views: ReadonlyMap<DataSource, ViewRead>, options: EpochReadOptions): ScanReader {
+  const rowsOf: ScanReader = (scans) => {
+    const [{ source }] = scans;
+    const step: ReadStep = {
+      type: "read",
+      source: isLogOfRows(source) ? { ...source, kind: "STREAM" } : source,
+    };
+    const rows =
+      views.get(source)?.rows() ??
+      options.readOwnRows?.(source, needsOf(source, scans).keys, options) ??
+      readSourceRows(step, needsOf(source, scans), options);
+    return withEventLoopYields(rows, options.kafka.cluster.world.clock);
+  };
+  return Object.assign(rowsOf, { storeOf: (source: DataSource) => views.get(source)?.store });
+}
+
+function scansOf({ root }: PlannedStandardSelect): Map<DataSource, ScanStep[]> {
+  return Map.groupBy(
+    allSteps(root).filter((step) => step.type === "scan"),
+    ({ source }) => source,
+  );
+}
+
+function needsOf(source: DataSource, scans: readonly ScanStep[]): ViewNeeds {
+  const { columns } = relationOfSource(source, source.name);
+  return {
+    get keys() {
+      return scans.length === 1 ? lookupKeysOf(scans[0] as ScanStep) : undefined;
+    },
+    needsPosition: scans.some((scan) =>
+      scan.columns.some((index) => recordPositionColumns.has(columns[index]?.name ?? "")),
+    ),
+  };
+}
+
+/** Throws StatementError if the query reads all rows of a table. */
+export function requireKeyLookups(plan: PlannedStandardSelect): void {
+  for (const [source, [scan, second]] of scansOf(plan))
+    if (source.kind === "TABLE" && (second !== undefined || lookupKeysOf(scan as ScanStep) === undefined))
+      throw new StatementError(plan, tableScanRefusal(source.name));
+}
+
+function lookupKeysOf({ source, restrictionOf }: ScanStep): readonly LookupKey[] | undefined {
+  const keys = [...relationOfSource(source, source.name).columns.entries()].filter(([, { isKey }]) => isKey);
+  return combineLookupKeys(
+    keys.map(([index, { name, type }]) =>
+      restrictionOf(index)?.map((value) => {
+        const text = formatSqlValue(value, type);
+        const isBare = ["INT", "BIGINT", "DECIMAL", "BOOLEAN"].includes(type.kind);
+        return {
+          values: [value],
+          condition: `${printIdentifier({ name })} = ${isBare ? text : printTextLiteral(text)}`,
+        };
+      }),
+    ),
+  );
+}

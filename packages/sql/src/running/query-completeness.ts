@@ -1,0 +1,111 @@
+/** Up to which time a query's result has everything that the original sources had committed. */
+import {
+  type Completeness,
+  CompletenessProbe,
+  completenessWaitMs,
+  Deadline,
+  fetchCompleteness,
+} from "@samsa/client/internals";
+import { sourcesReadByPlan } from "../catalogue/new-query.ts";
+import type { ServiceEpochs } from "../epochs/service-epochs.ts";
+import { clockSkewMsMax } from "../views/task/cuts.ts";
+import type { RunningQuery } from "./running-query.ts";
+
+/** An outage must not delay the list of problems. */
+const boundariesWaitMs = 500;
+/** Three heartbeats of a database source. */
+const staleMsMin = 15_000;
+
+export class QueryCompleteness {
+  readonly #running: RunningQuery;
+  readonly #epochs: ServiceEpochs;
+  readonly #probe: CompletenessProbe;
+  readonly #createdMs: number;
+
+  constructor(running: RunningQuery, epochs: ServiceEpochs, signal: AbortSignal) {
+    this.#running = running;
+    this.#epochs = epochs;
+    this.#createdMs = epochs.kafka.cluster.world.clock.monotonicMs();
+    this.#probe = new CompletenessProbe(epochs.kafka, signal, async () => {
+      const ofWriters = this.#writersOf(this.#inputs).map(({ completeness }) =>
+        completeness.completeMs(completenessWaitMs.single),
+      );
+      const [{ completeMs }, ...others] = await Promise.all([this.#fetch(this.#inputs), ...ofWriters]);
+      return { groupId: running.applicationId, completeMs: Math.min(completeMs, ...others.map((each) => each ?? 0)) };
+    });
+    epochs.queries.add(running);
+    signal.addEventListener("abort", () => epochs.queries.delete(running));
+  }
+
+  /** Returns an earlier time, or none, if a query in stages does not catch up within `waitMs`. */
+  async completeMs(waitMs: number): Promise<number | undefined> {
+    const { view, stopReason } = this.#running;
+    // A stopped view in stages still commits its offsets.
+    if (stopReason !== undefined) return view?.completeMs;
+    return this.#needsProbes ? this.#probe.read(waitMs) : view?.completeMs || undefined;
+  }
+
+  /** It waits for nothing, and is 0 if no time is known. */
+  get lastCompleteMs(): number {
+    return this.#needsProbes ? this.#probe.peek().completeMs : (this.#running.view?.completeMs ?? 0);
+  }
+
+  /** Whether that time stands still, or is older than different clocks can explain. A first read has no rows to be stale. */
+  get isStale(): boolean {
+    const { view } = this.#running;
+    const { clock } = this.#epochs.kafka.cluster.world;
+    if (view?.steps.length === 0) return false;
+    const { completeMs = 0, standstillMs } =
+      view === undefined || this.#needsProbes
+        ? this.#probe.peek()
+        : { completeMs: view.completeMs, standstillMs: clock.monotonicMs() - view.advancedMs };
+    const limitMs = staleMsMin + (view?.intervalMs ?? 0);
+    const ageMs = clock.nowMs() - completeMs;
+    if (ageMs <= limitMs) return false;
+    if (standstillMs > limitMs || this.#epochs.boundaries.silentConnectorsOf(this.upstreamTopics).length > 0)
+      return true;
+    // The last step of a quiet view can be old, and probes can have paused.
+    const isMeasured = !this.#needsProbes && completeMs > 0 && clock.monotonicMs() - this.#createdMs > limitMs;
+    return isMeasured && ageMs > limitMs + clockSkewMsMax;
+  }
+
+  /** Only its group tells how far a query in stages is, also one on the way. */
+  get #needsProbes(): boolean {
+    const { view } = this.#running;
+    return view === undefined || this.#writersOf(view.allSourceTopics).length > 0;
+  }
+
+  /** The topics that it reads, also through other queries. */
+  get upstreamTopics(): string[] {
+    const topics = new Set(this.#inputs);
+    for (const topic of topics)
+      for (const { completeness } of this.#writersOf([topic]))
+        for (const input of completeness.#inputs) topics.add(input);
+    return [...topics];
+  }
+
+  async silentConnectors(): Promise<readonly string[]> {
+    const topics = this.upstreamTopics;
+    // The epochs keep the boundaries of a consistent view current.
+    if (this.#running.view === undefined)
+      await new Deadline(this.#epochs.kafka.cluster.world.clock, boundariesWaitMs).wait(
+        this.#fetch(topics).catch(() => {}),
+      );
+    return this.#epochs.boundaries.silentConnectorsOf(topics);
+  }
+
+  get #inputs(): string[] {
+    return sourcesReadByPlan(this.#running.query.plan).map(({ topic }) => topic);
+  }
+
+  #writersOf(topics: readonly string[]): RunningQuery[] {
+    return [...this.#epochs.queries].filter(
+      (each) =>
+        each !== this.#running && !each.query.isKeeper && !each.query.replacement && topics.includes(each.target.topic),
+    );
+  }
+
+  #fetch(topics: readonly string[]): Promise<Completeness> {
+    return fetchCompleteness(this.#epochs.kafka, this.#epochs.boundaries, topics);
+  }
+}

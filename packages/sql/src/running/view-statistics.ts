@@ -1,0 +1,90 @@
+/** What DESCRIBE shows of a materialized view: how far it has read, and the sizes of its state. */
+
+import type { Kafka } from "@samsa/client";
+import { completenessWaitMs, eventTimeOfOffset } from "@samsa/client/internals";
+import { messageOf } from "@samsa/env";
+import { sourcesReadByPlan } from "../catalogue/new-query.ts";
+import { storeNames } from "../dataflow/steps.ts";
+import { defaultSpelling } from "../parser/names.ts";
+import { isPostgresql } from "../settings/statement-version.ts";
+import { expiredStartNotices } from "../status/expired-starts.ts";
+import { partitionRangesOf } from "../topics/topic-records.ts";
+import { formatTimestamp } from "../values/time-text.ts";
+import type { RunningQuery } from "./running-query.ts";
+
+export interface ViewStatistics {
+  readonly progress: readonly string[];
+  /** By store, such as `3 rows`. */
+  readonly sizes: ReadonlyMap<string, string>;
+  readonly completeMs: number | undefined;
+  readonly silentConnectors: readonly string[];
+}
+
+/** `kafka` is the server's client, because users need no permission for a query's group. */
+export async function viewStatistics(running: RunningQuery, kafka: Kafka): Promise<ViewStatistics> {
+  const { query, completeness } = running;
+  const progress = await progressLines(running, kafka).catch((error: unknown) => [
+    `progress unknown: ${messageOf(error)}`,
+  ]);
+  if (query.replacement !== undefined)
+    return { progress, sizes: new Map(), completeMs: undefined, silentConnectors: [] };
+  const [sizes, completeMs, silentConnectors] = await Promise.all([
+    storeSizes(running),
+    completeness.completeMs(completenessWaitMs.single),
+    completeness.silentConnectors(),
+  ]);
+  return { progress: [...progress, ...expiredStartNotices(query)], sizes, completeMs, silentConnectors };
+}
+
+export async function progressLines({ query, applicationId, graph }: RunningQuery, kafka: Kafka): Promise<string[]> {
+  const committed = await kafka.admin().groups.offsets(applicationId);
+  const sources = sourcesReadByPlan(query.plan);
+  // The group creates its topics before its first commit.
+  const internal =
+    committed.length === 0
+      ? []
+      : [...graph.builder.topology.repartitionTopics].map((name) => `${applicationId}-${name}`);
+  const topics = [...sources.map(({ topic }) => topic), ...internal];
+  const ranges = await partitionRangesOf(kafka, new Map(topics.map((topic) => [topic, "earliest"])));
+  const offsets = new Map(committed.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]));
+  const countsOf = (names: readonly string[]): [all: number, left: number] => {
+    let [all, left] = [0, 0];
+    for (const { topic, partition, startOffset, endOffset } of ranges.filter((range) => names.includes(range.topic))) {
+      all += endOffset - startOffset;
+      left += Math.max(0, endOffset - Math.max(startOffset, offsets.get(`${topic}-${partition}`) ?? 0));
+    }
+    return [all, left];
+  };
+  const lines = sources.map(({ name, topic }) => {
+    const [all, left] = countsOf([topic]);
+    const shown = isPostgresql(query) ? defaultSpelling(name) : name;
+    return `read of ${shown}: ${left === 0 ? 100 : Math.floor((100 * (all - left)) / all)} % (${all - left} of ${all} offsets)`;
+  });
+  if (internal.length > 0) lines.push(`batches between its steps: ${countsOf(internal)[1]}`);
+  const times = committed.map(({ metadata }) => eventTimeOfOffset(metadata));
+  const watermarkMs = Math.min(...times.flatMap((each) => each.watermarkMs ?? []));
+  const late = times.reduce((sum, { lateRecords }) => sum + lateRecords, 0);
+  if (Number.isFinite(watermarkMs))
+    lines.push(`event time: ${watermarkMs < 0 ? "none yet" : `${formatTimestamp(watermarkMs)}Z`}   late rows: ${late}`);
+  return lines;
+}
+
+async function storeSizes({ application, graph, view }: RunningQuery): Promise<Map<string, string>> {
+  const rowsText = (count: number | undefined): string =>
+    count === undefined ? "not open" : `${count} ${count === 1 ? "row" : "rows"}`;
+  const sizes = new Map<string, string>();
+  if (view !== undefined) {
+    for (const store of storeNames(view.graph.view.dataflow.root).values())
+      sizes.set(store, `${rowsText(view.task?.circuit.stores.get(store)?.size)}${view.task ? "" : " on this server"}`);
+    return sizes;
+  }
+  for (const store of graph.builder.topology.stores.keys()) {
+    const count = await application
+      ?.read({ store })
+      .approximateCount()
+      .catch(() => undefined);
+    const part = application?.hasRows({ store }) ? "" : " on this server";
+    sizes.set(store, `${rowsText(count)}${part}`);
+  }
+  return sizes;
+}

@@ -1,0 +1,174 @@
+/** The problems of the persistent queries on this server, as one user may see and acknowledge them. */
+
+import type { SourceFault } from "@samsa/client/internals";
+import {
+  canAcknowledge,
+  createProblem,
+  ownedBy,
+  type Problem,
+  type ProblemSource,
+  silentSourceProblem,
+} from "@samsa/health/problems";
+import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
+import type { ServiceEpochs } from "../../epochs/service-epochs.ts";
+import type { ViewWarning } from "../../live-client/protocol.ts";
+import { defaultSpelling } from "../../parser/names.ts";
+import type { ProcessingError } from "../../records/graph-context.ts";
+import type { DataSource } from "../../sources/source.ts";
+import { findStaleness, warningsOfFaults } from "../../status/staleness.ts";
+import { requirePermissions } from "../../users/require-permissions.ts";
+import type { AuthenticatedUser } from "../../users/user.ts";
+import type { CatalogueAndQueries } from "../../users/visible-state.ts";
+import type { IntrospectionContext, QueryStatus } from "../introspection/introspection-context.ts";
+import { hiddenReason } from "../introspection/introspection-context.ts";
+import type { ExpiringTables } from "../topics/expiring-tables.ts";
+import { describePausedInputs } from "../views/paused-inputs.ts";
+
+/** It has no time, because a server outside the nodes writes its problems whenever they change. */
+const staleViewProblem = createProblem("view-stale", "", "The view's rows can be old.");
+
+const isOfRows = ({ code }: Problem): boolean => ["view-stopped", "view-in-doubt", "source-differs"].includes(code);
+
+export function createQueryProblemSource(
+  visibleState: () => Promise<CatalogueAndQueries>,
+  user: AuthenticatedUser | undefined,
+  expiringTables?: ExpiringTables,
+): ProblemSource {
+  const shown = (state: CatalogueAndQueries, id: string, problems: readonly Problem[] = []): Problem[] =>
+    problems.map((problem) =>
+      (canAcknowledge(problem) || isOfRows(problem)) && state.mayReadInputOf?.(id) === false
+        ? { ...problem, details: [hiddenReason] }
+        : problem,
+    );
+  return {
+    async list() {
+      const state = await visibleState();
+      const ofQueries = Array.from(state.catalogue.queries.keys(), async (name) => {
+        const running = state.queries.get(name);
+        const silent = running?.target.view === undefined ? [] : await running.completeness.silentConnectors();
+        const problems = [
+          ...shown(
+            state,
+            name,
+            running?.listProblems().map((each) => withReaders(each, name, state)),
+          ),
+          ...silent.map(silentSourceProblem),
+          ...(running?.target.view && !running.query.replacement && running.completeness.isStale
+            ? [staleViewProblem]
+            : []),
+        ];
+        return ownedBy({ kind: "query", name }, problems);
+      });
+      return [...(await Promise.all(ofQueries)).flat(), ...((await expiringTables?.list(state.catalogue)) ?? [])];
+    },
+    async acknowledge(name, filter) {
+      const state = await visibleState();
+      const { queries } = state.catalogue;
+      const running = state.queries.get((queries.get(name) ?? queries.get(name.toUpperCase()))?.id ?? "");
+      if (running === undefined) throw new Error(`There is no query ${name}.`);
+      const { query, target, problems } = running;
+      // The same users may terminate it.
+      if (user !== undefined && user.principal !== query.author?.principal)
+        await requirePermissions(user, { writes: [target.topic] });
+      const doubts = (await running.watch?.status.acknowledge(filter)) ?? [];
+      return shown(state, query.id, [...doubts, ...problems.acknowledge(filter)]);
+    },
+  };
+}
+
+/** The views on a doubtful one need no remedy of their own, so its problem names them. */
+function withReaders(problem: Problem, queryId: string, { catalogue: { queries } }: CatalogueAndQueries): Problem {
+  if (!isOfRows(problem)) return problem;
+  const names = new Set([queries.get(queryId)?.into ?? ""]);
+  for (const name of names) for (const { reads, into } of queries.values()) if (reads.includes(name)) names.add(into);
+  const readers = [...names].slice(1).map(defaultSpelling).join(", ");
+  return readers === "" ? problem : { ...problem, details: [...problem.details, `This also affects ${readers}.`] };
+}
+
+/** The queries of these views, and of those that they are computed from. The user's catalogue can lack some of them. */
+function* queriesBehind<Running extends QueryStatus>(
+  sources: readonly DataSource[],
+  queries: ReadonlyMap<string, Running>,
+): Generator<Running & { readonly query: PersistentQuery }> {
+  const names = new Set(sources.map(({ name }) => name));
+  // The loop also visits the names that it adds.
+  for (const name of names)
+    for (const running of queries.values()) {
+      const { query } = running;
+      if (query?.into !== name || query.replacement?.stage === "building") continue;
+      for (const read of query.reads) names.add(read);
+      yield running as Running & { readonly query: PersistentQuery };
+    }
+}
+
+/** Their doubts and stops. */
+function* viewProblemsOf(
+  sources: readonly DataSource[],
+  state: IntrospectionContext["state"],
+): Generator<{ readonly name: string; readonly queryId: string; readonly problem: Problem }> {
+  for (const { query, viewProblems = [] } of queriesBehind(sources, state.queries))
+    for (const problem of viewProblems) yield { name: query.into, queryId: query.id, problem };
+}
+
+/** Why these views, or those that they are computed from, may be wrong or are stopped. */
+export function findViewDoubts(sources: readonly DataSource[], state: IntrospectionContext["state"]): string[] {
+  const doubts = Array.from(viewProblemsOf(sources, state), ({ name, queryId, problem: { code, details } }) => {
+    const subject = state.catalogue.sources.has(name) ? `The view ${defaultSpelling(name)}` : "An input";
+    const effect = code === "view-stopped" ? "is stopped at its last good state" : "may be wrong";
+    return `${subject} ${effect}. ${state.mayReadInputOf?.(queryId) === false ? hiddenDoubt : details.join(" ")}`;
+  });
+  const readers = Array.from(queriesBehind(sources, state.queries), ({ query }) => query);
+  return [...doubts, ...describePausedInputs(readers, state)];
+}
+
+/** It has no names and no reason, so a page may see it. `faults`: those that a fresh read has found. */
+export function findViewWarning(
+  sources: readonly DataSource[],
+  state: IntrospectionContext["state"] & { readonly epochs: ServiceEpochs },
+  faults?: readonly SourceFault[],
+): ViewWarning | undefined {
+  const codes = Array.from(viewProblemsOf(sources, state), ({ problem }) => problem.code);
+  if (codes.length > 0) return codes.includes("view-stopped") ? "view-stopped" : "view-in-doubt";
+  return (faults ?? findStaleness(sources, state.epochs)).length > 0 ? "view-stale" : undefined;
+}
+
+/** All warnings of a SELECT about its sources. `faults`: those that a fresh read has found. */
+export function findReadWarnings(
+  sources: readonly DataSource[],
+  state: CatalogueAndQueries,
+  {
+    epochs,
+    faults,
+    withRows,
+  }: {
+    readonly epochs: ServiceEpochs;
+    readonly faults: readonly SourceFault[] | undefined;
+    readonly withRows: boolean;
+  },
+): ProcessingError[] {
+  const errors = findViewErrors(sources, state, { withRows });
+  return [...errors, ...(faults === undefined ? findStaleness(sources, epochs) : warningsOfFaults(faults, errors))];
+}
+
+const hiddenDoubt = "Users who may read its input see the reason and the remedy.";
+
+/** The doubts and the errors in rows of these views, and of those that they read, until they end or are acknowledged. */
+export function findViewErrors(
+  sources: readonly DataSource[],
+  state: CatalogueAndQueries,
+  { withRows = true } = {},
+): ProcessingError[] {
+  const errors: ProcessingError[] = findViewDoubts(sources, state).map((reason) => ({
+    doing: "reading a view",
+    reason,
+  }));
+  if (!withRows) return errors;
+  for (const { query, problems } of queriesBehind(sources, state.queries)) {
+    const problem = problems.unacknowledged.find(({ code }) => code === "row-errors" || code === "records-skipped");
+    if (problem === undefined || !("relation" in query.plan)) continue;
+    const subject = state.catalogue.sources.has(query.into) ? `the view ${defaultSpelling(query.into)}` : "an input";
+    const detail = state.mayReadInputOf?.(query.id) === false ? hiddenReason : problem.details.join(" ");
+    errors.push({ doing: `reading ${subject}`, reason: `It has rows with errors. ${detail}` });
+  }
+  return errors;
+}

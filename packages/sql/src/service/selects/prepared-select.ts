@@ -1,0 +1,231 @@
+/** A SELECT that is planned once and runs many times. It is planned again after a change of the catalogue. */
+
+import type { Kafka } from "@samsa/client";
+import type { SourceFault } from "@samsa/client/internals";
+import { createPlanContext } from "../../catalogue/apply-statement.ts";
+import type { Catalogue } from "../../catalogue/catalogue.ts";
+import type { FunctionRegistry } from "../../expressions/calls/registry.ts";
+import { QueryParameters } from "../../expressions/parameters.ts";
+import type { QueryForwarder } from "../../reads/pull/forward-query.ts";
+import type { QueryMemory } from "../../reads/query-memory.ts";
+import { type PlannedStandardSelect, planStandardSelect } from "../../reads/select/plan-select.ts";
+import { pullBatches } from "../../reads/select/pull.ts";
+import { awaitSwitches } from "../../reads/select/replaced-views.ts";
+import { withScanReader } from "../../reads/select/scan-rows.ts";
+import { awaitFresh } from "../../reads/views/fresh-reads.ts";
+import { timeZoneOf } from "../../settings/postgresql-settings.ts";
+import { isFreshRead } from "../../settings/settings.ts";
+import { postgresqlVersion } from "../../settings/statement-version.ts";
+import { StatementError, withSqlErrors } from "../../statement-error.ts";
+import type { StandardSelect } from "../../statements/views.ts";
+import { requirePermissions } from "../../users/require-permissions.ts";
+import type { AuthenticatedUser } from "../../users/user.ts";
+import { type CatalogueAndQueries, stateVisibleToUser } from "../../users/visible-state.ts";
+import type { SqlType } from "../../values/sql-type.ts";
+import type { Row } from "../../values/sql-value.ts";
+import type { TableWriter } from "../../writes/table-writer.ts";
+import type { PreparedStatement, QueryResultColumn, Session, StatementRun, StatementRunOptions } from "../engine.ts";
+import { findReadWarnings } from "../problems/query-problems.ts";
+import type { SqlServiceState } from "../service-state.ts";
+import { ChangedColumnsError, isSameForDrivers } from "../sessions/changed-columns.ts";
+import { awaitOwnWrites, ownRowsReader, waitDeadlineOf } from "../sessions/own-writes.ts";
+import { changeSetting } from "../sessions/session-settings.ts";
+import { requireUsableSession } from "../sessions/session-state.ts";
+import { createStatementLog } from "../sessions/statement-log.ts";
+import type { SelectOptions } from "./start-select.ts";
+
+export interface PreparedSelectContext {
+  readonly kafka: Kafka;
+  readonly functions: FunctionRegistry;
+  readonly memory: QueryMemory;
+  readonly state: SqlServiceState;
+  readonly forwardQuery: QueryForwarder | undefined;
+  readonly user?: AuthenticatedUser;
+  readonly session: Session;
+  readonly writer: TableWriter;
+  /** What the statement was parsed from. */
+  readonly text: string;
+}
+
+interface Plan {
+  readonly select: PlannedStandardSelect;
+  readonly parameters: QueryParameters;
+  /** The service's own, which is one object until it changes. */
+  readonly catalogue: Catalogue;
+  readonly timeZone: string | undefined;
+  readonly visible: CatalogueAndQueries;
+  /** When the user's permissions were checked, by the monotonic clock. */
+  checkedMs: number;
+  /** Set if the plan can have the rows of `pg_catalog` that a user may see, which change with the ACLs. */
+  readonly expiresMs: number | undefined;
+}
+
+/** A check costs a request to a broker, which is several times the work of a lookup. */
+const permissionsValidMs = 1000;
+
+export class PreparedSelect implements PreparedStatement {
+  readonly parameterTypes: readonly SqlType[];
+  readonly columns: readonly QueryResultColumn[];
+  readonly sources: PlannedStandardSelect["sources"];
+  readonly #statement: StandardSelect;
+  readonly #context: PreparedSelectContext;
+  /** Undefined while a run has it. */
+  #idle: Plan | undefined;
+
+  private constructor(statement: StandardSelect, context: PreparedSelectContext, plan: Plan) {
+    this.parameterTypes = plan.parameters.types;
+    this.columns = plan.select.fields.map(({ written, type, isKey }) => ({ name: written, type, isKey }));
+    this.sources = plan.select.sources;
+    this.#statement = statement;
+    this.#context = context;
+    this.#idle = plan;
+  }
+
+  static async create(
+    statement: StandardSelect,
+    given: readonly (SqlType | undefined)[],
+    context: PreparedSelectContext,
+  ): Promise<PreparedSelect> {
+    let plan = await createPlan(statement, new QueryParameters(given), context);
+    if (await awaitSwitches(plan.select, context.state, context.session.properties))
+      return PreparedSelect.create(statement, given, context);
+    const { types } = plan.parameters;
+    if (types.some((type, index) => type !== given[index]))
+      plan = await createPlan(statement, new QueryParameters(types), context, plan);
+    return new PreparedSelect(statement, context, plan);
+  }
+
+  /** Whether preparing the text again would have the same result. */
+  get isCurrent(): boolean {
+    const { state, session, kafka } = this.#context;
+    if (this.#idle?.expiresMs !== undefined && this.#idle.expiresMs < kafka.cluster.world.clock.monotonicMs())
+      return false;
+    return this.#idle?.catalogue === state.catalogue && this.#idle.timeZone === timeZoneOf(session.properties);
+  }
+
+  revalidate(values: Row): Promise<void> | undefined {
+    if (this.isCurrent) return undefined;
+    return this.#planAgain(values).then((plan) => {
+      this.#idle = plan;
+    });
+  }
+
+  async *run(
+    values: Row,
+    {
+      signal,
+      onNotice,
+      onFresh,
+    }: StatementRunOptions & { readonly onFresh?: (faults: readonly SourceFault[]) => void },
+  ): StatementRun {
+    const {
+      kafka,
+      state,
+      user,
+      forwardQuery,
+      session: { properties },
+    } = this.#context;
+    requireUsableSession(this.#context.session);
+    const { clock } = kafka.cluster.world;
+    const plan = this.#takeIdlePlan(values) ?? (await this.#planAgain(values));
+    const { select, visible } = plan;
+    const memory = this.#context.memory.openAccount();
+    const log = createStatementLog(onNotice);
+    const options: SelectOptions = {
+      kafka,
+      properties,
+      memory,
+      clock,
+      signal,
+      log,
+      forwardQuery,
+      isForwarded: false,
+      skipsCommitWait: true,
+      readOwnRows: ownRowsReader(this.#context),
+      queries: state.queries,
+      epochs: state.epochs,
+    };
+    try {
+      if (user !== undefined && clock.monotonicMs() - plan.checkedMs > permissionsValidMs) {
+        await requirePermissions(user, { reads: select.sources.map(({ topic }) => topic) });
+        plan.checkedMs = clock.monotonicMs();
+      }
+      await awaitOwnWrites(select.sources, this.#context, options);
+      const faults = isFreshRead(properties)
+        ? await awaitFresh(select.sources, { ...options, deadline: waitDeadlineOf(options) })
+        : undefined;
+      if (faults !== undefined) onFresh?.(faults);
+      for (const error of findReadWarnings(select.sources, visible, { epochs: state.epochs, faults, withRows: true }))
+        log(error);
+      let count = 0;
+      for await (const rows of withScanReader(select, options, pullBatches)) {
+        count += rows.length;
+        yield rows;
+      }
+      signal.throwIfAborted();
+      return `SELECT ${count}`;
+    } finally {
+      memory.close();
+      this.#idle = plan;
+    }
+  }
+
+  #takeIdlePlan(values: Row): Plan | undefined {
+    const plan = this.isCurrent && this.#idle?.parameters.bind(values) ? this.#idle : undefined;
+    this.#idle = undefined;
+    return plan;
+  }
+
+  /** Drivers keep the description of the rows, so it must stay valid. */
+  async #planAgain(values: Row): Promise<Plan> {
+    const plan = await createPlan(this.#statement, new QueryParameters(this.parameterTypes, values), this.#context);
+    const { fields } = plan.select;
+    const isSame = ({ name, type }: QueryResultColumn, index: number): boolean =>
+      fields[index]?.written === name && isSameForDrivers(fields[index].type, type);
+    if (fields.length === this.columns.length && this.columns.every(isSame)) return plan;
+    throw new ChangedColumnsError();
+  }
+}
+
+async function createPlan(
+  statement: StandardSelect,
+  parameters: QueryParameters,
+  { state, user, functions, text, session, session: { properties } }: PreparedSelectContext,
+  earlier?: Plan,
+): Promise<Plan> {
+  const { catalogue } = earlier ?? state;
+  const visible = earlier?.visible ?? (user === undefined ? state : await stateVisibleToUser(state, user));
+  const plan = {
+    ...createPlanContext(visible.catalogue, functions, postgresqlVersion),
+    parameters,
+    timeZone: timeZoneOf(properties),
+  };
+  const select = withSqlErrors(text, () => {
+    if (statement.emit !== undefined)
+      throw new StatementError(
+        statement,
+        "EMIT is not supported here, because a driver waits for the last row. Use a live query.",
+      );
+    return planStandardSelect(statement, {
+      text,
+      properties,
+      plan,
+      catalogue: visible.catalogue,
+      principal: user?.principal,
+      changeSetting: (name, value, isLocal) => changeSetting(name, value, { session, isLocal }),
+    });
+  });
+  const expiresMs =
+    user && select.sources.length === 0
+      ? state.kafka.cluster.world.clock.monotonicMs() + permissionsValidMs
+      : undefined;
+  return {
+    expiresMs,
+    select,
+    parameters,
+    catalogue,
+    visible,
+    timeZone: plan.timeZone,
+    checkedMs: Number.NEGATIVE_INFINITY,
+  };
+}

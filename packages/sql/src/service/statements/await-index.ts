@@ -1,0 +1,39 @@
+/** CREATE INDEX returns when reads use the index. */
+
+import { Deadline } from "@samsa/client/internals";
+import type { World } from "@samsa/env";
+import type { QueryForwarder } from "../../reads/pull/forward-query.ts";
+import { RemoteView } from "../../reads/views/remote-view.ts";
+import type { RunningQuery } from "../../running/running-query.ts";
+import { waitTimeoutOf } from "../../settings/settings.ts";
+import type { Session } from "../engine.ts";
+
+interface IndexWaitContext {
+  readonly world: Pick<World, "clock">;
+  readonly session: Session;
+  readonly signal?: AbortSignal | undefined;
+  readonly forwardQuery?: QueryForwarder | undefined;
+}
+
+const pollIntervalMs = 50;
+
+/** Returns a notice if the wait has timed out. A view that is not running builds its indexes when it is. */
+export async function awaitIndex(
+  id: number,
+  queries: ReadonlyMap<string, RunningQuery>,
+  { world, session, forwardQuery, signal = new AbortController().signal }: IndexWaitContext,
+): Promise<string[]> {
+  const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
+  for (; !deadline.hasEnded; await deadline.sleep(pollIntervalMs)) {
+    const running = [...queries.values()].find(({ view }) => view?.indexes.some((index) => index.id === id));
+    const step = running?.view?.steps.at(-1)?.step;
+    if (running?.view === undefined || step === undefined || running.state !== "RUNNING") return [];
+    const ready =
+      running.view.task?.circuit.result?.indexes.readyAt(step) ??
+      (await RemoteView.of(running.view, step, forwardQuery, signal)
+        ?.fetchReadyIndexes()
+        .catch(() => undefined));
+    if (ready?.includes(id) ?? true) return [];
+  }
+  return ["The index is still being built. Reads use it when it is complete."];
+}

@@ -1,0 +1,316 @@
+/** Executes statements in order, and returns their results. */
+
+import { messageOf } from "@samsa/env";
+import {
+  applyStatement,
+  type CatalogueStatement,
+  createPlanContext,
+  isCatalogueStatement,
+} from "../../catalogue/apply-statement.ts";
+import { type Catalogue, findSource } from "../../catalogue/catalogue.ts";
+import { guaranteeOf } from "../../catalogue/view-tasks.ts";
+import { withCompletedReplacements } from "../../catalogue/view-versions.ts";
+import type { FunctionRegistry } from "../../expressions/calls/registry.ts";
+import { SchemaNotReady } from "../../formats/registry/subject.ts";
+import { refusingAt } from "../../postgresql/expressions/evaluation.ts";
+import type { QueryForwarder } from "../../reads/pull/forward-query.ts";
+import type { SelectContext } from "../../reads/select/plan-select.ts";
+import { dialectOf, isSettingEffective, settingValueError, waitTimeoutOf } from "../../settings/settings.ts";
+import { postgresqlVersion } from "../../settings/statement-version.ts";
+import { fetchWriterSchemas } from "../../sources/writer-schemas.ts";
+import { StatementError, withSqlErrors } from "../../statement-error.ts";
+import type { InsertValues } from "../../statements/insert.ts";
+import type { WriteRows } from "../../statements/postgresql/write-rows.ts";
+import { printStatement } from "../../statements/print-statement.ts";
+import { applySetting, propertyNameOf } from "../../statements/settings.ts";
+import { isQueryStatement, type Statement } from "../../statements/statement.ts";
+import type { RecordProducer } from "../../users/user-producer.ts";
+import type { CatalogueAndQueries } from "../../users/visible-state.ts";
+import { insertStatementToRecord } from "../../writes/insert-values.ts";
+import { type PlannedWrite, planWrite, resolveInsert } from "../../writes/plan-write.ts";
+import type { StatementChangeListener } from "../engine.ts";
+import type { CommandStatusEntity, Entity, KsqlEntityBody } from "../entities.ts";
+import { executeIntrospection, isIntrospectionStatement } from "../introspection/introspect.ts";
+import type { IntrospectionContext } from "../introspection/introspection-context.ts";
+import { findNewQueryWarnings, findStatementWarnings } from "../problems/warnings.ts";
+import { assertSchema } from "../schemas/assert-schema.ts";
+import type { TransientQueries } from "../selects/transient-queries.ts";
+import type { ExecutedStatement } from "../service-state.ts";
+import { admitDefinition, controlSession } from "../sessions/control-session.ts";
+import { executeWrite } from "../sessions/execute-write.ts";
+import { changeSetting, checkedSetting, showSetting } from "../sessions/session-settings.ts";
+import type { WriteContext } from "../sessions/write-owner.ts";
+import { StatementFailed } from "../statement-failed.ts";
+import { findDroppedViewReaders } from "../views/view-readers.ts";
+import { assertTopic } from "./assert-topic.ts";
+import { awaitIndex } from "./await-index.ts";
+import { createConnector, dropConnector } from "./change-connectors.ts";
+
+export interface StatementContext extends IntrospectionContext {
+  readonly producer: RecordProducer;
+  readonly writing: WriteContext;
+  readonly state: CatalogueAndQueries;
+  readonly shown: TransientQueries;
+  readonly forwardQuery?: QueryForwarder | undefined;
+  readonly onChange?: StatementChangeListener | undefined;
+  readonly defaultDialect?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** The results so far. */
+  readonly entities: readonly Entity[];
+}
+
+/** Throws StatementError for the first invalid statement, before any is executed. */
+export function validateStatements(
+  statements: readonly Statement[],
+  { state, session: { properties }, functions, shown, defaultDialect, written: text }: StatementContext,
+): void {
+  let { catalogue } = state;
+  const session = new Map(properties);
+  let { number } = state.applyOptions(session);
+  for (const given of statements) {
+    const statement = resolveInsert(given, catalogue);
+    if (shown.terminatedBy(statement) !== undefined) continue;
+    applySetting(statement, session, defaultDialect);
+    if (isCatalogueStatement(statement))
+      catalogue = withCompletedReplacements(
+        applyStatement(statement, catalogue, { ...state.applyOptions(session), number: number++ }),
+        catalogue,
+      );
+    else if (statement.type === "insert values") checkInsert(statement, catalogue, functions);
+    else if (statement.type === "write rows")
+      planWithoutRows(statement, { text, catalogue, properties: session }, functions);
+    else if (statement.type === "set" && dialectOf(session) === "postgresql")
+      refusingAt(statement, () => checkedSetting(propertyNameOf(statement), statement.value.value));
+    else if (statement.type === "set") {
+      const invalidReason = settingValueError(statement.name.value, statement.value.value);
+      if (invalidReason !== undefined) throw new StatementError(statement, invalidReason);
+    } else if (isQueryStatement(statement))
+      throw new StatementError(statement, "SELECT and PRINT are queries; send them to /query or /query-stream.");
+  }
+}
+
+function checkInsert(statement: InsertValues, catalogue: Catalogue, functions: FunctionRegistry): void {
+  try {
+    insertStatementToRecord(statement, findSource(statement.into, catalogue), createPlanContext(catalogue, functions));
+  } catch (error) {
+    // The values are right, and only their schema is missing yet.
+    if (!(error instanceof SchemaNotReady)) throw error;
+  }
+}
+
+export async function executeStatement(given: Statement, context: StatementContext): Promise<Entity> {
+  const statement = resolveInsert(given, context.state.catalogue);
+  const statementText = `${printStatement(statement)};`;
+  try {
+    const before = context.state.catalogue;
+    const { losses = [], ...body } = await bodyOf(statement, context);
+    const found = await findStatementWarnings(statement, context, before);
+    const warnings = [...("notices" in statement ? (statement.notices ?? []) : []), ...losses, ...found].map(
+      (message) => ({
+        message,
+      }),
+    );
+    return { ...body, statementText, warnings };
+  } catch (error) {
+    // With a position, if it has one.
+    if (error instanceof StatementError)
+      withSqlErrors(context.written, () => {
+        throw error;
+      });
+    const reason = messageOf(error);
+    throw new StatementFailed(reason, statementText, context.entities, { cause: error });
+  }
+}
+
+/** `losses` are the inserted values that the formats do not keep, or what a replaced query does not update. */
+type Body = KsqlEntityBody & { readonly losses?: readonly string[] };
+
+async function bodyOf(statement: Statement, context: StatementContext): Promise<Body> {
+  const { state, session, shown } = context;
+  const shownId = shown.terminatedBy(statement);
+  if (shownId !== undefined) {
+    shown.end(shownId);
+    return succeeded(`terminate/${shownId}/execute`, "Query terminated.");
+  }
+  if (isCatalogueStatement(statement)) {
+    const notify = (hasFailed: boolean): void =>
+      context.onChange?.({
+        commandId: commandIdOf(statement),
+        statementText: `${printStatement(statement)};`,
+        hasFailed,
+      });
+    const before = state.catalogue;
+    admitDefinition(session, () => applyStatement(statement, before, state.applyOptions(session.properties)));
+    const readers = statement.type === "drop source" ? await findDroppedViewReaders(statement, context) : [];
+    const done = await changeCatalogue(statement, context).catch((error: unknown) => {
+      notify(true);
+      throw error;
+    });
+    if (done.number === -1 && statement.type.endsWith(" index"))
+      return { ...succeeded("statement/skip", "Skipped."), losses: done.warnings ?? [done.message] };
+    if (done.number === -1) return { "@type": "warning_entity", message: done.message, losses: done.warnings ?? [] };
+    notify(false);
+    const ofQuery =
+      statement.type === "create index"
+        ? await awaitIndex(done.number, state.queries, context)
+        : await findNewQueryWarnings(done.queryId, context, before);
+    return { ...statusOf(statement, done), losses: [...(done.warnings ?? []), ...ofQuery, ...readers] };
+  }
+  if (isIntrospectionStatement(statement)) return executeIntrospection(statement, context);
+  switch (statement.type) {
+    case "insert values":
+      return insertValues(statement, context);
+    case "write rows":
+      return writeRows(statement, context);
+    case "without effect":
+      if (statement.failure !== undefined) throw new StatementError(statement, statement.failure);
+      return succeeded("statement/skip", "Skipped.");
+    case "session control": {
+      const losses: string[] = [];
+      return {
+        ...succeeded(
+          "session/execute",
+          await controlSession(statement, context.writing, (notice) => losses.push(notice)),
+        ),
+        losses,
+      };
+    }
+    case "show setting":
+      return { "@type": "variables", variables: [showSetting(statement, session)] };
+    case "set":
+      if (statement.scope === "local")
+        changeSetting(propertyNameOf(statement), statement.value.value, { session, isLocal: true });
+      else applySetting(statement, session.properties);
+      return succeeded("property/set", settingText(statement.name.value, statement.value.value));
+    case "unset":
+      applySetting(statement, session.properties, context.defaultDialect);
+      return succeeded("property/unset", `${statement.name.value} was reset to its default.`);
+    case "define":
+      session.variables.set(statement.name.name, statement.value.value);
+      return succeeded("variable/define", `${statement.name.name} is '${statement.value.value}' now.`);
+    case "undefine":
+      session.variables.delete(statement.name.name);
+      return succeeded("variable/undefine", `${statement.name.name} was removed.`);
+    case "assert topic":
+      return assertTopic(statement, context);
+    case "assert schema":
+      return assertSchema(statement, { ...context, ...state.applyOptions(session.properties).formats });
+    case "create connector":
+      return createConnector(statement, context.sendToConnect);
+    case "drop connector":
+      return dropConnector(statement, context.sendToConnect);
+    default:
+      throw new StatementError(statement, `${printStatement(statement)} is not supported yet.`);
+  }
+}
+
+/** A replacement has ended when its statement returns, so the next statement finds the new columns. */
+async function changeCatalogue(
+  statement: CatalogueStatement,
+  { state, session: { properties }, signal }: StatementContext,
+): Promise<ExecutedStatement> {
+  const done = await state.change(statement, properties);
+  const query = done.catalogue.queries.get(done.queryId ?? "");
+  if (query?.replacement === undefined || state.replacements === undefined) return done;
+  const last = await state.replacements.awaitEnd(query, waitTimeoutOf(properties, Number.POSITIVE_INFINITY), signal);
+  return { ...done, catalogue: state.catalogue, number: last };
+}
+
+function settingText(name: string, value: string): string {
+  const text = `${name} is ${value} now.`;
+  return isSettingEffective(name) ? text : `${text} It has no effect here.`;
+}
+
+async function insertValues(statement: InsertValues, { producer, state, functions }: StatementContext): Promise<Body> {
+  const source = findSource(statement.into, state.catalogue);
+  await fetchWriterSchemas(source);
+  const { key, value, timestamp, losses } = insertStatementToRecord(
+    statement,
+    source,
+    createPlanContext(state.catalogue, functions),
+  );
+  await producer.send(source.topic, { key, value, ...(timestamp === undefined ? {} : { timestamp }) });
+  return { ...succeeded(`insert/${statement.into.name}/create`, "Row inserted."), losses };
+}
+
+function planWithoutRows(
+  statement: WriteRows,
+  context: Omit<SelectContext, "plan">,
+  functions: FunctionRegistry,
+): PlannedWrite {
+  const [returned] = statement.returning ?? [];
+  if (returned !== undefined)
+    throw new StatementError(returned, "RETURNING is only supported over PostgreSQL's protocol.");
+  return planWrite(statement, { ...context, plan: createPlanContext(context.catalogue, functions, postgresqlVersion) });
+}
+
+/** The message is PostgreSQL's command tag. */
+async function writeRows(
+  statement: WriteRows,
+  { written, state, session, functions, writing }: StatementContext,
+): Promise<Body> {
+  const plan = planWithoutRows(
+    statement,
+    { text: written, catalogue: state.catalogue, properties: session.properties },
+    functions,
+  );
+  const losses: string[] = [];
+  const { tag } = await executeWrite(statement, plan, writing, {
+    signal: new AbortController().signal,
+    onNotice: (notice) => losses.push(notice),
+  });
+  return { ...succeeded(`${statement.action.command.toLowerCase()}/${plan.source.name}/execute`, tag), losses };
+}
+
+function succeeded(commandId: string, message: string): CommandStatusEntity {
+  return {
+    "@type": "currentStatus",
+    commandId,
+    commandStatus: { status: "SUCCESS", message, queryId: null },
+    commandSequenceNumber: -1,
+  };
+}
+
+function statusOf(
+  statement: CatalogueStatement,
+  { message, queryId, number, catalogue }: ExecutedStatement,
+): CommandStatusEntity {
+  const target = catalogue.sources.get(catalogue.queries.get(queryId ?? "")?.into ?? "");
+  return {
+    "@type": "currentStatus",
+    commandId: commandIdOf(statement),
+    commandStatus: { status: "SUCCESS", message, queryId: queryId ?? null },
+    commandSequenceNumber: number,
+    ...(statement.type === "create view" && target && { guarantee: guaranteeOf(target, catalogue) }),
+  };
+}
+
+function commandIdOf(statement: CatalogueStatement): string {
+  switch (statement.type) {
+    case "create source":
+      return `${statement.kind.toLowerCase()}/${statement.name.name}/create`;
+    case "create view":
+      return `table/${statement.name.name}/create`;
+    case "refresh view":
+      return `table/${statement.name.name}/execute`;
+    case "create index":
+      return `index/${statement.name?.name ?? statement.on.name}/create`;
+    case "drop index":
+      return `index/${statement.names[0]?.name}/drop`;
+    case "alter type":
+      return `type/${statement.name.name}/alter`;
+    case "alter table":
+    case "alter source":
+      return `${statement.kind.toLowerCase()}/${statement.name.name}/alter`;
+    case "drop source":
+      return `${statement.kind.toLowerCase()}/${statement.name.name}/drop`;
+    case "create type":
+      return `type/${statement.name.name}/create`;
+    case "drop type":
+      return `type/${statement.name.name}/drop`;
+    case "insert select":
+      return `stream/${statement.into.name}/create`;
+    case "control query":
+      return `${statement.action.toLowerCase()}/${statement.query === "ALL" ? "all" : statement.query.name}/execute`;
+  }
+}

@@ -1,0 +1,151 @@
+/**
+ * Checks and prepares a statement before it is written to the log: the user has the permissions, and its query can run.
+ */
+
+import { type Kafka, KafkaError } from "@samsa/client";
+import type { StatementOutcome } from "../../catalogue/apply-statement.ts";
+import type { Catalogue } from "../../catalogue/catalogue.ts";
+import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
+import { targetOfQuery } from "../../catalogue/view-versions.ts";
+import { conditionError } from "../../parser/sql-state.ts";
+import { buildQueryTopology } from "../../running/query-graph.ts";
+import type { DataSource } from "../../sources/source.ts";
+import { hasRecords } from "../../topics/topic-records.ts";
+import { topicsAccessedByQuery, topicsOfOtherAuthors } from "../../users/authorship.ts";
+import { hasAllPermissions, requirePermissions } from "../../users/require-permissions.ts";
+import type { AclLoader, AuthenticatedUser, StatementAuthor, TopicAccess } from "../../users/user.ts";
+import type { StatementToLog } from "../log/statement-log.ts";
+import { registerSchemas } from "../schemas/register-schemas.ts";
+import { checkQueryTopics, ensureTopic, fetchQueryStartOffsets, fetchTopicIds } from "../topics/source-topics.ts";
+import { fetchHistoryStart, requireHistory } from "../views/view-history.ts";
+import { planViewTopic, requireUnusedTopic } from "../views/view-topic.ts";
+
+export interface PrepareStatementContext {
+  readonly kafka: Kafka;
+  readonly readRules: AclLoader | undefined;
+  /** The authenticated user; undefined if authentication is off. */
+  readonly user: AuthenticatedUser | undefined;
+  /** The catalogue without the statement. */
+  readonly before: Catalogue;
+  readonly statementTopic: string;
+}
+
+/** Creates the topic of a new stream or table, and registers its schemas. Rejects with an Error whose message is shown to the user. */
+export async function prepareStatement(
+  { catalogue, queryId, topic: givenTopic, deletedTopic, cascadedTopics = [], newTopic, emptyTopic }: StatementOutcome,
+  { kafka: own, readRules, user, before, statementTopic }: PrepareStatementContext,
+): Promise<
+  Pick<StatementToLog, "starts" | "topicIds" | "historyStart" | "author"> & { readonly viewPartitions?: number }
+> {
+  const kafka = user?.kafka ?? own;
+  const writes = user === undefined ? [] : topicsOfOtherAuthors(before, catalogue, user.principal, statementTopic);
+  if (user !== undefined)
+    await requirePermissions(user, { writes, deletes: [deletedTopic ?? [], cascadedTopics].flat() });
+  // A replacement can refresh other views with it.
+  const added = [...catalogue.queries.values()].filter(({ id, plan }) => before.queries.get(id)?.plan !== plan);
+  const [query] = added;
+  if (query !== undefined) await own.admin().cluster.requireCapability("streams groups", "A persistent query");
+  const target = query === undefined ? undefined : targetOfQuery(query, catalogue);
+  const uses = added.map((each) => topicsAccessedByQuery(each, targetOfQuery(each, catalogue) as DataSource));
+  const use = { reads: [...new Set(uses.flatMap(({ reads }) => reads))], writes: uses.flatMap((each) => each.writes) };
+  if (user !== undefined) await requirePermissions(user, { reads: use.reads });
+  const isShared = query !== undefined && query.id === queryId;
+  if (isShared && target !== undefined) await checkQueryTopics(kafka, query, target);
+  for (const each of added) await requireHistory(own, each, catalogue);
+  if (newTopic !== undefined) await requireUnusedTopic(kafka, newTopic, "a new table");
+  if (emptyTopic !== undefined && (await hasRecords(kafka, emptyTopic)))
+    throw new Error(
+      `The topic ${emptyTopic} has records, so the key and the existing columns of its table cannot change.`,
+    );
+  const isView = target?.view !== undefined;
+  const topic = givenTopic && isView ? await planViewTopic(kafka, givenTopic) : givenTopic;
+  if (topic !== undefined) await ensureTopic(kafka, topic).catch((error: unknown) => refuse(error, topic.name, user));
+  if (user && query && target) await ensureLateRowsTopic(user, query, target);
+  for (const source of catalogue.sources.values()) {
+    const old = before.sources.get(source.name);
+    if (old !== source)
+      await registerSchemas(source, { old, isResult: isShared, mayWrite: () => mayWrite(user, source) });
+  }
+  const author = user && (await authorOf(user, use, own, readRules));
+  const topicIds = query && (await fetchTopicIds(kafka, use.reads));
+  const starts = isShared ? await fetchQueryStartOffsets(kafka, query) : undefined;
+  const viewPartitions = isView ? topic?.properties.partitions : undefined;
+  return {
+    ...(viewPartitions && { viewPartitions }),
+    // Without it the view counts from offset 0, which can only refuse a replacement.
+    ...(isView && { historyStart: await fetchHistoryStart(kafka, use.reads).catch(() => undefined) }),
+    ...(starts && { starts }),
+    ...(topicIds && { topicIds }),
+    ...(author && { author }),
+  };
+}
+
+/** The query would otherwise create the topic with the server's permissions. */
+async function ensureLateRowsTopic(user: AuthenticatedUser, query: PersistentQuery, target: DataSource): Promise<void> {
+  const name = buildQueryTopology(query, target, () => {}).builder.topology.lateRecordsTopic;
+  if (name === undefined) return;
+  const topic = { name, properties: {}, likeTopic: target.topic, isTable: false };
+  await ensureTopic(user.kafka, topic).catch((error: unknown) => refuse(error, name, user));
+}
+
+async function mayWrite(user: AuthenticatedUser | undefined, { topic }: DataSource): Promise<boolean> {
+  if (user === undefined) return true;
+  return requirePermissions(user, { writes: [topic] }).then(
+    () => true,
+    () => false,
+  );
+}
+
+function refuse(error: unknown, topic: string, user: AuthenticatedUser | undefined): never {
+  if (user === undefined || !KafkaError.is(error) || error.code !== "TOPIC_AUTHORIZATION_FAILED") throw error;
+  throw conditionError(
+    "insufficient_privilege",
+    `${user.principal} has no permission to DESCRIBE and CREATE the topic ${topic}.`,
+  );
+}
+
+/**
+ * Rejects if the user lacks a permission for the new query. This compares what the brokers allow now with the ACLs,
+ * since only the ACLs can be checked once the user is disconnected.
+ */
+async function authorOf(
+  user: AuthenticatedUser,
+  use: TopicAccess,
+  kafka: Kafka,
+  readRules: AclLoader | undefined,
+): Promise<StatementAuthor> {
+  const { principal } = user;
+  const topics = [...use.reads, ...use.writes];
+  if (topics.length === 0) return { principal };
+  await requirePermissions(user, use);
+  const groups = (await user.groups?.()) ?? [];
+  const author: StatementAuthor = {
+    principal,
+    ...((await isScramUser(kafka, principal)) && { isScramUser: true }),
+    ...(groups.length > 0 && { groups }),
+  };
+  const authorize = await readRules?.(kafka);
+  const refusal = authorize?.(author, use);
+  if (authorize === undefined || refusal === undefined) return author;
+  const amongAll: StatementAuthor = { ...author, beyondRules: "no rule" };
+  if (authorize(amongAll, use) === undefined) return amongAll;
+  const ofGroup = groups
+    .flatMap((group) => [author, amongAll].map((each): StatementAuthor => ({ ...each, group })))
+    .find((each) => authorize(each, use) === undefined);
+  if (ofGroup !== undefined) return ofGroup;
+  if (groups.length > 0 && authorize(amongAll, use, groups) === undefined)
+    throw new Error(`${refusal} A query outlives the login, so the user or a single group needs all its permissions.`);
+  const superUser: StatementAuthor = { ...author, beyondRules: "super user" };
+  if (authorize(superUser, use) === undefined && (await hasAllPermissions(user, topics))) return superUser;
+  throw new Error(refusal);
+}
+
+/** Returns false if the cluster refuses to describe its users. */
+async function isScramUser(kafka: Kafka, principal: string): Promise<boolean> {
+  try {
+    return (await kafka.admin().users.describe()).some(({ name }) => `User:${name}` === principal);
+  } catch (error) {
+    if (KafkaError.is(error) && !error.retriable && error.code !== "TIMED_OUT") return false;
+    throw error;
+  }
+}

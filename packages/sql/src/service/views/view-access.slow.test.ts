@@ -1,0 +1,48 @@
+/** A SQL server whose own user lacks the permissions for consistent views. */
+import assert from "node:assert/strict";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { silentLogger } from "@samsa/env";
+import { startNode } from "samsa";
+import { openSqlService } from "../open-service.ts";
+
+test("with the ACLs of 0.9, a new view runs in stages and names the missing ones, and is consistent once they are granted", async (t) => {
+  const properties = {
+    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "allow.everyone.if.no.acl.found": "true",
+  };
+  await using node = await startNode({ logger: silentLogger, properties });
+  await using kafka = new Kafka(node.clientOptions);
+  const stateDirectory = await mkdtemp(join(tmpdir(), "samsa-sql-"));
+  t.after(() => rm(stateDirectory, { recursive: true, force: true }));
+  const grant = async (user: string, name: string): Promise<void> => {
+    const resource = { resourceType: "TOPIC", resourceName: name, patternType: "PREFIXED" } as const;
+    const [created] = await kafka.admin().acls.create([{ principal: `User:${user}`, operation: "ALL", ...resource }]);
+    assert.equal(created?.error, undefined);
+  };
+  // The first ACL closes the prefix to all others.
+  await grant("admin", "_samsa-sql-");
+  for (const name of ["-statements", "query_VIEW_"]) await grant("ANONYMOUS", `_samsa-sql-default_${name}`);
+  await using service = await openSqlService({ ...node.clientOptions, stateDirectory, logger: silentLogger });
+  const session = { properties: new Map(), variables: new Map() };
+  const run = async (text: string): Promise<string> => JSON.stringify(await service.execute(text, session));
+  await run(
+    "CREATE STREAM s (n INT) WITH (KAFKA_TOPIC = 's', FORMAT = 'JSON', PARTITIONS = 1); INSERT INTO s VALUES (5);",
+  );
+  const view = (name: string, more = ""): string =>
+    `CREATE MATERIALIZED VIEW ${name} ${more} AS SELECT sum(n) AS n FROM s;`;
+
+  assert.match(await run(view("staged")), /runs in stages.*lacks READ, WRITE on the topic \S+_epochs, and .*_status/);
+  for await (const { value } of kafka.consumer({ topics: "staged", from: "earliest" }))
+    if (String(value) === '{"n":5}') break;
+  assert.match(await run(view("stated", "WITH (TASKS = 1)")), /has no rows while the server's own user lacks/);
+  await assert.rejects(run("REFRESH MATERIALIZED VIEW staged;"), /cannot be replaced, because the server's own user/);
+
+  await grant("ANONYMOUS", "_samsa-sql-default_query_");
+  await t.waitFor(() => run("REFRESH MATERIALIZED VIEW staged;"), { timeout: 120_000 });
+  assert.match(await run("DESCRIBE staged;"), /The view is consistent/);
+  assert.doesNotMatch(await run(view("granted")), /lacks/);
+});

@@ -1,0 +1,76 @@
+/** What the connectors know of a view's tables. Nothing is stored, so the view continues when a table or a column is back. */
+import { type Deadline, isUnread } from "@samsa/client/internals";
+import { createProblem, type Problem, problemIfAny } from "@samsa/health/problems";
+import { isAmong } from "../epochs/read-columns.ts";
+import type { ServiceEpochs } from "../epochs/service-epochs.ts";
+import { isPostgresql } from "../settings/statement-version.ts";
+import type { WatchOptions } from "./input-watch.ts";
+import { columnNameOf, migrationRemedyOf, missingColumnCause } from "./remedies.ts";
+
+const confirmMsMax = 3000;
+
+export class SourceWatch {
+  readonly #boundaries: ServiceEpochs["boundaries"];
+  readonly #running: WatchOptions["running"];
+  readonly #topics: readonly string[];
+  /** A stream is a history, which stays true. Other views than consistent ones of `postgresql` continue in doubt. */
+  readonly #stopping: readonly string[];
+
+  constructor({ running, sources }: WatchOptions, { boundaries }: ServiceEpochs) {
+    const stored = sources.filter(({ view }) => view === undefined);
+    const canStop = isPostgresql(running.query) && running.target.view?.hasEpochs === true;
+    this.#boundaries = boundaries;
+    this.#running = running;
+    this.#topics = [...new Set(stored.map(({ topic }) => topic))];
+    this.#stopping = stored.flatMap(({ kind, topic }) => (canStop && kind === "TABLE" ? topic : []));
+  }
+
+  /** Whether the view takes no step while this topic is not read. */
+  stopsAt(topic: string): boolean {
+    return this.#stopping.includes(topic);
+  }
+
+  get stopReason(): string | undefined {
+    return this.#stopping.map((topic) => this.#boundaries.faultOf(topic)).find(isUnread)?.reason ?? this.#columnReason;
+  }
+
+  /** Whether the view takes no step, because a table has lost a column that it reads. */
+  get lacksColumn(): boolean {
+    return this.#columnReason !== undefined;
+  }
+
+  get #columnReason(): string | undefined {
+    const { view, target } = this.#running;
+    for (const topic of this.#stopping) {
+      const dropped = this.#boundaries.droppedColumnsOf(topic);
+      const lost = view?.readColumns.find((column) => isAmong(column, topic, dropped));
+      if (lost !== undefined)
+        return `The column ${columnNameOf(lost)} ${missingColumnCause}. ${migrationRemedyOf(lost.source, target)}`;
+    }
+    return undefined;
+  }
+
+  get problems(): Problem[] {
+    const ofTables = this.#topics.flatMap((topic) => {
+      const fault = this.#boundaries.faultOf(topic);
+      if (fault === undefined || fault.kind === "unknown") return [];
+      return createProblem(
+        isUnread(fault) && this.stopsAt(topic) ? "view-stopped" : "source-differs",
+        topic,
+        fault.reason,
+      );
+    });
+    // A record without the column can have stopped the view already.
+    const reason = this.#running.watch?.migrations.isStopped ? undefined : this.#columnReason;
+    return [...ofTables, ...problemIfAny("view-stopped", "", [reason])];
+  }
+
+  /** A stop cancels a new version of a view, so the connector first looks whether the table is back. */
+  async confirmStop(deadline: Deadline): Promise<void> {
+    if (this.stopReason === undefined) return;
+    await deadline.wait(
+      this.#boundaries.fresh(this.#stopping, deadline).catch(() => {}),
+      confirmMsMax,
+    );
+  }
+}

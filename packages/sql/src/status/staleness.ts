@@ -1,0 +1,61 @@
+/** Why the rows that a reader gets are not known to be current. */
+import type { SourceFault } from "@samsa/client/internals";
+import type { ServiceEpochs } from "../epochs/service-epochs.ts";
+import { defaultSpelling } from "../parser/names.ts";
+import type { ProcessingError } from "../records/graph-context.ts";
+import type { RunningQuery } from "../running/running-query.ts";
+import type { DataSource } from "../sources/source.ts";
+import { formatTimestamp } from "../values/time-text.ts";
+
+/** For a read that has not waited. */
+export function findStaleness(sources: readonly DataSource[], epochs: ServiceEpochs): ProcessingError[] {
+  return sources.flatMap(({ name, topic, view }) => {
+    const running = view === undefined ? undefined : writerOf(topic, epochs);
+    const reason = running === undefined ? tableFaultOf(topic, epochs) : viewStalenessOf(running, epochs);
+    return reason === undefined ? [] : { doing: `reading ${defaultSpelling(name)}`, reason };
+  });
+}
+
+/** For a fresh read: the faults that its wait has found, unless the `known` warnings name them. */
+export function warningsOfFaults(faults: readonly SourceFault[], known: readonly ProcessingError[]): ProcessingError[] {
+  const reasons = new Set(faults.map(({ reason }) => reason));
+  const missing = [...reasons].filter((each) => !known.some(({ reason }) => reason.includes(each)));
+  if (missing.length === 0) return [];
+  return [{ doing: "waiting for earlier commits", reason: `The rows may not be current. ${missing.join(" ")}` }];
+}
+
+/** Whole sentences; none if this server knows no cause. */
+function causesOfStaleness({ completeness, query }: RunningQuery, epochs: ServiceEpochs): string[] {
+  const { boundaries, problem } = epochs;
+  const topics = completeness.upstreamTopics;
+  const faults = topics.flatMap((topic) => boundaries.faultOf(topic) ?? []);
+  const unknown = new Set(faults.flatMap(({ kind, reason }) => (kind === "unknown" ? reason : [])));
+  if (query.isPaused) return ["It is paused."];
+  if (problem !== undefined) return [`This server cannot read its sources: ${problem}`];
+  if (unknown.size > 0) return [...unknown];
+  return boundaries.silentConnectorsOf(topics).map((name) => `It waits for the connector ${name}.`);
+}
+
+function viewStalenessOf(running: RunningQuery, epochs: ServiceEpochs): string | undefined {
+  const { completeness } = running;
+  if (!completeness.isStale || running.stopReason !== undefined) return undefined;
+  const { lastCompleteMs } = completeness;
+  const fact =
+    lastCompleteMs === 0
+      ? "The view is not known to be current."
+      : `The view is only complete up to ${formatTimestamp(lastCompleteMs)}Z.`;
+  return [fact, ...causesOfStaleness(running, epochs)].join(" ");
+}
+
+/** A server without views of the table looks for its connector only in a fresh read. */
+function tableFaultOf(topic: string, { boundaries }: ServiceEpochs): string | undefined {
+  const fault = boundaries.faultOf(topic);
+  return fault && fault.kind !== "unknown" ? `It may differ from its database. ${fault.reason}` : undefined;
+}
+
+function writerOf(topic: string, { views, queries }: ServiceEpochs): RunningQuery | undefined {
+  return (
+    views.get(topic)?.running ??
+    [...queries].find(({ target, query }) => target.topic === topic && !query.isKeeper && !query.replacement)
+  );
+}

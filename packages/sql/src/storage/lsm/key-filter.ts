@@ -1,0 +1,65 @@
+/**
+ * A Bloom filter of a small run. Steady changes leave up to ten such runs in a shard, and a search would read a block of
+ * each. It has the groups of the keys, so it also serves the scans of a join. A key without one counts as a whole.
+ */
+import { groupLengthMax } from "../operator-store.ts";
+import type { Block } from "./block.ts";
+import { Entry } from "./entry.ts";
+
+/** Filters stay in memory, and a larger run often has the key anyway. */
+export const filteredEntriesMax = 8192;
+/** With a byte for each entry, 3 % of the absent keys pass. */
+const probes = 3;
+/** Lower first bytes begin all rows of a table, or an index. */
+const groupLengthMin = 3;
+
+/** Where the group of `groupPrefix` ends; infinite if the key has none. */
+function groupEndOf({ source, keyStart }: Entry): number {
+  const length = source.bytes[keyStart] as number;
+  return length >= groupLengthMin && length <= groupLengthMax ? keyStart + 1 + length : Number.POSITIVE_INFINITY;
+}
+
+export function filterHashOf(entry: Entry): number {
+  const { bytes } = entry.source;
+  let hash = 0;
+  for (let at = entry.keyStart, end = Math.min(entry.keyEnd, groupEndOf(entry)); at < end; at++)
+    hash = Math.imul(hash ^ (bytes[at] as number), 0x01000193);
+  return hash;
+}
+
+/** Whether all keys between these two have the same hash. */
+export function areInOneGroup(one: Entry, other: Entry): boolean {
+  const length = groupEndOf(one) - one.keyStart;
+  if (one.keyStart + length > one.keyEnd || other.keyStart + length > other.keyEnd) return false;
+  for (let at = 0; at < length; at++)
+    if (one.source.bytes[one.keyStart + at] !== other.source.bytes[other.keyStart + at]) return false;
+  return true;
+}
+
+/** It is a latin1 string, which takes less memory than a small buffer. */
+export function buildFilter(blocks: readonly Block[], entries: number): string {
+  const [filter, entry] = [Buffer.alloc(entries), new Entry()];
+  for (const block of blocks)
+    for (let index = 0; index < block.count; index++) {
+      const hash = filterHashOf(block.entryAt(index, entry));
+      for (let probe = 0; probe < probes; probe++) {
+        const bit = bitOf(hash, probe, entries);
+        (filter[bit >>> 3] as number) |= 1 << (bit & 7);
+      }
+    }
+  return filter.toString("latin1");
+}
+
+/** An empty filter passes all keys. */
+export function passesFilter(filter: string, hash: number): boolean {
+  for (let probe = 0; probe < probes && filter !== ""; probe++) {
+    const bit = bitOf(hash, probe, filter.length);
+    if ((filter.charCodeAt(bit >>> 3) & (1 << (bit & 7))) === 0) return false;
+  }
+  return true;
+}
+
+function bitOf(hash: number, probe: number, bytes: number): number {
+  const mixed = Math.imul(hash + (probe << 12), 0x9e3779b1);
+  return (Math.imul(mixed ^ (mixed >>> 15), 0x2c1b3c6d) >>> 8) % (8 * bytes);
+}

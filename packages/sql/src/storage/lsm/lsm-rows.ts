@@ -1,0 +1,134 @@
+/**
+ * The rows of an `LsmStore` in the task's store. Each is written once and deleted once. Its key is its kind and an
+ * ascending id in six bytes, so LMDB appends, whatever the keys of the entries are. The journal begins at 0 after each
+ * flush, because a changelog would keep the deletion of each new id for a day.
+ */
+
+import assert from "node:assert";
+import { toBufferView } from "@samsa/values";
+import { decodeRowBytes } from "../../formats/read-row.ts";
+import { encodeRowBytes } from "../../formats/write-row.ts";
+import type { PageStorage } from "../operator-store.ts";
+import { Block } from "./block.ts";
+
+/** 0 is the kind of a `PagedStore`. A row of garbage lists blocks that only a frozen store needs. */
+export const rowKinds = { journal: 1, run: 2, block: 3, garbage: 4 } as const;
+type RowKind = (typeof rowKinds)[keyof typeof rowKinds];
+
+/** Release 0.10 skipped the records that the changelog refused. */
+export class LostStateError extends Error {
+  constructor() {
+    super("The view's changelog has lost a part of its state. REFRESH the view.");
+  }
+}
+
+const idBytes = 6;
+const cacheBytesMax = 512 * 1024;
+/** Cached blocks of all stores reuse these buffers. A new one for each read would cause a full collection every few seconds. */
+const spares = { buffers: [] as Buffer[], bytes: 8192, countMax: 256 };
+
+export class LsmRows {
+  timestamp = 0;
+  readonly #storage: PageStorage;
+  readonly #blocks = new Map<number, Block>();
+  readonly #buffers: Buffer[] = [];
+  #cachedBytes = 0;
+  /** A run is written after its blocks, so `readAll` finds it. */
+  #lastId = 0;
+  /** The blocks up to this id are not removed. */
+  #frozenId = 0;
+  #hasGarbage: boolean;
+
+  constructor(storage: PageStorage) {
+    this.#storage = storage;
+    this.#hasGarbage = this.readAll(rowKinds.garbage).length > 0;
+  }
+
+  /** The oldest comes first. */
+  readAll(kind: RowKind): { readonly id: number; readonly value: Buffer }[] {
+    const rows = this.#storage.rows
+      .between(keyOf(kind, 0), keyOf(kind, 256 ** idBytes - 1))
+      .map(([key, { value }]) => ({ id: key.readUIntBE(1, idBytes), value }));
+    this.#lastId = Math.max(this.#lastId, rows.at(-1)?.id ?? 0);
+    return rows;
+  }
+
+  get isCacheFull(): boolean {
+    return this.#cachedBytes > cacheBytesMax;
+  }
+
+  /** It is valid until `dropCache`. `lastKey` is the one that its run has for it. */
+  cachedBlock(id: number, lastKey: string): Block {
+    return this.#blocks.get(id) ?? this.#load(id, lastKey);
+  }
+
+  readBlock(id: number, spare?: Buffer): Block {
+    const row = this.#storage.rows.get(keyOf(rowKinds.block, id), spare);
+    if (row === undefined) throw new LostStateError();
+    return new Block(row.value);
+  }
+
+  /** Returns the id. */
+  add(kind: RowKind, value: Uint8Array, id: number = ++this.#lastId): number {
+    this.#set(keyOf(kind, id), toBufferView(value));
+    return id;
+  }
+
+  remove(kind: RowKind, ids: Iterable<number>): void {
+    for (const id of ids) this.#set(keyOf(kind, id), null);
+  }
+
+  removeBlocks(ids: Iterable<number>): void {
+    const { garbage, unused = [] } = Object.groupBy(ids, (id) => (id <= this.#frozenId ? "garbage" : "unused"));
+    this.remove(rowKinds.block, unused);
+    if (garbage === undefined) return;
+    this.add(rowKinds.garbage, encodeRowBytes(garbage));
+    this.#hasGarbage = true;
+  }
+
+  /** Returns a reader of the current blocks, which stay until `thaw`. */
+  freeze(): LsmRows {
+    this.#frozenId = this.#lastId;
+    return new LsmRows(this.#storage);
+  }
+
+  thaw(): void {
+    this.#frozenId = 0;
+    if (!this.#hasGarbage) return;
+    for (const { id, value } of this.readAll(rowKinds.garbage)) {
+      this.remove(rowKinds.block, decodeRowBytes(value) as readonly number[]);
+      this.remove(rowKinds.garbage, [id]);
+    }
+    this.#hasGarbage = false;
+  }
+
+  dropCache(): void {
+    if (this.#cachedBytes === 0) return;
+    this.#blocks.clear();
+    this.#cachedBytes = 0;
+    spares.buffers.push(...this.#buffers.splice(0).slice(0, spares.countMax - spares.buffers.length));
+  }
+
+  #load(id: number, lastKey: string): Block {
+    const spare = spares.buffers.pop() ?? Buffer.allocUnsafeSlow(spares.bytes);
+    const block = this.readBlock(id, spare);
+    assert(block.lastEntry.key === lastKey, "A block of the view's state is not that of its run. REFRESH the view.");
+    this.#buffers.push(spare);
+    this.#blocks.set(id, block);
+    this.#cachedBytes += Math.max(spares.bytes, block.bytes.length);
+    return block;
+  }
+
+  #set(key: Buffer, value: Buffer | null): void {
+    const { timestamp } = this;
+    this.#storage.writeChange(key, value, timestamp);
+    this.#storage.rows.set(key, value && { value, timestamp });
+  }
+}
+
+function keyOf(kind: RowKind, id: number): Buffer {
+  const key = Buffer.allocUnsafe(1 + idBytes);
+  key[0] = kind;
+  key.writeUIntBE(id, 1, idBytes);
+  return key;
+}

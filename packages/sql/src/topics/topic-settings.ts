@@ -1,0 +1,55 @@
+/** The settings that a query's own topics need for its records, whatever the defaults of the cluster are. */
+import type { CallOptions, Kafka } from "@samsa/client";
+import { rowBytesMax } from "../views/stages/change-batches.ts";
+import { smallSegments } from "../views/task/shared-store.ts";
+
+type Settings = Readonly<Record<string, string>>;
+
+const sizeKey = "max.message.bytes";
+const mebibyte = 1024 * 1024;
+const forever = "9223372036854775807";
+/** These records have the times of the source's records, which its topic has accepted. */
+const anyTime: Settings = { "message.timestamp.before.max.ms": forever, "message.timestamp.after.max.ms": forever };
+
+/** As large as the records of a connector with `profile=copy`. */
+export const viewTopicSettings: Settings = { [sizeKey]: String(80 * mebibyte), ...anyTime };
+
+/** What the group would create. These are part of the topology, which all servers of all releases must agree on. */
+const declared: Settings = { "cleanup.policy": "compact", "message.timestamp.type": "CreateTime", ...smallSegments };
+/** A record must fit into a segment. */
+const initial: Settings = { [sizeKey]: String(50 * mebibyte), ...anyTime };
+/** A producer sends no more than that. */
+const widest: Settings = { [sizeKey]: String(100 * mebibyte), "segment.bytes": String(100 * mebibyte), ...anyTime };
+
+/** The room for headers, as between `rowBytesMax` and Kafka's default limit. */
+const headroom = { bytesMax: 48_588, share: 0.05 };
+
+/** If the cluster refuses it, the group creates the topic with its defaults. */
+export async function createViewChangelog(kafka: Kafka, name: string, options: CallOptions): Promise<void> {
+  const { topics } = kafka.admin();
+  if ((await topics.describe([name], options))[0]?.error?.code !== "UNKNOWN_TOPIC_OR_PARTITION") return;
+  await topics.create([{ name, partitions: 1, configs: { ...declared, ...initial } }], options);
+}
+
+/** Raises the limits of an internal topic that has refused a record. Returns false if none could be raised. */
+export async function raiseTopicLimits(kafka: Kafka, name: string, options: CallOptions): Promise<boolean> {
+  const { configs } = kafka.admin();
+  const [found] = await configs.describe([{ type: "topic", name }], { ...options, keys: Object.keys(widest) });
+  let isRaised = false;
+  // One at a time, because a provider can forbid some of them.
+  for (const { name: key, value } of found?.configs ?? []) {
+    const wanted = widest[key];
+    if (wanted === undefined || Number(value) >= Number(wanted)) continue;
+    const [altered] = await configs.alter([{ type: "topic", name, set: { [key]: wanted } }], options);
+    isRaised ||= altered?.error === undefined;
+  }
+  return isRaised;
+}
+
+/** Returns the size of the largest row that the view's topic takes. */
+export async function fetchRowBytesMax(kafka: Kafka, name: string, options: CallOptions): Promise<number> {
+  const [found] = await kafka.admin().configs.describe([{ type: "topic", name }], { ...options, keys: [sizeKey] });
+  if (found?.error?.retriable) throw found.error;
+  const limit = Number(found?.configs?.[0]?.value ?? Number.NaN);
+  return Number.isNaN(limit) ? rowBytesMax : limit - Math.min(headroom.bytesMax, Math.ceil(headroom.share * limit));
+}

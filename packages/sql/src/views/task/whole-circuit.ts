@@ -1,0 +1,260 @@
+/** All operators of a consistent view, from the records of its sources to those of its topic. */
+
+import { messageOf } from "@samsa/env";
+import type { StoreContext, WholeSource, WholeTaskContext } from "@samsa/streams/internals";
+import type { PlannedView } from "../../catalogue/persistent-query.ts";
+import type { ViewDataflow } from "../../dataflow/build-dataflow.ts";
+import { Circuit } from "../../dataflow/circuit.ts";
+import { timestampOfRow, type Work } from "../../dataflow/operators/operator.ts";
+import { currentResult } from "../../dataflow/operators/result-rows.ts";
+import { storeNames } from "../../dataflow/steps.ts";
+import { timestampText } from "../../postgresql/expressions/times.ts";
+import type { ProcessingLog } from "../../records/graph-context.ts";
+import { loadRecordSchemas } from "../../records/row-reader.ts";
+import { columnsWithRole, type DataSource } from "../../sources/source.ts";
+import type { TransactionBudget } from "../../storage/backlog.ts";
+import { LostStateError } from "../../storage/lsm/lsm-rows.ts";
+import { LsmStore } from "../../storage/lsm/lsm-store.ts";
+import type { OperatorStore } from "../../storage/operator-store.ts";
+import { PagedStore } from "../../storage/paged-store.ts";
+import { isIdentical } from "../../storage/row-map.ts";
+import type { Row } from "../../values/sql-value.ts";
+import { CommitWork } from "../stages/commit-work.ts";
+import {
+  createSourceFeeder,
+  createTimeExtractor,
+  type FedOrigin,
+  type FedRecord,
+  type MigrationGuard,
+  type ScanInlet,
+  scansBySource,
+} from "../stages/source-feeder.ts";
+import type { ViewHost } from "../stages/stage-operator.ts";
+import { encodeViewRecord, type ViewRecordFormat } from "../stages/view-records.ts";
+import { type Cut, clockSkewMsMax } from "./cuts.ts";
+import { ResultStore } from "./result-store.ts";
+import { openSection, sections, sharedStoreName } from "./shared-store.ts";
+
+export interface ViewDefinition extends Pick<ViewHost, "closing"> {
+  readonly plan: PlannedView;
+  readonly dataflow: ViewDataflow;
+  readonly target: DataSource;
+  readonly format: ViewRecordFormat;
+  readonly log: ProcessingLog;
+  readonly guard?: MigrationGuard | undefined;
+}
+
+export interface CircuitStart {
+  readonly step: number;
+  readonly isInStep: boolean;
+  readonly watermarkMs: number;
+}
+
+/** A task that has buffered this much commits. */
+const bufferBytesMax = 16 * 1024 * 1024;
+/** What one transaction publishes of a large step. */
+export const publishing: { readonly rowsMax: number; readonly bytesMax: number } = {
+  rowsMax: 50_000,
+  bytesMax: 16 * 1024 * 1024,
+};
+/** What one transaction computes of a large step. The rows are those of one operator. */
+const computing = { rowsMax: 250_000, msMax: 5000 };
+
+export class WholeCircuit {
+  /** Undefined if the rows never change. They are written to the topic at once then. */
+  readonly result: ResultStore | undefined;
+  readonly stores: Map<string, OperatorStore> = new Map();
+  /** That of the last flush. */
+  watermarkMs: number;
+  /** The bytes that were sent to the view's topic. */
+  writtenBytes = 0;
+  /** Gets the changes of the result while another version of the view has the topic. */
+  divert: ((row: Row, weight: number, timestamp: number) => void) | undefined;
+  readonly #view: ViewDefinition;
+  readonly #context: WholeTaskContext;
+  readonly #circuit: Circuit;
+  readonly #budget: TransactionBudget;
+  /** The last reading of the clock, which a backlog does not need for each row. */
+  #nowMs = 0;
+
+  constructor(view: ViewDefinition, context: WholeTaskContext, { step, isInStep, watermarkMs }: CircuitStart) {
+    const { root, storedBy } = view.dataflow;
+    const shared = context.store<StoreContext>(sharedStoreName);
+    const names = storeNames(root);
+    this.#view = view;
+    this.#context = context;
+    this.watermarkMs = watermarkMs;
+    for (const [index, name] of [...names.values()].entries()) {
+      const section = openSection(shared, sections.firstOperator + index);
+      if (storedBy !== undefined && index === names.size - 1)
+        this.result = new ResultStore(section, openSection(shared, sections.undo), step, isInStep);
+      this.stores.set(name, this.result ?? new LsmStore(section));
+    }
+    const store = new PagedStore(openSection(shared, sections.backlogs));
+    this.#budget = { store, rowsMax: computing.rowsMax, isSpent: false };
+    this.#circuit = new Circuit({
+      budget: this.#budget,
+      isWhole: true,
+      bufferBytesMax: () => bufferBytesMax,
+      openStore: (operator) => this.stores.get(names.get(operator) as string) as OperatorStore,
+      isFinal: (finalAfterMs) => finalAfterMs < this.#rowWatermarkMs,
+      reportLate: (finalAfterMs) =>
+        context.inputs.reportLate(
+          view.target.name,
+          `the delay of its WATERMARK would have to be ${this.#rowWatermarkMs - finalAfterMs} ms longer`,
+        ),
+    });
+    this.#circuit.add(root, (row, weight) => {
+      if (this.divert === undefined && storedBy !== undefined) return;
+      const timestamp = timestampOfRow(this.#circuit.origin, this.timestamp);
+      if (this.divert === undefined) this.#write(row, weight, timestamp);
+      else this.divert(row, weight, timestamp);
+    });
+  }
+
+  readonly isFull = (): boolean => this.#circuit.isFull;
+
+  /** Whether the last flush has left work to the next one. */
+  get hasBacklog(): boolean {
+    return this.#circuit.hasBacklog;
+  }
+
+  /** That of the newest input. Brokers refuse one that is far ahead of their clock. */
+  get timestamp(): number {
+    const {
+      inputs: { streamTimeMs },
+      kafka,
+    } = this.#context;
+    if (streamTimeMs < 0 || streamTimeMs > this.#nowMs) this.#nowMs = Math.floor(kafka.cluster.world.clock.nowMs());
+    return streamTimeMs < 0 ? this.#nowMs : Math.min(streamTimeMs, this.#nowMs);
+  }
+
+  createSources(): WholeSource[] {
+    const byTopic = Map.groupBy(scansBySource(this.#circuit), ([{ topic }]) => topic);
+    return Array.from(byTopic, ([topic, sources]) => this.#createSource(topic, sources));
+  }
+
+  /** Narrows the times of a cut that was flushed to those for which the rows hold. */
+  validityAt({ clock }: Cut): Cut["clock"] {
+    if (clock === undefined) return undefined;
+    const [fromMs, untilMs] = this.#circuit.validity;
+    if (fromMs > clock[0] + clockSkewMsMax)
+      this.#view.log({
+        doing: "following the clock",
+        reason: `The clock has gone back, but now() stays at ${timestampText(fromMs)} UTC. REFRESH MATERIALIZED VIEW computes the view again.`,
+      });
+    return [clock[0], Math.min(clock[1], untilMs)];
+  }
+
+  /** `nowMs` is the value of `now()`, by default that of the last flush. */
+  async flush(nowMs: number = this.#circuit.nowMs): Promise<void> {
+    this.#circuit.nowMs = nowMs;
+    const watermarkMs = Math.max(this.watermarkMs, this.#context.inputs.watermarkMs);
+    for (const store of [...this.stores.values(), this.#budget.store]) store.timestamp = this.timestamp;
+    await this.run(this.#circuit.flush(watermarkMs < 0 ? undefined : watermarkMs));
+    if (!this.hasBacklog) this.watermarkMs = watermarkMs;
+    for (const errors of this.#circuit.takeErrors()) this.#view.log(errors);
+  }
+
+  /** Sends changed rows. Returns the key after which the next transaction continues; undefined if all are sent. */
+  *publish(afterKey: string): Generator<void, string | undefined, undefined> {
+    const { result } = this;
+    const bytesMax = this.writtenBytes + publishing.bytesMax;
+    let rows = 0;
+    for (const [key, change] of result?.changes(afterKey) ?? []) {
+      const [before, after] = [
+        change.before && currentResult(change.before),
+        change.after && currentResult(change.after),
+      ];
+      if (after === undefined) {
+        if (before !== undefined) this.#write(before.value, -1, this.timestamp);
+      } else if (!isIdentical(before?.value ?? null, after.value)) this.#write(after.value, 1, after.timestamp);
+      if ((++rows >= publishing.rowsMax || this.writtenBytes > bytesMax) && result?.areChangesStored) return key;
+      yield;
+    }
+    result?.endStep();
+    return undefined;
+  }
+
+  /** `step` is the one that the stored rows belong to. */
+  *updateIndexes(step: number): Work {
+    if (this.result === undefined) return;
+    this.result.timestamp = this.timestamp;
+    yield* this.result.indexes.update(step);
+  }
+
+  *clearUndoLog(): Work {
+    if (this.result === undefined) return;
+    this.result.timestamp = this.timestamp;
+    yield* this.result.clearUndoLog(publishing.rowsMax);
+  }
+
+  /** Lets the event loop run in between, and waits for room in the output. */
+  async run<Result>(work: Generator<void, Result, undefined>): Promise<Result> {
+    const { kafka, outputRoom } = this.#context;
+    const { log, closing } = this.#view;
+    const pacing = new CommitWork({ clock: kafka.cluster.world.clock, outputRoom, log, closing });
+    for (;;) {
+      const { done, value } = work.next();
+      if (done) return value;
+      const pause = pacing.afterStep();
+      if (pause === undefined) continue;
+      await pause;
+      if (pacing.elapsedMs > computing.msMax) this.#budget.isSpent = true;
+    }
+  }
+
+  get #rowWatermarkMs(): number {
+    const timeMs = Math.max(this.watermarkMs, this.#context.inputs.recordWatermarkMs);
+    return timeMs < 0 ? Number.NEGATIVE_INFINITY : timeMs;
+  }
+
+  #createSource(topic: string, sources: readonly (readonly [DataSource, ScanInlet[]])[]): WholeSource {
+    const { plan, log } = this.#view;
+    const feeders = sources.map(([source, scans]) => createSourceFeeder(source, scans, log, this.#view.guard));
+    const [timed, scans = []] = sources.find(([, all]) => all.some(({ step }) => step.isTimed)) ?? [];
+    const time = timed && plan.eventTimes.get(timed);
+    const withSchemas = sources.flatMap(([source]) =>
+      source.keyFormat.schemas || source.valueFormat.schemas ? [source] : [],
+    );
+    return {
+      topic,
+      timeOf:
+        timed &&
+        (time
+          ? createTimeExtractor(
+              timed,
+              scans.map(({ step }) => step),
+              time,
+              log,
+            )
+          : ({ timestamp }) => timestamp),
+      prepare: withSchemas.length === 0 ? undefined : (record) => loadSchemas(withSchemas, record as FedRecord),
+      process(record) {
+        try {
+          for (const feed of feeders) feed(record as FedRecord, record as FedOrigin);
+        } catch (error) {
+          if (error instanceof LostStateError) throw error;
+          log({ code: "records-skipped", doing: "processing a record", reason: messageOf(error) });
+        }
+      },
+    };
+  }
+
+  #write(row: Row, weight: number, timestamp: number): void {
+    const { format, target, log } = this.#view;
+    const record = encodeViewRecord(format, row, weight, log);
+    if (record === undefined) return;
+    const { key, value, headers } = record;
+    this.writtenBytes += key.length + (value?.length ?? 0);
+    this.#context.send({ topic: target.topic, partition: undefined, key, value, timestamp, headers });
+  }
+}
+
+function loadSchemas(sources: readonly DataSource[], record: FedRecord): Promise<unknown> | undefined {
+  const loading = sources.flatMap((source) => {
+    const key = columnsWithRole(source, "key").length > 0 ? record.key : null;
+    return loadRecordSchemas(source, { key, value: record.value as Buffer | null, headers: record.headers }) ?? [];
+  });
+  return loading.length === 0 ? undefined : Promise.all(loading);
+}

@@ -1,0 +1,210 @@
+/** Writes the records of a commit, all or none, unless another server has claimed one of their tables. */
+
+import { type Kafka, KafkaError, type Producer } from "@samsa/client";
+import { Deadline, fetchHighWatermarks, type TopicEnds, topicSizeLimits } from "@samsa/client/internals";
+import { messageOf } from "@samsa/env";
+import { conditionError } from "../parser/sql-state.ts";
+import { awaitStable } from "../reads/views/fresh-reads.ts";
+import type { Turns } from "../topics/turns.ts";
+import type { AuthenticatedUser } from "../users/user.ts";
+import { explainRefusal, type RecordProducer } from "../users/user-producer.ts";
+import type { TableRecord } from "./pending-writes.ts";
+import type { TableCache } from "./table-cache.ts";
+import { isLost, isPermanentRefusal, OwnerChanged, type TableClaim } from "./table-claims.ts";
+
+/** The clients of whoever writes. They have the user's credentials, if there is one. */
+export interface WriteCredentials {
+  readonly kafka: Kafka;
+  readonly producer: RecordProducer;
+  readonly user?: AuthenticatedUser | undefined;
+}
+
+/** By topic. A stream has none. */
+type Claims = ReadonlyMap<string, TableClaim>;
+type BytesProducer = Producer<Uint8Array | null, Uint8Array | null>;
+
+/** After a server's crash in a commit, readers of its tables wait this long, or until another server writes them. */
+const transactionTimeoutMs = 30_000;
+/** That of a producer. */
+const deliveryTimeoutMs = 120_000;
+/** Another producer's open transaction can hide a commit for longer. */
+const visibleTimeoutMs = 1000;
+/** The time that the former owner of a table has to end its commit. */
+const handoverMs = 2000;
+/** Records of one commit that are in flight at a time. */
+const sendsMax = 1000;
+const idleProducersMax = 4;
+/** The coordinator has forgotten the transactional id. */
+const expiredCodes: ReadonlySet<string> = new Set(["INVALID_PRODUCER_ID_MAPPING", "UNKNOWN_PRODUCER_ID"]);
+
+export function unknownOutcomeError(cause: unknown): Error {
+  const message = `Either all rows were written or none: ${messageOf(cause)}`;
+  return conditionError("transaction_resolution_unknown", message, { cause });
+}
+
+export class Commits {
+  readonly #kafka: Kafka;
+  readonly #idPrefix: string;
+  readonly #ownIdPrefix: string;
+  readonly #sampling: Turns;
+  readonly #tables: TableCache;
+  /** By topic, the end of the Kafka transaction that is under way. */
+  readonly #open = new Map<string, Promise<void>>();
+  readonly #idle: BytesProducer[] = [];
+  #producerCount = 0;
+
+  /** `sampling` is that of the epochs. */
+  constructor(kafka: Kafka, idPrefix: string, serverId: string, sampling: Turns, tables: TableCache) {
+    this.#kafka = kafka;
+    this.#idPrefix = idPrefix;
+    this.#ownIdPrefix = `${idPrefix}${serverId}-`;
+    this.#sampling = sampling;
+    this.#tables = tables;
+  }
+
+  /** A single record is sent with the writer's credentials, and several need a transactional id of the server. */
+  async write(records: readonly TableRecord[], claims: Claims, credentials: WriteCredentials): Promise<void> {
+    const [first, second] = records;
+    if (first === undefined) return;
+    if (second !== undefined) return this.#writeSeveral(records, claims);
+    const { topic } = first.source;
+    const { partition, offset } = await this.#writeOne(first, claims.get(topic) ?? "unfenced", credentials);
+    await this.#tables.append(first.source, { ...first, partition, offset });
+    // The record is hidden while an earlier commit is open.
+    await this.#open.get(topic);
+  }
+
+  /** Aborts the commits to the topic that other servers leave open, because these hide all later records. */
+  async abortAbandoned(topic: string): Promise<void> {
+    const { cluster } = this.#kafka;
+    const { transactions } = this.#kafka.admin();
+    const deadline = new Deadline(cluster.world.clock, handoverMs);
+    const written = await fetchHighWatermarks(cluster, [topic], deadline);
+    const isStable = await awaitStable(written, this.#kafka, deadline, "The handover").then(
+      () => true,
+      () => false,
+    );
+    if (isStable) return;
+    const ids = (await transactions.list({ states: ["Ongoing"], onMissing() {} }))
+      .map(({ transactionalId }) => transactionalId)
+      .filter((id) => id.startsWith(this.#idPrefix) && !id.startsWith(this.#ownIdPrefix));
+    for (const found of await transactions.describe(ids))
+      if (found.error === undefined && found.partitions.some((partition) => partition.topic === topic))
+        await transactions.fence(found.transactionalId);
+  }
+
+  async #writeOne(
+    { source: { topic }, key, value, timestamp }: TableRecord,
+    claim: TableClaim,
+    { kafka, producer, user }: WriteCredentials,
+  ): ReturnType<RecordProducer["send"]> {
+    if (claim === "unfenced")
+      try {
+        return await producer.send(topic, { key, value, timestamp });
+      } catch (error) {
+        throw KafkaError.is(error) && error.code === "TIMED_OUT" ? unknownOutcomeError(error) : error;
+      }
+    const outcome = await claim.append(kafka, { key, value, timestamp }, this.#deadline(deliveryTimeoutMs));
+    if (outcome.status === "stored") return outcome;
+    if (outcome.status === "fenced") throw new OwnerChanged();
+    if (outcome.status === "unknown") throw unknownOutcomeError(outcome.error);
+    throw user === undefined ? outcome.error : explainRefusal(outcome.error, user, topic);
+  }
+
+  /** Only commits with a common topic wait for each other, so an offline topic delays no other. */
+  async #writeSeveral(records: readonly TableRecord[], claims: Claims): Promise<void> {
+    const topics = [...new Set(records.map(({ source }) => source.topic))];
+    const othersOf = (): Promise<void>[] => topics.flatMap((topic) => this.#open.get(topic) ?? []);
+    for (let others = othersOf(); others.length > 0; others = othersOf()) await others[0];
+    if (topics.some((topic) => isLost(claims.get(topic) ?? "unfenced"))) throw new OwnerChanged();
+    const done = Promise.withResolvers<void>();
+    for (const topic of topics) this.#open.set(topic, done.promise);
+    try {
+      const ends = await this.#transact(records, claims, done.promise, this.#idle.pop());
+      await awaitStable(ends, this.#kafka, this.#deadline(visibleTimeoutMs), "COMMIT").catch(() => {});
+    } finally {
+      for (const topic of topics) this.#open.delete(topic);
+      done.resolve();
+    }
+  }
+
+  async #transact(
+    records: readonly TableRecord[],
+    claims: Claims,
+    done: Promise<void>,
+    idle?: BytesProducer,
+  ): Promise<TopicEnds> {
+    const producer = idle ?? this.#createProducer();
+    let isCommitting = false;
+    try {
+      const ends = await producer.transaction(async (transaction) => {
+        const sent = await sendAll(records, transaction);
+        await Promise.all(Array.from(sent, ([topic, offsets]) => this.#verify(claims.get(topic), offsets)));
+        await new Promise<void>(
+          (begin) =>
+            void this.#sampling.run(() => {
+              begin();
+              return done;
+            }),
+        );
+        isCommitting = true;
+        return sent;
+      });
+      this.#keep(producer);
+      return ends;
+    } catch (cause) {
+      if (cause instanceof OwnerChanged) {
+        this.#keep(producer);
+        throw cause;
+      }
+      await producer.close({ timeoutMs: 0 }).catch(() => {});
+      if (isCommitting) throw unknownOutcomeError(cause);
+      const code = KafkaError.is(cause) ? cause.code : "";
+      if (idle !== undefined && expiredCodes.has(code)) return this.#transact(records, claims, done);
+      // The next owner has aborted the transaction.
+      if (code === "PRODUCER_FENCED") throw new OwnerChanged();
+      throw new Error(`No row was written: ${messageOf(cause)}`, { cause });
+    }
+  }
+
+  async #verify(claim: TableClaim | undefined, ends: readonly number[]): Promise<void> {
+    if (claim === undefined || claim === "unfenced") return;
+    const partitions = ends.flatMap((end, partition) => (end > 0 ? partition : []));
+    const deadline = this.#deadline(transactionTimeoutMs);
+    try {
+      await claim.renew(deadline);
+      if (!(await claim.verify(partitions, deadline))) throw new OwnerChanged();
+    } catch (error) {
+      // A server may be allowed to write a topic but not to read it. Its commits are not fenced then.
+      if (!isPermanentRefusal(error)) throw error;
+    }
+  }
+
+  #createProducer(): BytesProducer {
+    const transactionalId = `${this.#ownIdPrefix}${this.#producerCount++}`;
+    return this.#kafka.limitedProducer({ transactionalId, transactionTimeoutMs, lingerMs: 0 }, topicSizeLimits);
+  }
+
+  #keep(producer: BytesProducer): void {
+    if (this.#idle.length < idleProducersMax) this.#idle.push(producer);
+    else producer.close().catch(() => {});
+  }
+
+  #deadline(timeoutMs: number): Deadline {
+    return new Deadline(this.#kafka.cluster.world.clock, timeoutMs);
+  }
+}
+
+async function sendAll(records: readonly TableRecord[], producer: RecordProducer): Promise<TopicEnds> {
+  const ends = new Map<string, number[]>();
+  const send = async ({ source: { topic }, key, value, timestamp }: TableRecord): Promise<void> => {
+    const { partition, offset } = await producer.send(topic, { key, value, timestamp });
+    const offsets = ends.get(topic) ?? [];
+    while (offsets.length <= partition) offsets.push(0);
+    offsets[partition] = offset + 1;
+    ends.set(topic, offsets);
+  };
+  for (let start = 0; start < records.length; start += sendsMax)
+    await Promise.all(records.slice(start, start + sendsMax).map(send));
+  return ends;
+}

@@ -1,0 +1,206 @@
+/** INSERT: the given rows with their defaults and serial numbers, and then their conflicts. */
+
+import type { Expression } from "../parser/expression-tree.ts";
+import { defaultSpelling } from "../parser/names.ts";
+import { hasSubquery } from "../postgresql/binding/expression-binder.ts";
+import { compileAssignment, fieldsOfRow } from "../postgresql/binding/row-expressions.ts";
+import type { Field } from "../postgresql/binding/scope.ts";
+import type { Query } from "../postgresql/parser/query-tree.ts";
+import { isGeneratedKey, type SourceColumn } from "../sources/source.ts";
+import { StatementError } from "../statement-error.ts";
+import type { AssignedValue, InsertAction, UpdateAction } from "../statements/postgresql/write-rows.ts";
+import { rowText } from "../storage/sort-keys.ts";
+import { booleanType, type SqlType } from "../values/sql-type.ts";
+import type { Row, SqlValue } from "../values/sql-value.ts";
+import { formatSqlValue } from "../values/value-text.ts";
+import { evaluateForColumn, insertedColumns, withDefaults } from "./insert-values.ts";
+import {
+  assignField,
+  type ColumnValues,
+  findTargetColumns,
+  itemOfValue,
+  planQueryOfWrite,
+  primaryKeyOf,
+  requireAssignable,
+  typedFor,
+  updateRow,
+  type WriteSteps,
+  type WriteTarget,
+  type WrittenRow,
+  withoutSubquery,
+  writtenRowOf,
+} from "./write-target.ts";
+
+export function planInsert(insert: InsertAction, target: WriteTarget): () => WriteSteps<WrittenRow[]> {
+  const { source, keys, context } = target;
+  const { rows, onConflict } = insert;
+  const given = "body" in rows ? planSelected(insert, rows, target) : planValues(insert, rows, target);
+  const resolveConflicts = planConflicts(insert, target);
+  const checksKeys =
+    (source.ownsTopic ?? onConflict) !== undefined && !keys.some(({ name }) => isGeneratedKey(source, name));
+  return function* () {
+    const inserted = yield* given();
+    for (const values of inserted) withDefaults(values, source, context);
+    for (const column of insertedColumns(source))
+      if (column.default === "identity") yield* numberRows(inserted, column, target);
+      else if (source.ownsTopic)
+        for (const values of inserted) values.set(column.name, values.get(column.name) ?? null);
+    const written = inserted.map((values) => writtenRowOf(values, target));
+    if (!checksKeys) return written;
+    return resolveConflicts(written, yield { type: "keys", keys: written.map(({ row }) => primaryKeyOf(row, target)) });
+  };
+}
+
+function columnsOf({ columns }: InsertAction, target: WriteTarget, count?: number): SourceColumn[] {
+  return columns.length > 0 ? findTargetColumns(columns, target) : insertedColumns(target.source).slice(0, count);
+}
+
+function planValues(
+  insert: InsertAction,
+  rows: readonly (readonly AssignedValue[])[],
+  target: WriteTarget,
+): () => WriteSteps<ColumnValues[]> {
+  const { statement, context } = target;
+  const columns = columnsOf(insert, target, rows[0]?.length);
+  // One query computes all values that have a subquery.
+  const queried = rows
+    .flat()
+    .filter((value) => value !== "default")
+    .filter(hasSubquery);
+  const select =
+    queried[0] &&
+    planQueryOfWrite({ type: "select", items: queried.map(itemOfValue), groupBy: [], at: statement.at }, target);
+  const compile = (value: Expression, column: SourceColumn): ((row: Row) => SqlValue) => {
+    requireAssignable(column, value);
+    if (select && queried.includes(value)) return assignField(select, queried.indexOf(value), column, target);
+    return compileAssignment(value, column.type, [], context).evaluate;
+  };
+  const compiled = rows.map((row, number) => {
+    if (row.length !== columns.length)
+      throw new StatementError(
+        statement,
+        `Row ${number + 1} has ${row.length} values for ${columns.length} columns.`,
+        "syntax_error",
+      );
+    return columns.flatMap((column, index) => {
+      const value = row[index];
+      return typeof value === "object" ? { name: column.name, evaluate: compile(value, column) } : [];
+    });
+  });
+  return function* () {
+    const [results = []]: readonly Row[] = select === undefined ? [] : yield { type: "select", select };
+    return compiled.map((row) => new Map(row.map(({ name, evaluate }) => [name, evaluate(results)])));
+  };
+}
+
+function planSelected(insert: InsertAction, query: Query, target: WriteTarget): () => WriteSteps<ColumnValues[]> {
+  if (target.source.kind === "STREAM" && insert.columns.length === 0)
+    throw new StatementError(
+      query,
+      "INSERT INTO stream SELECT keeps running, and needs a SELECT in ksqlDB's dialect. To insert the rows once, list the columns.",
+    );
+  const select = planQueryOfWrite(withTypedItems(query, columnsOf(insert, target)), target);
+  const columns = columnsOf(insert, target, select.fields.length);
+  if (select.fields.length !== columns.length)
+    throw new StatementError(
+      query,
+      `The query has ${select.fields.length} values for ${columns.length} columns.`,
+      "syntax_error",
+    );
+  const setters = columns.map((column, index) => [column.name, assignField(select, index, column, target)] as const);
+  return function* () {
+    return (yield { type: "select", select }).map((row) => new Map(setters.map(([name, get]) => [name, get(row)])));
+  };
+}
+
+function withTypedItems(query: Query, columns: readonly SourceColumn[]): Query {
+  const { body } = query;
+  if (body.type !== "select" || !body.items.every((item) => item.type === "value")) return query;
+  const items = body.items.map((item, index) => ({ ...item, value: typedFor(item.value, columns[index]) }));
+  return { ...query, body: { ...body, items } };
+}
+
+function* numberRows(
+  inserted: readonly ColumnValues[],
+  column: SourceColumn,
+  { statement: { at }, context }: WriteTarget,
+): WriteSteps<void> {
+  const missing = inserted.filter((values) => !values.has(column.name));
+  if (missing.length === 0) return;
+  const above = highestNumber(inserted.map((values) => values.get(column.name)));
+  const [first] = yield { type: "numbers", column: column.name, count: missing.length, above };
+  let next = first?.[0] as bigint;
+  for (const values of missing)
+    values.set(column.name, evaluateForColumn({ type: "number", digits: String(next++), at }, column, context));
+}
+
+/** At least zero. */
+export function highestNumber(values: readonly (SqlValue | undefined)[]): bigint {
+  return values
+    .map((value) => BigInt((value ?? 0) as number | bigint))
+    .reduce((one, other) => (other > one ? other : one), 0n);
+}
+
+function planConflicts(
+  { onConflict }: InsertAction,
+  target: WriteTarget,
+): (written: readonly WrittenRow[], existing: readonly Row[]) => WrittenRow[] {
+  const { statement, keys } = target;
+  const named = findTargetColumns(onConflict?.columns ?? [], target);
+  if (named.length > 0 && (named.length !== keys.length || named.some(({ role }) => role !== "key")))
+    throw new StatementError(
+      onConflict?.columns[0] ?? statement,
+      "ON CONFLICT is only supported for the PRIMARY KEY.",
+      "invalid_column_reference",
+    );
+  const update = onConflict?.update && compileUpdate(onConflict.update, target);
+  const idOf = (row: Row): string => rowText(primaryKeyOf(row, target));
+  return (written, rows) => {
+    const existing = new Map(rows.map((row) => [idOf(row), row]));
+    const seen = new Set<string>();
+    return written.flatMap((each) => {
+      const id = idOf(each.row);
+      const [old, isRepeated] = [existing.get(id), seen.has(id)];
+      seen.add(id);
+      if (old === undefined && !isRepeated) return each;
+      if (onConflict && !update) return [];
+      if (update && old && !isRepeated) return update([...old, ...each.row]);
+      const key = primaryKeyOf(each.row, target);
+      const shown = keys.map(
+        ({ name, type }, index) => `${defaultSpelling(name)} = ${formatSqlValue(key[index] ?? null, type)}`,
+      );
+      const reason = isRepeated
+        ? "the statement has it twice"
+        : "such a row exists. ON CONFLICT … DO UPDATE changes it";
+      throw new StatementError(
+        statement,
+        `Duplicate key ${shown.join(", ")}: ${reason}.`,
+        update ? "cardinality_violation" : "unique_violation",
+      );
+    });
+  };
+}
+
+/** The function takes the existing row, followed by the excluded one. */
+function compileUpdate({ assignments, from, where }: UpdateAction, target: WriteTarget): (row: Row) => WrittenRow[] {
+  if (from !== undefined) throw new StatementError(from, "DO UPDATE takes no FROM.", "syntax_error");
+  const excluded = fieldsOfRow(target.source, "EXCLUDED").map(
+    (field): Field => ({ ...field, visibility: "qualified" }),
+  );
+  const compile = (value: Expression, type: SqlType) =>
+    compileAssignment(withoutSubquery(value, "ON CONFLICT"), type, [...target.fields, ...excluded], target.context)
+      .evaluate;
+  const setters = new Map(
+    findTargetColumns(
+      assignments.map(({ name }) => name),
+      target,
+    ).map((column, index) => {
+      const value = assignments[index]?.value;
+      if (typeof value !== "object") return [column.name, undefined];
+      requireAssignable(column, value);
+      return [column.name, compile(value, column.type)];
+    }),
+  );
+  const condition = where && compile(where, booleanType);
+  return (row) => (condition === undefined || condition(row) === true ? [updateRow(row, setters, target)] : []);
+}

@@ -1,0 +1,100 @@
+/** INSERT, UPDATE and DELETE: the records that a statement writes, and the rows that it returns. */
+
+import { type Catalogue, tryFindSource } from "../catalogue/catalogue.ts";
+import { compileOverRow, fieldsOfRow } from "../postgresql/binding/row-expressions.ts";
+import { findField } from "../postgresql/binding/scope.ts";
+import { spellingOfColumn } from "../postgresql/binding/sources.ts";
+import { defaultColumnName } from "../postgresql/expressions/column-names.ts";
+import { refusingAt } from "../postgresql/expressions/evaluation.ts";
+import type { QueryItem } from "../postgresql/parser/query-tree.ts";
+import type { SelectContext } from "../reads/select/plan-select.ts";
+import { timeZoneOf } from "../settings/postgresql-settings.ts";
+import { columnsWithRole, type DataSource, isGeneratedKey } from "../sources/source.ts";
+import { StatementError } from "../statement-error.ts";
+import type { WriteRows } from "../statements/postgresql/write-rows.ts";
+import type { Statement } from "../statements/statement.ts";
+import { exactType } from "../values/postgresql-types.ts";
+import { type SqlType, varcharType } from "../values/sql-type.ts";
+import type { Row, SqlValue } from "../values/sql-value.ts";
+import { checkSourceWritable } from "./insert-values.ts";
+import { planChange } from "./plan-change.ts";
+import { planInsert } from "./plan-insert.ts";
+import { type WriteSteps, type WriteTarget, type WrittenRow, withoutSubquery } from "./write-target.ts";
+
+export interface PlannedWrite {
+  readonly source: DataSource;
+  /** Those of RETURNING. */
+  readonly columns: readonly ReturnedColumn[] | undefined;
+  /** Throws if any row is invalid, so that none is written. The rows have the values of `columns`. */
+  readonly run: () => WriteSteps<WrittenRow[]>;
+}
+
+interface ReturnedColumn {
+  readonly name: string;
+  readonly type: SqlType;
+  readonly evaluate: (row: Row) => SqlValue;
+}
+
+/** Chooses the reading of `INSERT INTO name SELECT`. Returns any other statement as it is. */
+export function resolveInsert(statement: Statement, catalogue: Catalogue): Statement {
+  const isOneOff = statement.type === "insert select" && tryFindSource(statement.into, catalogue)?.kind === "TABLE";
+  return (isOneOff && statement.asWrite) || statement;
+}
+
+export function planWrite(statement: WriteRows, selectContext: SelectContext): PlannedWrite {
+  const context = { ...selectContext.plan, timeZone: timeZoneOf(selectContext.properties) };
+  const { into, alias, action, returning } = statement;
+  const source = context.source(into);
+  checkSourceWritable(source, into);
+  if (source.kind === "STREAM" && (action.command !== "INSERT" || action.onConflict))
+    throw new StatementError(into, `${into.token} is a stream, so rows can only be added to it.`, "wrong_object_type");
+  const own = fieldsOfRow(source, alias.name).map((field) => ({
+    ...field,
+    written: spellingOfColumn(source, field.name),
+  }));
+  const target: WriteTarget = {
+    statement,
+    selectContext: { ...selectContext, plan: context },
+    source,
+    context,
+    keys: columnsWithRole(source, "key"),
+    fields: own,
+  };
+  const { fields, run } = refusingAt(statement, () =>
+    action.command === "INSERT" ? { fields: own, run: planInsert(action, target) } : planChange(action, target),
+  );
+  const columns = returning?.flatMap((item) => compileReturned(item, { ...target, fields }));
+  return {
+    source,
+    columns,
+    *run() {
+      return (yield* run()).map(({ record, row }) => ({
+        record,
+        row: columns?.map(({ evaluate }) => evaluate(row)) ?? [],
+      }));
+    },
+  };
+}
+
+function compileReturned(item: QueryItem, { statement, source, fields, context }: WriteTarget): ReturnedColumn[] {
+  if (item.type === "value") {
+    const { value, alias } = item;
+    const { type, evaluate } = compileOverRow(withoutSubquery(value, "RETURNING"), fields, context);
+    const named = alias ?? (value.type === "column" ? findField([fields], value) : undefined);
+    return [{ name: named?.written ?? defaultColumnName(value), type: type ?? varcharType, evaluate }];
+  }
+  if (item.source !== undefined && item.source.name !== statement.alias.name)
+    throw new StatementError(
+      item,
+      `RETURNING ${item.source.token}.* is not supported. Name the columns.`,
+      "feature_not_supported",
+    );
+  const own = source.columns
+    .filter(({ name }) => !isGeneratedKey(source, name))
+    .flatMap(({ name }) => fields.find((field) => field.name === name) ?? []);
+  const joined = item.source === undefined ? fields.filter(({ name }) => name === "").slice(own.length) : [];
+  return [...own, ...joined].map((field) => {
+    const index = fields.indexOf(field);
+    return { name: field.written, type: exactType(field.column.type), evaluate: (row) => row[index] ?? null };
+  });
+}

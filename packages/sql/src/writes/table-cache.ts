@@ -1,0 +1,185 @@
+/**
+ * The latest record of each key of the tables that this server writes, and the highest values of their serial columns.
+ * The first use reads the topic. Later ones read only what was appended, so they also see other producers.
+ */
+
+import type { Kafka } from "@samsa/client";
+import { type Deadline, fetchHighWatermarks } from "@samsa/client/internals";
+import type { Timer } from "@samsa/env";
+import { toBufferView } from "@samsa/values";
+import { fieldsOfRow } from "../postgresql/binding/row-expressions.ts";
+import {
+  LatestByKey,
+  type PackedRecord,
+  packedBytes,
+  packRecord,
+  type StoredRecord,
+} from "../reads/pull/latest-records.ts";
+import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
+import { defaultQueryBytesMax, type MemoryAccount, QueryMemory } from "../reads/query-memory.ts";
+import { awaitStable } from "../reads/views/fresh-reads.ts";
+import { keyWithoutWindow, type RecordHeader } from "../records/row-reader.ts";
+import { createKeyNormalizer, hasIrreproducibleKeyBytes } from "../records/source-keys.ts";
+import type { DataSource } from "../sources/source.ts";
+import { partitionRangesOf, readTopicRecords } from "../topics/topic-records.ts";
+import { Turns } from "../topics/turns.ts";
+import { highestNumber } from "./plan-insert.ts";
+
+/** An eighth of the heap. */
+const cacheShare = 3 / 8;
+/** Far below `delete.retention.ms`, after which a table that is behind would miss deletions. */
+const idleMsMax = 600_000;
+
+export interface TableReadOptions {
+  readonly kafka: Kafka;
+  readonly signal: AbortSignal;
+  readonly deadline: Deadline;
+}
+
+/** Returns a function whose results are equal for equal keys, however they were serialized. */
+export function keyIdentifier(source: DataSource): (key: Uint8Array, headers?: readonly RecordHeader[]) => string {
+  const normalize = hasIrreproducibleKeyBytes(source) ? undefined : createKeyNormalizer(source);
+  return (key, headers = []) =>
+    toBufferView(keyWithoutWindow(normalize?.(key, headers, () => {}) ?? key)).toString("latin1");
+}
+
+export type TableReader = Pick<TableCache, "current">;
+
+export class TableCache {
+  readonly #tables = new Map<DataSource, { readonly table: CachedTable; expiry?: Timer }>();
+  readonly #memory = new QueryMemory(cacheShare * defaultQueryBytesMax());
+
+  /** Resolves when the table has everything that was committed before the call. */
+  async current(source: DataSource, options: TableReadOptions): Promise<CachedTable> {
+    const entry = this.#tables.get(source) ?? { table: new CachedTable(source, this.#memory.openAccount()) };
+    this.#tables.set(source, entry);
+    entry.expiry?.cancel();
+    entry.expiry = options.kafka.cluster.world.clock.setTimer(idleMsMax, () => this.#evict(source), {
+      background: true,
+    });
+    await entry.table.catchUp(options);
+    return entry.table;
+  }
+
+  /** Spares the next statement a fetch. */
+  async append(source: DataSource, record: StoredRecord): Promise<void> {
+    await this.#tables.get(source)?.table.append(record);
+  }
+
+  close(): void {
+    for (const source of this.#tables.keys()) this.#evict(source);
+  }
+
+  #evict(source: DataSource): void {
+    const entry = this.#tables.get(source);
+    entry?.expiry?.cancel();
+    entry?.table.dropRecords();
+    this.#tables.delete(source);
+  }
+}
+
+class CachedTable {
+  /** Undefined for a stream, for keys with a schema, and beyond the limit of the memory. */
+  latest: LatestByKey<PackedRecord> | undefined;
+  readonly #source: DataSource;
+  readonly #memory: MemoryAccount;
+  readonly #turns = new Turns();
+  /** By the names of the serial columns. It includes the reserved values. */
+  readonly #highest: Map<string, bigint>;
+  /** By partition. */
+  #nextOffsets: number[] = [];
+  /** It changes if the topic loses records, or is created again. */
+  #origin = "";
+
+  constructor(source: DataSource, memory: MemoryAccount) {
+    this.#source = source;
+    this.#memory = memory;
+    this.#highest = new Map(
+      source.columns.filter((column) => column.default === "identity").map(({ name }) => [name, 0n]),
+    );
+  }
+
+  /** By partition, the offsets before which it has all records. */
+  get ends(): readonly number[] {
+    return Array.from(this.#nextOffsets, (offset) => offset ?? 0);
+  }
+
+  /** Returns the first of the numbers. */
+  reserve(column: string, count: number, above: bigint): bigint {
+    const last = highestNumber([this.#highest.get(column), above]);
+    this.#highest.set(column, last + BigInt(count));
+    return last + 1n;
+  }
+
+  async catchUp({ kafka, signal, deadline }: TableReadOptions): Promise<void> {
+    const { topic } = this.#source;
+    const [partitions, written] = await Promise.all([
+      partitionRangesOf(kafka, new Map([[topic, "earliest"]])),
+      fetchHighWatermarks(kafka.cluster, [topic], deadline),
+    ]);
+    const ends = written.get(topic) ?? [];
+    if (partitions.some(({ partition, endOffset }) => endOffset < (ends[partition] ?? 0)))
+      await awaitStable(written, kafka, deadline, "The statement");
+    await this.#turns.run(async () => {
+      this.#follow(partitions.map(({ topicId, startOffset }) => `${topicId} ${startOffset}`).join());
+      const ranges = new Map(
+        ends.map((end, partition) => [partition, { start: this.#nextOffsets[partition] ?? 0, end }]),
+      );
+      if ([...ranges.values()].every(({ start, end }) => start >= end)) return;
+      const positions = new Map([[topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
+      if (this.latest !== undefined || this.#highest.size > 0)
+        for await (const records of readTopicRecords(kafka, positions, { endsWithLast: true, signal }))
+          await this.#apply(records);
+      signal.throwIfAborted();
+      for (const [partition, { start, end }] of ranges) this.#nextOffsets[partition] = Math.max(start, end);
+    });
+  }
+
+  append(record: StoredRecord): Promise<void> {
+    return this.#turns.run(async () => {
+      if (record.offset === (this.#nextOffsets[record.partition] ?? 0)) await this.#apply([record]);
+    });
+  }
+
+  dropRecords(): void {
+    this.latest = undefined;
+    this.#memory.close();
+  }
+
+  #follow(origin: string): void {
+    if (origin === this.#origin) return;
+    const source = this.#source;
+    [this.#origin, this.#nextOffsets] = [origin, []];
+    this.dropRecords();
+    if (source.kind === "TABLE" && !hasIrreproducibleKeyBytes(source))
+      this.latest = new LatestByKey(source.name, this.#memory, packedBytes);
+  }
+
+  async #apply(records: readonly StoredRecord[]): Promise<void> {
+    if (this.#highest.size > 0) await this.#raiseNumbers(records);
+    const idOf = keyIdentifier(this.#source);
+    for (const record of records) {
+      const { key, value, headers, partition, offset } = record;
+      this.#nextOffsets[partition] = offset + 1;
+      if (key === null) continue;
+      const id = idOf(key, headers?.headers);
+      try {
+        this.latest?.set(id, value && packRecord(record, key, value));
+      } catch {
+        // The table is too large.
+        this.dropRecords();
+      }
+    }
+  }
+
+  async #raiseNumbers(records: readonly StoredRecord[]): Promise<void> {
+    const source: DataSource = { ...this.#source, kind: "STREAM" };
+    const names = fieldsOfRow(source).map(({ name }) => name);
+    for await (const rows of decodeRecordsToRows({ type: "read", source }, [records], {
+      log() {},
+      memory: this.#memory,
+    }))
+      for (const [name, highest] of this.#highest)
+        this.#highest.set(name, highestNumber([highest, ...rows.map((row) => row[names.indexOf(name)])]));
+  }
+}

@@ -1,0 +1,46 @@
+/** After a change of the owner, a transaction can still commit if nobody has written its rows since it read them. */
+
+import { defaultSpelling } from "../parser/names.ts";
+import { conditionError } from "../parser/sql-state.ts";
+import type { DataSource } from "../sources/source.ts";
+import { readTopicRecords } from "../topics/topic-records.ts";
+import { type PendingRecord, rowNameOf } from "./pending-writes.ts";
+import { keyIdentifier, type TableReader, type TableReadOptions } from "./table-cache.ts";
+
+/** The caller has locked the rows at the new owner. */
+export async function requireNoConflict(
+  all: readonly PendingRecord[],
+  tables: TableReader,
+  options: TableReadOptions,
+): Promise<void> {
+  for (const [source, records] of Map.groupBy(all, (record) => record.source))
+    if (records.some(({ basis }) => basis === "serial") || (await hasChangedRow(source, records, tables, options)))
+      throw conditionError(
+        "serialization_failure",
+        `Another server has written to ${defaultSpelling(source.name)} during the transaction, so no row was written. Run it again.`,
+      );
+}
+
+async function hasChangedRow(
+  source: DataSource,
+  records: readonly PendingRecord[],
+  tables: TableReader,
+  options: TableReadOptions,
+): Promise<boolean> {
+  const readEnds = new Map<string, readonly number[]>();
+  for (const { row, basis } of records)
+    if (row !== undefined && typeof basis === "object" && !readEnds.has(row)) readEnds.set(row, basis);
+  const [oldest] = readEnds.values();
+  if (oldest === undefined) return false;
+  const { ends } = await tables.current(source, options);
+  const ranges = new Map(ends.map((end, partition) => [partition, { start: oldest[partition] ?? 0, end }]));
+  const positions = new Map([[source.topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
+  const idOf = keyIdentifier(source);
+  for await (const batch of readTopicRecords(options.kafka, positions, { endsWithLast: true, signal: options.signal }))
+    for (const { key, headers, partition, offset } of batch) {
+      const read = key === null ? undefined : readEnds.get(rowNameOf(source, idOf(key, headers?.headers)));
+      if (read !== undefined && offset >= (read[partition] ?? 0)) return true;
+    }
+  options.signal.throwIfAborted();
+  return false;
+}
