@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { isolatedDeclarationSync } from "rolldown/experimental";
 import { glob } from "./glob.ts";
-import { findImportCycles } from "./import-circles.ts";
+import { findImportCycles, findUpwardImports } from "./import-circles.ts";
 import { filesOfTier, testFiles } from "./tests/tiers.ts";
 
 const root = join(import.meta.dirname, "..");
@@ -145,6 +145,18 @@ test("the folders of a package import only from folders in lower layers", (conte
     writeFileSync(join(path, folder, "one.ts"), `import { one } from "../${other}/one.ts";\n`);
   }
   assert.deepEqual(findImportCycles(path), [["down", "up"]], "a circle is found");
+});
+
+test("the folders of sql import only those above them in its README", () => {
+  const src = join(root, "packages/sql/src");
+  const table = /^\| folder \| layer .*?\n\n/ms.exec(readFileSync(join(src, "../README.md"), "utf8"))?.[0] ?? "";
+  const layers = Array.from(table.matchAll(/^\| `([\w-]+)\/`/gm), ([, folder = ""]) => folder);
+  assert.deepEqual(
+    layers.toSorted(),
+    [...new Set(glob("*/**/*.ts", { cwd: src }).map((path) => path.split("/")[0]))].sort(),
+  );
+  assert.deepEqual(findUpwardImports(src, layers), []);
+  assert(findUpwardImports(src, layers.toReversed()).includes("service → catalogue"), "an upward import is found");
 });
 
 test("private members use #names; only constructors use the private keyword", () => {

@@ -20,6 +20,15 @@ export function findImportCycles(src: string): string[][] {
   return [...circles.values()];
 }
 
+/** Returns the imports that go against the order of `layers`, the lowest first, and the folders that it lacks. */
+export function findUpwardImports(src: string, layers: readonly string[]): string[] {
+  return [...importsBetweenFolders(src)].flatMap(([folder, imported]) =>
+    [...imported]
+      .filter((other) => !layers.includes(other) || layers.indexOf(other) > layers.indexOf(folder))
+      .map((other) => `${folder} → ${other}`),
+  );
+}
+
 function importsBetweenFolders(src: string): Imports {
   const imports = new Map<string, Set<string>>();
   for (const path of glob("**/*.{ts,tsx}", { cwd: src })) {

@@ -113,6 +113,7 @@ export const clientSuites: readonly Suite[] = [
     [
       "packages/sql/src/views/task",
       "packages/sql/src/epochs",
+      "packages/sql/src/reads/views",
       "packages/streams/src/application/whole",
       "packages/client/src/progress",
       "packages/connect/src/tasks/boundaries",
