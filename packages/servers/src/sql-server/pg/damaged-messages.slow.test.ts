@@ -2,6 +2,8 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { testSeed } from "@samsa/env/seeds";
 import { SeededPrng } from "@samsa/env/simulated";
 import { bind, execute, message, parse, query, RawPgClient, startup, sync } from "../testing/raw-pg-client.ts";
@@ -10,7 +12,20 @@ import { startPgPorts } from "../testing/test-pg-port.ts";
 const firstSeed = testSeed;
 const rounds = Number(process.env.SAMSA_ROUNDS ?? 300);
 const mebibyte = 1024 * 1024;
-const growthBytesMax = 200 * mebibyte;
+const totalBytesMax = 16 * mebibyte;
+const growthBytesMax = 4 * totalBytesMax;
+
+setFlagsFromString("--expose-gc");
+const collectGarbage = runInNewContext("gc") as () => void;
+
+/** The resident size would also count discarded input, for as long as the collector happens to leave it. */
+function retainedBytes(): number {
+  // The second collection waits until the first has freed its buffers.
+  collectGarbage();
+  collectGarbage();
+  const { heapUsed, external } = process.memoryUsage();
+  return heapUsed + external;
+}
 
 const binaryValues = {
   "integer[]": "00000001 00000001 00000017 00000002 00000001 00000004 00000007 ffffffff",
@@ -64,12 +79,12 @@ async function responsesTo(port: number, bytes: Buffer): Promise<string> {
 test("damaged and unfinished messages end only their own connection, within a cap on memory", async (t) => {
   const ports = await startPgPorts();
   t.after(() => ports.close());
-  const { port, server } = await ports.open({ limits: { totalBytesMax: 16 * mebibyte } });
+  const { port, server } = await ports.open({ limits: { totalBytesMax } });
   using bystander = await RawPgClient.open(port);
   await bystander.send(parse("s", "SELECT $1"), sync);
   const assertServed = async (value: string): Promise<void> =>
     assert.equal(await bystander.send(bind("", "s", value), execute(), sync), `2 D:${value} C:SELECT 1 Z:I`);
-  const [usage, startBytes] = [server.usage, process.memoryUsage.rss()];
+  const [usage, startBytes] = [server.usage, retainedBytes()];
   const intact = new RawPgClient(port);
   const parts = [await intact.send(...session, message("X")), await intact.send(), await intact.send()];
   assert.deepEqual([parts[2], await intact.send()], ["1 t T 2 T D:{7,NULL} s 3 Z:T", "end"]);
@@ -83,13 +98,13 @@ test("damaged and unfinished messages end only their own connection, within a ca
   }
   for (const code of ["08P01", "22021", "22P03", "26000", "34000"]) assert(codes.has(code), code);
 
-  // Together they are twice the cap.
+  // Together they are 25 times the cap.
   const unfinished = query(" ".repeat(4 * mebibyte)).subarray(0, -1);
   const clients = await Promise.all(Array.from({ length: 100 }, () => RawPgClient.open(port)));
   for (const { socket } of clients) await new Promise((resolve) => socket.write(unfinished, resolve));
   await assertServed("beside large messages");
+  const growthBytes = retainedBytes() - startBytes;
+  assert(growthBytes < growthBytesMax, `${growthBytes} bytes`);
   for (const { socket } of clients) socket.destroy();
   await t.waitFor(() => assert.deepEqual(server.usage, usage), { timeout: 30_000 });
-  const growthBytes = process.resourceUsage().maxRSS * 1024 - startBytes;
-  assert(growthBytes < growthBytesMax, `${growthBytes} bytes`);
 });
