@@ -6,7 +6,7 @@ import { type Clock, type Logger, messageOf } from "@samsa/env";
 import type { RunningQuery } from "../running/running-query.ts";
 import type { DataSource } from "../sources/source.ts";
 import { Turns } from "../topics/turns.ts";
-import { fitsEpoch, stepsAt } from "../views/task/cuts.ts";
+import { type Epoch, fitsEpoch, stepsAt } from "../views/task/cuts.ts";
 import { ReadTurns } from "../views/task/read-turns.ts";
 import { ViewTaskMoved } from "../views/task/result-snapshot.ts";
 import { EpochLog } from "./epoch-log.ts";
@@ -118,6 +118,18 @@ export class ServiceEpochs {
       if (steps !== undefined) return steps;
     }
     return undefined;
+  }
+
+  /** Returns the first and the last remembered epoch that all these steps fit; undefined if there is none. */
+  rangeOf(steps: readonly ViewProgress[]): readonly [from: number, to: number] | undefined {
+    const { recent } = this.log;
+    const fits = (epoch: Epoch | undefined): boolean =>
+      epoch !== undefined && steps.every((step) => !step.hasPausedInput && fitsEpoch(step, epoch));
+    const last = recent.findLastIndex(fits);
+    if (last < 0) return undefined;
+    let first = last;
+    while (fits(recent[first - 1])) first--;
+    return [(recent[first] as Epoch).number, (recent[last] as Epoch).number];
   }
 
   /** Whether a running view with such a last step lacks the newest epoch. */

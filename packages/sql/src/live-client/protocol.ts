@@ -2,6 +2,7 @@
  * What clients, handlers and SQL servers exchange. A request is a POST of JSON. The response to `add` is an event
  * stream, whose events are lists of frames; docs/reference/live-queries.md#protocol has an example.
  */
+import type { ResultEpochs } from "./frontier.ts";
 
 /** SQL for a SQL server: the pieces of a template, and the values between them. */
 export interface SqlText {
@@ -34,7 +35,7 @@ export interface ResultProgress {
 }
 
 /** Its `rows` and `columns` are the same arrays as long as they do not change. */
-export type LiveResult = ResultRows & ResultProgress;
+export type LiveResult = ResultRows & ResultProgress & ResultEpochs;
 
 export interface Failure {
   readonly error: LiveError["code"];
