@@ -30,7 +30,7 @@ export { terminateCluster } from "./service/statements/terminate-cluster.ts";
 export { durationSettingMs, postgresqlSettingOf } from "./settings/postgresql-settings.ts";
 export { settingNameError } from "./settings/settings.ts";
 export { printStatement } from "./statements/print-statement.ts";
-export { parseStatements } from "./statements/read-statements.ts";
+export { parseStatements, parseStatementsInSlices } from "./statements/read-statements.ts";
 export { isQueryStatement, type Statement } from "./statements/statement.ts";
 export { runSqlTest, type SqlTestOutcome } from "./testing/run-test.ts";
 export { parseSqlTestFile } from "./testing/test-file.ts";

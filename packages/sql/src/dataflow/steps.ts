@@ -56,7 +56,14 @@ export interface StepContext extends ChangeContext {
 
 /** Each step comes once, after its inputs. */
 export function allSteps(step: DataflowStep): DataflowStep[] {
-  return [...new Set(step.inputs.flatMap(allSteps)), step];
+  const steps = new Set<DataflowStep>();
+  const add = (each: DataflowStep): void => {
+    if (steps.has(each)) return;
+    for (const input of each.inputs) add(input);
+    steps.add(each);
+  };
+  add(step);
+  return [...steps];
 }
 
 export function hasClock(root: DataflowStep): boolean {

@@ -107,7 +107,7 @@ function readTest(reader: TokenReader, value: Expression): WithoutTextRange<Pred
     return { type: "between", value, low, high: readExpression(reader, comparisonPrecedence + 1) };
   }
   if (reader.takeWord("IN")) {
-    return { type: "in", value, list: reader.inParentheses(() => reader.list(() => readExpression(reader))) };
+    return { type: "in", value, list: reader.inParentheses(() => reader.longList(readExpression)) };
   }
   reader.expectWord("LIKE");
   const pattern = readExpression(reader, comparisonPrecedence + 1);

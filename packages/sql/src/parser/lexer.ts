@@ -92,7 +92,10 @@ function readQuoted(text: string, start: number, quote: string, kind: Token["kin
   let end = text.indexOf(quote, start + 1);
   while (end !== -1 && text[end + 1] === quote) end = text.indexOf(quote, end + 2);
   if (end === -1) throw new SqlError(text, start, `the closing ${quote} is missing`);
-  const value = text.slice(start + 1, end).replaceAll(quote + quote, quote);
+  const value = text
+    .slice(start + 1, end)
+    .split(quote + quote)
+    .join(quote);
   if (value === "" && kind === "quoted name") throw new SqlError(text, start, "a name needs at least one character");
   return { kind, value, start, end: end + 1 };
 }

@@ -102,7 +102,7 @@ function readArray(reader: TokenReader): Expression {
   const { start } = reader.next;
   reader.advance();
   reader.expectSymbol("[");
-  const items = reader.isSymbol("]") ? [] : reader.list(() => readExpression(reader));
+  const items = reader.isSymbol("]") ? [] : reader.longList(readExpression);
   reader.expectSymbol("]");
   return { type: "array", items, at: reader.since(start) };
 }

@@ -12,6 +12,7 @@ import { findClosestName } from "./nearest-name.ts";
 import { replaceControlCharacters, SqlError } from "./sql-error.ts";
 import { type SqlCondition, withCondition } from "./sql-state.ts";
 import type { Identifier, TextRange } from "./tree.ts";
+import type { WorkSteps } from "./work-steps.ts";
 
 /** Characters of an unexpected token that an error shows. */
 const shownTokenLengthMax = 40;
@@ -36,12 +37,37 @@ class ReadingRefused extends Error {
   condition: SqlCondition = "syntax_error";
 }
 
+/** Tokens that are scanned or parsed in one step. */
+export const tokensPerStep = 2000;
+
+/** Ends a pass of `readInSteps`. */
+class ReadingPaused extends Error {}
+
+/** The state of a reader before an item of a long list. */
+interface ListCheckpoint {
+  readonly readItem: unknown;
+  readonly dialect: Dialect | undefined;
+  readonly items: unknown[];
+  count: number;
+  position: number;
+  relations: number;
+  chainedOperators: number;
+}
+
+/** What the readers of a statement share. */
+interface ReadingProgress {
+  /** By the position of the list. Each reading of it has its own. */
+  readonly checkpoints: Map<number, ListCheckpoint[]>;
+  tokensOfPass: number;
+}
+
 export class TokenReader {
   /** Whether the statement has the dialect `postgresql`, which alone has the syntax that is newer than 0.9. */
   readonly isPostgresql: boolean;
   #reading: Reading<unknown> | undefined;
   readonly #text: string;
   readonly #tokens: readonly Token[];
+  #progress: ReadingProgress | undefined;
   #position = 0;
   #depth = 0;
   #relations = 0;
@@ -59,6 +85,22 @@ export class TokenReader {
     this.#tokens = tokens;
   }
 
+  /**
+   * A recursive parser cannot yield. So a long list throws when it has read enough, and the next pass parses the
+   * statement from its start again, but skips the items that the list has.
+   */
+  static *readInSteps<Result>(create: () => TokenReader, read: (reader: TokenReader) => Result): WorkSteps<Result> {
+    for (const checkpoints: ReadingProgress["checkpoints"] = new Map(); ; yield) {
+      const reader = create();
+      reader.#progress = { checkpoints, tokensOfPass: 0 };
+      try {
+        return read(reader);
+      } catch (error) {
+        if (!(error instanceof ReadingPaused)) throw error;
+      }
+    }
+  }
+
   get dialect(): Dialect | undefined {
     return this.#reading?.dialect;
   }
@@ -69,6 +111,7 @@ export class TokenReader {
     for (const reading of readings) {
       const reader = new TokenReader(this.#text, this.#tokens, this.isPostgresql);
       [reader.#reading, reader.#position, reader.#depth] = [reading, this.#position, this.#depth];
+      reader.#progress = this.#progress;
       try {
         const result = reading.read(reader);
         [this.#position, this.#expected, this.#possible] = [reader.#position, reader.#expected, reader.#possible];
@@ -229,6 +272,7 @@ export class TokenReader {
   /** Reads the next token, whatever it is. */
   advance(): true {
     this.#position++;
+    if (this.#progress !== undefined) this.#progress.tokensOfPass++;
     this.#expected.length = 0;
     this.#possible.length = 0;
     this.#doubtful = undefined;
@@ -238,6 +282,37 @@ export class TokenReader {
   list<Item>(readItem: () => Item): Item[] {
     const items = [readItem()];
     while (this.takeSymbol(",")) items.push(readItem());
+    return items;
+  }
+
+  /** A list that can have thousands of items. `readItem` is a constant function without other effects. */
+  longList<Item>(readItem: (reader: TokenReader) => Item): Item[] {
+    const [progress, start, { dialect }] = [this.#progress, this.#position, this];
+    if (progress === undefined) return this.list(() => readItem(this));
+    const all = progress.checkpoints.get(start) ?? [];
+    let checkpoint = all.find((each) => each.readItem === readItem && each.dialect === dialect);
+    const items = (checkpoint?.items ?? []) as Item[];
+    if (checkpoint !== undefined) {
+      ({ position: this.#position, relations: this.#relations, chainedOperators: this.#chainedOperators } = checkpoint);
+      [items.length, this.#expected, this.#possible, this.#doubtful] = [checkpoint.count, [], [], undefined];
+    }
+    // A pass reads at least as many new tokens as it has read again, so all passes together take linear time.
+    const end = this.#position + Math.max(tokensPerStep, progress.tokensOfPass);
+    for (items.push(readItem(this)); this.takeSymbol(","); items.push(readItem(this))) {
+      if (checkpoint === undefined && this.#position < end) continue;
+      const state = {
+        count: items.length,
+        position: this.#position,
+        relations: this.#relations,
+        chainedOperators: this.#chainedOperators,
+      };
+      if (checkpoint !== undefined) Object.assign(checkpoint, state);
+      else {
+        checkpoint = { readItem, dialect, items, ...state };
+        progress.checkpoints.set(start, [...all, checkpoint]);
+      }
+      if (this.#position >= end) throw new ReadingPaused();
+    }
     return items;
   }
 

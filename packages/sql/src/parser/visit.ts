@@ -14,12 +14,13 @@ function replacedIn(part: unknown, replace: (part: Expression) => Expression | u
   if (typeof part !== "object" || part === null) return part;
   const other = isExpression(part) ? replace(part) : undefined;
   if (other !== undefined) return other;
-  const entries = Object.entries(part).map(([key, value]) => [
-    key,
-    key === "at" || key === "query" ? value : replacedIn(value, replace),
-  ]);
-  return Object.fromEntries(entries);
+  const copy: Record<string, unknown> = { ...part };
+  for (const key in copy) if (hasParts(key, copy[key])) copy[key] = replacedIn(copy[key], replace);
+  return copy;
 }
+
+const hasParts = (key: string, value: unknown): value is object =>
+  typeof value === "object" && value !== null && key !== "at" && key !== "query";
 
 const expressionTypes: ReadonlySet<string> = new Set<Expression["type"]>([
   "null",
@@ -52,5 +53,14 @@ function isExpression(part: object): part is Expression {
 
 /** Calls `look` for each part, the outermost first. If it returns `false`, the children of that part are skipped. */
 export function visitExpression(expression: Expression, look: (part: Expression) => boolean | undefined): void {
-  replaceSubexpressions(expression, (part) => (look(part) === false ? part : undefined));
+  visitIn(expression, look);
+}
+
+function visitIn(part: unknown, look: (part: Expression) => boolean | undefined): void {
+  if (Array.isArray(part)) for (const item of part) visitIn(item, look);
+  else if (typeof part === "object" && part !== null && !(isExpression(part) && look(part) === false))
+    for (const key in part) {
+      const value = part[key as keyof typeof part];
+      if (hasParts(key, value)) visitIn(value, look);
+    }
 }

@@ -3,7 +3,7 @@
 import type { Kafka } from "@samsa/client";
 import { Deadline, type SourceFault, waitForSink } from "@samsa/client/internals";
 import type { FileLock, Logger, World } from "@samsa/env";
-import { withLineFeeds } from "@samsa/env";
+import { foregroundSliceMs, TimeSlice, withLineFeeds } from "@samsa/env";
 import type { ProblemSource } from "@samsa/health/problems";
 import { createPlanContext } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
@@ -11,6 +11,7 @@ import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { SelectStatement } from "../ksqldb/parser/select.ts";
 import type { Token } from "../parser/lexer.ts";
 import { SqlError } from "../parser/sql-error.ts";
+import { runInSlices, wrapSteps } from "../parser/work-steps.ts";
 import { printTopic } from "../reads/print-topic.ts";
 import { isForwardedRequest, type QueryForwarder } from "../reads/pull/forward-query.ts";
 import { type QueryMemory, withAccount } from "../reads/query-memory.ts";
@@ -26,7 +27,7 @@ import { StatementError, withSqlErrors } from "../statement-error.ts";
 import { isTransactionEnd } from "../statements/postgresql/session-control.ts";
 import { printStatement } from "../statements/print-statement.ts";
 import type { PrintStatement } from "../statements/print-topic.ts";
-import { type ParseOptions, parseStatements } from "../statements/read-statements.ts";
+import { type ParseOptions, parseStatementsInSlices } from "../statements/read-statements.ts";
 import { applySetting } from "../statements/settings.ts";
 import type { Statement } from "../statements/statement.ts";
 import { replaceTypeLookup } from "../system-catalog/type-lookup.ts";
@@ -107,8 +108,8 @@ export class SqlService implements SqlEngine {
     this.live = new LiveQueries(parts);
   }
 
-  execute(text: string, session: Session, onChange?: StatementChangeListener): Promise<readonly Entity[]> {
-    return this.executeWritten(this.#parse(text, session), session, onChange);
+  async execute(text: string, session: Session, onChange?: StatementChangeListener): Promise<readonly Entity[]> {
+    return this.executeWritten(await this.#parse(text, session), session, onChange);
   }
 
   /** A transaction ends with the text, because the caller may never send another. */
@@ -149,14 +150,20 @@ export class SqlService implements SqlEngine {
       onChange,
       signal,
     };
-    withSqlErrors(text, () => validateStatements(statements, context));
-    for (const statement of statements) entities.push(await executeStatement(statement, context));
+    const { clock } = this.#parts.world;
+    const validation = wrapSteps(validateStatements(statements, context), (step) => withSqlErrors(text, step));
+    await runInSlices(validation, clock);
+    const slice = new TimeSlice(clock, foregroundSliceMs);
+    for (const statement of statements) {
+      if (slice.isOver) await slice.pause();
+      entities.push(await executeStatement(statement, context));
+    }
     return entities;
   }
 
   async *apply(given: string, session: Session, request: ApplyRequest): AsyncGenerator<ApplyEvent> {
     if (dialectOf(session.properties) === undefined) session.properties.set(dialectSetting, "postgresql");
-    const { text, statements } = this.#parse(withLineFeeds(given), session);
+    const { text, statements } = await this.#parse(withLineFeeds(given), session);
     const state = await this.#state();
     try {
       yield* applyStatements(statements, {
@@ -185,7 +192,7 @@ export class SqlService implements SqlEngine {
     { signal }: { readonly signal: AbortSignal },
   ): Promise<QueryResult | PrintResult> {
     const forwardedWrite = session.properties.get(leaseRequestProperty);
-    if (forwardedWrite === undefined) return this.runQuery(this.#parse(text, session), session, signal);
+    if (forwardedWrite === undefined) return this.runQuery(await this.#parse(text, session), session, signal);
     const rows = this.#parts.writer.served.serve(decodeLeaseRequest(forwardedWrite), this.#parts, signal);
     const columns = [{ name: "reply", type: varcharType, isKey: false }];
     return { type: "rows", kind: "pull", queryId: "write", columns, isTable: false, rows };
@@ -197,7 +204,7 @@ export class SqlService implements SqlEngine {
     parameterTypes: readonly (SqlType | undefined)[] = [],
   ): Promise<PreparedStatement> {
     const text = replaceTypeLookup(given);
-    const [statement, second] = parseStatements(text, { dialect: "postgresql" });
+    const [statement, second] = await parseStatementsInSlices(text, this.#parts.world.clock, { dialect: "postgresql" });
     if (statement === undefined || second !== undefined)
       throw new SqlError(text, 0, "exactly one statement can be prepared");
     if (!isTransactionEnd(statement)) requireUsableSession(session);
@@ -352,12 +359,12 @@ export class SqlService implements SqlEngine {
     return { dialect: dialectOf(properties), defaultDialect };
   }
 
-  #parse(given: string, session: Session): Written {
+  async #parse(given: string, session: Session): Promise<Written> {
     const options = this.resolveDialect(session);
     const text = isVariableSubstitutionEnabled(session.properties)
       ? substituteVariables(given, session.variables, { ...options, hasEscapes: this.#parts.state.version > 2 })
       : given;
-    return { text, statements: parseStatements(text, options) };
+    return { text, statements: await parseStatementsInSlices(text, this.#parts.world.clock, options) };
   }
 
   /** A SET before a statement applies to it. */
@@ -369,7 +376,9 @@ export class SqlService implements SqlEngine {
     const sources = new Map(state.catalogue.sources);
     const catalogue = { ...state.catalogue, sources };
     const statements: Statement[] = [];
+    const slice = new TimeSlice(world.clock, foregroundSliceMs);
     for (const statement of given) {
+      if (slice.isOver) await slice.pause();
       applySetting(statement, properties, this.#parts.defaultDialect);
       const applyOptions = state.applyOptions(properties);
       const { formats, version } = applyOptions;

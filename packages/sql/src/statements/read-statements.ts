@@ -1,9 +1,11 @@
 /** Parses a text into statements. */
 
+import type { Clock } from "@samsa/env";
 import { scanTokens, type Token } from "../parser/lexer.ts";
 import { statementsPerTextMax } from "../parser/limits.ts";
-import { TokenReader } from "../parser/token-reader.ts";
+import { TokenReader, tokensPerStep } from "../parser/token-reader.ts";
 import type { WithoutTextRange } from "../parser/tree.ts";
+import { runAtOnce, runInSlices, type WorkSteps } from "../parser/work-steps.ts";
 import { takePhrase } from "../postgresql/parser/words.ts";
 import { isDialectSetting } from "../settings/settings.ts";
 import { tryReadAssertValuesOrSource } from "./assert-content.ts";
@@ -68,15 +70,29 @@ export interface ParseOptions {
 
 /** Parses all statements of a text. The last semicolon is optional. A SET of the dialect applies to those after it. */
 export function parseStatements(text: string, options: ParseOptions = {}): Statement[] {
+  return runAtOnce(parseInSteps(text, options));
+}
+
+/** Like `parseStatements`, but yields to the event loop while it parses a long text. */
+export function parseStatementsInSlices(text: string, clock: Clock, options: ParseOptions = {}): Promise<Statement[]> {
+  return runInSlices(parseInSteps(text, options), clock);
+}
+
+function* parseInSteps(text: string, options: ParseOptions): WorkSteps<Statement[]> {
   let { dialect } = options;
   const isPostgresql = (): boolean => dialect === "postgresql";
   const statements: Statement[] = [];
-  for (const tokens of splitTokens(options.tokens ?? scanTokens(text, isPostgresql))) {
-    const reader = new TokenReader(text, tokens, isPostgresql());
+  const read = (reader: TokenReader): Statement => {
     if (statements.length === statementsPerTextMax)
       reader.refuse(`the SQL text can have at most ${statementsPerTextMax} statements`);
     const statement = readStatement(reader);
     if (reader.next.kind !== "end") reader.expectSymbol(";");
+    return statement;
+  };
+  for (const tokens of splitTokens(options.tokens ?? scanTokens(text, isPostgresql))) {
+    if (tokens === undefined || statements.length > 0) yield;
+    if (tokens === undefined) continue;
+    const statement = yield* TokenReader.readInSteps(() => new TokenReader(text, tokens, isPostgresql()), read);
     statements.push(statement);
     if ((statement.type === "set" || statement.type === "unset") && isDialectSetting(statement.name.value))
       dialect = statement.type === "set" ? statement.value.value.trim().toLowerCase() : options.defaultDialect;
@@ -84,13 +100,13 @@ export function parseStatements(text: string, options: ParseOptions = {}): State
   return statements;
 }
 
-/** Yields the tokens of each statement, with its semicolon and an end. */
-function* splitTokens(all: Iterable<Token>): Generator<Token[], void, undefined> {
+/** Yields the tokens of each statement, with its semicolon and an end, and undefined between the steps of a long one. */
+function* splitTokens(all: Iterable<Token>): Generator<Token[] | undefined, void, undefined> {
   let tokens: Token[] = [];
   for (const token of all) {
-    tokens.push(token);
+    if (tokens.push(token) % tokensPerStep === 0) yield;
     if (token.kind !== "end" && (token.kind !== "symbol" || token.value !== ";")) continue;
-    if (tokens.length > 1) yield [...tokens, { kind: "end", value: "", start: token.end, end: token.end }];
+    if (tokens.push({ kind: "end", value: "", start: token.end, end: token.end }) > 2) yield tokens;
     tokens = [];
   }
 }

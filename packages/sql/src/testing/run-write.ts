@@ -16,7 +16,8 @@ import type { WriteRequest, WrittenRow } from "../writes/write-target.ts";
 type RowsOf = (source: DataSource) => readonly Row[];
 
 export function runWrite({ source, run }: PlannedWrite, rowsOf: RowsOf): WrittenRow[] {
-  const rowsFor = (request: WriteRequest): readonly Row[] => {
+  const rowsFor = (request: WriteRequest | undefined): readonly Row[] => {
+    if (request === undefined) return [];
     if (request.type === "select") return selectRows(request.select, rowsOf);
     if (request.type === "keys") return rowsOf(source);
     const index = fieldsOfRow(source).findIndex(({ name }) => name === request.column);

@@ -17,6 +17,7 @@ import { hasClock } from "../dataflow/steps.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { CompilerContext } from "../expressions/compiler.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
+import { runAtOnce } from "../parser/work-steps.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { refusingAt } from "../postgresql/expressions/evaluation.ts";
 import { timestampOfText } from "../postgresql/expressions/times.ts";
@@ -131,7 +132,7 @@ export class TestService {
     } else if (statement.type === "write rows") {
       const { catalogue, properties, context } = this;
       const text = " ".repeat(statement.at.start) + statement.text;
-      const plan = planWrite(statement, { text, catalogue, properties, plan: context });
+      const plan = runAtOnce(planWrite(statement, { text, catalogue, properties, plan: context }));
       for (const { record } of refusingAt(statement, () => runWrite(plan, (source) => this.#rowsOf(source))))
         this.#insert(plan.source, record);
     } else if (

@@ -90,7 +90,7 @@ export function formatSqlType(type: SqlType): string {
 }
 
 export function isSameType(one: SqlType, other: SqlType): boolean {
-  return formatSqlType(one) === formatSqlType(other);
+  return one === other || formatSqlType(one) === formatSqlType(other);
 }
 
 /** Whether JSON has several forms for values of the type, so that only a schema specifies how to read them. */

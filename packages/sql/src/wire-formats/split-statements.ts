@@ -1,18 +1,23 @@
 /** Finds the statements of a driver's text without parsing them, since each can depend on those before it. */
+
 import { readTokens, scanTokens } from "../parser/lexer.ts";
 import { statementsPerTextMax } from "../parser/limits.ts";
 import { SqlError } from "../parser/sql-error.ts";
+import { tokensPerStep } from "../parser/token-reader.ts";
 import type { TextRange } from "../parser/tree.ts";
+import type { WorkSteps } from "../parser/work-steps.ts";
 
 /** Each range begins with a token, and has no semicolon at its end. */
-export function splitStatements(text: string): TextRange[] {
+export function* splitStatements(text: string): WorkSteps<TextRange[]> {
   const semicolon = text.indexOf(";");
   // Most texts need no lexer.
   if (/^\w/.test(text) && (semicolon === -1 || semicolon === text.length - 1))
     return [{ start: 0, end: semicolon === -1 ? text.length : semicolon }];
   const ranges: TextRange[] = [];
   let start: number | undefined;
+  let count = 0;
   for (const token of scanTokens(text, () => true)) {
+    if (++count % tokensPerStep === 0) yield;
     if (token.kind !== "end" && (token.kind !== "symbol" || token.value !== ";")) start ??= token.start;
     else if (start !== undefined) {
       if (ranges.length === statementsPerTextMax)

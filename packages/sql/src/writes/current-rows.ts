@@ -1,9 +1,11 @@
 /** The rows of a stream or table as a transaction sees them: the committed records, and then its own. */
 
+import { mapInSteps, runInSlices } from "../parser/work-steps.ts";
 import type { ReadStep } from "../planning/steps.ts";
 import { flatMapInBatches, type RowBatches } from "../reads/pull/execute-step.ts";
 import { type StoredRecord, unpackRecord } from "../reads/pull/latest-records.ts";
 import { decodeRecordsToRows, type RecordRowsOptions } from "../reads/pull/record-rows.ts";
+import { withEventLoopYields } from "../reads/pull/time-slices.ts";
 import type { DataSource } from "../sources/source.ts";
 import { readTopicRecords } from "../topics/topic-records.ts";
 import type { Row } from "../values/sql-value.ts";
@@ -23,20 +25,30 @@ export async function* readCurrentRows(
 ): RowBatches {
   const { kafka, tables, pending } = options;
   const cached = source.kind === "TABLE" ? (await tables.current(source, options)).latest?.items : undefined;
+  const { clock } = kafka.cluster.world;
   const step: ReadStep = { type: "read", source };
   if (cached !== undefined && keys !== undefined) {
     const idOf = keyIdentifier(source);
-    const ids = new Set(keys.flatMap((key) => encodeKey(key, source) ?? []).map((key) => idOf(key)));
-    const found = [...ids].flatMap((id): StoredRecord | [] => {
-      const packed = cached.get(id);
-      return pending?.latest.get(rowNameOf(source, id)) ?? (packed ? unpackRecord(packed) : []);
+    const ids = new Set<string>();
+    const encoding = mapInSteps(keys, (values) => {
+      const key = encodeKey(values, source);
+      if (key !== null) ids.add(idOf(key));
     });
-    return yield* decodeRecordsToRows(step, [found], options);
+    await runInSlices(encoding, clock);
+    // One pass without a pause sees all rows of another commit or none.
+    const found = Array.from(ids, (id) => pending?.latest.get(rowNameOf(source, id)) ?? cached.get(id));
+    const batches = flatMapInBatches(found, (record) =>
+      record === undefined ? [] : ["source" in record ? record : unpackRecord(record)],
+    );
+    return yield* decodeRecordsToRows(step, withEventLoopYields(batches, clock), options);
   }
   async function* records(): AsyncGenerator<readonly StoredRecord[]> {
     if (cached !== undefined) yield* flatMapInBatches([...cached.values()], (packed) => [unpackRecord(packed)]);
     else yield* readTopicRecords(kafka, new Map([[source.topic, "earliest"]]), { ...options, endsWithLast: true });
     yield pending?.records.filter((record) => record.source.topic === source.topic) ?? [];
   }
-  yield* decodeRecordsToRows(step, records(), { ...options, keys: keys?.map((values) => ({ values, condition: "" })) });
+  yield* decodeRecordsToRows(step, withEventLoopYields(records(), clock), {
+    ...options,
+    keys: keys?.map((values) => ({ values, condition: "" })),
+  });
 }

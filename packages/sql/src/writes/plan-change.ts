@@ -6,6 +6,7 @@
 
 import type { ColumnReference, Expression } from "../parser/expression-tree.ts";
 import { present } from "../parser/tree.ts";
+import { mapInSteps } from "../parser/work-steps.ts";
 import { type Field, findField } from "../postgresql/binding/scope.ts";
 import { allNodes } from "../postgresql/parser/nodes.ts";
 import type { FromItem } from "../postgresql/parser/query-tree.ts";
@@ -89,8 +90,9 @@ export function planChange(action: UpdateAction | DeleteAction, target: WriteTar
     *run() {
       const rows = yield { type: "select", select };
       // A row with several matches in FROM is changed once.
-      const distinct = new Map(rows.map((row) => [rowText(primaryKeyOf(row, target)), row]));
-      return Array.from(distinct.values(), (found) => {
+      const distinct = new Map<string, Row>();
+      yield* mapInSteps(rows, (row) => distinct.set(rowText(primaryKeyOf(row, target)), row));
+      return yield* mapInSteps(distinct.values(), (found) => {
         const { record, row } = change(found);
         return { record, row: [...row, ...found.slice(items.length)] };
       });

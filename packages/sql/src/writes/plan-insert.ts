@@ -2,6 +2,7 @@
 
 import type { Expression } from "../parser/expression-tree.ts";
 import { defaultSpelling } from "../parser/names.ts";
+import { mapInSteps, type WorkSteps } from "../parser/work-steps.ts";
 import { hasSubquery } from "../postgresql/binding/expression-binder.ts";
 import { compileAssignment, fieldsOfRow } from "../postgresql/binding/row-expressions.ts";
 import type { Field } from "../postgresql/binding/scope.ts";
@@ -31,23 +32,24 @@ import {
   writtenRowOf,
 } from "./write-target.ts";
 
-export function planInsert(insert: InsertAction, target: WriteTarget): () => WriteSteps<WrittenRow[]> {
+export function* planInsert(insert: InsertAction, target: WriteTarget): WorkSteps<() => WriteSteps<WrittenRow[]>> {
   const { source, keys, context } = target;
   const { rows, onConflict } = insert;
-  const given = "body" in rows ? planSelected(insert, rows, target) : planValues(insert, rows, target);
+  const given = "body" in rows ? planSelected(insert, rows, target) : yield* planValues(insert, rows, target);
   const resolveConflicts = planConflicts(insert, target);
   const checksKeys =
     (source.ownsTopic ?? onConflict) !== undefined && !keys.some(({ name }) => isGeneratedKey(source, name));
   return function* () {
     const inserted = yield* given();
-    for (const values of inserted) withDefaults(values, source, context);
+    yield* mapInSteps(inserted, (values) => withDefaults(values, source, context));
     for (const column of insertedColumns(source))
       if (column.default === "identity") yield* numberRows(inserted, column, target);
       else if (source.ownsTopic)
-        for (const values of inserted) values.set(column.name, values.get(column.name) ?? null);
-    const written = inserted.map((values) => writtenRowOf(values, target));
+        yield* mapInSteps(inserted, (values) => values.set(column.name, values.get(column.name) ?? null));
+    const written = yield* mapInSteps(inserted, (values) => writtenRowOf(values, target));
     if (!checksKeys) return written;
-    return resolveConflicts(written, yield { type: "keys", keys: written.map(({ row }) => primaryKeyOf(row, target)) });
+    const writtenKeys = yield* mapInSteps(written, ({ row }) => primaryKeyOf(row, target));
+    return yield* resolveConflicts(written, yield { type: "keys", keys: writtenKeys });
   };
 }
 
@@ -55,18 +57,16 @@ function columnsOf({ columns }: InsertAction, target: WriteTarget, count?: numbe
   return columns.length > 0 ? findTargetColumns(columns, target) : insertedColumns(target.source).slice(0, count);
 }
 
-function planValues(
+function* planValues(
   insert: InsertAction,
   rows: readonly (readonly AssignedValue[])[],
   target: WriteTarget,
-): () => WriteSteps<ColumnValues[]> {
+): WorkSteps<() => WriteSteps<ColumnValues[]>> {
   const { statement, context } = target;
   const columns = columnsOf(insert, target, rows[0]?.length);
   // One query computes all values that have a subquery.
-  const queried = rows
-    .flat()
-    .filter((value) => value !== "default")
-    .filter(hasSubquery);
+  const queried: Expression[] = [];
+  yield* mapInSteps(rows, (row) => queried.push(...row.filter((value) => value !== "default").filter(hasSubquery)));
   const select =
     queried[0] &&
     planQueryOfWrite({ type: "select", items: queried.map(itemOfValue), groupBy: [], at: statement.at }, target);
@@ -75,7 +75,7 @@ function planValues(
     if (select && queried.includes(value)) return assignField(select, queried.indexOf(value), column, target);
     return compileAssignment(value, column.type, [], context).evaluate;
   };
-  const compiled = rows.map((row, number) => {
+  const compiled = yield* mapInSteps(rows, (row, number) => {
     if (row.length !== columns.length)
       throw new StatementError(
         statement,
@@ -89,7 +89,7 @@ function planValues(
   });
   return function* () {
     const [results = []]: readonly Row[] = select === undefined ? [] : yield { type: "select", select };
-    return compiled.map((row) => new Map(row.map(({ name, evaluate }) => [name, evaluate(results)])));
+    return yield* mapInSteps(compiled, (row) => new Map(row.map(({ name, evaluate }) => [name, evaluate(results)])));
   };
 }
 
@@ -109,7 +109,8 @@ function planSelected(insert: InsertAction, query: Query, target: WriteTarget): 
     );
   const setters = columns.map((column, index) => [column.name, assignField(select, index, column, target)] as const);
   return function* () {
-    return (yield { type: "select", select }).map((row) => new Map(setters.map(([name, get]) => [name, get(row)])));
+    const rows = yield { type: "select", select };
+    return yield* mapInSteps(rows, (row) => new Map(setters.map(([name, get]) => [name, get(row)])));
   };
 }
 
@@ -130,8 +131,9 @@ function* numberRows(
   const above = highestNumber(inserted.map((values) => values.get(column.name)));
   const [first] = yield { type: "numbers", column: column.name, count: missing.length, above };
   let next = first?.[0] as bigint;
-  for (const values of missing)
-    values.set(column.name, evaluateForColumn({ type: "number", digits: String(next++), at }, column, context));
+  yield* mapInSteps(missing, (values) =>
+    values.set(column.name, evaluateForColumn({ type: "number", digits: String(next++), at }, column, context)),
+  );
 }
 
 /** At least zero. */
@@ -144,7 +146,7 @@ export function highestNumber(values: readonly (SqlValue | undefined)[]): bigint
 function planConflicts(
   { onConflict }: InsertAction,
   target: WriteTarget,
-): (written: readonly WrittenRow[], existing: readonly Row[]) => WrittenRow[] {
+): (written: readonly WrittenRow[], existing: readonly Row[]) => WorkSteps<WrittenRow[]> {
   const { statement, keys } = target;
   const named = findTargetColumns(onConflict?.columns ?? [], target);
   if (named.length > 0 && (named.length !== keys.length || named.some(({ role }) => role !== "key")))
@@ -155,10 +157,11 @@ function planConflicts(
     );
   const update = onConflict?.update && compileUpdate(onConflict.update, target);
   const idOf = (row: Row): string => rowText(primaryKeyOf(row, target));
-  return (written, rows) => {
-    const existing = new Map(rows.map((row) => [idOf(row), row]));
+  return function* (written, rows) {
+    const existing = new Map<string, Row>();
+    yield* mapInSteps(rows, (row) => existing.set(idOf(row), row));
     const seen = new Set<string>();
-    return written.flatMap((each) => {
+    const resolved = yield* mapInSteps(written, (each) => {
       const id = idOf(each.row);
       const [old, isRepeated] = [existing.get(id), seen.has(id)];
       seen.add(id);
@@ -178,6 +181,7 @@ function planConflicts(
         update ? "cardinality_violation" : "unique_violation",
       );
     });
+    return resolved.flat();
   };
 }
 

@@ -1,6 +1,7 @@
 /** INSERT, UPDATE and DELETE: the records that a statement writes, and the rows that it returns. */
 
 import { type Catalogue, tryFindSource } from "../catalogue/catalogue.ts";
+import { mapInSteps, type WorkSteps, wrapSteps } from "../parser/work-steps.ts";
 import { compileOverRow, fieldsOfRow } from "../postgresql/binding/row-expressions.ts";
 import { findField } from "../postgresql/binding/scope.ts";
 import { spellingOfColumn } from "../postgresql/binding/sources.ts";
@@ -41,7 +42,7 @@ export function resolveInsert(statement: Statement, catalogue: Catalogue): State
   return (isOneOff && statement.asWrite) || statement;
 }
 
-export function planWrite(statement: WriteRows, selectContext: SelectContext): PlannedWrite {
+export function* planWrite(statement: WriteRows, selectContext: SelectContext): WorkSteps<PlannedWrite> {
   const context = { ...selectContext.plan, timeZone: timeZoneOf(selectContext.properties) };
   const { into, alias, action, returning } = statement;
   const source = context.source(into);
@@ -60,15 +61,16 @@ export function planWrite(statement: WriteRows, selectContext: SelectContext): P
     keys: columnsWithRole(source, "key"),
     fields: own,
   };
-  const { fields, run } = refusingAt(statement, () =>
-    action.command === "INSERT" ? { fields: own, run: planInsert(action, target) } : planChange(action, target),
-  );
+  const { fields, run } =
+    action.command === "INSERT"
+      ? { fields: own, run: yield* wrapSteps(planInsert(action, target), (step) => refusingAt(statement, step)) }
+      : refusingAt(statement, () => planChange(action, target));
   const columns = returning?.flatMap((item) => compileReturned(item, { ...target, fields }));
   return {
     source,
     columns,
     *run() {
-      return (yield* run()).map(({ record, row }) => ({
+      return yield* mapInSteps(yield* run(), ({ record, row }) => ({
         record,
         row: columns?.map(({ evaluate }) => evaluate(row)) ?? [],
       }));

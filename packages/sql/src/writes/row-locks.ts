@@ -4,7 +4,9 @@
  * A statement computes its rows first, and then locks them. If another transaction has released one of them since the
  * statement began, it may have read an old version. It then runs again, and keeps its locks.
  */
+
 import type { Deadline } from "@samsa/client/internals";
+import { type Clock, foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { conditionError } from "../parser/sql-state.ts";
 
 export class RowLocks {
@@ -22,8 +24,12 @@ export class RowLocks {
   }
 
   /** Returns false if the statement must run again. With sorted rows, single statements do not deadlock. */
-  async lock(rows: readonly string[], owner: LockOwner, deadline: Deadline): Promise<boolean> {
-    for (const row of rows) await this.#lock(row, owner, deadline);
+  async lock(rows: readonly string[], owner: LockOwner, deadline: Deadline, clock: Clock): Promise<boolean> {
+    const slice = new TimeSlice(clock, foregroundSliceMs);
+    for (const row of rows) {
+      await this.#lock(row, owner, deadline);
+      if (slice.isOverAfterStep()) await slice.pause();
+    }
     const released = this.#watchers.get(owner);
     return !rows.some((row) => released?.has(row));
   }

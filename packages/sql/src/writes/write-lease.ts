@@ -72,7 +72,12 @@ export class LocalLease implements WriteLease {
 
   /** `hasMore` if further rows of the statement follow. */
   async lock(rows: readonly string[], wait: LeaseWait, hasMore = false): Promise<boolean> {
-    const isCurrent = await this.#state.locks.lock(rows, this.#owner, this.#deadline(wait));
+    const isCurrent = await this.#state.locks.lock(
+      rows,
+      this.#owner,
+      this.#deadline(wait),
+      this.#credentials.kafka.cluster.world.clock,
+    );
     if (!hasMore) this.#state.locks.unwatch(this.#owner);
     return isCurrent;
   }

@@ -25,8 +25,8 @@ export type WriteRequest =
   | { readonly type: "keys"; readonly keys: readonly Row[] }
   | { readonly type: "numbers"; readonly column: string; readonly count: number; readonly above: bigint };
 
-/** A write does no I/O. It yields what it needs, and its caller resumes it with the rows. */
-export type WriteSteps<Result> = Generator<WriteRequest, Result, readonly Row[]>;
+/** A write does no I/O. It yields what it needs, and its caller resumes it with the rows. It yields undefined between the steps of long work. */
+export type WriteSteps<Result> = Generator<WriteRequest | undefined, Result, readonly Row[]>;
 
 export interface WrittenRow {
   readonly record: RecordToInsert;

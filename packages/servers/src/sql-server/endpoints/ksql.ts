@@ -1,5 +1,6 @@
 /** `POST /ksql`: runs statements in order and returns a result for each. SELECT and PRINT have their own endpoints. */
-import { type Entity, isQueryStatement, parseStatements } from "@samsa/sql";
+import { createRealWorld, silentLogger } from "@samsa/env";
+import { type Entity, isQueryStatement, parseStatementsInSlices } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
 import type { SqlCallerContext, SqlServerContext } from "../context.ts";
 import { jsonMediaType, ksqlMediaType, negotiateMediaType } from "../media-types.ts";
@@ -11,6 +12,7 @@ import { resolvesWithin } from "../resolves-within.ts";
 const queryEndpoint = 2;
 /** The detail code of a 503 if an earlier statement has not been executed in time. */
 const notCaughtUp = 1;
+const { clock } = createRealWorld({ logger: silentLogger });
 
 export function serveKsql(server: FastifyInstance, { callerOf, auditOf, limits }: SqlServerContext): void {
   server.post<{ Body: JsonBody }>("/ksql", async (request, reply) => {
@@ -20,7 +22,7 @@ export function serveKsql(server: FastifyInstance, { callerOf, auditOf, limits }
     const text = requireStringField(body, "ksql");
     const session = sessionFromRequestBody(body);
     const { commandSequenceNumber } = body;
-    if (isQuery(text))
+    if (await isQuery(text))
       throw new RequestRefused(400, "Send SELECT and PRINT to /query-stream or /query, not to /ksql.", queryEndpoint);
     if (typeof commandSequenceNumber === "number") {
       const isCaughtUp = await resolvesWithin(limits.catchUpMs, engine.caughtUp(commandSequenceNumber));
@@ -42,9 +44,9 @@ export function serveKsql(server: FastifyInstance, { callerOf, auditOf, limits }
 }
 
 /** Returns false for a text that cannot be parsed: the engine reports the error. */
-function isQuery(text: string): boolean {
+async function isQuery(text: string): Promise<boolean> {
   try {
-    return parseStatements(text).some(isQueryStatement);
+    return (await parseStatementsInSlices(text, clock)).some(isQueryStatement);
   } catch {
     return false;
   }

@@ -21,6 +21,8 @@ const knownTypes = new Set<string>(Object.values(requestTypes));
 const allRows = Number.POSITIVE_INFINITY;
 /** After this many messages of a pipeline, other connections and the views get their turn. */
 const messagesPerTurnMax = 256;
+/** They also get it after this time, between two messages or statements. */
+const turnMsMax = 20;
 
 export class Connection {
   readonly #channel: Channel;
@@ -30,6 +32,7 @@ export class Connection {
   readonly #statements: NamedObjects<Statement>;
   readonly #portals: NamedObjects<Portal>;
   #running: Portal | undefined;
+  #turnStartMs = 0;
   /** For the position of an error. */
   #source: StatementSource | undefined;
 
@@ -71,9 +74,11 @@ export class Connection {
     const { messageBytesMax } = channel.limits;
     let isSkipping = false;
     for (let count = 1; ; count++) {
-      if (channel.isFull || count % messagesPerTurnMax === 0) await channel.drain();
+      if (channel.isFull || count % messagesPerTurnMax === 0) await this.#endTurn();
       let message = channel.poll(messageBytesMax);
-      if (message === undefined) [message, count] = [await this.#receive(), 0];
+      if (message === undefined) [message, count, this.#turnStartMs] = [await this.#receive(), 0, performance.now()];
+      // The response to a Sync belongs in the packet of the statement before it.
+      else if (message.type !== requestTypes.sync && this.#isTurnOver) await this.#endTurn();
       const { type } = message;
       if (type === requestTypes.terminate) return;
       if (!knownTypes.has(type))
@@ -92,6 +97,23 @@ export class Connection {
       }
       this.#source = undefined;
       if (isLast) this.#ready();
+    }
+  }
+
+  get #isTurnOver(): boolean {
+    return performance.now() - this.#turnStartMs > turnMsMax;
+  }
+
+  async #endTurn(): Promise<void> {
+    await this.#channel.drain();
+    this.#turnStartMs = performance.now();
+  }
+
+  async #split(text: string): Promise<readonly { start: number; end: number }[]> {
+    for (const steps = splitStatements(text); ; ) {
+      const step = steps.next();
+      if (step.done) return step.value;
+      if (this.#isTurnOver) await this.#endTurn();
     }
   }
 
@@ -131,10 +153,12 @@ export class Connection {
     message.end();
     this.#statements.delete("");
     this.#source = { text, start: 0 };
-    const ranges = splitStatements(text);
+    const ranges = await this.#split(text);
     if (ranges.length === 0) output.begin(responseTypes.emptyQuery).end();
     for (const range of ranges) {
+      if (this.#isTurnOver) await this.#endTurn();
       const statement = await this.#prepare(text, range, []);
+      if (this.#isTurnOver) await this.#endTurn();
       if (statement.parameterOids.length > 0)
         throw new PgError("undefined_parameter", "The statement has parameters, but no values.");
       const portal = new Portal(statement, [], [], 0);
@@ -156,9 +180,9 @@ export class Connection {
     this.#channel.output.begin(responseTypes.parseComplete).end();
   }
 
-  #prepareOne(text: string, oids: readonly number[]): Promise<Statement> {
+  async #prepareOne(text: string, oids: readonly number[]): Promise<Statement> {
     this.#source = { text, start: 0 };
-    const [range = { start: 0, end: 0 }, second] = splitStatements(text);
+    const [range = { start: 0, end: 0 }, second] = await this.#split(text);
     if (second !== undefined) throw new PgError("syntax_error", "A prepared statement can have only one command.");
     return this.#prepare(text, range, oids);
   }

@@ -9,7 +9,7 @@ import { standardFunctions } from "../expressions/calls.ts";
 import { findStandardCast } from "../expressions/casts.ts";
 import { cast, comparedType, withoutModifiers } from "../expressions/conversions.ts";
 import { isClockCall } from "../expressions/volatile.ts";
-import { allNodes, conjunctsOf, disjunctsOf, parameterIndexOf, rowItems } from "../parser/nodes.ts";
+import { allNodes, conjunctsOf, disjunctsOf, parameterIndexOf, rowItems, simpleValueKindOf } from "../parser/nodes.ts";
 import { allBounds, anyBounds, type Bound, type BoundKind, type Bounds, unbounded } from "../relations/bounds.ts";
 import { type Column, type Scalar, withoutRow } from "../relations/scalar.ts";
 
@@ -17,6 +17,7 @@ type Bind = (node: Expression) => Scalar;
 type Operator = Exclude<Bound["operator"], "begins with">;
 
 const mirrors: Readonly<Record<string, Operator>> = { "=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<=" };
+const shortListMax = 100;
 const exactNumbers: readonly string[] = ["INT", "BIGINT", "DECIMAL"];
 
 /** Whether equal values have equal keys. */
@@ -27,6 +28,10 @@ export function isIndexable({ kind, variant = "varchar", modifier }: SqlType): b
 
 /** The condition has no subquery. */
 export function conditionBounds(node: Expression, bind: Bind): Bounds {
+  if (node.type === "in" && isLongPlainList(node.list)) {
+    const { value, list: items, at } = node;
+    return callBounds("ANY", [value, { type: "array", items, at }, { type: "text", value: "=", at }], bind);
+  }
   const [conjuncts, disjuncts] = [conjunctsOf(node), disjunctsOf(node)];
   if (conjuncts.length > 1) return allBounds(conjuncts.map((part) => conditionBounds(part, bind)));
   if (disjuncts[0] !== node) return anyBounds(disjuncts.map((part) => conditionBounds(part, bind)));
@@ -46,6 +51,13 @@ export function conditionBounds(node: Expression, bind: Bind): Bounds {
     default:
       return unbounded;
   }
+}
+
+/** Such a list is bound once, as an array. Its items have one kind, so the array changes none of their values. */
+function isLongPlainList(list: readonly Expression[]): boolean {
+  const kinds = new Set(list.length > shortListMax ? list.map(simpleValueKindOf) : []);
+  kinds.delete("null");
+  return kinds.size === 1 && !kinds.has(undefined);
 }
 
 function fixed(node: Expression, value: SqlValue, bind: Bind): Bounds {

@@ -16,7 +16,7 @@ import { continuousClockError, withClockUse } from "../clock/clock-use.ts";
 import { compileStandardExpression, constantInterval } from "../expressions/compile.ts";
 import { cast } from "../expressions/conversions.ts";
 import { clockTypeOf, isVolatile } from "../expressions/volatile.ts";
-import { conjunctsOf, disjunctsOf, isRow } from "../parser/nodes.ts";
+import { conjunctsOf, disjunctsOf, isRow, simpleValueKindOf } from "../parser/nodes.ts";
 import type { Query, SortItem } from "../parser/query-tree.ts";
 import { withColumn } from "../relations/build.ts";
 import { nullProofOf } from "../relations/not-null.ts";
@@ -40,6 +40,7 @@ import { comparedScalars, keyFunctionOf, keyScalar } from "./comparable.ts";
 import { conditionBounds } from "./condition-bounds.ts";
 import { isGroupingCall } from "./groups.ts";
 import { findOuterAggregates } from "./outer-aggregates.ts";
+import { compileOverRow } from "./row-expressions.ts";
 import {
   type BindContext,
   type BoundTable,
@@ -214,7 +215,7 @@ export class ExpressionBinder {
         throw unknownColumnError(this.fields, node);
       },
     });
-    const { type } = compileStandardExpression(
+    const first = compileStandardExpression(
       expression,
       scopeOf(
         (node) => this.#columnOf(node),
@@ -222,9 +223,11 @@ export class ExpressionBinder {
       ),
       plan,
     );
+    const { type } = first;
     const whole = columns.get(expression);
     if (whole !== undefined) return this.#scalarOf(whole);
     const inputs = [...new Set(columns.values())];
+    const isLiteral = ["number", "text"].includes(simpleValueKindOf(expression) ?? "");
     let last: { readonly positions: string | undefined; readonly compiled: CompiledExpression } | undefined;
     return {
       text: textOf(expression),
@@ -232,6 +235,7 @@ export class ExpressionBinder {
       type: type ?? varcharType,
       inputs,
       compile(indexOf) {
+        if (isLiteral && inputs.length === 0) return first;
         // Each run of a prepared statement has new operators.
         const positions = (plan as CompilerContext).parameters && inputs.map(indexOf).join();
         if (last === undefined || positions === undefined || positions !== last.positions)
@@ -319,6 +323,7 @@ export class ExpressionBinder {
   }
 
   #branchesOf(node: Expression): Scalar["branches"] {
+    if (node.type === "in" && node.list.length > branchesMax) return undefined;
     const branches = disjunctsOf(node);
     if (branches[0] === node || branches.length > branchesMax) return undefined;
     // A literal links no tables, and in a list its type depends on the other items.
@@ -348,7 +353,11 @@ export class ExpressionBinder {
   #restrictionOf(node: Expression): Scalar["restriction"] {
     if (node.type === "in" && isRow(node.value)) return undefined;
     const equal = node.type === "infix" && node.operator === "=" ? [node.left, node.right] : [];
-    const operands = (node.type === "in" ? [node.value, ...node.list] : equal).map((each) => this.#bind(each));
+    if (node.type === "in" && node.list.some((item) => this.#isKnownParameter(item))) return undefined;
+    const operands =
+      node.type === "in"
+        ? [this.#bind(node.value), ...node.list.map((item) => this.#bindItem(item))]
+        : equal.map((each) => this.#bind(each));
     if (equal[0]?.type !== "column" && equal[1]?.type === "column") operands.reverse();
     if (operands[0]?.column === undefined || !lookupKinds.has(operands[0].type.kind)) return undefined;
     const [first, ...others] = unifyScalars(node, operands);
@@ -369,8 +378,21 @@ export class ExpressionBinder {
     };
   }
 
+  /** It is no literal, unless its type is still unknown. */
+  #isKnownParameter(node: Expression): boolean {
+    return simpleValueKindOf(node) === "parameter" && !withoutRow(this.#bind(node)).isLiteral;
+  }
+
+  /** A list can have many thousands of literals, of which a restriction needs only the types and values. */
+  #bindItem(node: Expression): Scalar {
+    if (simpleValueKindOf(node) === undefined || this.#known.size > 0) return this.#bind(node);
+    const compiled = compileOverRow(node, [], this.context.plan);
+    return { text: "", type: compiled.type ?? varcharType, inputs: [], compile: () => compiled };
+  }
+
   /** `address.city` is a field of a column if no table has that name, and `users` a row if no column has. */
   resolveNames(expression: Expression): Expression {
+    if (simpleValueKindOf(expression) !== undefined) return expression;
     const all = [this.fields, ...this.context.outer].flat();
     return replaceSubexpressions(expression, (part) => {
       const row = isPostgresql(this.context.plan) ? resolveRow(part, this) : undefined;

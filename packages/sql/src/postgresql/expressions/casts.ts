@@ -23,8 +23,12 @@ import { itemsOfText, jsonOf, textOf } from "./texts.ts";
 import { dayMs, dayOf, floorTo, modulo, timeOfText, timestampOfText } from "./times.ts";
 import { isInterval, secondDigitsOf, typeName, types, variantOf } from "./types.ts";
 
+/** All items of a long list ask for the same cast. */
+let last: { readonly from: SqlType; readonly to: SqlType; readonly convert: ValueConversion | undefined } | undefined;
+
 export function findStandardCast(from: SqlType, to: SqlType): ValueConversion | undefined {
-  return findCast(from, to, castOfScalar);
+  if (last?.from !== from || last.to !== to) last = { from, to, convert: findCast(from, to, castOfScalar) };
+  return last.convert;
 }
 
 function castOfScalar(from: SqlType, to: SqlType): ValueConversion | undefined {

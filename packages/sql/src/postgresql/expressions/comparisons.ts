@@ -8,7 +8,7 @@ import type { Interval } from "../../values/intervals.ts";
 import { booleanType, type SqlType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { comparisonKeyOf } from "./comparison-keys.ts";
-import { comparedType, sharedType, unify } from "./conversions.ts";
+import { cast, comparedType, isUntyped, sharedType, unify } from "./conversions.ts";
 import { computed, constantOf, lenient, strict } from "./evaluation.ts";
 import { isInterval, typeName } from "./types.ts";
 
@@ -151,6 +151,20 @@ export function holding(operand: Operand, use: (held: Operand) => CompiledExpres
   };
 }
 
+/** The items have one type, as thousands of parameters do, so they share their comparison. */
+function isAnyOf(operand: CompiledExpression, items: readonly CompiledExpression[]): CompiledExpression {
+  const type = comparedType([operand, items[0] as CompiledExpression]);
+  const [subject, values, test] = [cast(operand, type), items.map((item) => cast(item, type)), testOf("=", type)];
+  return computed(booleanType, [subject, ...values], (row) => {
+    const one = subject.evaluate(row);
+    const isEqual = ({ evaluate }: CompiledExpression): SqlValue => {
+      const other = evaluate(row);
+      return one === null || other === null ? null : test(one, other);
+    };
+    return quantify("ANY", values, isEqual, row);
+  });
+}
+
 export function isIn(operand: Operand, list: readonly Operand[]): CompiledExpression {
   if ([operand, ...list].every(({ length }) => length === 1)) {
     const { type, values } = unify([...operand, ...list.flat()], list.length === 1 ? comparedType : sharedType);
@@ -161,6 +175,10 @@ export function isIn(operand: Operand, list: readonly Operand[]): CompiledExpres
       [...constants].every((item) => item !== undefined && typeof item !== "object")
     )
       return strict(booleanType, values.slice(0, 1), (value: SqlValue) => constants.has(value) || otherwise);
+    const items = list.flat();
+    const first = items[0] as CompiledExpression;
+    const isLikeFirst = (item: CompiledExpression): boolean => item.type === first.type && !isUntyped(item);
+    if (items.length > 1 && items.every(isLikeFirst)) return isAnyOf(operand[0] as CompiledExpression, items);
   }
   return holding(operand, (held) =>
     combine(

@@ -27,7 +27,7 @@ import type { IntervalParts } from "../../values/interval-text.ts";
 import { partsOf } from "../../values/intervals.ts";
 import { exactType, numericType } from "../../values/postgresql-types.ts";
 import { resolveType } from "../../values/resolve-type.ts";
-import type { SqlType } from "../../values/sql-type.ts";
+import { intType, type SqlType } from "../../values/sql-type.ts";
 import { rowItems } from "../parser/nodes.ts";
 import { applyOperator, compileStandardCall } from "./calls.ts";
 import { combine, compareRows, holding, isComparison, isDistinct, isIn } from "./comparisons.ts";
@@ -260,6 +260,8 @@ function readSlot({ index, type }: ColumnIndexAndType): CompiledExpression {
 
 /** A number with an exponent is exact too. */
 function numberOf({ digits }: NumberLiteral, sign: string): CompiledExpression {
+  // An integer has no negative zero.
+  if (/^\d{1,9}$/.test(digits)) return compiledLiteral(intType, Number(sign + digits) || 0);
   const decimal = decimalOfText(sign + digits);
   const exact = compiledLiteral(typeOfDecimal(decimal), decimal.digits);
   return /^\d+$/.test(digits) ? cast(exact, typeOfIntegerLiteral(decimal.digits)) : exact;

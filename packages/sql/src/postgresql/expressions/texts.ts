@@ -58,12 +58,18 @@ function itemText(item: SqlValue, type: SqlType): string {
 export function itemsOfText(text: string): (string | null)[] {
   const inner = /^\{(.*)\}$/s.exec(text.trim())?.[1]?.trim();
   if (inner === "") return [];
-  const matches = [...`${inner},`.matchAll(/\s*(?:"((?:[^"\\]|\\.)*)"\s*|([^\s{}",\\][^{}",\\]*)),/gsy)];
-  if (inner === undefined || matches.reduce((length, [all]) => length + all.length, -1) !== inner.length)
+  const items: (string | null)[] = [];
+  let length = -1;
+  for (const [all, quoted, bare = ""] of `${inner},`.matchAll(
+    /\s*(?:"((?:[^"\\]|\\.)*)"\s*|([^\s{}",\\][^{}",\\]*)),/gsy,
+  )) {
+    length += all.length;
+    if (quoted === undefined) items.push(/^null\s*$/i.test(bare) ? null : bare.trim());
+    else items.push(quoted.includes("\\") ? quoted.replaceAll(/\\(.)/gs, "$1") : quoted);
+  }
+  if (length !== inner?.length)
     throw conditionError("invalid_text_representation", `'${text}' is not an array. Expected for example '{a,b}'.`);
-  return matches.map(
-    ([, quoted, bare = ""]) => quoted?.replaceAll(/\\(.)/gs, "$1") ?? (/^null\s*$/i.test(bare) ? null : bare.trim()),
-  );
+  return items;
 }
 
 export function jsonOf(value: SqlValue, type: SqlType): string {

@@ -92,7 +92,7 @@ export function readStandardExpression(reader: TokenReader, precedenceMin = 0): 
 }
 
 export function readExpressions(reader: TokenReader): Expression[] {
-  return reader.list(() => readStandardExpression(reader));
+  return reader.longList(readStandardExpression);
 }
 
 function nextOperator(reader: TokenReader, left: Expression): string {

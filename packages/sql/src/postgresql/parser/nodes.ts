@@ -48,6 +48,13 @@ export function disjunctsOf(node: Expression): Expression[] {
   return node.list.map((right) => ({ type: "infix", operator: "=", left: node.value, right, at: node.at }));
 }
 
+/** The kind of a literal or a parameter; undefined for any other expression. */
+export function simpleValueKindOf(node: Expression): "number" | "text" | "null" | "parameter" | undefined {
+  if (node.type === "number" || node.type === "text" || node.type === "null") return node.type;
+  if (node.type === "prefix") return node.operator === "-" && node.operand.type === "number" ? "number" : undefined;
+  return parameterIndexOf(node) === undefined ? undefined : "parameter";
+}
+
 export function isRow(node: Expression): boolean {
   return rowItems(node)[0] !== node;
 }
@@ -60,7 +67,11 @@ type QueryNode = Expression | FromItem | QueryBody;
 /** The node and all below it, also in subqueries. Callers select them by their `type`. */
 export function allNodes(root: QueryNode): QueryNode[] {
   const parts = new Set<object>([root]);
-  for (const part of parts)
-    for (const inner of Object.values(part)) if (typeof inner === "object" && inner !== null) parts.add(inner);
+  for (const part of parts) addInnerParts(part, parts);
   return [...parts].filter((part): part is QueryNode => "type" in part);
+}
+
+function addInnerParts(part: object, parts: Set<object>): void {
+  for (const inner of Array.isArray(part) ? part : Object.values(part))
+    if (typeof inner === "object" && inner !== null && inner !== (part as QueryNode).at) parts.add(inner);
 }

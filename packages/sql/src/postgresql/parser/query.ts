@@ -86,7 +86,7 @@ function readBody(reader: TokenReader): QueryBody {
   if (reader.takeWord("SELECT")) return readSelect(reader, start);
   if (reader.isPostgresql) refuseUnsupported(reader, ["INSERT", "UPDATE", "DELETE"], " inside a query");
   if (!reader.takeWord("VALUES")) return readSubquery(reader);
-  const rows = reader.list(() => reader.inParentheses(() => readExpressions(reader)));
+  const rows = reader.longList(readRow);
   return { type: "values", rows, at: reader.since(start) };
 }
 
@@ -159,4 +159,8 @@ function readCount(reader: TokenReader, clause: string): number | Expression {
   if (kind !== "number" || !/^\d+$/.test(value)) reader.refuse(`${clause} must be a whole number`);
   reader.advance();
   return Math.min(Number(value), Number.MAX_SAFE_INTEGER);
+}
+
+function readRow(reader: TokenReader): Expression[] {
+  return reader.inParentheses(() => readExpressions(reader));
 }

@@ -57,10 +57,15 @@ function firstInputOf(step: Attachment): Relation {
 }
 
 function innerJoinsOf(node: Relation): Join[] {
-  if (node.type === "filter") return innerJoinsOf(node.input);
-  if (node.type === "join" && node.kind === "inner")
-    return [node, ...innerJoinsOf(node.left), ...innerJoinsOf(node.right)];
-  return isAttachment(node) ? innerJoinsOf(firstInputOf(node as Attachment)) : [];
+  const joins: Join[] = [];
+  const steps = [node];
+  for (const step of steps)
+    if (step.type === "filter") steps.push(step.input);
+    else if (step.type === "join" && step.kind === "inner") {
+      joins.push(step);
+      steps.push(step.left, step.right);
+    } else if (isAttachment(step)) steps.push(firstInputOf(step as Attachment));
+  return joins;
 }
 
 function flatten(node: Relation, graph: JoinGraph): void {

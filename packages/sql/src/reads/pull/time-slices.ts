@@ -3,7 +3,7 @@ import { type Clock, foregroundSliceMs, TimeSlice } from "@samsa/env";
 
 /** For items that each take little time, such as arrays of some hundred rows. */
 export async function* withEventLoopYields<Item>(
-  items: AsyncIterable<Item>,
+  items: AsyncIterable<Item> | Iterable<Item>,
   clock: Clock,
 ): AsyncGenerator<Item, void, undefined> {
   const timeSlice = new TimeSlice(clock, foregroundSliceMs);

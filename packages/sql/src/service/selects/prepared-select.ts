@@ -2,6 +2,7 @@
 
 import type { Kafka } from "@samsa/client";
 import type { SourceFault } from "@samsa/client/internals";
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { createPlanContext } from "../../catalogue/apply-statement.ts";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { FunctionRegistry } from "../../expressions/calls/registry.ts";
@@ -86,7 +87,9 @@ export class PreparedSelect implements PreparedStatement {
     given: readonly (SqlType | undefined)[],
     context: PreparedSelectContext,
   ): Promise<PreparedSelect> {
+    const slice = new TimeSlice(context.kafka.cluster.world.clock, foregroundSliceMs);
     let plan = await createPlan(statement, new QueryParameters(given), context);
+    if (slice.isOver) await slice.pause();
     if (await awaitSwitches(plan.select, context.state, context.session.properties))
       return PreparedSelect.create(statement, given, context);
     const { types } = plan.parameters;

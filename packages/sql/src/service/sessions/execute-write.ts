@@ -1,8 +1,10 @@
 /** Executes INSERT, UPDATE and DELETE of the dialect `postgresql`: in the session's transaction, or in one of their own. */
 
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { toBufferView } from "@samsa/values";
 import { defaultSpelling } from "../../parser/names.ts";
 import { conditionError } from "../../parser/sql-state.ts";
+import { mapInSteps, runInSlices } from "../../parser/work-steps.ts";
 import { fieldsOfRow } from "../../postgresql/binding/row-expressions.ts";
 import { runStandardPull } from "../../reads/select/pull.ts";
 import { withScanReader } from "../../reads/select/scan-rows.ts";
@@ -11,6 +13,7 @@ import { isFreshRead } from "../../settings/settings.ts";
 import { columnsWithRole, type DataSource, type SourceColumn } from "../../sources/source.ts";
 import { fetchWriterSchemas } from "../../sources/writer-schemas.ts";
 import type { WriteRows } from "../../statements/postgresql/write-rows.ts";
+import { sortInSteps } from "../../storage/sort-in-steps.ts";
 import { requirePermissions } from "../../users/require-permissions.ts";
 import { isSameType } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
@@ -121,28 +124,38 @@ async function addRecords(
     source.kind === "TABLE" && key !== null ? rowNameOf(source, idOf(key)) : undefined;
   let reads: TargetReads;
   let written: WrittenRow[] | undefined;
+  let names: (string | undefined)[];
   for (;;) {
     if (needsOwner(source)) await lease.begin(source, leaseWaitOf(session, options.signal));
     reads = trackReads(source, lease, context);
     written = await computeRows(plan, reads, context, options);
     if (written === undefined) continue;
-    const rows = written.flatMap(({ record }) => nameOf(record) ?? []).sort();
+    names = await runInSlices(
+      mapInSteps(written, ({ record }) => nameOf(record)),
+      world.clock,
+    );
+    const sorting = sortInSteps(
+      names.filter((name) => name !== undefined),
+      (key) => ({ key }),
+    );
+    const rows = (await runInSlices(sorting, world.clock)).map(({ key }) => key);
     if (await lease.lock(rows, lockWaitOf(session, options.signal))) break;
   }
   const basis = basisOf(source, reads);
-  for (const { record } of written) {
+  const adding = mapInSteps(written, ({ record }, index) => {
     const { key, value, timestamp = Math.floor(world.clock.nowMs()) } = record;
     const position = { partition: -1, offset: pending.records.length, timestamp };
     pending.add({
       source,
       basis,
-      row: nameOf(record),
+      row: names[index],
       key: key && toBufferView(key),
       value: value && toBufferView(value),
       headers: undefined,
       ...position,
     });
-  }
+  });
+  await runInSlices(adding, world.clock);
   return written;
 }
 
@@ -201,16 +214,20 @@ async function computeRows(
   };
   try {
     const steps = run();
+    const slice = new TimeSlice(clock, foregroundSliceMs);
     for (let step = steps.next(); ; ) {
       if (step.done) return step.value;
       const rows: Row[] = [];
-      for await (const row of rowsFor(step.value, source, reads, context, options)) {
-        memory.add(3 * (entryBytes + estimateBytes(row)));
-        rows.push(row);
-      }
+      if (step.value !== undefined)
+        for await (const row of rowsFor(step.value, source, reads, context, options)) {
+          memory.add(3 * (entryBytes + estimateBytes(row)));
+          rows.push(row);
+          if (slice.isOverAfterStep()) await slice.pause();
+        }
+      else if (slice.isOver) await slice.pause();
       // An aborted read ends early, without an error.
       signal.throwIfAborted();
-      if (step.value.type === "keys" && hasReservedNumber(rows, source, reads)) return undefined;
+      if (step.value?.type === "keys" && hasReservedNumber(rows, source, reads)) return undefined;
       step = steps.next(rows);
     }
   } finally {

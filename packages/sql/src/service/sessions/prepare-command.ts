@@ -1,10 +1,12 @@
 /** Prepares any statement but SELECT for a driver. */
 
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { createPlanContext } from "../../catalogue/apply-statement.ts";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import { QueryParameters } from "../../expressions/parameters.ts";
 import { readTokens } from "../../parser/lexer.ts";
 import { conditionError } from "../../parser/sql-state.ts";
+import { runInSlices, wrapSteps } from "../../parser/work-steps.ts";
 import { isDialectSetting } from "../../settings/settings.ts";
 import { postgresqlVersion } from "../../settings/statement-version.ts";
 import { withSqlErrors } from "../../statement-error.ts";
@@ -77,19 +79,26 @@ async function prepareWrite(statement: WriteRows, types: GivenTypes, context: Co
   } = context;
   const visible = async (): Promise<Catalogue> =>
     (user === undefined ? state : await stateVisibleToUser(state, user)).catalogue;
-  const planWith = (parameters: QueryParameters, catalogue: Catalogue): PlannedWrite => {
+  const slice = new TimeSlice(context.world.clock, foregroundSliceMs);
+  const planWith = async (parameters: QueryParameters, catalogue: Catalogue): Promise<PlannedWrite> => {
+    slice.begin();
     const plan = { ...createPlanContext(catalogue, functions, postgresqlVersion), parameters };
-    return withSqlErrors(text, () => planWrite(statement, { text, properties, catalogue, plan }));
+    const steps = wrapSteps(planWrite(statement, { text, properties, catalogue, plan }), (step) =>
+      withSqlErrors(text, step),
+    );
+    const planned = await runInSlices(steps, context.world.clock);
+    if (slice.isOver) await slice.pause();
+    return planned;
   };
   const columnsOf = ({ columns }: PlannedWrite) => columns?.map(({ name, type }) => ({ name, type, isKey: false }));
   const preparedAt = state.catalogue;
   const [inferring, catalogue] = [new QueryParameters(types), await visible()];
-  const first = planWith(inferring, catalogue);
+  const first = await planWith(inferring, catalogue);
   const parameterTypes = inferring.types;
-  const columns = first.columns && columnsOf(planWith(new QueryParameters(parameterTypes), catalogue));
+  const columns = first.columns && columnsOf(await planWith(new QueryParameters(parameterTypes), catalogue));
   // Planning again costs little beside the requests of a write.
   const planAgain = async (values: Row): Promise<PlannedWrite> => {
-    const plan = planWith(new QueryParameters(parameterTypes, values), await visible());
+    const plan = await planWith(new QueryParameters(parameterTypes, values), await visible());
     if (JSON.stringify(columnsOf(plan)) !== JSON.stringify(columns)) throw new ChangedColumnsError();
     return plan;
   };

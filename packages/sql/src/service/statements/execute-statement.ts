@@ -12,6 +12,7 @@ import { guaranteeOf } from "../../catalogue/view-tasks.ts";
 import { withCompletedReplacements } from "../../catalogue/view-versions.ts";
 import type { FunctionRegistry } from "../../expressions/calls/registry.ts";
 import { SchemaNotReady } from "../../formats/registry/subject.ts";
+import { runInSlices, type WorkSteps } from "../../parser/work-steps.ts";
 import { refusingAt } from "../../postgresql/expressions/evaluation.ts";
 import type { QueryForwarder } from "../../reads/pull/forward-query.ts";
 import type { SelectContext } from "../../reads/select/plan-select.ts";
@@ -60,14 +61,15 @@ export interface StatementContext extends IntrospectionContext {
 }
 
 /** Throws StatementError for the first invalid statement, before any is executed. */
-export function validateStatements(
+export function* validateStatements(
   statements: readonly Statement[],
   { state, session: { properties }, functions, shown, defaultDialect, written: text }: StatementContext,
-): void {
+): WorkSteps<void> {
   let { catalogue } = state;
   const session = new Map(properties);
   let { number } = state.applyOptions(session);
   for (const given of statements) {
+    yield;
     const statement = resolveInsert(given, catalogue);
     if (shown.terminatedBy(statement) !== undefined) continue;
     applySetting(statement, session, defaultDialect);
@@ -78,7 +80,7 @@ export function validateStatements(
       );
     else if (statement.type === "insert values") checkInsert(statement, catalogue, functions);
     else if (statement.type === "write rows")
-      planWithoutRows(statement, { text, catalogue, properties: session }, functions);
+      yield* planWithoutRows(statement, { text, catalogue, properties: session }, functions);
     else if (statement.type === "set" && dialectOf(session) === "postgresql")
       refusingAt(statement, () => checkedSetting(propertyNameOf(statement), statement.value.value));
     else if (statement.type === "set") {
@@ -237,7 +239,7 @@ function planWithoutRows(
   statement: WriteRows,
   context: Omit<SelectContext, "plan">,
   functions: FunctionRegistry,
-): PlannedWrite {
+): WorkSteps<PlannedWrite> {
   const [returned] = statement.returning ?? [];
   if (returned !== undefined)
     throw new StatementError(returned, "RETURNING is only supported over PostgreSQL's protocol.");
@@ -249,11 +251,12 @@ async function writeRows(
   statement: WriteRows,
   { written, state, session, functions, writing }: StatementContext,
 ): Promise<Body> {
-  const plan = planWithoutRows(
+  const planning = planWithoutRows(
     statement,
     { text: written, catalogue: state.catalogue, properties: session.properties },
     functions,
   );
+  const plan = await runInSlices(planning, writing.world.clock);
   const losses: string[] = [];
   const { tag } = await executeWrite(statement, plan, writing, {
     signal: new AbortController().signal,

@@ -115,7 +115,11 @@ function readInsertedRows(reader: TokenReader): InsertAction["rows"] {
   takePhrase(reader, "OVERRIDING SYSTEM VALUE");
   if (takePhrase(reader, "DEFAULT VALUES")) return [[]];
   if (!reader.takeWord("VALUES")) return readQuery(reader);
-  return reader.list(() => reader.inParentheses(() => reader.list(() => readValue(reader))));
+  return reader.longList(readRow);
+}
+
+function readRow(reader: TokenReader): AssignedValue[] {
+  return reader.inParentheses(() => reader.list(() => readValue(reader)));
 }
 
 function readInsertAction(reader: TokenReader): InsertAction {
