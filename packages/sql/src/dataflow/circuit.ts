@@ -10,7 +10,7 @@ export interface CircuitHost extends Pick<StepContext, "isFinal" | "reportLate">
   /** Whether the inputs of a repartition are in this circuit too. */
   readonly isWhole: boolean;
   /** They also get what a step emits. */
-  readonly observers?: ReadonlyMap<DataflowStep, Emit> | undefined;
+  readonly observers?: ReadonlyMap<DataflowStep, readonly Emit[]> | undefined;
   /** The buffered bytes above which a flush is due. */
   readonly bufferBytesMax: () => number;
   /** Set if a flush may leave work to the next one. */
@@ -26,6 +26,7 @@ export interface RowErrors {
 }
 
 interface FlushedOperator {
+  readonly step: DataflowStep;
   readonly operator: ChangeOperator;
   readonly store: OperatorStore | undefined;
   readonly backlog: Backlog | undefined;
@@ -57,7 +58,7 @@ export class Circuit {
     const known = this.#readers.get(step);
     if (known !== undefined) return void known.push(next);
     const observe = this.#host.observers?.get(step);
-    const readers = observe === undefined ? [next] : [observe, next];
+    const readers = observe === undefined ? [next] : [...observe, next];
     const canBeShared = this.#host.isWhole && step.type === "operator" && step.state !== undefined;
     if (canBeShared) this.#readers.set(step, readers);
     const emit: Emit =
@@ -87,7 +88,7 @@ export class Circuit {
         },
       });
       for (const [index, input] of step.inputs.entries()) this.add(input, operator.inputs[index] as Emit);
-      if (operator.flush !== undefined) this.#operators.push({ operator, store, backlog });
+      if (operator.flush !== undefined) this.#operators.push({ step, operator, store, backlog });
     } else if (step.type === "repartition" && isWhole) for (const input of step.inputs) this.add(input, emit);
     else this.inlets.set(step, emit);
   }
@@ -117,6 +118,22 @@ export class Circuit {
       if (this.#operators[index]?.backlog?.hasWork) yield* this.#flushFrom(index);
     yield* this.#flushFrom(0, watermarkMs);
     budget?.store.save();
+  }
+
+  /**
+   * A flush for a query that runs once: of some steps with all their inputs, or of all. Stores are only saved when the
+   * buffers are full, so until then `bufferedBytes` also counts what the stores have got.
+   */
+  *advance(steps?: ReadonlySet<DataflowStep>): Work {
+    let wasFull = false;
+    for (const [index, { step, operator }] of this.#operators.entries())
+      if (steps === undefined || steps.has(step))
+        for (const _ of operator.flush?.() ?? []) {
+          wasFull ||= this.isFull;
+          if (this.isFull) yield* this.#flushFrom(index + 1);
+          yield;
+        }
+    if (wasFull) yield* this.flush();
   }
 
   *#flushFrom(first: number, watermarkMs?: number): Work {

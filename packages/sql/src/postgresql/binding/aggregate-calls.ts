@@ -114,6 +114,9 @@ export function bindAggregateCall(call: FunctionCall, binder: ExpressionBinder, 
       type: isPostgresql(binder.context.plan) ? exactType(type) : type,
     },
     accumulator,
+    ...((name === "MIN" || name === "MAX") &&
+      !condition &&
+      value.column && { firstBy: { column: value.column, isDescending: name === "MAX", areNullsFirst: false } }),
     ...(name === "COUNT" && { nulls: "never" }),
     ...(/^(?:SUM|AVG|MIN|MAX|ANY_VALUE|BOOL_AND|BOOL_OR|(?:ARRAY|JSONB?)_AGG)$/.test(name) && { nulls: "if empty" }),
     value: condition ? filtered(value, condition) : value,

@@ -18,10 +18,13 @@ export interface Bounds {
   readonly kinds: ReadonlyMap<Column, BoundKind>;
   /** A row satisfies all bounds of one alternative. They can depend on parameters. */
   readonly alternatives: () => readonly (readonly Bound[])[];
+  /** Set for an OR over different columns: its alternatives, grouped by the columns that they restrict. */
+  readonly branches?: readonly Bounds[] | undefined;
 }
 
 /** Beyond this many combinations, a further list is left to the filter. */
 const combinationsMax = 10_000;
+const branchesMax = 16;
 
 export const unbounded: Bounds = { kinds: new Map(), alternatives: () => [[]] };
 
@@ -42,6 +45,13 @@ export function allBounds(parts: readonly Bounds[]): Bounds {
 }
 
 export function anyBounds(parts: readonly Bounds[]): Bounds {
+  const columns = [...new Set(parts.flatMap(({ kinds }) => [...kinds.keys()]))];
+  const groups = [...Map.groupBy(parts, ({ kinds }) => columns.map((column) => kinds.has(column)).join()).values()];
+  const canSplit = groups.length > 1 && groups.length <= branchesMax && parts.every(({ kinds }) => kinds.size > 0);
+  return canSplit ? { ...commonBounds(parts), branches: groups.map(commonBounds) } : commonBounds(parts);
+}
+
+function commonBounds(parts: readonly Bounds[]): Bounds {
   const kinds = new Map<Column, BoundKind>();
   for (const column of parts[0]?.kinds.keys() ?? []) {
     const own = parts.map((part) => part.kinds.get(column));

@@ -100,6 +100,8 @@ export interface AggregateCall {
   /** NULL leaves the row out. */
   readonly value: Scalar;
   readonly accumulator: Accumulator;
+  /** Set if the result is the value of the first row in this order, as for `min` and `max` of a column. */
+  readonly firstBy?: SortColumn | undefined;
   /** When the result is NULL, if that is known. */
   readonly nulls?: "never" | "if empty";
   /** Replaces an accumulator for rows that are only inserted, if a rule joins these with rows that change. */

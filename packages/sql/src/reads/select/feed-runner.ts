@@ -1,20 +1,19 @@
 /** Reads the rows that the feeds of a pull query name, and passes them to its operators. */
 
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
-import { type Flow, indexIn } from "../../dataflow/flow.ts";
-import { type Emit, pickColumns } from "../../dataflow/operators/operator.ts";
+import { indexIn } from "../../dataflow/flow.ts";
+import { type Emit, pickColumns, type Work } from "../../dataflow/operators/operator.ts";
 import type { DataflowStep, ScanStep } from "../../dataflow/steps.ts";
+import type { Relation } from "../../postgresql/relations/relation.ts";
 import type { DataSource, ViewIndex } from "../../sources/source.ts";
-import { type KeyRange, mergeRanges } from "../../storage/key-ranges.ts";
 import type { StoreEntry } from "../../storage/operator-store.ts";
-import { keyOfColumns } from "../../storage/sort-keys.ts";
+import { keyOfColumns, orderedKeyOfColumns } from "../../storage/sort-keys.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { entryBytes } from "../../values/value-bytes.ts";
 import type { RangeRequest } from "../../views/task/result-snapshot.ts";
-import { type AccessPath, keyRangeOf } from "../access/access-path.ts";
-import type { Feed, LimitFeed, LookupFeed, RangeFeed } from "../access/plan-feeds.ts";
+import type { Feed, LimitFeed, LookupFeed, RangeFeed } from "../access/feeds.ts";
 import { LocalCircuit, type LocalQueryContext } from "./local-circuit.ts";
 import type { FeedFlow, PlannedReads } from "./plan-reads.ts";
+import { RangeReader } from "./range-reader.ts";
 
 /** The store of a view at one step, on this server or another one. */
 export interface StoreReader {
@@ -30,7 +29,19 @@ export interface StoreReader {
 /** Yields true when all rows so far come before all others in the needed order, and have met their matches. */
 type Feeding = AsyncGenerator<boolean, void, undefined>;
 
+interface Lookup {
+  /** `undecided` until the outer input has many rows, or the first keys are looked up. */
+  state: "undecided" | "by keys" | "scan is due" | "scanned";
+  outerRows: number;
+  /** Those that the outer input has emitted since they were last taken. */
+  readonly newKeys: Map<string, Row>;
+}
+
+/** A feed that gets this in place of keys reads all rows. */
+const allKeys: readonly Row[] = [[]];
 const prefetchedEntries = 500;
+/** A table without a condition is looked up in another one up to this size. */
+const lookedUpRowsMax = 5000;
 
 export class FeedRunner {
   readonly local: LocalCircuit;
@@ -38,26 +49,21 @@ export class FeedRunner {
   readonly #storeOf: (source: DataSource) => StoreReader | undefined;
   readonly #context: LocalQueryContext;
   readonly #slice: TimeSlice;
-  /** The keys that the outer input of a lookup has emitted since they were last taken. */
-  readonly #newKeys = new Map<Feed, Map<string, Row>>();
-  /** The rows that have reached each limit. */
-  readonly #counts = new Map<Feed, number>();
-  /** No range is read twice. */
-  readonly #readKeys = new Map<Feed, Set<string>>();
+  readonly #readers = new Map<Feed, RangeReader>();
+  readonly #lookups = new Map<Feed, Lookup>();
+  /** The rows that have reached the input of each limit. */
+  readonly #counts = new Map<Relation, number>();
 
   constructor(
     reads: PlannedReads,
     storeOf: (source: DataSource) => StoreReader | undefined,
     context: LocalQueryContext,
   ) {
-    const observers = new Map<DataflowStep, Emit>();
+    const observers = new Map<DataflowStep, Emit[]>();
     for (const [feed, flow] of reads.flows) {
-      if (feed.type === "range") continue;
-      const observe: Emit =
-        feed.type === "lookup"
-          ? this.#keyObserver(feed, flow)
-          : (_, weight) => void this.#counts.set(feed, this.#countOf(feed) + weight);
-      for (const step of flow.branches) observers.set(step, observe);
+      if (feed.type !== "lookup" && (feed.type !== "limit" || this.#counts.has(feed.relation))) continue;
+      const observe = feed.type === "lookup" ? this.#keyObserver(feed, flow) : this.#counter(feed.relation);
+      for (const step of flow.branches) observers.set(step, [...(observers.get(step) ?? []), observe]);
     }
     this.local = new LocalCircuit(reads.root, reads.isAppendOnly, context, observers);
     this.#reads = reads;
@@ -76,50 +82,55 @@ export class FeedRunner {
       case "limit":
         return this.#limit(feed, keys);
       case "sequence":
-        return this.#sequence(feed.before, feed.last, keys, count);
+        return this.#sequence(feed.feeds, keys, count);
     }
   }
 
   async *emit(scans: readonly ScanStep[], rows: readonly Row[]): Feeding {
     const { local } = this;
-    const inlets = scans.map((step) => [step.columns, local.circuit.inlets.get(step) as Emit] as const);
-    for (const row of rows) for (const [columns, emit] of inlets) emit(pickColumns(row, columns), 1);
+    for (const step of scans) {
+      const emit = local.circuit.inlets.get(step) as Emit;
+      for (const row of rows) emit(pickColumns(row, step.columns), 1);
+    }
     local.account();
-    if (local.circuit.isFull) yield* this.flush();
+    if (local.circuit.isFull) yield* this.#work(local.circuit.flush());
     if (this.#slice.isOver) await this.#slice.pause();
   }
 
-  async *flush(): Feeding {
-    for await (const _ of this.local.flush()) yield false;
+  /**
+   * Brings the relation of a feed up to date, or else the result. The operators above it wait, so that a join does not
+   * pad the rows whose matches are read next.
+   */
+  flush(feed?: Feed): Feeding {
+    return this.#work(this.local.circuit.advance(feed && this.#flowOf(feed).steps));
   }
 
-  async *#sequence(before: readonly Feed[], last: Feed | undefined, keys: readonly Row[], count?: number): Feeding {
-    for (const feed of before) yield* this.run(feed);
-    if (last !== undefined) yield* this.run(last, keys, count);
+  async *#work(work: Work): Feeding {
+    for await (const _ of this.local.run(work)) yield false;
+  }
+
+  async *#sequence(feeds: readonly Feed[], keys: readonly Row[], count: number | undefined): Feeding {
+    for (const feed of feeds) yield* this.run(feed, keys, feed === feeds.at(-1) ? count : undefined);
   }
 
   async *#range(feed: RangeFeed, keys: readonly Row[], count: number | undefined): Feeding {
-    const { path } = feed;
-    const scan = this.#flowOf(feed).firstStep as ScanStep;
-    const store = this.#storeOf(scan.source) as StoreReader;
-    const ranges = this.#unreadRanges(feed, keys);
-    if (ranges.length === 0) return;
-    const holdsTies = count !== undefined && path.order === "first columns";
-    let [passed, due] = [0, count ?? Number.POSITIVE_INFINITY];
+    const scans = [this.#flowOf(feed).firstStep as ScanStep];
+    const { batches, isOrdered } = this.#readerOf(feed).read(keys, count);
+    const holdsTies = isOrdered && count !== undefined && feed.order === "first columns";
+    let [passed, due] = [0, (isOrdered ? count : undefined) ?? Number.POSITIVE_INFINITY];
     let lastTie: string | undefined;
-    for await (const entries of store.read(requestOf(path, ranges, count))) {
-      let rows = entries.map(store.rowOf);
+    for await (let rows of batches) {
       if (holdsTies && rows.length > 0) {
-        const ties = [lastTie, ...rows.map((row) => keyOfColumns(row, path.orderedBy))];
+        const ties = [lastTie, ...rows.map((row) => orderedKeyOfColumns(row, feed.orderedBy))];
         lastTie = ties.at(-1);
         const end = ties.indexOf(lastTie) - 1;
         if (end >= 0 && passed + end >= due) {
-          yield* this.emit([scan], rows.slice(0, end));
+          yield* this.emit(scans, rows.slice(0, end));
           [rows, passed, due] = [rows.slice(end), passed + end, 2 * (passed + end)];
           yield true;
         }
       }
-      yield* this.emit([scan], rows);
+      yield* this.emit(scans, rows);
       passed += rows.length;
       // Each stop costs a flush, so their distance doubles.
       const isDue = !holdsTies && passed >= due;
@@ -128,48 +139,37 @@ export class FeedRunner {
     }
   }
 
-  #unreadRanges(feed: RangeFeed, keys: readonly Row[]): KeyRange[] {
-    const { path } = feed;
-    const used = path.columns.flatMap(({ key }) => (key < 0 ? [] : [key]));
-    const read = this.#readKeys.get(feed) ?? new Set();
-    const alternatives = path.bounds.alternatives();
-    const ranges: KeyRange[] = [];
-    this.#readKeys.set(feed, read);
-    for (const key of used.length === 0 ? [[]] : keys) {
-      const id = keyOfColumns(key, used);
-      if (read.has(id)) continue;
-      read.add(id);
-      this.#context.memory.add(entryBytes * (1 + alternatives.length));
-      for (const bounds of alternatives) ranges.push(keyRangeOf(path, bounds, key));
-    }
-    return mergeRanges(ranges);
-  }
-
   async *#lookup(feed: LookupFeed, keys: readonly Row[], count: number | undefined): Feeding {
-    for await (const isComplete of this.run(feed.outer, keys, count)) {
-      if (isComplete) yield* this.#lookUpNewKeys(feed);
+    const lookup = this.#lookups.get(feed) as Lookup;
+    if (keys === allKeys && lookup.state === "by keys" && lookup.outerRows === 0) lookup.state = "undecided";
+    for await (const isComplete of this.run(feed.outer, keys, feed.isInnerOrdered ? undefined : count)) {
+      if (isComplete || lookup.state === "scan is due") yield* this.#readInner(feed, lookup, undefined);
       yield isComplete;
     }
-    yield* this.#lookUpNewKeys(feed);
+    yield* this.#readInner(feed, lookup, feed.isInnerOrdered ? count : undefined);
   }
 
-  async *#lookUpNewKeys(feed: LookupFeed): Feeding {
-    if (this.#flowOf(feed).hasState) yield* this.flush();
-    const keys = [...(this.#newKeys.get(feed)?.values() ?? [])];
-    this.#newKeys.get(feed)?.clear();
-    yield* this.run(feed.inner, keys);
+  async *#readInner(feed: LookupFeed, lookup: Lookup, count: number | undefined): Feeding {
+    if (lookup.state === "scanned") return;
+    if (this.#flowOf(feed).isBuffered) yield* this.flush(feed);
+    const keys = lookup.state === "scan is due" ? allKeys : [...lookup.newKeys.values()];
+    lookup.state = keys === allKeys ? "scanned" : "by keys";
+    lookup.newKeys.clear();
+    yield* this.run(feed.inner, keys, keys === allKeys ? undefined : count);
   }
 
-  async *#limit(feed: LimitFeed, keys: readonly Row[]): Feeding {
-    const { hasState } = this.#flowOf(feed);
+  async *#limit(feed: LimitFeed, given: readonly Row[]): Feeding {
+    if (feed.isPerKey && given === allKeys) return yield* this.run(feed.input, allKeys);
+    const keys = feed.isPerKey ? given : [[]];
+    const { isBuffered } = this.#flowOf(feed);
     const keysPerPrefetch = Math.ceil(prefetchedEntries / (feed.count + 1));
     for (const [at, key] of keys.entries()) {
       if (keys.length > 1 && at % keysPerPrefetch === 0)
         await this.#prefetch(feed.input, keys.slice(at, at + keysPerPrefetch), feed.count);
-      if (hasState) yield* this.flush();
+      if (isBuffered) yield* this.flush(feed);
       const enough = this.#countOf(feed) + feed.count;
       for await (const isComplete of this.run(feed.input, [key], feed.count)) {
-        if (isComplete && hasState) yield* this.flush();
+        if (isComplete && isBuffered) yield* this.flush(feed);
         if (isComplete && this.#countOf(feed) >= enough) break;
         yield false;
       }
@@ -178,44 +178,40 @@ export class FeedRunner {
 
   async #prefetch(feed: Feed | undefined, keys: readonly Row[], count: number): Promise<void> {
     if (feed?.type === "lookup") return this.#prefetch(feed.outer, keys, count);
-    if (feed?.type === "sequence") return this.#prefetch(feed.last, keys, count);
-    if (feed?.type !== "range") return;
-    const { path } = feed;
-    const prefetch = this.#storeOf((this.#flowOf(feed).firstStep as ScanStep).source)?.prefetch;
-    const [bounds, other] = path.bounds.alternatives();
-    if (prefetch && bounds && !other)
-      await prefetch(requestOf(path, mergeRanges(keys.map((key) => keyRangeOf(path, bounds, key))), count));
+    if (feed?.type === "sequence") return this.#prefetch(feed.feeds.at(-1), keys, count);
+    if (feed?.type === "range") await this.#readerOf(feed).prefetch(keys, count);
   }
 
-  #keyObserver(feed: LookupFeed, flow: Flow): Emit {
-    const keys = new Map<string, Row>();
+  #readerOf(feed: RangeFeed): RangeReader {
+    const { source } = this.#flowOf(feed).firstStep as ScanStep;
+    const reader =
+      this.#readers.get(feed) ?? new RangeReader(feed, this.#storeOf(source) as StoreReader, this.#context.memory);
+    this.#readers.set(feed, reader);
+    return reader;
+  }
+
+  #keyObserver(feed: LookupFeed, flow: FeedFlow): Emit {
+    const lookup: Lookup = { state: feed.mayScan ? "undecided" : "by keys", outerRows: 0, newKeys: new Map() };
     const positions = feed.equalities.map(({ left }) => indexIn(flow)(left));
     const required = positions.filter((_, at) => feed.equalities[at]?.operator === "=");
-    this.#newKeys.set(feed, keys);
+    this.#lookups.set(feed, lookup);
     return (row) => {
-      if (required.every((at) => row[at] !== null)) keys.set(keyOfColumns(row, positions), pickColumns(row, positions));
+      if (++lookup.outerRows > lookedUpRowsMax && lookup.state === "undecided") lookup.state = "scan is due";
+      if ((lookup.state === "undecided" || lookup.state === "by keys") && required.every((at) => row[at] !== null))
+        lookup.newKeys.set(keyOfColumns(row, positions), pickColumns(row, positions));
     };
   }
 
-  #countOf(feed: Feed): number {
-    return this.#counts.get(feed) ?? 0;
+  #counter(relation: Relation): Emit {
+    this.#counts.set(relation, 0);
+    return (_, weight) => void this.#counts.set(relation, (this.#counts.get(relation) ?? 0) + weight);
+  }
+
+  #countOf({ relation }: LimitFeed): number {
+    return this.#counts.get(relation) ?? 0;
   }
 
   #flowOf(feed: Feed): FeedFlow {
     return this.#reads.flows.get(feed) as FeedFlow;
   }
-}
-
-/** Rows with equal first columns are passed together, so the row after them must be read too. */
-function requestOf(
-  { index, isBackward, order }: AccessPath,
-  ranges: readonly KeyRange[],
-  count: number | undefined,
-): RangeRequest {
-  return {
-    index: index?.id,
-    ranges,
-    isBackward,
-    count: count === undefined ? count : Math.max(1, count + Number(order === "first columns")),
-  };
 }

@@ -9,12 +9,17 @@ import {
   type RepartitionStep,
   type ScanStep,
 } from "../../dataflow/steps.ts";
+import { isClockCall, isVolatile } from "../../postgresql/expressions/volatile.ts";
+import { allNodes } from "../../postgresql/parser/nodes.ts";
 import { firstRows } from "../../postgresql/relations/build.ts";
 import type { Relation } from "../../postgresql/relations/relation.ts";
 import { inputsOf } from "../../postgresql/relations/traverse.ts";
+import { joinSingleValues } from "../../postgresql/rules/join-single-value.ts";
+import { postponeSubqueries } from "../../postgresql/rules/postpone-subqueries.ts";
 import { ascending, type SortIndex } from "../../storage/sort-keys.ts";
-import { printAccessPath } from "../access/access-path.ts";
-import { allFeeds, type FedRelation, type Feed, type IndexesOf, planFeeds } from "../access/plan-feeds.ts";
+import { printAccessPaths } from "../access/access-path.ts";
+import { allFeeds, type Feed } from "../access/feeds.ts";
+import { type FedRelation, type IndexesOf, isRowByRow, planFeeds } from "../access/plan-feeds.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
 
 export interface PlannedReads {
@@ -28,14 +33,15 @@ export interface PlannedReads {
   readonly isAppendOnly: boolean;
   /** Each result is final and in its place when it arrives. */
   readonly isStreamed: boolean;
-  readonly hasState: boolean;
+  readonly isBuffered: boolean;
 }
 
 /** That of a feed's relation. */
 export interface FeedFlow extends Flow {
   readonly firstStep: DataflowStep;
-  /** Its rows arrive only with a flush. */
-  readonly hasState: boolean;
+  readonly steps: ReadonlySet<DataflowStep>;
+  /** Its rows can wait for a flush. */
+  readonly isBuffered: boolean;
 }
 
 /** `count` is undefined if the reads hold for any limit. */
@@ -56,24 +62,25 @@ export function planReads(plan: PlannedStandardSelect, indexesOf: IndexesOf): Pl
 }
 
 function chooseReads(plan: PlannedStandardSelect, count: number, indexesOf: IndexesOf): PlannedReads {
-  const { relation, order } = plan;
+  const { order } = plan;
+  const relation = joinSingleValues(plan.relation);
   const isLimited = Number.isFinite(count);
-  const fed = planFeeds(relation, { keys: [], order, isLimited }, indexesOf);
+  // A top-N can retract a row, and `random()` above it would not return its value again.
+  const isRandom = allNodes(plan.statement.query).some(
+    (node) => node.type === "call" && isVolatile(node) && !isClockCall(node),
+  );
+  const rewrite = (node: Relation): Relation => (isRandom ? node : postponeSubqueries(node));
+  const fed = planFeeds(rewrite(relation), { keys: [], order, isLimited }, indexesOf);
+  const isMerged = fed.feed.type === "range" && fed.feed.paths.some(({ merge }) => merge !== undefined);
   const takesAny = order.length === 0 && !plan.statement.query.offset;
-  if ((fed.order === "whole" && isRowByRow(relation)) || (takesAny && relation.isAppendOnly))
+  if ((fed.order === "whole" && isRowByRow(relation) && !isMerged) || (takesAny && relation.isAppendOnly))
     return buildReads(plan, fed, true);
   if (takesAny ? !isLimited || fed.order === "none" : !isLimited && order.length > 0 && plan.offset === 0)
     return buildReads(plan, fed, false);
   const [first, number] = firstRows(relation, [], order, isLimited ? count : undefined);
   // With an offset, all pages must break ties in the same way.
   const sortedBy = plan.offset === 0 ? order : [{ column: number, ...ascending }];
-  return buildReads(plan, planFeeds(first, { keys: [] }, indexesOf), false, sortedBy);
-}
-
-function isRowByRow(node: Relation): boolean {
-  return (
-    node.type === "scan" || (["extend", "filter", "expand"].includes(node.type) && inputsOf(node).every(isRowByRow))
-  );
+  return buildReads(plan, planFeeds(rewrite(first), { keys: [] }, indexesOf), false, sortedBy);
 }
 
 function buildReads(
@@ -91,7 +98,12 @@ function buildReads(
     const flow = byRelation.get(each.relation);
     if (flow === undefined) throw new Error("the query plan has lost the input of a feed");
     const steps = flow.branches.flatMap(allSteps);
-    flows.set(each, { ...flow, firstStep: steps[0] as DataflowStep, hasState: steps.some(isStateful) });
+    flows.set(each, {
+      ...flow,
+      firstStep: steps[0] as DataflowStep,
+      steps: new Set(steps),
+      isBuffered: isBuffered(each.relation),
+    });
   }
   const ranged = [...flows].flatMap(([{ type }, { firstStep }]) => (type === "range" ? [firstStep] : []));
   const whole = allSteps(root).filter((step): step is ScanStep => step.type === "scan" && !ranged.includes(step));
@@ -105,19 +117,22 @@ function buildReads(
     isStreamed,
     order: order.map((each, at) => ({ ...each, index: plan.fields.length + at })),
     isAppendOnly: relation.isAppendOnly,
-    hasState: allSteps(root).some(isStateful),
+    isBuffered: isBuffered(relation),
   };
 }
 
-const isStateful = (step: DataflowStep): boolean => step.type === "operator" && step.state !== undefined;
+/** Besides the operators with state, an expansion keeps a long list for the flush. */
+function isBuffered(node: Relation): boolean {
+  return ["aggregate", "join", "ordered", "expand"].includes(node.type) || inputsOf(node).some(isBuffered);
+}
 
 /** For EXPLAIN, as if all indexes were built. */
 export function printReads(plan: PlannedStandardSelect): string {
   const { root, flows } = planReads(plan, ({ view }) =>
     view?.hasEpochs && view.isStored ? (view.indexes ?? []) : undefined,
   );
-  const notes = [...flows].flatMap(([feed, { firstStep }]) =>
-    feed.type === "range" ? [[firstStep, printAccessPath(feed.path)] as const] : [],
-  );
-  return printDataflow(root, 0, new Map(notes));
+  const notes = new Map<DataflowStep, string>();
+  for (const [feed, { firstStep }] of flows)
+    if (feed.type === "range") notes.set(firstStep, (notes.get(firstStep) ?? "") + printAccessPaths(feed.paths));
+  return printDataflow(root, 0, notes);
 }

@@ -59,7 +59,7 @@ async function* resultsOf(
 ): AsyncGenerator<readonly Change[], void, undefined> {
   const storeOf = (source: DataSource): StoreReader | undefined => read.storeOf?.(source);
   const reads = planReads(plan, (source) => storeOf(source)?.indexes);
-  const { isStreamed, hasState, order } = reads;
+  const { isStreamed, isBuffered, order } = reads;
   const runner = new FeedRunner(reads, storeOf, context);
   const early = (): Change[] => (isStreamed ? runner.local.takeResults() : []);
   for (const scans of reads.wholeScans)
@@ -69,10 +69,10 @@ async function* resultsOf(
     }
   const count = isStreamed && plan.limit !== undefined ? plan.limit + plan.offset : undefined;
   for await (const isComplete of runner.run(reads.feed, undefined, count)) {
-    if (isComplete && hasState) for await (const _ of runner.flush()) yield early();
+    if (isComplete && isBuffered) for await (const _ of runner.flush()) yield early();
     yield early();
   }
-  if (hasState) for await (const _ of runner.flush()) yield early();
+  if (isBuffered) for await (const _ of runner.flush()) yield early();
   if (context.signal.aborted) return;
   let results = runner.local.takeResults();
   function* sort(): Work {

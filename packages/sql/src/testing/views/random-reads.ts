@@ -33,7 +33,23 @@ export function randomRead(random: Random): string {
   const order = `${pick("", `o.${pick("day", "price", "name")}${direction()}, `, `o.customer${direction()}, o.day${direction()}, `)}o.id${direction()}`;
   const limit = pick("", "LIMIT 1", "LIMIT 5", "LIMIT 4 OFFSET 3");
   const some = `c.id ${operator()} ${random.integer(12)}`;
+  const extreme = (): string => `${pick("min", "max")}(o.${pick("day", "price", "name", "customer", "id")})`;
+  const isOfCity = `c.city ${pick("= 1", "IN (0, 2)", "= (SELECT city FROM @c WHERE id = 3)")}`;
+  const hasCustomer = pick(
+    `EXISTS (SELECT 1 FROM @c c WHERE c.id = o.customer AND ${pick(some, isOfCity, "c.id = 3", "c.id IN (2, 5, 7)")})`,
+    `o.customer IN (SELECT c.id FROM @c c WHERE ${pick(some, isOfCity, "c.id IN (2, 5, 7)")})`,
+    `o.customer ${operator()} (SELECT c.id FROM @c c WHERE c.id = ${random.integer(12)})`,
+  );
+  const later = `(SELECT ${pick("count(*)", "max(p.price)")} FROM @o p WHERE p.customer = o.customer${pick("", " AND p.id > o.id")})`;
   return pick(
+    `SELECT o.id, ${later} AS n FROM @o o WHERE ${hasCustomer} AND ${pick("TRUE", where)} ORDER BY ${pick("", "", "n, ")}${order} ${limit}`,
+    `SELECT o.id, ${later} FROM @o o JOIN @c c ON c.id = o.customer AND c.id IN (2, 5, ${random.integer(12)}) WHERE ${pick("TRUE", where)} ORDER BY ${pick("", "c.city, ")}${order} ${limit}`,
+    `SELECT o.id FROM @o o WHERE ${condition()} OR ${condition()} OR ${condition()} ORDER BY ${order} ${limit}`,
+    `SELECT ${extreme()} AS a, ${extreme()} AS b FROM @o o WHERE ${pick("TRUE", where, hasCustomer)}`,
+    `SELECT c.id, (SELECT ${extreme()} FROM @o o WHERE o.customer = c.id AND ${pick("TRUE", where)}), EXISTS (SELECT 1 FROM @o o WHERE o.customer = c.id AND ${where}) FROM @c c WHERE ${pick("TRUE", some)} ORDER BY 1`,
+    `SELECT c.id, g.m FROM @c c JOIN (SELECT o.customer, ${extreme()} AS m FROM @o o GROUP BY 1) g ON g.customer = c.id WHERE ${some} ORDER BY 1`,
+    `SELECT o.customer, o.day, count(*) FROM @o o WHERE ${pick("TRUE", where)} GROUP BY 1, 2 HAVING count(*) > ${random.integer(4)} ORDER BY 1${direction()}, ${pick("", "3, ")}2${direction()} ${limit}`,
+    `SELECT c.id, u.id AS u FROM @c c JOIN (SELECT id, customer FROM @o o WHERE ${where} UNION ALL SELECT city, id FROM @c) u ON u.customer = c.id WHERE ${some} ORDER BY 1, 2`,
     `SELECT o.* FROM @o o WHERE ${where} ORDER BY ${order} ${limit}`,
     `SELECT o.id FROM @o o WHERE ${condition()} ORDER BY ${order} ${limit}`,
     `SELECT o.id, c.city FROM @o o ${pick("", "LEFT", "RIGHT", "FULL")} JOIN @c c ON c.id = o.customer WHERE ${pick(where, some, `${where} AND c.city = 1`)} ORDER BY ${order}, c.id ${limit}`,

@@ -1,0 +1,105 @@
+/** Runs SELECTs over views whose rows and indexes are lists in memory, and counts the rows that they read. */
+
+import { createSimulation } from "@samsa/env/simulated";
+import { relationOfSource } from "../../planning/read-source.ts";
+import { QueryMemory } from "../../reads/query-memory.ts";
+import type { StoreReader } from "../../reads/select/feed-runner.ts";
+import { printReads } from "../../reads/select/plan-reads.ts";
+import { type PlannedStandardSelect, planStandardSelect } from "../../reads/select/plan-select.ts";
+import { runStandardPull } from "../../reads/select/pull.ts";
+import { syntaxOf } from "../../settings/statement-version.ts";
+import type { DataSource } from "../../sources/source.ts";
+import { parseStatements } from "../../statements/read-statements.ts";
+import type { StandardSelect } from "../../statements/views.ts";
+import type { LsmStore } from "../../storage/lsm/lsm-store.ts";
+import type { StoreEntry } from "../../storage/operator-store.ts";
+import { ascending, compareKeys, orderedKeyOfColumns } from "../../storage/sort-keys.ts";
+import type { Row, SqlValue } from "../../values/sql-value.ts";
+import { indexPrefix, rowsPrefix } from "../../views/task/result-indexes.ts";
+import { ResultSnapshot } from "../../views/task/result-snapshot.ts";
+import { openTestService, runStatements } from "../open-test-service.ts";
+
+/** The values by the names of their columns, in lower case. */
+export type NamedRow = Readonly<Record<string, SqlValue>>;
+
+const { clock } = createSimulation({ seed: 1 }).world("sql");
+
+export class MemoryStores {
+  readonly #service = openTestService();
+  readonly #rows = new Map<string, Row[]>();
+  readonly #stores = new Map<string, StoreReader>();
+  #rowsRead = 0;
+
+  /** The statements are in the dialect `postgresql`. `rows` has those of each view. */
+  constructor(statements: string, rows: Readonly<Record<string, readonly NamedRow[]>>) {
+    runStatements(this.#service, `SET 'samsa.sql.dialect' = 'postgresql'; ${statements}`);
+    for (const [name, own] of Object.entries(rows))
+      this.#load(this.#service.catalogue.sources.get(name.toUpperCase()) as DataSource, own);
+  }
+
+  /** Without `usesStores`, the query gets all rows of its views, as it does from their topics. */
+  async select(text: string, usesStores = true): Promise<{ readonly rows: Row[]; readonly rowsRead: number }> {
+    const all = this.#rows;
+    const read = Object.assign(
+      async function* ([{ source }]: readonly [{ readonly source: DataSource }, ...unknown[]]) {
+        yield all.get(source.name) ?? [];
+      },
+      { storeOf: ({ name }: DataSource) => (usesStores ? this.#stores.get(name) : undefined) },
+    );
+    const log = ({ reason }: { readonly reason: string }): never => {
+      throw new Error(reason);
+    };
+    const context = { log, clock, memory: new QueryMemory().openAccount(), signal: new AbortController().signal };
+    this.#rowsRead = 0;
+    const rows: Row[] = [];
+    for await (const row of runStandardPull(this.#plan(text), read, context)) rows.push(row);
+    return { rows, rowsRead: this.#rowsRead };
+  }
+
+  explain(text: string): string {
+    return printReads(this.#plan(text));
+  }
+
+  #plan(text: string): PlannedStandardSelect {
+    const { catalogue, properties, context } = this.#service;
+    const [statement] = parseStatements(text, syntaxOf(this.#service));
+    return planStandardSelect(statement as StandardSelect, { text, properties, catalogue, plan: context });
+  }
+
+  #load(source: DataSource, given: readonly NamedRow[]): void {
+    const names = relationOfSource(source, source.name).columns.map(({ name }) => name);
+    const rows = given.map((row) => names.map((name) => row[name.toLowerCase()] ?? null));
+    const { indexes = [], sortedBy = [] } = source.view ?? {};
+    const entries = [undefined, ...indexes].flatMap((index) => {
+      const columns = [...(index?.columns ?? []), ...sortedBy.map((name) => ({ name, ...ascending }))];
+      const order = columns.map((each) => ({ ...each, index: names.indexOf(each.name) }));
+      const prefix = index === undefined ? rowsPrefix : indexPrefix(index.id);
+      return rows.map((row): StoreEntry => [prefix + orderedKeyOfColumns(row, order), row]);
+    });
+    entries.sort((one, other) => compareKeys(one[0], other[0]));
+    const take: LsmStore["take"] = ([first, end], isBackward, countMax) => {
+      const [from, to] = [positionOf(entries, first), positionOf(entries, end)];
+      const count = Math.min(countMax, to - from);
+      this.#rowsRead += count;
+      const taken = isBackward ? entries.slice(to - count, to).reverse() : entries.slice(from, from + count);
+      return { entries: taken, isAll: count < countMax };
+    };
+    const snapshot = new ResultSnapshot(0, new QueryMemory().openAccount(), {
+      layers: () => ({ undo: undefined, changes: new Map(), rows: { take } }),
+      readyIndexes: () => indexes.map(({ id }) => id),
+      closed: () => {},
+    });
+    this.#rows.set(source.name, rows);
+    this.#stores.set(source.name, { indexes, read: (request) => snapshot.read(request), rowOf: ([, row]) => row });
+  }
+}
+
+function positionOf(entries: readonly StoreEntry[], key: string): number {
+  let low = 0;
+  for (let high = entries.length; low < high; ) {
+    const middle = (low + high) >>> 1;
+    if ((entries[middle] as StoreEntry)[0] < key) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
