@@ -43,7 +43,7 @@ import { RejectedOutputRecords } from "./output/rejected-output-records.ts";
 import { TopicLimits } from "./output/topic-limits.ts";
 import { type ProcessedOffset, RepartitionTopicPurger } from "./repartition-purge.ts";
 import { StartOffsets } from "./start-offsets.ts";
-import { type RestoreProgress, TaskOpener } from "./tasks/open-tasks.ts";
+import { type RestoreProgress, TaskOpener, type TaskOpenerOptions } from "./tasks/open-tasks.ts";
 import { PartitionTailers } from "./tasks/partition-tailers.ts";
 import { WatermarkRounds } from "./time/watermark-rounds.ts";
 import { WholeTask } from "./whole/whole-task.ts";
@@ -136,30 +136,33 @@ export class Application implements AsyncDisposable {
             : undefined,
         );
     const startOffsets = new StartOffsets(kafka, logger, topology, settings);
-    const outOfRange = (input: ConsumedPartitionState, isRecreated = false): void =>
-      void startOffsets.skipGap(input, isRecreated).then(
-        () => {
-          this.#reader.wake();
-          wake();
-        },
-        (error: unknown) => {
-          // The task is revoked if the recreated topic lacks its partition.
-          if (!input.isUnassigned) failed(error);
+    const createReader: TaskOpenerOptions["createReader"] = (onFailure) => {
+      const reader = kafka.partitionReader(
+        { isolation: "read_committed", ...(settings.fetchWaitMsMax && { maxWaitMs: settings.fetchWaitMsMax }) },
+        {
+          arrived: wake,
+          compacted: settings.onCompacted,
+          outOfRange: (input: ConsumedPartitionState, isRecreated = false): void =>
+            void startOffsets.skipGap(input, isRecreated).then(
+              () => {
+                reader.wake();
+                wake();
+              },
+              (error: unknown) => {
+                // The task is revoked if the recreated topic lacks its partition.
+                if (!input.isUnassigned) onFailure(error, input);
+              },
+            ),
+          truncated: (input, { offset, leaderEpoch }) => {
+            startOffsets.followTruncation(input, offset, leaderEpoch);
+            wake();
+          },
+          failed: onFailure,
         },
       );
-    this.#reader = kafka.partitionReader(
-      { isolation: "read_committed", ...(settings.fetchWaitMsMax && { maxWaitMs: settings.fetchWaitMsMax }) },
-      {
-        arrived: wake,
-        compacted: settings.onCompacted,
-        outOfRange,
-        truncated: (input, { offset, leaderEpoch }) => {
-          startOffsets.followTruncation(input, offset, leaderEpoch);
-          wake();
-        },
-        failed,
-      },
-    );
+      return reader;
+    };
+    this.#reader = createReader(failed);
     this.#followers = new PartitionTailers(kafka, logger, failed);
     this.#globalTables = new GlobalTables(topology, (_store, { groupBytes }) => new InMemoryStoreRows(groupBytes));
     this.#addedPartitions = new AddedPartitionsCheck(kafka, logger);
@@ -179,6 +182,7 @@ export class Application implements AsyncDisposable {
       storage,
       output: this.#output,
       reader: this.#reader,
+      createReader,
       startOffsets,
       followers: this.#followers,
       globalTables: this.#globalTables,

@@ -29,7 +29,7 @@ export interface PartitionReaderOptions {
   readonly replacedLogs?: ReplacedLogDetector;
   /** Brokers first sync records that have no other replica. */
   readonly isDurable?: boolean;
-  readonly failed: (error: unknown) => void;
+  readonly failed: (error: unknown, partition: ConsumedPartitionState) => void;
   readonly closed: () => void;
 }
 
@@ -43,7 +43,7 @@ export class PartitionReader {
     this.#options = options;
     const failed = (partition: ConsumedPartitionState, error: unknown): void => {
       this.#partitions.delete(partition);
-      options.failed(error);
+      options.failed(error, partition);
     };
     const recreated = (partition: ConsumedPartitionState): void => options.outOfRange(partition, true);
     const truncated =

@@ -47,6 +47,8 @@ export interface TaskOpenerOptions extends TaskRecordCollectorOptions {
   readonly storage: StateStorage;
   readonly output: StreamsProducer;
   readonly reader: PartitionReader;
+  /** The caller closes it. */
+  readonly createReader: (failed: (error: unknown, input: { readonly topic: string }) => void) => PartitionReader;
   readonly startOffsets: StartOffsets;
   readonly followers: PartitionTailers;
   readonly globalTables: GlobalTables;

@@ -46,7 +46,12 @@ export class WholeInput extends StepCursor {
   prepared: RawRecord | undefined;
   #positionTopicId: string;
 
-  constructor(source: WholeSource, reader: PartitionReader, start: StartOffset, stored: StoredInput | undefined) {
+  constructor(
+    source: WholeSource,
+    reader: Pick<PartitionReader, "add" | "wake">,
+    start: StartOffset,
+    stored: StoredInput | undefined,
+  ) {
     const [topicId, position = 0, takenBefore = 0, compactedBefore = 0, timeMs = -1, raisedMs = -1] = stored ?? [];
     // In a restored copy of the topic, only the group's offset is valid.
     const isSameTopic = topicId === start.topicId;

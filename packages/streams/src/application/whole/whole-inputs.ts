@@ -17,8 +17,10 @@ import type { TaskOpenerOptions } from "../tasks/open-tasks.ts";
 import { outageMsMin } from "../time/watermark-rounds.ts";
 import { type StoredInput, WholeInput, type WholeSource } from "./whole-input.ts";
 
-interface WholeInputsDependencies extends Pick<TaskOpenerOptions, "kafka" | "reader" | "startOffsets" | "wake"> {
+export interface WholeInputsDependencies extends Pick<TaskOpenerOptions, "kafka" | "reader" | "startOffsets" | "wake"> {
   readonly lateRecords: LateRecords;
+  /** Other inputs have the same reader. */
+  readonly isShared?: boolean;
 }
 
 export interface WholeInputsOptions {
@@ -62,6 +64,11 @@ export class WholeInputs {
     await this.#addPartitions(new Map(topics.map(({ name, partitions = [] }) => [name, partitions])));
   }
 
+  /** It includes those that are being opened. */
+  get partitionCount(): number {
+    return this.#inputs.length + this.#openingCount;
+  }
+
   get lag(): number {
     return this.#inputs.reduce((sum, { state, position }) => sum + Math.max(0, state.lastStableOffset - position), 0);
   }
@@ -102,7 +109,7 @@ export class WholeInputs {
   }
 
   suspendFetches(isSuspended: boolean): void {
-    this.#parts.reader.suspend(isSuspended && !this.#closing.signal.aborted);
+    if (!this.#parts.isShared) this.#parts.reader.suspend(isSuspended && !this.#closing.signal.aborted);
   }
 
   /** Whether no record beyond these ends was processed. */
@@ -166,6 +173,15 @@ export class WholeInputs {
     );
   }
 
+  get isClosed(): boolean {
+    return this.#closing.signal.aborted;
+  }
+
+  fail(error: unknown): void {
+    this.#failure = { error };
+    this.#parts.wake();
+  }
+
   throwIfFailed(): void {
     if (this.#failure !== undefined) throw this.#failure.error;
   }
@@ -211,6 +227,10 @@ export class WholeInputs {
     const { state } = input;
     input.end = this.#ends?.get(state.topic)?.[state.partition] ?? 0;
     state.isDraining = this.#ends !== undefined && !input.isAtEnd;
+    if (!this.#parts.isShared || input.end <= state.lastStableOffset) return;
+    // Inputs that wait can fill the reader's buffer. It then fetches only partitions that are known to have records.
+    state.lastStableOffset = input.end;
+    this.#parts.reader.wake();
   }
 
   /** For a topic that was created again with fewer partitions. */
@@ -248,10 +268,7 @@ export class WholeInputs {
   }
 
   #inBackground(work: Promise<unknown>): void {
-    const fail = (error: unknown): void => {
-      this.#failure = { error };
-    };
-    void work.catch(fail).then(this.#parts.wake);
+    void work.then(this.#parts.wake, (error: unknown) => this.fail(error));
   }
 }
 

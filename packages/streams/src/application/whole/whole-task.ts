@@ -12,12 +12,15 @@ import type { StartOffset } from "../start-offsets.ts";
 import { ActiveTask, type ActiveTaskDependencies } from "../tasks/active-task.ts";
 import type { TaskOpenerOptions } from "../tasks/open-tasks.ts";
 import { OutputEnds, type TopicEndsWithId } from "./output-ends.ts";
+import { SeparateInputs } from "./separate-inputs.ts";
 import { WholeInputs } from "./whole-inputs.ts";
 
 export interface WholeTaskContext extends Pick<TaskOpenerOptions, "kafka" | "wake" | "requestCommit"> {
   /** Aborts when the task is revoked. */
   readonly signal: AbortSignal;
   readonly inputs: WholeInputs;
+  /** Returns further inputs for these topics. The group needs no subscription to them, and has none of their offsets. */
+  readonly createInputs: (topics: readonly string[]) => WholeInputs;
   readonly store: <Store>(name: string) => Store;
   readonly send: (record: OutgoingRecord) => void;
   /** Returns undefined if there is memory for more records, and otherwise a promise that resolves when there is. */
@@ -48,6 +51,7 @@ const bufferedBytesMax = 512 * 1024;
 
 export class WholeTask extends ActiveTask {
   readonly #inputs: WholeInputs;
+  readonly #separateInputs: SeparateInputs;
   readonly #producer: StreamsProducer;
   readonly #collector: ActiveTaskDependencies["output"];
   readonly #lastCommits = new Map<string, OffsetWithTopicId>();
@@ -57,6 +61,7 @@ export class WholeTask extends ActiveTask {
   private constructor(parts: ActiveTaskDependencies, options: TaskOpenerOptions, anchor: StartOffset) {
     super(parts, []);
     this.#inputs = new WholeInputs({ ...options, lateRecords: parts.task.lateRecords });
+    this.#separateInputs = new SeparateInputs({ ...options, lateRecords: parts.task.lateRecords });
     this.#producer = options.output;
     this.#collector = parts.output;
     this.#anchor = { topic: anchor.topic, topicId: anchor.topicId, partition: 0, offset: anchor.offset };
@@ -72,7 +77,7 @@ export class WholeTask extends ActiveTask {
     const task = new WholeTask(parts, options, anchor);
     const ends = new OutputEnds(kafka.cluster);
     parts.output.onSent = ends.sent;
-    const close = (): void => task.#inputs.close();
+    const close = (): void => task.#closeInputs();
     signal.throwIfAborted();
     signal.addEventListener("abort", close);
     try {
@@ -82,6 +87,7 @@ export class WholeTask extends ActiveTask {
         requestCommit,
         signal,
         inputs: task.#inputs,
+        createInputs: (topics) => task.#separateInputs.create(topics),
         store: <Store>(name: string) => parts.task.store(name) as Store,
         send: (record) => parts.output.send(record, `the topic ${record.topic}`, undefined),
         outputRoom: parts.output.room,
@@ -139,8 +145,13 @@ export class WholeTask extends ActiveTask {
 
   override stop(): ReturnType<ActiveTask["stop"]> {
     this.#processor?.close();
-    this.#inputs.close();
+    this.#closeInputs();
     return super.stop();
+  }
+
+  #closeInputs(): void {
+    this.#inputs.close();
+    this.#separateInputs.close();
   }
 
   #isCommitted(given: OffsetWithTopicId): boolean {
