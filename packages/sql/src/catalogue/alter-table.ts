@@ -1,4 +1,5 @@
 /** ALTER TABLE and ALTER STREAM in the dialect `postgresql`: changes the declaration, and defines the source again. */
+
 import type { ColumnDefinition } from "../parser/columns.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
@@ -13,6 +14,7 @@ import { type Catalogue, findSource, queriesUsingSource, tryFindSource, withMapE
 import { alterSource } from "./change-source.ts";
 import { followsDatabase, withFormerColumns } from "./database-columns.ts";
 import { type DefaultFormats, defineSource } from "./define-source.ts";
+import { refreshTable, withStorageProperties } from "./stored-tables.ts";
 
 export function alterTable(
   statement: AlterTable,
@@ -25,6 +27,11 @@ export function alterTable(
     return { catalogue, message: `${name.token} does not exist.` };
   const old = findSource(name, catalogue);
   const message = `ALTER ${kind}`;
+  if (statement.isRefresh) return refreshTable(old, name, catalogue);
+  if (statement.properties !== undefined) {
+    const { properties, ...others } = statement;
+    return alterTable(others, withStorageProperties(old, properties, name, catalogue), context, formats);
+  }
   if (changes.length === 0) return { catalogue, message };
   if (old.isReadOnly)
     throw new StatementError(name, `${name.token} is read-only, because ${readOnlyReason(old)}.`, "wrong_object_type");

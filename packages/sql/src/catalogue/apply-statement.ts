@@ -36,6 +36,7 @@ import { createPersistentQuery } from "./new-query.ts";
 import type { HistoryStart, StartOffsets } from "./persistent-query.ts";
 import { replaceView } from "./replace-view.ts";
 import { requireReadColumns } from "./replacement-checks.ts";
+import { requireStorable, withTableCopies } from "./stored-tables.ts";
 
 /** Statements that change the catalogue. All others only read it, or change the session. */
 export type CatalogueStatement =
@@ -145,7 +146,8 @@ export function applyStatement(
   catalogue: Catalogue,
   options: ApplyStatementOptions,
 ): StatementOutcome {
-  const outcome = applyByType(statement, catalogue, options);
+  if (statement.type === "create source") requireStorable(statement, options);
+  const outcome = withTableCopies(applyByType(statement, catalogue, options), catalogue, statement, options.number);
   requireReadColumns(outcome.catalogue, statement);
   return outcome;
 }

@@ -1,17 +1,21 @@
-/** CREATE INDEX and DROP INDEX. The task of a view builds and removes the entries by itself. */
+/** CREATE INDEX and DROP INDEX. The task of a view or stored table builds and removes the entries by itself. */
 
 import { defaultSpelling } from "../parser/names.ts";
+import type { Identifier } from "../parser/tree.ts";
 import { isIndexable } from "../postgresql/binding/condition-bounds.ts";
 import {
   columnsWithRole,
   type DataSource,
   type IndexColumn,
+  indexesOf,
   isGeneratedKey,
+  kindInWords,
   type ViewIndex,
 } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import type { CreateIndex, DropIndex } from "../statements/postgresql/indexes.ts";
 import { formatPostgresqlType } from "../values/postgresql-types.ts";
+import { intType } from "../values/sql-type.ts";
 import type { StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, findSource, withMapEntry } from "./catalogue.ts";
 
@@ -22,13 +26,16 @@ const indexColumnsMax = 32;
 
 export function createIndex(create: CreateIndex, catalogue: Catalogue, id: number): StatementOutcome {
   const source = findSource(create.on, catalogue);
-  if (source.view === undefined) {
+  if (source.view === undefined && source.stored === undefined) {
     const reason = create.isUnique
       ? "uniqueness is not enforced"
-      : "a table has no indexes. A materialized view of it can have them";
+      : "only a stored table or a materialized view has indexes. Run ALTER TABLE … SET (STORED = true) first";
     return withoutEffect(create, catalogue, reason);
   }
-  const { indexes = [] } = source.view;
+  // Migrations have such indexes, and must still run after a table is stored.
+  if (source.stored !== undefined && !hasPlainColumns(create, source))
+    return withoutEffect(create, catalogue, "an index takes only columns with an order, and the method btree");
+  const indexes = indexesOf(source);
   const columns = indexColumnsOf(create, source);
   // Without a name, a second index of the same columns would only cost.
   const same = indexes.find((index) => JSON.stringify(index.columns) === JSON.stringify(columns));
@@ -38,7 +45,8 @@ export function createIndex(create: CreateIndex, catalogue: Catalogue, id: numbe
     if (create.ifNotExists || create.name === undefined) return { catalogue, message };
     throw new StatementError(create.name, message);
   }
-  if (indexes.length >= indexesMax) throw new StatementError(create, `A view can have at most ${indexesMax} indexes.`);
+  if (indexes.length >= indexesMax)
+    throw new StatementError(create, `A ${kindInWords(source)} can have at most ${indexesMax} indexes.`);
   const hasKey = columnsWithRole(source, "key").every((key) => columns.some((each) => each.name === key.name));
   return {
     catalogue: withIndexes(catalogue, source, [...indexes, { id, name, columns }]),
@@ -64,11 +72,11 @@ export function dropIndex(drop: DropIndex, before: Catalogue): StatementOutcome 
   let catalogue = before;
   for (const { name } of drop.names) {
     const source = viewOfIndex(name, catalogue);
-    if (source?.view?.indexes !== undefined)
+    if (source !== undefined)
       catalogue = withIndexes(
         catalogue,
         source,
-        source.view.indexes.filter((index) => index.name !== name),
+        indexesOf(source).filter((index) => index.name !== name),
       );
   }
   return catalogue === before
@@ -76,11 +84,17 @@ export function dropIndex(drop: DropIndex, before: Catalogue): StatementOutcome 
     : { catalogue, message: "Index dropped" };
 }
 
+function hasPlainColumns({ columns }: CreateIndex, source: DataSource): boolean {
+  const typeOf = ({ name }: Identifier) =>
+    source.columns.find((each) => each.name.toUpperCase() === name.toUpperCase());
+  return columns?.every(({ name }) => isIndexable(typeOf(name)?.type ?? intType)) === true;
+}
+
 function indexColumnsOf(create: CreateIndex, source: DataSource): IndexColumn[] {
   const refuse = (reason: string): never => {
     throw new StatementError(create, reason);
   };
-  if (!source.view?.isStored)
+  if (source.view?.isStored === false)
     refuse(
       "This view keeps its rows only in its topic, so it cannot have an index. CREATE OR REPLACE it WITH (STORED = true).",
     );
@@ -91,7 +105,7 @@ function indexColumnsOf(create: CreateIndex, source: DataSource): IndexColumn[] 
   return columns.map(({ name, isDescending, areNullsFirst }) => {
     const column = source.columns.find((each) => each.name.toUpperCase() === name.name.toUpperCase());
     if (column === undefined || isGeneratedKey(source, column.name))
-      throw new StatementError(name, `The view has no column ${defaultSpelling(name.name)}.`);
+      throw new StatementError(name, `The ${kindInWords(source)} has no column ${defaultSpelling(name.name)}.`);
     if (!isIndexable(column.type))
       throw new StatementError(name, `An index cannot have a column of the type ${formatPostgresqlType(column.type)}.`);
     return { name: column.name, isDescending, areNullsFirst };
@@ -106,19 +120,24 @@ function unusedName(parts: readonly { readonly name: string }[], catalogue: Cata
 }
 
 function viewOfIndex(name: string, { sources }: Catalogue): DataSource | undefined {
-  return [...sources.values()].find(({ view }) => view?.indexes?.some((index) => index.name === name));
+  return [...sources.values()].find((source) => indexesOf(source).some((index) => index.name === name));
 }
 
-/** For another version of the index's view. */
-export function canHaveIndex({ view, columns }: DataSource, index: ViewIndex): boolean {
+/** For another version of the index's view or table. */
+export function canHaveIndex({ view, stored, columns }: DataSource, index: ViewIndex): boolean {
   return (
-    view?.isStored === true &&
+    (stored !== undefined || view?.isStored === true) &&
     index.columns.every(({ name }) => columns.some((each) => each.name === name && isIndexable(each.type)))
   );
 }
 
 export function withIndexes(catalogue: Catalogue, source: DataSource, indexes: readonly ViewIndex[]): Catalogue {
-  const changed = { ...source, ...(source.view && { view: { ...source.view, indexes } }) };
+  const { view, stored } = source;
+  const changed = {
+    ...source,
+    ...(view && { view: { ...view, indexes } }),
+    ...(stored && { stored: { ...stored, indexes } }),
+  };
   return { ...catalogue, sources: withMapEntry(catalogue.sources, source.name, changed) };
 }
 

@@ -5,7 +5,7 @@ import type { OperatorStore } from "../storage/operator-store.ts";
 import type { ChangeOperator, Emit, RowOrigin, Work } from "./operators/operator.ts";
 import type { DataflowStep, OperatorStep, RepartitionStep, ScanStep, StepContext } from "./steps.ts";
 
-export interface CircuitHost extends Pick<StepContext, "isFinal" | "reportLate"> {
+export interface CircuitHost extends Pick<StepContext, "isFinal" | "reportLate" | "partitionCount"> {
   readonly openStore: (step: OperatorStep) => OperatorStore;
   /** Whether the inputs of a repartition are in this circuit too. */
   readonly isWhole: boolean;
@@ -67,7 +67,7 @@ export class Circuit {
         : (row, weight) => {
             for (const read of readers) read(row, weight);
           };
-    const { isWhole, openStore, isFinal, reportLate, budget } = this.#host;
+    const { isWhole, openStore, isFinal, reportLate, partitionCount, budget } = this.#host;
     if (step.type === "operator") {
       const store = step.state && openStore(step);
       if (store !== undefined) this.stores.push(store);
@@ -79,6 +79,7 @@ export class Circuit {
         report: this.#report,
         isFinal,
         reportLate,
+        partitionCount,
         buffer: this.#buffer,
         nowMs: () => this.nowMs,
         openBacklog: () => {

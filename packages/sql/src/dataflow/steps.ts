@@ -52,6 +52,8 @@ export interface StepContext extends ChangeContext {
   /** Whether the watermark of the current row is above this time. */
   readonly isFinal: (finalAfterMs: number) => boolean;
   readonly reportLate: (finalAfterMs: number) => void;
+  /** That of all sources together. Only the task of a consistent view knows it. */
+  readonly partitionCount?: (() => number) | undefined;
 }
 
 /** Each step comes once, after its inputs. */

@@ -65,7 +65,9 @@ export class EpochPacing {
     if (epoch.only === undefined) {
       const needsStep = ({ steps, isStopped }: TrackedView): boolean =>
         !isStopped && steps.slice(-1).some((step) => !fitsEpoch(step, epoch));
-      const pauseMs = Math.min(pause.msMax, pause.msPerView * [...this.#views.values()].filter(needsStep).length);
+      // The tables of a set have one progress topic, and one transaction.
+      const tasks = new Set([...this.#views.values()].filter(needsStep).map(({ tail }) => tail));
+      const pauseMs = Math.min(pause.msMax, pause.msPerView * tasks.size);
       this.#fullEpoch = epoch.number;
       this.pauseEndMs = pauseMs > epochIntervalMs ? nowMs + pauseMs : Number.NEGATIVE_INFINITY;
     } else if (epoch.number - this.#fullEpoch >= partialEpochsMax) this.pauseEndMs = nowMs;

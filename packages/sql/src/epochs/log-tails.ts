@@ -15,6 +15,10 @@ export interface TailListener {
   readonly prepare: () => Promise<void>;
   /** Returns false for a record without a state. */
   readonly take: (record: RawRecord) => boolean;
+  /** How far before the end a state is expected. */
+  readonly recentOffsets?: number;
+  /** Called when the records from before the start are taken. */
+  readonly loaded?: () => void;
 }
 
 export interface LogTail {
@@ -108,7 +112,7 @@ export class LogTails {
         await tail.listener.prepare();
         const [first, end] = await Promise.all([this.#offsetOf(tail, "earliest"), this.#offsetOf(tail, "latest")]);
         if (!isWanted()) return;
-        const offset = Math.max(first, end - recentOffsets);
+        const offset = Math.max(first, end - (tail.listener.recentOffsets ?? recentOffsets));
         tail.state = tail.reader.add({ topic: tail.topic, partition: 0, offset });
         Object.assign(tail, {
           loading: { first: offset > first ? first : undefined, end },
@@ -137,8 +141,10 @@ export class LogTails {
         if (record !== undefined && listener.take(record)) tail.hasState = true;
       }
       if (loading === undefined || (state?.fetchOffset ?? -1) < loading.end) continue;
-      if (tail.hasState || loading.first === undefined) tail.loading = undefined;
-      else {
+      if (tail.hasState || loading.first === undefined) {
+        tail.loading = undefined;
+        listener.loaded?.();
+      } else {
         state?.seek(loading.first);
         tail.loading = { first: undefined, end: loading.end };
       }

@@ -4,7 +4,7 @@ import type { Kafka } from "@samsa/client";
 import { Deadline, SourceBoundaries, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf } from "@samsa/env";
 import type { RunningQuery } from "../running/running-query.ts";
-import type { DataSource } from "../sources/source.ts";
+import { type DataSource, kindInWords } from "../sources/source.ts";
 import { Turns } from "../topics/turns.ts";
 import { type Epoch, fitsEpoch, stepsAt } from "../views/task/cuts.ts";
 import { ReadTurns } from "../views/task/read-turns.ts";
@@ -20,7 +20,7 @@ const quietIntervalMs = 1000;
 const sampleIntervalMsMin = 20;
 
 export class ServiceEpochs {
-  /** By their topics. */
+  /** By `viewKeyOf`. It includes the copies of stored tables that are read. */
   readonly views: Map<string, TrackedView> = new Map();
   /** Also those that are being built, or have just been replaced. */
   readonly versions: Set<TrackedView> = new Set();
@@ -83,6 +83,13 @@ export class ServiceEpochs {
       void this.#run(this.#log);
     }
     return this.#log;
+  }
+
+  /** Returns undefined unless it is a consistent view, or a stored table that is read from its copy. */
+  viewOf(source: Pick<DataSource, "topic"> & Partial<DataSource>): TrackedView | undefined {
+    const view = this.views.get(viewKeyOf(source));
+    // A plan can be older than a table with the same name.
+    return view?.running.target.topic === source.topic ? view : undefined;
   }
 
   /** Why there are no new epochs. */
@@ -152,7 +159,7 @@ export class ServiceEpochs {
       const found = find();
       if (found !== undefined || deadline.hasEnded || this.#closing.signal.aborted) return found;
       const dropped = views.find((view) => this.views.get(view.topic) !== view);
-      if (dropped?.running.query.retirement && this.views.has(dropped.topic))
+      if (dropped?.running.target.stored || (dropped?.running.query.retirement && this.views.has(dropped.topic)))
         throw viewReplacedError(dropped.running.target);
       if (dropped !== undefined)
         throw new Error(`The view ${dropped.running.target.name} was dropped, or this server is stopping.`);
@@ -245,8 +252,12 @@ export class ServiceEpochs {
 }
 
 /** A read that has returned no row starts again after it. */
-export function viewReplacedError({ name }: DataSource): ViewTaskMoved {
-  return new ViewTaskMoved("REBALANCE_IN_PROGRESS", `The view ${name} was replaced during the query. Try again.`, {
-    retriable: true,
-  });
+export function viewReplacedError(source: DataSource): ViewTaskMoved {
+  const message = `The ${kindInWords(source)} ${source.name} was replaced during the query. Try again.`;
+  return new ViewTaskMoved("REBALANCE_IN_PROGRESS", message, { retriable: true });
+}
+
+/** No topic has a space in its name. */
+export function viewKeyOf({ name, topic, stored }: Pick<DataSource, "topic"> & Partial<DataSource>): string {
+  return stored === undefined ? topic : `table ${name}`;
 }

@@ -1,4 +1,4 @@
-/** A consistent view on one server: its published steps, and its task if that runs here. */
+/** A consistent view, or a copy of a stored table, on one server: its published steps, and its task if that runs here. */
 
 import {
   coversEnds,
@@ -16,7 +16,18 @@ import { settingValueOf, watermarkOptionsOf } from "../settings/settings.ts";
 import { isPostgresql } from "../settings/statement-version.ts";
 import type { DataSource, ViewIndex } from "../sources/source.ts";
 import { fetchRowBytesMax } from "../topics/topic-settings.ts";
-import { type Cut, cutAt, fitsEpoch, heldAt, holdsAt, type OutdatedColumns, rankOf } from "../views/task/cuts.ts";
+import { buildTableTopology } from "../views/table/table-topology.ts";
+import {
+  type Cut,
+  cutAt,
+  fitsEpoch,
+  heldAt,
+  holdsAt,
+  isPartOf,
+  type OutdatedColumns,
+  rankOf,
+  type StepProgress,
+} from "../views/task/cuts.ts";
 import { smallSegments } from "../views/task/shared-store.ts";
 import { type CutSource, ViewTask } from "../views/task/view-task.ts";
 import { buildWholeTopology } from "../views/task/whole-topology.ts";
@@ -25,24 +36,26 @@ import { epochIntervalMs } from "./epoch-pacing.ts";
 import { isLoaded, type LogTail } from "./log-tails.ts";
 import { OwnerWait } from "./owner-wait.ts";
 import { createColumnTest, listReadColumns, type ReadColumn } from "./read-columns.ts";
-import type { ServiceEpochs } from "./service-epochs.ts";
+import { type ServiceEpochs, viewKeyOf } from "./service-epochs.ts";
+import type { SetProgress } from "./set-progress.ts";
 import { StepLease } from "./step-lease.ts";
 import { createSuccession, type ViewVersionLog, withRetirement } from "./succession.ts";
 
 /** Beyond `max`, only the `recent` steps and those of remembered epochs are kept. */
 const keptSteps = { recent: 32, max: 256 };
 const openTimeoutMs = 10_000;
-const idleFetchWaitMs = 5000;
+export const idleFetchWaitMs = 5000;
 
 export class TrackedView implements CutSource {
   readonly running: RunningQuery;
+  /** Its key in the service's `views`. That of a stored table is no topic, since views can read the table's own. */
   readonly topic: string;
   readonly graph: ReturnType<typeof buildWholeTopology>;
   readonly tail: LogTail;
   /** The SELECTs that read it now. They can end although the view is replaced. */
   readonly reads: Set<object> = new Set();
   /** In the order of their offsets. */
-  steps: (ViewProgress & { readonly offset: number })[] = [];
+  steps: (StepProgress & { readonly offset: number })[] = [];
   task: ViewTask | undefined;
   /** Those of the catalogue, which can be newer than the query's target. */
   indexes: readonly ViewIndex[] = [];
@@ -59,46 +72,60 @@ export class TrackedView implements CutSource {
   readonly #versions: ViewVersionLog;
   readonly #hasClock: boolean;
   readonly #readsOwnColumns: ReturnType<typeof createColumnTest>;
+  readonly #isTable: boolean;
   #topicId: string | undefined;
+  /** Reads wait for a step with these ends of a table's topic. */
+  #floor: readonly number[] | "unknown" | undefined;
   /** The newest epoch and steps at the last `notify`. */
   #news: readonly unknown[] = [];
 
-  constructor(running: RunningQuery, query: PersistentQuery, epochs: ServiceEpochs, versions: ViewVersionLog) {
+  /** A stored table has the `shared` progress of its set, which passes it its steps, and decides whether it is read. */
+  constructor(
+    running: RunningQuery,
+    query: PersistentQuery,
+    epochs: ServiceEpochs,
+    versions: ViewVersionLog,
+    shared?: SetProgress,
+  ) {
     const { target, problems } = running;
     const progressTopic =
+      shared?.tail.topic ??
       running.applicationIdOf(query.lineage?.progressOwnerId ?? query.id) + progressTopicSuffix(target.topic);
     this.running = running;
-    this.topic = target.topic;
-    this.graph = buildWholeTopology(query, target, progressTopic, problems.note);
+    this.#isTable = shared !== undefined;
+    this.topic = viewKeyOf(target);
+    this.graph = (shared ? buildTableTopology : buildWholeTopology)(query, target, progressTopic, problems.note);
     this.#versions = versions;
     this.intervalMs = Number(settingValueOf(query.properties, "commit.interval.ms"));
     this.#epochs = epochs;
     this.advancedMs = epochs.kafka.cluster.world.clock.monotonicMs();
     this.#hasClock = hasClock(this.graph.view.dataflow.root);
     this.#readsOwnColumns = createColumnTest(this.graph.view.dataflow.root);
-    this.readColumns = listReadColumns(this.graph.view.dataflow.root);
-    this.tail = epochs.tails.follow(progressTopic, {
-      prepare: async () => {
-        await this.createProgressTopic();
-        this.#topicId = (await epochs.kafka.admin().topics.describe([this.topic]))[0]?.id;
-        this.steps = [];
-      },
-      take: ({ value, offset }) => {
-        const progress = decodeViewProgress(value);
-        // All versions of a view share the topic. The first one does not name itself.
-        if (progress !== undefined && JSON.parse(String(value)).writer !== (query.lineage && query.id)) return true;
-        // The offsets in a restored backup are those of the original.
-        if (progress !== undefined && (isLoaded(this.tail) || progress.topicId === this.#topicId))
-          this.#add(progress, offset);
-        return progress !== undefined;
-      },
-    });
-    this.lease = new StepLease(this.tail, epochs);
+    this.readColumns = shared ? [] : listReadColumns(this.graph.view.dataflow.root);
+    this.tail =
+      shared?.tail ??
+      epochs.tails.follow(progressTopic, {
+        prepare: async () => {
+          await this.createProgressTopic();
+          this.#topicId = (await epochs.kafka.admin().topics.describe([this.topic]))[0]?.id;
+          this.steps = [];
+        },
+        take: ({ value, offset }) => {
+          const progress = decodeViewProgress(value);
+          // All versions of a view share the topic. The first one does not name itself.
+          if (progress !== undefined && JSON.parse(String(value)).writer !== (query.lineage && query.id)) return true;
+          // The offsets in a restored backup are those of the original.
+          if (progress !== undefined && (isLoaded(this.tail) || progress.topicId === this.#topicId))
+            this.add(progress, offset);
+          return progress !== undefined;
+        },
+      });
+    this.lease = shared?.lease ?? new StepLease(this.tail, epochs);
     this.ownerWait = new OwnerWait(epochs.kafka.cluster.world.clock);
     epochs.versions.add(this);
     if (query.properties.has("commit.interval.ms") && this.intervalMs <= epochIntervalMs)
       running.closing.addEventListener("abort", epochs.pacing.hurry([this]));
-    if (query.replacement === undefined) epochs.views.set(this.topic, this);
+    if (query.replacement === undefined && !shared) epochs.views.set(this.topic, this);
   }
 
   /** The topics that it reads directly, without those of consistent views. */
@@ -138,7 +165,19 @@ export class TrackedView implements CutSource {
   /** False until it is known whether the view has a step. Around a replacement it has one, if of the other version. */
   get isKnown(): boolean {
     const { lineage, retirement } = this.running.query;
+    if (this.#floor === "unknown" || (this.#floor && !coversEnds(this.steps.at(-1)?.ends, this.#floor))) return false;
+    this.#floor = undefined;
     return isLoaded(this.tail) && (this.steps.length > 0 || (lineage ?? retirement) === undefined);
+  }
+
+  /** Reads of a table's topic have had all its records, so the first one of the copy must not go back. */
+  async skipStepsBeforeNow(): Promise<void> {
+    const { kafka, log } = this.#epochs;
+    const { target, closing } = this.running;
+    this.#floor = "unknown";
+    await this.#epochs.sampleNow(new Deadline(kafka.cluster.world.clock, openTimeoutMs, closing)).catch(() => {});
+    this.#floor = log.recent.at(-1)?.ends.get(target.topic);
+    this.#epochs.notify();
   }
 
   /** Whether it, or a view that it reads, takes no steps. */
@@ -199,18 +238,19 @@ export class TrackedView implements CutSource {
   get runOptions(): Pick<InternalRunOptions, "openWholeTask" | "fetchWaitMsMax"> {
     const isTimed = allSteps(this.graph.view.dataflow.root).some((step) => step.type === "scan" && step.isTimed);
     return {
-      openWholeTask: this.#openTask,
+      openWholeTask: this.openTask,
       // An open transaction holds back the watermark, and only the end of a fetch reports it.
       fetchWaitMsMax: isTimed ? undefined : idleFetchWaitMs,
     };
   }
 
-  readonly #openTask = async (context: WholeTaskContext): Promise<WholeTaskProcessor> => {
+  readonly openTask = async (context: WholeTaskContext): Promise<WholeTaskProcessor> => {
     const deadline = new Deadline(context.kafka.cluster.world.clock, openTimeoutMs, context.signal);
+    const { format } = this.graph.view;
     await this.running.watch?.sources.confirmStop(deadline);
     const [firstEpoch, rowBytesMax] = await Promise.all([
       this.#epochs.sampleNow(deadline, this.#hasClock),
-      fetchRowBytesMax(context.kafka, this.topic, deadline.remaining),
+      format && fetchRowBytesMax(context.kafka, this.topic, deadline.remaining),
       this.#versions.catchUp(deadline),
     ]);
     const succession = this.running.query.lineage && createSuccession(this, this.#epochs, this.#versions);
@@ -219,11 +259,11 @@ export class TrackedView implements CutSource {
     this.task = await ViewTask.open(
       {
         ...this.graph.view,
-        format: { ...this.graph.view.format, rowBytesMax },
+        format: format && { ...format, rowBytesMax },
         cuts: this,
         readTurns: this.#epochs.readTurns,
-        guard: this.running.watch?.migrations,
-        closing: this.running.closing,
+        // A table keeps its bad values by column, and must not abort the transaction of its set when it closes.
+        ...(!this.#isTable && { guard: this.running.watch?.migrations, closing: this.running.closing }),
         watermarks,
         stepIntervalMs,
         firstEpoch,
@@ -260,6 +300,11 @@ export class TrackedView implements CutSource {
   rankOf(cut: Cut): number {
     const epoch = this.#epochs.log.recent.findLast(({ number }) => number === cut.epoch);
     return epoch === undefined || epoch.only?.includes(this.topic) === false ? 0 : rankOf(epoch);
+  }
+
+  isNewest({ sources }: Cut): boolean {
+    const newest = this.#epochs.log.recent.at(-1);
+    return this.#isTable && newest !== undefined && isPartOf(sources, newest.ends);
   }
 
   pausesAfter({ epoch }: Cut): boolean {
@@ -299,7 +344,7 @@ export class TrackedView implements CutSource {
   }
 
   published(progress: ViewProgress, offset: number): void {
-    this.#add(progress, offset);
+    this.add(progress, offset);
     this.#epochs.notify();
   }
 
@@ -335,14 +380,14 @@ export class TrackedView implements CutSource {
   }
 
   close(): void {
-    this.#epochs.tails.remove(this.tail);
+    if (!this.#isTable) this.#epochs.tails.remove(this.tail);
     this.#epochs.versions.delete(this);
     if (this.#epochs.views.get(this.topic) === this) this.#epochs.views.delete(this.topic);
     this.#epochs.notify();
   }
 
   /** A step of this server's task arrives twice. */
-  #add(progress: ViewProgress, offset: number): void {
+  add(progress: StepProgress, offset: number): void {
     if (progress.topicId !== this.#topicId) this.steps = [];
     this.#topicId = progress.topicId;
     const { steps } = this;

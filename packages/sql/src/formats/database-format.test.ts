@@ -63,6 +63,7 @@ function eventReader(
     operation: undefined,
     isTombstone: false,
     unchanged: [],
+    failed: [],
     losses: new Set(),
     firstMeanings: new Map(),
   };

@@ -51,6 +51,8 @@ export interface ChangeEventMetadata {
   isTombstone: boolean;
   /** The indexes of the value columns that have Debezium's placeholder. They are NULL in the row. */
   readonly unchanged: number[];
+  /** The indexes of the value columns that could not be read. They are NULL in the row. */
+  readonly failed: number[];
   /** The values that did not arrive equal. */
   readonly losses: Set<string>;
   /** Set for a new row, if the reader has `watched` columns. */
@@ -297,6 +299,7 @@ function guardOf(
     } catch (error) {
       const loss = `${messageOf(error).replace(/\.$/, "")}. The column is NULL.`;
       notes.losses.add(loss);
+      notes.failed.push(index);
       failed(index, loss);
       return null;
     }

@@ -88,7 +88,10 @@ export function readTextLiteral(reader: TokenReader): TextLiteral {
 
 /** `[WITH (name = value, …)]`. Settings of connectors have dots in their names, so these are quoted. */
 export function readProperties(reader: TokenReader): WithClauseProperty[] {
-  if (!reader.takeWord("WITH")) return [];
+  return reader.takeWord("WITH") ? readPropertyList(reader) : [];
+}
+
+export function readPropertyList(reader: TokenReader): WithClauseProperty[] {
   return reader.inParentheses(() =>
     reader.list(() => {
       const { start } = reader.next;

@@ -61,6 +61,7 @@ export function createRowReader(source: DataSource, needed?: readonly number[], 
     operation: undefined,
     isTombstone: false,
     unchanged: [],
+    failed: [],
     losses: new Set(),
     firstMeanings: new Map(),
   };
@@ -87,6 +88,7 @@ export function createRowReader(source: DataSource, needed?: readonly number[], 
       notes.fits = undefined;
       notes.isTombstone = value === undefined || (isDeletedByNull && isJsonNull(value, source.valueFormat, headers));
       if (notes.unchanged.length > 0) notes.unchanged.length = 0;
+      if (notes.failed.length > 0) notes.failed.length = 0;
       if (notes.losses.size > 0) notes.losses.clear();
       const decoders = decodersFor(headers);
       const row = newRow(width);

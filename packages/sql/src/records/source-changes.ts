@@ -124,6 +124,11 @@ export class SourceChangeDecoder {
     return this.#reader.notes.fits;
   }
 
+  /** The positions of the value columns that the last record of a database has, but that could not be read. */
+  get failedColumns(): readonly number[] {
+    return this.#reader.notes.failed;
+  }
+
   get firstMeanings(): FieldMeanings {
     return this.#reader.notes.firstMeanings;
   }

@@ -1,4 +1,5 @@
 /** The application id of a query, which is the name of its group and the prefix of its internal topics. */
+import type { QueryEnvironment } from "./running-query.ts";
 
 /**
  * Query ids may have any character, topic names may not, so others are escaped. `-` is escaped too: it separates the id
@@ -14,3 +15,15 @@ export const initialRebalanceDelayConfigs: readonly string[] = [
   "streams.initial.rebalance.delay.ms",
   "streams.assignment.interval.ms",
 ];
+
+/**
+ * Lets the group start with its first member. If the cluster does not allow these configs, it waits for further
+ * members first.
+ */
+export async function skipInitialRebalanceDelay({ admin, logger }: QueryEnvironment, group: string): Promise<void> {
+  const changes = initialRebalanceDelayConfigs.map(
+    (delay) => ({ type: "group", name: group, set: { [delay]: "0" } }) as const,
+  );
+  for (const { error } of await admin.admin().configs.alter(changes))
+    if (error !== undefined) logger.debug(`${group} starts with a delay: ${error.message}`);
+}

@@ -15,16 +15,19 @@ export function toStreamsRunOptions(
   const commitIntervalMs = hasEpochs
     ? viewBacklogCommitIntervalMs
     : Number(settingValueOf(properties, "commit.interval.ms"));
-  // A repeated retraction would corrupt the state of a view.
-  if ("relation" in plan)
-    return {
-      guarantee: "exactly-once",
-      hasQuickFailover: true,
-      repartitionsState: true,
-      commitIntervalMs,
-      backlogCommitIntervalMs: Math.max(commitIntervalMs, viewBacklogCommitIntervalMs),
-      transactionTimeoutMs: viewTransactionTimeoutMs + commitIntervalMs,
-    };
+  if ("relation" in plan) return viewRunOptions(commitIntervalMs);
   const guarantee = settingValueOf(properties, "processing.guarantee");
   return { guarantee: guarantee === "at_least_once" ? "at-least-once" : "exactly-once", commitIntervalMs };
+}
+
+/** A repeated retraction would corrupt the state of a view. */
+export function viewRunOptions(commitIntervalMs: number = viewBacklogCommitIntervalMs): Partial<InternalRunOptions> {
+  return {
+    guarantee: "exactly-once",
+    hasQuickFailover: true,
+    repartitionsState: true,
+    commitIntervalMs,
+    backlogCommitIntervalMs: Math.max(commitIntervalMs, viewBacklogCommitIntervalMs),
+    transactionTimeoutMs: viewTransactionTimeoutMs + commitIntervalMs,
+  };
 }

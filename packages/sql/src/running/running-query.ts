@@ -1,4 +1,7 @@
-/** A running persistent query: a streams application that is restarted after a failure. */
+/**
+ * A running persistent query: a streams application that is restarted after a failure. The copy of a stored table joins
+ * the application of its set instead.
+ */
 
 import type { Kafka, KafkaOptions } from "@samsa/client";
 import { KafkaError } from "@samsa/client";
@@ -7,6 +10,7 @@ import { mergeProblems, type Problem, problemIfAny } from "@samsa/health/problem
 import type { Application, RunOptions, TaskStatus } from "@samsa/streams";
 import {
   changelogTopicName,
+  type InternalRunOptions,
   RefusedStateError,
   runWithStateStorage,
   type StateStorage,
@@ -36,7 +40,7 @@ import { topicsAccessedByQuery } from "../users/authorship.ts";
 import type { AclLoader, TopicAccessAuthorizer } from "../users/user.ts";
 import { hasAmbiguousJsonForm } from "../values/sql-type.ts";
 import { sharedStoreName } from "../views/task/shared-store.ts";
-import { applicationIdOf, initialRebalanceDelayConfigs } from "./application-id.ts";
+import { applicationIdOf, skipInitialRebalanceDelay } from "./application-id.ts";
 import { sampleNewestKeys } from "./earlier-keys.ts";
 import { ProblemFile } from "./problem-file.ts";
 import { ProgressCheck, progressSampleIntervalMs } from "./progress-check.ts";
@@ -44,6 +48,7 @@ import { QueryCompleteness } from "./query-completeness.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
 import { buildQueryTopology, type QueryTopology } from "./query-graph.ts";
 import { toStreamsRunOptions } from "./run-settings.ts";
+import type { TableSet } from "./table-set.ts";
 import { type ViewStatistics, viewStatistics } from "./view-statistics.ts";
 
 export interface QueryEnvironment {
@@ -76,12 +81,12 @@ export interface QueryFailure {
 export type QueryState = "RUNNING" | "PAUSED" | "ERROR" | "STARTING";
 
 /** The delay of the first restart after a failure; it doubles with each further one. */
-const restartMs = { min: 1000, max: 60_000 };
+export const restartMs: { readonly min: number; readonly max: number } = { min: 1000, max: 60_000 };
 /**
  * How long a start waits for its topics. It is short because the query is restarted anyway, and because closing it
  * waits for the start.
  */
-const startTimeoutMs = 10_000;
+export const startTimeoutMs = 10_000;
 
 /** The time that the brokers get to learn of a topic's new settings. */
 const settingsDelayMs = 250;
@@ -110,6 +115,7 @@ export class RunningQuery {
   duty: "writing" | "serving" | "left" = "writing";
   readonly #environment: QueryEnvironment;
   readonly #versions: ViewVersionLog;
+  readonly #set: TableSet | undefined;
   readonly #problemFile: ProblemFile;
   readonly #progress = new ProgressCheck();
   #sampling: Timer | undefined;
@@ -127,14 +133,19 @@ export class RunningQuery {
     environment: QueryEnvironment,
     before: Promise<void>,
     versions: ViewVersionLog,
+    set?: TableSet,
   ) {
+    this.#set = set;
     this.#versions = versions;
     this.#query = query;
     this.target = target;
     this.#environment = environment;
     this.problems = new QueryErrorLog(query.id, { clock: environment.world.clock, logger: environment.logger });
     this.watch = watchView(this, environment, this.#closing.signal);
-    this.view = target.view?.hasEpochs ? new TrackedView(this, query, environment.epochs, versions) : undefined;
+    this.view =
+      target.view?.hasEpochs || set
+        ? new TrackedView(this, query, environment.epochs, versions, set?.progress)
+        : undefined;
     this.graph =
       this.view?.graph ??
       buildQueryTopology(
@@ -151,12 +162,12 @@ export class RunningQuery {
     const directory = `${environment.stateDirectory}/${this.applicationId}`;
     this.#problemFile = new ProblemFile(environment.world.files, environment.logger, directory);
     this.#work = before.then(() => this.#restoreProblems()).then(() => this.#start());
-    this.#sampleProgress();
+    if (set === undefined) this.#sampleProgress();
     if (query.retirement) void this.#retire();
   }
 
   get application(): Application | undefined {
-    return this.#application;
+    return this.#set?.application ?? this.#application;
   }
 
   /** Aborts when the query is terminated, or this server stops. */
@@ -173,8 +184,9 @@ export class RunningQuery {
   }
 
   get state(): QueryState {
-    if (this.#failure !== undefined) return "ERROR";
-    const state = this.#application?.state;
+    if (this.failure !== undefined) return "ERROR";
+    if (this.#set !== undefined && this.tasks.length > 0 && this.view?.task === undefined) return "STARTING";
+    const state = this.application?.state;
     if (state === undefined || state === "starting") return "STARTING";
     return state === "paused" ? "PAUSED" : "RUNNING";
   }
@@ -182,12 +194,12 @@ export class RunningQuery {
   /** The tasks on this server. */
   get tasks(): readonly TaskStatus[] {
     // The tasks of a consistent view's sources do nothing.
-    return this.#application?.tasks.filter(({ name }) => this.view === undefined || name === "0_0") ?? [];
+    return this.application?.tasks.filter(({ name }) => this.view === undefined || name === "0_0") ?? [];
   }
 
   /** Why the query is not running. */
   get failure(): QueryFailure | undefined {
-    return this.#failure;
+    return this.#failure ?? this.#set?.failure;
   }
 
   /** Why a view keeps its last state until it is replaced, or until a table is read again. */
@@ -203,7 +215,7 @@ export class RunningQuery {
   /** Those on this server, the worst first. */
   listProblems(): Problem[] {
     return mergeProblems([
-      ...problemIfAny("query-failed", "", [this.#failure?.reason]),
+      ...problemIfAny("query-failed", "", [this.failure?.reason]),
       ...problemIfAny("query-stalled", "", this.#progress.reasonsAt(this.#environment.world.clock.monotonicMs())),
       ...this.viewProblems,
       ...this.problems.unacknowledged,
@@ -274,6 +286,7 @@ export class RunningQuery {
   async close(): Promise<void> {
     this.#closing.abort();
     this.view?.close();
+    this.#set?.leave(this);
     this.#restart?.cancel();
     this.#sampling?.cancel();
     await this.#work;
@@ -391,8 +404,9 @@ export class RunningQuery {
       await this.#requirePermissions();
       if (this.#query.outdatedBecause !== undefined) throw new Error(this.#query.outdatedBecause);
       for (const source of sourcesReadByPlan(this.#query.plan)) requireRegistry(source, this.#query);
-      await this.view?.createProgressTopic();
+      await (this.#set?.started ?? this.view?.createProgressTopic());
       await this.watch?.input.start();
+      if (this.#set !== undefined) return await this.#join(this.#set);
       await this.#readySchema();
       await this.#fetchPartitionCounts();
       const options = this.#options();
@@ -400,7 +414,7 @@ export class RunningQuery {
         const changelog = changelogTopicName(options.applicationId, sharedStoreName);
         await createViewChangelog(this.#environment.admin, changelog, { timeoutMs: startTimeoutMs });
       }
-      await this.#speedUp(options.applicationId);
+      await skipInitialRebalanceDelay(this.#environment, options.applicationId);
       await this.#reportLostOffsets(options.applicationId);
       const application = await runWithStateStorage(
         this.graph.builder,
@@ -410,16 +424,7 @@ export class RunningQuery {
           ...this.view?.runOptions,
           topicIds: this.#query.topicIds,
           onFromObsolete: (topic) => void this.graph.firstOffsets.delete(topic),
-          onRecreated: (topic) => {
-            this.#reportLoss(recreatedTopicError(topic));
-            this.watch?.input.recreated(topic);
-          },
-          onDeleted: (records) => {
-            const error = deletedRecordsError(records);
-            this.#reportLoss(error);
-            this.watch?.input.doubt(records.topic, error.reason);
-          },
-          onCompacted: this.watch?.input.compacted,
+          ...this.lossListeners,
         },
         this.#environment.openStorage?.(options.applicationId),
       );
@@ -448,6 +453,36 @@ export class RunningQuery {
     logger.debug(`${this.#query.id} is ${this.state}`);
   }
 
+  get lossListeners(): Pick<InternalRunOptions, "onRecreated" | "onDeleted" | "onCompacted"> {
+    return {
+      onRecreated: (topic) => {
+        this.#reportLoss(recreatedTopicError(topic));
+        this.watch?.input.recreated(topic);
+      },
+      onDeleted: (records) => {
+        const error = deletedRecordsError(records);
+        this.#reportLoss(error);
+        this.watch?.input.doubt(records.topic, error.reason);
+      },
+      onCompacted: this.watch?.input.compacted,
+    };
+  }
+
+  /** Each server looks for the topic, so that all report if it is missing. */
+  async #join(set: TableSet): Promise<void> {
+    const { admin, world } = this.#environment;
+    const options = { timeoutMs: startTimeoutMs, signal: this.closing };
+    const [topic] = await admin.admin().topics.describe([this.target.topic], options);
+    if (topic?.error !== undefined) throw topic.error;
+    if (this.#isClosed) return;
+    this.#failure = undefined;
+    const joinedMs = world.clock.monotonicMs();
+    set.join(this, (error) => {
+      if (world.clock.monotonicMs() - joinedMs > restartMs.max) this.#restarts = 0;
+      this.#failed(error);
+    });
+  }
+
   /** The query repeats its work since the last commit. */
   async #raiseLimitsAndStart(error: RefusedStateError): Promise<void> {
     const { admin, logger, world } = this.#environment;
@@ -460,19 +495,6 @@ export class RunningQuery {
     logger.info(`${this.#query.id} has raised the limits of ${error.topic}, which refused a record`);
     await sleep(world.clock, settingsDelayMs, { signal });
     await this.#start();
-  }
-
-  /**
-   * Lets the group start with its first member. If the cluster does not allow these configs, it waits for further
-   * members first.
-   */
-  async #speedUp(group: string): Promise<void> {
-    const { admin, logger } = this.#environment;
-    const changes = initialRebalanceDelayConfigs.map(
-      (delay) => ({ type: "group", name: group, set: { [delay]: "0" } }) as const,
-    );
-    for (const { error } of await admin.admin().configs.alter(changes))
-      if (error !== undefined) logger.debug(`${group} starts with a delay: ${error.message}`);
   }
 
   #options(): RunOptions {

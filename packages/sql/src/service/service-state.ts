@@ -28,6 +28,7 @@ import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
 import { PermissionWatcher } from "../running/permission-watcher.ts";
 import { QueryCleanup } from "../running/query-cleanup.ts";
 import { type QueryEnvironment, RunningQuery } from "../running/running-query.ts";
+import { StoredTables } from "../running/stored-tables.ts";
 import { balanceViews } from "../running/view-balancer.ts";
 import { defaultFormats, viewTasksProperty } from "../settings/settings.ts";
 import { type SqlSemanticsVersion, syntaxOf, versionOfSession } from "../settings/statement-version.ts";
@@ -75,6 +76,7 @@ const statusWaitMsMax = 5000;
 
 export class SqlServiceState {
   readonly replacements: ViewReplacements;
+  readonly tables: StoredTables;
   readonly #options: SqlServiceStateOptions;
   readonly #log: StatementLog<StatementOutcome | Error>;
   readonly #running = new Map<string, RunningQuery>();
@@ -111,6 +113,12 @@ export class SqlServiceState {
     const isInUse = (name: string): boolean =>
       [...this.#running.values()].some(({ view }) => view?.tail.topic === name);
     this.#ended = new QueryCleanup({ ...environment, ...world, kafka, logger, isInUse });
+    this.tables = new StoredTables({
+      environment,
+      versions: this.replacements,
+      lastStatement: () => this.#log.last,
+      ended: (id, closed) => this.#ended.remove(id, closed),
+    });
     const { readRules } = environment;
     if (readRules !== undefined)
       this.#permissionWatcher = new PermissionWatcher({
@@ -155,7 +163,7 @@ export class SqlServiceState {
       logger.warn("Could not search for leftover groups and topics of terminated queries", { error });
     });
     // The first SELECT must know the doubts. Each view reports a failure itself.
-    if ([...this.#running.values()].some(({ watch }) => watch !== undefined))
+    if (this.tables.copies.size > 0 || [...this.#running.values()].some(({ watch }) => watch !== undefined))
       await new Deadline(environment.world.clock, statusWaitMsMax).wait(environment.statusTopic.load().catch(() => {}));
   }
 
@@ -260,7 +268,11 @@ export class SqlServiceState {
     this.#permissionWatcher?.close();
     await this.#log.close();
     this.#ended.close();
-    await Promise.all([...this.#endings, ...Array.from(this.#running.values(), (query) => query.close())]);
+    await Promise.all([
+      this.tables.close(),
+      ...this.#endings,
+      ...Array.from(this.#running.values(), (query) => query.close()),
+    ]);
     await Promise.all([this.epochs.close(), this.#options.environment.statusTopic.close()]);
   }
 
@@ -305,8 +317,10 @@ export class SqlServiceState {
   }
 
   #adopt(catalogue: Catalogue, cancelReason?: string): void {
-    if (!this.#isReplayed)
-      for (const id of this.#catalogue.queries.keys()) if (!catalogue.queries.has(id)) this.#endedBefore.add(id);
+    if (!this.#isReplayed) {
+      const kept = idsOfApplications(catalogue);
+      for (const id of idsOfApplications(this.#catalogue)) if (!kept.has(id)) this.#endedBefore.add(id);
+    }
     this.#catalogue = catalogue;
     if (this.#isReplayed) this.#follow();
     this.replacements.notify(cancelReason);
@@ -376,6 +390,7 @@ export class SqlServiceState {
     }
     for (const { view, target } of this.#running.values())
       view?.setIndexes(sources.get(target.name)?.view?.indexes ?? []);
+    this.tables.follow(this.#catalogue);
   }
 
   #reportUnloggedOverloads({ query, problems }: RunningQuery): void {
@@ -405,4 +420,11 @@ export class SqlServiceState {
     const [deleted] = await kafka.admin().topics.delete([name], { waitForQuota: "within-timeout" });
     if (deleted?.error !== undefined && deleted.error.code !== "UNKNOWN_TOPIC_OR_PARTITION") throw deleted.error;
   }
+}
+
+/** Those that can leave a group, topics or a directory behind. */
+function idsOfApplications({ queries, sources }: Catalogue): Set<string> {
+  const ids = new Set(queries.keys());
+  for (const { stored } of sources.values()) if (stored) ids.add(stored.id).add(stored.set.id);
+  return ids;
 }

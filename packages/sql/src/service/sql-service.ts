@@ -289,6 +289,11 @@ export class SqlService implements SqlEngine {
   }
 
   /** For the metrics. */
+  /** The copies of the stored tables, by their ids. */
+  get tableCopies(): SqlServiceState["tables"]["copies"] {
+    return this.#parts.state.tables.copies;
+  }
+
   get runningQueries(): SqlServiceState["queries"] {
     return this.#parts.state.queries;
   }

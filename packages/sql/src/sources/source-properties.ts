@@ -35,6 +35,10 @@ export interface SourceProperties {
   readonly timestampColumn?: string;
   readonly timestampFormat?: string;
   readonly window?: KeyWindow;
+  readonly isStored?: boolean;
+  readonly storedSet?: string;
+  /** The columns of a database's table that the declaration leaves out, in upper case. */
+  readonly omittedColumns?: readonly string[];
 }
 
 type Reader = (property: WithClauseProperty) => Partial<SourceProperties>;
@@ -66,6 +70,9 @@ const readers: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ["ENVELOPE", (property) => ({ envelope: wordOf(property, "DEBEZIUM", "UNWRAPPED") })],
   ["TIMESTAMP", (property) => ({ timestampColumn: columnOf(property) })],
   ["TIMESTAMP_FORMAT", (property) => ({ timestampFormat: textOf(property) })],
+  ["STORED", (property) => ({ isStored: booleanOf(property) })],
+  ["STORED_SET", (property) => ({ storedSet: setNameOf(property) })],
+  ["OMIT_COLUMNS", (property) => ({ omittedColumns: splitNames(textOf(property).toUpperCase()) })],
 ]);
 
 /** Read together, since the type determines whether a size is allowed. */
@@ -142,6 +149,23 @@ function fullNameOf(property: WithClauseProperty): string {
   const name = textOf(property).trim();
   if (name !== "") return name;
   throw new StatementError(property.value, `${property.name.name} must not be empty.`);
+}
+
+function setNameOf(property: WithClauseProperty): string {
+  const name = textOf(property).toUpperCase();
+  if (/^\w{1,64}$/.test(name)) return name;
+  throw new StatementError(property.value, `${property.name.name} must have 1 to 64 letters, digits or underscores.`);
+}
+
+export const splitNames = (text: string): string[] => text.split(",").flatMap((name) => name.trim() || []);
+
+/** Replaces the properties that have the names of the `changed` ones. */
+export function withProperties(
+  properties: readonly WithClauseProperty[],
+  changed: readonly WithClauseProperty[],
+): WithClauseProperty[] {
+  const byName = new Map([...properties, ...changed].map((each) => [each.name.name.toUpperCase(), each]));
+  return [...byName.values()];
 }
 
 function namesOf(property: WithClauseProperty): readonly string[] {

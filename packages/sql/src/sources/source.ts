@@ -40,6 +40,8 @@ export interface DataSource {
     readonly sortedBy?: readonly string[];
     readonly indexes?: readonly ViewIndex[];
   };
+  /** Set for a table with STORED = true. */
+  readonly stored?: TableCopy | undefined;
   /** Set if it was declared in the dialect `postgresql`. It includes the changes of ALTER. */
   readonly declaration?: CreateSource;
   /** The table was declared without a topic. INSERT enforces its key, and DROP deletes its rows. */
@@ -47,6 +49,42 @@ export interface DataSource {
   /** Undefined if it was created without authentication. */
   readonly author?: StatementAuthor;
 }
+
+/** The stored rows of a table. A change of its columns needs a new copy. */
+export interface TableCopy {
+  /** For example `TABLE_ORDERS_5`. */
+  readonly id: string;
+  /** That of the statement that has defined it. */
+  readonly number: number;
+  /** Its id, such as `TABLES_DEFAULT_3`, names the group and the topics. */
+  readonly set: { readonly name: string; readonly id: string };
+  readonly indexes: readonly ViewIndex[];
+  /** The table as it was for its earlier copies, the newest first. One of them is read while this one is built. */
+  readonly formers: readonly StoredTable[];
+  /** The table was in use without a copy in this set, so its topic is read until it has one. */
+  readonly isConverted: boolean;
+}
+
+export type StoredTable = DataSource & { readonly stored: TableCopy };
+
+export const isStoredTable = (source: DataSource): source is StoredTable => source.stored !== undefined;
+
+/** Whether its rows can be read by ranges, at an epoch. */
+export function hasStore({ view, stored }: DataSource): boolean {
+  return stored !== undefined || (view?.hasEpochs === true && view.isStored);
+}
+
+export function indexesOf({ view, stored }: DataSource): readonly ViewIndex[] {
+  return (stored ?? view)?.indexes ?? [];
+}
+
+/** The names of the columns by which its stored rows are sorted. */
+export function sortedKeyOf(source: DataSource): readonly string[] {
+  return source.stored ? columnsWithRole(source, "key").map(({ name }) => name) : (source.view?.sortedBy ?? []);
+}
+
+/** For messages about something that follows epochs. */
+export const kindInWords = ({ stored }: DataSource): "table" | "view" => (stored ? "table" : "view");
 
 /** DEBEZIUM: the row is in `before` and `after`. UNWRAPPED: the value is the row. Keys are structs in both. */
 export type ChangeEnvelopeKind = "DEBEZIUM" | "UNWRAPPED";

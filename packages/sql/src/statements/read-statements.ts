@@ -17,7 +17,7 @@ import { readAlterType, readCreateType, readDropType } from "./custom-types.ts";
 import { readDescribe } from "./describe.ts";
 import { readRunScript, readSpool } from "./files.ts";
 import { readInsert } from "./insert.ts";
-import { readAlterTable } from "./postgresql/alter-table.ts";
+import { readAlterTable, readRefreshTable } from "./postgresql/alter-table.ts";
 import { readImportSchema } from "./postgresql/import-schema.ts";
 import { tryReadIndexStatement } from "./postgresql/indexes.ts";
 import { inOwnDialect, readCatalogueName } from "./postgresql/parts.ts";
@@ -134,6 +134,7 @@ function tryReadPostgresqlStatement(reader: TokenReader): WithoutTextRange<State
   if (control !== undefined) return control;
   if (reader.wordAhead(0) === "IMPORT") return inOwnDialect(reader, readImportSchema);
   if (takePhrase(reader, "DO")) return readGuardedStatement(reader.readBlock());
+  if (takePhrase(reader, "REFRESH TABLE")) return readRefreshTable(reader);
   if (takePhrase(reader, "RESET")) return { type: "unset", name: readSettingName(reader) };
   return tryReadIndexStatement(reader) ?? tryReadWithoutEffect(reader);
 }

@@ -3,7 +3,7 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import { Deadline, fetchAvailableEnds } from "@samsa/client/internals";
 import { type Logger, messageOf, sleep } from "@samsa/env";
 import type { RunningQuery } from "../running/running-query.ts";
-import type { DataSource } from "../sources/source.ts";
+import { type DataSource, kindInWords } from "../sources/source.ts";
 import { refreshStatementOf } from "./remedies.ts";
 import type { ViewStatus } from "./view-status.ts";
 
@@ -80,7 +80,7 @@ export class InputWatch {
     this.#retentions.set(topic, retention);
     this.#checking = this.#checking.then(async () => {
       if (behindMs <= (await retention)) return;
-      const cause = `The view was behind for longer than delete.retention.ms of ${topic}, which was compacted meanwhile. So it can keep deleted rows.`;
+      const cause = `The ${kindInWords(running.target)} was behind for longer than delete.retention.ms of ${topic}, which was compacted meanwhile. So it can keep deleted rows.`;
       this.doubt(topic, cause);
     });
   };
@@ -117,7 +117,9 @@ export class InputWatch {
 
   async #checkpoint(givenMs = 0): Promise<void> {
     const { kafka, sources, status, running } = this.#options;
-    const names = [...new Set([...sources, running.target].map(({ topic }) => topic))];
+    // A table writes no topic. That of its progress tells whether all topics were replaced.
+    const own = running.target.stored && running.view ? running.view.tail : running.target;
+    const names = [...new Set([...sources, own].map(({ topic }) => topic))];
     const described = await kafka.admin().topics.describe(names, this.#callOptions);
     const ids = described.flatMap((topic) => (topic.error === undefined ? [[topic.name, topic.id] as const] : []));
     const last = status.get("checkpoint");

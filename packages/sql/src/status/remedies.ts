@@ -12,7 +12,8 @@ export const columnNameOf = (column: { readonly source: DataSource; readonly nam
 
 export const missingColumnCause = "was renamed or dropped in the database";
 
-export const refreshStatementOf = (view: DataSource): string => `REFRESH MATERIALIZED VIEW ${statementNameOf(view)};`;
+export const refreshStatementOf = (view: DataSource): string =>
+  `REFRESH ${view.stored ? "TABLE" : "MATERIALIZED VIEW"} ${statementNameOf(view)};`;
 
 export function migrationRemedyOf(source: DataSource, view: DataSource): string {
   const declare = `CREATE OR REPLACE ${source.kind} ${statementNameOf(source)} WITH (KAFKA_TOPIC = '${source.topic}');`;

@@ -4,13 +4,14 @@ import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { defaultSpelling } from "../parser/names.ts";
 import type { ProcessingError } from "../records/graph-context.ts";
 import type { RunningQuery } from "../running/running-query.ts";
-import type { DataSource } from "../sources/source.ts";
+import { type DataSource, kindInWords } from "../sources/source.ts";
 import { formatTimestamp } from "../values/time-text.ts";
 
 /** For a read that has not waited. */
 export function findStaleness(sources: readonly DataSource[], epochs: ServiceEpochs): ProcessingError[] {
-  return sources.flatMap(({ name, topic, view }) => {
-    const running = view === undefined ? undefined : writerOf(topic, epochs);
+  return sources.flatMap((source) => {
+    const { name, topic, view } = source;
+    const running = view === undefined ? source.stored && epochs.viewOf(source)?.running : writerOf(topic, epochs);
     const reason = running === undefined ? tableFaultOf(topic, epochs) : viewStalenessOf(running, epochs);
     return reason === undefined ? [] : { doing: `reading ${defaultSpelling(name)}`, reason };
   });
@@ -25,12 +26,13 @@ export function warningsOfFaults(faults: readonly SourceFault[], known: readonly
 }
 
 /** Whole sentences; none if this server knows no cause. */
-function causesOfStaleness({ completeness, query }: RunningQuery, epochs: ServiceEpochs): string[] {
+function causesOfStaleness({ completeness, query, target, failure }: RunningQuery, epochs: ServiceEpochs): string[] {
   const { boundaries, problem } = epochs;
   const topics = completeness.upstreamTopics;
   const faults = topics.flatMap((topic) => boundaries.faultOf(topic) ?? []);
   const unknown = new Set(faults.flatMap(({ kind, reason }) => (kind === "unknown" ? reason : [])));
   if (query.isPaused) return ["It is paused."];
+  if (target.stored && failure !== undefined) return [failure.reason];
   if (problem !== undefined) return [`This server cannot read its sources: ${problem}`];
   if (unknown.size > 0) return [...unknown];
   return boundaries.silentConnectorsOf(topics).map((name) => `It waits for the connector ${name}.`);
@@ -42,8 +44,8 @@ function viewStalenessOf(running: RunningQuery, epochs: ServiceEpochs): string |
   const { lastCompleteMs } = completeness;
   const fact =
     lastCompleteMs === 0
-      ? "The view is not known to be current."
-      : `The view is only complete up to ${formatTimestamp(lastCompleteMs)}Z.`;
+      ? `The ${kindInWords(running.target)} is not known to be current.`
+      : `The ${kindInWords(running.target)} is only complete up to ${formatTimestamp(lastCompleteMs)}Z.`;
   return [fact, ...causesOfStaleness(running, epochs)].join(" ");
 }
 

@@ -11,6 +11,7 @@ import type { AuthenticatedUser } from "./user.ts";
 /** The parts of the state that statements use. */
 export type CatalogueAndQueries = Pick<SqlServiceState, "catalogue" | "queries" | "applyOptions" | "change"> & {
   readonly replacements?: SqlServiceState["replacements"];
+  readonly tables?: SqlServiceState["tables"];
   readonly mayReadInputOf?: (queryId: string) => boolean;
 };
 
@@ -28,7 +29,8 @@ export async function stateVisibleToUser(
   return {
     mayReadInputOf(queryId) {
       const { queries, sources } = state.catalogue;
-      return queries.get(queryId)?.reads.every((name) => readable.has(sources.get(name)?.topic ?? "")) === true;
+      const query = queries.get(queryId) ?? state.tables.copies.get(queryId)?.query;
+      return query?.reads.every((name) => readable.has(sources.get(name)?.topic ?? "")) === true;
     },
     get catalogue() {
       return visibleCatalogue(state.catalogue, visible, user.principal);
@@ -43,18 +45,19 @@ export async function stateVisibleToUser(
       return { ...options, formats: { ...options.formats, registry: withSchemaAuthorization(registry, user) } };
     },
     replacements: state.replacements,
+    tables: state.tables,
     change: (statement, properties) => state.change(statement, properties, user),
   };
 }
 
 /** Checks only the input of queries with problems, so most statements need no request for it. */
 async function readableTopics(
-  { catalogue, queries }: SqlServiceState,
+  { catalogue, queries, tables }: SqlServiceState,
   user: AuthenticatedUser,
 ): Promise<ReadonlySet<string>> {
-  const topics = [...catalogue.queries.values()]
-    .filter(({ id }) => (queries.get(id)?.problems.count ?? 0) + (queries.get(id)?.viewProblems.length ?? 0) > 0)
-    .flatMap(({ reads }) => reads.flatMap((name) => catalogue.sources.get(name)?.topic ?? []));
+  const topics = [...queries.values(), ...tables.copies.values()]
+    .filter(({ problems, viewProblems }) => problems.count + viewProblems.length > 0)
+    .flatMap(({ query }) => query.reads.flatMap((name) => catalogue.sources.get(name)?.topic ?? []));
   return permittedTopics(user.kafka, topics, "READ");
 }
 

@@ -6,7 +6,7 @@
  */
 
 import { ChangeSet } from "../../storage/change-set.ts";
-import { groupPrefix } from "../../storage/operator-store.ts";
+import { groupPrefix, type OperatorStore } from "../../storage/operator-store.ts";
 import { isIdentical } from "../../storage/row-map.ts";
 import { sortInSteps } from "../../storage/sort-in-steps.ts";
 import { sortKey } from "../../storage/sort-keys.ts";
@@ -23,7 +23,10 @@ export type TableRecord = readonly [
   unchanged: readonly number[],
 ];
 
-type Version = readonly [partition: number, timestamp: number, row: Row | null];
+export type Version = readonly [partition: number, timestamp: number, row: Row | null];
+
+/** The value of a key is its versions, the oldest first. */
+export type VersionStore = Pick<OperatorStore, "layout" | "get" | "put" | "write" | "scan">;
 
 export interface LatestRowsOptions {
   readonly table: string;
@@ -37,7 +40,7 @@ const truncateKey = groupPrefix("truncate");
 
 export function latestRowsOperator(
   { table, keepsDeletions }: LatestRowsOptions,
-  context: ChangeContext,
+  context: Omit<ChangeContext, "store"> & { readonly store: VersionStore },
 ): ChangeOperator {
   const { emit, origin, store, report } = context;
   const { layout } = store;

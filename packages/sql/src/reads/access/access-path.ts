@@ -6,7 +6,7 @@ import { relationOfSource } from "../../planning/read-source.ts";
 import { allBounds, type BoundKind, type Bounds } from "../../postgresql/relations/bounds.ts";
 import type { Scan, SortColumn } from "../../postgresql/relations/relation.ts";
 import type { Column, Scalar } from "../../postgresql/relations/scalar.ts";
-import type { ViewIndex } from "../../sources/source.ts";
+import { sortedKeyOf, type ViewIndex } from "../../sources/source.ts";
 import { ascending } from "../../storage/sort-keys.ts";
 import { matchOrder, type OrderNeeds, type PathOrder } from "./path-order.ts";
 
@@ -66,7 +66,7 @@ export function chooseAccessPaths(
 function pathOf(scan: Scan, all: readonly Bounds[], index: ViewIndex | undefined, needs: AccessNeeds): AccessPath {
   const { source } = scan;
   const names = relationOfSource(source, source.name).columns.map(({ name }) => name);
-  const ofKey = (source.view?.sortedBy ?? []).map((name) => ({ name, ...ascending }));
+  const ofKey = sortedKeyOf(source).map((name) => ({ name, ...ascending }));
   const { kinds } = allBounds(all);
   // A join's key follows only single values, so that no two keys share a range.
   let takesKeys = true;

@@ -22,17 +22,22 @@ export function restoreErrorOf(
   source: DataSource,
   queries: ReadonlyMap<string, RunningQuery>,
 ): TableRestoring | undefined {
-  for (const { target, graph, state, application } of queries.values()) {
-    if (target !== source || graph.rows === undefined) continue;
-    const { restored = 0, remaining = 0 } = application?.restoreProgress ?? {};
-    const reason = `The table ${source.name} is not available yet`;
-    if (restored + remaining > 0)
-      return new TableRestoring(
-        `${reason}: ${restored} of ${restored + remaining} records are restored. Try again later.`,
-      );
-    if (state === "STARTING" || application?.state === "rebalancing" || application?.restoreProgress !== undefined)
-      return new TableRestoring(`${reason}: its query is starting or rebalancing. Try again later.`);
+  for (const running of queries.values()) {
+    const error = running.target === source && running.graph.rows !== undefined && restoreErrorOfQuery(running);
+    if (error) return error;
   }
+  return undefined;
+}
+
+export function restoreErrorOfQuery({ target, state, application }: RunningQuery): TableRestoring | undefined {
+  const { restored = 0, remaining = 0 } = application?.restoreProgress ?? {};
+  const reason = `The table ${target.name} is not available yet`;
+  if (restored + remaining > 0)
+    return new TableRestoring(
+      `${reason}: ${restored} of ${restored + remaining} records are restored. Try again later.`,
+    );
+  if (state === "STARTING" || application?.state === "rebalancing" || application?.restoreProgress !== undefined)
+    return new TableRestoring(`${reason}: its query is starting or rebalancing. Try again later.`);
   return undefined;
 }
 

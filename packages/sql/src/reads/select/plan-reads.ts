@@ -16,6 +16,7 @@ import type { Relation } from "../../postgresql/relations/relation.ts";
 import { inputsOf } from "../../postgresql/relations/traverse.ts";
 import { joinSingleValues } from "../../postgresql/rules/join-single-value.ts";
 import { postponeSubqueries } from "../../postgresql/rules/postpone-subqueries.ts";
+import { hasStore, indexesOf } from "../../sources/source.ts";
 import { ascending, type SortIndex } from "../../storage/sort-keys.ts";
 import { printAccessPaths } from "../access/access-path.ts";
 import { allFeeds, type Feed } from "../access/feeds.ts";
@@ -128,9 +129,7 @@ function isBuffered(node: Relation): boolean {
 
 /** For EXPLAIN, as if all indexes were built. */
 export function printReads(plan: PlannedStandardSelect): string {
-  const { root, flows } = planReads(plan, ({ view }) =>
-    view?.hasEpochs && view.isStored ? (view.indexes ?? []) : undefined,
-  );
+  const { root, flows } = planReads(plan, (source) => (hasStore(source) ? indexesOf(source) : undefined));
   const notes = new Map<DataflowStep, string>();
   for (const [feed, { firstStep }] of flows)
     if (feed.type === "range") notes.set(firstStep, (notes.get(firstStep) ?? "") + printAccessPaths(feed.paths));

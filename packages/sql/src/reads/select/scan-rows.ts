@@ -14,6 +14,7 @@ import { combineLookupKeys, type LookupKey, tableScanRefusal } from "../pull/key
 import { readSourceRows } from "../pull/source-rows.ts";
 import { withEventLoopYields } from "../pull/time-slices.ts";
 import { type EpochReadOptions, pinCommonEpoch } from "../views/common-epoch.ts";
+import { awaitStoredColumns, TableColumns } from "../views/table-columns.ts";
 import { type ViewNeeds, ViewRead } from "../views/view-read.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
 import type { ScanReader } from "./pull.ts";
@@ -30,6 +31,8 @@ export async function* withScanReader<Item, Options extends EpochReadOptions>(
 ): AsyncGenerator<Item, void, undefined> {
   for (let tries = 1, hasBegun = false; ; tries++) {
     const plan = withCurrentVersions(given, options.epochs);
+    const rebuilding = awaitStoredColumns(needsOfViews(plan), options);
+    if (rebuilding !== undefined) await rebuilding;
     const views = openViews(plan, tries < triesMax ? options : { ...options, forwardQuery: undefined });
     try {
       if (views.size > 0) await pinCommonEpoch([...views.values()], options);
@@ -50,7 +53,9 @@ export async function* withScanReader<Item, Options extends EpochReadOptions>(
 function openViews(plan: PlannedStandardSelect, options: EpochReadOptions): Map<DataSource, ViewRead> {
   const views = new Map<DataSource, ViewRead>();
   for (const [source, needs] of needsOfViews(plan)) {
-    const view = options.epochs.views.get(source.topic);
+    // The copy of a table lacks the writes of an open transaction, and can be behind for an UPDATE.
+    if (source.stored && options.readOwnRows?.(source, undefined, options) !== undefined) continue;
+    const view = options.epochs.viewOf(source);
     if (view !== undefined) views.set(source, new ViewRead(view, needs, options));
   }
   return views;
@@ -61,7 +66,9 @@ const knownNeeds = new WeakMap<PlannedStandardSelect, readonly (readonly [DataSo
 function needsOfViews(plan: PlannedStandardSelect): readonly (readonly [DataSource, ViewNeeds])[] {
   const needs =
     knownNeeds.get(plan) ??
-    [...scansOf(plan)].flatMap(([source, scans]) => (source.view ? [[source, needsOf(source, scans)] as const] : []));
+    [...scansOf(plan)].flatMap(([source, scans]) =>
+      source.view || source.stored ? [[source, needsOf(source, scans)] as const] : [],
+    );
   knownNeeds.set(plan, needs);
   return needs;
 }
@@ -91,13 +98,13 @@ function scansOf({ root }: PlannedStandardSelect): Map<DataSource, ScanStep[]> {
 
 function needsOf(source: DataSource, scans: readonly ScanStep[]): ViewNeeds {
   const { columns } = relationOfSource(source, source.name);
+  const names = new Set(scans.flatMap((scan) => scan.columns.map((index) => columns[index]?.name ?? "")));
   return {
+    table: source.stored && new TableColumns(source, names),
     get keys() {
       return scans.length === 1 ? lookupKeysOf(scans[0] as ScanStep) : undefined;
     },
-    needsPosition: scans.some((scan) =>
-      scan.columns.some((index) => recordPositionColumns.has(columns[index]?.name ?? "")),
-    ),
+    needsPosition: [...names].some((name) => recordPositionColumns.has(name)),
   };
 }
 

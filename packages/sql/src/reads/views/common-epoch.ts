@@ -37,7 +37,7 @@ type Steps = readonly (ViewProgress | undefined)[];
 
 /** The wait for something that is on its way, and that the query can do without. */
 const briefMs = 1000;
-const firstReadTimeoutMs = 300_000;
+export const firstReadTimeoutMs = 300_000;
 
 export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochReadOptions): Promise<void> {
   const { epochs, properties, signal, isForwarded } = options;
@@ -86,7 +86,7 @@ export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochR
 async function learnLastSteps(views: readonly TrackedView[], epochs: ServiceEpochs, deadline: Deadline): Promise<void> {
   await Promise.all(views.map(({ task, lease }) => task && lease.wait()));
   for (const { task } of views) if (task?.commitEnded !== undefined) await deadline.wait(task.commitEnded);
-  const tails = views.flatMap(({ task, tail }) => (task === undefined ? [tail] : []));
+  const tails = [...new Set(views.flatMap(({ task, tail }) => (task === undefined ? [tail] : [])))];
   if (tails.length === 0) return;
   const topics = tails.map(({ topic }) => topic);
   const ends = await fetchAvailableEnds(epochs.kafka.cluster, topics, { isReadCommitted: false, deadline }).catch(
@@ -105,7 +105,7 @@ async function chooserOf(
 ): Promise<() => Steps | undefined> {
   const common = (): Steps | undefined => epochs.commonSteps(views);
   const arePublished = (): boolean => views.every(({ steps }) => steps.length > 0);
-  if (isPostgresql({ version: versionOfSession(properties) })) {
+  if (isPostgresql({ version: versionOfSession(properties) }) || views.some(({ running }) => running.target.stored)) {
     const deadline = within(waitTimeoutOf(properties, firstReadTimeoutMs));
     await epochs.until(() => arePublished() || views.some(({ isStopped }) => isStopped) || undefined, deadline, views);
     if (deadline.hasEnded && !arePublished()) throw timeoutError(deadline, explainLag(views, epochs));

@@ -14,7 +14,7 @@ import type { ServiceEpochs } from "../../epochs/service-epochs.ts";
 import { viewReplacedError } from "../../epochs/service-epochs.ts";
 import type { TrackedView } from "../../epochs/tracked-view.ts";
 import type { RunningQuery } from "../../running/running-query.ts";
-import type { DataSource } from "../../sources/source.ts";
+import { type DataSource, kindInWords } from "../../sources/source.ts";
 import { ViewTaskMoved } from "../../views/task/result-snapshot.ts";
 
 export interface FreshContext {
@@ -54,7 +54,10 @@ async function awaitCurrentVersions(
 ): Promise<SourceFault[]> {
   const { epochs, queries, deadline } = context;
   const nowMs = epochs.nowMs();
-  const views = [...new Set(sources.flatMap(({ topic }) => epochs.views.get(topic) ?? []))];
+  // A query on the way reads the topic of a stored table.
+  const viewOf = (source: Pick<DataSource, "topic">) =>
+    epochs.viewOf(path.length === 0 ? source : { topic: source.topic });
+  const views = [...new Set(sources.flatMap((source) => viewOf(source) ?? []))];
   const upstream = new Set(views);
   for (const view of upstream) for (const input of view.inputViews) upstream.add(input);
   const all = [...new Set(sources.flatMap(({ topic }) => epochs.views.get(topic)?.allSourceTopics ?? [topic]))];
@@ -74,7 +77,8 @@ async function awaitCurrentVersions(
   );
   const earlier: readonly ViewProgress[] = views.flatMap(({ steps }) => steps);
   const ignoresColumns = (topic: string, columns: readonly string[]): boolean =>
-    !sources.some((source) => source.topic === topic) && !views.some((view) => view.readsColumns(topic, columns));
+    !sources.some((source) => source.topic === topic && viewOf(source) === undefined) &&
+    !views.some((view) => view.readsColumns(topic, columns));
   const [written, bounded] = await Promise.all([
     fetchHighWatermarks(epochs.kafka.cluster, topics, deadline),
     epochs.boundaries.fresh(topics, deadline, ignoresColumns).then((ends) => {
@@ -151,7 +155,7 @@ export function explainWait(
     return `The views ${views.map(({ running }) => running.target.name).join(", ")} have no epoch in common.`;
   if (view.inputViews.some(isBehind)) return explainWait(view.inputViews, epochs, isBehind);
   const { target, failure, query } = view.running;
-  const subject = `The view ${target.name}`;
+  const subject = `The ${kindInWords(target)} ${target.name}`;
   const problem = view.running.stopReason ?? failure?.reason ?? view.tail.problem ?? epochs.problem;
   if (problem !== undefined) return `${subject} cannot advance: ${problem}`;
   if (query.retirement) return `${subject} is switching to its new version.`;

@@ -13,14 +13,15 @@ import { decodeRowBytes } from "../../formats/read-row.ts";
 import { encodeRowBytes } from "../../formats/write-row.ts";
 import { printIdentifier } from "../../parser/names.ts";
 import { dialectSetting, variableSubstitutionSetting } from "../../settings/settings.ts";
-import type { DataSource } from "../../sources/source.ts";
+import { type DataSource, hasStore, kindInWords } from "../../sources/source.ts";
 import { mergeRanges, rangeBeyond } from "../../storage/key-ranges.ts";
 import type { StoreEntry } from "../../storage/operator-store.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { indexPrefix, rowsPrefix } from "../../views/task/result-indexes.ts";
 import { type RangeRequest, type ResultSnapshot, ViewTaskMoved } from "../../views/task/result-snapshot.ts";
+import { sharedStoreName } from "../../views/task/shared-store.ts";
 import { errorOfResponse, type QueryForwarder, skipForwarding } from "../pull/forward-query.ts";
-import { restoreErrorOf } from "../pull/restoring-table.ts";
+import { restoreErrorOfQuery } from "../pull/restoring-table.ts";
 import type { SourceRowsOptions } from "../pull/source-rows.ts";
 
 /** Unlike a local read, it ends after `count` entries. */
@@ -59,7 +60,7 @@ export class RemoteView {
     signal: AbortSignal,
   ): RemoteView | undefined {
     const { application, target, query } = view.running;
-    const endpoint = view.graph.rows && application?.locate(view.graph.rows.view, Buffer.alloc(0));
+    const endpoint = hasStore(target) && application?.locate({ store: sharedStoreName }, Buffer.alloc(0));
     if (!endpoint || !forward) return undefined;
     return new RemoteView(view, (request) => {
       const properties = {
@@ -122,7 +123,8 @@ export class RemoteView {
 
   #failure(cause: unknown): ViewTaskMoved {
     knownIndexes.delete(this.#view);
-    const message = `The server with the view ${this.#view.running.target.name} could not continue the query. Try again. ${messageOf(cause)}`;
+    const { target } = this.#view.running;
+    const message = `The server with the ${kindInWords(target)} ${target.name} could not continue the query. Try again. ${messageOf(cause)}`;
     return new ViewTaskMoved("REBALANCE_IN_PROGRESS", message, { retriable: true, cause });
   }
 
@@ -170,7 +172,7 @@ export async function* serveRanges(
     snapshot = open();
   }
   if (snapshot === undefined)
-    throw restoreErrorOf(running.target, queries) ?? new Error("This server does not have that step of the view.");
+    throw restoreErrorOfQuery(running) ?? new Error("This server does not have that step of the view.");
   const encode = (list: Row) => ({ columns: [toBufferView(encodeRowBytes(list)).toString("base64")] });
   const slice = new TimeSlice(clock, foregroundSliceMs);
   try {

@@ -4,47 +4,53 @@ import { coversEnds, type ViewProgress } from "@samsa/client/internals";
 import { currentResult } from "../../dataflow/operators/result-rows.ts";
 import { StepRecords } from "../../epochs/step-records.ts";
 import type { TrackedView } from "../../epochs/tracked-view.ts";
-import type { MaterializedRows } from "../../running/query-graph.ts";
-import { isLogOfRows } from "../../sources/source.ts";
+import { hasIrreproducibleKeyBytes } from "../../records/source-keys.ts";
+import { type DataSource, isLogOfRows, kindInWords } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
 import type { ResultSnapshot } from "../../views/task/result-snapshot.ts";
 import { flatMapInBatches, type RowBatches } from "../pull/execute-step.ts";
 import type { LookupKey } from "../pull/key-lookup.ts";
 import { LatestByKey, type PackedRecord, packedBytes, unpackRecord } from "../pull/latest-records.ts";
 import { collectLatestRecords, decodeRecordsToRows } from "../pull/record-rows.ts";
-import { hasSmallTopic, restoreErrorOf, TableRestoring } from "../pull/restoring-table.ts";
-import type { SourceRowsOptions } from "../pull/source-rows.ts";
+import { hasSmallTopic, restoreErrorOfQuery, TableRestoring } from "../pull/restoring-table.ts";
 import type { StoreReader } from "../select/feed-runner.ts";
+import type { EpochReadOptions } from "./common-epoch.ts";
 import { RemoteView } from "./remote-view.ts";
+import type { TableColumns } from "./table-columns.ts";
 
 export interface ViewNeeds {
   /** Undefined for all rows. */
   readonly keys: readonly LookupKey[] | undefined;
   /** Only the topic has the partition and offset of a row. */
   readonly needsPosition: boolean;
+  readonly table?: TableColumns | undefined;
 }
 
 const noKey = Buffer.alloc(0);
+const compactedReason = "The copy cannot be reached and the topic is compacted, so the rows are from a later epoch.";
 
 export class ViewRead {
   readonly view: TrackedView;
   /** Undefined if the rows come from the topic. */
   store: StoreReader | undefined;
   readonly #needs: ViewNeeds;
-  readonly #options: SourceRowsOptions;
+  readonly #options: EpochReadOptions;
   /** Undefined if the rows must come from the topic. */
-  readonly #stored: MaterializedRows | undefined;
+  readonly #rowOf: StoreReader["rowOf"] | undefined;
   #latest: LatestByKey<PackedRecord> | undefined;
   #step: ViewProgress | undefined;
   #snapshot: ResultSnapshot | undefined;
   #records: StepRecords | undefined;
 
-  constructor(view: TrackedView, needs: ViewNeeds, options: SourceRowsOptions) {
+  constructor(view: TrackedView, needs: ViewNeeds, options: EpochReadOptions) {
     this.view = view;
     view.reads.add(this);
     this.#needs = needs;
     this.#options = options;
-    this.#stored = needs.needsPosition ? undefined : view.graph.rows;
+    const rows = needs.needsPosition ? undefined : view.graph.rows;
+    this.#rowOf = rows
+      ? ([, entry]) => rows.rowOf(noKey, currentResult(entry)) as Row
+      : needs.table?.readerOf(view.running.target);
   }
 
   /** False if records of a later step were read already. */
@@ -54,25 +60,28 @@ export class ViewRead {
 
   /** Without a step there are no rows. Returns false if the store is here, but no longer has the step. */
   pin(step: ViewProgress | undefined): boolean {
-    const result = this.#stored && this.view.task?.circuit.result;
+    const result = this.#rowOf && this.view.task?.circuit.result;
+    this.#needs.table?.requireInDatabase(this.#options.epochs);
+    this.#step = step;
     this.#snapshot?.close();
     this.#snapshot = step && result?.snapshot(step.step, this.#options.memory);
     this.store = this.#snapshot && this.#readerOf(this.#snapshot, this.#snapshot.readyIndexes);
-    this.#step = step;
     return step === undefined || result === undefined || this.#snapshot !== undefined;
   }
 
   /** Gets the rows that the store does not have. Returns the reason if it is better to wait for a restore. */
   async load(): Promise<TableRestoring | undefined> {
-    const { kafka, queries, signal, isForwarded } = this.#options;
-    const { target } = this.view.running;
+    const { kafka, signal, isForwarded } = this.#options;
+    const target = this.#source;
     const step = this.#step;
     if (step === undefined || this.#snapshot !== undefined || isLogOfRows(target)) return undefined;
-    if (this.#records === undefined && this.#stored !== undefined && this.view.task === undefined) {
-      const restoring = (await this.#forward(step)) ?? restoreErrorOf(target, queries);
+    if (this.#records === undefined && this.#rowOf !== undefined && this.view.task === undefined) {
+      const restoring = (await this.#forward(step)) ?? restoreErrorOfQuery(this.view.running);
       if (this.store !== undefined) return undefined;
-      if (restoring !== undefined && (isForwarded || !(await hasSmallTopic(kafka, target)))) return restoring;
+      // The copy of a table has the rows that its topic has lost.
+      if (restoring && (isForwarded || target.stored || !(await hasSmallTopic(kafka, target)))) return restoring;
     }
+    if (hasIrreproducibleKeyBytes(target)) return undefined;
     this.#records ??= new StepRecords(kafka, target.topic);
     this.#latest ??= new LatestByKey(target.name, this.#options.memory, packedBytes);
     await collectLatestRecords(
@@ -86,10 +95,16 @@ export class ViewRead {
 
   /** Those of the topic. They are laid out as in `ReadStep`. */
   async *rows(): RowBatches {
-    const { kafka, signal } = this.#options;
-    const { target } = this.view.running;
+    const { kafka, signal, log } = this.#options;
+    const target = this.#source;
     if (this.#step !== undefined) {
       this.#records ??= new StepRecords(kafka, target.topic);
+      if (hasIrreproducibleKeyBytes(target)) {
+        const all = this.#records.upTo(this.#step.ends, signal);
+        yield* decodeRecordsToRows({ type: "read", source: target }, all, { ...this.#options, keys: this.#needs.keys });
+        if (!this.fits(this.#step)) log({ doing: `reading ${target.topic}`, reason: compactedReason });
+        return;
+      }
       const records = this.#latest
         ? flatMapInBatches(this.#latest.take(), (packed) => [unpackRecord(packed)])
         : recordsBefore(this.#step.ends, this.#records.upTo(this.#step.ends, signal));
@@ -103,13 +118,19 @@ export class ViewRead {
     this.#records?.close();
   }
 
+  get #source(): DataSource {
+    return this.#needs.table?.source ?? this.view.running.target;
+  }
+
   #readerOf(source: Pick<StoreReader, "read" | "prefetch">, readyIndexes: readonly number[]): StoreReader {
-    const { rowOf } = this.#stored as MaterializedRows;
+    const { table } = this.#needs;
     return {
-      indexes: this.view.indexes.filter(({ id }) => readyIndexes.includes(id)),
+      indexes: this.view.indexes.filter(
+        (index) => readyIndexes.includes(index.id) && (table?.canUse(index, this.#step) ?? true),
+      ),
       read: (request) => source.read(request),
       prefetch: source.prefetch,
-      rowOf: ([, entry]) => rowOf(noKey, currentResult(entry)) as Row,
+      rowOf: this.#rowOf as StoreReader["rowOf"],
     };
   }
 
@@ -125,7 +146,9 @@ export class ViewRead {
       if (!this.#options.signal.aborted && isUnreachable(error)) ownerWait.failed(step);
     }
     if (!ownerWait.isWaiting(step) || this.#options.isForwarded) return undefined;
-    return new TableRestoring(`The server with the view ${running.target.name} cannot be reached. Try again later.`);
+    return new TableRestoring(
+      `The server with the ${kindInWords(running.target)} ${running.target.name} cannot be reached. Try again later.`,
+    );
   }
 }
 

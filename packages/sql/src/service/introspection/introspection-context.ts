@@ -1,4 +1,5 @@
 /** The state that read-only statements use. */
+
 import type { Kafka } from "@samsa/client";
 import type { World } from "@samsa/env";
 import type { ApplyStatementOptions } from "../../catalogue/apply-statement.ts";
@@ -6,6 +7,7 @@ import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { FunctionRegistry } from "../../expressions/calls/registry.ts";
 import type { Token } from "../../parser/lexer.ts";
 import type { RunningQuery } from "../../running/running-query.ts";
+import type { StoredTables } from "../../running/stored-tables.ts";
 import type { Session } from "../engine.ts";
 import type { TransientQueries } from "../selects/transient-queries.ts";
 import type { ConnectRequestSender } from "../statements/connect-api.ts";
@@ -17,6 +19,7 @@ export interface IntrospectionContext {
     readonly catalogue: Catalogue;
     /** The persistent queries, with their state on this server. */
     readonly queries: ReadonlyMap<string, QueryStatus>;
+    readonly tables?: StoredTables | undefined;
     /** Undefined without a user. */
     readonly mayReadInputOf?: (queryId: string) => boolean;
     /** For statements that are only planned. */

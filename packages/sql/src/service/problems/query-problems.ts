@@ -14,7 +14,9 @@ import type { ServiceEpochs } from "../../epochs/service-epochs.ts";
 import type { ViewWarning } from "../../live-client/protocol.ts";
 import { defaultSpelling } from "../../parser/names.ts";
 import type { ProcessingError } from "../../records/graph-context.ts";
-import type { DataSource } from "../../sources/source.ts";
+import type { RunningQuery } from "../../running/running-query.ts";
+import type { StoredTables } from "../../running/stored-tables.ts";
+import { type DataSource, kindInWords } from "../../sources/source.ts";
 import { findStaleness, warningsOfFaults } from "../../status/staleness.ts";
 import { requirePermissions } from "../../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../../users/user.ts";
@@ -43,9 +45,8 @@ export function createQueryProblemSource(
   return {
     async list() {
       const state = await visibleState();
-      const ofQueries = Array.from(state.catalogue.queries.keys(), async (name) => {
-        const running = state.queries.get(name);
-        const silent = running?.target.view === undefined ? [] : await running.completeness.silentConnectors();
+      const ofQueries = Array.from(visibleQueries(state), async ([name, running]) => {
+        const silent = running?.watch === undefined ? [] : await running.completeness.silentConnectors();
         const problems = [
           ...shown(
             state,
@@ -53,9 +54,7 @@ export function createQueryProblemSource(
             running?.listProblems().map((each) => withReaders(each, name, state)),
           ),
           ...silent.map(silentSourceProblem),
-          ...(running?.target.view && !running.query.replacement && running.completeness.isStale
-            ? [staleViewProblem]
-            : []),
+          ...(running?.watch && !running.query.replacement && running.completeness.isStale ? [staleViewProblem] : []),
         ];
         return ownedBy({ kind: "query", name }, problems);
       });
@@ -63,8 +62,8 @@ export function createQueryProblemSource(
     },
     async acknowledge(name, filter) {
       const state = await visibleState();
-      const { queries } = state.catalogue;
-      const running = state.queries.get((queries.get(name) ?? queries.get(name.toUpperCase()))?.id ?? "");
+      const queries = visibleQueries(state);
+      const running = queries.get(name) ?? queries.get(name.toUpperCase());
       if (running === undefined) throw new Error(`There is no query ${name}.`);
       const { query, target, problems } = running;
       // The same users may terminate it.
@@ -76,6 +75,12 @@ export function createQueryProblemSource(
   };
 }
 
+/** By their ids. They include the copies of stored tables. */
+function visibleQueries({ catalogue, queries, tables }: CatalogueAndQueries): Map<string, RunningQuery | undefined> {
+  const copies = [...(tables?.copies ?? [])].filter(([, { target }]) => catalogue.sources.has(target.name));
+  return new Map([...Array.from(catalogue.queries.keys(), (id) => [id, queries.get(id)] as const), ...copies]);
+}
+
 /** The views on a doubtful one need no remedy of their own, so its problem names them. */
 function withReaders(problem: Problem, queryId: string, { catalogue: { queries } }: CatalogueAndQueries): Problem {
   if (!isOfRows(problem)) return problem;
@@ -85,11 +90,18 @@ function withReaders(problem: Problem, queryId: string, { catalogue: { queries }
   return readers === "" ? problem : { ...problem, details: [...problem.details, `This also affects ${readers}.`] };
 }
 
-/** The queries of these views, and of those that they are computed from. The user's catalogue can lack some of them. */
+/**
+ * The queries of these views and stored tables, and of the views that they are computed from. The user's catalogue can
+ * lack some of them.
+ */
 function* queriesBehind<Running extends QueryStatus>(
   sources: readonly DataSource[],
-  queries: ReadonlyMap<string, Running>,
-): Generator<Running & { readonly query: PersistentQuery }> {
+  { queries, tables }: { readonly queries: ReadonlyMap<string, Running>; readonly tables?: StoredTables | undefined },
+): Generator<(Running & { readonly query: PersistentQuery }) | RunningQuery> {
+  for (const source of sources) {
+    const copy = tables?.copyOf(source);
+    if (copy !== undefined) yield copy;
+  }
   const names = new Set(sources.map(({ name }) => name));
   // The loop also visits the names that it adds.
   for (const name of names)
@@ -106,18 +118,19 @@ function* viewProblemsOf(
   sources: readonly DataSource[],
   state: IntrospectionContext["state"],
 ): Generator<{ readonly name: string; readonly queryId: string; readonly problem: Problem }> {
-  for (const { query, viewProblems = [] } of queriesBehind(sources, state.queries))
+  for (const { query, viewProblems = [] } of queriesBehind(sources, state))
     for (const problem of viewProblems) yield { name: query.into, queryId: query.id, problem };
 }
 
 /** Why these views, or those that they are computed from, may be wrong or are stopped. */
 export function findViewDoubts(sources: readonly DataSource[], state: IntrospectionContext["state"]): string[] {
   const doubts = Array.from(viewProblemsOf(sources, state), ({ name, queryId, problem: { code, details } }) => {
-    const subject = state.catalogue.sources.has(name) ? `The view ${defaultSpelling(name)}` : "An input";
+    const source = state.catalogue.sources.get(name);
+    const subject = source ? `The ${kindInWords(source)} ${defaultSpelling(name)}` : "An input";
     const effect = code === "view-stopped" ? "is stopped at its last good state" : "may be wrong";
     return `${subject} ${effect}. ${state.mayReadInputOf?.(queryId) === false ? hiddenDoubt : details.join(" ")}`;
   });
-  const readers = Array.from(queriesBehind(sources, state.queries), ({ query }) => query);
+  const readers = Array.from(queriesBehind(sources, state), ({ query }) => query);
   return [...doubts, ...describePausedInputs(readers, state)];
 }
 
@@ -163,10 +176,11 @@ export function findViewErrors(
     reason,
   }));
   if (!withRows) return errors;
-  for (const { query, problems } of queriesBehind(sources, state.queries)) {
+  for (const { query, problems } of queriesBehind(sources, state)) {
     const problem = problems.unacknowledged.find(({ code }) => code === "row-errors" || code === "records-skipped");
     if (problem === undefined || !("relation" in query.plan)) continue;
-    const subject = state.catalogue.sources.has(query.into) ? `the view ${defaultSpelling(query.into)}` : "an input";
+    const source = state.catalogue.sources.get(query.into);
+    const subject = source ? `the ${kindInWords(source)} ${defaultSpelling(query.into)}` : "an input";
     const detail = state.mayReadInputOf?.(query.id) === false ? hiddenReason : problem.details.join(" ");
     errors.push({ doing: `reading ${subject}`, reason: `It has rows with errors. ${detail}` });
   }

@@ -20,12 +20,12 @@ const pollIntervalMs = 50;
 /** Returns a notice if the wait has timed out. A view that is not running builds its indexes when it is. */
 export async function awaitIndex(
   id: number,
-  queries: ReadonlyMap<string, RunningQuery>,
+  queries: () => readonly RunningQuery[],
   { world, session, forwardQuery, signal = new AbortController().signal }: IndexWaitContext,
 ): Promise<string[]> {
   const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
   for (; !deadline.hasEnded; await deadline.sleep(pollIntervalMs)) {
-    const running = [...queries.values()].find(({ view }) => view?.indexes.some((index) => index.id === id));
+    const running = queries().find(({ view }) => view?.indexes.some((index) => index.id === id));
     const step = running?.view?.steps.at(-1)?.step;
     if (running?.view === undefined || step === undefined || running.state !== "RUNNING") return [];
     const ready =

@@ -154,7 +154,11 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
     notify(false);
     const ofQuery =
       statement.type === "create index"
-        ? await awaitIndex(done.number, state.queries, context)
+        ? await awaitIndex(
+            done.number,
+            () => [...state.queries.values(), ...(state.tables?.copies.values() ?? [])],
+            context,
+          )
         : await findNewQueryWarnings(done.queryId, context, before);
     return { ...statusOf(statement, done), losses: [...(done.warnings ?? []), ...ofQuery, ...readers] };
   }

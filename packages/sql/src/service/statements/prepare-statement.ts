@@ -6,6 +6,7 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import type { StatementOutcome } from "../../catalogue/apply-statement.ts";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
+import { tablesWithNewCopies } from "../../catalogue/stored-tables.ts";
 import { targetOfQuery } from "../../catalogue/view-versions.ts";
 import { conditionError } from "../../parser/sql-state.ts";
 import { buildQueryTopology } from "../../running/query-graph.ts";
@@ -49,6 +50,10 @@ export async function prepareStatement(
   const uses = added.map((each) => topicsAccessedByQuery(each, targetOfQuery(each, catalogue) as DataSource));
   const use = { reads: [...new Set(uses.flatMap(({ reads }) => reads))], writes: uses.flatMap((each) => each.writes) };
   if (user !== undefined) await requirePermissions(user, { reads: use.reads });
+  // The server reads the topic of a stored table with its own permissions.
+  const stored = tablesWithNewCopies(before, catalogue).map((table) => table.topic);
+  if (stored.length > 0) await own.admin().cluster.requireCapability("streams groups", "A stored table");
+  if (user !== undefined) await requirePermissions(user, { reads: stored });
   const isShared = query !== undefined && query.id === queryId;
   if (isShared && target !== undefined) await checkQueryTopics(kafka, query, target);
   for (const each of added) await requireHistory(own, each, catalogue);

@@ -5,11 +5,16 @@
  *
  *     ADD [COLUMN] [IF NOT EXISTS] column | ADD constraint | DROP [COLUMN | CONSTRAINT] [IF EXISTS] name
  *     ALTER [COLUMN] name SET | DROP DEFAULT | NOT NULL | ALTER [COLUMN] name TYPE type | RENAME [COLUMN] name TO name
+ *     SET (property = value, …)
+ *
+ *     REFRESH TABLE name
  */
+
 import type { ColumnDefinition } from "../../parser/columns.ts";
+import { readPropertyList } from "../../parser/names.ts";
 import { readPostgresqlType } from "../../parser/postgresql-types.ts";
 import type { TokenReader } from "../../parser/token-reader.ts";
-import type { Identifier, SyntaxNode, WithoutTextRange } from "../../parser/tree.ts";
+import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../../parser/tree.ts";
 import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
 import { readSourceKind, type SourceKind } from "../create-source.ts";
 import { noticesOfUnenforced, readColumn, takeColumnOption, tryReadTableConstraint } from "./columns.ts";
@@ -21,6 +26,9 @@ export interface AlterTable extends SyntaxNode {
   readonly name: Identifier;
   readonly isIfExists: boolean;
   readonly changes: readonly TableChange[];
+  /** Those of SET. */
+  readonly properties?: readonly WithClauseProperty[];
+  readonly isRefresh?: true;
   readonly notices: readonly string[];
   readonly text: string;
 }
@@ -34,14 +42,32 @@ export type TableChange =
 /** Parses what follows ALTER. */
 export function readAlterTable(reader: TokenReader): WithoutTextRange<AlterTable> {
   const notices: string[] = [];
+  const properties: WithClauseProperty[] = [];
+  const readItem = (): TableChange | undefined => {
+    if (reader.symbolAhead(1) !== "(" || !takePhrase(reader, "SET")) return readChange(reader, notices);
+    return void properties.push(...readPropertyList(reader));
+  };
   const [parts, text] = reader.withText(() => {
     const kind = readSourceKind(reader);
     const isIfExists = takePhrase(reader, "IF EXISTS");
     takePhrase(reader, "ONLY");
     const name = readCatalogueName(reader);
-    return { kind, isIfExists, name, changes: reader.list(() => readChange(reader, notices) ?? []).flat() };
+    return { kind, isIfExists, name, changes: reader.list(() => readItem() ?? []).flat() };
   });
-  return { type: "alter table", ...parts, notices, text: `ALTER ${text}` };
+  return {
+    type: "alter table",
+    ...parts,
+    ...(properties.length > 0 && { properties }),
+    notices,
+    text: `ALTER ${text}`,
+  };
+}
+
+/** Parses what follows REFRESH TABLE. */
+export function readRefreshTable(reader: TokenReader): WithoutTextRange<AlterTable> {
+  const [name, text] = reader.withText(() => readCatalogueName(reader));
+  const unchanged = { kind: "TABLE", isIfExists: false, changes: [], notices: [] } as const;
+  return { type: "alter table", ...unchanged, name, isRefresh: true, text: `REFRESH TABLE ${text}` };
 }
 
 /** Returns undefined for a change without an effect. */

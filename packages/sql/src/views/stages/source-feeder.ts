@@ -50,7 +50,7 @@ export interface ScanInlet {
 }
 
 /** Stands for a large value that a database's update has not sent. The task with the previous row fills it in. */
-const unchanged: SqlValue = [];
+export const unchanged: SqlValue = [];
 
 export function scansBySource({ inlets, origin }: Circuit): Map<DataSource, ScanInlet[]> {
   const scans = [...inlets].flatMap(([step, emit]) => (step.type === "scan" ? [{ step, emit, origin }] : []));

@@ -21,7 +21,7 @@ import { rowBytesMax } from "./change-batches.ts";
 
 export interface ViewRecordFormat {
   /** The size of the largest key and value that the topic takes; by default for Kafka's default limit. */
-  readonly rowBytesMax?: number;
+  readonly rowBytesMax?: number | undefined;
   /** The values of the view's key columns. */
   readonly keyValuesOf: (row: Row) => Row;
   readonly keyOf: (row: Row) => Buffer;

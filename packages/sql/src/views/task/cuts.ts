@@ -29,6 +29,13 @@ export interface Epoch {
   readonly outdatedColumns?: OutdatedColumns;
 }
 
+export type BadValues = readonly (readonly [column: string, rows: number])[];
+
+/** The `ends` of a stored table are those of its own topic. */
+export interface StepProgress extends ViewProgress {
+  readonly badValues?: BadValues | undefined;
+}
+
 export interface PublishedView {
   readonly topic: string;
   /** The oldest comes first. */

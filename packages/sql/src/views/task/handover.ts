@@ -5,6 +5,7 @@
  *     following the sources and the topic ─▶ caught up ─▶ waiting for the old writer's end ─▶ owning the topic
  */
 
+import assert from "node:assert";
 import { Deadline } from "@samsa/client/internals";
 import type { StoreContext, WholeTaskContext } from "@samsa/streams/internals";
 import type { Work } from "../../dataflow/operators/operator.ts";
@@ -68,6 +69,7 @@ export class Handover {
     circuit: WholeCircuit,
     context: WholeTaskContext,
   ) {
+    assert(format !== undefined, "only a view with a topic hands it over");
     this.#topic = target.topic;
     this.#succession = succession;
     this.#circuit = circuit;

@@ -1,6 +1,6 @@
 /** The one store of a consistent view. The first byte of a key names its section, and each operator has its own. */
 import { bytes } from "@samsa/streams";
-import type { StoreContext, StoreDefinition, StoreRows } from "@samsa/streams/internals";
+import type { StoreDefinition, StoreRows } from "@samsa/streams/internals";
 import type { PageStorage } from "../../storage/operator-store.ts";
 
 export const sharedStoreName = "state";
@@ -20,15 +20,17 @@ export const sharedStoreDefinition: StoreDefinition = {
   open: (context) => context,
 };
 
+/** In the store of several tables, the keys of each begin with these bytes of a hash of its id. */
+export const memberPrefixBytes = 8;
+
+export const memberStoreDefinition: StoreDefinition = { ...sharedStoreDefinition, groupBytes: () => memberPrefixBytes };
+
 type StoreRow = ReturnType<StoreRows["between"]>[number];
 
-export function openSection(
-  { rows, writeChange }: Pick<StoreContext, "rows" | "writeChange">,
-  section: number,
-): PageStorage {
-  const prefix = Buffer.of(section);
+export function openSection({ rows, writeChange }: PageStorage, section: number | Buffer): PageStorage {
+  const prefix = typeof section === "number" ? Buffer.of(section) : section;
   const outer = (key: Buffer): Buffer => Buffer.concat([prefix, key]);
-  const inner = ([key, row]: StoreRow): StoreRow => [key.subarray(1), row];
+  const inner = ([key, row]: StoreRow): StoreRow => [key.subarray(prefix.length), row];
   return {
     writeChange: (key, value, timestamp) => writeChange(outer(key), value, timestamp),
     rows: {

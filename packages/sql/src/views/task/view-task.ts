@@ -34,6 +34,8 @@ export interface CutSource {
   cutsFrom(epoch: number): Cut[];
   /** A view prefers the highest rank. It is 0 if the epoch is only for other views. */
   rankOf(cut: Cut): number;
+  /** Whether no later cut can differ. It spares the search for one. */
+  isNewest(cut: Cut): boolean;
   /** Whether the next cut is not due yet. The task is notified when that ends. */
   pausesAfter(cut: Cut): boolean;
   /** False if a source has lost records of the cut. */
@@ -67,6 +69,8 @@ export interface ViewTaskOptions extends ViewDefinition {
 
 /** `cut` is a progress without the view's ends. */
 type StoredPhase = readonly [step: number, watermarkMs: number, name: Phase["name"], cut: string, afterKey: string];
+
+type TopicPosition = Pick<ViewProgress, "topicId" | "ends">;
 
 /** No name of a partition has this character. */
 const phaseKey = "!";
@@ -297,8 +301,9 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   #nextCut(): Cut | undefined {
-    const possible = this.#possibleCuts();
     const last = this.#last?.progress;
+    if (last && this.#options.cuts.isNewest(last) && !this.#context.inputs.isBefore(last.sources)) return undefined;
+    const possible = this.#possibleCuts();
     if (last === undefined) return possible.at(-1);
     const sameIndex = possible.findLastIndex((cut) => isSameCut(cut, last));
     this.#epoch = possible[sameIndex]?.epoch ?? this.#epoch;
@@ -318,10 +323,7 @@ export class ViewTask implements WholeTaskProcessor {
     this.#handover = undefined;
     this.#enter({ name: "published" });
     this.#save();
-    const { topicId, ends } =
-      this.#last?.writtenBytes === writtenBytes
-        ? this.#last.progress
-        : await this.#context.endsOf(this.#options.target.topic);
+    const { topicId, ends } = await this.#endsOfTopic(cut);
     const writer = this.#options.succession?.queryId;
     const connectors = this.#options.cuts.connectorsOf(cut);
     const progress = {
@@ -336,10 +338,18 @@ export class ViewTask implements WholeTaskProcessor {
       connectors,
       clock,
       hasPausedInput,
+      badValues: this.circuit.badValues,
     };
     const offset = await this.#context.announce(progressKeys.step, encodeViewProgress(progress), true);
     this.#last = { progress, writtenBytes };
     if (offset !== undefined) this.#committing = { offset, ended: Promise.withResolvers() };
+  }
+
+  #endsOfTopic({ sources }: Cut): TopicPosition | Promise<TopicPosition> {
+    const { topic, stored } = this.#options.target;
+    const { inputs, endsOf } = this.#context;
+    if (stored) return { topicId: inputs.savedOffsets[0]?.topicId ?? "", ends: sources.get(topic) ?? [] };
+    return this.#last?.writtenBytes === this.circuit.writtenBytes ? this.#last.progress : endsOf(topic);
   }
 
   #save(): void {

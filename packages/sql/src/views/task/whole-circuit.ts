@@ -31,7 +31,9 @@ import {
 } from "../stages/source-feeder.ts";
 import type { ViewHost } from "../stages/stage-operator.ts";
 import { encodeViewRecord, type ViewRecordFormat } from "../stages/view-records.ts";
-import { type Cut, clockSkewMsMax } from "./cuts.ts";
+import { createTableFeeder } from "../table/table-feeder.ts";
+import { badCountsIn } from "../table/table-rows.ts";
+import { type BadValues, type Cut, clockSkewMsMax } from "./cuts.ts";
 import { ResultStore } from "./result-store.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
 
@@ -39,7 +41,8 @@ export interface ViewDefinition extends Pick<ViewHost, "closing"> {
   readonly plan: PlannedView;
   readonly dataflow: ViewDataflow;
   readonly target: DataSource;
-  readonly format: ViewRecordFormat;
+  /** Undefined for a stored table, which writes no topic. */
+  readonly format: ViewRecordFormat | undefined;
   readonly log: ProcessingLog;
   readonly guard?: MigrationGuard | undefined;
 }
@@ -52,6 +55,8 @@ export interface CircuitStart {
 
 /** A task that has buffered this much commits. */
 const bufferBytesMax = 16 * 1024 * 1024;
+/** The other tables of a set wait for that commit. */
+const tableBufferBytesMax = 4 * 1024 * 1024;
 /** What one transaction publishes of a large step. */
 export const publishing: { readonly rowsMax: number; readonly bytesMax: number } = {
   rowsMax: 50_000,
@@ -95,7 +100,8 @@ export class WholeCircuit {
     this.#circuit = new Circuit({
       budget: this.#budget,
       isWhole: true,
-      bufferBytesMax: () => bufferBytesMax,
+      bufferBytesMax: () => (view.target.stored ? tableBufferBytesMax : bufferBytesMax),
+      partitionCount: () => context.inputs.partitionCount,
       openStore: (operator) => this.stores.get(names.get(operator) as string) as OperatorStore,
       isFinal: (finalAfterMs) => finalAfterMs < this.#rowWatermarkMs,
       reportLate: (finalAfterMs) =>
@@ -117,6 +123,14 @@ export class WholeCircuit {
   /** Whether the last flush has left work to the next one. */
   get hasBacklog(): boolean {
     return this.#circuit.hasBacklog;
+  }
+
+  /** By column, how many rows of a stored table have a bad value; undefined if none has. */
+  get badValues(): BadValues | undefined {
+    const { stored, columns } = this.#view.target;
+    const counts = stored && this.result ? badCountsIn(this.result) : [];
+    const entries = columns.flatMap(({ name }, index) => (counts[index] ? [[name, counts[index]] as const] : []));
+    return entries.length === 0 ? undefined : entries;
   }
 
   /** That of the newest input. Brokers refuse one that is far ahead of their clock. */
@@ -161,7 +175,8 @@ export class WholeCircuit {
     const { result } = this;
     const bytesMax = this.writtenBytes + publishing.bytesMax;
     let rows = 0;
-    for (const [key, change] of result?.changes(afterKey) ?? []) {
+    if (this.#view.format === undefined && result?.areChangesStored) result.storeUndoLog();
+    for (const [key, change] of (this.#view.format && result?.changes(afterKey)) ?? []) {
       const [before, after] = [
         change.before && currentResult(change.before),
         change.after && currentResult(change.after),
@@ -211,7 +226,11 @@ export class WholeCircuit {
 
   #createSource(topic: string, sources: readonly (readonly [DataSource, ScanInlet[]])[]): WholeSource {
     const { plan, log } = this.#view;
-    const feeders = sources.map(([source, scans]) => createSourceFeeder(source, scans, log, this.#view.guard));
+    const feeders = sources.map(([source, scans]) =>
+      this.#view.target.stored
+        ? createTableFeeder(scans[0] as ScanInlet, log)
+        : createSourceFeeder(source, scans, log, this.#view.guard),
+    );
     const [timed, scans = []] = sources.find(([, all]) => all.some(({ step }) => step.isTimed)) ?? [];
     const time = timed && plan.eventTimes.get(timed);
     const withSchemas = sources.flatMap(([source]) =>
@@ -243,7 +262,7 @@ export class WholeCircuit {
 
   #write(row: Row, weight: number, timestamp: number): void {
     const { format, target, log } = this.#view;
-    const record = encodeViewRecord(format, row, weight, log);
+    const record = format && encodeViewRecord(format, row, weight, log);
     if (record === undefined) return;
     const { key, value, headers } = record;
     this.writtenBytes += key.length + (value?.length ?? 0);

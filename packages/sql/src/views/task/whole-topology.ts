@@ -14,7 +14,7 @@ import { sharedStoreDefinition, sharedStoreName, smallSegments } from "./shared-
 import type { ViewDefinition } from "./whole-circuit.ts";
 
 const types = { key: bytes, value: bytes };
-const unreachable = (): Operator => ({
+export const unreachable = (): Operator => ({
   process() {
     throw new Error("a consistent view reads its sources by itself");
   },

@@ -1,0 +1,179 @@
+/**
+ * The copies of stored tables follow from the declarations, whichever statement has changed these. A copy keeps its
+ * columns, so a table gets a new one when its records are decoded in another way.
+ */
+
+import { defaultSpelling, spelledLike } from "../parser/names.ts";
+import type { Identifier, SyntaxNode, WithClauseProperty } from "../parser/tree.ts";
+import { isPostgresql, postgresqlVersion } from "../settings/statement-version.ts";
+import {
+  columnsWithRole,
+  type DataSource,
+  isStoredTable,
+  type StoredTable,
+  type TableCopy,
+} from "../sources/source.ts";
+import { readSourceProperties, withProperties } from "../sources/source-properties.ts";
+import { StatementError } from "../statement-error.ts";
+import type { CreateSource } from "../statements/create-source.ts";
+import type { ApplyStatementOptions, CatalogueStatement, StatementOutcome } from "./apply-statement.ts";
+import { type Catalogue, withMapEntry } from "./catalogue.ts";
+import { canHaveIndex } from "./indexes.ts";
+
+const storageProperties = ["STORED", "STORED_SET"];
+const defaultSet = "DEFAULT";
+/** A server that starts reads the last step of each from the end of the set's progress topic. */
+export const tablesPerSetMax = 1000;
+/** After more changes during one load, reads wait for the newest copy. */
+const formersMax = 8;
+
+const isStorageProperty = ({ name }: WithClauseProperty): boolean =>
+  storageProperties.includes(name.name.toUpperCase());
+
+export function requireStorable(create: CreateSource, options: Pick<ApplyStatementOptions, "version">): void {
+  const property = create.properties.find(isStorageProperty);
+  if (property === undefined) return;
+  if (!isPostgresql(options)) throw new StatementError(property, `${property.name.name} needs the dialect postgresql.`);
+  const isWindowed = readSourceProperties(create.properties).window !== undefined;
+  if (create.kind !== "TABLE" || create.isReadOnly || create.query !== undefined || isWindowed)
+    throw new StatementError(
+      property,
+      "Only a table without SOURCE, AS SELECT and WINDOW_TYPE can be stored. A materialized view can store any rows.",
+      "feature_not_supported",
+    );
+}
+
+/** ALTER TABLE … SET (…). */
+export function withStorageProperties(
+  old: DataSource,
+  changed: readonly WithClauseProperty[],
+  name: Identifier,
+  catalogue: Catalogue,
+): Catalogue {
+  const other = changed.find((property) => !isStorageProperty(property));
+  if (other !== undefined)
+    throw new StatementError(other, `SET can only change ${storageProperties.join(" and ")}.`, "feature_not_supported");
+  if (old.declaration === undefined)
+    throw new StatementError(
+      name,
+      old.view
+        ? `${spelledLike(name)} is a view. Use CREATE OR REPLACE MATERIALIZED VIEW.`
+        : `${spelledLike(name)} was created in another dialect. Declare it with CREATE OR REPLACE TABLE … WITH (STORED = true).`,
+      "wrong_object_type",
+    );
+  const before = readSourceProperties(old.declaration.properties);
+  const { isStored = before.isStored ?? false, storedSet = before.storedSet } = readSourceProperties(changed);
+  if (isStored === (before.isStored ?? false) && storedSet === before.storedSet) return catalogue;
+  const declaration = { ...old.declaration, properties: withProperties(old.declaration.properties, changed) };
+  requireStorable(
+    { ...declaration, properties: withProperties(changed, declaration.properties) },
+    { version: postgresqlVersion },
+  );
+  return { ...catalogue, sources: withMapEntry(catalogue.sources, old.name, { ...old, declaration }) };
+}
+
+/** `withTableCopies` gives it the new copy. */
+export function refreshTable(old: DataSource, name: Identifier, catalogue: Catalogue): StatementOutcome {
+  if (old.stored === undefined)
+    throw new StatementError(
+      name,
+      `${spelledLike(name)} is ${old.view ? "a view. Use REFRESH MATERIALIZED VIEW" : "not stored, so each SELECT reads its topic"}.`,
+      "wrong_object_type",
+    );
+  return {
+    catalogue: { ...catalogue, sources: withMapEntry(catalogue.sources, old.name, { ...old }) },
+    message: "REFRESH TABLE",
+  };
+}
+
+/** `number` is that of the statement. */
+export function withTableCopies(
+  outcome: StatementOutcome,
+  before: Catalogue,
+  statement: CatalogueStatement,
+  number: number,
+): StatementOutcome {
+  let { sources } = outcome.catalogue;
+  const warnings: string[] = [];
+  for (const [name, source] of outcome.catalogue.sources) {
+    const old = before.sources.get(name);
+    if (source === old || source.declaration === undefined) continue;
+    const { isStored, storedSet = defaultSet } = readSourceProperties(source.declaration.properties);
+    const known = source.stored ?? old?.stored;
+    if (!isStored && known === undefined) continue;
+    const indexes = known?.indexes.filter((index) => isStored && canHaveIndex({ ...source, stored: known }, index));
+    for (const index of known?.indexes ?? [])
+      if (!indexes?.includes(index)) warnings.push(`The index ${defaultSpelling(index.name)} is dropped too.`);
+    let stored: TableCopy | undefined;
+    if (isStored) {
+      const set = findSet(storedSet, [...before.sources.values()], name, statement) ?? {
+        name: storedSet,
+        id: `TABLES_${storedSet}_${number}`,
+      };
+      const isRefresh = statement.type === "alter table" && statement.isRefresh === true;
+      stored = { ...copyAfter(old, source, { set, number, isRefresh }), indexes: indexes ?? [] };
+    }
+    sources = withMapEntry(sources, name, { ...source, stored });
+  }
+  if (sources === outcome.catalogue.sources) return outcome;
+  return {
+    ...outcome,
+    catalogue: { ...outcome.catalogue, sources },
+    warnings: [...(outcome.warnings ?? []), ...warnings],
+  };
+}
+
+/** The tables whose copy in `after` is new. */
+export function tablesWithNewCopies(before: Catalogue, after: Catalogue): StoredTable[] {
+  return [...after.sources.values()]
+    .filter(isStoredTable)
+    .filter(({ name, stored }) => before.sources.get(name)?.stored?.id !== stored.id);
+}
+
+function findSet(
+  name: string,
+  sources: readonly DataSource[],
+  joining: string,
+  node: SyntaxNode,
+): TableCopy["set"] | undefined {
+  const members = sources.filter(({ stored }) => stored?.set.name === name);
+  if (members.filter((each) => each.name !== joining).length >= tablesPerSetMax)
+    throw new StatementError(node, `A set can have at most ${tablesPerSetMax} tables. Name another with STORED_SET.`);
+  return members[0]?.stored?.set;
+}
+
+function copyAfter(
+  old: DataSource | undefined,
+  source: DataSource,
+  { set, number, isRefresh }: Pick<TableCopy, "set" | "number"> & { readonly isRefresh: boolean },
+): TableCopy {
+  const copy = { id: `TABLE_${source.name}_${number}`, number, set, indexes: [], formers: [] };
+  if (
+    old === undefined ||
+    !isStoredTable(old) ||
+    old.stored.set.id !== set.id ||
+    identityOf(old) !== identityOf(source)
+  )
+    return { ...copy, isConverted: old !== undefined };
+  if (!isRefresh && decodingOf(old) === decodingOf(source)) return old.stored;
+  const { formers, isConverted } = old.stored;
+  const former = { ...old, stored: { ...old.stored, formers: [] } };
+  return { ...copy, formers: [former, ...formers].slice(0, formersMax), isConverted };
+}
+
+/** Copies that agree in this have the same rows under the same keys. */
+function identityOf(source: DataSource): string {
+  return JSON.stringify([
+    source.topic,
+    source.envelope,
+    columnsWithRole(source, "key").map((key) => [key.name, key.type]),
+  ]);
+}
+
+function decodingOf({ columns, declaration, keyFormat, valueFormat, formerColumns = new Map() }: DataSource): string {
+  return JSON.stringify([
+    columns.map(({ name, type, role }, index) => [name, type, role, declaration?.columns[index]?.computed?.text]),
+    [keyFormat, valueFormat].map(({ name, delimiter, isWrapped, nullable }) => [name, delimiter, isWrapped, nullable]),
+    [...formerColumns],
+  ]);
+}

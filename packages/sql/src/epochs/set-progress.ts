@@ -1,0 +1,111 @@
+/**
+ * The progress topic of a set of stored tables. The key of a step is the id of its copy, and an idle table writes none.
+ * So the last steps of all are repeated now and then after a marker, from which a server that starts can read.
+ */
+
+import { decodeViewProgress, type RawRecord } from "@samsa/client/internals";
+import { tablesPerSetMax } from "../catalogue/stored-tables.ts";
+import type { BadValues, StepProgress } from "../views/task/cuts.ts";
+import { smallSegments } from "../views/task/shared-store.ts";
+import { ensureInternalTopic } from "./epoch-log.ts";
+import { isLoaded, type LogTail } from "./log-tails.ts";
+import type { ServiceEpochs } from "./service-epochs.ts";
+import { StepLease } from "./step-lease.ts";
+
+export interface LoggedStep {
+  readonly progress: StepProgress;
+  readonly offset: number;
+  /** False in a restored backup, where the offsets are those of the original. */
+  readonly isValid: boolean;
+}
+
+export interface SetProgressListener {
+  /** Those of the set's tables. */
+  readonly topics: () => readonly string[];
+  /** Called after the last steps were loaded. That is repeated if the topic is replaced. */
+  readonly loaded: () => void;
+  /** Called for each later step. */
+  readonly stepped: (id: string, step: LoggedStep) => void;
+}
+
+/** No id of a copy has this character. */
+const markerKey = "!";
+/** Between two markers, without the repeated steps. */
+const offsetsPerMarker = 2000;
+
+export class SetProgress {
+  readonly tail: LogTail;
+  readonly lease: StepLease;
+  readonly #epochs: ServiceEpochs;
+  readonly #listener: SetProgressListener;
+  readonly #last = new Map<string, LoggedStep & { readonly value: string }>();
+  #topicIds: ReadonlyMap<string, string> = new Map();
+  /** The offset from which the next marker is due. */
+  #markerDueAt = offsetsPerMarker;
+
+  constructor(topic: string, epochs: ServiceEpochs, listener: SetProgressListener) {
+    this.#epochs = epochs;
+    this.#listener = listener;
+    this.tail = epochs.tails.follow(topic, {
+      prepare: () => this.#prepare(),
+      take: (record) => this.#take(record),
+      recentOffsets: offsetsPerMarker + 3 * tablesPerSetMax,
+      loaded: listener.loaded,
+    });
+    this.lease = new StepLease(this.tail, epochs);
+  }
+
+  createTopic(): Promise<void> {
+    return ensureInternalTopic(this.#epochs.kafka, this.tail.topic, { "cleanup.policy": "compact", ...smallSegments });
+  }
+
+  lastStepOf(id: string): LoggedStep | undefined {
+    return this.#last.get(id);
+  }
+
+  /** Returns the marker and the last steps of these copies, if that is due. `written` can be newer than the tail. */
+  repeat(ids: () => Iterable<string>, written: ReadonlyMap<string, string>): (readonly [string, string])[] {
+    const offset = this.tail.state?.fetchOffset ?? 0;
+    if (!isLoaded(this.tail) || offset < this.#markerDueAt) return [];
+    const steps = [...ids()].flatMap((id) => {
+      const value = written.get(id) ?? this.#last.get(id)?.value;
+      return value === undefined ? [] : [[id, value] as const];
+    });
+    this.#markerDueAt = offset + offsetsPerMarker;
+    return [[markerKey, ""], ...steps];
+  }
+
+  close(): void {
+    this.#epochs.tails.remove(this.tail);
+  }
+
+  async #prepare(): Promise<void> {
+    await this.createTopic();
+    const topics = await this.#epochs.kafka.admin().topics.describe([...new Set(this.#listener.topics())]);
+    this.#topicIds = new Map(topics.flatMap((each) => (each.error ? [] : [[each.name, each.id] as const])));
+    this.#markerDueAt = offsetsPerMarker;
+    this.#last.clear();
+  }
+
+  #take({ key, value: bytes, offset }: RawRecord): boolean {
+    const [id, value] = [String(key), String(bytes)];
+    if (id === markerKey) {
+      this.#markerDueAt = Math.max(this.#markerDueAt, offset + offsetsPerMarker);
+      return true;
+    }
+    const last = this.#last.get(id);
+    const decoded = last?.value === value || offset < (last?.offset ?? 0) ? undefined : decodeViewProgress(value);
+    if (decoded === undefined) return false;
+    const [topic = ""] = decoded.sources.keys();
+    const isValid = isLoaded(this.tail) || (this.#topicIds.get(topic) ?? decoded.topicId) === decoded.topicId;
+    const step = { progress: { ...decoded, badValues: badValuesOf(value) }, offset, isValid, value };
+    this.#last.set(id, step);
+    if (isLoaded(this.tail)) this.#listener.stepped(id, step);
+    return false;
+  }
+}
+
+function badValuesOf(value: string): BadValues | undefined {
+  const { badValues } = JSON.parse(value);
+  return Array.isArray(badValues) && badValues.every(Array.isArray) ? (badValues as unknown as BadValues) : undefined;
+}

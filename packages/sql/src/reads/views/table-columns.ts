@@ -1,0 +1,129 @@
+/** The columns that a SELECT reads of a stored table. The copy can be from before a migration, and can have bad values. */
+
+import { KafkaError } from "@samsa/client";
+import { Deadline } from "@samsa/client/internals";
+import { type ServiceEpochs, viewReplacedError } from "../../epochs/service-epochs.ts";
+import { defaultSpelling } from "../../parser/names.ts";
+import { conditionError } from "../../parser/sql-state.ts";
+import { relationOfSource } from "../../planning/read-source.ts";
+import { waitTimeoutOf } from "../../settings/settings.ts";
+import type { DataSource, ViewIndex } from "../../sources/source.ts";
+import { columnNameOf, missingColumnCause } from "../../status/remedies.ts";
+import type { StoreEntry } from "../../storage/operator-store.ts";
+import { newRow } from "../../values/new-row.ts";
+import { formatPostgresqlType } from "../../values/postgresql-types.ts";
+import { isSameType } from "../../values/sql-type.ts";
+import type { Row } from "../../values/sql-value.ts";
+import { formatSqlValue } from "../../values/value-text.ts";
+import { badColumnsOf, type TableEntry } from "../../views/table/table-rows.ts";
+import type { StepProgress } from "../../views/task/cuts.ts";
+import { type EpochReadOptions, firstReadTimeoutMs } from "./common-epoch.ts";
+import type { ViewNeeds } from "./view-read.ts";
+
+type RowOf = (entry: StoreEntry) => Row;
+
+export class TableColumns {
+  /** The table as the SELECT was planned with it. */
+  readonly source: DataSource;
+  readonly #names: ReadonlySet<string>;
+  #last: { readonly copy: DataSource; readonly rowOf: RowOf | undefined } | undefined;
+
+  constructor(source: DataSource, names: ReadonlySet<string>) {
+    this.source = source;
+    this.#names = names;
+  }
+
+  /** Its rows are laid out as in `ReadStep`. Returns undefined if the copy lacks a column that is read. */
+  readerOf(copy: DataSource): RowOf | undefined {
+    if (this.#last?.copy !== copy) this.#last = { copy, rowOf: this.#compile(copy) };
+    return this.#last.rowOf;
+  }
+
+  /** An index has a bad value as NULL, so a condition on that column would miss its row in silence. */
+  canUse({ columns }: ViewIndex, step: StepProgress | undefined): boolean {
+    return !step?.badValues?.some(([bad]) => this.#names.has(bad) && columns.some(({ name }) => name === bad));
+  }
+
+  /** The older rows of the copy still have such a column, and the newer ones have NULL. */
+  requireInDatabase({ boundaries }: ServiceEpochs): void {
+    const { source } = this;
+    for (const dropped of source.envelope ? boundaries.droppedColumnsOf(source.topic) : []) {
+      const name = [...this.#names].find((each) => each.toUpperCase() === dropped.toUpperCase());
+      if (name !== undefined)
+        throw conditionError(
+          "undefined_column",
+          `The column ${columnNameOf({ source, name })} ${missingColumnCause}. Import the table again.`,
+        );
+    }
+  }
+
+  #compile(copy: DataSource): RowOf | undefined {
+    const layout = relationOfSource(this.source, this.source.name).columns;
+    const positions = layout.map(({ name, type }) => {
+      if (name === "ROWOFFSET") return copy.columns.length;
+      const index = copy.columns.findIndex((each) => each.name === name && isSameType(each.type, type));
+      return definitionOf(copy, name) === definitionOf(this.source, name) ? index : -1;
+    });
+    const isRead = (at: number): boolean => this.#names.has(layout[at]?.name ?? "");
+    if (layout.some(({ isPseudo }, at) => !isPseudo && isRead(at) && positions[at] === -1)) return undefined;
+    const read = positions.filter((_, at) => isRead(at));
+    const timeAt = layout.findIndex(({ name }) => name === "ROWTIME");
+    return ([, entry]) => {
+      const stored = (entry as TableEntry)[3];
+      const bad = badColumnsOf(stored)?.find((index) => read.includes(index));
+      if (bad !== undefined) throw badValueError(copy, bad, stored);
+      const row = newRow(positions.length);
+      for (let at = 0; at < positions.length; at++) {
+        const position = positions[at] as number;
+        row[at] = position < 0 ? null : (stored[position] ?? null);
+      }
+      row[timeAt] = (entry as TableEntry)[0];
+      row[timeAt + 1] = (entry as TableEntry)[1];
+      return row;
+    };
+  }
+}
+
+function definitionOf({ declaration }: DataSource, name: string): string | undefined {
+  return declaration?.columns.find((each) => each.name.name === name)?.computed?.text;
+}
+
+function badValueError(source: DataSource, index: number, row: Row): Error {
+  const { name, type } = source.columns[index] as DataSource["columns"][number];
+  const key = source.columns.flatMap((each, at) =>
+    each.role === "key" ? `${defaultSpelling(each.name)} = ${formatSqlValue(row[at] ?? null, each.type)}` : [],
+  );
+  const remedy = source.envelope ? "If its type has changed, import the table again." : "Write that row again.";
+  return conditionError(
+    "data_exception",
+    `The column ${columnNameOf({ source, name })} has a value that is no ${formatPostgresqlType(type)}, in the row with ${key.join(", ")}. ${remedy}`,
+  );
+}
+
+/** Returns a promise if a table has a column only in a copy that is still being built. */
+export function awaitStoredColumns(
+  all: readonly (readonly [DataSource, ViewNeeds])[],
+  { epochs, properties, signal }: EpochReadOptions,
+): Promise<void> | undefined {
+  const findLacking = (): DataSource | undefined =>
+    all.find(([source, { table }]) => {
+      const copy = table && epochs.viewOf(source)?.running.target;
+      if (copy === undefined || table?.readerOf(copy) !== undefined) return false;
+      // No later copy will have the columns of an older plan.
+      if ((copy.stored?.number ?? 0) > (source.stored?.number ?? 0)) throw viewReplacedError(source);
+      return true;
+    })?.[0];
+  if (findLacking() === undefined) return undefined;
+  const deadline = new Deadline(
+    epochs.kafka.cluster.world.clock,
+    waitTimeoutOf(properties, firstReadTimeoutMs),
+    signal,
+  );
+  return epochs
+    .until(() => findLacking() === undefined || undefined, deadline)
+    .then(() => {
+      const name = findLacking()?.name;
+      const reason = `The table ${name} is being read again for its new columns. DESCRIBE shows its progress.`;
+      if (name !== undefined) throw deadline.endError("The query", new KafkaError("TIMED_OUT", reason));
+    });
+}

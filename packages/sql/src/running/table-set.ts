@@ -1,0 +1,171 @@
+/** The streams application of a set of stored tables, whose one task has their copies as its members. */
+
+import { Deadline } from "@samsa/client/internals";
+import { backoffMs, messageOf, sleep } from "@samsa/env";
+import type { Application } from "@samsa/streams";
+import {
+  changelogTopicName,
+  type InternalRunOptions,
+  RefusedStateError,
+  runWithStateStorage,
+  type WholeTaskContext,
+} from "@samsa/streams/internals";
+import { isLoaded } from "../epochs/log-tails.ts";
+import { SetProgress, type SetProgressListener } from "../epochs/set-progress.ts";
+import { idleFetchWaitMs, type TrackedView } from "../epochs/tracked-view.ts";
+import type { TableCopy } from "../sources/source.ts";
+import { createViewChangelog, raiseTopicLimits } from "../topics/topic-settings.ts";
+import { buildSetTopology } from "../views/table/table-topology.ts";
+import { sharedStoreName } from "../views/task/shared-store.ts";
+import { SharedTask, type SharedTaskOptions, type TaskMember } from "../views/task/shared-task.ts";
+import { applicationIdOf, skipInitialRebalanceDelay } from "./application-id.ts";
+import { viewRunOptions } from "./run-settings.ts";
+import {
+  type QueryEnvironment,
+  type QueryFailure,
+  type RunningQuery,
+  restartMs,
+  startTimeoutMs,
+} from "./running-query.ts";
+
+export interface TableSetOptions extends SetProgressListener, Pick<SharedTaskOptions, "isObsolete"> {
+  /** Those of the copies that are read or built. */
+  readonly copyIds: () => Iterable<string>;
+}
+
+export class TableSet {
+  readonly progress: SetProgress;
+  /** Resolves after the first attempt to create the progress topic. */
+  readonly started: Promise<void>;
+  application: Application | undefined;
+  failure: QueryFailure | undefined;
+  readonly #applicationId: string;
+  readonly #environment: QueryEnvironment;
+  readonly #options: TableSetOptions;
+  readonly #joined = new Map<RunningQuery, TaskMember>();
+  readonly #members = new Set<TaskMember>();
+  readonly #closing = new AbortController();
+  readonly #running: Promise<void>;
+  #task: SharedTask | undefined;
+
+  constructor(id: string, environment: QueryEnvironment, options: TableSetOptions) {
+    this.#applicationId = applicationIdOf(environment.prefix, id);
+    this.#environment = environment;
+    this.#options = options;
+    this.progress = new SetProgress(`${this.#applicationId}-progress`, environment.epochs, options);
+    this.started = this.progress.createTopic().catch(() => {});
+    this.#running = this.started.then(() => this.#keepRunning());
+  }
+
+  /** The copy has left when `failed` is called. */
+  join(running: RunningQuery, failed: (error: unknown) => void): void {
+    const { topic, stored } = running.target;
+    const { id, number } = stored as TableCopy;
+    const member: TaskMember = {
+      id,
+      number,
+      topics: [topic],
+      open: (running.view as TrackedView).openTask,
+      failed: (error) => {
+        if (!this.#members.has(member)) return;
+        this.leave(running);
+        failed(error);
+      },
+    };
+    this.#joined.set(running, member);
+    this.#members.add(member);
+    this.follow();
+  }
+
+  leave(running: RunningQuery): void {
+    this.#members.delete(this.#joined.get(running) as TaskMember);
+    this.#joined.delete(running);
+    this.follow();
+  }
+
+  /** Called when the results of `isObsolete` may have changed. */
+  follow(): void {
+    this.#task?.follow();
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort();
+    this.progress.close();
+    await this.#running;
+  }
+
+  async #keepRunning(): Promise<void> {
+    const { admin, logger, world } = this.#environment;
+    const [{ clock }, { signal }] = [world, this.#closing];
+    for (let restarts = 0; !signal.aborted; ) {
+      const startedMs = clock.monotonicMs();
+      try {
+        await this.#run();
+      } catch (error) {
+        if (signal.aborted) return;
+        if (clock.monotonicMs() - startedMs > restartMs.max) restarts = 0;
+        const delayMs = backoffMs(restartMs, restarts++);
+        this.failure = { reason: messageOf(error), timeMs: clock.nowMs() };
+        logger.error(`${this.#applicationId} failed and restarts in ${delayMs / 1000} s: ${messageOf(error)}`);
+        if (error instanceof RefusedStateError)
+          await raiseTopicLimits(admin, error.topic, { timeoutMs: startTimeoutMs, signal }).catch(() => {});
+        await sleep(clock, delayMs, { signal });
+      }
+    }
+  }
+
+  /** Resolves after `close`, and rejects after a failure. */
+  async #run(): Promise<void> {
+    const { admin, kafka, stateDirectory, viewEndpoint, openStorage, world } = this.#environment;
+    const applicationId = this.#applicationId;
+    await this.progress.createTopic();
+    await createViewChangelog(admin, changelogTopicName(applicationId, sharedStoreName), { timeoutMs: startTimeoutMs });
+    await skipInitialRebalanceDelay(this.#environment, applicationId);
+    const options: InternalRunOptions = {
+      ...kafka,
+      ...viewRunOptions(),
+      ...(viewEndpoint !== undefined && { endpoint: viewEndpoint }),
+      applicationId,
+      stateDirectory,
+      startTimeoutMs,
+      fetchWaitMsMax: idleFetchWaitMs,
+      openWholeTask: (context) => this.#openTask(context),
+      onRecreated: (topic) => this.#forCopiesOf(topic, ({ onRecreated }) => onRecreated?.(topic)),
+      onDeleted: (records) => this.#forCopiesOf(records.topic, ({ onDeleted }) => onDeleted?.(records)),
+      onCompacted: (input) => this.#forCopiesOf(input.topic, ({ onCompacted }) => onCompacted?.(input)),
+    };
+    const builder = buildSetTopology(this.progress.tail.topic);
+    const application = await runWithStateStorage(builder, options, openStorage?.(applicationId));
+    this.application = application;
+    this.failure = undefined;
+    try {
+      await new Deadline(world.clock, Number.POSITIVE_INFINITY, this.#closing.signal).wait(
+        application.ended.catch(() => {}),
+      );
+      await application.close();
+      await application.ended;
+    } finally {
+      this.application = undefined;
+    }
+  }
+
+  /** The steps of the former owner tell which copies are obsolete. */
+  async #openTask(context: WholeTaskContext): Promise<SharedTask> {
+    const { tail, lease } = this.progress;
+    const { isObsolete, copyIds } = this.#options;
+    await lease.wait();
+    this.#task = new SharedTask(
+      {
+        members: this.#members,
+        isObsolete: (id, number) => isLoaded(tail) && isObsolete(id, number),
+        repeatedRecords: (written) => this.progress.repeat(copyIds, written),
+      },
+      context,
+    );
+    return this.#task;
+  }
+
+  #forCopiesOf(topic: string, notify: (listeners: RunningQuery["lossListeners"]) => void): void {
+    for (const running of this.#joined.keys()) if (running.target.topic === topic) notify(running.lossListeners);
+  }
+}

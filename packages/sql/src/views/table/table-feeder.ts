@@ -1,0 +1,100 @@
+/** Decodes the records of a stored table. A value that does not fit is NULL, and its row remembers the column. */
+
+import { BoundedMap } from "@samsa/env";
+import type { TableRecord } from "../../dataflow/operators/latest-rows.ts";
+import { pickColumns } from "../../dataflow/operators/operator.ts";
+import type { ProcessingError, ProcessingLog } from "../../records/graph-context.ts";
+import { type RowChange, SourceChangeDecoder } from "../../records/source-changes.ts";
+import { columnsWithRole, type DataSource } from "../../sources/source.ts";
+import type { Row } from "../../values/sql-value.ts";
+import {
+  type FedOrigin,
+  type FedRecord,
+  type ScanInlet,
+  type SourceFeeder,
+  unchanged,
+} from "../stages/source-feeder.ts";
+
+interface DecodedRecord {
+  readonly change: RowChange;
+  readonly row: Row;
+  /** The names of the columns with a bad value. */
+  readonly bad: readonly string[];
+}
+
+const none: readonly never[] = [];
+
+/** The step's columns are those of the table, and then the offset. */
+export function createTableFeeder({ step, emit }: ScanInlet, log: ProcessingLog): SourceFeeder {
+  const { source, columns, key = [] } = step;
+  const errors: ProcessingError[] = [];
+  const decode = createDecoder(source, (error) => void errors.push(error));
+  return (record, origin) => {
+    const decoded = decode(record, origin);
+    // A bad value is reported by the reads of its column, and only while its row exists.
+    if (errors.length > 0) for (const error of errors.splice(0)) if (!decoded?.bad.length) log(error);
+    if (decoded === undefined) return;
+    const { change, bad } = decoded;
+    const [{ partition }, { timestamp }] = [origin, record];
+    if (change === "truncate") return emit([null, partition, timestamp, null, none] satisfies TableRecord, 1);
+    if (change.key === null) return;
+    const row = change.row && pickColumns(change.row, columns);
+    const kept = row?.includes(unchanged) ? [...row.keys()].filter((index) => row[index] === unchanged) : none;
+    row?.push(bad.length === 0 ? null : positionsOf(bad, source));
+    emit([pickColumns(decoded.row, key), partition, timestamp, row, kept] satisfies TableRecord, 1);
+  };
+}
+
+/** A computed column can depend on any other. */
+function positionsOf(bad: readonly string[], { columns }: DataSource): number[] {
+  return columns.flatMap(({ name, role }, index) => (role === "computed" || bad.includes(name) ? index : []));
+}
+
+function createDecoder(
+  source: DataSource,
+  log: ProcessingLog,
+): (record: FedRecord, origin: FedOrigin) => DecodedRecord | undefined {
+  const decoder = new SourceChangeDecoder({ source, isWatched: true, ignoresKeyBytes: true }, log);
+  const names = columnsWithRole(source, "value").map(({ name }) => name);
+  const previous = (): Row => source.columns.map(() => unchanged);
+  const salvage = createSalvage(source, names);
+  return (record, origin) => {
+    const change = decoder.changeOf(record, origin, previous);
+    if (change === undefined) return source.envelope === undefined ? salvage(record, origin) : undefined;
+    const { fits, failedColumns, lastRow: row } = decoder;
+    if (change === "truncate" || change.row === null) return { change, row, bad: none };
+    if (failedColumns.length === 0 && !fits?.some(({ state }) => state === "unfit")) return { change, row, bad: none };
+    const unfit = fits?.flatMap(({ name, isKey, state }) => (state === "unfit" && !isKey ? name : [])) ?? [];
+    return { change, row, bad: [...unfit, ...failedColumns.map((index) => names[index] as string)] };
+  };
+}
+
+/**
+ * The formats of other topics refuse a whole record. So it is read again with some columns under names that no field
+ * has. The function returns undefined if it is invalid even without all of them.
+ */
+function createSalvage(
+  source: DataSource,
+  names: readonly string[],
+): (record: FedRecord, origin: FedOrigin) => DecodedRecord | undefined {
+  const decoders = new BoundedMap<string, SourceChangeDecoder>(2 * names.length + 2);
+  const decodeWithout = (bad: readonly string[], record: FedRecord, origin: FedOrigin): DecodedRecord | undefined => {
+    const id = JSON.stringify(bad);
+    let decoder = decoders.get(id);
+    if (decoder === undefined) {
+      const columns = source.columns.map((each, index) =>
+        bad.includes(each.name) ? { ...each, name: `__SAMSA_UNREAD_${index}` } : each,
+      );
+      decoder = new SourceChangeDecoder({ source: { ...source, columns }, ignoresKeyBytes: true }, () => {});
+      decoders.set(id, decoder);
+    }
+    const change = decoder.changeOf(record, origin);
+    return change && { change, row: decoder.lastRow, bad };
+  };
+  return (record, origin) => {
+    if (record.key === null || decodeWithout(names, record, origin) === undefined) return undefined;
+    const othersOf = (name: string): string[] => names.filter((each) => each !== name);
+    const bad = names.filter((name) => decodeWithout(othersOf(name), record, origin) === undefined);
+    return decodeWithout(bad, record, origin);
+  };
+}
