@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { after, type TestContext, test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import { openSqlService } from "@samsa/sql";
-import { connectLive, connectSql, createLiveHandler, type LiveQuery } from "@samsa/sql/live";
+import { connectLive, connectSql, createLiveHandler, type LiveQuery, sql } from "@samsa/sql/live";
 import Fastify from "fastify";
 import { startNode } from "samsa";
 import { createSqlServer } from "./server.ts";
@@ -191,4 +191,44 @@ test("a user who is logged out loses the rows at the next check, which the other
   users.add("bob");
   await becomes(t, bob, "live", [{ id: 2 }]);
   assert.equal(ann.getSnapshot(), snapshot);
+});
+
+test("a page's queries of two views change together, and have each write after caughtUp or a fresh read", async (t) => {
+  await run(`CREATE TABLE notes (id int PRIMARY KEY, edits int); INSERT INTO notes VALUES (1, 0);
+    CREATE MATERIALIZED VIEW listed AS SELECT * FROM notes;
+    CREATE MATERIALIZED VIEW summed AS SELECT sum(edits)::int AS edits FROM notes;`);
+  const handler = createLiveHandler({
+    authenticate: () => "ann",
+    onError() {},
+    queries: {
+      list: () => db.live<{ edits: number }>`SELECT edits FROM listed ${sql`WHERE id = ${1}`}`,
+      sum: () => db.live<{ edits: number }>`SELECT edits FROM summed`,
+      idle: () => ordersOf("bob"),
+      broken: () => db.live`SELECT missing FROM orders`,
+    },
+  });
+  const page = connectLive<typeof handler>({
+    url,
+    together: true,
+    fetch: (to, init) => handler.fetch(new Request(to, init)),
+  });
+  t.after(() => [page.close(), handler.close()]);
+  const queries = [page.query("list"), page.query("sum")];
+  const shown = () => queries.map((query) => query.getSnapshot().rows[0]?.edits);
+  await becomes(t, page.query("idle"), "live", [{ id: 2 }]);
+  await becomes(t, page.query("broken"), "failed");
+  for (const query of queries) await becomes(t, query, "live", [{ edits: 0 }]);
+  const disagreements: unknown[] = [];
+  for (const query of queries)
+    query.subscribe(() => {
+      // On a very slow machine a query can be late, and then says so.
+      const isLate = queries.some((each) => each.getSnapshot().warning !== undefined);
+      if (shown()[0] !== shown()[1] && !isLate) disagreements.push(shown());
+    });
+  for (let edits = 1; edits <= 6; edits++) {
+    await run(`UPDATE notes SET edits = ${edits};`);
+    await (edits % 2 === 0 ? page.caughtUp() : page.query("sum").read({ fresh: true }));
+    assert.equal(shown()[1], edits);
+  }
+  assert.deepEqual([shown(), disagreements], [[6, 6], []]);
 });

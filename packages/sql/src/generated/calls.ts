@@ -16,7 +16,7 @@ export const methodsOfSql: Readonly<Record<"with" | "run" | "apply" | "query" | 
   "apply": {"caller":"sql.apply","parameters":[{"name":"text","shape":"text","isOptional":false},{"name":"options","shape":{"fields":{"dryRun?":"flag","drop?":"flag","onNotice?":"function"}},"isOptional":true}],"isPromise":true},
   "query": {"caller":"sql.query","parameters":[{"name":"pieces","shape":{"list":"any"},"isOptional":false}],"isPromise":false},
   "changes": {"caller":"sql.changes","parameters":[{"name":"pieces","shape":{"list":"any"},"isOptional":false}],"isPromise":false},
-  "live": {"caller":"sql.live","parameters":[{"name":"pieces","shape":{"list":"any"},"isOptional":false}],"isPromise":false},
+  "live": {"caller":"sql.live","parameters":[{"name":"query","shape":{"oneOf":[{"list":"any"},{"fields":{"compile":"function","execute":"function"}},{"fields":{"toSQL":"function"}},{"fields":{"sql":"text","parameters":{"list":"any"}}},{"fields":{"sql":"text","params":{"list":"any"}}}]},"isOptional":false}],"isPromise":false},
   "all": {"caller":"sql.all","parameters":[{"name":"pieces","shape":{"list":"any"},"isOptional":false}],"isPromise":true},
   "one": {"caller":"sql.one","parameters":[{"name":"pieces","shape":{"list":"any"},"isOptional":false}],"isPromise":true},
   "wait": {"caller":"sql.wait","parameters":[{"name":"name","shape":"text","isOptional":false},{"name":"options","shape":{"fields":{"timeoutMs?":"number","onNotice?":"function"}},"isOptional":true}],"isPromise":true},

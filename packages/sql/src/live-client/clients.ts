@@ -1,15 +1,14 @@
 /** The two clients: that of a SQL server sends SQL, and that of a handler sends names. */
+import { Endpoint, type PostRequest } from "./endpoint.ts";
 import type { LiveHandler } from "./handler.ts";
-import { HttpSource, type PostRequest } from "./http-source.ts";
-import { createLiveQuery, type LiveQuery, type ReadOptions } from "./live-query.ts";
+import { HandlerSource } from "./handler-source.ts";
+import { HttpSource } from "./http-source.ts";
+import { type CaughtUpOptions, createLiveQuery, type LiveQuery, type ReadOptions } from "./live-query.ts";
 import { realTimers } from "./protocol.ts";
 import { SharedQueries } from "./shared-queries.ts";
-import { sqlTextOf } from "./values.ts";
+import { type BuiltQuery, type QueryValue, type SqlFragment, sqlTextOf } from "./sql-text.ts";
 
-/** A value in a query. It never becomes SQL. An array is an ARRAY, or a list after IN. */
-export type QueryValue = string | number | bigint | boolean | null | Date | Uint8Array | readonly QueryValue[];
-
-/** The options of `connectLive`. */
+/** The options of both clients. */
 export interface ConnectOptions {
   /** The address. Of several, the next one is used when one fails. */
   readonly url: string | readonly string[];
@@ -17,6 +16,16 @@ export interface ConnectOptions {
   readonly headers?: () => Record<string, string> | Promise<Record<string, string>>;
   /** Sends the requests. It is the global `fetch` by default. */
   readonly fetch?: (url: string, init: RequestInit) => Promise<Response>;
+}
+
+/** The options of `connectLive`. */
+export interface ConnectLiveOptions extends ConnectOptions {
+  /** Changes all queries at once, so that they show the same moment of the data. False by default. */
+  readonly together?: boolean | undefined;
+  /** Always uses long polling. By default the client changes to it when a proxy buffers the stream. */
+  readonly poll?: boolean | undefined;
+  /** Is called when the handler begins to refuse the login, as after it has expired. By default nothing is called. */
+  readonly onDenied?: (() => void) | undefined;
 }
 
 /** The options of `connectSql`. */
@@ -29,12 +38,26 @@ export interface ConnectSqlOptions extends ConnectOptions {
 
 /** Reads from a SQL server, in the dialect `postgresql`. */
 export interface SqlClient {
-  /** Returns a query of one view, with columns, conditions, an order and a limit. */
-  live<Row = Record<string, unknown>>(pieces: TemplateStringsArray, ...values: QueryValue[]): LiveQuery<Row>;
+  /** Returns a SELECT that stays current. */
+  live<Row = Record<string, unknown>>(
+    query: TemplateStringsArray | BuiltQuery<Row>,
+    ...values: (QueryValue | SqlFragment)[]
+  ): LiveQuery<Row>;
   /** Returns the rows of any SELECT. */
-  all<Row = Record<string, unknown>>(pieces: TemplateStringsArray, ...values: QueryValue[]): Promise<Row[]>;
+  all<Row = Record<string, unknown>>(
+    query: TemplateStringsArray | BuiltQuery<Row>,
+    ...values: (QueryValue | SqlFragment)[]
+  ): Promise<Row[]>;
   /** Returns the first row; undefined if there is none. */
-  one<Row = Record<string, unknown>>(pieces: TemplateStringsArray, ...values: QueryValue[]): Promise<Row | undefined>;
+  one<Row = Record<string, unknown>>(
+    query: TemplateStringsArray | BuiltQuery<Row>,
+    ...values: (QueryValue | SqlFragment)[]
+  ): Promise<Row | undefined>;
+  /**
+   * Resolves when all subscribers have everything that was committed before the call. It leaves out queries that have
+   * `failed`. Rejects with a `LiveError` if a query cannot catch up, or after 30 seconds.
+   */
+  caughtUp(options?: CaughtUpOptions): Promise<void>;
   /** Returns the same client with these options for `all` and `one`. */
   with(options: ReadOptions): SqlClient;
   /** Ends all subscriptions, and forgets their rows. */
@@ -48,6 +71,11 @@ export interface LiveClient<Queries> {
     name: Name,
     ...input: Queries[Name] extends (user: never, ...input: infer Input) => unknown ? Input : never
   ): Queries[Name] extends (...all: never) => infer Query ? NonNullable<Awaited<Query>> : never;
+  /**
+   * Resolves when all subscribers have everything that was committed before the call. It leaves out queries that have
+   * `failed`. Rejects with a `LiveError` if a query cannot catch up, or after 30 seconds.
+   */
+  caughtUp(options?: CaughtUpOptions): Promise<void>;
   /** Takes the rows from all subscribers, and loads them again. Call it after a login or a logout. */
   reset(): void;
   /** Ends all subscriptions, and forgets their rows. */
@@ -64,7 +92,8 @@ export function connectSql(options: ConnectSqlOptions): SqlClient {
   const urls = urlsOf(options).map((url) => `${url.replace(/\/$/, "")}/samsa/live`);
   const { username, password = "" } = options;
   const login = btoa(String.fromCharCode(...new TextEncoder().encode(`${username}:${password}`)));
-  return sqlClientOf(connect(urls, options, username === undefined ? {} : { authorization: `Basic ${login}` }), {});
+  const post = postOf(options, username === undefined ? {} : { authorization: `Basic ${login}` });
+  return sqlClientOf(new SharedQueries(new HttpSource(urls, post, realTimers, Math.random), realTimers), {});
 }
 
 /** Returns a client of `createLiveHandler`. With `typeof handler` as its type argument, names and rows are checked. */
@@ -72,10 +101,12 @@ export function connectLive<
   Handler extends Pick<LiveHandler<unknown, never>, "queries"> = LiveHandler<
     Record<string, (user: never, input?: unknown) => LiveQuery<Record<string, unknown>>>
   >,
->(options: ConnectOptions): LiveClient<Handler["queries"]> {
-  const queries = connect(urlsOf(options), options, {});
+>(options: ConnectLiveOptions): LiveClient<Handler["queries"]> {
+  const source = new HandlerSource(new Endpoint(urlsOf(options), postOf(options, {})), options, realTimers);
+  const queries = new SharedQueries(source, realTimers, options.together);
   return {
     query: (name, ...[input]) => createLiveQuery(queries, { name, input }) as never,
+    caughtUp: (wait) => queries.caughtUp(queries.active.keys(), wait?.signal),
     reset: () => queries.reset(),
     close: () => queries.close(),
   };
@@ -87,20 +118,20 @@ function urlsOf(options: ConnectOptions): string[] {
   throw new TypeError('The option "url" must be a string or a list of strings.');
 }
 
-function connect(urls: readonly string[], options: ConnectOptions, login: Record<string, string>): SharedQueries {
-  const post: PostRequest = async (url, body, signal) => {
+function postOf(options: ConnectOptions, login: Record<string, string>): PostRequest {
+  return async (url, body, signal) => {
     const headers = { "content-type": "application/json", ...login, ...(await options.headers?.()) };
     return (options.fetch ?? fetch)(url, { method: "POST", cache: "no-store", headers, body, signal: signal ?? null });
   };
-  return new SharedQueries(new HttpSource(urls, post, realTimers, Math.random), realTimers);
 }
 
 function sqlClientOf(queries: SharedQueries, options: ReadOptions): SqlClient {
-  const live: SqlClient["live"] = (pieces, ...values) => createLiveQuery(queries, sqlTextOf(pieces, values));
+  const live: SqlClient["live"] = (query, ...values) => createLiveQuery(queries, sqlTextOf(query, values));
   return {
     live,
-    all: async (...template) => live<never>(...template).read(options),
-    one: async (...template) => (await live<never>(...template).read(options))[0],
+    all: async (...template) => live(...template).read(options),
+    one: async (...template) => (await live(...template).read(options))[0],
+    caughtUp: (wait) => queries.caughtUp(queries.active.keys(), wait?.signal),
     with: (more) => sqlClientOf(queries, { ...options, ...more }),
     close: () => queries.close(),
   };

@@ -5,58 +5,61 @@
 import {
   type AddedQuery,
   digestOf,
+  type Frame,
   haveSameColumns,
   heartbeatMs,
   type LiveResult,
+  noticeOf,
+  type ResultFrame,
   type Timers,
   type Update,
 } from "./protocol.ts";
 
-interface SentQuery {
-  readonly id: number;
-  readonly digest: string | undefined;
+interface SentQuery extends Pick<AddedQuery, "id" | "digest" | "notice"> {
   sent?: LiveResult;
   newest?: Update;
   stop?: () => void;
 }
 
-/** An event takes no further frames beyond this length. */
-const eventLengthMax = 256 * 1024;
-
 export class EventStream {
+  /** Whether an event had something that the client did not know when it added the queries. */
+  protected hasSentNews = false;
+  protected readonly queries: Map<number, SentQuery> = new Map();
   readonly #timers: Timers;
-  readonly #queries = new Map<number, SentQuery>();
+  readonly #eventLengthMax: number;
   readonly #due = new Set<SentQuery>();
-  #state: "quiet" | "heartbeat due" | "closed" = "quiet";
+  #state: "quiet" | "event due" | "closed" = "quiet";
   #heartbeat: { cancel(): void } | undefined;
   #wake: (() => void) | undefined;
 
-  constructor(timers: Timers) {
+  /** An event takes no further frames beyond `eventLengthMax`. */
+  constructor(timers: Timers, eventLengthMax: number = 256 * 1024) {
     this.#timers = timers;
+    this.#eventLengthMax = eventLengthMax;
     // Frameworks send the headers only with the first event.
     this.#beat();
   }
 
-  add({ id, digest }: AddedQuery, follow: (listener: (update: Update) => void) => () => void): void {
+  add({ id, digest, notice }: AddedQuery, follow: (listener: (update: Update) => void) => () => void): void {
     if (this.#state === "closed") return;
     this.remove(id);
-    const query: SentQuery = { id, digest };
-    this.#queries.set(id, query);
+    const query: SentQuery = { id, digest, notice };
+    this.queries.set(id, query);
     query.stop = follow((update) => {
       const before = query.newest;
       query.newest = update;
       // Mere progress waits for the heartbeat.
-      if (before !== undefined && isMereProgress(before, update)) return;
+      if (before && "rows" in before && "rows" in update && this.isMereProgress(before, update)) return;
       this.#due.add(query);
       this.#wake?.();
     });
   }
 
   remove(id: number): void {
-    const query = this.#queries.get(id);
+    const query = this.queries.get(id);
     if (query === undefined) return;
     query.stop?.();
-    this.#queries.delete(id);
+    this.queries.delete(id);
     this.#due.delete(query);
   }
 
@@ -68,51 +71,71 @@ export class EventStream {
       });
     if (this.#state === "closed") return undefined;
     this.#state = "quiet";
-    let frames = "";
+    const frames: string[] = [];
+    let length = 0;
     for (const query of this.#due) {
-      if (frames.length > eventLengthMax) break;
+      if (length > this.#eventLengthMax) break;
       this.#due.delete(query);
-      frames += (frames && ",") + takeFrame(query);
+      const frame = this.#takeFrame(query);
+      length += frame.length;
+      frames.push(frame);
     }
+    if (this.#due.size === 0) for (const frame of this.lastFrames()) frames.push(JSON.stringify(frame));
     return `data: [${frames}]\n\n`;
   }
 
   close(): void {
     this.#state = "closed";
     this.#heartbeat?.cancel();
-    for (const id of this.#queries.keys()) this.remove(id);
+    for (const id of this.queries.keys()) this.remove(id);
     this.#wake?.();
+  }
+
+  protected readonly requestEvent = (): void => {
+    if (this.#state === "quiet") this.#state = "event due";
+    this.#wake?.();
+  };
+
+  protected isMereProgress(before: LiveResult, after: LiveResult): boolean {
+    return before.rows === after.rows && before.warning === after.warning;
+  }
+
+  protected epochsOf(_result: LiveResult): Pick<ResultFrame, "epochs" | "frontier"> {
+    return {};
+  }
+
+  /** Returns the frames that must not overtake an update. They are only asked for when no query is due. */
+  protected lastFrames(): Frame[] {
+    return [];
   }
 
   #beat(): void {
-    for (const query of this.#queries.values())
+    for (const query of this.queries.values())
       if (query.newest !== undefined && "rows" in query.newest && query.newest !== query.sent) this.#due.add(query);
-    this.#state = "heartbeat due";
     this.#heartbeat = this.#timers.setTimer(heartbeatMs, () => this.#beat());
-    this.#wake?.();
+    this.requestEvent();
   }
-}
 
-function isMereProgress(before: Update, after: Update): boolean {
-  return "rows" in before && "rows" in after && before.rows === after.rows && before.warning === after.warning;
-}
-
-function takeFrame(query: SentQuery): string {
-  const { id, digest } = query;
-  const newest = query.newest as Update;
-  if ("error" in newest) return JSON.stringify({ id, ...newest });
-  const { columns, rows, view, step, completeMs, warning } = newest;
-  const sent = query.sent ?? (digest !== undefined && digest === digestOf(newest) ? newest : undefined);
-  const head = JSON.stringify({
-    id,
-    view,
-    step,
-    completeMs,
-    warning,
-    ...(!haveSameColumns(sent, newest) && { columns }),
-  });
-  query.sent = newest;
-  return sent?.rows === rows ? head : `${head.slice(0, -1)},"rows":[${editsOf(sent?.rows ?? [], rows)}]}`;
+  #takeFrame(query: SentQuery): string {
+    const { id, digest } = query;
+    const newest = query.newest as Update;
+    this.hasSentNews ||= noticeOf(newest) !== query.notice;
+    if ("error" in newest) return JSON.stringify({ id, ...newest });
+    const { columns, rows, view, step, completeMs, warning } = newest;
+    const sent = query.sent ?? (digest !== undefined && digest === digestOf(newest) ? newest : undefined);
+    const head = JSON.stringify({
+      id,
+      view,
+      step,
+      completeMs,
+      warning,
+      ...this.epochsOf(newest),
+      ...(!haveSameColumns(sent, newest) && { columns }),
+    });
+    query.sent = newest;
+    this.hasSentNews ||= sent?.rows !== rows;
+    return sent?.rows === rows ? head : `${head.slice(0, -1)},"rows":[${editsOf(sent?.rows ?? [], rows)}]}`;
+  }
 }
 
 /** Returns the JSON of each `RowEdit`. */

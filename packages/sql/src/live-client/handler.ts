@@ -2,13 +2,13 @@
  * Serves an application's named queries to its pages. A stream ends after `recheckMs`, and its client opens the next
  * one. So each check of access has a new request, with the current cookies and within the framework's middleware.
  */
-import { EventStream } from "./event-stream.ts";
 import type { LiveQuery } from "./live-query.ts";
 import { type NodeRequest, type NodeResponse, serveNodeRequest } from "./node-adapter.ts";
+import { PageStream } from "./page-stream.ts";
 import {
-  type AddedQuery,
   eventStreamHeaders,
   type Failure,
+  type FollowRequest,
   failureOf,
   failureStatus,
   LiveError,
@@ -57,6 +57,8 @@ const queriesMax = 100;
 const bodyBytesMax = 256 * 1024;
 /** A query whose function has thrown is tried again after this time. */
 const retryMs = 5000;
+/** A poll without a change ends after this time. Its client waits 10 s for the first poll. */
+const pollMs = 8000;
 
 /**
  * Returns a handler for named queries. A page sends only a name and an input, and the application writes the SQL.
@@ -96,11 +98,14 @@ class NamedQueryServer<User, Context> {
 
   async respond(request: Request, context: Context): Promise<Response> {
     if (request.method !== "POST") return new Response(null, { status: 405, headers: { allow: "POST" } });
+    const startMs = Date.now();
     try {
       const body = await readRequest(request);
       const user = await this.#options.authenticate(request, context);
       if (!user) throw new Refusal("denied", "You are not logged in.");
-      if ("add" in body) return await this.#follow(body.add, user, request);
+      if ("add" in body) return await this.#follow(body, user, request, startMs);
+      if (!("read" in body))
+        throw new Refusal("invalid", "A handler takes no SQL. Use connectLive and a query's name.");
       const { encoded } = await this.#resolve(body.read, user);
       return await encoded.read({ fresh: body.fresh, signal: request.signal }).then(
         (rows) => jsonResponse(200, encodeRows(rows)),
@@ -126,31 +131,24 @@ class NamedQueryServer<User, Context> {
     return query;
   }
 
-  async #follow(added: readonly AddedQuery[], user: User, request: Request): Promise<Response> {
+  async #follow(body: FollowRequest, user: User, request: Request, startMs: number): Promise<Response> {
+    const added = body.add;
     if (added.length > queriesMax) throw new Refusal("invalid", `A page can follow at most ${queriesMax} queries.`);
     const resolved = await Promise.all(
       added.map(({ query }) => this.#resolve(query, user).catch((error) => this.#failureOf(error))),
     );
     if (this.#streams === undefined || request.signal.aborted)
       throw new Refusal("unavailable", "The server is shutting down.");
-    const stream = new EventStream(realTimers);
-    for (const [index, query] of resolved.entries())
-      stream.add(added[index] as AddedQuery, (listener) => {
-        if ("encoded" in query)
-          return query.encoded.follow((update) =>
-            listener("error" in update ? this.#conceal(new LiveError(update.error, update.message)) : update),
-          );
-        listener(query);
-        return () => {};
-      });
+    const stream = new PageStream(body, resolved, (error) => this.#conceal(error), realTimers);
     const { recheckMs } = this.#options;
     const hasThrown = resolved.some((query) => "error" in query && query.error === "unavailable");
     // Pages that have connected together drift apart.
-    const lifeMs = (hasThrown ? Math.min(recheckMs, retryMs) : recheckMs) * (1 - Math.random() / 4);
+    const checkMs = (hasThrown ? Math.min(recheckMs, retryMs) : recheckMs) * (1 - Math.random() / 4);
+    const lifeMs = body.poll ? Math.min(checkMs, Math.max(pollMs / 8, startMs + pollMs - Date.now())) : checkMs;
     return new Response(this.#bodyOf(stream, lifeMs, request.signal), { headers: eventStreamHeaders });
   }
 
-  #bodyOf(stream: EventStream, lifeMs: number, signal: AbortSignal): ReadableStream<Uint8Array> {
+  #bodyOf(stream: PageStream, lifeMs: number, signal: AbortSignal): ReadableStream<Uint8Array> {
     const end = (): void => {
       clearTimeout(timer);
       this.#streams?.delete(end);
@@ -162,7 +160,9 @@ class NamedQueryServer<User, Context> {
     const pull = async (controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> => {
       const event = await stream.next();
       controller.enqueue(new TextEncoder().encode(event ?? 'data: ["renew"]\n\n'));
-      if (event === undefined) controller.close();
+      if (event !== undefined) return;
+      end();
+      controller.close();
     };
     return new ReadableStream({ pull, cancel: end }, { highWaterMark: 0 });
   }

@@ -1,29 +1,34 @@
 /**
- * The client's connection. It sends one request at a time, and any instance behind a load balancer may answer it.
- *
- * - A handler keeps nothing between requests. When the queries change, its stream is opened again with all of them.
- * - A SQL server adds queries to the stream that it has for this client, or else opens one. So there is one for each
- *   server, and a further query costs the same beside thousands.
+ * The connection to SQL servers. It sends one request at a time, and any server behind a load balancer may answer it. A
+ * server adds queries to the stream that it has for this client, or else opens one. So there is one for each server,
+ * and a further query costs the same beside thousands.
  */
+import {
+  applyFrame,
+  Endpoint,
+  firstRetryMs,
+  type PostRequest,
+  readEvents,
+  retryDelayMs,
+  silenceMsMax,
+  streamOf,
+} from "./endpoint.ts";
+import { Frontier } from "./frontier.ts";
 import {
   digestOf,
   type Failure,
   type Frame,
+  type FreshEpoch,
   failureOf,
-  heartbeatMs,
   LiveError,
-  type LiveRequest,
   type LiveResult,
   type LiveSource,
   type QueryText,
-  type ResultFrame,
   type ResultRows,
   streamHeader,
   type Timers,
   type Update,
 } from "./protocol.ts";
-
-export type PostRequest = (url: string, body: string, signal: AbortSignal | undefined) => Promise<Response>;
 
 interface FollowedQuery {
   readonly query: QueryText;
@@ -36,22 +41,20 @@ interface FollowedQuery {
 }
 
 interface Stream {
-  /** Null for a handler's. */
+  /** Null if its header is hidden, as by CORS. It is then opened again for each change of the queries. */
   readonly id: string | null;
   readonly ending: AbortController;
   readonly queries: Set<FollowedQuery>;
   /** The queries that its server still has to remove. */
   readonly removed: number[];
+  readonly frontiers: Map<number, Frontier>;
 }
 
-const silenceMsMax = 5 * heartbeatMs;
-const retryMs = { first: 200, max: 5000, refused: 30_000 };
 /** The queries of one request. */
 const addedMax = 500;
 
 export class HttpSource implements LiveSource {
-  readonly #urls: string[];
-  readonly #post: PostRequest;
+  readonly #endpoint: Endpoint;
   readonly #timers: Timers;
   readonly #random: () => number;
   readonly #waiting = new Set<FollowedQuery>();
@@ -65,8 +68,7 @@ export class HttpSource implements LiveSource {
   #failures = 0;
 
   constructor(urls: readonly string[], post: PostRequest, timers: Timers, random: () => number) {
-    this.#urls = [...urls];
-    this.#post = post;
+    this.#endpoint = new Endpoint(urls, post);
     this.#timers = timers;
     this.#random = random;
   }
@@ -89,32 +91,16 @@ export class HttpSource implements LiveSource {
     };
   }
 
-  async read(read: QueryText, fresh: boolean, signal: AbortSignal | undefined): Promise<ResultRows> {
-    for (let tries = 1; ; tries++)
-      try {
-        const { columns, rows, warning } = (await (await this.#fetch({ read, fresh }, signal)).json()) as ResultRows;
-        return { columns, warning, rows: rows.map((row) => JSON.stringify(row)) };
-      } catch (thrown) {
-        signal?.throwIfAborted();
-        const { error, message } = failureOf(thrown);
-        if (error !== "unavailable" || tries >= this.#urls.length) throw new LiveError(error, message);
-      }
+  read(query: QueryText, isFresh: boolean, signal: AbortSignal | undefined): Promise<ResultRows> {
+    return this.#endpoint.read(query, isFresh, signal);
   }
 
-  async #fetch(request: LiveRequest, signal: AbortSignal | undefined): Promise<Response> {
-    const url = this.#urls[0] as string;
-    try {
-      const response = await this.#post(url, JSON.stringify(request), signal);
-      if (response.ok) return response;
-      const { status } = response;
-      const { message = `${url} has responded with ${status}.` } = Object(await response.json().catch(() => {}));
-      const isPassing = status >= 500 || status === 408 || status === 429;
-      throw new LiveError(isPassing ? "unavailable" : status === 401 || status === 403 ? "denied" : "invalid", message);
-    } catch (error) {
-      if (this.#urls[0] === url && failureOf(error).error === "unavailable")
-        this.#urls.push(this.#urls.shift() as string);
-      throw error;
-    }
+  freshEpochs(freshEpochs: readonly QueryText[], signal: AbortSignal): Promise<readonly FreshEpoch[]> {
+    return this.#endpoint.fetchJson<FreshEpoch[]>({ freshEpochs }, signal).catch((error: LiveError) => {
+      throw error.code === "invalid"
+        ? new LiveError("invalid", "caughtUp needs a SQL server of Samsa 0.11 or later.")
+        : error;
+    });
   }
 
   #cancelRequest(): void {
@@ -144,7 +130,7 @@ export class HttpSource implements LiveSource {
     try {
       await this.#add(added, ending);
       // Removals are repeated until they reach their server.
-      delayMs = this.#waiting.size > 0 ? 0 : retryMs.first;
+      delayMs = this.#waiting.size > 0 ? 0 : firstRetryMs;
     } catch (error) {
       ending.abort();
       // Any server may have taken the request.
@@ -163,15 +149,16 @@ export class HttpSource implements LiveSource {
   async #add(added: readonly FollowedQuery[], ending: AbortController): Promise<void> {
     const add = added.map(({ id, query, result }) => ({ id, query, digest: result && digestOf(result) }));
     const streams = Object.fromEntries(Array.from(this.#streams, ({ id, removed }) => [id, [...removed]]));
-    const { status, headers, body, url } = await this.#fetch({ add, streams }, ending.signal);
-    const id = headers.get(streamHeader);
+    const response = await this.#endpoint.fetch({ add, streams, epochs: true }, ending.signal);
+    const id = response.headers.get(streamHeader);
     let stream = [...this.#streams].find((each) => each.id === id);
-    if (status === 204) stream?.removed.splice(0, streams[id as string].length);
-    else if (body !== null && headers.get("content-type")?.startsWith("text/event-stream")) {
-      stream = { id, ending, queries: new Set(), removed: [] };
+    if (response.status === 204) stream?.removed.splice(0, streams[id as string].length);
+    else {
+      const body = streamOf(response);
+      stream = { id, ending, queries: new Set(), removed: [], frontiers: new Map() };
       this.#streams.add(stream);
       void this.#receive(stream, body);
-    } else throw new LiveError("invalid", `${url} does not serve live queries.`);
+    }
     if (stream === undefined) return this.#requeue(added);
     for (const each of added)
       if (this.#sent.has(each.id)) {
@@ -182,38 +169,40 @@ export class HttpSource implements LiveSource {
   }
 
   async #receive(stream: Stream, body: ReadableStream<Uint8Array>): Promise<void> {
-    const [reader, decoder] = [body.getReader(), new TextDecoder()];
+    let timeout = this.#abortAfterSilence(stream.ending);
     try {
-      for (let rest = ""; this.#streams.has(stream); ) {
-        const timeout = this.#abortAfterSilence(stream.ending);
-        const { value } = await reader.read().finally(() => timeout.cancel());
-        if (value === undefined) throw new Error("The server has closed the connection.");
-        const lines = decoder.decode(value, { stream: true }).split("\n");
-        lines[0] = rest + lines[0];
-        rest = lines.pop() as string;
-        for (const line of lines)
-          if (line.startsWith("data:")) for (const frame of JSON.parse(line.slice(5))) this.#take(frame, stream);
-      }
+      await readEvents(body, (events) => {
+        timeout.cancel();
+        timeout = this.#abortAfterSilence(stream.ending);
+        for (const frame of events.flat()) this.#take(frame, stream);
+        return this.#streams.has(stream);
+      });
     } catch (error) {
       if (!this.#streams.has(stream)) return;
       this.#end(stream);
       this.#schedule(this.#fail(failureOf(error)));
+    } finally {
+      timeout.cancel();
     }
   }
 
   #take(frame: Frame, stream: Stream): void {
-    if (frame === "renew") {
-      this.#end(stream);
-      this.#schedule(0);
-      return;
-    }
-    const followed = this.#sent.get(frame.id);
-    this.#failures = 0;
-    if ("error" in frame) followed?.listener({ error: frame.error, message: frame.message });
-    else if (followed !== undefined) {
-      followed.result = applyFrame(followed.result, frame);
-      followed.listener(followed.result);
-    }
+    const { frontiers } = stream;
+    const frontierOf = (id: number): Frontier =>
+      frontiers.get(id) ?? (frontiers.set(id, new Frontier()).get(id) as Frontier);
+    // A SQL server sends neither.
+    if (typeof frame === "string" || "fresh" in frame) return;
+    if ("id" in frame) {
+      const followed = this.#sent.get(frame.id);
+      this.#failures = 0;
+      if ("error" in frame) followed?.listener({ error: frame.error, message: frame.message });
+      else if (followed !== undefined) {
+        const frontier = frame.frontier === undefined ? undefined : frontierOf(frame.frontier);
+        followed.result = { ...applyFrame(followed.result, frame), frontier };
+        followed.listener(followed.result);
+      }
+    } else if (frame.epochs === undefined) frontiers.delete(frame.frontier);
+    else frontierOf(frame.frontier).advance(frame.epochs);
   }
 
   #abortAfterSilence(ending: AbortController): { cancel(): void } {
@@ -233,20 +222,10 @@ export class HttpSource implements LiveSource {
     }
   }
 
-  /** Returns the delay of the next request. It is random, so that clients do not return all at once. */
+  /** Returns the delay of the next request. */
   #fail(failure: Failure): number {
     // A listener can end queries and add others.
     for (const each of [...this.#waiting]) if (this.#waiting.has(each)) each.listener(failure);
-    const delayMsMax = failure.error === "unavailable" ? retryMs.max : retryMs.refused;
-    return (Math.min(delayMsMax, retryMs.first * 2 ** this.#failures++) * (1 + this.#random())) / 2;
+    return retryDelayMs(failure, this.#failures++, this.#random());
   }
-}
-
-function applyFrame(before: ResultRows | undefined, frame: ResultFrame): LiveResult {
-  const { view, step, completeMs, warning, columns = before?.columns ?? [] } = frame;
-  const old = before?.rows ?? [];
-  const rows = frame.rows?.flatMap((edit) =>
-    "from" in edit ? old.slice(edit.from, edit.from + edit.count) : JSON.stringify(edit),
-  );
-  return { view, step, completeMs, warning, columns, rows: rows ?? old };
 }

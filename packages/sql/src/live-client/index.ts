@@ -1,15 +1,16 @@
 /** Live queries over HTTP, for Node and for web pages. */
 
 export {
+  type ConnectLiveOptions,
   type ConnectOptions,
   type ConnectSqlOptions,
   connectLive,
   connectSql,
   type LiveClient,
-  type QueryValue,
   type SqlClient,
 } from "./clients.ts";
 export { createLiveHandler, type LiveHandler, type LiveHandlerOptions, type NamedQuery } from "./handler.ts";
-export type { LiveQuery, ReadOptions } from "./live-query.ts";
+export type { CaughtUpOptions, LiveQuery, ReadOptions } from "./live-query.ts";
 export { LiveError, type ViewWarning } from "./protocol.ts";
 export type { LiveSnapshot } from "./shared-queries.ts";
+export { type BuiltQuery, type QueryValue, type SqlFragment, sql } from "./sql-text.ts";

@@ -5,7 +5,7 @@ import { decodeRow } from "./values.ts";
 
 /** The options of a read. */
 export interface ReadOptions {
-  /** Waits until the rows have everything that was committed before the call. False by default. */
+  /** Waits until the rows have everything that was committed before the call, and the subscribers have them too. False by default. */
   readonly fresh?: boolean | undefined;
   /** Aborts the read. There is none by default. */
   readonly signal?: AbortSignal | undefined;
@@ -13,7 +13,13 @@ export interface ReadOptions {
   readonly onWarning?: ((warning: ViewWarning) => void) | undefined;
 }
 
-/** A SELECT from one view. It runs while it has subscribers. Its functions need no `this`. */
+/** The options of `caughtUp`. */
+export interface CaughtUpOptions {
+  /** Aborts the wait. There is none by default. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A SELECT that stays current. It runs while it has subscribers. Its functions need no `this`. */
 export interface LiveQuery<Row> {
   /** Calls `listener` with each new snapshot, and at once if the query is loaded. Returns the function that ends this. */
   readonly subscribe: (listener: (rows: readonly Row[], snapshot: LiveSnapshot<Row>) => void) => () => void;
@@ -27,7 +33,11 @@ export interface LiveQuery<Row> {
   readonly completeMs: number | undefined;
   /** @internal */
   readonly encoded: {
-    follow(listener: (update: Update) => void): () => void;
+    readonly client: SharedQueries;
+    readonly key: string;
+    /** That of a handler's query. */
+    readonly name: string | undefined;
+    follow(listener: (update: Update) => void, lingerMs?: number): () => void;
     read(options: ReadOptions): Promise<ResultRows>;
   };
 }
@@ -37,8 +47,11 @@ export function createLiveQuery<Row>(queries: SharedQueries, text: QueryText): L
   const getSnapshot = (): LiveSnapshot<Row> =>
     (queries.active.get(key)?.snapshot ?? loadingSnapshot) as LiveSnapshot<Row>;
   const encoded: LiveQuery<Row>["encoded"] = {
-    follow: (listener) => queries.follow(key, listener),
-    read: ({ fresh = false, signal }) => queries.source.read(text, fresh, signal),
+    client: queries,
+    key,
+    name: "name" in text ? text.name : undefined,
+    follow: (listener, lingerMs) => queries.follow(key, listener, lingerMs),
+    read: ({ fresh = false, signal }) => queries.read(text, fresh, signal),
   };
   return {
     encoded,
@@ -54,6 +67,10 @@ export function createLiveQuery<Row>(queries: SharedQueries, text: QueryText): L
     },
     async read(options = {}) {
       const { columns, rows, warning } = await encoded.read(options);
+      const shared = queries.active.get(key);
+      // The read has succeeded. A subscription that cannot catch up has a status or a warning that says so.
+      if (options.fresh && shared !== undefined && shared.failure === undefined)
+        await queries.caughtUp([key], options.signal).catch(() => options.signal?.throwIfAborted());
       if (warning !== undefined) options.onWarning?.(warning);
       return rows.map((row) => decodeRow(row, columns));
     },

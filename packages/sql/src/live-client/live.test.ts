@@ -22,7 +22,11 @@ function createSource() {
     listeners.push(listener);
     return () => {};
   };
-  const source: LiveSource = { follow: (_, listener) => follow(listener), read: () => assert.fail() };
+  const source: LiveSource = {
+    follow: (_, listener) => follow(listener),
+    read: () => assert.fail(),
+    freshEpochs: () => assert.fail(),
+  };
   return { source, follow, listeners, send: (update: Update) => listeners[0]!(update) };
 }
 
@@ -104,7 +108,7 @@ test("a reset takes a user's rows from the subscribers at once, and loads those 
     listener(resultOf(1, "name" in query ? [Number(query.name)] : []));
     return () => {};
   };
-  const { page, seen, shows } = openPage(t, { follow, read: () => assert.fail() }, login);
+  const { page, seen, shows } = openPage(t, { ...createSource().source, follow }, login);
   await shows("live 7");
   for (login.user of ["", "8"]) {
     page.reset();

@@ -1,4 +1,5 @@
 /** The streams of one user at a SQL server, whose queries change while they are open. */
+import { EpochStream } from "./epoch-stream.ts";
 import { EventStream } from "./event-stream.ts";
 import type { FollowRequest, LiveSource, Timers } from "./protocol.ts";
 
@@ -25,8 +26,8 @@ export class OpenStreams {
   }
 
   /** The new stream closes when `signal` aborts. */
-  open(id: string, { add }: FollowRequest, signal: AbortSignal): Pick<EventStream, "next"> {
-    const stream = new EventStream(this.#timers);
+  open(id: string, { add, epochs }: FollowRequest, signal: AbortSignal): Pick<EventStream, "next"> {
+    const stream = epochs ? new EpochStream(this.#timers) : new EventStream(this.#timers);
     const close = (): void => {
       this.#streams.delete(id);
       stream.close();

@@ -2,12 +2,14 @@
  * What clients, handlers and SQL servers exchange. A request is a POST of JSON. The response to `add` is an event
  * stream, whose events are lists of frames; docs/reference/live-queries.md#protocol has an example.
  */
-import type { ResultEpochs } from "./frontier.ts";
+import type { EpochRange, ResultEpochs } from "./frontier.ts";
 
 /** SQL for a SQL server: the pieces of a template, and the values between them. */
 export interface SqlText {
   readonly sql: readonly string[];
   readonly values: readonly unknown[];
+  /** The client gives these names to the columns. */
+  readonly names?: readonly string[];
 }
 
 export type QueryText = SqlText | { readonly name: string; readonly input?: unknown };
@@ -44,11 +46,15 @@ export interface Failure {
 
 export type Update = LiveResult | Failure;
 
+/** A query's results are fresh from this epoch on. It is null if any result will do. */
+export type FreshEpoch = number | null | Failure;
+
 /** The engine, or a connection to it. */
 export interface LiveSource {
   /** It tries again after each failure, until the returned function is called. */
   follow(query: QueryText, listener: (update: Update) => void): () => void;
   read(query: QueryText, isFresh: boolean, signal: AbortSignal | undefined): Promise<ResultRows>;
+  freshEpochs(queries: readonly QueryText[], signal: AbortSignal): Promise<readonly FreshEpoch[]>;
 }
 
 export interface AddedQuery {
@@ -56,15 +62,28 @@ export interface AddedQuery {
   readonly query: QueryText;
   /** The `digestOf` the rows that the client has. They are not sent again. */
   readonly digest?: string | undefined;
+  /** The `noticeOf` the client's last update. */
+  readonly notice?: string | undefined;
+  /** Asks a handler for the frame `fresh`. */
+  readonly fresh?: boolean | undefined;
 }
 
 export interface FollowRequest {
   readonly add: readonly AddedQuery[];
   /** The client's open streams, each with the queries to remove. A server that has one of them adds to that. */
   readonly streams: Readonly<Record<string, readonly number[]>>;
+  /** Asks a SQL server for the epochs of the results. */
+  readonly epochs?: true | undefined;
+  /** Asks a handler to send the results of one epoch in each event, from this epoch on. */
+  readonly together?: number | undefined;
+  /** Asks a handler to end the stream once it has sent a change. */
+  readonly poll?: boolean | undefined;
 }
 
-export type LiveRequest = FollowRequest | { readonly read: QueryText; readonly fresh: boolean };
+export type LiveRequest =
+  | FollowRequest
+  | { readonly read: QueryText; readonly fresh: boolean }
+  | { readonly freshEpochs: readonly QueryText[] };
 
 /** A new row, or a run of the previous rows. */
 export type RowEdit = readonly unknown[] | { readonly from: number; readonly count: number };
@@ -73,10 +92,21 @@ export type ResultFrame = ResultProgress & {
   readonly columns?: readonly ResultColumn[];
   readonly rows?: readonly RowEdit[];
   readonly warning?: ViewWarning;
+  readonly epochs?: EpochRange | undefined;
+  /** Its id in this stream. */
+  readonly frontier?: number | undefined;
 };
 
-/** `renew` ends a stream whose client must log in again. */
-export type Frame = ({ readonly id: number } & (ResultFrame | Failure)) | "renew";
+export type Frame =
+  | ({ readonly id: number } & (ResultFrame | Failure))
+  /** Moves a frontier. Without epochs, no result has it any more. */
+  | { readonly frontier: number; readonly epochs?: EpochRange | undefined }
+  /** Begins a stream in which the frame `fresh` follows. */
+  | "waiting"
+  /** The queries that have asked for it are fresh, unless there are failures. */
+  | { readonly fresh: readonly Failure[] }
+  /** Ends a stream whose client must log in again. */
+  | "renew";
 
 /** The part of `Clock` that also a page has. */
 export interface Timers {
@@ -121,6 +151,11 @@ export function failureOf(error: unknown): Failure {
   if (name === "LiveError" && code !== undefined) return { error: code, message };
   // Node's `fetch` has its reason there.
   return { error: "unavailable", message: cause === undefined ? message : `${message}: ${failureOf(cause).message}` };
+}
+
+/** What a client shows beside the rows. */
+export function noticeOf(update: Update): string | undefined {
+  return "error" in update ? update.message : update.warning;
 }
 
 /** Two multiplicative hashes of 32 bits. */

@@ -14,14 +14,16 @@ function isQuery(query: unknown): boolean {
 
 /** Throws LiveError if the JSON has another form. */
 export function decodeRequest(body: unknown): LiveRequest {
-  const { read, fresh, add, streams = {} } = isObject(body) ? body : {};
+  const { read, fresh, freshEpochs, add, streams = {}, epochs, together, poll } = isObject(body) ? body : {};
+  if (isListOf(freshEpochs, isQuery)) return { freshEpochs } as LiveRequest;
   if (isQuery(read)) return { read, fresh: fresh === true } as LiveRequest;
   if (
     isListOf(add, (each) => isObject(each) && Number.isSafeInteger(each.id) && isQuery(each.query)) &&
+    (together === undefined || Number.isSafeInteger(together)) &&
     isObject(streams) &&
     Object.values(streams).every((ids) => isListOf(ids, Number.isSafeInteger))
   )
-    return { add, streams } as LiveRequest;
+    return { add, streams, epochs, together, poll } as LiveRequest;
   throw new LiveError("invalid", "The body is not a request of samsa/live.");
 }
 

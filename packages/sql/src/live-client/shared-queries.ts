@@ -1,11 +1,15 @@
 /** The queries that a client follows. Equal ones share a subscription, whose state never goes back. */
+import { epochsOf, type Frontier } from "./frontier.ts";
 import {
   type Failure,
+  type FreshEpoch,
   haveSameColumns,
   haveSameItems,
   LiveError,
   type LiveResult,
   type LiveSource,
+  type QueryText,
+  type ResultRows,
   type Timers,
   type Update,
   type ViewWarning,
@@ -32,10 +36,13 @@ export const loadingSnapshot: LiveSnapshot<never> = {
 };
 
 /** A query outlives its last subscriber, because components and pages subscribe again at once. */
-const lingerMs = 1000;
+const defaultLingerMs = 1000;
+const caughtUpTimeoutMs = 30_000;
 
 class SharedQuery {
   readonly listeners: Set<(update: Update) => void> = new Set();
+  /** They are called after the listeners, and when the query ends. */
+  readonly waiters: Set<() => void> = new Set();
   result: LiveResult | undefined;
   failure: Failure | undefined;
   stop: (() => void) | undefined;
@@ -58,16 +65,17 @@ class SharedQuery {
     return this.#snapshot;
   }
 
-  take(update: Update): void {
+  /** Returns false if the update is ignored. */
+  take(update: Update): boolean {
     const { result, failure } = this;
     if ("error" in update) {
-      if (update.error === failure?.error && update.message === failure.message) return;
+      if (update.error === failure?.error && update.message === failure.message) return false;
       this.failure = update;
       this.#hasRows &&= update.error === "unavailable";
       this.#snapshot = undefined;
     } else {
       // The new server is behind the last one.
-      if (result?.view === update.view && update.step < result.step) return;
+      if (result?.view === update.view && update.step < result.step) return false;
       const isSame = haveSameColumns(result, update) && haveSameItems(result.rows, update.rows);
       const completeMs = Math.max(update.completeMs, result?.view === update.view ? result.completeMs : 0);
       this.result = { ...update, completeMs, rows: isSame ? result.rows : update.rows };
@@ -75,11 +83,32 @@ class SharedQuery {
       this.#hasRows = true;
       if (!isSame || failure !== undefined || update.warning !== result.warning) this.#snapshot = undefined;
     }
-    this.notifyAll();
+    return true;
+  }
+
+  /** Resolves at the epoch, at a failure, when the query ends, or when `signal` aborts. */
+  reach(epoch: number, signal: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      let frontier: Frontier | undefined;
+      const check = (): void => {
+        const { result, failure, stop } = this;
+        frontier?.listeners.delete(check);
+        frontier = result?.frontier;
+        if (signal.aborted || !stop || failure || (result && (epochsOf(result)?.[1] ?? -1) >= epoch)) {
+          this.waiters.delete(check);
+          signal.removeEventListener("abort", check);
+          resolve();
+        } else frontier?.listeners.add(check);
+      };
+      this.waiters.add(check);
+      signal.addEventListener("abort", check);
+      check();
+    });
   }
 
   notifyAll(update?: Update): void {
     for (const listener of [...this.listeners]) if (this.listeners.has(listener)) this.notify(listener, update);
+    for (const waiter of this.waiters) waiter();
   }
 
   forget(): void {
@@ -113,17 +142,19 @@ export class SharedQueries {
   /** By the JSON of their `QueryText`. */
   readonly active: Map<string, SharedQuery> = new Map();
   readonly #timers: Timers;
+  readonly #isTogether: boolean;
 
-  constructor(source: LiveSource, timers: Timers) {
+  constructor(source: LiveSource, timers: Timers, isTogether = false) {
     this.source = source;
     this.#timers = timers;
+    this.#isTogether = isTogether;
   }
 
-  follow(key: string, listener: (update: Update) => void): () => void {
+  follow(key: string, listener: (update: Update) => void, lingerMs: number = defaultLingerMs): () => void {
     const query = this.active.get(key) ?? new SharedQuery();
     this.active.set(key, query);
     query.linger?.cancel();
-    query.stop ??= this.source.follow(JSON.parse(key), (update) => query.take(update));
+    query.stop ??= this.#start(key, query);
     query.listeners.add(listener);
     query.notify(listener);
     return () => {
@@ -132,13 +163,48 @@ export class SharedQueries {
     };
   }
 
+  async read(text: QueryText, isFresh: boolean, signal: AbortSignal | undefined): Promise<ResultRows> {
+    return withNames(await this.source.read(text, isFresh, signal), text);
+  }
+
+  /** Waits for these active queries, except wrong and denied ones. If one cannot catch up, it rejects after the others have. */
+  async caughtUp(keys: Iterable<string>, signal?: AbortSignal): Promise<void> {
+    signal?.throwIfAborted();
+    const awaited = [...keys].flatMap((key) => {
+      const query = this.active.get(key);
+      return query === undefined || (query.failure?.error ?? "unavailable") !== "unavailable" ? [] : { key, query };
+    });
+    if (awaited.length === 0) return;
+    const ending = new AbortController();
+    const end = (): void => ending.abort(signal?.reason ?? new LiveError("unavailable", "caughtUp has timed out."));
+    const timeout = this.#timers.setTimer(caughtUpTimeoutMs, end);
+    signal?.addEventListener("abort", end);
+    try {
+      const epochs = await this.source.freshEpochs(
+        awaited.map(({ key }) => JSON.parse(key)),
+        ending.signal,
+      );
+      for (const [index, { query }] of awaited.entries()) {
+        const epoch = epochs[index];
+        if (!isFailure(epoch)) await query.reach(epoch ?? -1, ending.signal);
+      }
+      ending.signal.throwIfAborted();
+      const outages = awaited.flatMap(({ query: { failure } }) => (failure?.error === "unavailable" ? failure : []));
+      const failure = epochs.find(isFailure) ?? outages[0];
+      if (failure !== undefined) throw new LiveError(failure.error, failure.message);
+    } finally {
+      timeout.cancel();
+      signal?.removeEventListener("abort", end);
+    }
+  }
+
   reset(): void {
     const queries = [...this.active];
     // All stop first, which ends the connection and the request that have the former login.
     for (const [, query] of queries) query.stop?.();
     for (const [key, query] of queries) {
       query.forget();
-      query.stop = this.source.follow(JSON.parse(key), (update) => query.take(update));
+      query.stop = this.#start(key, query);
     }
     for (const [, query] of queries) query.notifyAll({ error: "unavailable", message: "The client was reset." });
   }
@@ -147,10 +213,31 @@ export class SharedQueries {
     for (const [key, query] of this.active) this.#end(key, query);
   }
 
+  #start(key: string, query: SharedQuery): () => void {
+    const text: QueryText = JSON.parse(key);
+    return this.source.follow(text, (update) => {
+      if (!query.take("error" in update ? update : withNames(update, text))) return;
+      // A listener can look at the other queries, which get their rows of this epoch in the same turn.
+      if (this.#isTogether) queueMicrotask(() => query.notifyAll());
+      else query.notifyAll();
+    });
+  }
+
   #end(key: string, query: SharedQuery): void {
     this.active.delete(key);
     query.listeners.clear();
     query.linger?.cancel();
     query.stop?.();
+    query.stop = undefined;
+    query.notifyAll();
   }
+}
+
+function isFailure(epoch: FreshEpoch | undefined): epoch is Failure {
+  return typeof epoch === "object" && epoch !== null;
+}
+
+function withNames<Result extends ResultRows>(result: Result, text: QueryText): Result {
+  const names = "sql" in text && text.names;
+  return names ? { ...result, columns: result.columns.map(([name, form], at) => [names[at] ?? name, form]) } : result;
 }

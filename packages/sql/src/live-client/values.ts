@@ -1,5 +1,5 @@
 /** Converts between JSON and the values that the driver `pg` takes and returns by default. */
-import type { ResultColumn, SqlText, ValueForm } from "./protocol.ts";
+import type { ResultColumn, ValueForm } from "./protocol.ts";
 
 const decoders: Record<Exclude<ValueForm, "plain">, (value: never) => unknown> = {
   float: Number,
@@ -19,13 +19,8 @@ export function decodeRow<Row>(text: string, columns: readonly ResultColumn[]): 
   return Object.fromEntries(columns.map(([name, form], index) => [name, decodeValue(values[index], form)])) as Row;
 }
 
-export function sqlTextOf(pieces: TemplateStringsArray, values: readonly unknown[]): SqlText {
-  if (!Array.isArray(pieces)) throw new TypeError("A query must be a tagged template, such as db.live`SELECT …`.");
-  return { sql: pieces, values: values.map(encodeParameter) };
-}
-
 /** A text takes the type that its place in the query needs. */
-function encodeParameter(value: unknown): unknown {
+export function encodeParameter(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(encodeParameter);
   if (typeof value === "bigint" || (typeof value === "number" && !Number.isFinite(value))) return String(value);
   if (ArrayBuffer.isView(value))

@@ -9,6 +9,7 @@
  */
 import assert from "node:assert";
 import type { ViewProgress } from "@samsa/client/internals";
+import type { EpochRange, ResultEpochs } from "../live-client/frontier.ts";
 import { LiveError, type ResultProgress } from "../live-client/protocol.ts";
 import type { MemoryAccount, QueryMemory } from "../reads/query-memory.ts";
 import { runStandardPull } from "../reads/select/pull.ts";
@@ -33,7 +34,9 @@ export interface RowsListener<Item> {
   /** The fields are the first values of the row. */
   readonly encode: (row: Row) => Item;
   /** `items` stays the same array while no row changes. */
-  readonly publish: (items: readonly Item[], progress: ResultProgress) => void;
+  readonly publish: (items: readonly Item[], progress: ResultProgress & ResultEpochs) => void;
+  /** The last rows can be outdated after the next step. */
+  readonly hold?: () => void;
 }
 
 export const liveRowsMax = 10_000;
@@ -159,6 +162,7 @@ class Subscriber<Item extends SqlValue> implements FeedSubscriber {
     this.#items ??= this.#window.first()?.slice(offset);
     if (this.#items === undefined) {
       this.#state = { name: "queued" };
+      this.#listener.hold?.();
       this.#feed.requestLoad(this, "refill");
     } else if (offset + this.#items.length > rowsMax)
       this.fail(
@@ -167,10 +171,17 @@ class Subscriber<Item extends SqlValue> implements FeedSubscriber {
           `A live query can have ${rowsMax} rows, with those of OFFSET. Add a condition or a LIMIT.`,
         ),
       );
-    else this.#listener.publish(this.#items, { view, step, completeMs: this.#feed.completeMsOf(progress) });
+    else {
+      const feed = this.#feed;
+      const epochs: EpochRange = [progress.epoch, progress.epoch];
+      // After a slow load, the changes of later steps are not applied yet.
+      const frontier = step >= (feed.step?.step ?? 0) ? feed.frontier : undefined;
+      this.#listener.publish(this.#items, { view, step, completeMs: feed.completeMsOf(progress), epochs, frontier });
+    }
   }
 
   fail(error: unknown): void {
+    if (this.#state.name !== "ended") this.#listener.hold?.();
     this.#state = { name: "ended" };
     this.#window.load([]);
     this.#memory.close();

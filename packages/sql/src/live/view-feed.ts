@@ -5,6 +5,7 @@ import { isLoaded } from "../epochs/log-tails.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { StepRecords } from "../epochs/step-records.ts";
 import type { TrackedView } from "../epochs/tracked-view.ts";
+import { Frontier } from "../live-client/frontier.ts";
 import { relationOfSource } from "../planning/read-source.ts";
 import { explainWait } from "../reads/views/fresh-reads.ts";
 import { SourceChangeDecoder } from "../records/source-changes.ts";
@@ -32,6 +33,7 @@ export class ViewFeed {
   readonly router: RowRouter<FeedSubscriber> = new RowRouter();
   /** The last whole step; undefined before the view's first one. */
   step: ViewProgress | undefined;
+  readonly frontier: Frontier = new Frontier();
   readonly #view: TrackedView;
   readonly #epochs: ServiceEpochs;
   readonly #clock: Clock;
@@ -94,9 +96,12 @@ export class ViewFeed {
 
   /** Throws unless the server still has this version of the view. */
   requireCurrent(): void {
-    const { topic, running } = this.#view;
-    if (this.#epochs.views.get(topic) !== this.#view)
-      throw new Error(`The view ${running.target.name} was replaced or dropped, or this server is stopping.`);
+    const { name } = this.#view.running.target;
+    if (!this.#isCurrent) throw new Error(`The view ${name} was replaced or dropped, or this server is stopping.`);
+  }
+
+  get #isCurrent(): boolean {
+    return this.#epochs.views.get(this.#view.topic) === this.#view;
   }
 
   #close(): void {
@@ -137,8 +142,15 @@ export class ViewFeed {
 
   async #stepAfter(last: ViewProgress | undefined): Promise<ViewProgress> {
     const view = this.#view;
-    const newest = (): ViewProgress | undefined =>
-      isLoaded(view.tail) && view.steps.at(-1) !== last ? view.steps.at(-1) : undefined;
+    let checked: unknown;
+    const newest = (): ViewProgress | undefined => {
+      // The step of an idle view also fits later epochs.
+      const epoch = this.#epochs.log.recent.at(-1);
+      if (epoch !== checked && last !== undefined && this.#due === undefined && this.#isCurrent)
+        this.frontier.advance(this.#epochs.rangeOf([last]));
+      checked = epoch;
+      return isLoaded(view.tail) && view.steps.at(-1) !== last ? view.steps.at(-1) : undefined;
+    };
     const deadline = new Deadline(this.#clock, Number.POSITIVE_INFINITY, this.#ending.signal);
     const next = await this.#epochs.until(newest, deadline, [view]);
     if (next === undefined || deadline.hasEnded) throw new Error("This server is stopping.");

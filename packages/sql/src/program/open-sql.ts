@@ -12,7 +12,7 @@ import { functions } from "../generated/calls.ts";
 import { createLiveQuery, type LiveQuery } from "../live-client/live-query.ts";
 import { realTimers } from "../live-client/protocol.ts";
 import { SharedQueries } from "../live-client/shared-queries.ts";
-import { sqlTextOf } from "../live-client/values.ts";
+import { type BuiltQuery, type SqlFragment, sqlTextOf } from "../live-client/sql-text.ts";
 import { printTextLiteral } from "../parser/names.ts";
 import type { AppliedChange } from "../service/apply/changes.ts";
 import type { Session } from "../service/engine.ts";
@@ -156,11 +156,14 @@ export class Sql implements AsyncDisposable {
   }
 
   /**
-   * Returns a query of one view that stays current. As in `samsa/live`, it has the dialect `postgresql` and the values
+   * Returns a SELECT that stays current. As in `samsa/live`, it has the dialect `postgresql` and the values
    * of the driver `pg`, whatever the options are.
    */
-  live<Row = Record<string, unknown>>(pieces: TemplateStringsArray, ...values: Parameter[]): LiveQuery<Row> {
-    return createLiveQuery(this.#live, sqlTextOf(pieces, values));
+  live<Row = Record<string, unknown>>(
+    query: TemplateStringsArray | BuiltQuery<Row>,
+    ...values: (Parameter | SqlFragment)[]
+  ): LiveQuery<Row> {
+    return createLiveQuery(this.#live, sqlTextOf(query, values));
   }
 
   /** Returns all rows of a pull query. */

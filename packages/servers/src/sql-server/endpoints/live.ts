@@ -26,6 +26,11 @@ export function serveLive(server: FastifyInstance, { callerOf, responses, textOf
       const rows = await refusingFailures(() => live.read(body.read, body.fresh, signal));
       return reply.type("application/json").send(encodeRows(rows));
     }
+    if ("freshEpochs" in body) {
+      const { signal } = responses.open(request, reply);
+      const epochs = await refusingFailures(() => live.freshEpochs(body.freshEpochs, signal));
+      return reply.type("application/json").send(JSON.stringify(epochs));
+    }
     const streams = streamsByUser.get(live) ?? new OpenStreams(live, realTimers);
     streamsByUser.set(live, streams);
     const changed = streams.change(body);

@@ -8,10 +8,13 @@ import { createRowEncoder } from "../../live/encode-rows.ts";
 import { isLivePlan, type LivePlan, planLiveQuery } from "../../live/live-plan.ts";
 import { type FollowOptions, followView, liveRowsMax } from "../../live/subscriber.ts";
 import { followChanges } from "../../live/view-changes.ts";
+import { withoutFrontier } from "../../live-client/frontier.ts";
 import {
   type Failure,
+  type FreshEpoch,
   failureOf,
   LiveError,
+  type LiveResult,
   type LiveSource,
   type QueryText,
   type ResultRows,
@@ -33,6 +36,7 @@ import { type CatalogueAndQueries, stateVisibleToUser } from "../../users/visibl
 import { entryBytes } from "../../values/value-bytes.ts";
 import { findViewWarning } from "../problems/query-problems.ts";
 import type { SqlServiceDependencies } from "../sql-service.ts";
+import { awaitFreshEpoch } from "./fresh-epochs.ts";
 import { PreparedSelect } from "./prepared-select.ts";
 import { distinctNames, type SelectOptions } from "./start-select.ts";
 
@@ -127,6 +131,30 @@ export class LiveQueries implements LiveSource {
     }
   }
 
+  async freshEpochs(queries: readonly QueryText[], signal: AbortSignal): Promise<FreshEpoch[]> {
+    const session = { properties: new Map(properties), variables: new Map() };
+    /** Queries with the same sources share their wait. */
+    const waits = new Map<string, Promise<FreshEpoch>>();
+    const epochs: (FreshEpoch | Promise<FreshEpoch>)[] = [];
+    for (const query of queries)
+      try {
+        if (this.#slice.isOver) await this.#slice.pause();
+        signal.throwIfAborted();
+        const { statement, text } = parseSelect(query);
+        const { sources } = await PreparedSelect.create(statement, [], { ...this.#parts, session, text });
+        const topics = sources.map(({ topic }) => topic);
+        await Promise.all(topics.map((topic) => this.#options.authorize?.(topic)));
+        const wait = waits.get(topics.join()) ?? awaitFreshEpoch(sources, this.#parts.state, signal).catch(classify);
+        waits.set(topics.join(), wait);
+        epochs.push(wait);
+      } catch (error) {
+        // The subscription reports a query that is wrong or denied.
+        const failure = classify(error);
+        epochs.push(failure.error === "unavailable" ? failure : null);
+      }
+    return Promise.all(epochs);
+  }
+
   /** Returns undefined if the push query needs its own operators, or no state at all. */
   changesOf(
     select: PlannedStandardSelect,
@@ -150,6 +178,7 @@ export class LiveQueries implements LiveSource {
       try {
         const plan = await this.#planInTurn(query, options);
         const { columns, encode } = encoderOf(plan.fields);
+        let last: LiveResult | undefined;
         await followView(
           plan,
           {
@@ -157,7 +186,13 @@ export class LiveQueries implements LiveSource {
             rowsMax: () => liveRowsMax,
             publish: (rows, progress) => {
               failures = 0;
-              listener({ columns, rows, warning: this.#warningOf(plan), ...progress });
+              last = { columns, rows, warning: this.#warningOf(plan), ...progress };
+              listener(last);
+            },
+            hold: () => {
+              if (last?.frontier === undefined || signal.aborted) return;
+              last = withoutFrontier(last);
+              listener(last);
             },
           },
           options,

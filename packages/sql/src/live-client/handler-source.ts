@@ -1,0 +1,221 @@
+/**
+ * A page's connection. A handler keeps nothing between requests, so each request has all queries, and any instance
+ * behind a load balancer may answer it. A poll is a stream that ends after its first change, which flushes a proxy.
+ *
+ *     streaming ── a heartbeat is late ──▶ polling ── the start of a response arrives long before its end ──▶ streaming
+ */
+import { applyFrame, type Endpoint, readEvents, replaced, retryDelayMs, silenceMsMax, streamOf } from "./endpoint.ts";
+import {
+  digestOf,
+  type Failure,
+  type Frame,
+  type FreshEpoch,
+  failureOf,
+  heartbeatMs,
+  type LiveResult,
+  type LiveSource,
+  noticeOf,
+  type QueryText,
+  type ResultRows,
+  type Timers,
+  type Update,
+} from "./protocol.ts";
+
+export interface HandlerSourceOptions {
+  readonly together?: boolean | undefined;
+  readonly poll?: boolean | undefined;
+  readonly onDenied?: (() => void) | undefined;
+}
+
+interface FollowedQuery {
+  readonly query: QueryText;
+  readonly listener: (update: Update) => void;
+  /** What the next frame's edits refer to. */
+  result?: LiveResult;
+  notice?: string | undefined;
+}
+
+interface FreshWaiter {
+  readonly keys: readonly string[];
+  readonly resolve: (failures: readonly Failure[]) => void;
+}
+
+interface Connection {
+  readonly ending: AbortController;
+  readonly isPoll: boolean;
+  /** Those that its request has asked for. */
+  readonly waiters: readonly FreshWaiter[];
+  /** An `outdated` one is replaced after its first event. So queries that keep changing still get rows. */
+  state: "opening" | "outdated" | "open";
+}
+
+/** A stream is taken for buffered after these times. */
+const firstSilenceMs = heartbeatMs;
+const laterSilenceMs = heartbeatMs + 2000;
+/** So few bytes fill no proxy's buffer. */
+const unbufferedBytesMax = 2000;
+
+export class HandlerSource implements LiveSource {
+  readonly #endpoint: Endpoint;
+  readonly #options: HandlerSourceOptions;
+  readonly #timers: Timers;
+  readonly #queries = new Map<number, FollowedQuery>();
+  readonly #waiters = new Set<FreshWaiter>();
+  #connection: Connection | undefined;
+  #nextRequest: { cancel(): void } | undefined;
+  /** Set from a refused login until a frame arrives. */
+  #isDenied = false;
+  #failures = 0;
+  #isBuffered = false;
+  /** The epoch that the queries show together. */
+  #epoch = 0;
+  #lastId = 0;
+
+  constructor(endpoint: Endpoint, options: HandlerSourceOptions, timers: Timers) {
+    this.#endpoint = endpoint;
+    this.#options = options;
+    this.#timers = timers;
+  }
+
+  follow(query: QueryText, listener: (update: Update) => void): () => void {
+    const id = ++this.#lastId;
+    this.#queries.set(id, { query, listener });
+    // A new query often follows a login.
+    if (this.#isDenied && this.#connection === undefined) this.#schedule(0);
+    else this.#reopen();
+    return () => {
+      this.#queries.delete(id);
+      if (this.#queries.size > 0) return this.#reopen();
+      this.#disconnect();
+      this.#failures = 0;
+      this.#settle(this.#waiters, []);
+    };
+  }
+
+  read(query: QueryText, isFresh: boolean, signal: AbortSignal | undefined): Promise<ResultRows> {
+    return this.#endpoint.read(query, isFresh, signal);
+  }
+
+  /** The handler waits, so no epoch is left to wait for. */
+  freshEpochs(queries: readonly QueryText[], signal: AbortSignal): Promise<readonly FreshEpoch[]> {
+    return new Promise((resolve) => {
+      const waiter = { keys: queries.map((query) => JSON.stringify(query)), resolve };
+      this.#waiters.add(waiter);
+      signal.addEventListener("abort", () => this.#settle([waiter], []));
+      // Quick clicks must not keep replacing the request that the first one waits for.
+      if (this.#waiters.size === 1) this.#reopen();
+    });
+  }
+
+  #settle(waiters: Iterable<FreshWaiter>, failures: readonly Failure[]): void {
+    const settled = [...waiters].filter((waiter) => this.#waiters.delete(waiter));
+    for (const { resolve } of settled) resolve(failures);
+    if (settled.length > 0 && this.#waiters.size > 0) this.#reopen();
+  }
+
+  #reopen(): void {
+    const connection = this.#connection;
+    if (connection !== undefined && connection.state !== "open" && !connection.isPoll) connection.state = "outdated";
+    else if (this.#nextRequest === undefined) this.#schedule(0);
+  }
+
+  #disconnect(): void {
+    this.#connection?.ending.abort(replaced);
+    this.#nextRequest?.cancel();
+    this.#connection = this.#nextRequest = undefined;
+  }
+
+  #schedule(delayMs: number, timeoutMs: number = silenceMsMax): void {
+    this.#disconnect();
+    if (this.#queries.size > 0) this.#nextRequest = this.#timers.setTimer(delayMs, () => void this.#connect(timeoutMs));
+  }
+
+  async #connect(timeoutMs: number): Promise<void> {
+    const isPoll = this.#options.poll === true || this.#isBuffered;
+    const [ending, waiters] = [new AbortController(), [...this.#waiters]];
+    const connection: Connection = { ending, isPoll, waiters, state: "opening" };
+    this.#connection = connection;
+    this.#nextRequest = undefined;
+    let timers: { cancel(): void }[] = [];
+    const watchSilence = (streamMs: number, pollMs: number, bytes: number): void => {
+      for (const timer of timers) timer.cancel();
+      const onSilence = (): void => {
+        if (this.#connection !== connection) return;
+        this.#isBuffered = true;
+        if (isPoll) ending.abort(new Error("The server does not respond."));
+        // The first poll has the rest of the time after which a silent server is reported.
+        else this.#schedule(0, silenceMsMax - streamMs);
+      };
+      timers = [this.#timers.setTimer(isPoll ? pollMs : streamMs, onSilence)];
+      if (isPoll && bytes > 0 && bytes < unbufferedBytesMax)
+        timers.push(this.#timers.setTimer(heartbeatMs / 2, () => (this.#isBuffered = false)));
+    };
+    try {
+      watchSilence(firstSilenceMs, timeoutMs, 0);
+      let received = 0;
+      await readEvents(streamOf(await this.#send(connection)), (events, bytes) => {
+        received += bytes;
+        watchSilence(laterSilenceMs, silenceMsMax, received);
+        for (const frames of events) if (this.#connection === connection) this.#take(frames, connection);
+        return this.#connection === connection;
+      });
+    } catch (error) {
+      if (this.#connection === connection) this.#fail(failureOf(error));
+    }
+    for (const timer of timers) timer.cancel();
+  }
+
+  #send({ ending, isPoll, waiters }: Connection): Promise<Response> {
+    const keys = waiters.flatMap((waiter) => waiter.keys);
+    const add = Array.from(this.#queries, ([id, { query, result, notice }]) => ({
+      id,
+      query,
+      digest: result && digestOf(result),
+      notice,
+      fresh: keys.includes(JSON.stringify(query)),
+    }));
+    if (!add.some(({ fresh }) => fresh)) this.#settle(waiters, []);
+    const together = this.#options.together ? this.#epoch : undefined;
+    return this.#endpoint.fetch({ add, streams: {}, together, poll: isPoll }, ending.signal);
+  }
+
+  /** A listener can change the queries, but an event is taken whole unless they have all ended. */
+  #take(frames: readonly Frame[], connection: Connection): void {
+    const { state, waiters } = connection;
+    connection.state = "open";
+    for (const frame of frames)
+      if (frame === "renew") this.#schedule(0);
+      else if (frame === "waiting") continue;
+      else if ("fresh" in frame) this.#settle(waiters, frame.fresh);
+      else if ("id" in frame) {
+        const followed = this.#queries.get(frame.id);
+        this.#isDenied = false;
+        this.#failures = 0;
+        if (followed === undefined) continue;
+        if ("error" in frame) this.#update(followed, { error: frame.error, message: frame.message });
+        else {
+          this.#epoch = frame.epochs?.[1] ?? this.#epoch;
+          followed.result = applyFrame(followed.result, frame);
+          this.#update(followed, followed.result);
+        }
+      }
+    if (state !== "open" && frames[0] !== "waiting")
+      this.#settle(waiters, [{ error: "invalid", message: "caughtUp needs a handler of Samsa 0.11 or later." }]);
+    if (state === "outdated") this.#reopen();
+  }
+
+  #update(followed: FollowedQuery, update: Update): void {
+    followed.notice = noticeOf(update);
+    followed.listener(update);
+  }
+
+  #fail(failure: Failure): void {
+    const isNewDenial = failure.error === "denied" && !this.#isDenied;
+    this.#isDenied = failure.error === "denied";
+    this.#schedule(retryDelayMs(failure, this.#failures++, Math.random()));
+    this.#settle(this.#waiters, [failure]);
+    // A listener can end queries and add others.
+    for (const [id, each] of [...this.#queries]) if (this.#queries.has(id)) this.#update(each, failure);
+    if (isNewDenial) this.#options.onDenied?.();
+  }
+}

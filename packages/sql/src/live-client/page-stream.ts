@@ -1,0 +1,98 @@
+/** The events of one response of a handler. */
+import { EventStream } from "./event-stream.ts";
+import type { LiveQuery } from "./live-query.ts";
+import {
+  type Failure,
+  type FollowRequest,
+  type Frame,
+  failureOf,
+  LiveError,
+  type LiveResult,
+  type ResultFrame,
+  type Timers,
+  type Update,
+} from "./protocol.ts";
+import { Together } from "./together.ts";
+
+type EncodedQuery = LiveQuery<unknown>["encoded"];
+
+/** The next poll can go to another handler, and the one after it finds its queries still loaded here. */
+const pollLingerMs = 20_000;
+
+export class PageStream extends EventStream {
+  readonly #together: Together | undefined;
+  readonly #ending = new AbortController();
+  readonly #isPoll: boolean;
+  /** The next frame that the client needs for its fresh queries. */
+  #owed: "waiting" | "fresh" | { readonly fresh: readonly Failure[] } | undefined;
+
+  /** `queries` has an entry for each added query. `conceal` replaces a message that a page must not see. */
+  constructor(
+    { add, together, poll }: FollowRequest,
+    queries: readonly (LiveQuery<unknown> | Failure)[],
+    conceal: (error: LiveError) => Failure,
+    timers: Timers,
+  ) {
+    // The results of one epoch must not be split into several events.
+    super(timers, together === undefined ? undefined : Number.POSITIVE_INFINITY);
+    this.#together = together === undefined ? undefined : new Together(together, timers);
+    this.#isPoll = poll === true;
+    const fresh: EncodedQuery[] = [];
+    for (const [index, added] of add.entries()) {
+      const query = queries[index] as LiveQuery<unknown> | Failure;
+      this.add(added, (send) => {
+        const listener = this.#together?.add(added, send) ?? send;
+        if ("error" in query) {
+          listener(query);
+          return () => {};
+        }
+        if (added.fresh) fresh.push(query.encoded);
+        const take = (update: Update): void =>
+          listener("error" in update ? conceal(new LiveError(update.error, update.message)) : update);
+        return query.encoded.follow(take, this.#isPoll ? pollLingerMs : undefined);
+      });
+    }
+    if (add.some((added) => added.fresh)) void this.#reportFresh(fresh);
+  }
+
+  override async next(): Promise<string | undefined> {
+    if (this.#owed === "waiting") {
+      this.#owed = "fresh";
+      return 'data: ["waiting"]\n\n';
+    }
+    return this.#isPoll && this.hasSentNews && this.#owed === undefined ? undefined : super.next();
+  }
+
+  override close(): void {
+    this.#ending.abort();
+    this.#together?.close();
+    super.close();
+  }
+
+  protected override epochsOf({ epochs }: LiveResult): Pick<ResultFrame, "epochs"> {
+    return { epochs: this.#together && epochs };
+  }
+
+  protected override lastFrames(): Frame[] {
+    const owed = this.#owed;
+    if (typeof owed !== "object") return [];
+    this.#owed = undefined;
+    this.hasSentNews = true;
+    return [owed];
+  }
+
+  async #reportFresh(queries: readonly EncodedQuery[]): Promise<void> {
+    this.#owed = "waiting";
+    const fresh: Failure[] = [];
+    for (const client of new Set(queries.map((query) => query.client))) {
+      const keys = queries.flatMap((query) => (query.client === client ? query.key : []));
+      await client.caughtUp(keys, this.#ending.signal).catch((thrown: unknown) => {
+        const { error, message } = failureOf(thrown);
+        fresh.push({ error, message: error === "invalid" ? message : "A query cannot catch up." });
+      });
+    }
+    await this.#together?.whenShown();
+    this.#owed = { fresh };
+    this.requestEvent();
+  }
+}

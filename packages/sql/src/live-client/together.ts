@@ -1,0 +1,187 @@
+/**
+ * Lets the queries of a page change together. It remembers where the results of each query hold, and passes on those of
+ * the newest epoch that all have. While nothing changes, a step costs nothing.
+ *
+ *     loading, awaited ──▶ joined ◀──▶ late        A failure leads back to `loading`.
+ *
+ * Only `awaited` and `joined` queries hold up others, and only for `waitMsMax`.
+ */
+import { type EpochRange, epochsOf, type Frontier } from "./frontier.ts";
+import type { AddedQuery, LiveResult, Timers, Update } from "./protocol.ts";
+
+interface HeldResult {
+  readonly result: LiveResult;
+  readonly epochs: EpochRange;
+}
+
+interface Member {
+  readonly listener: (update: Update) => void;
+  /** The page shows rows of an `awaited` query, but this handler is still loading it. */
+  state: "loading" | "awaited" | "joined" | "late";
+  newest?: LiveResult | undefined;
+  shown?: LiveResult | undefined;
+  /** The oldest comes first. */
+  history: HeldResult[];
+}
+
+const waitMsMax = 3000;
+/** Epochs are mostly 100 ms apart, so this covers the longest wait. */
+const historyMax = 128;
+
+export class Together {
+  readonly #timers: Timers;
+  readonly #members: Member[] = [];
+  readonly #waiters = new Set<{ readonly epoch: number; readonly resolve: () => void }>();
+  #watched: readonly Frontier[] = [];
+  /** The one that the page shows. */
+  #epoch: number;
+  #timeout: { cancel(): void } | undefined;
+  #isDue = false;
+
+  constructor(epoch: number, timers: Timers) {
+    this.#epoch = Math.max(0, epoch);
+    this.#timers = timers;
+  }
+
+  /** Returns the listener of the query's updates. All queries must be added at once. */
+  add({ digest, notice }: AddedQuery, listener: (update: Update) => void): (update: Update) => void {
+    const isLate = notice === "view-stale" || notice === "view-stopped";
+    const isShownAsLive = digest !== undefined && (notice === undefined || notice === "view-in-doubt");
+    const state = isLate ? "late" : isShownAsLive ? "awaited" : "loading";
+    const member: Member = { listener, state, history: [] };
+    this.#members.push(member);
+    this.#requestAlignment();
+    return (update) => {
+      // A query without sources has no steps, and holds at each epoch.
+      if ("error" in update || update.step === 0) this.#leave(member, update);
+      else {
+        remember(member);
+        member.newest = update;
+        if (update.epochs === undefined || update.warning === "view-stopped") member.state = "late";
+        else if (member.state !== "late") member.state = "joined";
+      }
+      this.#requestAlignment();
+    };
+  }
+
+  /** Resolves when the page has been given the current results, or later ones. */
+  whenShown(): Promise<void> {
+    const epoch = Math.max(...this.#members.map(lastEpochOf));
+    this.#requestAlignment();
+    return new Promise((resolve) => this.#waiters.add({ epoch, resolve }));
+  }
+
+  close(): void {
+    this.#members.length = 0;
+    this.#align();
+  }
+
+  #leave(member: Member, update: Update): void {
+    member.state = "loading";
+    member.newest = member.shown = undefined;
+    member.history = [];
+    member.listener(update);
+  }
+
+  /** The updates of one step arrive in one turn. */
+  readonly #requestAlignment = (): void => {
+    if (this.#isDue) return;
+    this.#isDue = true;
+    queueMicrotask(() => {
+      this.#isDue = false;
+      this.#align();
+    });
+  };
+
+  get #joined(): Member[] {
+    return this.#members.filter(({ state }) => state === "joined");
+  }
+
+  get #holdsUpdates(): boolean {
+    return this.#members.some(({ newest, shown }) => newest !== shown);
+  }
+
+  #align(): void {
+    const before = this.#epoch;
+    this.#showCommonEpoch();
+    const holdsUpdates = this.#holdsUpdates;
+    if (!holdsUpdates || this.#epoch > before) {
+      this.#timeout?.cancel();
+      this.#timeout = undefined;
+    }
+    if (holdsUpdates) this.#timeout ??= this.#timers.setTimer(waitMsMax, () => this.#stopWaiting());
+    for (const waiter of this.#waiters)
+      if ((!holdsUpdates || waiter.epoch <= this.#epoch) && this.#waiters.delete(waiter)) waiter.resolve();
+    // A result without a frontier is followed by one for an epoch that the others may have passed by then.
+    const needsHistory =
+      holdsUpdates || this.#members.some(({ state, newest }) => newest && (state === "late" || !newest.frontier));
+    for (const frontier of this.#watched) frontier.listeners.delete(this.#requestAlignment);
+    this.#watched = needsHistory ? this.#members.flatMap(({ newest }) => newest?.frontier ?? []) : [];
+    for (const frontier of this.#watched) frontier.listeners.add(this.#requestAlignment);
+  }
+
+  #showCommonEpoch(): void {
+    const members = this.#members;
+    for (const member of members) remember(member);
+    const joined = this.#joined;
+    const epoch = joined.length > 0 ? commonEpochOf(joined) : Math.max(...members.map(lastEpochOf));
+    if (epoch >= this.#epoch && !members.some(({ state }) => state === "awaited")) {
+      this.#epoch = epoch;
+      for (const member of members) {
+        const held = member.history.findLast(({ epochs }) => epochs[0] <= epoch && epoch <= epochs[1]);
+        if (held === undefined) continue;
+        const { result } = held;
+        if (member.state === "late" && (result !== member.newest || result.warning === "view-stopped")) continue;
+        if (member.state === "late" || result !== member.shown) member.listener({ ...result, epochs: [epoch, epoch] });
+        member.state = "joined";
+        member.shown = result;
+        member.history = member.history.slice(member.history.indexOf(held));
+      }
+    }
+    for (const member of members) {
+      const { state, newest, shown } = member;
+      if (state !== "late" || newest === undefined || newest === shown) continue;
+      member.shown = newest;
+      member.listener({ ...newest, epochs: undefined, warning: newest.warning ?? "view-stale" });
+    }
+  }
+
+  /** The slowest queries leave until the others can change. */
+  #stopWaiting(): void {
+    const before = this.#epoch;
+    this.#timeout = undefined;
+    // The epochs of a restored cluster can be lower than the page's.
+    this.#epoch = 0;
+    for (const member of this.#members)
+      if (member.state === "awaited") this.#leave(member, { error: "unavailable", message: "The query is loading." });
+    this.#showCommonEpoch();
+    for (const member of this.#joined.sort((one, other) => lastEpochOf(one) - lastEpochOf(other))) {
+      if (this.#epoch > before || !this.#holdsUpdates) break;
+      member.state = "late";
+      member.shown = undefined;
+      this.#showCommonEpoch();
+    }
+    this.#align();
+  }
+}
+
+function lastEpochOf({ newest }: Member): number {
+  return (newest && epochsOf(newest)?.[1]) ?? -1;
+}
+
+function remember({ newest: result, history }: Member): void {
+  const [epochs, last] = [result && epochsOf(result), history.at(-1)];
+  if (result === undefined || epochs === undefined || (last?.result === result && last.epochs === epochs)) return;
+  if (history.push({ result, epochs }) > historyMax) history.shift();
+}
+
+/** Returns -1 if there is none. */
+function commonEpochOf(members: readonly Member[]): number {
+  for (let epoch = Number.POSITIVE_INFINITY; ; ) {
+    const lastUpTo = ({ history }: Member): number =>
+      Math.max(-1, ...history.map(({ epochs: [from, to] }) => (from <= epoch ? Math.min(to, epoch) : -1)));
+    const common = Math.min(...members.map(lastUpTo));
+    if (common === epoch || common < 0) return common;
+    epoch = common;
+  }
+}
