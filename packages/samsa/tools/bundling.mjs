@@ -22,7 +22,7 @@ export const bundling = {
   bundle: true,
   platform: "node",
   target: "node20.19",
-  external: ["@node-rs/crc32", "snappy", "lz4-napi", "@opentelemetry/api"],
+  external: ["@node-rs/crc32", "snappy", "lz4-napi", "@opentelemetry/api", "react"],
   alias: {
     "node:module": join(tools, "node-module.mjs"),
     "node:zlib": join(tools, "node-zlib.cjs"),

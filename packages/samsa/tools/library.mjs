@@ -10,6 +10,7 @@ export const library = {
   streams: join(packages, "streams/src/index.ts"),
   sql: join(packages, "sql/src/program/index.ts"),
   live: join(packages, "sql/src/live-client/index.ts"),
+  react: join(packages, "sql/src/live-client/react.ts"),
   connect: join(packages, "connect/src/public.ts"),
   opentelemetry: join(packages, "client/src/diagnostics/opentelemetry.ts"),
   registry: join(packages, "registry/src/index.ts"),
