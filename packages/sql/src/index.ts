@@ -7,6 +7,7 @@ export { sqlStateOf } from "./parser/sql-state.ts";
 export type { QueryForwarder } from "./reads/pull/forward-query.ts";
 export type { AppliedChange, ApplyEvent } from "./service/apply/changes.ts";
 export type {
+  CopyDescription,
   PreparedStatement,
   PrintResult,
   QueryResult,

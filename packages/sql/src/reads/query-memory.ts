@@ -27,6 +27,11 @@ export class QueryMemory {
     this.#bytesMax = bytesMax;
   }
 
+  /** What one pass over a share of many keys may hold. The rest is left to other queries. */
+  get passBytesMax(): number {
+    return this.#bytesMax / 2;
+  }
+
   openAccount(): MemoryAccount {
     let own = 0;
     return {

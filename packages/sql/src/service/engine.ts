@@ -56,6 +56,8 @@ export interface PreparedStatement {
   readonly parameterTypes: readonly SqlType[];
   /** Undefined if it returns no rows. Names can repeat. */
   readonly columns: readonly QueryResultColumn[] | undefined;
+  /** Set for COPY. Each row of an export has one value: a piece of its data, as text or bytes. */
+  readonly copy?: CopyDescription;
   /** True if it can be used in place of preparing its text again. */
   readonly isCurrent?: boolean;
   /** Rejects if a run would find other columns. Returns undefined if nothing has changed. */
@@ -63,7 +65,15 @@ export interface PreparedStatement {
   run(values: Row, options: StatementRunOptions): StatementRun;
 }
 
+export interface CopyDescription {
+  readonly direction: "in" | "out";
+  readonly isBinary: boolean;
+  readonly columnCount: number;
+}
+
 export interface StatementRunOptions {
+  /** The data of COPY FROM. It must throw, and not end, if it is incomplete. */
+  readonly input?: AsyncIterable<Uint8Array> | undefined;
   /** The run rejects with its reason. */
   readonly signal: AbortSignal;
   readonly onNotice?: ((message: string) => void) | undefined;

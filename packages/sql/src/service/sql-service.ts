@@ -41,6 +41,7 @@ import { decodeLeaseRequest, leaseRequestProperty } from "../writes/lease-messag
 import type { TableWriter } from "../writes/table-writer.ts";
 import { applyStatements } from "./apply/apply-statements.ts";
 import type { ApplyEvent } from "./apply/changes.ts";
+import { prepareExport } from "./copy/prepare-export.ts";
 import type {
   ApplyRequest,
   PreparedStatement,
@@ -210,6 +211,8 @@ export class SqlService implements SqlEngine {
     if (!isTransactionEnd(statement)) requireUsableSession(session);
     const context = { ...this.#parts, session, text };
     if (statement.type === "standard select") return PreparedSelect.create(statement, parameterTypes, context);
+    if (statement.type === "copy" && statement.rows.direction === "out")
+      return prepareExport(statement, statement.rows.query, context);
     return prepareCommand(statement, parameterTypes, {
       ...context,
       execute: ({ onChange, signal }) => this.#execute({ text, statements: [statement] }, session, onChange, signal),

@@ -39,6 +39,7 @@ const printers: Printers = {
   "session control": ({ text }) => text,
   "show setting": ({ name }) => `SHOW ${name.value}`,
   "write rows": ({ text }) => text,
+  copy: ({ text }) => text,
   "without effect": ({ text }) => text,
   "drop source": printDropSource,
   "create type": printCreateType,

@@ -18,6 +18,7 @@ import { readDescribe } from "./describe.ts";
 import { readRunScript, readSpool } from "./files.ts";
 import { readInsert } from "./insert.ts";
 import { readAlterTable, readRefreshTable } from "./postgresql/alter-table.ts";
+import { readCopy } from "./postgresql/copy.ts";
 import { readImportSchema } from "./postgresql/import-schema.ts";
 import { tryReadIndexStatement } from "./postgresql/indexes.ts";
 import { inOwnDialect, readCatalogueName } from "./postgresql/parts.ts";
@@ -133,6 +134,7 @@ function tryReadPostgresqlStatement(reader: TokenReader): WithoutTextRange<State
   const control = tryReadSessionControl(reader);
   if (control !== undefined) return control;
   if (reader.wordAhead(0) === "IMPORT") return inOwnDialect(reader, readImportSchema);
+  if (reader.wordAhead(0) === "COPY") return readCopy(reader);
   if (takePhrase(reader, "DO")) return readGuardedStatement(reader.readBlock());
   if (takePhrase(reader, "REFRESH TABLE")) return readRefreshTable(reader);
   if (takePhrase(reader, "RESET")) return { type: "unset", name: readSettingName(reader) };

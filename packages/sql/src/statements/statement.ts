@@ -12,6 +12,7 @@ import type { DescribeFunctionOrConnector, DescribeStatement } from "./describe.
 import type { RunScriptStatement, SpoolStatement } from "./files.ts";
 import type { InsertSelect, InsertValues } from "./insert.ts";
 import type { AlterTable } from "./postgresql/alter-table.ts";
+import type { CopyStatement } from "./postgresql/copy.ts";
 import type { ImportSchema } from "./postgresql/import-schema.ts";
 import type { CreateIndex, DropIndex } from "./postgresql/indexes.ts";
 import type { SessionControl, ShowSetting } from "./postgresql/session-control.ts";
@@ -36,6 +37,7 @@ export type Statement =
   | DropIndex
   | ImportSchema
   | WriteRows
+  | CopyStatement
   | SessionControl
   | ShowSetting
   | StatementWithoutEffect

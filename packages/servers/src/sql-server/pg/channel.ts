@@ -2,6 +2,7 @@
  * The messages of one socket, with backpressure in both directions. Responses are sent when no request is left, so those
  * of a pipeline take one write.
  */
+import { addAbortListener } from "node:events";
 import type { Socket } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import { type SecureContext, TLSSocket } from "node:tls";
@@ -75,9 +76,11 @@ export class Channel {
     return message;
   }
 
-  /** Rejects when the connection has ended. */
-  async receive(bytesMax: number, typeBytes: 0 | 1 = 1): Promise<MessageReader> {
+  /** Rejects when the connection has ended, or the signal aborts. */
+  async receive(bytesMax: number, typeBytes: 0 | 1 = 1, signal?: AbortSignal): Promise<MessageReader> {
+    using _ = signal && addAbortListener(signal, () => this.#wake?.());
     for (;;) {
+      signal?.throwIfAborted();
       const message = this.poll(bytesMax, typeBytes);
       if (message !== undefined) return message;
       this.#flush();

@@ -127,7 +127,7 @@ export class Connection {
     return next.finally(() => clearTimeout(timer));
   }
 
-  /** A Flush needs nothing, since the channel sends all responses before it waits. */
+  /** A Flush needs nothing, since the channel sends all responses before it waits. The data of a failed COPY is ignored. */
   #handle(message: MessageReader): Promise<void> | void {
     switch (message.type) {
       case requestTypes.query:

@@ -6,6 +6,9 @@ import { PgError } from "./pg-error.ts";
 export const requestTypes = {
   bind: "B",
   close: "C",
+  copyData: "d",
+  copyDone: "c",
+  copyFail: "f",
   describe: "D",
   execute: "E",
   flush: "H",
@@ -60,6 +63,10 @@ export class MessageReader {
   value(): Buffer | null {
     const sizeBytes = this.int32();
     return sizeBytes === -1 ? null : this.#bytes.subarray(this.#take(sizeBytes), this.#at);
+  }
+
+  rest(): Buffer {
+    return this.#bytes.subarray(this.#take(this.#end - this.#at), this.#end);
   }
 
   list<Item>(read: () => Item): Item[] {

@@ -7,6 +7,10 @@ export const responseTypes = {
   bindComplete: "2",
   closeComplete: "3",
   commandComplete: "C",
+  copyData: "d",
+  copyDone: "c",
+  copyIn: "G",
+  copyOut: "H",
   dataRow: "D",
   emptyQuery: "I",
   error: "E",
@@ -76,7 +80,14 @@ export class MessageWriter {
     if (typeof value === "string") {
       const sizeBytes = this.#text(value);
       if (sizeBytes !== value.length) this.#bytes.writeInt32BE(sizeBytes, this.#at - sizeBytes - 4);
-    } else {
+    } else this.data(value);
+    return this;
+  }
+
+  /** Without a length or a zero at the end. */
+  data(value: string | Uint8Array): this {
+    if (typeof value === "string") this.#text(value);
+    else {
       this.#reserve(value.length);
       this.#bytes.set(value, this.#at);
       this.#at += value.length;

@@ -2,6 +2,7 @@
 import type { StatementChangeListener, StatementRun } from "@samsa/sql";
 import type { Row, SqlValue, ValueFormat } from "@samsa/sql/wire-formats";
 import type { Channel } from "./channel.ts";
+import { receiveCopyData, sendCopyData } from "./copy.ts";
 import { responseTypes } from "./message-writer.ts";
 import { PgError } from "./pg-error.ts";
 import { writeWarning } from "./responses.ts";
@@ -40,7 +41,11 @@ export class Portal {
     };
     this.#state = "running";
     try {
-      this.#run ??= this.statement.prepared.run(this.#values, { signal, onNotice, onChange });
+      const { prepared } = this.statement;
+      const input = prepared.copy?.direction === "in" ? receiveCopyData(prepared.copy, channel, signal) : undefined;
+      this.#run ??= prepared.run(this.#values, { signal, onNotice, onChange, input });
+      if (prepared.copy?.direction === "out")
+        return this.#complete(await sendCopyData(this.#run, prepared.copy, channel, signal), undefined);
       for (let sent = 0; sent < rowsMax; ) {
         if (channel.isFull) await channel.drain();
         signal.throwIfAborted();

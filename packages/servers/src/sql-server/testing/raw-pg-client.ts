@@ -34,6 +34,9 @@ export class RawPgClient implements Disposable {
   readonly socket: Socket;
   /** What a request to cancel needs. */
   key: Buffer = Buffer.alloc(0);
+  /** The bodies of CopyData, and the messages of errors and notices, since the last `send`. */
+  copyData: Buffer[] = [];
+  reports: string[] = [];
   readonly #chunks: AsyncIterator<Buffer>;
   #unread: Buffer = Buffer.alloc(0);
 
@@ -52,6 +55,7 @@ export class RawPgClient implements Disposable {
   /** Returns the responses up to ReadyForQuery or the end, such as `T D:7 C:SELECT 1 Z:I`. A row shows one value. */
   async send(...messages: Buffer[]): Promise<string> {
     if (messages.length > 0) this.socket.write(Buffer.concat(messages));
+    [this.copyData, this.reports] = [[], []];
     const responses: string[] = [];
     while (!/^(?:Z|end)/.test(responses.at(-1) ?? "")) responses.push(await this.#next());
     return responses.filter((each) => each !== "S").join(" ");
@@ -70,6 +74,8 @@ export class RawPgClient implements Disposable {
     this.#unread = this.#unread.subarray(5 + body.length);
     if (type === "K") this.key = body;
     if (type === "D") return `D:${body.subarray(6, 6 + body.readInt32BE(2))}`;
+    if (type === "d") this.copyData.push(body);
+    if (type === "E" || type === "N") this.reports.push(/\0M([^\0]*)/.exec(String(body))?.[1] ?? "");
     if (type === "E") return `E:${/\0C(\w+)/.exec(String(body))?.[1]}`;
     return type === "C" || type === "Z" ? `${type}:${String(body).replace("\0", "")}` : type;
   }

@@ -13,12 +13,14 @@ interface TestPgPorts {
   close(): Promise<void>;
 }
 
-export async function startPgPorts(): Promise<TestPgPorts> {
+export async function startPgPorts(options: { readonly queryBytesMax?: number } = {}): Promise<TestPgPorts> {
   const stack = new AsyncDisposableStack();
   const node = stack.use(await startNode());
   const stateDirectory = await mkdtemp(join(tmpdir(), "samsa-sql-"));
   stack.defer(() => rm(stateDirectory, { recursive: true, force: true }));
-  const engine = stack.use(await openSqlService({ ...node.clientOptions, stateDirectory, logger: silentLogger }));
+  const engine = stack.use(
+    await openSqlService({ ...node.clientOptions, ...options, stateDirectory, logger: silentLogger }),
+  );
   return {
     engine,
     async open(options) {

@@ -3,6 +3,7 @@ import type { RecordHeader } from "../../records/row-reader.ts";
 import { entryBytes } from "../../values/value-bytes.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import { bufferedRowsMax } from "./execute-step.ts";
+import type { KeyShare } from "./key-share.ts";
 
 export interface StoredRecord {
   readonly key: Buffer | null;
@@ -25,8 +26,12 @@ export class LatestByKey<Item> {
   readonly #table: string;
   readonly #memory: MemoryAccount;
   readonly #bytesOf: (item: Item) => number;
+  readonly #share: KeyShare | undefined;
+  #bytes = 0;
 
-  constructor(table: string, memory: MemoryAccount, bytesOf: (item: Item) => number) {
+  /** With a share, it keeps only the keys of that, and narrows it when they do not fit. */
+  constructor(table: string, memory: MemoryAccount, bytesOf: (item: Item) => number, share?: KeyShare) {
+    this.#share = share;
     this.#table = table;
     this.#memory = memory;
     this.#bytesOf = bytesOf;
@@ -34,13 +39,15 @@ export class LatestByKey<Item> {
 
   /** Null deletes the key. */
   set(key: string, item: Item | null): void {
+    if (item !== null && this.#share?.has(key) === false) return;
     const before = this.items.get(key);
-    if (before !== undefined) this.#memory.add(-(entryBytes + key.length + this.#bytesOf(before)));
+    if (before !== undefined) this.#count(-(entryBytes + key.length + this.#bytesOf(before)));
     // Deleting the key first keeps the order.
     this.items.delete(key);
     if (item === null) return;
     this.items.set(key, item);
-    this.#memory.add(entryBytes + key.length + this.#bytesOf(item));
+    this.#count(entryBytes + key.length + this.#bytesOf(item));
+    if (this.#share !== undefined) this.#fit(this.#share);
     if (this.items.size > bufferedRowsMax)
       throw new Error(
         `${this.#table} has more than ${bufferedRowsMax} rows, which is the limit for a pull query that scans the whole table.`,
@@ -53,6 +60,18 @@ export class LatestByKey<Item> {
       this.set(key, null);
       yield item;
     }
+  }
+
+  #count(bytes: number): void {
+    this.#bytes += bytes;
+    this.#memory.add(bytes);
+  }
+
+  #fit(share: KeyShare): void {
+    const { size } = this.items;
+    if (size === 1 || (this.#bytes <= share.bytesMax && size <= bufferedRowsMax)) return;
+    share.narrow();
+    for (const key of this.items.keys()) if (!share.has(key)) this.set(key, null);
   }
 }
 

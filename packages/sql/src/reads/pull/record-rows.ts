@@ -25,6 +25,7 @@ import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import { flatMapInBatches, type RowBatches } from "./execute-step.ts";
 import type { LookupKey } from "./key-lookup.ts";
+import type { KeyShare } from "./key-share.ts";
 import {
   LatestByKey,
   type PackedRecord,
@@ -41,6 +42,8 @@ export interface RecordRowsOptions {
   readonly memory: MemoryAccount;
   /** The keys that the query needs; undefined for all. A table's other rows need no memory. */
   readonly keys?: readonly LookupKey[] | undefined;
+  /** Only the rows of these keys are returned. */
+  readonly share?: KeyShare;
   /** Called before the rows are returned, if one has taken an unchanged large value from its previous row. */
   readonly checkCompaction?: (topic: string) => Promise<void>;
 }
@@ -109,9 +112,14 @@ function changeReader(
 async function latestRows(
   step: ReadStep,
   records: Batches,
-  { log, memory, keys: neededKeys, checkCompaction }: RecordRowsOptions,
+  { log, memory, keys: neededKeys, share, checkCompaction }: RecordRowsOptions,
 ): Promise<Iterable<PositionedRow>> {
-  const latest = new LatestByKey<PositionedRow>(step.source.name, memory, ({ row }) => entryBytes + estimateBytes(row));
+  const latest = new LatestByKey<PositionedRow>(
+    step.source.name,
+    memory,
+    ({ row }) => entryBytes + estimateBytes(row),
+    share,
+  );
   const isNeeded = keyFilterOf(step.source, neededKeys);
   const keys = serializedKeyType(step.source.window);
   const textOf = (key: SerializedKey): string => latin1(keys.encode(key));
@@ -140,8 +148,8 @@ async function latestRows(
 export async function collectLatestRecords(
   source: DataSource,
   records: Batches,
-  { log, memory, keys: neededKeys }: RecordRowsOptions,
-  latest: LatestByKey<PackedRecord> = new LatestByKey(source.name, memory, packedBytes),
+  { log, memory, keys: neededKeys, share }: RecordRowsOptions,
+  latest: LatestByKey<PackedRecord> = new LatestByKey(source.name, memory, packedBytes, share),
 ): Promise<LatestByKey<PackedRecord>> {
   const isNeeded = keyFilterOf(source, neededKeys);
   // Equal keys get the same bytes, however they were serialized.

@@ -29,15 +29,18 @@ import {
   TableRestoring,
 } from "./restoring-table.ts";
 import { findTableStore } from "./store-rows.ts";
+import { readTableInPasses } from "./table-passes.ts";
 
 /** Rows that are returned in one batch. */
 const storedBatchMax = 500;
 
-interface TopicRowsOptions {
+export interface TopicRowsOptions {
   readonly kafka: Kafka;
   readonly signal: AbortSignal;
   readonly log: ProcessingLog;
   readonly memory: MemoryAccount;
+  /** If set, a table whose rows need more memory is read in several passes. */
+  readonly passBytesMax?: number | undefined;
 }
 
 export interface SourceRowsOptions extends TopicRowsOptions {
@@ -146,11 +149,10 @@ async function* storedRows(
   yield batch;
 }
 
-function topicRows(
-  step: ReadStep,
-  { kafka, signal, log, memory }: TopicRowsOptions,
-  keys: RowsRequest["keys"],
-): RowBatches {
+function topicRows(step: ReadStep, options: TopicRowsOptions, keys: RowsRequest["keys"]): RowBatches {
+  const { kafka, signal, log, memory, passBytesMax } = options;
+  if (passBytesMax !== undefined && keys === undefined && step.source.kind === "TABLE")
+    return readTableInPasses(step, options, passBytesMax);
   const records = readTopicRecords(kafka, new Map([[step.source.topic, "earliest"]]), {
     endsWithLast: true,
     signal,

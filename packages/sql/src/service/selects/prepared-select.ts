@@ -46,6 +46,8 @@ export interface PreparedSelectContext {
   readonly writer: TableWriter;
   /** What the statement was parsed from. */
   readonly text: string;
+  /** A table that does not fit in memory is read several times, instead of being refused. */
+  readonly readsTablesInPasses?: boolean;
 }
 
 interface Plan {
@@ -144,6 +146,7 @@ export class PreparedSelect implements PreparedStatement {
       forwardQuery,
       isForwarded: false,
       skipsCommitWait: true,
+      passBytesMax: this.#context.readsTablesInPasses ? this.#context.memory.passBytesMax : undefined,
       readOwnRows: ownRowsReader(this.#context),
       queries: state.queries,
       epochs: state.epochs,

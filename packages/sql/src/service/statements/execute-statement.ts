@@ -86,7 +86,13 @@ export function* validateStatements(
     else if (statement.type === "set") {
       const invalidReason = settingValueError(statement.name.value, statement.value.value);
       if (invalidReason !== undefined) throw new StatementError(statement, invalidReason);
-    } else if (isQueryStatement(statement))
+    } else if (statement.type === "copy")
+      throw new StatementError(
+        statement,
+        "COPY is not supported here. Use PostgreSQL's protocol, or samsa psql.",
+        "feature_not_supported",
+      );
+    else if (isQueryStatement(statement))
       throw new StatementError(statement, "SELECT and PRINT are queries; send them to /query or /query-stream.");
   }
 }

@@ -22,7 +22,7 @@ const reasons = Object.entries({
 }).flatMap(([phrases, reason]) => phrases.split(",").map((phrase) => ({ phrase, reason })));
 
 const unsupported = [
-  ..."LISTEN,NOTIFY,LOCK,DECLARE,GRANT,REVOKE,COPY,MERGE,CALL,PREPARE,CREATE TEMP,CREATE TEMPORARY".split(","),
+  ..."LISTEN,NOTIFY,LOCK,DECLARE,GRANT,REVOKE,MERGE,CALL,PREPARE,CREATE TEMP,CREATE TEMPORARY".split(","),
   ...["FUNCTION", "PROCEDURE", "TRIGGER", "POLICY", "DOMAIN", "ROLE", "DATABASE"].flatMap((kind) => [
     `CREATE ${kind}`,
     `CREATE OR REPLACE ${kind}`,
