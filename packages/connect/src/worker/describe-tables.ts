@@ -3,7 +3,7 @@ import { sanitizeName } from "@samsa/registry/types";
 import { readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { publishesDefinitions } from "../configuration/copy-profile.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
-import type { ComparableSource, DatabaseTable } from "../connector/rows/comparable.ts";
+import type { ComparableSource, DatabaseTable, IndexedColumn } from "../connector/rows/comparable.ts";
 import type { TableDefinition } from "../connector/rows/table-definition.ts";
 import { defineColumns } from "../connectors/debezium/published-definitions.ts";
 import type { ConfiguredConnector } from "../storage/configurations.ts";
@@ -15,6 +15,7 @@ type DescribedTable = Pick<TableDefinition, "table" | "topic" | "columns" | "key
   readonly unread: string | undefined;
   readonly not_null: readonly string[];
   readonly unique: readonly (readonly string[])[];
+  readonly indexes: readonly (readonly IndexedColumn[])[];
 };
 
 export type DescribedTables =
@@ -71,5 +72,8 @@ async function describeTable(table: DatabaseTable, nameOf: (name: string) => str
     not_null: fields.filter(({ optional }) => !optional).map(({ field }) => nameOf(field)),
     key: key.map(({ field }) => nameOf(field)),
     unique: ((await table.listUniqueKeys?.()) ?? []).map((names) => names.map((name) => nameOf(name))),
+    indexes: ((await table.listIndexes?.()) ?? []).map((own) =>
+      own.map((each) => ({ ...each, name: nameOf(each.name) })),
+    ),
   };
 }

@@ -36,6 +36,14 @@ export interface DatabaseTable {
   open(): Promise<TableRows>;
   /** Returns the columns of each unique constraint besides the primary key. */
   listUniqueKeys?(): Promise<readonly (readonly string[])[]>;
+  /** Returns the columns of each B-tree or hash index without an expression or a condition, also of the primary key. */
+  listIndexes?(): Promise<readonly (readonly IndexedColumn[])[]>;
+}
+
+export interface IndexedColumn {
+  readonly name: string;
+  readonly descending: boolean;
+  readonly nulls_first: boolean;
 }
 
 export interface DatabaseTables extends AsyncDisposable {

@@ -1,4 +1,5 @@
 /** The tables as they are now, as far as the user may see them. */
+import type { IndexedColumn } from "../../connector/rows/comparable.ts";
 import { type CharacterSet, type CharacterSets, loadCharsetDecoder } from "./binlog/character-sets.ts";
 import { parseBinlogStatement, type TableName } from "./binlog/statements.ts";
 import type { MysqlDatabase } from "./database.ts";
@@ -141,6 +142,23 @@ export async function readUniqueKeys(server: MysqlDatabase, { database, table }:
   return [...Map.groupBy(parts, (part) => part.INDEX_NAME).values()]
     .filter((index) => index.every((part) => part.COLUMN_NAME !== null))
     .map((index) => index.map((part) => String(part.COLUMN_NAME)));
+}
+
+/** NULL gets the place that it has in PostgreSQL, whose SQL reads the copy. */
+export async function readIndexes(server: MysqlDatabase, { database, table }: TableName): Promise<IndexedColumn[][]> {
+  const parts = await server.query(
+    `SELECT INDEX_NAME, COLUMN_NAME, COLLATION FROM information_schema.STATISTICS
+      WHERE ${ofTable} AND INDEX_TYPE IN ('BTREE', 'HASH') ORDER BY INDEX_NAME, SEQ_IN_INDEX`,
+    [database, table],
+  );
+  return [...Map.groupBy(parts, (part) => part.INDEX_NAME).values()]
+    .filter((index) => index.every((part) => part.COLUMN_NAME !== null))
+    .map((index) =>
+      index.map(({ COLUMN_NAME, COLLATION }) => {
+        const descending = COLLATION === "D";
+        return { name: String(COLUMN_NAME), descending, nulls_first: descending };
+      }),
+    );
 }
 
 /** The unique indexes of NOT NULL columns that have only a prefix of one. They are keys for Debezium, but not for the server. */

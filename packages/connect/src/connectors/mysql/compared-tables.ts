@@ -10,7 +10,14 @@ import {
 } from "../../connector/rows/comparable.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
 import { listUnseenTables } from "../debezium/known-tables.ts";
-import { type CatalogTable, fullTableName, readCatalogColumns, readCatalogTables, readUniqueKeys } from "./catalog.ts";
+import {
+  type CatalogTable,
+  fullTableName,
+  readCatalogColumns,
+  readCatalogTables,
+  readIndexes,
+  readUniqueKeys,
+} from "./catalog.ts";
 import { MysqlDatabase } from "./database.ts";
 import { isAtOrAfterPosition, isSameBinlogPosition, sourceOffsetToBinlogPosition } from "./position.ts";
 import { snapshotChangeOrigin } from "./reading/snapshot.ts";
@@ -69,6 +76,10 @@ export async function openMysqlTables(
       async listUniqueKeys() {
         await using catalog = await connect();
         return await readUniqueKeys(catalog, table);
+      },
+      async listIndexes() {
+        await using catalog = await connect();
+        return await readIndexes(catalog, table);
       },
     }),
   );

@@ -10,7 +10,7 @@ import {
 import { sleepOrThrow } from "../../tasks/task-context.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
 import { listUnseenTables } from "../debezium/known-tables.ts";
-import { formatTableName, listColumns, listTables, listUniqueKeys } from "./catalog/table-catalog.ts";
+import { formatTableName, listColumns, listIndexes, listTables, listUniqueKeys } from "./catalog/table-catalog.ts";
 import type { PostgresAddress } from "./connections/address.ts";
 import { atOneMoment, openSourceSession } from "./connections/source-session.ts";
 import { sourceOffsetToWalPosition } from "./position.ts";
@@ -72,6 +72,7 @@ export async function openPostgresTables(
       topic: sanitizeTopicName(`${prefix}.${formatTableName(table)}`),
       unread: missingReadPrivilegeProblem(table, address.user),
       listUniqueKeys: () => listUniqueKeys(database, table.id),
+      listIndexes: () => listIndexes(database, table.id),
       async open() {
         const { keySchema, envelope, columnTypes, columns } = await shapes.ofCatalog(
           table,

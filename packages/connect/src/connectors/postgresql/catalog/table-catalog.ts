@@ -1,4 +1,5 @@
 /** Tables and their columns, as PostgreSQL's catalogue has them now. */
+import type { IndexedColumn } from "../../../connector/rows/comparable.ts";
 import type { PostgresSession } from "../connections/session.ts";
 import type { Queries } from "../connections/statements.ts";
 
@@ -245,6 +246,20 @@ export async function listUniqueKeys(database: Queries, tableId: number): Promis
        FROM pg_index i JOIN pg_attribute a ON a.attrelid = indrelid AND a.attnum = ANY(${indexKey})
       WHERE indrelid = $1::text::oid AND indisunique AND indisvalid AND NOT indisprimary AND indpred IS NULL AND indexprs IS NULL
       GROUP BY indexrelid ORDER BY array_agg(a.attnum ORDER BY a.attnum)`,
+    [String(tableId)],
+  );
+  return indexes.map(({ columns }) => columns);
+}
+
+/** The columns of INCLUDE have no `indoption`. */
+export async function listIndexes(database: Queries, tableId: number): Promise<IndexedColumn[][]> {
+  const indexes = await database.query<{ columns: IndexedColumn[] }>(
+    `SELECT json_agg(json_build_object('name', a.attname, 'descending', indoption[k.n - 1] & 1 = 1, 'nulls_first', indoption[k.n - 1] & 2 = 2) ORDER BY k.n) AS columns
+       FROM pg_index i JOIN pg_class c ON c.oid = indexrelid JOIN pg_am m ON m.oid = c.relam
+       CROSS JOIN unnest(indkey) WITH ORDINALITY k (attnum, n) JOIN pg_attribute a ON a.attrelid = indrelid AND a.attnum = k.attnum
+      WHERE indrelid = $1::text::oid AND indisvalid AND indpred IS NULL AND indexprs IS NULL AND amname IN ('btree', 'hash')
+        AND indoption[k.n - 1] IS NOT NULL
+      GROUP BY indexrelid ORDER BY indexrelid`,
     [String(tableId)],
   );
   return indexes.map(({ columns }) => columns);
