@@ -32,6 +32,12 @@ export function defineSource(
       name,
       `${name.name} needs columns. They are only inferred for JSON, AVRO, JSON_SR and PROTOBUF.`,
     );
+  const omitted = definitions.find((each) => given.omittedColumns?.includes(each.name.name.toUpperCase()));
+  if (omitted !== undefined)
+    throw new StatementError(
+      name,
+      `OMIT_COLUMNS has ${omitted.name.written ?? omitted.name.name}, which is a key or a declared column. It only leaves out other columns of a connector's table.`,
+    );
   const listed = definitions.map((definition) => columnOf(definition, create, context));
   const written = ownsTopic ? withGeneratedKey(listed, create) : listed;
   checkColumns(written, create);

@@ -20,7 +20,7 @@ import type { StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, findSource, withMapEntry } from "./catalogue.ts";
 
 /** Each has a copy of all rows. */
-const indexesMax = 32;
+export const indexesMax = 32;
 /** As in PostgreSQL. */
 const indexColumnsMax = 32;
 

@@ -1,4 +1,5 @@
 /** Turns IMPORT FOREIGN SCHEMA, and a CREATE without columns over a database's topic, into complete CREATE statements. */
+
 import { type Clock, messageOf, sleep } from "@samsa/env";
 import type { ApplyStatementOptions } from "../../catalogue/apply-statement.ts";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
@@ -12,6 +13,7 @@ import type { ImportSchema } from "../../statements/postgresql/import-schema.ts"
 import type { Statement } from "../../statements/statement.ts";
 import { ConnectApi, type ConnectRequestSender } from "../statements/connect-api.ts";
 import { type DefinedTable, withDefinedColumns } from "./defined-columns.ts";
+import { requireOmittedColumns, tableNameOf } from "./import-options.ts";
 import { failureOf, importTable, missingKeyText, statementsOf, type TableImport } from "./table-import.ts";
 
 export interface ConnectorTablesContext {
@@ -54,8 +56,10 @@ async function importSchema(statement: ImportSchema, context: ConnectorTablesCon
   const connector = requireName(statement.connector, await api.names(), "There is no connector");
   const all = await fetchTables(api, connector);
   if (typeof all === "string") throw new Error(`The tables of ${connector} cannot be imported, because ${all}.`);
+  readSourceProperties(statement.properties ?? []);
+  requireOmittedColumns(statement, all);
   const tables = selectTables(statement, all).map((table) => ({ table, name: importedNameOf(table, statement) }));
-  const imports = tables.map(({ table, name }) => importTable(table, name, { ...context, tables }));
+  const imports = tables.map(({ table, name }) => importTable(table, name, { ...context, tables, statement }));
   const declared = imports.filter(({ outcome }) => outcome.type === "declared").map(({ table }) => table);
   const missing = await waitForTopics(declared, context);
   const finished = imports.map((each): TableImport => {
@@ -90,7 +94,6 @@ function importedNameOf(table: DefinedTable, { prefix, at }: ImportSchema): Iden
 }
 
 const schemaNameOf = ({ table }: DefinedTable): string => table.slice(0, table.indexOf("."));
-const tableNameOf = ({ table }: DefinedTable): string => table.slice(table.indexOf(".") + 1);
 
 const missingTopicText = ({ topic, unread }: DefinedTable): string =>
   unread === undefined

@@ -93,6 +93,30 @@ function open({ createsTopics = false } = {}) {
 
 const importAll = "IMPORT FOREIGN SCHEMA public FROM SERVER shop INTO public";
 
+test("an import with stored takes the plain indexes, and leaves out secrets also in later imports", async () => {
+  const { service, define, alter, run, columnsOf } = open();
+  define("public.users", { id: "integer", team: "integer", Born: "text", password: "text" }, ["id", "team"]);
+  const indexOf = (...names: string[]) =>
+    names.map((name) => ({ name, descending: name === "Born", nulls_first: false }));
+  alter("public.users", {
+    indexes: [["id", "team"], ["id"], ["team", "id"], ["Born"], ["password"]].map((names) => indexOf(...names)),
+  });
+  const indexes = () => service.catalogue.sources.get("USERS")?.stored?.indexes.map(({ name }) => name);
+  await assert.rejects(run(`${importAll} OPTIONS (omit_columns 'users.pasword')`), /reads no column users.pasword/);
+  await assert.rejects(run(`${importAll} OPTIONS (omit_columns 'users.id')`), /OMIT_COLUMNS has id, which is a key/);
+  await assert.rejects(run(`${importAll} OPTIONS (stored 'yes')`), /STORED must be true or false/);
+  await run(importAll);
+  assert.equal(indexes(), undefined);
+  assert.equal(await run(`${importAll} OPTIONS (stored 'true', omit_columns 'users.password')`), "");
+  assert.deepEqual(indexes(), ["USERS_TEAM_ID_IDX", "USERS_BORN_IDX"]);
+  const { catalogue } = service;
+  await run(importAll);
+  assert.equal(service.catalogue, catalogue);
+  assert.equal(await columnsOf("users"), "id integer, team integer, Born text");
+  await run(`${importAll} OPTIONS (stored 'false')`);
+  assert.equal(indexes(), undefined);
+});
+
 for (const deploy of [importAll, "CREATE OR REPLACE TABLE orders WITH (KAFKA_TOPIC = 'shop.public.orders')"])
   test(`${deploy} declares an empty table, and follows its migrations`, async () => {
     const { service, define, run, columnsOf } = open();

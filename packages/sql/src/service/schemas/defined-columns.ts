@@ -11,6 +11,7 @@ import type { ColumnDefinition } from "../../parser/columns.ts";
 import { printDataType } from "../../parser/data-types.ts";
 import type { WithClauseProperty } from "../../parser/tree.ts";
 import type { DataSource } from "../../sources/source.ts";
+import { readSourceProperties } from "../../sources/source-properties.ts";
 import { StatementError } from "../../statement-error.ts";
 import type { CreateSource } from "../../statements/create-source.ts";
 import { postgresqlDataType } from "../../values/postgresql-types.ts";
@@ -29,9 +30,10 @@ export interface DefinedTable extends ConnectorTable {
 export function withDefinedColumns(create: CreateSource, table: DefinedTable, catalogue: Catalogue): CreateSource {
   const { at } = create.name;
   const old = catalogue.sources.get(create.name.name);
-  const defined = columnsOfTable(create, table);
+  const { omittedColumns = [] } = readSourceProperties(create.properties);
+  const defined = columnsOfTable(create, table).filter((column) => !isOmitted(column, omittedColumns));
   const { columns, notices } = old?.declaration
-    ? migrate(create, old, defined, catalogue)
+    ? migrate(create, old, { defined, omittedColumns }, catalogue)
     : { columns: defined, notices: [] };
   const { topic, keyFormat, valueFormat } = table;
   const added = Object.entries({
@@ -65,6 +67,10 @@ export function withDefinedColumns(create: CreateSource, table: DefinedTable, ca
   };
 }
 
+/** A key column stays, so that CREATE refuses it. */
+const isOmitted = ({ name, role }: ColumnDefinition, names: readonly string[]): boolean =>
+  role === undefined && names.includes(name.name.toUpperCase());
+
 function columnsOfTable({ kind, name: { at } }: CreateSource, table: DefinedTable): ColumnDefinition[] {
   const fields = table.columns.map(
     ({ name, type, sqlType, ownType }): Field => ({
@@ -88,7 +94,10 @@ function columnsOfTable({ kind, name: { at } }: CreateSource, table: DefinedTabl
 function migrate(
   create: CreateSource,
   old: DataSource,
-  defined: readonly ColumnDefinition[],
+  {
+    defined,
+    omittedColumns,
+  }: { readonly defined: readonly ColumnDefinition[]; readonly omittedColumns: readonly string[] },
   catalogue: Catalogue,
 ): { readonly columns: ColumnDefinition[]; readonly notices: string[] } {
   const { written: table, at } = create.name;
@@ -103,7 +112,7 @@ function migrate(
   const added = new Set(defined);
   const kept = old.columns.flatMap(({ name, type, role }, index): ColumnDefinition[] => {
     const column = old.declaration?.columns[index];
-    if (column === undefined || role === "computed") return [];
+    if (column === undefined || role === "computed" || isOmitted(column, omittedColumns)) return [];
     if (role !== "key" && role !== "value") return [column];
     const next =
       defined.find((each) => each.name.name === name) ??

@@ -1,6 +1,7 @@
 /** What IMPORT FOREIGN SCHEMA does with one table of a database. */
+
 import { type ApplyStatementOptions, applyStatement } from "../../catalogue/apply-statement.ts";
-import { type Catalogue, queriesUsingSource } from "../../catalogue/catalogue.ts";
+import { type Catalogue, findSource, queriesUsingSource } from "../../catalogue/catalogue.ts";
 import type { Identifier } from "../../parser/tree.ts";
 import type { DataSource } from "../../sources/source.ts";
 import { StatementError } from "../../statement-error.ts";
@@ -8,10 +9,12 @@ import type { CreateSource } from "../../statements/create-source.ts";
 import type { ImportSchema } from "../../statements/postgresql/import-schema.ts";
 import type { Statement } from "../../statements/statement.ts";
 import { type DefinedTable, withDefinedColumns } from "./defined-columns.ts";
+import { importedIndexesOf, importedPropertiesOf } from "./import-options.ts";
 
 interface TableImportContext {
   readonly catalogue: Catalogue;
   readonly applyOptions: ApplyStatementOptions;
+  readonly statement: ImportSchema;
 }
 
 interface NamedTable {
@@ -71,23 +74,32 @@ export function importTable(
   }
 }
 
-function declare(table: DefinedTable, name: Identifier, { catalogue, applyOptions }: TableImportContext): Statement[] {
+function declare(
+  table: DefinedTable,
+  name: Identifier,
+  { catalogue, applyOptions, statement }: TableImportContext,
+): Statement[] {
   const { at } = name;
   const old = catalogue.sources.get(name.name);
   const flags = { isReplacing: true, isReadOnly: false, isIfNotExists: false };
-  const properties = old?.declaration?.properties ?? [];
+  const properties = importedPropertiesOf(table, statement, old?.declaration?.properties ?? []);
   const create: CreateSource = { type: "create source", kind: "TABLE", ...flags, name, columns: [], properties, at };
   const empty = { ...catalogue, sources: new Map() };
   const asNew = withDefinedColumns(create, table, empty);
   // It throws for columns that no table can have.
-  applyStatement(asNew, empty, applyOptions);
+  const source = findSource(name, applyStatement(asNew, empty, applyOptions).catalogue);
+  const indexes = importedIndexesOf(table, name, source);
   try {
-    return [withDefinedColumns(create, table, catalogue)];
+    return [withDefinedColumns(create, table, catalogue), ...indexes];
   } catch (error) {
     if (!(error instanceof StatementError) || old === undefined) throw error;
     if (isUsed(old, catalogue)) throw error;
     // Nothing depends on its earlier key, and its topic stays.
-    return [{ type: "drop source", kind: "TABLE", isIfExists: true, name, isTopicDeleted: false, at }, asNew];
+    return [
+      { type: "drop source", kind: "TABLE", isIfExists: true, name, isTopicDeleted: false, at },
+      asNew,
+      ...indexes,
+    ];
   }
 }
 

@@ -33,6 +33,12 @@ export interface ConnectorTable {
   readonly unread?: string;
   /** The columns of each unique constraint besides the key. */
   readonly unique?: readonly (readonly string[])[];
+  /** The columns of each plain index. A worker of 0.10 lists none. */
+  readonly indexes?: readonly (readonly {
+    readonly name: string;
+    readonly descending: boolean;
+    readonly nulls_first: boolean;
+  }[])[];
 }
 
 type ConnectorTables =

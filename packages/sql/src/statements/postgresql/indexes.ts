@@ -16,8 +16,10 @@ export interface CreateIndex extends SyntaxNode {
   readonly isUnique: boolean;
   readonly ifNotExists: boolean;
   readonly isPartial: boolean;
-  /** Undefined if it has an expression or another method. Tables accept these, because their indexes have no effect. */
+  /** Undefined if it has an expression or another method. Tables accept these, and skip them. */
   readonly columns: readonly IndexedColumn[] | undefined;
+  /** It is that of a database's table, so it is expected to exist after the first import. */
+  readonly isImported?: true;
   readonly text: string;
 }
 
