@@ -32,8 +32,9 @@ const isStorageProperty = ({ name }: WithClauseProperty): boolean =>
 
 export function requireStorable(create: CreateSource, options: Pick<ApplyStatementOptions, "version">): void {
   const property = create.properties.find(isStorageProperty);
+  const own = property ?? create.properties.find(({ name }) => name.name.toUpperCase() === "OMIT_COLUMNS");
+  if (own && !isPostgresql(options)) throw new StatementError(own, `${own.name.name} needs the dialect postgresql.`);
   if (property === undefined) return;
-  if (!isPostgresql(options)) throw new StatementError(property, `${property.name.name} needs the dialect postgresql.`);
   const isWindowed = readSourceProperties(create.properties).window !== undefined;
   if (create.kind !== "TABLE" || create.isReadOnly || create.query !== undefined || isWindowed)
     throw new StatementError(
@@ -147,7 +148,7 @@ function copyAfter(
   source: DataSource,
   { set, number, isRefresh }: Pick<TableCopy, "set" | "number"> & { readonly isRefresh: boolean },
 ): TableCopy {
-  const copy = { id: `TABLE_${source.name}_${number}`, number, set, indexes: [], formers: [] };
+  const copy = { id: `TABLE_${source.name}_${number}`, number, set, indexes: [], formers: [], isMigrated: false };
   if (
     old === undefined ||
     !isStoredTable(old) ||
@@ -158,7 +159,7 @@ function copyAfter(
   if (!isRefresh && decodingOf(old) === decodingOf(source)) return old.stored;
   const { formers, isConverted } = old.stored;
   const former = { ...old, stored: { ...old.stored, formers: [] } };
-  return { ...copy, formers: [former, ...formers].slice(0, formersMax), isConverted };
+  return { ...copy, formers: [former, ...formers].slice(0, formersMax), isConverted, isMigrated: !isRefresh };
 }
 
 /** Copies that agree in this have the same rows under the same keys. */

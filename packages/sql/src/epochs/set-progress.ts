@@ -7,6 +7,8 @@ import { decodeViewProgress, type RawRecord } from "@samsa/client/internals";
 import { tablesPerSetMax } from "../catalogue/stored-tables.ts";
 import type { BadValues, StepProgress } from "../views/task/cuts.ts";
 import { smallSegments } from "../views/task/shared-store.ts";
+import { workKeyPrefix } from "../views/task/shared-task.ts";
+import type { LongWork } from "../views/task/view-task.ts";
 import { ensureInternalTopic } from "./epoch-log.ts";
 import { isLoaded, type LogTail } from "./log-tails.ts";
 import type { ServiceEpochs } from "./service-epochs.ts";
@@ -28,7 +30,7 @@ export interface SetProgressListener {
   readonly stepped: (id: string, step: LoggedStep) => void;
 }
 
-/** No id of a copy has this character. */
+/** No id of a copy begins with this character. */
 const markerKey = "!";
 /** Between two markers, without the repeated steps. */
 const offsetsPerMarker = 2000;
@@ -39,6 +41,7 @@ export class SetProgress {
   readonly #epochs: ServiceEpochs;
   readonly #listener: SetProgressListener;
   readonly #last = new Map<string, LoggedStep & { readonly value: string }>();
+  readonly #work = new Map<string, LongWork | undefined>();
   #topicIds: ReadonlyMap<string, string> = new Map();
   /** The offset from which the next marker is due. */
   #markerDueAt = offsetsPerMarker;
@@ -61,6 +64,11 @@ export class SetProgress {
 
   lastStepOf(id: string): LoggedStep | undefined {
     return this.#last.get(id);
+  }
+
+  /** As of the copy's last commit. */
+  longWorkOf(id: string): LongWork | undefined {
+    return this.#work.get(id);
   }
 
   /** Returns the marker and the last steps of these copies, if that is due. `written` can be newer than the tail. */
@@ -93,6 +101,7 @@ export class SetProgress {
       this.#markerDueAt = Math.max(this.#markerDueAt, offset + offsetsPerMarker);
       return true;
     }
+    if (id.startsWith(workKeyPrefix)) this.#work.set(id.slice(workKeyPrefix.length), longWorkOf(value));
     const last = this.#last.get(id);
     const decoded = last?.value === value || offset < (last?.offset ?? 0) ? undefined : decodeViewProgress(value);
     if (decoded === undefined) return false;
@@ -108,4 +117,13 @@ export class SetProgress {
 function badValuesOf(value: string): BadValues | undefined {
   const { badValues } = JSON.parse(value);
   return Array.isArray(badValues) && badValues.every(Array.isArray) ? (badValues as unknown as BadValues) : undefined;
+}
+
+function longWorkOf(value: string): LongWork | undefined {
+  try {
+    const { position, rows, indexes } = JSON.parse(value);
+    return [position, rows, ...indexes.flat()].every(Number.isFinite) ? { position, rows, indexes } : undefined;
+  } catch {
+    return undefined;
+  }
 }

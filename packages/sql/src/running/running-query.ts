@@ -40,6 +40,7 @@ import { topicsAccessedByQuery } from "../users/authorship.ts";
 import type { AclLoader, TopicAccessAuthorizer } from "../users/user.ts";
 import { hasAmbiguousJsonForm } from "../values/sql-type.ts";
 import { sharedStoreName } from "../views/task/shared-store.ts";
+import type { LongWork } from "../views/task/view-task.ts";
 import { applicationIdOf, skipInitialRebalanceDelay } from "./application-id.ts";
 import { sampleNewestKeys } from "./earlier-keys.ts";
 import { ProblemFile } from "./problem-file.ts";
@@ -224,6 +225,11 @@ export class RunningQuery {
 
   get query(): PersistentQuery {
     return this.#query;
+  }
+
+  /** That of a stored table, on whichever server it runs. */
+  get longWork(): LongWork | undefined {
+    return this.#set?.progress.longWorkOf(this.#query.id);
   }
 
   describeView(): Promise<ViewStatistics> {

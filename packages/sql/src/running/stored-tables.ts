@@ -8,12 +8,14 @@
  */
 
 import { coversEnds, Deadline } from "@samsa/client/internals";
+import { sleep } from "@samsa/env";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import { isLoaded } from "../epochs/log-tails.ts";
 import { viewKeyOf } from "../epochs/service-epochs.ts";
 import type { LoggedStep } from "../epochs/set-progress.ts";
 import type { ViewVersionLog } from "../epochs/succession.ts";
 import type { TrackedView } from "../epochs/tracked-view.ts";
+import { defaultSpelling } from "../parser/names.ts";
 import { type DataSource, isStoredTable, type StoredTable } from "../sources/source.ts";
 import { queryOfCopy } from "../views/table/table-topology.ts";
 import { type QueryEnvironment, RunningQuery } from "./running-query.ts";
@@ -28,7 +30,7 @@ export interface StoredTablesOptions {
 }
 
 /** How long a former copy is kept for the SELECTs that have begun to read it, also on other servers. */
-const drainMs = { min: 1000, max: 30_000, poll: 200 };
+const drainMs = { poll: 1000, max: 30_000 };
 
 export class StoredTables {
   readonly #options: StoredTablesOptions;
@@ -58,15 +60,27 @@ export class StoredTables {
     return stored && (this.#options.environment.epochs.viewOf(source)?.running ?? this.#copies.get(stored.id));
   }
 
+  /** Resolves when reads use the newest copy of the table. Returns the reason if they do not yet, and have waited enough. */
+  async awaitCopy(name: string, deadline: Deadline): Promise<string | undefined> {
+    const { epochs } = this.#options.environment;
+    const isRead = (): boolean => {
+      const table = this.#tables.get(name);
+      const view = table && epochs.viewOf(table);
+      return table === undefined || (view?.running.query.id === table.stored.id && view.steps.length > 0);
+    };
+    const failure = (): string | undefined =>
+      this.#copies.get(this.#tables.get(name)?.stored.id ?? "")?.failure?.reason;
+    await epochs.until(() => isRead() || failure(), deadline);
+    if (isRead()) return undefined;
+    return `The copy of ${defaultSpelling(name)} is still being built. ${failure() ?? "DESCRIBE shows its progress."}`;
+  }
+
   follow({ sources }: Catalogue): void {
     const tables = [...sources.values()].filter(isStoredTable);
     const before = this.#tables;
     this.#tables = new Map(tables.map((table) => [table.name, table]));
-    for (const running of this.#copies.values()) {
-      const { stored } = this.#tables.get(running.target.name) ?? {};
-      const ids = [stored, ...(stored?.formers.map((former) => former.stored) ?? [])].map((each) => each?.id);
-      if (!ids.includes(running.query.id)) this.#end(running);
-    }
+    for (const [id, running] of this.#copies)
+      if (!hasCopy(this.#tables.get(running.target.name), id)) this.#end(running);
     for (const name of this.#converting) if (!this.#tables.has(name)) this.#converting.delete(name);
     for (const table of tables) if (table !== before.get(table.name)) this.#followTable(table);
     for (const [id, set] of this.#sets)
@@ -140,7 +154,9 @@ export class StoredTables {
 
   #takeStep(id: string, { progress, offset }: LoggedStep): void {
     const running = this.#copies.get(id);
-    const table = this.#tables.get(running?.target.name ?? "");
+    const table = running
+      ? this.#tables.get(running.target.name)
+      : [...this.#tables.values()].find((each) => hasCopy(each, id));
     running?.view?.add(progress, offset);
     if (table && (!this.#wasRead.has(table.stored.id) || this.#converting.has(table.name))) this.#followTable(table);
   }
@@ -156,13 +172,15 @@ export class StoredTables {
   }
 
   async #drain(running: RunningQuery): Promise<void> {
-    const { closing, view } = running;
-    const deadline = new Deadline(this.#options.environment.world.clock, drainMs.max, closing);
+    const { world, epochs } = this.#options.environment;
+    const { closing: signal, view, target } = running;
+    const deadline = new Deadline(world.clock, drainMs.max, signal);
     this.#draining.add(running);
-    if (view?.steps.length) await deadline.sleep(drainMs.min);
-    while (!deadline.hasEnded && view?.reads.size) await deadline.sleep(drainMs.poll);
+    do await sleep(world.clock, drainMs.poll, { signal });
+    while (!deadline.hasEnded && view?.reads.size);
     this.#draining.delete(running);
-    if (!closing.aborted) this.#end(running);
+    // A step that was on its way can have made it the one that is read.
+    if (!signal.aborted && epochs.viewOf(target) !== view) this.#end(running);
   }
 
   #end(running: RunningQuery): void {
@@ -193,4 +211,8 @@ function isBehind({ progress: own }: LoggedStep, { progress: other }: LoggedStep
 function hasCaughtUp(view: TrackedView): boolean {
   const last = view.steps.at(-1);
   return last !== undefined && (last.step > 1 || view.isNewest(last));
+}
+
+function hasCopy(table: StoredTable | undefined, id: string): boolean {
+  return table !== undefined && [table, ...table.stored.formers].some(({ stored }) => stored.id === id);
 }

@@ -1,6 +1,5 @@
 /** The streams application of a set of stored tables, whose one task has their copies as its members. */
 
-import { Deadline } from "@samsa/client/internals";
 import { backoffMs, messageOf, sleep } from "@samsa/env";
 import type { Application } from "@samsa/streams";
 import {
@@ -66,6 +65,7 @@ export class TableSet {
       number,
       topics: [topic],
       open: (running.view as TrackedView).openTask,
+      describeWork: () => JSON.stringify(running.view?.task?.longWork ?? null),
       failed: (error) => {
         if (!this.#members.has(member)) return;
         this.leave(running);
@@ -116,7 +116,7 @@ export class TableSet {
 
   /** Resolves after `close`, and rejects after a failure. */
   async #run(): Promise<void> {
-    const { admin, kafka, stateDirectory, viewEndpoint, openStorage, world } = this.#environment;
+    const { admin, kafka, stateDirectory, viewEndpoint, openStorage } = this.#environment;
     const applicationId = this.#applicationId;
     await this.progress.createTopic();
     await createViewChangelog(admin, changelogTopicName(applicationId, sharedStoreName), { timeoutMs: startTimeoutMs });
@@ -138,13 +138,14 @@ export class TableSet {
     const application = await runWithStateStorage(builder, options, openStorage?.(applicationId));
     this.application = application;
     this.failure = undefined;
+    const { signal } = this.#closing;
+    const close = (): void => void application.close().catch(() => {});
+    if (signal.aborted) close();
+    signal.addEventListener("abort", close);
     try {
-      await new Deadline(world.clock, Number.POSITIVE_INFINITY, this.#closing.signal).wait(
-        application.ended.catch(() => {}),
-      );
-      await application.close();
       await application.ended;
     } finally {
+      signal.removeEventListener("abort", close);
       this.application = undefined;
     }
   }

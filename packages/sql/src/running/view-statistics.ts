@@ -36,7 +36,9 @@ export async function viewStatistics(running: RunningQuery, kafka: Kafka): Promi
   return { progress: [...progress, ...expiredStartNotices(query)], sizes, completeMs, silentConnectors };
 }
 
-export async function progressLines({ query, applicationId, graph }: RunningQuery, kafka: Kafka): Promise<string[]> {
+export async function progressLines(running: RunningQuery, kafka: Kafka): Promise<string[]> {
+  if (running.target.stored) return tableProgressLines(running, kafka);
+  const { query, applicationId, graph } = running;
   const committed = await kafka.admin().groups.offsets(applicationId);
   const sources = sourcesReadByPlan(query.plan);
   // The group creates its topics before its first commit.
@@ -55,11 +57,9 @@ export async function progressLines({ query, applicationId, graph }: RunningQuer
     }
     return [all, left];
   };
-  const lines = sources.map(({ name, topic }) => {
-    const [all, left] = countsOf([topic]);
-    const shown = isPostgresql(query) ? defaultSpelling(name) : name;
-    return `read of ${shown}: ${left === 0 ? 100 : Math.floor((100 * (all - left)) / all)} % (${all - left} of ${all} offsets)`;
-  });
+  const lines = sources.map(({ name, topic }) =>
+    readLine(isPostgresql(query) ? defaultSpelling(name) : name, ...countsOf([topic])),
+  );
   if (internal.length > 0) lines.push(`batches between its steps: ${countsOf(internal)[1]}`);
   const times = committed.map(({ metadata }) => eventTimeOfOffset(metadata));
   const watermarkMs = Math.min(...times.flatMap((each) => each.watermarkMs ?? []));
@@ -67,6 +67,27 @@ export async function progressLines({ query, applicationId, graph }: RunningQuer
   if (Number.isFinite(watermarkMs))
     lines.push(`event time: ${watermarkMs < 0 ? "none yet" : `${formatTimestamp(watermarkMs)}Z`}   late rows: ${late}`);
   return lines;
+}
+
+function readLine(name: string, all: number, left: number): string {
+  return `read of ${name}: ${left === 0 ? 100 : Math.floor((100 * (all - left)) / all)} % (${all - left} of ${all} offsets)`;
+}
+
+/** The group of a set has no offsets of its tables. */
+async function tableProgressLines({ target, view, longWork }: RunningQuery, kafka: Kafka): Promise<string[]> {
+  const ranges = await partitionRangesOf(kafka, new Map([[target.topic, "earliest"]]));
+  const sumOf = (offsets: readonly number[]): number => offsets.reduce((sum, offset) => sum + offset, 0);
+  const [start, end] = [sumOf(ranges.map((each) => each.startOffset)), sumOf(ranges.map((each) => each.endOffset))];
+  const last = view?.steps.at(-1);
+  // Only the marker of a transaction follows the newest epoch.
+  const position =
+    last && view?.isNewest(last) ? end : Math.max(start, longWork?.position ?? 0, sumOf(last?.ends ?? []));
+  const ofIndexes = (view?.indexes ?? []).flatMap(({ id, name }) => {
+    const [, built] = longWork?.indexes.find(([own]) => own === id) ?? [];
+    const share = Math.min(99, Math.floor((100 * (built ?? 0)) / Math.max(1, longWork?.rows ?? 0)));
+    return built === undefined ? [] : `index ${defaultSpelling(name)}: ${share} % built`;
+  });
+  return [readLine(defaultSpelling(target.name), end - start, Math.max(0, end - position)), ...ofIndexes];
 }
 
 async function storeSizes({ application, graph, view }: RunningQuery): Promise<Map<string, string>> {

@@ -425,6 +425,8 @@ export class SqlServiceState {
 /** Those that can leave a group, topics or a directory behind. */
 function idsOfApplications({ queries, sources }: Catalogue): Set<string> {
   const ids = new Set(queries.keys());
-  for (const { stored } of sources.values()) if (stored) ids.add(stored.id).add(stored.set.id);
+  for (const { stored } of sources.values())
+    for (const copy of stored ? [stored, ...stored.formers.map((former) => former.stored)] : [])
+      ids.add(copy.id).add(copy.set.id);
   return ids;
 }

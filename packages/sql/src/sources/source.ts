@@ -63,6 +63,8 @@ export interface TableCopy {
   readonly formers: readonly StoredTable[];
   /** The table was in use without a copy in this set, so its topic is read until it has one. */
   readonly isConverted: boolean;
+  /** It replaces a copy because the columns have changed, so nobody expects other rows. */
+  readonly isMigrated: boolean;
 }
 
 export type StoredTable = DataSource & { readonly stored: TableCopy };

@@ -104,14 +104,14 @@ function indexesOf(table: Class, source: DataSource): Class[] {
   if (source.kind === "STREAM") return [];
   const keyNames = source.columns.filter(({ role }) => role === "key").map(({ name }) => name);
   const key = [...keyNames, ...windowNamesOf(source)].flatMap((name) => attributeOf(name));
-  if (source.view === undefined) return index(`${table.name}_pkey`, "primary", key);
-  const created = (source.view.indexes ?? []).flatMap(({ name, columns }) =>
+  const created = ((source.view ?? source.stored)?.indexes ?? []).flatMap(({ name, columns }) =>
     index(
       defaultSpelling(name),
       "plain",
       columns.flatMap((each) => attributeOf(each.name, orderOf(each))),
     ),
   );
+  if (source.view === undefined) return [...index(`${table.name}_pkey`, "primary", key), ...created];
   return [...index(`${table.name}_key`, "unique", key), ...created];
 }
 

@@ -1,5 +1,6 @@
 /** Stored tables follow their topics in one task, and do not hold each other up. */
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import { tableScenario as scenario, type TableServers } from "./table-servers.ts";
 
 const over = (topic: string, more = "STORED = true"): string =>
@@ -50,3 +51,200 @@ scenario(
   },
   "disk",
 );
+
+scenario("a table that is in use is converted without a missing row, and EXPLAIN names that remedy", async (sql) => {
+  await sql.run(`CREATE TABLE t (id int PRIMARY KEY, n int) ${over("t", "STORED = false")}`);
+  await sql.fill("t", 2000);
+  assert.match(await sql.run("EXPLAIN SELECT n FROM t WHERE id = 1"), /Hint: .*ALTER TABLE t SET \(STORED = true\)/);
+  assert.match(await sql.run("CREATE INDEX ON t (n)"), /has no effect/);
+  await sql.whileRunning(sql.run("ALTER TABLE t SET (STORED = true)"), async (round) => {
+    await sql.put("t", 0, { n: round });
+    assert.equal(await sql.fresh("SELECT n FROM t WHERE id = 0"), String(round));
+  });
+  assert.doesNotMatch(await sql.run("EXPLAIN SELECT n FROM t WHERE id = 1"), /Hint/);
+  assert.match(await sql.run("CREATE INDEX ON t (n); DESCRIBE t"), /t_n_idx \(n\).*/);
+  assert.match(await sql.run("DESCRIBE t"), /read of t: 100 %.*size: 2000 rows/);
+  assert.match(await sql.run("ALTER TABLE t SET (STORED = false)"), /The index t_n_idx is dropped too/);
+  assert.equal(await sql.read("SELECT count(*) FROM t"), "2000");
+  await sql.node.sleep(5000);
+  assert.equal((await topicsOf(sql)).join().includes("TABLE"), false);
+});
+
+scenario("a migration builds a new copy while the former one is read, and then removes that", async (sql) => {
+  await sql.run(`CREATE TABLE t (id int PRIMARY KEY, n int) ${over("t")}; CREATE INDEX ON t (n)`);
+  await sql.fill("t", 4000, (id) => ({ n: id, note: `n${id}` }));
+  await sql.start("two");
+  assert.equal(await sql.fresh("SELECT count(*) FROM t", "two"), "4000");
+  const before = await sql.countStoredRows();
+  await sql.run("ALTER TABLE t ADD COLUMN note text");
+  const readers = new Set<string>();
+  await sql.whileRunning(sql.read("SELECT note FROM t WHERE n = 7", {}, "two"), async (round) => {
+    readers.add([...sql.on("two").tableCopies.keys()].join());
+    await sql.put("t", 0, { n: -round });
+    assert.equal(await sql.fresh(`SELECT id FROM t WHERE n = ${-round}`, round % 2 ? "one" : "two"), "0");
+  });
+  assert(readers.has("TABLE_T_0,TABLE_T_2"), "a read has met both copies");
+  assert.equal(await sql.read("SELECT note FROM t WHERE n = 7"), "n7");
+  await sql.run("ALTER TABLE t DROP COLUMN note");
+  await sql.node.sleep(10_000);
+  assert.deepEqual([...sql.on("one").tableCopies.keys()], ["TABLE_T_3"]);
+  assert((await sql.countStoredRows()) < 1.5 * before, "the former copies are removed");
+  await sql.stop("one");
+  await sql.start("three");
+  assert.equal(await sql.fresh("SELECT * FROM t WHERE n = 7", "three"), "7,7");
+});
+
+for (const [kind, properties, write] of [
+  ["a plain topic", "STORED = true", (sql, id, row) => sql.put("t", id, row)],
+  [
+    "a database",
+    "STORED = true, ENVELOPE = 'DEBEZIUM'",
+    (sql, id, row) => sql.put("t", { id }, { op: "u", source: {}, before: null, after: { id, ...row } }),
+  ],
+] satisfies [string, string, (sql: TableServers, id: number, row: object) => Promise<unknown>][])
+  scenario(`a bad value of ${kind} fails only the reads of its column, until its row is written again`, async (sql) => {
+    await sql.run(
+      `CREATE TABLE t (id int PRIMARY KEY, n int, name text) ${over("t", properties)}; CREATE INDEX ON t (n)`,
+    );
+    await sql.start("two");
+    await write(sql, 1, { n: 1, name: "old" });
+    await write(sql, 2, { n: 2, name: "good" });
+    await write(sql, 1, { n: "many", name: "new" });
+    for (const host of ["one", "two"]) {
+      assert.equal(await sql.fresh("SELECT id, name FROM t", host), "1,new 2,good");
+      assert.equal(await sql.fresh("SELECT n FROM t WHERE id = 2", host), "2");
+      for (const query of ["SELECT n FROM t", "SELECT id FROM t WHERE n > 0"])
+        await assert.rejects(sql.fresh(query, host), /t\.n has a value that is no integer, in the row with id = 1/);
+      assert.match(await sql.run("DESCRIBE t", host), /bad values in n: 1/);
+    }
+    await write(sql, 1, { n: 3, name: "new" });
+    assert.equal(await sql.fresh("SELECT id FROM t WHERE n > 0 ORDER BY n"), "2 1");
+    assert.doesNotMatch(await sql.run("DESCRIBE t"), /bad values/);
+  });
+
+scenario("a deleted topic stops only its table, and after it returns REFRESH TABLE ends the doubt", async (sql) => {
+  await sql.run(["a", "b"].map((name) => `CREATE TABLE ${name} (id int PRIMARY KEY, n int) ${over(name)};`).join(""));
+  await Promise.all([sql.put("a", 1, { n: 1 }), sql.put("b", 1, { n: 1 })]);
+  assert.equal(await sql.fresh("SELECT * FROM a JOIN b USING (id)"), "1,1,1");
+  await sql.node.kafka.admin().topics.delete(["a"]);
+  await sql.put("b", 1, { n: 2 });
+  assert.equal(await sql.fresh("SELECT n FROM b"), "2");
+  await sql.node.sleep(20_000);
+  assert.match(await sql.read("SELECT n FROM a"), /^1 .*The table is only complete up to/);
+  await sql.stop("one");
+  await sql.start("two");
+  await sql.put("b", 1, { n: 3 });
+  assert.equal(await sql.fresh("SELECT n FROM b"), "3");
+  await assert.rejects(sql.read("SELECT n FROM a"), /topic a/);
+  await sql.node.createTopic("a", 0, { partitions: 2 });
+  await sql.put("a", 2, { n: 2 });
+  await sql.node.sleep(65_000);
+  assert.match(await sql.fresh("SELECT n FROM a"), /^1 2 .*The table a may be wrong.*was deleted.*REFRESH TABLE a;/);
+  assert.equal(await sql.fresh("SELECT n FROM b"), "3");
+  await sql.run("REFRESH TABLE a");
+  assert.equal(await sql.fresh("SELECT n FROM a"), "2");
+});
+
+scenario("a migration says so if the topic has lost rows that the former copy had", async (sql) => {
+  await sql.node.createTopic("t", 0, { partitions: 2 });
+  await sql.run(`CREATE TABLE t (id int PRIMARY KEY, n int) ${over("t")}`);
+  for (const id of [1, 2]) await sql.put("t", id, { n: id });
+  assert.equal(await sql.fresh("SELECT id FROM t"), "1 2");
+  await sql.node.kafka.admin().records.delete([{ topic: "t", partition: 0, offset: 1 }]);
+  await sql.run("ALTER TABLE t ADD COLUMN note text");
+  await sql.read("SELECT note FROM t");
+  assert.match(await sql.fresh("SELECT id FROM t"), /^2 .*may be wrong.*no longer has its oldest records/);
+});
+
+scenario(
+  "tables in a snapshot that fill the reader's buffer, and their first load, delay no other table",
+  async (sql) => {
+    const [waiting, value] = [["w0", "w1", "w2", "w3", "w4", "w5", "w6", "w7", "w8"], { note: "x".repeat(100_000) }];
+    const tables = [...waiting, "small"].map(
+      (name) =>
+        `CREATE TABLE ${name} (id int PRIMARY KEY, note text) WITH (KAFKA_TOPIC = '${name}', FORMAT = 'JSON', STORED = true);`,
+    );
+    for (const name of [...waiting, "small"])
+      await sql.node.createTopic(name, 0, { partitions: name === "small" ? 1 : 4 });
+    const ids = Array.from({ length: 48 }, (_, id) => id);
+    await Promise.all(waiting.flatMap((name) => ids.map((id) => sql.put(name, id, value, id % 4))));
+    await sql.reportSnapshot(waiting, "running");
+    await sql.run(tables.join(""));
+    await sql.node.sleep(5000);
+    const change = async (round: number): Promise<void> => {
+      const startMs = sql.node.nowMs;
+      await sql.put("small", 1, { note: String(round) });
+      assert.equal(await sql.fresh("SELECT note FROM small"), String(round));
+      assert(sql.node.nowMs - startMs < 2000, `the change took ${sql.node.nowMs - startMs} ms`);
+    };
+    for (const round of [1, 2, 3]) await change(round);
+    await assert.rejects(
+      sql.read("SELECT id FROM w0", { "samsa.wait.timeout.ms": "1000" }),
+      /table W0 waits for the snapshot/,
+    );
+    await sql.reportSnapshot(waiting, "complete");
+    await sql.whileRunning(Promise.all(waiting.map((name) => sql.read(`SELECT count(*) FROM ${name}`))), change);
+    assert.equal(await sql.read("SELECT count(*) FROM w8"), "48");
+  },
+);
+
+scenario("a server that starts late finds the step of an idle table among those of a busy one", async (sql) => {
+  await sql.run(
+    ["idle", "busy"].map((name) => `CREATE TABLE ${name} (id int PRIMARY KEY, n int) ${over(name)};`).join(""),
+  );
+  await sql.put("idle", 1, { n: 1 });
+  assert.equal(await sql.fresh("SELECT n FROM idle"), "1");
+  const topic = (await topicsOf(sql)).find((name) => name.endsWith("-progress")) as string;
+  await sql.fill(topic, 6000, () => "another step", 1);
+  await sql.put("busy", 1, { n: 1 });
+  await sql.node.sleep(1000);
+  await sql.put("busy", 1, { n: 2 });
+  await sql.fresh("SELECT n FROM busy");
+  await sql.node.kafka
+    .admin()
+    .configs.alter([{ type: "topic", name: topic, set: { "cleanup.policy": "compact,delete" } }]);
+  await sql.node.kafka.admin().records.delete([{ topic, partition: 0, offset: 6000 }]);
+  await sql.start("two");
+  assert.equal(await sql.read("SELECT idle.n, busy.n FROM idle, busy", {}, "two"), "1,2");
+});
+
+scenario("a step writes the same records at ten times the rows, and at ten times the idle tables", async (sql) => {
+  const measure = async (
+    set: string,
+    rows: number,
+    idle: number,
+  ): Promise<readonly [records: number, searches: number]> => {
+    const names = Array.from({ length: idle + 1 }, (_, index) => `${set}${index}`);
+    const properties = `STORED = true, STORED_SET = '${set}'`;
+    await sql.run(
+      names.map((name) => `CREATE TABLE ${name} (id int PRIMARY KEY, n int) ${over(name, properties)};`).join(""),
+    );
+    await sql.run(`CREATE INDEX ON ${set}0 (n)`);
+    await sql.fill(`${set}0`, rows);
+    for (const name of names) await sql.fresh(`SELECT count(*) FROM ${name}`);
+    const own = (await topicsOf(sql)).filter((name) => name.includes(`TABLES_${set.toUpperCase()}_`));
+    const views = [...sql.on("one").tableCopies.values()].flatMap(({ view }) => view ?? []);
+    const others = views.filter(({ running }) => running.target.name !== `${set.toUpperCase()}0`);
+    const searches = others.map((view) => mock.method(view, "cutsFrom"));
+    const taken = mock.method(
+      views.find((view) => !others.includes(view))?.task?.circuit.result ?? assert.fail(),
+      "take",
+    );
+    const before = await sql.countOffsets(own);
+    for (let n = 1; n <= 5; n++) {
+      await sql.put(`${set}0`, 0, { n: -n });
+      assert.equal(await sql.fresh(`SELECT id FROM ${set}0 WHERE n = ${-n}`), "0");
+    }
+    assert.equal(taken.mock.calls.flatMap(({ result }) => result?.entries ?? []).length, 5);
+    const counts = [
+      (await sql.countOffsets(own)) - before,
+      searches.reduce((sum, each) => sum + each.mock.callCount(), 0),
+    ] as const;
+    mock.reset();
+    return counts;
+  };
+  const [records, searches] = await measure("a", 200, 2);
+  assert.deepEqual([records > 0, searches], [true, 0]);
+  assert.deepEqual(await measure("b", 2000, 2), [records, 0]);
+  assert.deepEqual(await measure("c", 200, 20), [records, 0]);
+});

@@ -1,10 +1,19 @@
 /** SQL servers that can reach each other, for tests of stored tables. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Producer } from "@samsa/client";
+import { bytes, nullable, type Producer } from "@samsa/client";
+import {
+  Deadline,
+  fetchHighWatermarks,
+  type SourceProgress,
+  sourceProgressKeys,
+  type TopicEnds,
+  type TopicProgress,
+} from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
 import type { openSqlService } from "@samsa/sql";
 import { StreamsNode } from "../streams/streams-node.ts";
+import { boundariesTopic } from "./source-writer.ts";
 import { SqlServers } from "./sql-servers.ts";
 
 type Forwarder = NonNullable<Parameters<typeof openSqlService>[0]["forwardQuery"]>;
@@ -61,7 +70,7 @@ export class TableServers extends SqlServers {
     assert(result.type === "rows");
     const rows: string[] = [];
     for await (const { columns } of result.rows) rows.push(columns.join());
-    return [...rows, result.problems?.summary ?? []].flat().join(" ");
+    return [...rows, result.problems?.summary ?? []].flat().join(" ").replaceAll("\n", "");
   }
 
   fresh(query: string, host: string = this.#anyHost): Promise<string> {
@@ -71,6 +80,76 @@ export class TableServers extends SqlServers {
   put(topic: string, key: unknown, value: unknown, partition = 0): Promise<unknown> {
     const record = { partition, key: JSON.stringify(key), value: value === null ? null : JSON.stringify(value) };
     return this.#producer.send(topic, record);
+  }
+
+  /** Writes the keys from 0 on. */
+  async fill(topic: string, rows: number, rowOf = (id: number): unknown => ({ n: id }), partitions = 2): Promise<void> {
+    await Promise.all(Array.from({ length: rows }, (_, id) => this.put(topic, id, rowOf(id), id % partitions)));
+  }
+
+  /** Repeats `round`, at least once, until the work has ended. */
+  async whileRunning(work: Promise<unknown>, round: (number: number) => Promise<void>): Promise<void> {
+    let hasEnded = false;
+    const ending = work.finally(() => {
+      hasEnded = true;
+    });
+    ending.catch(() => {});
+    for (let number = 1; number === 1 || !hasEnded; number++) await round(number);
+    await ending;
+  }
+
+  /** As the connector of these tables does. */
+  async reportSnapshot(topics: readonly string[], state: "running" | "complete"): Promise<void> {
+    const { kafka, nowMs: completeMs } = this.node;
+    await kafka.admin().topics.create([{ name: boundariesTopic, partitions: 1 }]);
+    const [progress, ...described] = await kafka.admin().topics.describe([boundariesTopic, ...topics]);
+    const written = await this.#endsOf(topics);
+    let completeOffset = 0;
+    for (const { name, id: topicId = "" } of described) {
+      const ends = written.get(name) ?? [];
+      const value = JSON.stringify({
+        topicId,
+        written: ends,
+        ends: state === "complete" ? ends : null,
+      } satisfies TopicProgress);
+      completeOffset = (
+        await this.#producer.send(boundariesTopic, { key: sourceProgressKeys.topicPrefix + name, value })
+      ).offset;
+    }
+    const source: SourceProgress = {
+      version: 1,
+      connector: "db",
+      progressTopicId: progress?.id ?? "",
+      completeMs,
+      completeOffset,
+    };
+    await this.#producer.send(boundariesTopic, { key: sourceProgressKeys.source, value: JSON.stringify(source) });
+  }
+
+  async countOffsets(topics: readonly string[]): Promise<number> {
+    return [...(await this.#endsOf(topics)).values()].flat().reduce((sum, end) => sum + end, 0);
+  }
+
+  /** The keys of the changelog that are not deleted. */
+  async countStoredRows(): Promise<number> {
+    const { kafka } = this.node;
+    const topic = (await kafka.admin().topics.list()).find(({ name }) => /TABLES_.*-changelog/.test(name))?.name ?? "";
+    const keys = new Set<string>();
+    for await (const { key, value } of kafka.consumer({
+      topics: topic,
+      from: "earliest",
+      until: "end",
+      key: bytes,
+      value: nullable(bytes),
+    }))
+      if (value === null) keys.delete(String(key.join()));
+      else keys.add(String(key.join()));
+    return keys.size;
+  }
+
+  #endsOf(topics: readonly string[]): Promise<TopicEnds> {
+    const { cluster } = this.node.kafka;
+    return fetchHighWatermarks(cluster, topics, new Deadline(cluster.world.clock, 10_000));
   }
 
   get #anyHost(): string {

@@ -73,6 +73,7 @@ export async function* applyStatements(
   const drops = steps.splice(steps.findLastIndex(({ change }) => change.action !== "drop") + 1);
   yield* runSteps(steps, context);
   if (!dryRun) await rememberConnectors(completed, context);
+  if (!dryRun) yield* awaitTables(completed, context);
   if (!dryRun) yield* awaitViews(all, steps, context);
   yield* configureConnectors(sinks, context);
   yield* runSteps(drops, context);
@@ -150,6 +151,16 @@ async function* awaitViews(
     if (view === undefined || !(isChanged || lacksRows || lacksTable)) continue;
     const deadline = new Deadline(world.clock, waitTimeoutOf(properties, waitMsMax), signal);
     yield* reportProgress(awaitFresh([view], { epochs, queries: state.queries, deadline }), view.name, context);
+  }
+}
+
+async function* awaitTables(all: readonly InSession[], context: ApplyContext): AsyncGenerator<ApplyEvent> {
+  const { state, world, signal } = context;
+  for (const { statement, properties } of withType("create source", all)) {
+    const { name } = statement.name;
+    const deadline = new Deadline(world.clock, waitTimeoutOf(properties, waitMsMax), signal);
+    const reason = state.tables && (yield* reportProgress(state.tables.awaitCopy(name, deadline), name, context));
+    if (reason !== undefined) throw new Error(reason);
   }
 }
 

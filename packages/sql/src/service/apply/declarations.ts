@@ -41,7 +41,9 @@ export function readDeclarations(
     if (statement.type === "set" || statement.type === "unset") return [];
     const own = { statement, properties: new Map(properties) };
     const isIdle =
-      statement.type === "alter table" ? statement.changes.length === 0 : statement.type === "without effect";
+      statement.type === "alter table"
+        ? statement.changes.length === 0 && !statement.properties && !statement.isRefresh
+        : statement.type === "without effect";
     if (isCreate(own) || isIdle || statement.type === "import schema" || statement.type === "create index") return own;
     throw new StatementError(
       statement,

@@ -18,6 +18,7 @@ import { versionsOfView, withCompletedReplacements } from "../../catalogue/view-
 import { defaultSpelling, printIdentifier } from "../../parser/names.ts";
 import { SqlError } from "../../parser/sql-error.ts";
 import { dialectOf, dialectSetting } from "../../settings/settings.ts";
+import { indexesOf } from "../../sources/source.ts";
 import { StatementError } from "../../statement-error.ts";
 import type { CreateIndex } from "../../statements/postgresql/indexes.ts";
 import { parseStatements } from "../../statements/read-statements.ts";
@@ -80,7 +81,9 @@ export function planChanges(all: readonly InSession[], options: PlanOptions): St
     }
     return plan;
   };
-  const { catalogue: target } = reachGoals(new Plan(withoutDeclared(views, indexes, options.catalogue), options));
+  const { catalogue: target } = reachGoals(
+    new Plan(withoutDeclared(views, creates, indexes, options.catalogue), options),
+  );
   return reachGoals(new Plan(options.catalogue, options), target).steps;
 }
 
@@ -136,13 +139,18 @@ class Plan {
 
 function withoutDeclared(
   views: readonly InSession<CreateView>[],
+  creates: readonly InSession<Create>[],
   indexes: readonly InSession<CreateIndex>[],
   catalogue: Catalogue,
 ): Catalogue {
   const names = views.map(({ statement }) => statement.name.name).filter((name) => catalogue.sources.get(name)?.view);
   const sources = new Map([...catalogue.sources].filter(([name]) => !names.includes(name)));
   const queries = new Map([...catalogue.queries].filter(([, { into }]) => !names.includes(into)));
-  const named = indexes.flatMap(({ statement }) => statement.name ?? []);
+  const ofTables = creates.flatMap(({ statement }) => sources.get(statement.name.name)?.stored?.indexes ?? []);
+  const named = [
+    ...indexes.flatMap(({ statement }) => statement.name ?? []),
+    ...ofTables.map(({ name }) => ({ name, at: nowhere })),
+  ];
   return dropIndex({ type: "drop index", names: named, text: "", at: nowhere }, { ...catalogue, sources, queries })
     .catalogue;
 }
@@ -204,15 +212,15 @@ function addInterimVersion(
 function declareIndex({ statement: given, properties }: InSession<CreateIndex>, plan: Plan): void {
   const own = { statement: { ...given, ifNotExists: true }, properties };
   const after = plan.after(own);
-  const name = defaultSpelling(findSource(given.on, after).view?.indexes?.at(-1)?.name ?? "");
+  const name = defaultSpelling(indexesOf(findSource(given.on, after)).at(-1)?.name ?? "");
   plan.add({ ...own, change: { action: "create", kind: "index", name } }, after);
 }
 
 function findOutdatedIndexes({ catalogue, drop }: PlanOptions, target: Catalogue): Step[] {
-  const indexesOf = ({ sources }: Catalogue) =>
-    [...sources].flatMap(([on, { view }]) => (view?.indexes ?? []).map(({ name, columns }) => ({ name, on, columns })));
-  const declared = new Map(indexesOf(target).map((index) => [index.name, index]));
-  return indexesOf(catalogue)
+  const allIndexesOf = ({ sources }: Catalogue) =>
+    [...sources].flatMap(([on, source]) => indexesOf(source).map(({ name, columns }) => ({ name, on, columns })));
+  const declared = new Map(allIndexesOf(target).map((index) => [index.name, index]));
+  return allIndexesOf(catalogue)
     .filter((index) => (declared.has(index.name) ? !isSameSyntax(declared.get(index.name), index) : drop))
     .map(({ name }) => dropStep("index", name));
 }

@@ -30,7 +30,8 @@ export async function* reportProgress<Result>(
 
 async function detailsOf(name: string, { state, epochs }: ProgressContext): Promise<string[]> {
   const { current, next } = versionsOfView(name, state.catalogue);
-  const running = state.queries.get((next ?? current)?.id ?? "");
+  const copy = state.tables?.copies.get(state.catalogue.sources.get(name)?.stored?.id ?? "");
+  const running = copy ?? state.queries.get((next ?? current)?.id ?? "");
   if (running === undefined) return [];
   const lines = await progressLines(running, epochs.kafka).catch(() => []);
   const reason =

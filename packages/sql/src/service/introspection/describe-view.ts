@@ -1,4 +1,5 @@
-/** What DESCRIBE adds for a materialized view: as fields for programs such as the console, and as text. */
+/** What DESCRIBE adds for a materialized view or a stored table: as fields for programs such as the console, and as text. */
+import type { Problem } from "@samsa/health/problems";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { guaranteeOf } from "../../catalogue/view-tasks.ts";
 import { versionsOfView } from "../../catalogue/view-versions.ts";
@@ -9,16 +10,17 @@ import { defaultSpelling, printIdentifier } from "../../parser/names.ts";
 import { spellingOfColumn } from "../../postgresql/binding/sources.ts";
 import type { ViewStatistics } from "../../running/view-statistics.ts";
 import { viewTasksOf } from "../../settings/settings.ts";
-import type { DataSource, ViewIndex } from "../../sources/source.ts";
+import { type DataSource, isStoredTable, type StoredTable, type ViewIndex } from "../../sources/source.ts";
 import { formatTimestamp } from "../../values/time-text.ts";
 import type { DescribedView } from "../entities.ts";
-import type { IntrospectionContext } from "./introspection-context.ts";
+import { hiddenReason, type IntrospectionContext } from "./introspection-context.ts";
 
 /** Returns undefined if the source is no view, or the user may not see its query. */
 export async function describeView(
   source: DataSource,
   { state }: IntrospectionContext,
 ): Promise<{ readonly view: DescribedView; readonly text: string } | undefined> {
+  if (isStoredTable(source)) return describeStoredTable(source, state);
   if (source.view === undefined) return undefined;
   const { catalogue, queries } = state;
   const { current, next } = versionsOfView(source.name, catalogue);
@@ -46,6 +48,43 @@ export async function describeView(
   return { view, text: lines.join("\n") };
 }
 
+async function describeStoredTable(
+  source: StoredTable,
+  { tables, mayReadInputOf }: IntrospectionContext["state"],
+): Promise<{ readonly view: DescribedView; readonly text: string } | undefined> {
+  const { id, set, indexes } = source.stored;
+  const running = tables?.copyOf(source);
+  if (running?.view === undefined) return undefined;
+  const next = running.query.id === id ? undefined : tables?.copies.get(id);
+  const [{ sizes, ...statistics }, ofNext] = await Promise.all([running.describeView(), next?.describeView()]);
+  const hide = (problem: Problem): Problem =>
+    mayReadInputOf?.(running.query.id) === false ? { ...problem, details: [hiddenReason] } : problem;
+  const bad = (running.view.steps.at(-1)?.badValues ?? []).map(
+    ([column, rows]) => `bad values in ${spellingOfColumn(source, column)}: ${rows}`,
+  );
+  const failure = [running, next].flatMap((each) => (each?.failure ? `failed: ${each.failure.reason}` : []));
+  const view: DescribedView = {
+    ...statistics,
+    progress: [...statistics.progress, ...bad, ...failure],
+    queryId: running.query.id,
+    guarantee: `It is stored in the set ${set.name.toLowerCase()}, and is read at one epoch with other stored tables and consistent views.`,
+    hasLiveQueries: true,
+    liveQueryCount: ViewFeed.subscriberCountOf(running.view),
+    indexes: indexes.map((index) => printIndex(index, source)),
+    problems: running.viewProblems.map(hide),
+    replacement: ofNext && ["A new copy is being built.", ...ofNext.progress].join("\n  "),
+    operators: listOperators(running.view.graph.view.dataflow.root, sizes, true),
+  };
+  const lines = [
+    view.guarantee,
+    ...view.progress,
+    `size: ${[...sizes.values()]}`,
+    completenessLine(view),
+    view.replacement,
+  ];
+  return { view, text: lines.join("\n") };
+}
+
 function printIndex({ name, columns }: ViewIndex, source: DataSource): string {
   const printed = columns.map(({ name: column, isDescending, areNullsFirst }) => {
     const nulls = areNullsFirst === isDescending ? "" : ` NULLS ${areNullsFirst ? "FIRST" : "LAST"}`;
@@ -60,7 +99,10 @@ function replacementLine({ id, replacement }: PersistentQuery): string {
     : "A new version is being published.";
 }
 
-function completenessLine({ completeMs, silentConnectors }: ViewStatistics): string {
+function completenessLine({
+  completeMs,
+  silentConnectors,
+}: Pick<DescribedView, "completeMs" | "silentConnectors">): string {
   const waiting = silentConnectors.length === 0 ? "" : ` (it waits for the connector ${silentConnectors.join(", ")})`;
   return `complete up to: ${completeMs === undefined ? "not known yet" : `${formatTimestamp(completeMs)}Z`}${waiting}`;
 }

@@ -22,6 +22,7 @@ import { StatementError } from "../../statement-error.ts";
 import { printStatement } from "../../statements/print-statement.ts";
 import type { ExplainStatement } from "../../statements/statement.ts";
 import type { StandardSelect } from "../../statements/views.ts";
+import { statementNameOf } from "../../status/remedies.ts";
 import type { DescribedQuery } from "../entities.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
 import { describePlannedQuery, describeQuery } from "./query-info.ts";
@@ -101,8 +102,22 @@ function describeStandardSelect(plan: PlannedStandardSelect): DescribedPlan {
     sources: sources.map(({ name }) => name),
     sinks: [],
     topology: "",
-    executionPlan: kind === "pull" ? printReads(plan) : printDataflow(root),
+    executionPlan: kind === "pull" ? [printReads(plan), ...storageHintsOf(plan)].join("\n") : printDataflow(root),
   };
+}
+
+/** ALTER TABLE needs a declaration of the dialect `postgresql`. */
+function storageHintsOf({ sources }: PlannedStandardSelect): string[] {
+  return sources
+    .filter(
+      ({ kind, declaration, isReadOnly, window, stored }) =>
+        kind === "TABLE" && declaration && !(isReadOnly || window || stored),
+    )
+    .map(statementNameOf)
+    .map(
+      (name) =>
+        `Hint: ${name} is read from its topic. ALTER TABLE ${name} SET (STORED = true) gives it a key and indexes to read by.`,
+    );
 }
 
 function topologyOf(step: PlanStep, from: "earliest" | "latest"): string {

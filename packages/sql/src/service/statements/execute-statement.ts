@@ -1,5 +1,6 @@
 /** Executes statements in order, and returns their results. */
 
+import { Deadline } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import {
   applyStatement,
@@ -21,6 +22,7 @@ import { postgresqlVersion } from "../../settings/statement-version.ts";
 import { fetchWriterSchemas } from "../../sources/writer-schemas.ts";
 import { StatementError, withSqlErrors } from "../../statement-error.ts";
 import type { InsertValues } from "../../statements/insert.ts";
+import type { AlterTable } from "../../statements/postgresql/alter-table.ts";
 import type { WriteRows } from "../../statements/postgresql/write-rows.ts";
 import { printStatement } from "../../statements/print-statement.ts";
 import { applySetting, propertyNameOf } from "../../statements/settings.ts";
@@ -155,7 +157,10 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
       throw error;
     });
     if (done.number === -1 && statement.type.endsWith(" index"))
-      return { ...succeeded("statement/skip", "Skipped."), losses: done.warnings ?? [done.message] };
+      return {
+        ...succeeded("statement/skip", "Skipped."),
+        losses: done.warnings ?? ("isImported" in statement ? [] : [done.message]),
+      };
     if (done.number === -1) return { "@type": "warning_entity", message: done.message, losses: done.warnings ?? [] };
     notify(false);
     const ofQuery =
@@ -166,7 +171,8 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
             context,
           )
         : await findNewQueryWarnings(done.queryId, context, before);
-    return { ...statusOf(statement, done), losses: [...(done.warnings ?? []), ...ofQuery, ...readers] };
+    const ofCopy = statement.type === "alter table" ? await awaitCopy(statement, context) : [];
+    return { ...statusOf(statement, done), losses: [...(done.warnings ?? []), ...ofQuery, ...ofCopy, ...readers] };
   }
   if (isIntrospectionStatement(statement)) return executeIntrospection(statement, context);
   switch (statement.type) {
@@ -226,6 +232,17 @@ async function changeCatalogue(
   if (query?.replacement === undefined || state.replacements === undefined) return done;
   const last = await state.replacements.awaitEnd(query, waitTimeoutOf(properties, Number.POSITIVE_INFINITY), signal);
   return { ...done, catalogue: state.catalogue, number: last };
+}
+
+/** SET and REFRESH TABLE return when reads use the new copy. Returns a notice if the wait has timed out. */
+async function awaitCopy(
+  { name, properties, isRefresh }: AlterTable,
+  { state, session, world, signal }: StatementContext,
+): Promise<string[]> {
+  if (properties === undefined && !isRefresh) return [];
+  const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
+  const notice = await state.tables?.awaitCopy(findSource(name, state.catalogue).name, deadline);
+  return notice === undefined ? [] : [notice];
 }
 
 function settingText(name: string, value: string): string {

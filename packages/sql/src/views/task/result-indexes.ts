@@ -21,7 +21,7 @@ const statesPrefix = "\x02";
 export const indexPrefix = (id: number): string => `\x01${sortKey(id)}`;
 
 type IndexState =
-  | readonly [id: number, name: "building", nextKey: string]
+  | readonly [id: number, name: "building", nextKey: string, ...builtRows: number[]]
   | readonly [id: number, name: "ready", firstStep: number]
   | readonly [id: number, name: "dropping"];
 
@@ -76,6 +76,13 @@ export class ResultIndexes {
     return ids;
   }
 
+  /** The id of each index that is being built, and about how many rows it has. */
+  get builtRows(): (readonly [id: number, rows: number])[] {
+    return [...this.#states.values()].flatMap((state) =>
+      state[1] === "building" ? [[state[0], state[3] ?? 0] as const] : [],
+    );
+  }
+
   /** Called before the row is written. */
   rowChanges(key: string, after: Row | undefined): void {
     if (this.#states.size === 0) return;
@@ -97,7 +104,7 @@ export class ResultIndexes {
     for (const id of [...this.#wanted.keys()]) {
       const state = this.#states.get(id) ?? [id, "building", rowsPrefix];
       if (state[1] === "building" && this.#wanted.has(id) && !this.#outdated.has(id))
-        yield* this.#build(id, state[2], step);
+        yield* this.#build(id, state[2], state[3] ?? 0, step);
     }
     yield* this.#store.saveInSteps();
   }
@@ -114,13 +121,13 @@ export class ResultIndexes {
   }
 
   /** No snapshot reads an index before it is ready, so these entries need no undo log. */
-  *#build(id: number, firstKey: string, step: number): Work {
+  *#build(id: number, firstKey: string, builtRows: number, step: number): Work {
     const entries: EntryChange[] = [];
     let [bytes, next] = [0, [id, "ready", step] as IndexState];
     this.#states.set(id, [id, "building", firstKey]);
     for (const [key, entry] of this.#store.scan(firstKey, rowsPrefix)) {
       if (entries.length >= chunk.entriesMax || bytes > chunk.bytesMax) {
-        next = [id, "building", key];
+        next = [id, "building", key, builtRows + entries.length];
         break;
       }
       bytes += estimateBytes(entry);

@@ -19,6 +19,8 @@ export interface TaskMember {
   readonly number: number;
   readonly topics: readonly string[];
   readonly open: (context: WholeTaskContext) => Promise<WholeTaskProcessor>;
+  /** For other servers. It is written with each of its commits in which it has changed. */
+  readonly describeWork: () => string;
   /** It must leave the `members`. It can join again as another object. */
   readonly failed: (error: unknown) => void;
 }
@@ -37,10 +39,15 @@ interface Slot {
   readonly closing: AbortController;
   /** Undefined while it is being opened. */
   processor: WholeTaskProcessor | undefined;
+  work?: string;
 }
 
+/** The id of a member follows. */
+export const workKeyPrefix = "work ";
 /** Its value lists the id and the number of each member with state. */
 const directoryKey = "members";
+/** It replaces the number. A member that returns then waits for the end, and starts without state. */
+const partlyRemoved = -1;
 /** Most are blocks of 8 KB. */
 const removedRowsMax = 1000;
 
@@ -110,10 +117,7 @@ export class SharedTask implements WholeTaskProcessor {
     const repeated = due.length === 0 ? [] : this.#options.repeatedRecords(this.#written);
     const announcing = Array.from(repeated, ([key, value]) => this.#context.announce(key, value, true));
     // Side by side, so that their progress records share a request.
-    const outcomes = await Promise.allSettled([
-      ...due.map(({ processor }) => processor?.prepareCommit()),
-      ...announcing,
-    ]);
+    const outcomes = await Promise.allSettled([...due.map((slot) => this.#prepare(slot)), ...announcing]);
     const index = outcomes.findIndex(({ status }) => status === "rejected");
     if (index < 0) return;
     const { reason } = outcomes[index] as PromiseRejectedResult;
@@ -131,14 +135,22 @@ export class SharedTask implements WholeTaskProcessor {
     for (const slot of this.#slots.values()) this.#close(slot);
   }
 
+  async #prepare(slot: Slot): Promise<void> {
+    await slot.processor?.prepareCommit();
+    const [before, work] = [slot.work, slot.member.describeWork()];
+    slot.work = work;
+    if (work !== before) await this.#context.announce(workKeyPrefix + slot.member.id, work, true);
+  }
+
   #followMembers(): void {
     const { members, isObsolete } = this.#options;
     this.#hasNewMembers = false;
     for (const slot of this.#slots.values()) if (!members.has(slot.member)) this.#close(slot);
-    for (const member of members) if (!this.#slots.has(member)) void this.#open(member);
+    for (const member of members)
+      if (!this.#slots.has(member) && this.#directory.get(member.id) !== partlyRemoved) void this.#open(member);
     const open = new Set(Array.from(members, ({ id }) => id));
     this.#obsoleteIds = [...this.#directory].flatMap(([id, number]) =>
-      !open.has(id) && isObsolete(id, number) ? id : [],
+      number === partlyRemoved || (!open.has(id) && isObsolete(id, number)) ? id : [],
     );
   }
 
@@ -195,10 +207,12 @@ export class SharedTask implements WholeTaskProcessor {
     const added = due.filter(({ member }) => !directory.has(member.id));
     for (const { member } of added) directory.set(member.id, member.number);
     const [id] = this.#obsoleteIds;
-    const isRemoved = id !== undefined && removeSomeRows(this.#sectionOf(id), timestamp);
-    if (isRemoved) for (const ids of [directory, this.#written]) ids.delete(id);
-    if (isRemoved) this.#obsoleteIds.shift();
-    if (isRemoved || added.length > 0) this.#positions.set(directoryKey, [...directory], timestamp);
+    if (id !== undefined) {
+      directory.set(id, partlyRemoved);
+      if (removeSomeRows(this.#sectionOf(id), timestamp)) for (const ids of [directory, this.#written]) ids.delete(id);
+      this.#hasNewMembers = true;
+    }
+    if (id !== undefined || added.length > 0) this.#positions.set(directoryKey, [...directory], timestamp);
   }
 }
 

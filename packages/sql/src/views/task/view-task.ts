@@ -70,6 +70,14 @@ export interface ViewTaskOptions extends ViewDefinition {
 /** `cut` is a progress without the view's ends. */
 type StoredPhase = readonly [step: number, watermarkMs: number, name: Phase["name"], cut: string, afterKey: string];
 
+export interface LongWork {
+  /** The sum of its offsets in all partitions. */
+  readonly position: number;
+  readonly rows: number;
+  /** See `ResultIndexes.builtRows`. */
+  readonly indexes: readonly (readonly [id: number, rows: number])[];
+}
+
 type TopicPosition = Pick<ViewProgress, "topicId" | "ends">;
 
 /** No name of a partition has this character. */
@@ -139,6 +147,14 @@ export class ViewTask implements WholeTaskProcessor {
   get isReading(): boolean {
     if (this.#options.readTurns.isWaiting(this)) return false;
     return this.#phase.name === "reading" && this.#phase.cut !== undefined && !this.#options.guard?.isStopped;
+  }
+
+  /** Undefined unless a step or an index takes several transactions. */
+  get longWork(): LongWork | undefined {
+    const { result } = this.circuit;
+    const indexes = result?.indexes.builtRows ?? [];
+    if (this.#phase.name === "published" && indexes.length === 0) return undefined;
+    return { position: this.#context.inputs.position, rows: result?.size ?? 0, indexes };
   }
 
   /** The group's offsets can show a step before this server has the response to its commit. */
