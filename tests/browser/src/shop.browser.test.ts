@@ -115,11 +115,9 @@ else {
         .sort(),
       [
         "To connector cache / totals",
-        "To query VIEW_CUSTOMER_ORDERS / To query VIEW_TOTALS / To table shop.public.orders / shop.public.orders",
-        "To query VIEW_CUSTOMER_ORDERS / To table shop.public.items / shop.public.items",
-        "To topic customer_orders / VIEW_CUSTOMER_ORDERS",
+        "To table shop.public.items / To view customer_orders / shop.public.items",
+        "To table shop.public.orders / To view customer_orders / To view totals / shop.public.orders",
         "To topic shop.public.items / To topic shop.public.orders / shop",
-        "To topic totals / VIEW_TOTALS",
         "cache",
         "customer_orders",
         "shop.public.items",
@@ -298,7 +296,7 @@ else {
   test("a view's page has its live rows, columns, indexes, readers and plan, and follows a replacement", async () => {
     const page = await openPage("/flow");
     const part = (name: string) => page.getByRole("region", { name, exact: true });
-    await page.getByRole("link", { name: /VIEW_CUSTOMER_ORDERS/ }).click();
+    await page.getByRole("link", { name: "View customer_orders" }).click();
     await page.getByRole("heading", { name: "customer_orders", exact: true }).waitFor();
     await part("Rows")
       .getByRole("row", { name: /^3 Bo Prague 12.30 .*honey/ })
@@ -311,7 +309,8 @@ else {
     await part("Rows").getByRole("cell", { name: "<b>Brno" }).waitFor();
     await checkAccessibility(page);
 
-    await link(page, "SQL").click();
+    await link(page, "Views").click();
+    await page.getByRole("heading", { name: "Views" }).waitFor();
     await link(page, "totals").click();
     await part("Readers").getByRole("link", { name: "connector cache" }).waitFor();
     await part("Readers").getByText("1 live query").waitFor();
@@ -382,7 +381,7 @@ else {
         await activate(page, link(page, "Data flow"));
         await activate(page, page.getByRole("link", { name: "Redis Retrying cache" }));
         await page.getByRole("region", { name: "State" }).getByText("Redis cannot be reached").waitFor();
-        await activate(page, link(page, "topic totals"));
+        await activate(page, link(page, "view totals"));
         await page.getByRole("navigation", { name: "Neighbours" }).getByText("Retrying").waitFor();
         await page.close();
       });

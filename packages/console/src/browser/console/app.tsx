@@ -41,6 +41,7 @@ const NewVersionPage = lazyPage(async () => (await import("./pages/schemas/new-s
 const SqlPage = lazyPage(async () => (await import("./pages/sql/sql-page.tsx")).SqlPage);
 const QueryPage = lazyPage(async () => (await import("./pages/sql/queries.tsx")).QueryPage);
 const ViewPage = lazyPage(async () => (await import("./pages/sql/view-page.tsx")).ViewPage);
+const ViewsPage = lazyPage(async () => (await import("./pages/sql/queries.tsx")).ViewsPage);
 const TablesPage = lazyPage(async () => (await import("./pages/table/tables-page.tsx")).TablesPage);
 const TablePage = lazyPage(async () => (await import("./pages/table/tables-page.tsx")).TablePage);
 const QueuesPage = lazyPage(async () => (await import("./pages/queues/queues-page.tsx")).QueuesPage);
@@ -55,6 +56,7 @@ const sections = [
   { path: "/schemas", name: "Schemas", help: "start/console.html#schemas" },
   { path: "/connectors", name: "Connectors", help: "start/console.html#connectors" },
   { path: "/sql", name: "SQL", help: "start/console.html#sql" },
+  { path: "/views", name: "Views", help: "reference/console.html#a-views-page" },
   { path: "/tables", name: "Tables", help: "start/console.html#iceberg-tables" },
   { path: "/cluster", name: "Cluster", help: "operate/clusters.html" },
   { path: "/users", name: "Users", help: "start/console.html#users-and-permissions" },
@@ -64,7 +66,7 @@ const isAt = (location: string, path: string): boolean =>
   path === "/"
     ? location === "/"
     : location
-        .replace(/^\/(queries|views)/, "/sql")
+        .replace(/^\/queries/, "/sql")
         .replace(/^\/applications/, "/groups")
         .startsWith(path);
 
@@ -115,6 +117,7 @@ export function App({ userName, clusters }: AppProps) {
             <Route path="/connectors/:name" component={ConnectorPage} />
             <Route path="/flow" component={FlowPage} />
             <Route path="/queries/:id" component={QueryPage} />
+            <Route path="/views" component={ViewsPage} />
             <Route path="/views/:name" component={ViewPage} />
             <Route path="/schemas" component={SchemasPage} />
             <Route path="/schemas/add" component={NewSubjectPage} />

@@ -8,7 +8,7 @@ import type { DataFlowProcessor } from "./processors.ts";
 
 export type ListedTopic = Awaited<ReturnType<Admin["topics"]["list"]>>[number];
 
-/** A topic with the id of the node that shows it. The topics of a queue share one. */
+/** A topic with the id of the node that shows it. The topics of a queue share one, and that of a view has the view's. */
 export interface DataFlowTopic extends ListedTopic {
   readonly nodeId: string;
 }
@@ -89,7 +89,9 @@ async function countEdges(
     ...outputs.flatMap((topic) => {
       const to = nodeIds.get(topic);
       const counter = writers.get(topic)?.length === 1 ? (ends.get(topic) ?? null) : null;
-      return to === undefined ? [] : { from: id, to, topic, lag: outputs.length === 1 ? outputLag : null, counter };
+      return to === undefined || to === id
+        ? []
+        : { from: id, to, topic, lag: outputs.length === 1 ? outputLag : null, counter };
     }),
   ]);
 }

@@ -1,6 +1,6 @@
 /** The data flow of a cluster as a directed graph, and the selection of a part that fits into a picture. */
 
-export type DataFlowNodeKind = "connector" | "topic" | "query" | "application" | "group" | "table" | "queue";
+export type DataFlowNodeKind = "connector" | "topic" | "query" | "view" | "application" | "group" | "table" | "queue";
 
 export interface DataFlowNodeProblem {
   readonly severity: "failure" | "warning";
@@ -21,7 +21,7 @@ export interface DataFlowNode {
   readonly problem: DataFlowNodeProblem | null;
 }
 
-/** Records move from one node to the other. One of them is a topic or a queue. */
+/** Records move from one node to the other. One of them is a topic, a view or a queue. */
 export interface DataFlowEdge {
   readonly from: string;
   readonly to: string;

@@ -36,6 +36,11 @@ function problemOf(severity: DataFlowNodeProblem["severity"], label: string, rea
   return { severity, label, reason: line.length > reasonLengthMax ? `${line.slice(0, reasonLengthMax)}…` : line };
 }
 
+/** A view has one node, with its queries and its topic. */
+export function queryNodeId({ id, view }: PersistentQuerySummary): string {
+  return view === undefined ? flowNodeId("query", id) : flowNodeId("view", view);
+}
+
 /** The groups of a connector, a query or a queue are not nodes of their own. */
 export function buildDataFlowProcessors({
   connectors,
@@ -71,12 +76,18 @@ export function buildDataFlowProcessors({
         completeMs: connector.completeMs,
       };
     }),
-    ...queries.map((query) => ({
-      ...nodeOf("query", query.id, queryProblem(query)),
-      inputs: inputsOf(query.groupId, query.inputTopics, groupsById.get(query.groupId)?.topics.size ? null : query.lag),
-      outputs: query.outputTopics,
-      completeMs: query.completeMs,
-    })),
+    // While a view is replaced, it has a second query.
+    ...Array.from(Map.groupBy(queries, queryNodeId), ([, versions]) => {
+      const query = versions[0] as PersistentQuerySummary;
+      const problem = versions.map(queryProblem).find((each) => each !== null) ?? null;
+      const lag = groupsById.get(query.groupId)?.topics.size ? null : query.lag;
+      return {
+        ...nodeOf(query.view === undefined ? "query" : "view", query.view ?? query.id, problem),
+        inputs: inputsOf(query.groupId, query.inputTopics, lag),
+        outputs: query.outputTopics,
+        completeMs: query.completeMs,
+      };
+    }),
     ...tables.map((table) => ({
       ...nodeOf("table", table.topic, tableProblem(table)),
       name: table.name,

@@ -14,7 +14,7 @@ import { isInternalTopic } from "../topics/internal-topics.ts";
 import { findTopicOwners } from "../topics/topic-owners.ts";
 import { type DataFlowTopic, type ListedTopic, ledPartitions, readDataFlowEdges } from "./flow-edges.ts";
 import { type DataFlowGraph, type DataFlowNode, type DataFlowNodeProblem, flowNodeId } from "./flow-graph.ts";
-import { buildDataFlowProcessors } from "./processors.ts";
+import { buildDataFlowProcessors, queryNodeId } from "./processors.ts";
 import { readApplicationOutputs, readGroups } from "./read-groups.ts";
 
 export interface ClusterDataFlow extends DataFlowGraph {
@@ -22,13 +22,15 @@ export interface ClusterDataFlow extends DataFlowGraph {
   readonly missing: readonly string[];
   /** The id of the node that shows a topic, by topic. */
   readonly topicNodeIds: ReadonlyMap<string, string>;
+  /** The id of the node that shows a query, by the query's id. */
+  readonly queryNodeIds: ReadonlyMap<string, string>;
 }
 
 const describeTimeoutMs = 5000;
 
 export const readClusterDataFlow = cacheRecentResult(async (context): Promise<ClusterDataFlow> => {
   const missing = new Set<string>();
-  const { topics, processors } = await readProcessors(context, (reason) => missing.add(reason));
+  const { topics, processors, queries } = await readProcessors(context, (reason) => missing.add(reason));
   const edges = await readDataFlowEdges(context, topics, processors);
   const connected = new Set(edges.flatMap(({ from, to }) => [from, to]));
   const topicsOfNodes = Map.groupBy(topics, ({ nodeId }) => nodeId);
@@ -49,6 +51,7 @@ export const readClusterDataFlow = cacheRecentResult(async (context): Promise<Cl
     edges,
     missing: [...missing],
     topicNodeIds: new Map(topics.map(({ name, nodeId }) => [name, nodeId])),
+    queryNodeIds: new Map(queries.map((query) => [query.id, queryNodeId(query)])),
   };
 });
 
@@ -77,12 +80,18 @@ async function readProcessors(context: ConsoleContext, notify: (reason: string) 
   const queues = namesOf("queue");
   const workloads = { groups, connectors, queries, tables, queues, applicationIds: namesOf("application") };
   const processors = buildDataFlowProcessors(workloads);
+  const viewIds = new Map(
+    processors.flatMap(({ id, kind, outputs }) =>
+      kind === "view" ? outputs.map((topic) => [topic, id] as const) : [],
+    ),
+  );
   const topics = all.flatMap((topic): DataFlowTopic | [] => {
     const { name } = topic;
     const owner = owners.get(name);
     if (isInternalTopic(topic) || owner?.kind === "application") return [];
     const queue = queues.has(name) ? name : owner?.name;
-    return { ...topic, nodeId: queue === undefined ? flowNodeId("topic", name) : flowNodeId("queue", queue) };
+    const nodeId = queue === undefined ? flowNodeId("topic", name) : flowNodeId("queue", queue);
+    return { ...topic, nodeId: viewIds.get(name) ?? nodeId };
   });
   const applications = processors.filter(({ kind }) => kind === "application").map(({ name }) => name);
   const written = await readApplicationOutputs(admin, new Set(applications), ledPartitions(topics));
@@ -95,6 +104,7 @@ async function readProcessors(context: ConsoleContext, notify: (reason: string) 
   const descriptions = new Map(described.map(({ applicationId, description }) => [applicationId, description]));
   return {
     topics,
+    queries,
     processors: processors.map((each) => {
       if (each.kind !== "application") return each;
       const { outputs = [], globalTopics = [] } = descriptions.get(each.name) ?? {};

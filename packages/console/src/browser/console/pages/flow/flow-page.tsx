@@ -1,4 +1,4 @@
-/** Where data comes from and where it goes: connectors, topics, queries, applications, groups, tables and queues. */
+/** Where data comes from and where it goes: connectors, topics, views, queries, applications, groups, tables and queues. */
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useRef } from "react";
 import { Link } from "wouter";
@@ -45,7 +45,7 @@ export function DataFlowPage() {
           type="search"
           className="field"
           aria-label="Find in the data flow"
-          placeholder="Find a topic, connector, query …"
+          placeholder="Find a topic, connector, view …"
           aria-keyshortcuts="/"
           maxLength={200}
           value={find}

@@ -1,4 +1,4 @@
-/** The persistent queries: their list, and the page of one with the rows that it could not process. */
+/** The persistent queries: their list, that of the views among them, and the page of one with the rows that it could not process. */
 import { type UseQueryResult, useQuery } from "@tanstack/react-query";
 import { Link, Redirect } from "wouter";
 import { formatCount } from "../../../look/format.ts";
@@ -72,6 +72,42 @@ export function PersistentQueries() {
         <VirtualizedTable label="Persistent queries" rows={data} columns={columns} keyOf={({ id }) => id} />
       )}
     </section>
+  );
+}
+
+const viewColumns: readonly TableColumn<Query>[] = columns.flatMap((column, index) =>
+  column.title === "Writes" ? [] : { ...column, title: index === 0 ? "View" : column.title },
+);
+
+export function ViewsPage() {
+  return (
+    <>
+      <PageHeading title="Views" about="The results of SQL queries, which change with their sources.">
+        <Link className="button" href="/sql">
+          Open the editor
+        </Link>
+      </PageHeading>
+      <RequireSqlServer>
+        <ViewList />
+      </RequireSqlServer>
+    </>
+  );
+}
+
+function ViewList() {
+  const { data, error } = useQueries();
+  if (error !== null) return <ErrorNotice error={error} />;
+  if (data === undefined) return <LoadingNotice what="the views" />;
+  // While a view is replaced, it has a second query.
+  const views = Array.from(Map.groupBy(data, ({ view }) => view))
+    .flatMap(([view, versions]) => (view === undefined ? [] : versions.slice(0, 1)))
+    .sort((one, other) => String(one.view).localeCompare(String(other.view)));
+  if (views.length > 0) return <VirtualizedTable label="Views" rows={views} columns={viewColumns} keyOf={pathOf} />;
+  return (
+    <EmptyState title="No views yet">
+      <p>Create one in the editor. For example:</p>
+      <code>CREATE MATERIALIZED VIEW totals AS SELECT city, count(*) FROM orders GROUP BY city;</code>
+    </EmptyState>
   );
 }
 
