@@ -53,7 +53,7 @@ export function sqlTextOf(query: TemplateStringsArray | BuiltQuery<unknown>, val
     used.push(parameters[Number(number) - 1]);
     start = index + token.length;
   }
-  return { ...flatten([...pieces, text.slice(start)], used), ...namesOf(builder._?.selectedFields) };
+  return { ...flatten([...pieces, text.slice(start)], used), ...namesOf(builder.config?.fields) };
 }
 
 /** Drizzle names the columns of a result itself, by their positions. */

@@ -1,7 +1,9 @@
 /** Each client of PostgreSQL runs one program against both servers, and must print the same values, types and errors. */
 import assert from "node:assert/strict";
+import { createRequire } from "node:module";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { connectSql } from "@samsa/sql/live";
 import { startNode } from "samsa";
 import { PostgresServer } from "../connect/postgres-server.ts";
 import { paths } from "../install.ts";
@@ -55,3 +57,29 @@ for (const [name, program] of Object.entries(programs))
     const differing = (lines: string[], others: string[]) => lines.filter((line, at) => line !== others[at]);
     assert.deepEqual(differing(actual, expected), differing(expected, actual));
   });
+
+test("a live query takes a SELECT of Kysely or Drizzle, with its names and parameters", async (t) => {
+  const load = createRequire(`${paths.nodeDrivers}/`);
+  const { Kysely, PostgresDialect } = load("kysely");
+  const { eq, inArray } = load("drizzle-orm");
+  const { numeric, pgTable, QueryBuilder, text } = load("drizzle-orm/pg-core");
+  const db = connectSql({ url: node.sqlAddress ?? "" });
+  t.after(db.close);
+  const names = ["anna", "' OR true --"];
+  const totals = pgTable("totals", { customer: text(), allSpent: numeric("spent") });
+  const ofKysely = new Kysely({ dialect: new PostgresDialect({}) })
+    .selectFrom("totals")
+    .select(["customer", "spent as allSpent"])
+    .where("customer", "in", names)
+    .limit(5);
+  const ofDrizzle = new QueryBuilder().select().from(totals).where(inArray(totals.customer, names)).limit(5);
+  const expected = [{ customer: "anna", allSpent: "30.50" }];
+  for (const built of [ofKysely, ofKysely.compile(), ofDrizzle]) {
+    const query = db.live(built);
+    query.subscribe(() => {});
+    assert.deepEqual([await query.read({ fresh: true }), query.getSnapshot().rows], [expected, expected]);
+  }
+  const others = pgTable("orders", { customer: text() });
+  const nested = new QueryBuilder().select().from(totals).leftJoin(others, eq(others.customer, totals.customer));
+  assert.throws(() => db.live(nested), /"totals" is nested/);
+});
