@@ -26,6 +26,7 @@ export {
   findOffsetGaps,
   type OffsetGap,
 } from "./admin/groups/offset-gaps.ts";
+export { raiseInheritedLimits } from "./admin/inherited-limits.ts";
 export type { TopicToCreate } from "./admin/topics.ts";
 export {
   checkCall,
@@ -49,6 +50,7 @@ export {
 export type { Cluster, RequestTarget } from "./cluster/cluster.ts";
 export type { TopicInfo } from "./cluster/cluster-metadata.ts";
 export { Deadline } from "./cluster/deadline.ts";
+export { reachesAnyBroker } from "./cluster/reach-broker.ts";
 export { describeTlsError } from "./connections/connection-errors.ts";
 export { adaptLogger, loggerFromOptions } from "./console-logger.ts";
 export { reasonOf } from "./consumer/failure-reason.ts";
@@ -94,7 +96,7 @@ export { isRetriableGroupError } from "./offsets/retriable-errors.ts";
 export { formatTopicPartition } from "./offsets/topic-partition.ts";
 export type { FencedWriter, FencedWriterOptions, RecordToAppend } from "./producer/fenced-writer.ts";
 export { kafkajsLegacyHash } from "./producer/partitioners/kafkajs-legacy-hash.ts";
-export { partitionerNames, resolvePartitioner } from "./producer/partitioners/partitioner.ts";
+export { partitionByKey, partitionerNames, resolvePartitioner } from "./producer/partitioners/partitioner.ts";
 export type { AtomicWriteRecord } from "./producer/placing/encoded-record.ts";
 export { topicSizeLimits } from "./producer/producer-options.ts";
 export type { BatchSettings } from "./producer/sending/producer-batch.ts";

@@ -2,7 +2,9 @@
  * Creates the topic of a server's state. It gets three replicas if the cluster has three brokers: the default of many
  * clusters is one, but the loss of this topic would stop much more than its own readers.
  */
+
 import { sleep } from "@samsa/env";
+import { raiseInheritedLimits } from "../admin/inherited-limits.ts";
 import type { Kafka } from "../kafka.ts";
 import type { KafkaError } from "../kafka-error.ts";
 
@@ -18,6 +20,8 @@ const replicasMax = 3;
 /** How long a cluster that is starting may take until it has the brokers for its default number of replicas. */
 const brokersTimeoutMs = 10_000;
 const pauseMs = 250;
+/** Kafka's defaults. With less, a definition may not fit, and a server that was stopped briefly would miss deletions. */
+const minimums = { "max.message.bytes": 1_048_588, "delete.retention.ms": 86_400_000 };
 
 /** Returns false if the topic exists already. */
 export async function createTopic(kafka: Kafka, settings: ReplayedTopicSettings): Promise<boolean> {
@@ -35,6 +39,8 @@ export async function createTopic(kafka: Kafka, settings: ReplayedTopicSettings)
     for (let replicas = replicasMax; replicas > 0 && lacksBrokers(error); replicas--) error = await create(replicas);
   }
   if (error !== undefined && error.code !== "TOPIC_ALREADY_EXISTS") throw error;
+  // The topic is usable with the cluster's limits too.
+  if (error === undefined) await raiseInheritedLimits(kafka, [topic.name], minimums).catch(() => {});
   return error === undefined;
 }
 

@@ -1,6 +1,6 @@
 /** One of Connect's compacted topics, replayed into the state that it stores. */
 import type { Kafka } from "@samsa/client";
-import { createKafkaReplaySource, ReplayedTopic } from "@samsa/client/internals";
+import { createKafkaReplaySource, createTopic, ReplayedTopic } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 
@@ -30,13 +30,24 @@ export function createStorageTopic(
     if (cleanupPolicy === "compact") return;
     throw new ConnectError(
       500,
-      `The topic ${name} has cleanup.policy=${cleanupPolicy}, so retention would delete the state of connectors. It must be "compact" alone.`,
+      `The topic ${name} has cleanup.policy=${cleanupPolicy}, so retention would delete the state of connectors. It must be "compact" alone. Run: samsa configs alter topic ${name} cleanup.policy=compact`,
     );
   };
+  const compacted = { ...settings, configs: { "cleanup.policy": "compact" } };
+  let isCreating = false;
+  // A record for a missing topic would make the brokers create it without compaction, and no worker could start then.
+  kafka.cluster.topicCreators.set(name, () => {
+    if (isCreating) return;
+    isCreating = true;
+    void createTopic(kafka, compacted)
+      .catch((error: unknown) => logger.debug(`${name} was not created again`, { error }))
+      .finally(() => {
+        isCreating = false;
+      });
+  });
   return new ReplayedTopic({
     source: createKafkaReplaySource(kafka, {
-      ...settings,
-      configs: { "cleanup.policy": "compact" },
+      ...compacted,
       check,
       openIsolation,
     }),

@@ -533,3 +533,14 @@ test("a source stores its offset in both partitions of connect-offsets that have
   const stored = await test.read("connect-offsets", 4);
   assert.equal(stored.filter(({ value }) => value === '{"count":3}').length, 2);
 });
+
+test("a status for a missing topic creates it with compaction, so that the next worker can start", async () => {
+  await using opened = await openTestWorker(node.bootstrapServers, { topicPrefix: "missing-" });
+  const { worker, kafka } = opened;
+  const { topics, configs } = kafka.admin();
+  await topics.delete(["missing-status"]);
+  worker.storage.notice([{ key: "status-connector-gone", value: undefined }]);
+  await waitUntil(kafka, async () => (await topics.describe(["missing-status"]))[0]?.error === undefined);
+  const [found] = await configs.describe([{ type: "topic", name: "missing-status" }], { keys: ["cleanup.policy"] });
+  assert.equal(found?.configs?.[0]?.value, "compact");
+});

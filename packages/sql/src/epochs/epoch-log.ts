@@ -35,7 +35,7 @@ export interface SourceSample {
 }
 
 const version = 1;
-const configs = { "cleanup.policy": "delete", "retention.ms": "3600000", ...smallSegments };
+const configs = { "cleanup.policy": "delete", "retention.ms": "3600000", "retention.bytes": "-1", ...smallSegments };
 /** An epoch is remembered for this many times its rank, so that slow views still meet. */
 const keptPerRank = 16;
 /** A partial epoch can be the newest that two views have in common, until they have published a full one. */

@@ -42,6 +42,7 @@ import { RefusedStateError } from "./output/refused-state.ts";
 import { RejectedOutputRecords } from "./output/rejected-output-records.ts";
 import { TopicLimits } from "./output/topic-limits.ts";
 import { type ProcessedOffset, RepartitionTopicPurger } from "./repartition-purge.ts";
+import { disableSizeRetention } from "./size-retention.ts";
 import { StartOffsets } from "./start-offsets.ts";
 import { type RestoreProgress, TaskOpener, type TaskOpenerOptions } from "./tasks/open-tasks.ts";
 import { PartitionTailers } from "./tasks/partition-tailers.ts";
@@ -102,6 +103,7 @@ export class Application implements AsyncDisposable {
   readonly #ended = Promise.withResolvers<void>();
   readonly #statuses: GroupStatusHandler;
   readonly #assignmentCheck: AssignmentCompletenessCheck;
+  #retentionCheck: Promise<void> | undefined;
   #mustStopAll = false;
   #failure: unknown;
   #closing: Promise<void> | undefined;
@@ -496,6 +498,10 @@ export class Application implements AsyncDisposable {
     if (this.#closing !== undefined) return;
     // If there are more instances than tasks, some have none.
     const isReady = this.#instance.isComplete && (this.#instance.hasTasks || this.#statuses.isQuiet);
+    if (this.#instance.hasTasks) {
+      const { kafka, topology, settings, logger } = this.#parts;
+      this.#retentionCheck ??= disableSizeRetention(kafka, topology, settings.applicationId, logger);
+    }
     if (!isReady) this.#assignmentCheck.unsettle();
     else if (!this.#assignmentCheck.isSettled) void this.#assignmentCheck.check();
     this.#showState();
