@@ -102,6 +102,8 @@ export interface SourceTopic {
   readonly isTable: boolean;
   /** Without PARTITIONS it then gets the default of the brokers. */
   readonly isCreatedIfMissing?: boolean | undefined;
+  /** Further settings of a new topic. */
+  readonly configs?: Readonly<Record<string, string>>;
   /** Settings of a new topic that are left out if the cluster refuses them. */
   readonly optionalConfigs?: Readonly<Record<string, string>>;
 }

@@ -29,10 +29,19 @@ import { type Catalogue, withMapEntry } from "./catalogue.ts";
 import { checkSourceFormats } from "./define-source.ts";
 import { createPersistentQuery } from "./new-query.ts";
 import type { PlannedView } from "./persistent-query.ts";
+import { compactionLagProperty, compactionSettingsOf, isCompactionLagProperty } from "./view-compaction.ts";
 import { changedDefinitionWarnings, withoutReplacing } from "./view-definition.ts";
 import { declaredTasksOf, isTasksProperty, withDefaultTasks } from "./view-tasks.ts";
 
-const viewProperties = ["KAFKA_TOPIC", "PARTITIONS", "REPLICAS", "RETENTION_MS", "STORED", "TASKS"];
+const viewProperties = [
+  "KAFKA_TOPIC",
+  "PARTITIONS",
+  "REPLICAS",
+  "RETENTION_MS",
+  "STORED",
+  "TASKS",
+  compactionLagProperty,
+];
 /** Each has a changelog, and all may be in one task. */
 const storesMax = 100;
 
@@ -60,7 +69,9 @@ export function createView(
       `A view does not support ${other.name.name}. Its topic has JSON, and it takes ${viewProperties.join(", ")}.`,
     );
   const properties = readSourceProperties(
-    create.properties.filter((property) => !isTasksProperty(property) && !isStoredProperty(property)),
+    create.properties.filter(
+      (property) => !isTasksProperty(property) && !isStoredProperty(property) && !isCompactionLagProperty(property),
+    ),
   );
   const topic = properties.topic ?? outputTopicPrefixOf(options.properties) + spelling(name).written;
   if ([...catalogue.sources.values()].some((each) => each.topic === topic))
@@ -109,6 +120,7 @@ export function createView(
     topic: {
       name: topic,
       properties: { ...properties, cleanupPolicy: properties.retentionMs === undefined ? "compact" : "compact,delete" },
+      configs: compactionSettingsOf(create.properties),
       isTable: true,
       likeTopic: (plan.sources[0] as DataSource).topic,
     },

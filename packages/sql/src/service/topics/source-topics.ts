@@ -11,7 +11,7 @@ import type { DataSource } from "../../sources/source.ts";
 /** Rejects with an Error whose message is shown to the user. */
 export async function ensureTopic(
   kafka: Kafka,
-  { name, properties, likeTopic, isTable, isCreatedIfMissing, optionalConfigs }: SourceTopic,
+  { name, properties, likeTopic, isTable, isCreatedIfMissing, configs: given, optionalConfigs }: SourceTopic,
 ): Promise<void> {
   const { topics } = kafka.admin();
   const [there] = await topics.describe([name]);
@@ -24,7 +24,7 @@ export async function ensureTopic(
   if (there?.error !== undefined && there.error.code !== "UNKNOWN_TOPIC_OR_PARTITION") throw there.error;
   if (partitions === undefined && likeTopic === undefined && !isCreatedIfMissing)
     throw new Error(`Topic ${name} does not exist. To create it, add PARTITIONS = 1, or another number, to WITH.`);
-  const configs: Record<string, string> = {};
+  const configs: Record<string, string> = { ...given };
   if (isTable && likeTopic !== undefined) configs["cleanup.policy"] = "compact";
   if (cleanupPolicy !== undefined) configs["cleanup.policy"] = cleanupPolicy;
   if (retentionMs !== undefined) configs["retention.ms"] = String(retentionMs);
