@@ -23,6 +23,8 @@ export interface FencedRecord {
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
   readonly timestamp: number;
+  /** By default the one that a producer would choose. */
+  readonly partition?: number | undefined;
 }
 
 /** With `fenced` and `refused`, the record is certainly not stored. With `fenced` and `unknown`, the fence is lost. */
@@ -155,15 +157,19 @@ export class TopicFence {
     await this.#renewal;
   }
 
-  /** Sends the record with the credentials of `kafka`, to the partition that a producer would choose. */
+  /** Sends the record with the credentials of `kafka`. */
   async append({ cluster }: Kafka, record: FencedRecord, deadline: Deadline): Promise<FencedAppend> {
     const { name } = this.#topic;
     validateTimestamp(record.timestamp, name);
     await this.renew(deadline);
     if (!this.#covers(await cluster.topic(name, deadline, "write"))) await this.checkTopic(deadline);
     const count = this.#partitions.length;
-    const partition = partitionByKey(record.key, count) ?? cluster.world.random.integer(count);
-    const state = this.#partitions[partition] as PartitionState;
+    const partition = record.partition ?? partitionByKey(record.key, count) ?? cluster.world.random.integer(count);
+    const state = this.#partitions[partition];
+    if (state === undefined) {
+      this.#isLost = true;
+      return { status: "fenced" };
+    }
     return new Promise((settle) => {
       state.queue.push({ record, cluster, deadline, settle });
       if (!state.isSending) void this.#drain(partition, state);

@@ -2,7 +2,7 @@
 
 import { type Kafka, KafkaError, type Producer } from "@samsa/client";
 import { Deadline, fetchHighWatermarks, type TopicEnds, topicSizeLimits } from "@samsa/client/internals";
-import { messageOf } from "@samsa/env";
+import { type Logger, messageOf } from "@samsa/env";
 import { conditionError } from "../parser/sql-state.ts";
 import { awaitStable } from "../reads/views/fresh-reads.ts";
 import type { Turns } from "../topics/turns.ts";
@@ -50,11 +50,15 @@ export class Commits {
   readonly #tables: TableCache;
   /** By topic, the end of the Kafka transaction that is under way. */
   readonly #open = new Map<string, Promise<void>>();
+  readonly #logger: Logger;
+  /** The claims that have had their warning. */
+  readonly #unverified = new WeakSet<object>();
   readonly #idle: BytesProducer[] = [];
   #producerCount = 0;
 
   /** `sampling` is that of the epochs. */
-  constructor(kafka: Kafka, idPrefix: string, serverId: string, sampling: Turns, tables: TableCache) {
+  constructor(kafka: Kafka, idPrefix: string, serverId: string, sampling: Turns, tables: TableCache, logger: Logger) {
+    this.#logger = logger;
     this.#kafka = kafka;
     this.#idPrefix = idPrefix;
     this.#ownIdPrefix = `${idPrefix}${serverId}-`;
@@ -94,17 +98,18 @@ export class Commits {
   }
 
   async #writeOne(
-    { source: { topic }, key, value, timestamp }: TableRecord,
+    record: TableRecord,
     claim: TableClaim,
     { kafka, producer, user }: WriteCredentials,
   ): ReturnType<RecordProducer["send"]> {
+    const { topic } = record.source;
     if (claim === "unfenced")
       try {
-        return await producer.send(topic, { key, value, timestamp });
+        return await producer.send(topic, recordToSend(record));
       } catch (error) {
         throw KafkaError.is(error) && error.code === "TIMED_OUT" ? unknownOutcomeError(error) : error;
       }
-    const outcome = await claim.append(kafka, { key, value, timestamp }, this.#deadline(deliveryTimeoutMs));
+    const outcome = await claim.append(kafka, recordToSend(record), this.#deadline(deliveryTimeoutMs));
     if (outcome.status === "stored") return outcome;
     if (outcome.status === "fenced") throw new OwnerChanged();
     if (outcome.status === "unknown") throw unknownOutcomeError(outcome.error);
@@ -139,7 +144,7 @@ export class Commits {
     try {
       const ends = await producer.transaction(async (transaction) => {
         const sent = await sendAll(records, transaction);
-        await Promise.all(Array.from(sent, ([topic, offsets]) => this.#verify(claims.get(topic), offsets)));
+        await Promise.all(Array.from(sent, ([topic, offsets]) => this.#verify(topic, claims.get(topic), offsets)));
         await new Promise<void>(
           (begin) =>
             void this.#sampling.run(() => {
@@ -167,7 +172,7 @@ export class Commits {
     }
   }
 
-  async #verify(claim: TableClaim | undefined, ends: readonly number[]): Promise<void> {
+  async #verify(topic: string, claim: TableClaim | undefined, ends: readonly number[]): Promise<void> {
     if (claim === undefined || claim === "unfenced") return;
     const partitions = ends.flatMap((end, partition) => (end > 0 ? partition : []));
     const deadline = this.#deadline(transactionTimeoutMs);
@@ -175,8 +180,13 @@ export class Commits {
       await claim.renew(deadline);
       if (!(await claim.verify(partitions, deadline))) throw new OwnerChanged();
     } catch (error) {
-      // A server may be allowed to write a topic but not to read it. Its commits are not fenced then.
+      // A server may be allowed to write a topic but not to read it.
       if (!isPermanentRefusal(error)) throw error;
+      if (this.#unverified.has(claim)) return;
+      this.#unverified.add(claim);
+      this.#logger.warn(
+        `Commits of several rows to the topic ${topic} are not fenced. Give this server READ on it, or send its writes to one server: ${messageOf(error)}`,
+      );
     }
   }
 
@@ -195,10 +205,15 @@ export class Commits {
   }
 }
 
+function recordToSend({ key, value, timestamp, keptPartition }: TableRecord) {
+  return { key, value, timestamp, ...(keptPartition !== undefined && { partition: keptPartition }) };
+}
+
 async function sendAll(records: readonly TableRecord[], producer: RecordProducer): Promise<TopicEnds> {
   const ends = new Map<string, number[]>();
-  const send = async ({ source: { topic }, key, value, timestamp }: TableRecord): Promise<void> => {
-    const { partition, offset } = await producer.send(topic, { key, value, timestamp });
+  const send = async (record: TableRecord): Promise<void> => {
+    const { topic } = record.source;
+    const { partition, offset } = await producer.send(topic, recordToSend(record));
     const offsets = ends.get(topic) ?? [];
     while (offsets.length <= partition) offsets.push(0);
     offsets[partition] = offset + 1;

@@ -7,8 +7,14 @@ import { isPlainObject } from "@samsa/values";
 
 export const leaseRequestProperty = "request.samsa.write";
 
-/** The name of the stream or table, the key and the value in Base64, and the timestamp. */
-export type EncodedRecord = readonly [source: string, key: string | null, value: string | null, timestamp: number];
+/** The name of the stream or table, the key and the value in Base64, the timestamp, and a kept partition. */
+export type EncodedRecord = readonly [
+  source: string,
+  key: string | null,
+  value: string | null,
+  timestamp: number,
+  partition?: number,
+];
 
 export type LeaseOperation =
   | { readonly type: "begin"; readonly source: string; readonly timeoutMs: number }
@@ -59,7 +65,8 @@ const isRecord: Check = (value) =>
   Array.isArray(value) &&
   isText(value[0]) &&
   [value[1], value[2]].every((bytes) => bytes === null || isText(bytes)) &&
-  Number.isSafeInteger(value[3]);
+  Number.isSafeInteger(value[3]) &&
+  isCount(value[4] ?? 0);
 
 const common = { server: isText, lease: isText, isFirst: isBoolean, after: Number.isSafeInteger };
 const fieldsByType: Readonly<Record<LeaseOperation["type"], Readonly<Record<string, Check>>>> = {

@@ -8,6 +8,8 @@ import type { WriteLease } from "./write-lease.ts";
 
 export interface TableRecord extends Omit<StoredRecord, "partition" | "offset"> {
   readonly source: DataSource;
+  /** Set if the row is not in the partition of its key's hash. Compaction needs all its records in one partition. */
+  readonly keptPartition?: number | undefined;
 }
 
 /**
@@ -30,6 +32,8 @@ export interface WriteMark {
 export const rowNameOf = ({ topic }: DataSource, keyId: string): string => `${topic} ${keyId}`;
 
 export const topicOfRow = (row: string): string => row.slice(0, row.indexOf(" "));
+
+export const keyIdOfRow = (row: string): string => row.slice(row.indexOf(" ") + 1);
 
 export const pendingBytesOf = ({ key, value }: TableRecord): number =>
   8 * entryBytes + 3 * (key?.length ?? 0) + (value?.length ?? 0);

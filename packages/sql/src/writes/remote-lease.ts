@@ -164,8 +164,9 @@ export class RemoteLease implements WriteLease {
 /** JSON has no infinity. */
 const finite = (timeoutMs: number): number => Math.min(timeoutMs, Number.MAX_SAFE_INTEGER);
 
-function encodeRecord({ source, key, value, timestamp }: TableRecord): EncodedRecord {
-  return [source.name, key?.toString("base64") ?? null, value?.toString("base64") ?? null, timestamp];
+function encodeRecord({ source, key, value, timestamp, keptPartition }: TableRecord): EncodedRecord {
+  const fields = [source.name, key?.toString("base64") ?? null, value?.toString("base64") ?? null, timestamp] as const;
+  return keptPartition === undefined ? fields : [...fields, keptPartition];
 }
 
 /** Returns at least one chunk. A large item is followed by an empty one, so that its refusal is not that of a commit. */

@@ -1,6 +1,7 @@
 /** The other end of `RemoteLease`: the leases that this server holds for the transactions of other servers. */
 
-import { Deadline } from "@samsa/client/internals";
+import type { Kafka } from "@samsa/client";
+import { Deadline, reachesAnyBroker } from "@samsa/client/internals";
 import { type Clock, messageOf, type Timer } from "@samsa/env";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import { defaultSpelling } from "../parser/names.ts";
@@ -46,23 +47,35 @@ const replayTimeoutMs = 2000;
 export class ServedLeases {
   readonly #serverId: string;
   readonly #owner: OwnerState;
+  readonly #kafka: Kafka;
   readonly #clock: Clock;
+  #probe: Promise<boolean> | undefined;
   /** By the principal and the id. */
   readonly #leases = new Map<string, ServedLease>();
 
-  constructor(serverId: string, owner: OwnerState, clock: Clock) {
+  constructor(serverId: string, owner: OwnerState, kafka: Kafka) {
     this.#serverId = serverId;
     this.#owner = owner;
-    this.#clock = clock;
+    this.#kafka = kafka;
+    this.#clock = kafka.cluster.world.clock;
   }
 
   async *serve(request: LeaseRequest, context: LeaseContext, signal: AbortSignal): AsyncGenerator<{ columns: Row }> {
     const replying = this.#reply(request, context, signal);
     for (;;) {
       const reply = await new Deadline(this.#clock, heartbeatMs).within(replying, "no reply").catch(() => undefined);
+      // An owner without brokers stays silent, so that the other server takes over.
+      if (reply === undefined && !(await this.#reachesBrokers())) continue;
       yield { columns: [JSON.stringify(reply) ?? ""] };
       if (reply !== undefined) return;
     }
+  }
+
+  #reachesBrokers(): Promise<boolean> {
+    this.#probe ??= reachesAnyBroker(this.#kafka.cluster, new Deadline(this.#clock, heartbeatMs)).finally(() => {
+      this.#probe = undefined;
+    });
+    return this.#probe;
   }
 
   /** Never rejects. */
@@ -151,11 +164,22 @@ async function execute(
   }
 }
 
-function addRecord([name, key, value, timestamp]: EncodedRecord, served: ServedLease, context: LeaseContext): void {
+function addRecord(
+  [name, key, value, timestamp, partition]: EncodedRecord,
+  served: ServedLease,
+  context: LeaseContext,
+): void {
   const source = writableSource(name, context);
   if (needsOwner(source)) requireBegun(source.topic, served);
   const decode = (text: string | null): Buffer | null => (text === null ? null : Buffer.from(text, "base64"));
-  const record = { source, key: decode(key), value: decode(value), timestamp, headers: undefined };
+  const record = {
+    source,
+    key: decode(key),
+    value: decode(value),
+    timestamp,
+    headers: undefined,
+    keptPartition: partition ?? undefined,
+  };
   served.memory.add(pendingBytesOf(record));
   served.records.push(record);
 }

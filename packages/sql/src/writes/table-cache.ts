@@ -4,7 +4,7 @@
  */
 
 import type { Kafka } from "@samsa/client";
-import { type Deadline, fetchHighWatermarks } from "@samsa/client/internals";
+import { type Deadline, fetchHighWatermarks, partitionByKey } from "@samsa/client/internals";
 import type { Timer } from "@samsa/env";
 import { toBufferView } from "@samsa/values";
 import { fieldsOfRow } from "../postgresql/binding/row-expressions.ts";
@@ -51,7 +51,7 @@ export class TableCache {
 
   /** Resolves when the table has everything that was committed before the call. */
   async current(source: DataSource, options: TableReadOptions): Promise<CachedTable> {
-    const entry = this.#tables.get(source) ?? { table: new CachedTable(source, this.#memory.openAccount()) };
+    const entry = this.#tables.get(source) ?? { table: new CachedTable(source, this.#memory) };
     this.#tables.set(source, entry);
     entry.expiry?.cancel();
     entry.expiry = options.kafka.cluster.world.clock.setTimer(idleMsMax, () => this.#evict(source), {
@@ -73,7 +73,7 @@ export class TableCache {
   #evict(source: DataSource): void {
     const entry = this.#tables.get(source);
     entry?.expiry?.cancel();
-    entry?.table.dropRecords();
+    entry?.table.close();
     this.#tables.delete(source);
   }
 }
@@ -81,8 +81,14 @@ export class TableCache {
 class CachedTable {
   /** Undefined for a stream, for keys with a schema, and beyond the limit of the memory. */
   latest: LatestByKey<PackedRecord> | undefined;
+  /**
+   * The partitions of the keys whose latest record, also a tombstone, is not where their hash points: partitions were
+   * added since, or its producer has another partitioner. It outlasts `latest` if the memory is short.
+   */
+  keptPartitions: LatestByKey<number> | undefined;
   readonly #source: DataSource;
   readonly #memory: MemoryAccount;
+  readonly #partitionsMemory: MemoryAccount;
   readonly #turns = new Turns();
   /** By the names of the serial columns. It includes the reserved values. */
   readonly #highest: Map<string, bigint>;
@@ -90,10 +96,12 @@ class CachedTable {
   #nextOffsets: number[] = [];
   /** It changes if the topic loses records, or is created again. */
   #origin = "";
+  #partitionCount = 1;
 
-  constructor(source: DataSource, memory: MemoryAccount) {
+  constructor(source: DataSource, memory: QueryMemory) {
     this.#source = source;
-    this.#memory = memory;
+    this.#memory = memory.openAccount();
+    this.#partitionsMemory = memory.openAccount();
     this.#highest = new Map(
       source.columns.filter((column) => column.default === "identity").map(({ name }) => [name, 0n]),
     );
@@ -122,12 +130,13 @@ class CachedTable {
       await awaitStable(written, kafka, deadline, "The statement");
     await this.#turns.run(async () => {
       this.#follow(partitions.map(({ topicId, startOffset }) => `${topicId} ${startOffset}`).join());
+      this.#partitionCount = partitions.length;
       const ranges = new Map(
         ends.map((end, partition) => [partition, { start: this.#nextOffsets[partition] ?? 0, end }]),
       );
       if ([...ranges.values()].every(({ start, end }) => start >= end)) return;
       const positions = new Map([[topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
-      if (this.latest !== undefined || this.#highest.size > 0)
+      if (this.latest !== undefined || this.#highest.size > 0 || this.keptPartitions?.items.size)
         for await (const records of readTopicRecords(kafka, positions, { endsWithLast: true, signal }))
           await this.#apply(records);
       signal.throwIfAborted();
@@ -141,7 +150,13 @@ class CachedTable {
     });
   }
 
-  dropRecords(): void {
+  close(): void {
+    this.#dropRecords();
+    this.keptPartitions = undefined;
+    this.#partitionsMemory.close();
+  }
+
+  #dropRecords(): void {
     this.latest = undefined;
     this.#memory.close();
   }
@@ -150,9 +165,10 @@ class CachedTable {
     if (origin === this.#origin) return;
     const source = this.#source;
     [this.#origin, this.#nextOffsets] = [origin, []];
-    this.dropRecords();
-    if (source.kind === "TABLE" && !hasIrreproducibleKeyBytes(source))
-      this.latest = new LatestByKey(source.name, this.#memory, packedBytes);
+    this.close();
+    if (source.kind !== "TABLE" || hasIrreproducibleKeyBytes(source)) return;
+    this.latest = new LatestByKey(source.name, this.#memory, packedBytes);
+    this.keptPartitions = new LatestByKey(source.name, this.#partitionsMemory, () => 0);
   }
 
   async #apply(records: readonly StoredRecord[]): Promise<void> {
@@ -164,10 +180,12 @@ class CachedTable {
       if (key === null) continue;
       const id = idOf(key, headers?.headers);
       try {
+        this.keptPartitions?.set(id, partitionByKey(key, this.#partitionCount) === partition ? null : partition);
         this.latest?.set(id, value && packRecord(record, key, value));
       } catch {
         // The table is too large.
-        this.dropRecords();
+        if (this.latest === undefined) this.close();
+        else this.#dropRecords();
       }
     }
   }

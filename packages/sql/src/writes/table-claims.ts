@@ -7,6 +7,7 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import { Deadline, TopicFence } from "@samsa/client/internals";
 import { type Logger, messageOf } from "@samsa/env";
 import type { DataSource } from "../sources/source.ts";
+import { TransactionSupport } from "./transaction-support.ts";
 
 /** `unfenced` if the server lacks a permission, or the cluster has no transactions. */
 export type TableClaim = TopicFence | "unfenced";
@@ -45,6 +46,7 @@ export class TableClaims {
   readonly #idPrefix: string;
   readonly #logger: Logger;
   readonly #onClaim: (topic: string) => void;
+  readonly #transactions: TransactionSupport;
   readonly #entries = new Map<string, TableEntry>();
 
   constructor(kafka: Kafka, idPrefix: string, logger: Logger, onClaim: (topic: string) => void) {
@@ -52,10 +54,12 @@ export class TableClaims {
     this.#idPrefix = idPrefix;
     this.#logger = logger;
     this.#onClaim = onClaim;
+    this.#transactions = new TransactionSupport(kafka, `${idPrefix}table-`, logger);
   }
 
   /** Takes the table from its owner, unless this server has it as far as it knows. */
   async claim(source: DataSource, deadline: Deadline): Promise<TableClaim> {
+    if (await this.#transactions.isMissing(deadline)) return "unfenced";
     const entry = this.#entryOf(source.topic);
     if (entry.claim !== undefined && entry.claim !== "unfenced") await entry.claim.renew(deadline);
     while (entry.claim === undefined || isLost(entry.claim) || entry.source !== source) {

@@ -52,16 +52,16 @@ export class TableWriter {
 
   constructor(options: TableWriterOptions) {
     const { kafka, logger, prefix, sampling } = options;
-    const { random, clock } = kafka.cluster.world;
+    const { random } = kafka.cluster.world;
     const idPrefix = `${prefix}writes-`;
     this.#options = options;
     this.#id = random.bytes(8).toString("hex");
-    const commits = new Commits(kafka, idPrefix, this.#id, sampling, this.tables);
+    const commits = new Commits(kafka, idPrefix, this.#id, sampling, this.tables, logger);
     // If that fails, the coordinator aborts them after their timeout.
     const onClaim = (topic: string): void => void commits.abortAbandoned(topic).catch(() => {});
     const claims = new TableClaims(kafka, idPrefix, logger, onClaim);
     this.#state = { locks: new RowLocks(), claims, commits, tables: this.tables };
-    this.served = new ServedLeases(this.#id, this.#state, clock);
+    this.served = new ServedLeases(this.#id, this.#state, kafka);
   }
 
   /** For records that need no owner. */

@@ -20,7 +20,7 @@ import type { Row } from "../../values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
 import { readCurrentRows } from "../../writes/current-rows.ts";
 import type { RecordToInsert } from "../../writes/insert-values.ts";
-import { PendingWrites, rowNameOf, type WriteBasis } from "../../writes/pending-writes.ts";
+import { keyIdOfRow, PendingWrites, rowNameOf, type WriteBasis } from "../../writes/pending-writes.ts";
 import type { PlannedWrite } from "../../writes/plan-write.ts";
 import { keyIdentifier, type TableReader } from "../../writes/table-cache.ts";
 import { needsOwner } from "../../writes/table-claims.ts";
@@ -44,6 +44,7 @@ interface TargetReads {
   readonly tables: TableReader;
   /** The end offsets at the first read. */
   ends: readonly number[] | undefined;
+  keptPartitions?: ReadonlyMap<string, number> | undefined;
   readonly reserved: { readonly column: string; readonly first: bigint; readonly count: number }[];
 }
 
@@ -144,11 +145,13 @@ async function addRecords(
   const basis = basisOf(source, reads);
   const adding = mapInSteps(written, ({ record }, index) => {
     const { key, value, timestamp = Math.floor(world.clock.nowMs()) } = record;
+    const row = names[index];
     const position = { partition: -1, offset: pending.records.length, timestamp };
     pending.add({
       source,
       basis,
-      row: names[index],
+      row,
+      keptPartition: row === undefined ? undefined : reads.keptPartitions?.get(keyIdOfRow(row)),
       key: key && toBufferView(key),
       value: value && toBufferView(value),
       headers: undefined,
@@ -162,7 +165,9 @@ async function addRecords(
 function trackReads(target: DataSource, lease: WriteLease, { writer }: WriteContext): TargetReads {
   const current: TableReader["current"] = async (source, options) => {
     const table = await writer.tables.current(source, options);
-    if (source === target) reads.ends ??= table.ends;
+    if (source !== target) return table;
+    reads.ends ??= table.ends;
+    reads.keptPartitions = table.keptPartitions?.items;
     return table;
   };
   const reads: TargetReads = { lease, tables: { current }, ends: undefined, reserved: [] };
