@@ -172,3 +172,15 @@ test("CREATE INDEX names the remedy for what it refuses, and has no effect on a 
     /has no effect/,
   );
 });
+
+test("a long IN list finds the rows of a short one", async () => {
+  await select("SELECT 1 FROM vo LIMIT 1", service, "on");
+  const lists = { customer: "3, -1, NULL, 7", price: "0.25, 1, 2.501", day: "'2026-01-02'", name: "'ab', ''" };
+  for (const [column, items] of Object.entries(lists)) {
+    const idsOf = (list: string) => select(`SELECT id FROM vo WHERE ${column} IN (${list}) ORDER BY id`);
+    const short = await idsOf(items);
+    assert.notEqual(short, "");
+    assert.equal(await idsOf(Array(101).fill(items).join()), short);
+  }
+  assert.match(await run(`EXPLAIN SELECT id FROM vo WHERE id IN (${[...Array(101).keys()]})`), /USING KEY \(id\)/);
+});
