@@ -1,12 +1,13 @@
 /** Three nodes and two SQL servers with the default timeouts. The pauses of a view are measured in simulated time. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
+import { type SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
 import { Kafka, text } from "@samsa/client";
 import { silentLogger, sleep } from "@samsa/env";
 import { seedsOf } from "@samsa/env/seeds";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { SqlServers } from "./sql-servers.ts";
+import { ReplicatingCluster } from "./writing-servers.ts";
 
 const settings = {
   "min.insync.replicas": "2",
@@ -19,13 +20,6 @@ const hosts = ["one", "two"];
 const statements = `SET 'samsa.sql.dialect' = 'postgresql';
   CREATE TABLE t (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', CLEANUP_POLICY = 'delete');
   CREATE MATERIALIZED VIEW total AS SELECT sum(n) AS total FROM t;`;
-
-class ReplicatingCluster extends SimulatedCluster {
-  protected override configOf(id: number) {
-    const config = super.configOf(id);
-    return { ...config, topics: { ...config.topics, defaultReplicationFactor: 3, defaultReplicationFactorMax: 3 } };
-  }
-}
 
 class Scene {
   readonly simulation: Simulation;

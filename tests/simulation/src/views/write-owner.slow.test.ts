@@ -1,9 +1,12 @@
 /** Writes through two SQL servers of one service. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { simulatedHostName } from "@samsa/broker/simulated";
 import { TopicFence } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
 import { seedsOf, testSeed } from "@samsa/env/seeds";
+import { readWholeTopic } from "../streams/read-whole.ts";
 import { type SqlConnection, SqlFailure, sqlHosts, WritingServers } from "./writing-servers.ts";
 
 const accounts = [1, 2, 3, 4];
@@ -18,11 +21,12 @@ const codeOf = (work: Promise<unknown>): Promise<string> =>
 function play(
   work: (servers: WritingServers, one: SqlConnection, two: SqlConnection) => Promise<void>,
   servers = new WritingServers(testSeed),
+  partitions = 3,
 ): Promise<void> {
   return servers.play(async () => {
     await servers.define(
-      "CREATE TABLE accounts (id int PRIMARY KEY, n int) WITH (PARTITIONS = 3, REPLICAS = 3)",
-      "CREATE TABLE transfers (id serial PRIMARY KEY, tag text, payer int, payee int, amount int) WITH (REPLICAS = 3)",
+      `CREATE TABLE accounts (id int PRIMARY KEY, n int) WITH (PARTITIONS = ${partitions})`,
+      "CREATE TABLE transfers (id serial PRIMARY KEY, tag text, payer int, payee int, amount int)",
       `INSERT INTO accounts VALUES (0, 0), ${accounts.map((id) => `(${id}, 0)`)}`,
     );
     await work(servers, servers.connect("one"), servers.connect("two"));
@@ -74,11 +78,23 @@ class Bank {
     assert(unacknowledged >= 0 && unacknowledged <= this.unknownCounts, `${unacknowledged} further counts`);
   }
 
-  async #count(sql: SqlConnection): Promise<void> {
+  /** Resolves when the view has a count that was made after the call. */
+  async countInView(host: string): Promise<void> {
+    const sql = this.#servers.connect(host);
+    // The commit at the former owner can have an unknown outcome.
+    const count = (await this.#count(sql)) ?? (await this.#count(sql)) ?? assert.fail(this.errors.at(-1));
+    const [counter] = await sql("SELECT counter FROM totals");
+    assert(Number(counter) >= Number(count), "a connection reads its own write");
+  }
+
+  async #count(sql: SqlConnection): Promise<string | undefined> {
     try {
-      this.counts.push(...(await sql(add(0))));
+      const counts = await sql(add(0));
+      this.counts.push(...counts);
+      return counts[0];
     } catch (error) {
       if (this.#isUnknown(error)) this.unknownCounts++;
+      return undefined;
     }
   }
 
@@ -109,40 +125,108 @@ function runClients(bank: Bank, goesOn: (round: number) => boolean, pauseMs: num
   );
 }
 
-async function causeFault(servers: WritingServers, kind: number): Promise<void> {
-  const { simulation, cluster, clock } = servers;
-  const { random } = simulation.world("director");
-  const [host, broker] = [sqlHosts[random.integer(2)] as string, 1 + random.integer(3)];
-  const faults: [begin: () => void, end: () => unknown][] = [
-    [() => simulation.freeze(host), () => simulation.thaw(host)],
-    [() => Object.assign(servers, { isCut: true }), () => Object.assign(servers, { isCut: false })],
-    [() => servers.kill(host), () => servers.start(host)],
-    [() => simulation.network.isolate(host), () => simulation.network.healAll()],
-    [() => cluster.kill(broker), () => cluster.start()],
-    [() => simulation.freeze(`node-${broker}`), () => simulation.thaw(`node-${broker}`)],
-  ];
-  const [begin, end] = faults[kind % faults.length] as (typeof faults)[number];
-  begin();
-  await sleep(clock, 3000 + random.integer(5000));
-  await end();
-  await sleep(clock, 1000 + random.integer(2000));
+/** The account 0 only counts up, and transfers keep the sum of the others at zero. */
+const totalsView = `CREATE MATERIALIZED VIEW totals AS
+  SELECT sum(n) FILTER (WHERE id = 0) AS counter, sum(n) FILTER (WHERE id > 0) AS balance FROM accounts`;
+
+/** Returns the number of reads. A connection lasts until its server is killed. */
+async function readTotals(servers: WritingServers, host: string, goesOn: () => boolean): Promise<number> {
+  let reads = 0;
+  while (goesOn()) {
+    await sleep(servers.clock, 100);
+    if (!servers.isRunning(host)) continue;
+    const sql = servers.connect(host);
+    for (let last = 0; goesOn() && sql.isOpen(); await sleep(servers.clock, 150)) {
+      const rows = await sql("SELECT * FROM totals").catch(ignoreSqlFailure);
+      if (rows === undefined) continue;
+      const [counter = Number.NaN, balance] = String(rows).split("|").map(Number);
+      assert.equal(balance, 0, `the total that ${host} reads`);
+      assert(counter >= last, `${host} reads the counter ${counter} after ${last}`);
+      [last, reads] = [counter, reads + 1];
+    }
+  }
+  return reads;
 }
 
-for (const seed of seedsOf(2))
-  test(`transfers through two servers lose no acknowledged write under kills, freezes and cut links (seed ${seed})`, (t) =>
-    play(async (servers) => {
-      const bank = new Bank(servers);
-      let isFaulty = true;
-      const clients = runClients(bank, () => isFaulty, 600);
-      for (let count = 0; count < 6; count++) await causeFault(servers, seed + count);
-      isFaulty = false;
-      await clients;
-      // A commit with an unknown outcome has ended when its rows can be written again.
-      for (const host of sqlHosts) await servers.connect(host)("UPDATE accounts SET n = n");
-      await bank.check(servers.connect("two"));
-      t.diagnostic(`${bank.transfers.size} transfers, ${bank.counts.length} counts, ${bank.errors.length} errors`);
-      assert(bank.counts.length > 10, "the clients have made progress");
-    }, new WritingServers(seed)));
+function ignoreSqlFailure(error: unknown): undefined {
+  if (!(error instanceof SqlFailure)) throw error;
+}
+
+interface Fault {
+  readonly name: string;
+  readonly begin: () => unknown;
+  readonly end: () => unknown;
+}
+
+function faultsOf(servers: WritingServers, host: string, broker: number): Fault[] {
+  const { simulation, cluster } = servers;
+  const node = simulatedHostName(broker);
+  const cut = (isCut: boolean) => () => Object.assign(servers, { isCut });
+  return [
+    { name: "a frozen server", begin: () => simulation.freeze(host), end: () => simulation.thaw(host) },
+    { name: "a cut link between the servers", begin: cut(true), end: cut(false) },
+    { name: "a killed server", begin: () => servers.kill(host), end: () => servers.start(host) },
+    {
+      name: "a server without brokers",
+      begin: () => simulation.network.isolate(host),
+      end: () => simulation.network.healAll(),
+    },
+    { name: "a killed broker", begin: () => cluster.kill(broker), end: () => cluster.start() },
+    { name: "a frozen broker", begin: () => simulation.freeze(node), end: () => simulation.thaw(node) },
+  ];
+}
+
+const pauseMsMax = 15_000;
+
+// The accounts have one partition: with several servers, a commit to several can take two steps of a view.
+for (const seed of seedsOf(1))
+  test(`transfers through two servers lose no acknowledged write under kills, freezes and cut links, and their view is right and pauses for 15 s at most (seed ${seed})`, (t) =>
+    play(
+      async (servers, one) => {
+        const { clock, random } = servers.simulation.world("director");
+        await servers.define(totalsView);
+        await one("SET samsa.fresh = on");
+        await one("SELECT * FROM totals");
+        const bank = new Bank(servers);
+        let isFaulty = true;
+        const causeFaults = async (): Promise<void> => {
+          for (let kind = 0; kind < 6; kind++) {
+            await sleep(clock, 1000 + random.integer(2000));
+            const [host, other] = servers.hasViewTask("one") ? sqlHosts : ["two", "one"];
+            const faults = faultsOf(servers, host, 1 + random.integer(3));
+            const { name, begin, end } = faults[(seed + kind) % faults.length] as Fault;
+            const startMs = clock.monotonicMs();
+            await begin();
+            await bank.countInView(other);
+            const pauseMs = Math.round(clock.monotonicMs() - startMs);
+            t.diagnostic(`${name}: ${pauseMs} ms`);
+            assert(pauseMs <= pauseMsMax, `with ${name}, a write takes ${pauseMs} ms to reach the view`);
+            await sleep(clock, random.integer(2000));
+            await end();
+            while (!servers.cluster.isWhole) await sleep(clock, 100);
+          }
+        };
+        const [reads] = await Promise.all([
+          Promise.all(sqlHosts.map((host) => readTotals(servers, host, () => isFaulty))),
+          runClients(bank, () => isFaulty, 1000),
+          causeFaults().finally(() => {
+            isFaulty = false;
+          }),
+        ]);
+        // A commit with an unknown outcome has ended when its rows can be written again.
+        for (const host of sqlHosts) await servers.connect(host)("UPDATE accounts SET n = n");
+        const sql = servers.connect("two");
+        await bank.check(sql);
+        await sql("SET samsa.fresh = on");
+        assert.deepEqual(await sql("SELECT * FROM totals"), await sql("SELECT n, 0 FROM accounts WHERE id = 0"));
+        t.diagnostic(
+          `${bank.transfers.size} transfers, ${bank.counts.length} counts, ${bank.errors.length} errors, ${reads} reads`,
+        );
+        assert(bank.counts.length > 10 && Math.min(...reads) > 10, "the clients have made progress");
+      },
+      new WritingServers(seed, 3),
+      1,
+    ));
 
 test("concurrent writes through two servers get no error", () =>
   play(async (servers, one) => {
@@ -206,6 +290,16 @@ for (const rows of [[1], [1, 2]])
       for (const sql of [one, two]) for (const text of ["BEGIN", ...rows.map((id) => add(id))]) await sql(text);
       assert.deepEqual([await codeOf(one("COMMIT")), await codeOf(two("COMMIT"))], ["done", "40001"]);
     }));
+
+test("an owner that is cut off from the brokers, but not from the other server, delays a write by seconds", () =>
+  play(async ({ simulation, clock }, _, two) => {
+    simulation.network.isolate("one");
+    const startMs = clock.monotonicMs();
+    // The first commit can have reached the owner.
+    await codeOf(two(add(1)));
+    assert.deepEqual(await two(add(2)), ["1"]);
+    assert(clock.monotonicMs() - startMs < 5000);
+  }));
 
 test("a large transaction is passed to the owner in parts", () =>
   play(async (_, one, two) => {
@@ -276,7 +370,7 @@ test("a commit to an offline stream delays no commit to a table", () =>
     const startMs = servers.clock.monotonicMs();
     await one("UPDATE accounts SET n = 1");
     assert(servers.clock.monotonicMs() - startMs < 2000);
-  }));
+  }, new WritingServers(testSeed, 3)));
 
 const expiring = {
   "transactional.id.expiration.ms": "5000",
@@ -284,8 +378,64 @@ const expiring = {
 };
 
 test("a write of several rows succeeds after its transactional id has expired", () =>
-  play(async (servers, one) => {
-    await sleep(servers.clock, 10_000);
-    assert.deepEqual(await servers.client().admin().transactions.list(), []);
-    assert.equal((await one("UPDATE accounts SET n = 1 RETURNING n")).length, 5);
-  }, new WritingServers(testSeed, expiring)));
+  play(
+    async (servers, one) => {
+      await sleep(servers.clock, 10_000);
+      assert.deepEqual(await servers.client().admin().transactions.list(), []);
+      assert.equal((await one("UPDATE accounts SET n = 1 RETURNING n")).length, 5);
+    },
+    new WritingServers(testSeed, 1, expiring),
+  ));
+
+test("a row is written although the brokers cannot create the topic of transactions", () => {
+  const settings = { "transaction.state.log.replication.factor": "3" };
+  return new WritingServers(testSeed, 1, settings).play(async (servers) => {
+    await servers.define("CREATE TABLE notes (id serial PRIMARY KEY, text text)");
+    for (const [index, host] of sqlHosts.entries())
+      assert.deepEqual(await servers.connect(host)("INSERT INTO notes (text) VALUES ('a') RETURNING id"), [
+        `${index + 1}`,
+      ]);
+    assert((await servers.client().admin().topics.describe(["__transaction_state"]))[0]?.error !== undefined);
+  });
+});
+
+test("all records of a row stay in one partition after partitions were added, so compaction revives no deleted row", () =>
+  play(async (servers, one, two) => {
+    const kafka = servers.client();
+    await one("INSERT INTO accounts SELECT i, 0 FROM generate_series(5, 19) i");
+    await kafka.admin().topics.addPartitions([{ name: "accounts", partitions: 7 }]);
+    await sleep(servers.clock, 500);
+    for (const id of accounts) await (id % 2 === 0 ? one : two)(add(id));
+    await two("DELETE FROM accounts WHERE id < 15");
+    await one("INSERT INTO accounts SELECT i, 1 FROM generate_series(10, 14) i");
+    const partitions = new Map<string, Set<number>>();
+    for (const { key, partition } of await readWholeTopic(kafka, "accounts"))
+      partitions.set(`${key}`, (partitions.get(`${key}`) ?? new Set<number>()).add(partition));
+    assert.deepEqual(
+      Array.from(partitions.values(), ({ size }) => size),
+      Array(20).fill(1),
+    );
+    assert.deepEqual(await two("SELECT count(*), sum(n) FROM accounts"), ["10|5"]);
+  }));
+
+test("a view's topic keeps all changes by default, and with COMPACTION_LAG_MS only the recent ones", () => {
+  const servers = new WritingServers(testSeed, 1, { "log.cleaner.backoff.ms": "1000" });
+  return servers.play(async ({ clock }) => {
+    await servers.define(
+      "CREATE TABLE accounts (id int PRIMARY KEY, n int)",
+      "CREATE MATERIALIZED VIEW whole AS SELECT * FROM accounts",
+      "CREATE MATERIALIZED VIEW recent WITH (COMPACTION_LAG_MS = 1000) AS SELECT * FROM accounts",
+    );
+    const sql = servers.connect("one");
+    for (let n = 1; n <= 6; n++) {
+      await sleep(clock, n === 5 ? 61_000 : 0);
+      await sql(`INSERT INTO accounts VALUES (1, ${n}) ON CONFLICT (id) DO UPDATE SET n = ${n}`);
+      await sql("SELECT * FROM whole, recent");
+    }
+    await sleep(clock, 3000);
+    const numbersIn = async (topic: string): Promise<number[]> =>
+      (await readWholeTopic(servers.client(), topic)).map(({ value }) => JSON.parse(`${value}`).n);
+    assert.deepEqual(await numbersIn("whole"), [1, 2, 3, 4, 5, 6]);
+    assert.deepEqual(await numbersIn("recent"), [4, 5, 6]);
+  });
+});

@@ -1,4 +1,4 @@
-/** Three brokers and two SQL servers that pass requests to each other, with connections as a driver has them. */
+/** Brokers and two SQL servers that pass requests to each other, with connections as a driver has them. */
 
 import assert from "node:assert/strict";
 import { SimulatedCluster } from "@samsa/broker/simulated";
@@ -31,14 +31,31 @@ export class SqlFailure extends Error {
 }
 
 /** Resolves to the rows, with `|` between their values. */
-export type SqlConnection = ((text: string) => Promise<string[]>) & { close(): void };
+export type SqlConnection = ((text: string) => Promise<string[]>) & { close(): void; isOpen(): boolean };
 
 interface Process {
   readonly service: SqlService;
   readonly clock: Clock;
+  readonly killed: PromiseWithResolvers<void>;
 }
 
 const responseTimeoutMs = 40_000;
+/** As between real servers. */
+const silenceMsMax = 3000;
+
+const socketError = (code: string): Error => Object.assign(new Error(code), { code });
+
+/** New topics get a replica on each node, as after `samsa start`. */
+export class ReplicatingCluster extends SimulatedCluster {
+  protected override configOf(id: number) {
+    const config = super.configOf(id);
+    const replicas = this.ids.length;
+    return {
+      ...config,
+      topics: { ...config.topics, defaultReplicationFactor: replicas, defaultReplicationFactorMax: replicas },
+    };
+  }
+}
 
 export class WritingServers {
   readonly simulation: Simulation;
@@ -48,15 +65,18 @@ export class WritingServers {
   isCut = false;
   readonly #processes = new Map<string, Process>();
 
-  constructor(seed: number, settings: Readonly<Record<string, string>> = {}) {
+  constructor(seed: number, nodes = 1, settings: Readonly<Record<string, string>> = {}) {
     this.simulation = createSimulation({ seed });
     this.clock = this.simulation.world("director").clock;
-    this.cluster = new SimulatedCluster(this.simulation, {
-      nodes: 3,
+    this.cluster = new ReplicatingCluster(this.simulation, {
+      nodes,
       settings: {
         "offsets.topic.num.partitions": "1",
         "transaction.state.log.num.partitions": "3",
-        "min.insync.replicas": "2",
+        "min.insync.replicas": String(Math.min(nodes, 2)),
+        "offsets.topic.replication.factor": String(nodes),
+        "transaction.state.log.replication.factor": String(nodes),
+        "transaction.state.log.min.isr": String(Math.min(nodes, 2)),
         ...settings,
       },
     });
@@ -83,14 +103,15 @@ export class WritingServers {
       world,
       stateDirectory: "/state",
       logger: isOneSeed ? singleSeedLogger : silentLogger,
-      viewEndpoint: host,
+      viewEndpoint: `${host}:1`,
       forwardQuery: this.#forwarder(world.clock),
     };
     const service = await openSqlService(options, undefined, () => createMemoryStorage());
-    this.#processes.set(host, { service, clock: world.clock });
+    this.#processes.set(host, { service, clock: world.clock, killed: Promise.withResolvers() });
   }
 
   kill(host: string): void {
+    this.#processes.get(host)?.killed.resolve();
     this.#processes.delete(host);
     this.simulation.kill(host);
     this.simulation.restart(host);
@@ -100,8 +121,14 @@ export class WritingServers {
     return this.#processes.has(host);
   }
 
+  hasViewTask(host: string): boolean {
+    return [...(this.#processes.get(host)?.service.runningQueries.values() ?? [])].some(
+      ({ view }) => view?.task !== undefined,
+    );
+  }
+
   connect(host: string): SqlConnection {
-    const { service, clock } = this.#processes.get(host) ?? assert.fail(`${host} does not run`);
+    const { service, clock, killed } = this.#processes.get(host) ?? assert.fail(`${host} does not run`);
     const session = { properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() };
     const execute = async (text: string): Promise<string[]> => {
       // The timers of a frozen or killed process do not fire.
@@ -117,10 +144,18 @@ export class WritingServers {
       }
     };
     const run = (text: string): Promise<string[]> =>
-      new Deadline(this.clock, responseTimeoutMs).within(execute(text), "no response").catch((error: unknown) => {
-        throw error instanceof SqlFailure ? error : new SqlFailure("lost", text);
-      });
-    return Object.assign(run, { close: () => void clock.setTimer(1, () => endSession(session)) });
+      new Deadline(this.clock, responseTimeoutMs)
+        .within(
+          Promise.race([execute(text), killed.promise.then(() => Promise.reject(new Error("killed")))]),
+          "no response",
+        )
+        .catch((error: unknown) => {
+          throw error instanceof SqlFailure ? error : new SqlFailure("lost", text);
+        });
+    return Object.assign(run, {
+      close: () => void clock.setTimer(1, () => endSession(session)),
+      isOpen: () => this.#processes.get(host)?.service === service,
+    });
   }
 
   /** Creates tables, and waits until both servers know them. */
@@ -134,19 +169,29 @@ export class WritingServers {
       await (this.isCut ? new Promise(() => {}) : sleep(clock, 1));
     };
     const open = async (endpoint: string, body: string, signal: AbortSignal) => {
-      const target = this.#processes.get(endpoint);
-      if (target === undefined) throw new Error("connection refused");
+      const target = this.#processes.get(endpoint.replace(":1", ""));
+      if (target === undefined) throw socketError("ECONNREFUSED");
       await travel(target.clock);
       const { sql, properties } = JSON.parse(body);
       const session = { properties: new Map<string, string>(Object.entries(properties)), variables: new Map() };
       return target.service.query(sql, session, { signal });
     };
     return async function* ({ endpoint, body, signal }) {
-      const result = await open(endpoint, body, signal);
+      const timely = <Result>(work: Promise<Result>): Promise<Result> => {
+        const expiry = Promise.withResolvers<never>();
+        const timer = ownClock.setTimer(silenceMsMax, () => expiry.reject(socketError("ETIMEDOUT")));
+        return Promise.race([work, expiry.promise]).finally(() => timer.cancel());
+      };
+      const result = await timely(open(endpoint, body, signal));
       assert(result.type === "rows");
-      for await (const { columns } of result.rows) {
-        await travel(ownClock);
-        yield JSON.stringify(columns);
+      const rows = result.rows[Symbol.asyncIterator]();
+      try {
+        for (let row = await timely(rows.next()); !row.done; row = await timely(rows.next())) {
+          await timely(travel(ownClock));
+          yield JSON.stringify(row.value.columns);
+        }
+      } finally {
+        rows.return?.().catch(() => {});
       }
     };
   }
