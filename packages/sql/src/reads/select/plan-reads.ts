@@ -127,9 +127,12 @@ function isBuffered(node: Relation): boolean {
   return ["aggregate", "join", "ordered", "expand"].includes(node.type) || inputsOf(node).some(isBuffered);
 }
 
-/** For EXPLAIN, as if all indexes were built. */
+/** As if all were built. */
+export const declaredIndexes: IndexesOf = (source) => (hasStore(source) ? indexesOf(source) : undefined);
+
+/** For EXPLAIN. */
 export function printReads(plan: PlannedStandardSelect): string {
-  const { root, flows } = planReads(plan, (source) => (hasStore(source) ? indexesOf(source) : undefined));
+  const { root, flows } = planReads(plan, declaredIndexes);
   const notes = new Map<DataflowStep, string>();
   for (const [feed, { firstStep }] of flows)
     if (feed.type === "range") notes.set(firstStep, (notes.get(firstStep) ?? "") + printAccessPaths(feed.paths));

@@ -13,6 +13,7 @@ import { planSelect } from "../../ksqldb/plan/plan-select.ts";
 import { printPlanSteps } from "../../ksqldb/plan/print-steps.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
 import type { PlanStep } from "../../planning/steps.ts";
+import { printHints } from "../../reads/access/index-advice.ts";
 import { printReads } from "../../reads/select/plan-reads.ts";
 import { chooseDialect, type PlannedStandardSelect } from "../../reads/select/plan-select.ts";
 import { processorNameGenerator } from "../../records/graph-context.ts";
@@ -102,7 +103,10 @@ function describeStandardSelect(plan: PlannedStandardSelect): DescribedPlan {
     sources: sources.map(({ name }) => name),
     sinks: [],
     topology: "",
-    executionPlan: kind === "pull" ? [printReads(plan), ...storageHintsOf(plan)].join("\n") : printDataflow(root),
+    executionPlan:
+      kind === "pull"
+        ? [printReads(plan), ...storageHintsOf(plan), ...printHints(plan)].join("\n")
+        : printDataflow(root),
   };
 }
 
