@@ -1,7 +1,8 @@
 /**
  * Reads ranges of a view's store on the server that has its task. The request is a SELECT from the view, so it needs
  * the same permission, with the ranges in a property. Each row of the response is one list in row-bytes.ts's format:
- * first the ids of the built indexes, and then batches of entries.
+ * first the ids of the built indexes, and then batches of entries. A request for changed keys gets batches of these
+ * instead, and last a list with the ids of their indexes. Without that list the keys are not known, as in 0.10.
  */
 
 import { Deadline } from "@samsa/client/internals";
@@ -17,6 +18,7 @@ import { type DataSource, hasStore, kindInWords } from "../../sources/source.ts"
 import { mergeRanges, rangeBeyond } from "../../storage/key-ranges.ts";
 import type { StoreEntry } from "../../storage/operator-store.ts";
 import type { Row } from "../../values/sql-value.ts";
+import type { KeyChanges } from "../../views/task/changed-keys.ts";
 import { indexPrefix, rowsPrefix } from "../../views/task/result-indexes.ts";
 import { type RangeRequest, type ResultSnapshot, ViewTaskMoved } from "../../views/task/result-snapshot.ts";
 import { sharedStoreName } from "../../views/task/shared-store.ts";
@@ -27,6 +29,8 @@ import type { SourceRowsOptions } from "../pull/source-rows.ts";
 /** Unlike a local read, it ends after `count` entries. */
 interface CountedRequest extends RangeRequest {
   readonly countsEachRange?: boolean;
+  /** Asks for the keys that have changed after this step. */
+  readonly changedAfter?: number;
 }
 
 interface RemoteRequest extends CountedRequest {
@@ -36,6 +40,7 @@ interface RemoteRequest extends CountedRequest {
 
 const requestProperty = "request.samsa.view.ranges";
 const rangesMax = 2000;
+const keysPerRow = 2000;
 /** The wait for a step that the requesting server has seen first. */
 const commitWaitMs = 1000;
 /** Set while the last request has succeeded. It saves the next query a request. */
@@ -83,6 +88,15 @@ export class RemoteView {
     if (known !== undefined && this.#view.indexes.every(({ id }) => known.includes(id))) return known;
     await this.#request({ index: undefined, ranges: [], isBackward: false, count: undefined }).next();
     return knownIndexes.get(this.#view) ?? [];
+  }
+
+  /** Returns undefined if that server does not know them. */
+  async fetchKeyChanges(changedAfter: number): Promise<KeyChanges | undefined> {
+    const lists: unknown[][] = [];
+    const request = { index: undefined, ranges: [], isBackward: false, count: undefined, changedAfter };
+    for await (const list of this.#request(request)) lists.push(list);
+    const [indexes] = lists.pop() ?? [];
+    return Array.isArray(indexes) ? { keys: lists.flat() as string[], indexes } : undefined;
   }
 
   readonly prefetch = async (request: RangeRequest): Promise<void> => {
@@ -177,6 +191,12 @@ export async function* serveRanges(
   const slice = new TimeSlice(clock, foregroundSliceMs);
   try {
     yield encode(snapshot.readyIndexes);
+    const changes = request.changedAfter && task?.circuit.result?.keyChanges(request.changedAfter, request.step);
+    if (changes) {
+      for (let at = 0; at < changes.keys.length; at += keysPerRow)
+        yield encode(changes.keys.slice(at, at + keysPerRow));
+      yield encode([changes.indexes]);
+    }
     for (const ranges of request.countsEachRange ? request.ranges.map((range) => [range]) : [request.ranges]) {
       let left = request.count ?? Number.POSITIVE_INFINITY;
       running.view.reads.add(snapshot);
@@ -196,7 +216,7 @@ export async function* serveRanges(
 
 function decodeRequest(text: string): RemoteRequest {
   const request = JSON.parse(text) as RemoteRequest;
-  const { ranges, step, index, count = 1 } = request;
+  const { ranges, step, index, count = 1, changedAfter = 0 } = request;
   const prefix = index === undefined ? rowsPrefix : indexPrefix(Number(index));
   const isRange = (range: unknown): boolean =>
     Array.isArray(range) &&
@@ -206,7 +226,7 @@ function decodeRequest(text: string): RemoteRequest {
     Array.isArray(ranges) &&
     ranges.length <= rangesMax &&
     ranges.every(isRange) &&
-    [step, count].every(Number.isInteger)
+    [step, count, changedAfter].every(Number.isInteger)
   )
     return { ...request, ranges: mergeRanges(ranges), isBackward: request.isBackward === true };
   throw new Error(`The property ${requestProperty} is invalid.`);

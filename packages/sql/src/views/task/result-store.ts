@@ -12,6 +12,7 @@ import { LsmStore } from "../../storage/lsm/lsm-store.ts";
 import type { PageStorage } from "../../storage/operator-store.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { estimateBytes } from "../../values/value-bytes.ts";
+import { ChangedKeys, type KeyChanges } from "./changed-keys.ts";
 import { ResultIndexes, rowsPrefix } from "./result-indexes.ts";
 import { type ResultChange, ResultSnapshot, type SnapshotMemory, type SnapshotSource } from "./result-snapshot.ts";
 
@@ -37,6 +38,7 @@ export class ResultStore extends LsmStore {
   readonly indexes: ResultIndexes;
   /** Its values have one item, which is null for a new row. */
   readonly #undo: LsmStore;
+  readonly #changedKeys: ChangedKeys;
   readonly #snapshots = new Set<ResultSnapshot>();
   /** The last step that is committed. */
   #step: number;
@@ -51,6 +53,7 @@ export class ResultStore extends LsmStore {
     super(rows);
     this.#undo = new LsmStore(undo);
     this.#step = step;
+    this.#changedKeys = new ChangedKeys(step > 0 && !isInStep);
     this.indexes = new ResultIndexes(this, (key, entry, before) => {
       if (this.#step > 0) this.#remember(key, entry, before);
       this.write(key, entry);
@@ -76,6 +79,7 @@ export class ResultStore extends LsmStore {
   }
 
   #remember(key: string, entry: Row | undefined, current: Row | undefined): void {
+    this.#changedKeys.add(key);
     if (this.#undoStep === this.#step + 1) {
       this.#storeUndo(key, current);
       return;
@@ -155,6 +159,7 @@ export class ResultStore extends LsmStore {
     for (const snapshot of this.#snapshots)
       for (const [key, { before }] of this.#changes) snapshot.preserve(key, before);
     this.#history = this.#nextHistory;
+    this.#changedKeys.published(this.#step, step);
     this.#step = step;
     this.#changes = new Map();
     this.#changesBytes = 0;
@@ -195,6 +200,12 @@ export class ResultStore extends LsmStore {
     for (const { changes } of steps.slice(0, age).reverse())
       for (const [key, { before }] of changes) snapshot.preserve(key, before);
     return snapshot;
+  }
+
+  /** Returns what the steps after `from` and up to `to` have changed; undefined if that is not known here. */
+  keyChanges(from: number, to: number): KeyChanges | undefined {
+    const keys = this.#changedKeys.between(from, to);
+    return keys && { keys, indexes: this.indexes.readyAt(from) };
   }
 
   close(reason: Error): void {
