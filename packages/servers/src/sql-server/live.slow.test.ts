@@ -75,11 +75,12 @@ test("a live query follows its rows, and keeps them and their objects through a 
 
 test("a query that cannot be live fails with advice, beside one that works", async (t) => {
   for (const [query, message] of [
-    [db.live`SELECT count(*) FROM orders`, /into a materialized view/],
-    [db.live`SELECT a.id FROM orders a JOIN orders b USING (id)`, /into a materialized view/],
+    [db.live`SELECT relname FROM orders JOIN pg_class ON relnatts = id`, /pg_class/i],
+    [db.live`SELECT count(*) FROM orders WHERE id = $1`, /no parameter/],
+    [db.live`SELECT count(*) FROM orders WHERE id = ${"one"}`, /'one' is not a whole number/],
+    [db.live`SELECT sum(1 / (id - 1)) FROM orders`, /zero/],
     [db.live`SELECT * FROM items`, /ITEMS is none/],
     [db.live`SELECT random() FROM orders`, /random/i],
-    [db.live`SELECT id FROM orders WHERE to_timestamp(cents) > now()`, /now\(\)/i],
     [db.live`DELETE FROM items`, /one SELECT/],
   ] as const) {
     await becomes(t, query, "failed");
@@ -89,6 +90,19 @@ test("a query that cannot be live fails with advice, beside one that works", asy
   await becomes(t, ordersOf("' OR true --"), "live");
   await assert.rejects(db.all`SELECT 1 / (id - 1) FROM orders`, { code: "invalid", message: /zero/ });
   await assert.rejects(db.all`SELECT missing FROM orders`, { code: "invalid", message: /missing/i });
+});
+
+test("a live query has joins, nested JSON and COLLATE, and keeps the objects of its unchanged rows", async (t) => {
+  await run("INSERT INTO items VALUES (21, 'Zoe', 1), (22, 'émil', 2), (23, 'Zoe', 3);");
+  const query = db.live`SELECT customer, (SELECT json_agg(json_build_object('id', o.id) ORDER BY o.id) FROM orders o
+      WHERE o.customer = c.customer) AS list
+    FROM (SELECT DISTINCT customer FROM orders WHERE id > ${20}) c ORDER BY customer COLLATE "en-x-icu"`;
+  const emil = { customer: "émil", list: [{ id: 22 }] };
+  await becomes(t, query, "live", [emil, { customer: "Zoe", list: [{ id: 21 }, { id: 23 }] }]);
+  const [kept] = query.getSnapshot().rows;
+  await run("DELETE FROM items WHERE id = 21;");
+  await becomes(t, query, "live", [emil, { customer: "Zoe", list: [{ id: 23 }] }]);
+  assert.equal(query.getSnapshot().rows[0], kept);
 });
 
 test("values and parameters are those of the driver pg", async () => {

@@ -1,6 +1,7 @@
 /** Rows in JSON, from which a client makes the values that the driver `pg` returns by default. */
 import type { ResultColumn, ValueForm } from "../live-client/protocol.ts";
 import { jsonOf, textOf } from "../postgresql/expressions/texts.ts";
+import { distinctNames } from "../reads/select/distinct-names.ts";
 import { partsOf } from "../values/intervals.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
@@ -54,11 +55,12 @@ function encodeValue(value: SqlValue, type: SqlType, encoding: Encoding): unknow
   return encoding[1](value as never, type);
 }
 
-export function createRowEncoder(fields: readonly { readonly name: string; readonly type: SqlType }[]): {
+export function createRowEncoder(fields: readonly { readonly written: string; readonly type: SqlType }[]): {
   readonly columns: readonly ResultColumn[];
   readonly encode: (row: Row) => string;
 } {
-  const encoded = fields.map(({ name, type }) => ({ name, type, encoding: encodingOf(type) }));
+  const names = distinctNames(fields.map(({ written }) => written));
+  const encoded = fields.map(({ type }, index) => ({ name: names[index] as string, type, encoding: encodingOf(type) }));
   return {
     columns: encoded.map(({ name, encoding: [form] }) => [name, form]),
     encode: (row) =>

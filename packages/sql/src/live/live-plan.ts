@@ -1,4 +1,4 @@
-/** Plans a live query twice: as a function of one row for the view's changes, and as a SELECT for its first rows. */
+/** Plans a live query of one view twice: as a function of one row for the view's changes, and as a SELECT for its first rows. */
 
 import { evaluator } from "../dataflow/flow.ts";
 import { plannedRowCount } from "../postgresql/binding/row-counts.ts";
@@ -42,12 +42,13 @@ export function isLivePlan({ relation }: StandardPlan): boolean {
   return first.type === "scan" && first.source.view?.hasEpochs === true;
 }
 
-/** Throws StatementError if the query cannot be live. */
+/** Throws StatementError unless the query takes one consistent view row by row. */
 export function planLiveQuery(statement: StandardSelect, context: SelectContext, log: ProcessingLog): LivePlan {
   const { limit, offset, ...query } = statement.query;
   const plan = planStandardQuery({ query, queryText: context.text.slice(query.at.start) }, context.plan, "push");
   const [first, ...steps] = rowStepsOf(plan.relation);
-  if (first.type !== "scan" || !isLivePlan(plan)) throw new StatementError(query, refusalOf(first));
+  if (first.type !== "scan" || !isLivePlan(plan))
+    throw new StatementError(query, "The query no longer takes one consistent view row by row. Start it again.");
   const { fields, order } = plan;
   return {
     source: first.source,
@@ -60,15 +61,6 @@ export function planLiveQuery(statement: StandardSelect, context: SelectContext,
     resultOf: compileSteps(first, steps, resultColumnsOf(plan), log),
     planFirstRows: planFirstRows.bind(undefined, { ...statement, query }, context),
   };
-}
-
-function refusalOf(first: Relation): string {
-  if (first.type !== "scan")
-    return "A live query reads one view, with columns, conditions, ORDER BY and LIMIT. Put a join, an aggregate, DISTINCT, a subquery or a window function into a materialized view, and follow that.";
-  const { name, view } = first.source;
-  return view === undefined
-    ? `A live query reads a view, and ${name} is none. Create one with CREATE MATERIALIZED VIEW.`
-    : `A live query needs a consistent view, and ${name} runs in stages. Replace it with one that has TASKS = 1.`;
 }
 
 /** Returns the steps at the end that take one row at a time, after their input. */

@@ -11,22 +11,17 @@ import assert from "node:assert";
 import type { ViewProgress } from "@samsa/client/internals";
 import type { EpochRange, ResultEpochs } from "../live-client/frontier.ts";
 import { LiveError, type ResultProgress } from "../live-client/protocol.ts";
-import type { MemoryAccount, QueryMemory } from "../reads/query-memory.ts";
+import type { MemoryAccount } from "../reads/query-memory.ts";
 import { runStandardPull } from "../reads/select/pull.ts";
 import { withScanReader } from "../reads/select/scan-rows.ts";
-import type { EpochReadOptions } from "../reads/views/common-epoch.ts";
 import { keyOfColumns, orderedKeyOfColumns } from "../storage/sort-keys.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../values/value-bytes.ts";
 import type { LivePlan } from "./live-plan.ts";
 import { capacityFor, RowWindow, type WindowRow } from "./row-window.ts";
+import { type FollowOptions, runSubscription } from "./subscription.ts";
 import { type FeedSubscriber, ViewFeed } from "./view-feed.ts";
-
-export interface FollowOptions extends Omit<EpochReadOptions, "memory"> {
-  readonly queryMemory: QueryMemory;
-  /** Rejects if the user may no longer read the topic. Undefined without authentication. */
-  readonly authorize: ((topic: string) => Promise<void>) | undefined;
-}
+import { viewOf } from "./view-progress.ts";
 
 export interface RowsListener<Item> {
   /** It is asked for each load and step. */
@@ -39,37 +34,18 @@ export interface RowsListener<Item> {
   readonly hold?: () => void;
 }
 
-export const liveRowsMax = 10_000;
-const authorizationIntervalMs = 3000;
-
 /** Rejects when `signal` aborts, when the view is replaced, and after any failure. */
-export async function followView<Item extends SqlValue>(
+export function followView<Item extends SqlValue>(
   plan: LivePlan,
   listener: RowsListener<Item>,
   options: FollowOptions,
 ): Promise<never> {
-  const { epochs, signal, authorize, kafka } = options;
-  const { topic, name, columns } = plan.source;
-  await authorize?.(topic);
-  signal.throwIfAborted();
-  const view = epochs.views.get(topic);
-  if (view === undefined || JSON.stringify(view.running.target.columns) !== JSON.stringify(columns))
-    throw new Error(`The view ${name} is starting on this server.`);
-  const subscriber = new Subscriber(plan, listener, ViewFeed.of(view, epochs), options);
-  const stop = (): void => subscriber.fail(signal.reason);
-  const { clock } = kafka.cluster.world;
-  const check = (): void => {
-    timer = clock.setTimer(authorizationIntervalMs, check);
-    authorize?.(topic).catch((error: unknown) => subscriber.fail(error));
-  };
-  let timer = authorize && clock.setTimer(authorizationIntervalMs, check);
-  signal.addEventListener("abort", stop);
-  try {
-    return await subscriber.failure.promise;
-  } finally {
-    timer?.cancel();
-    signal.removeEventListener("abort", stop);
-  }
+  const { epochs } = options;
+  return runSubscription(
+    [plan.source],
+    options,
+    () => new Subscriber(plan, listener, ViewFeed.of(viewOf(plan.source, epochs), epochs), options),
+  );
 }
 
 type State<Item> =

@@ -6,7 +6,8 @@ import { rowText } from "../storage/sort-keys.ts";
 import { isSameType } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { LivePlan } from "./live-plan.ts";
-import { type FollowOptions, followView, liveRowsMax } from "./subscriber.ts";
+import { followView } from "./subscriber.ts";
+import { type FollowOptions, liveRowsMax } from "./subscription.ts";
 
 /** The query fails after so many attempts without a result. */
 const triesMax = 5;

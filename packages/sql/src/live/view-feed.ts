@@ -12,6 +12,7 @@ import { SourceChangeDecoder } from "../records/source-changes.ts";
 import { keyOfColumns } from "../storage/sort-keys.ts";
 import type { Row } from "../values/sql-value.ts";
 import { RowRouter } from "./row-router.ts";
+import { completeMsOf, progressIntervalMs, requireCurrent } from "./view-progress.ts";
 
 /** None of its methods throws. */
 export interface FeedSubscriber {
@@ -24,8 +25,6 @@ export interface FeedSubscriber {
 }
 
 const loadsMax = 8;
-/** Subscribers without changes learn this often how current they are. */
-const progressIntervalMs = 1000;
 
 const feeds = new WeakMap<TrackedView, ViewFeed>();
 
@@ -88,16 +87,12 @@ export class ViewFeed {
     else if (this.step !== undefined) subscriber.publish(this.step);
   }
 
-  completeMsOf({ step, completeMs }: ViewProgress): number {
-    const ofStep = Math.max(completeMs, (this.#view.steps.at(-1)?.step === step && this.#view.completeMs) || 0);
-    // A query in stages on the way can be further behind.
-    return Math.min(ofStep, this.#view.running.completeness.lastCompleteMs);
+  completeMsOf(step: ViewProgress): number {
+    return completeMsOf(this.#view, step);
   }
 
-  /** Throws unless the server still has this version of the view. */
   requireCurrent(): void {
-    const { name } = this.#view.running.target;
-    if (!this.#isCurrent) throw new Error(`The view ${name} was replaced or dropped, or this server is stopping.`);
+    requireCurrent(this.#view, this.#epochs);
   }
 
   get #isCurrent(): boolean {

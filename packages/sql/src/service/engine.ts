@@ -1,6 +1,7 @@
 /** The interface for servers, prompts and programs: a service that executes statements and runs queries. */
 
 import type { ProblemSource } from "@samsa/health/problems";
+import type { LiveStatement } from "../live/statement-costs.ts";
 import type { LiveSource } from "../live-client/protocol.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
@@ -39,7 +40,7 @@ export interface SqlEngine extends AsyncDisposable {
     options: { readonly timeoutMs: number; readonly signal?: AbortSignal | undefined },
   ): Promise<readonly string[]>;
   /** Live queries. `ended` aborts when the engine closes. */
-  readonly live?: LiveSource & { readonly ended: AbortSignal };
+  readonly live?: LiveSource & { readonly ended: AbortSignal; statements(): Promise<LiveStatement[]> };
   /** Makes the service equal to the CREATE statements of the text, and waits for the views. */
   apply?(text: string, session: Session, request: ApplyRequest): AsyncIterable<ApplyEvent>;
   /** Ends a query that `query` has started. Returns false if there is none with that id. */

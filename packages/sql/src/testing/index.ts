@@ -15,6 +15,14 @@ export {
 } from "./recorded-queries.ts";
 export type { TestService } from "./test-service.ts";
 export { clockQueries, clockSteps, runClockView } from "./views/clock-cases.ts";
+export {
+  type LiveCase,
+  liveCaseIndexes,
+  liveCaseTables,
+  randomLiveCase,
+  resultsOfLiveCase,
+  resultText,
+} from "./views/live-cases.ts";
 export { digestOfResults, randomViewCase, runViewCase, type ViewCase, viewCaseSources } from "./views/random-cases.ts";
 export { toPostgres } from "./views/random-queries.ts";
 export { SimulatedView } from "./views/simulated-view.ts";

@@ -3,12 +3,16 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { after, test } from "node:test";
-import { testSeed } from "@samsa/env/seeds";
+import { seedsOf, testSeed } from "@samsa/env/seeds";
 import {
   clockQueries,
   clockSteps,
   digestOfResults,
+  liveCaseTables,
+  randomLiveCase,
   randomViewCase,
+  resultsOfLiveCase,
+  resultText,
   runClockView,
   runViewCase,
   type ViewCase,
@@ -92,3 +96,20 @@ test(`random views with the clock equal PostgreSQL at each time (seed ${firstSee
     }
   }
 });
+
+// `live-joins.slow.test.ts` of the simulation has the same cases, and compares each state with these results.
+for (const seed of seedsOf([1]))
+  test(`the results that live queries must have are PostgreSQL's after each commit (seed ${seed})`, async (t) => {
+    const given = randomLiveCase(seed);
+    const results = await resultsOfLiveCase(given);
+    t.after(() => postgres.rows("DISCARD TEMP"));
+    for (const [name, columns] of Object.entries(liveCaseTables))
+      await postgres.rows(`CREATE TEMP TABLE ${name} (${columns.replaceAll("text", 'text COLLATE "C"')})`);
+    for (const [commit, { table, rows }] of given.commits.entries()) {
+      await postgres.rows(`DELETE FROM ${table} WHERE id = ANY('{${[...rows.keys()]}}')`);
+      const json = JSON.stringify([...rows.values()].filter((row) => row !== null));
+      await postgres.rows(`INSERT INTO ${table} SELECT * FROM json_populate_recordset(NULL::${table}, '${json}')`);
+      for (const [index, query] of given.queries.entries())
+        assert.equal(results[index]?.[commit], resultText(query, await postgres.rows(query.text)), query.text);
+    }
+  });

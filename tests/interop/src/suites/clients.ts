@@ -94,7 +94,7 @@ export const clientSuites: readonly Suite[] = [
       {
         name: "views-postgres",
         needs: ["postgres"],
-        short: { environment: { SAMSA_SEED: "1000", SAMSA_QUERIES: "100" }, only: /random views/ },
+        short: { environment: { SAMSA_SEED: "1000", SAMSA_QUERIES: "100" }, only: /random views|live queries/ },
       },
       {
         name: "views-kills",

@@ -18,6 +18,9 @@ import { SqlServers } from "./sql-servers.ts";
 
 type Forwarder = NonNullable<Parameters<typeof openSqlService>[0]["forwardQuery"]>;
 
+/** A killed server never ends its response. */
+const responseTimeoutMs = 3000;
+
 const sessionOf = (settings: object = {}) => ({
   properties: new Map(Object.entries({ "samsa.sql.dialect": "postgresql", ...settings })),
   variables: new Map(),
@@ -41,12 +44,18 @@ export class TableServers extends SqlServers {
       const { sql, properties } = JSON.parse(body);
       const server = running.get(endpoint.split(":")[0] ?? "");
       if (server === undefined) throw Object.assign(new Error("connection refused"), { code: "ECONNREFUSED" });
-      const result = await server.query(sql, sessionOf(properties), { signal });
+      const inTime = <Result>(work: Promise<Result>) =>
+        new Deadline(clock, responseTimeoutMs).within(work, "no response");
+      const result = await inTime(server.query(sql, sessionOf(properties), { signal }));
       assert(result.type === "rows");
+      const rows = result.rows[Symbol.asyncIterator]();
       try {
-        for await (const { columns } of result.rows) yield JSON.stringify(columns);
+        for (let row = await inTime(rows.next()); !row.done; row = await inTime(rows.next()))
+          yield JSON.stringify(row.value.columns);
       } catch (error) {
         yield JSON.stringify({ message: (error as Error).message });
+      } finally {
+        void rows.return?.();
       }
     };
     return super.start(host, { endpoint: `${host}:8088`, forwardQuery, ...changes });

@@ -269,6 +269,29 @@ test("a live query and EMIT CHANGES need READ on their view, and lose it with th
   await becomes("denied");
 });
 
+test("a live join needs READ on each of its sources, also if another user follows the same one", async (t) => {
+  const [dora, server] = [authenticate("dora"), authenticate("server")];
+  t.after(() => Promise.all([dora[Symbol.asyncDispose](), server[Symbol.asyncDispose]()]));
+  await server.execute(
+    `CREATE STREAM calls (id INT) WITH (KAFKA_TOPIC='calls', PARTITIONS=1, FORMAT='JSON');
+    CREATE MATERIALIZED VIEW shown AS SELECT count(*) AS n FROM calls;
+    CREATE MATERIALIZED VIEW hidden AS SELECT count(*) + 1 AS n FROM calls;`,
+    session,
+  );
+  await Promise.all([allow("User:dora", "READ", "shown"), allow("User:dora", "WRITE", "hidden")]);
+  const last: string[] = [];
+  const become = (...expected: string[]) => t.waitFor(() => assert.deepEqual(last, expected), { timeout: 60_000 });
+  for (const [index, { live }] of [server, dora].entries())
+    live.follow({ sql: ["SELECT (SELECT n FROM hidden) FROM shown"], values: [] }, (update) => {
+      last[index] = "error" in update ? update.error : update.rows.join();
+    });
+  await become('["1"]', "denied");
+  await allow("User:dora", "READ", "hidden");
+  await become('["1"]', '["1"]');
+  await admin.admin().acls.delete([{ principal: "User:dora", operation: "READ", resourceName: "hidden" }]);
+  await become('["1"]', "denied");
+});
+
 test("a user with READ only on a view is warned of an input's row with an error, without its reason", async (t) => {
   const [dora, server] = [authenticate("dora"), authenticate("server")];
   const strict: Session = { properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() };

@@ -42,6 +42,8 @@ export interface SelectContext {
   readonly plan: PlanContext;
   readonly principal?: string | undefined;
   readonly changeSetting?: SystemSession["changeSetting"];
+  /** Leaves out `pg_catalog` and `information_schema`, whose rows become a part of the plan. */
+  readonly omitsSystemCatalog?: true;
 }
 
 /** Returns the statement itself if it runs in ksqlDB's dialect: it is valid there, reads no view, and no SET says otherwise. */
@@ -86,7 +88,7 @@ export function planStandardSelect(
   const { text, plan: given, catalogue, properties, principal, changeSetting } = selectContext;
   const kind = statement.emit === undefined ? "pull" : "push";
   const context =
-    kind === "pull" && isPostgresql(given)
+    kind === "pull" && isPostgresql(given) && !selectContext.omitsSystemCatalog
       ? withSystemCatalog(given, catalogue, { properties, principal, changeSetting })
       : given;
   const { limit, offset, ...unlimited } = statement.query;

@@ -28,7 +28,11 @@ export interface EpochReadOptions extends SourceRowsOptions {
   /** Reads the last step while the next is being committed. A busy view is doing that much of the time. */
   readonly skipsCommitWait?: true;
   /** Gets the step of each view before its rows are read, and again if the query starts again. */
-  readonly onPinned?: ((steps: Steps) => void) | undefined;
+  readonly onPinned?: ((steps: Steps, views: readonly TrackedView[]) => void) | undefined;
+  /** Returns steps of one epoch, which are read instead of the newest ones if the views still have them. */
+  readonly preferredSteps?: ((views: readonly TrackedView[]) => Steps | undefined) | undefined;
+  /** Waits for a common epoch also if a view is stopped. */
+  readonly needsCommonEpoch?: true;
   readonly properties: ReadonlyMap<string, string>;
 }
 
@@ -43,13 +47,16 @@ export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochR
   const { epochs, properties, signal, isForwarded } = options;
   const within = (timeoutMs: number): Deadline => new Deadline(epochs.kafka.cluster.world.clock, timeoutMs, signal);
   const views = reads.map(({ view }) => view);
+  const preferred = options.preferredSteps?.(views);
+  if (preferred && (await tryPin(reads, preferred))) return options.onPinned?.(preferred, views);
   // The usual case needs no timer.
   const areHere = views.every(
     ({ task, isKnown, lease }) =>
       task !== undefined && (options.skipsCommitWait || task.commitEnded === undefined) && isKnown && lease.check(),
   );
   const newest = areHere ? epochs.commonSteps(views) : undefined;
-  if (newest && reads.every((read, index) => read.pin(newest[index]) && read.store)) return options.onPinned?.(newest);
+  if (newest && reads.every((read, index) => read.pin(newest[index]) && read.store))
+    return options.onPinned?.(newest, views);
   const loading = within(restoreWaitMsMax);
   if (!(await epochs.until(() => views.every(({ isKnown }) => isKnown) || undefined, loading, views)))
     throw timeoutError(
@@ -76,10 +83,16 @@ export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochR
     let restore: Error | undefined;
     for (const read of reads) restore ??= await read.load();
     if (restore === undefined && steps.every((step, index) => reads[index]?.fits(step)))
-      return options.onPinned?.(steps);
+      return options.onPinned?.(steps, views);
     if (restore !== undefined && restoring.isOver) throw restore;
     await restoring.sleep(restore === undefined ? 0 : restorePollIntervalMs);
   }
+}
+
+async function tryPin(reads: readonly ViewRead[], steps: Steps): Promise<boolean> {
+  if (!reads.every((read, index) => read.pin(steps[index]))) return false;
+  for (const [index, read] of reads.entries()) if ((await read.load()) || !read.fits(steps[index])) return false;
+  return true;
 }
 
 /** A program that has seen a step in the topic, in the group or on another server must see it here too. */
@@ -100,7 +113,7 @@ async function learnLastSteps(views: readonly TrackedView[], epochs: ServiceEpoc
 /** The dialect `postgresql` waits for a common epoch. The others warn, and take the newest step of each view. */
 async function chooserOf(
   views: readonly TrackedView[],
-  { epochs, properties, log }: EpochReadOptions,
+  { epochs, properties, log, needsCommonEpoch }: EpochReadOptions,
   within: (timeoutMs: number) => Deadline,
 ): Promise<() => Steps | undefined> {
   const common = (): Steps | undefined => epochs.commonSteps(views);
@@ -110,7 +123,7 @@ async function chooserOf(
     await epochs.until(() => arePublished() || views.some(({ isStopped }) => isStopped) || undefined, deadline, views);
     if (deadline.hasEnded && !arePublished()) throw timeoutError(deadline, explainLag(views, epochs));
     const stopped = views.map(({ stoppedViews }) => stoppedViews);
-    if (!arePublished() || stopped.flat().length === 0) return common;
+    if (!arePublished() || stopped.flat().length === 0 || needsCommonEpoch) return common;
     // The readers of one stopped view all reach its last step.
     const haveOneCause = stopped.every(({ length }) => length > 0) && new Set(stopped.flat()).size === 1;
     if (views.length > 1)

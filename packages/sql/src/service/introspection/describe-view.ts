@@ -5,6 +5,7 @@ import { guaranteeOf } from "../../catalogue/view-tasks.ts";
 import { versionsOfView } from "../../catalogue/view-versions.ts";
 import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
 import { allSteps, type DataflowStep, storeNames } from "../../dataflow/steps.ts";
+import { QueryGroup } from "../../live/query-group.ts";
 import { ViewFeed } from "../../live/view-feed.ts";
 import { defaultSpelling, printIdentifier } from "../../parser/names.ts";
 import { spellingOfColumn } from "../../postgresql/binding/sources.ts";
@@ -33,7 +34,10 @@ export async function describeView(
     queryId: current.id,
     guarantee: guaranteeOf(source, catalogue),
     hasLiveQueries: source.view.hasEpochs,
-    liveQueryCount: running?.view === undefined ? 0 : ViewFeed.subscriberCountOf(running.view),
+    liveQueryCount:
+      running?.view === undefined
+        ? 0
+        : ViewFeed.subscriberCountOf(running.view) + QueryGroup.queryCountOf(running.view),
     indexes: (source.view.indexes ?? []).map((index) => printIndex(index, source)),
     problems: running?.viewProblems ?? [],
     replacement: next && [replacementLine(next), ...(ofNext?.progress ?? [])].join("\n  "),

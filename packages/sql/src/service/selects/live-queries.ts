@@ -1,12 +1,24 @@
 /** The live queries and one-off reads of one user. A query is planned again after each failure, and for a replaced view. */
 
 import { KafkaError } from "@samsa/client";
-import type { SourceFault } from "@samsa/client/internals";
+import { permittedTopics, type SourceFault } from "@samsa/client/internals";
 import { foregroundSliceMs, messageOf, sleep, TimeSlice } from "@samsa/env";
 import { createPlanContext } from "../../catalogue/apply-statement.ts";
+import type { Catalogue } from "../../catalogue/catalogue.ts";
 import { createRowEncoder } from "../../live/encode-rows.ts";
 import { isLivePlan, type LivePlan, planLiveQuery } from "../../live/live-plan.ts";
-import { type FollowOptions, followView, liveRowsMax } from "../../live/subscriber.ts";
+import { parseSelect, type WrittenSelect } from "../../live/parse-select.ts";
+import { CostlyQueryError } from "../../live/refusals.ts";
+import { type RerunPlan, RerunPlans } from "../../live/rerun-plans.ts";
+import { RerunQuery, type ResultListener } from "../../live/rerun-query.ts";
+import {
+  type LiveStatement,
+  type StatementCost,
+  StatementCosts,
+  textWithoutValues,
+} from "../../live/statement-costs.ts";
+import { followView } from "../../live/subscriber.ts";
+import { type FollowOptions, liveRowsMax, runSubscription } from "../../live/subscription.ts";
 import { followChanges } from "../../live/view-changes.ts";
 import { withoutFrontier } from "../../live-client/frontier.ts";
 import {
@@ -18,46 +30,60 @@ import {
   type LiveSource,
   type QueryText,
   type ResultRows,
+  type SqlText,
   type Update,
   type ViewWarning,
 } from "../../live-client/protocol.ts";
 import { SqlError } from "../../parser/sql-error.ts";
 import { sqlStateOf } from "../../parser/sql-state.ts";
-import type { PlannedStandardSelect } from "../../reads/select/plan-select.ts";
+import type { PlannedStandardSelect, SelectContext } from "../../reads/select/plan-select.ts";
 import type { SharedChanges } from "../../reads/select/push.ts";
 import { QueryErrorLog } from "../../running/query-error-log.ts";
 import { dialectSetting } from "../../settings/settings.ts";
 import { versionOfSession } from "../../settings/statement-version.ts";
+import type { DataSource } from "../../sources/source.ts";
 import { withSqlErrors } from "../../statement-error.ts";
-import { type Parameter, parseSqlTemplate } from "../../statements/template.ts";
-import type { StandardSelect } from "../../statements/views.ts";
 import { requirePermissions } from "../../users/require-permissions.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../../users/visible-state.ts";
 import { entryBytes } from "../../values/value-bytes.ts";
 import { findViewWarning } from "../problems/query-problems.ts";
+import { failingAtErrors } from "../sessions/statement-log.ts";
 import type { SqlServiceDependencies } from "../sql-service.ts";
 import { awaitFreshEpoch } from "./fresh-epochs.ts";
 import { PreparedSelect } from "./prepared-select.ts";
-import { distinctNames, type SelectOptions } from "./start-select.ts";
+import type { SelectOptions } from "./start-select.ts";
 
-interface WrittenSelect {
-  readonly statement: StandardSelect;
-  readonly text: string;
+interface PlannedQuery {
+  readonly plan: LivePlan | RerunPlan;
+  readonly sources: readonly DataSource[];
+  readonly cost: StatementCost;
 }
 
 const queriesMax = 50_000;
-const retryMs = { first: 100, max: 5000, refused: 30_000 };
+const retryMs = { first: 100, max: 5000, refused: 30_000, costly: 5000 };
 /** Thousands of queries start together after a restart, and share their checks of permissions and views for this time. */
 const checkValidMs = 1000;
 const properties: ReadonlyMap<string, string> = new Map([[dialectSetting, "postgresql"]]);
+/** A run that waits for a view holds up other runs, so its query fails and is tried again instead. */
+const rerunProperties: ReadonlyMap<string, string> = new Map(properties).set("samsa.wait.timeout.ms", "100");
+/** Those of all users of a server. */
+const statementCosts = new WeakMap<SqlServiceDependencies["state"], StatementCosts>();
 
 export class LiveQueries implements LiveSource {
   readonly #parts: SqlServiceDependencies;
   readonly #options: Omit<FollowOptions, "signal">;
+  /** An expression that fails ends a run, as it ends a SELECT. */
+  readonly #rerunOptions: Omit<FollowOptions, "signal">;
   readonly #closing = new AbortController();
   readonly #running = new Set<AbortController>();
   readonly #checks = new Map<string, unknown>();
   readonly #slice: TimeSlice;
+  readonly #costs: StatementCosts;
+  /** Those that equal queries share, by their JSON. */
+  readonly #reruns = new Map<string, RerunQuery>();
+  readonly #plans = new RerunPlans();
+  /** The last one that a query was planned with, and its number. */
+  #catalogue: { readonly value: Catalogue | undefined; readonly version: number } = { value: undefined, version: 0 };
   #lastPlanning: Promise<unknown> = Promise.resolve();
 
   constructor(parts: SqlServiceDependencies) {
@@ -71,6 +97,8 @@ export class LiveQueries implements LiveSource {
     } = parts;
     this.#parts = parts;
     this.#slice = new TimeSlice(clock, foregroundSliceMs);
+    this.#costs = statementCosts.get(state) ?? new StatementCosts(clock);
+    statementCosts.set(state, this.#costs);
     this.#options = {
       kafka,
       properties,
@@ -82,6 +110,7 @@ export class LiveQueries implements LiveSource {
       log: new QueryErrorLog("A live query", { clock, logger }).note,
       authorize: user && ((topic) => this.#check(`read ${topic}`, () => requirePermissions(user, { reads: [topic] }))),
     };
+    this.#rerunOptions = { ...this.#options, properties: rerunProperties, log: failingAtErrors(this.#options.log) };
   }
 
   /** It aborts when the service closes, or the user's login ends. */
@@ -110,7 +139,7 @@ export class LiveQueries implements LiveSource {
     try {
       const { statement, text } = parseSelect(query);
       const select = await PreparedSelect.create(statement, [], { ...this.#parts, session, text });
-      const { columns, encode } = encoderOf(select.columns.map(({ name, type }) => ({ written: name, type })));
+      const { columns, encode } = createRowEncoder(select.columns.map(({ name, type }) => ({ written: name, type })));
       const rows: string[] = [];
       let faults: readonly SourceFault[] | undefined;
       const onFresh = (found: readonly SourceFault[]): void => {
@@ -167,6 +196,17 @@ export class LiveQueries implements LiveSource {
     return followChanges(() => this.#plan({ statement: select.statement, text }, state, options), options);
   }
 
+  /** Returns the statements of all users on this server whose sources this user may read. The costliest comes first. */
+  async statements(): Promise<LiveStatement[]> {
+    const [{ active }, { user }] = [this.#costs, this.#parts];
+    const all = [...new Set(active.flatMap(({ topics }) => topics))];
+    const readable = user === undefined ? new Set(all) : await permittedTopics(user.kafka, all, "READ");
+    return active
+      .filter(({ topics }) => topics.every((topic) => readable.has(topic)))
+      .map((cost) => cost.describe())
+      .sort((one, other) => other.load - one.load || other.subscribers - one.subscribers);
+  }
+
   close(): void {
     this.#closing.abort();
     for (const ending of this.#running) ending.abort();
@@ -176,58 +216,123 @@ export class LiveQueries implements LiveSource {
     const { signal } = options;
     for (let failures = 1; !signal.aborted; failures++)
       try {
-        const plan = await this.#planInTurn(query, options);
-        const { columns, encode } = encoderOf(plan.fields);
+        const planned = await this.#planInTurn(query, options);
         let last: LiveResult | undefined;
-        await followView(
-          plan,
-          {
-            encode,
-            rowsMax: () => liveRowsMax,
-            publish: (rows, progress) => {
-              failures = 0;
-              last = { columns, rows, warning: this.#warningOf(plan), ...progress };
-              listener(last);
-            },
-            hold: () => {
-              if (last?.frontier === undefined || signal.aborted) return;
-              last = withoutFrontier(last);
-              listener(last);
-            },
+        await this.#follow(query, planned, options, {
+          publish: (result) => {
+            failures = 0;
+            last = { ...result, warning: this.#warningOf(planned.sources) ?? result.warning };
+            listener(last);
           },
-          options,
-        );
+          hold: () => {
+            if (last?.frontier === undefined || signal.aborted) return;
+            last = withoutFrontier(last);
+            listener(last);
+          },
+        });
       } catch (error) {
         const failure = classify(error);
         const isPassing = failure.error === "unavailable";
         // The first retry is not worth a message: it usually finds a replaced view.
         if (!signal.aborted && (failures > 0 || !isPassing)) listener(failure);
-        const delayMs = Math.min(retryMs.first * 2 ** failures, isPassing ? retryMs.max : retryMs.refused);
+        const isCostly = error instanceof CostlyQueryError;
+        const delayMs = Math.min(
+          (isCostly ? retryMs.costly : 0) + retryMs.first * 2 ** failures,
+          isPassing && !isCostly ? retryMs.max : retryMs.refused,
+        );
         await sleep(this.#parts.world.clock, delayMs, { signal });
       }
   }
 
+  async #follow(
+    query: QueryText,
+    { plan, sources, cost }: PlannedQuery,
+    options: FollowOptions,
+    { publish, hold }: ResultListener,
+  ): Promise<never> {
+    cost.subscribers++;
+    try {
+      if ("use" in plan)
+        return await runSubscription(sources, options, () =>
+          this.#rerunOf(query, plan, cost).subscribe({ publish, hold }),
+        );
+      const { columns, encode } = createRowEncoder(plan.fields);
+      return await followView(
+        plan,
+        {
+          encode,
+          hold,
+          rowsMax: () => liveRowsMax,
+          publish: (rows, progress) => publish({ columns, rows, ...progress }),
+        },
+        options,
+      );
+    } catch (error) {
+      if (error instanceof CostlyQueryError) cost.refusals++;
+      throw error;
+    } finally {
+      cost.subscribers--;
+    }
+  }
+
+  #rerunOf(query: QueryText, plan: RerunPlan, cost: StatementCost): RerunQuery {
+    const key = JSON.stringify(query);
+    const rerun =
+      this.#reruns.get(key) ?? new RerunQuery(plan, cost, this.#rerunOptions, () => this.#reruns.delete(key));
+    this.#reruns.set(key, rerun);
+    return rerun;
+  }
+
   /** Other requests are served while thousands of queries are planned. */
-  async #planInTurn(query: QueryText, options: FollowOptions): Promise<LivePlan> {
+  async #planInTurn(query: QueryText, options: FollowOptions): Promise<PlannedQuery> {
     const { state, user } = this.#parts;
     const visible = user === undefined ? state : await this.#check("list", () => stateVisibleToUser(state, user));
     const planning = this.#lastPlanning.then(async () => {
       if (this.#slice.isOver) await this.#slice.pause();
       options.signal.throwIfAborted();
-      return this.#plan(parseSelect(query), visible, options);
+      const written = parseSelect(query);
+      const plan = this.#choosePlan(query as SqlText, written, visible);
+      const [kind, sources] = "use" in plan ? (["runs", plan.sources] as const) : (["rows", [plan.source]] as const);
+      const topics = sources.map(({ topic }) => topic);
+      return { plan, sources, cost: this.#costs.of(textWithoutValues(written.text, written.tokens), kind, topics) };
     });
     this.#lastPlanning = planning.catch(() => {});
     return planning;
   }
 
-  #plan({ statement, text }: WrittenSelect, { catalogue }: CatalogueAndQueries, options: FollowOptions): LivePlan {
-    const plan = createPlanContext(catalogue, this.#parts.functions, versionOfSession(options.properties));
-    const context = { text, catalogue, plan, properties: options.properties };
+  /** A query that takes one view row by row needs no runs. */
+  #choosePlan(query: SqlText, written: WrittenSelect, visible: CatalogueAndQueries): LivePlan | RerunPlan {
+    const { catalogue } = this.#parts.state;
+    if (catalogue !== this.#catalogue.value)
+      this.#catalogue = { value: catalogue, version: this.#catalogue.version + 1 };
+    const { version } = this.#catalogue;
+    try {
+      return this.#plans.find(query, version) ?? this.#plan(written, visible, this.#options);
+    } catch (error) {
+      if (!(error instanceof SqlError)) throw error;
+      return this.#plans.create(query, version, this.#contextOf(visible, properties));
+    }
+  }
+
+  #plan(
+    { statement, text }: WrittenSelect,
+    visible: CatalogueAndQueries,
+    options: Omit<FollowOptions, "signal">,
+  ): LivePlan {
+    const context = { ...this.#contextOf(visible, options.properties), text };
     return withSqlErrors(text, () => planLiveQuery(statement, context, options.log));
   }
 
-  #warningOf({ source }: LivePlan): ViewWarning | undefined {
-    return this.#check(`warning ${source.name}`, () => findViewWarning([source], this.#parts.state));
+  #contextOf({ catalogue }: CatalogueAndQueries, given: ReadonlyMap<string, string>): Omit<SelectContext, "text"> {
+    return {
+      catalogue,
+      properties: given,
+      plan: createPlanContext(catalogue, this.#parts.functions, versionOfSession(given)),
+    };
+  }
+
+  #warningOf(sources: readonly DataSource[]): ViewWarning | undefined {
+    return this.#check(`warning ${sources.map(({ name }) => name)}`, () => findViewWarning(sources, this.#parts.state));
   }
 
   #check<Result>(key: string, run: () => Result): Result {
@@ -237,20 +342,6 @@ export class LiveQueries implements LiveSource {
     }
     return this.#checks.get(key) as Result;
   }
-}
-
-function parseSelect(query: QueryText): WrittenSelect {
-  if (!("sql" in query)) throw new LiveError("invalid", "A SQL server has no named queries. Use connectSql.");
-  const { text, statements } = parseSqlTemplate(query.sql, query.values as Parameter[], { dialect: "postgresql" });
-  const [statement, second] = statements;
-  if (statement?.type === "standard select" && statement.emit === undefined && second === undefined)
-    return { statement, text };
-  throw new LiveError("invalid", "The query must be one SELECT, without EMIT.");
-}
-
-function encoderOf(fields: LivePlan["fields"]): ReturnType<typeof createRowEncoder> {
-  const names = distinctNames(fields.map(({ written }) => written));
-  return createRowEncoder(fields.map(({ type }, index) => ({ name: names[index] as string, type })));
 }
 
 function classify(error: unknown): Failure {

@@ -13,6 +13,7 @@ import { runPullQuery } from "../../reads/pull/pull-query.ts";
 import { createSourceReader } from "../../reads/pull/source-rows.ts";
 import { withEventLoopYields } from "../../reads/pull/time-slices.ts";
 import { runPushQuery } from "../../reads/push-query.ts";
+import { distinctNames } from "../../reads/select/distinct-names.ts";
 import type { PlannedStandardSelect } from "../../reads/select/plan-select.ts";
 import { runStandardPull } from "../../reads/select/pull.ts";
 import { runStandardPush, type SharedChanges } from "../../reads/select/push.ts";
@@ -96,17 +97,6 @@ export function startStandardSelect(
     limit,
     rows,
   };
-}
-
-/** Programs get a row as an object, which would lose the second `count`. It becomes `count_2`. */
-export function distinctNames(given: readonly string[]): string[] {
-  const taken = new Set(given);
-  return given.map((name, index) => {
-    let own = name;
-    if (given.indexOf(name) < index) for (let number = 2; taken.has(own); number++) own = `${name}_${number}`;
-    taken.add(own);
-    return own;
-  });
 }
 
 function shapeOf({ kind, columns }: PlannedQuery): Pick<Started, "columns" | "isTable"> {

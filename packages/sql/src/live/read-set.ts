@@ -1,0 +1,131 @@
+/**
+ * Records the ranges that a run of a live query reads. Its result can only change if a key in one of them does. That
+ * includes ranges without rows, and of a range that a LIMIT has ended only the part that was read.
+ */
+import type { StoreReader } from "../reads/select/feed-runner.ts";
+import type { ScanReader } from "../reads/select/pull.ts";
+import type { DataSource } from "../sources/source.ts";
+import { type KeyRange, mergeRanges } from "../storage/key-ranges.ts";
+import type { StoreEntry } from "../storage/operator-store.ts";
+import { afterAllKeys } from "../storage/sort-keys.ts";
+import type { RangeRequest } from "../views/task/result-snapshot.ts";
+
+/** What a run has read of one view or table. */
+export interface ReadSet {
+  /** They ascend, and do not overlap. */
+  readonly ranges: readonly KeyRange[];
+  /** The ids of the indexes among them. */
+  readonly indexes: readonly number[];
+}
+
+interface RecordedRead {
+  readonly request: RangeRequest;
+  /** The key up to which it was read; undefined if all of it counts. */
+  lastKey: string | undefined;
+}
+
+export interface SourceReads {
+  readonly source: DataSource;
+  /** Undefined if its rows came from its topic. */
+  readonly store: StoreReader | undefined;
+  readonly reads: RecordedRead[];
+  count: number;
+}
+
+/** The rows and ranges that one run may read. */
+export const liveReadsMax = 100_000;
+
+export class ReadLimitExceeded extends Error {
+  readonly sources: ReadonlyMap<string, SourceReads>;
+  /** The source of which it has read most. */
+  readonly largest: SourceReads;
+
+  constructor(sources: ReadonlyMap<string, SourceReads>) {
+    super(`A live query can read ${liveReadsMax} rows in a run.`);
+    this.sources = sources;
+    this.largest = [...sources.values()].reduce((most, each) => (each.count > most.count ? each : most));
+  }
+}
+
+const everything: RangeRequest = {
+  index: undefined,
+  ranges: [["", afterAllKeys]],
+  isBackward: false,
+  count: undefined,
+};
+
+export class ReadRecorder {
+  /** Rows and ranges. */
+  count = 0;
+  /** By their names. */
+  readonly sources: Map<string, SourceReads> = new Map();
+  readonly reader: ScanReader;
+
+  constructor(read: ScanReader) {
+    const readsOf = (source: DataSource): SourceReads => {
+      const own = this.sources.get(source.name) ?? { source, store: read.storeOf?.(source), reads: [], count: 0 };
+      this.sources.set(source.name, own);
+      return own;
+    };
+    const rowsOf: ScanReader = (scans) => this.#recordAll(readsOf(scans[0].source), read(scans));
+    this.reader = Object.assign(rowsOf, {
+      storeOf: (source: DataSource): StoreReader | undefined => {
+        const own = readsOf(source);
+        const { store } = own;
+        return (
+          store && {
+            indexes: store.indexes,
+            prefetch: store.prefetch,
+            rowOf: store.rowOf,
+            read: (request) => this.#record(own, request, store.read(request)),
+          }
+        );
+      },
+    });
+  }
+
+  readSetOf(name: string): ReadSet {
+    const reads = this.sources.get(name)?.reads ?? [];
+    return {
+      ranges: mergeRanges(reads.flatMap(rangesOf)),
+      indexes: [...new Set(reads.flatMap(({ request }) => request.index ?? []))],
+    };
+  }
+
+  async *#record(
+    own: SourceReads,
+    request: RangeRequest,
+    batches: ReturnType<StoreReader["read"]>,
+  ): AsyncGenerator<readonly StoreEntry[], void, undefined> {
+    const read: RecordedRead = { request, lastKey: undefined };
+    own.reads.push(read);
+    this.#count(own, request.ranges.length);
+    for await (const entries of batches) {
+      this.#count(own, entries.length);
+      read.lastKey = entries.at(-1)?.[0] ?? read.lastKey;
+      yield entries;
+    }
+    read.lastKey = undefined;
+  }
+
+  async *#recordAll(own: SourceReads, batches: ReturnType<ScanReader>): ReturnType<ScanReader> {
+    own.reads.push({ request: everything, lastKey: undefined });
+    for await (const rows of batches) {
+      this.#count(own, rows.length);
+      yield rows;
+    }
+  }
+
+  #count(own: SourceReads, count: number): void {
+    own.count += count;
+    this.count += count;
+    if (this.count > liveReadsMax) throw new ReadLimitExceeded(this.sources);
+  }
+}
+
+function rangesOf({ request: { ranges, isBackward }, lastKey }: RecordedRead): readonly KeyRange[] {
+  if (lastKey === undefined) return ranges;
+  return ranges.map(([first, end]) =>
+    isBackward ? [first < lastKey ? lastKey : first, end] : [first, lastKey < end ? `${lastKey}\0` : end],
+  );
+}

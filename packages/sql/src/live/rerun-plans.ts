@@ -1,0 +1,189 @@
+/**
+ * The plans of a user's live queries that run again. A plan is much larger than a result, so queries that differ only in
+ * their values share theirs, and only the recently used ones are kept.
+ */
+import assert from "node:assert";
+import { allSteps } from "../dataflow/steps.ts";
+import { QueryParameters } from "../expressions/parameters.ts";
+import type { ResultColumn, SqlText } from "../live-client/protocol.ts";
+import type { FunctionCall } from "../parser/expression-tree.ts";
+import { SqlError } from "../parser/sql-error.ts";
+import type { SyntaxNode } from "../parser/tree.ts";
+import { findStandardCast } from "../postgresql/expressions/casts.ts";
+import { withoutModifiers } from "../postgresql/expressions/conversions.ts";
+import { isClockCall, isVolatile } from "../postgresql/expressions/volatile.ts";
+import { allNodes, parameterIndexOf } from "../postgresql/parser/nodes.ts";
+import { type PlannedStandardSelect, planStandardSelect, type SelectContext } from "../reads/select/plan-select.ts";
+import type { DataSource } from "../sources/source.ts";
+import { StatementError, withSqlErrors } from "../statement-error.ts";
+import { compareKeys } from "../storage/sort-keys.ts";
+import { exactType } from "../values/postgresql-types.ts";
+import { intType, type SqlType, varcharType } from "../values/sql-type.ts";
+import type { Row, SqlValue } from "../values/sql-value.ts";
+import { createRowEncoder } from "./encode-rows.ts";
+import { parseSelect } from "./parse-select.ts";
+import { refusalOfSource } from "./refusals.ts";
+
+export interface RerunPlan extends Description {
+  /** Nothing else uses the plan until the work has ended. */
+  use(work: (select: PlannedStandardSelect) => Promise<void>): Promise<void>;
+}
+
+interface Description {
+  /** All that the query names. */
+  readonly sources: readonly DataSource[];
+  /** Those that it reads, in the order of their names. */
+  readonly scanned: readonly DataSource[];
+  readonly usesClock: boolean;
+  readonly columns: readonly ResultColumn[];
+  readonly encode: (row: Row) => string;
+}
+
+interface BoundPlan {
+  readonly select: PlannedStandardSelect;
+  readonly parameters: QueryParameters;
+}
+
+/** A query in which some values have become `$1`, `$2` and so on. */
+interface Template {
+  readonly key: string;
+  readonly query: SqlText;
+  readonly types: readonly SqlType[];
+  readonly description: Description;
+  readonly context: PlanningContext;
+}
+
+type PlanningContext = Omit<SelectContext, "text">;
+
+const templatesMax = 200;
+/** Elsewhere a literal can mean something else than a parameter, as in `ORDER BY 1`. */
+const endsInComparison = /(?:^|[\w\s)"])(?:=|<>|!=|<=?|>=?) *$/;
+
+export class RerunPlans {
+  /** By their keys. The least recently used one comes first. */
+  readonly #recent = new Map<string, { readonly template: Template; readonly idle: BoundPlan[] }>();
+
+  /** Returns undefined unless a query like this one was planned recently. `version` names the catalogue. */
+  find(query: SqlText, version: number): RerunPlan | undefined {
+    const [shared, texts] = withParameters(query);
+    const template = this.#recent.get(keyOf(shared, version))?.template;
+    const values = template?.types.length === texts.length ? tryParseValues(texts, template.types) : undefined;
+    return template && values && this.#planOf(template, values);
+  }
+
+  /** Throws SqlError if the query is invalid, or cannot be live. */
+  create(query: SqlText, version: number, context: PlanningContext): RerunPlan {
+    const { text } = parseSelect(query);
+    // Only the query as it was written has the right errors.
+    const literal = plan(query, new QueryParameters([]), context);
+    withSqlErrors(text, () => requireLive(literal));
+    const { own, bound, values } = tryShare(query, context) ?? { own: query, bound: literal, values: [] };
+    const { types } = bound.parameters;
+    const template = { key: keyOf(own, version), query: own, types, description: describe(bound.select), context };
+    this.#keep(template, bound);
+    return this.#planOf(template, values);
+  }
+
+  #planOf(template: Template, values: Row): RerunPlan {
+    return { ...template.description, use: (work) => this.#use(template, values, work) };
+  }
+
+  async #use(template: Template, values: Row, work: (select: PlannedStandardSelect) => Promise<void>): Promise<void> {
+    let bound = this.#recent.get(template.key)?.idle.pop();
+    if (!bound?.parameters.bind(values))
+      bound = plan(template.query, new QueryParameters(template.types, values), template.context);
+    await work(bound.select);
+    this.#keep(template, bound);
+  }
+
+  #keep(template: Template, bound: BoundPlan): void {
+    const entry = this.#recent.get(template.key) ?? { template, idle: [] };
+    entry.idle.push(bound);
+    this.#recent.delete(template.key);
+    this.#recent.set(template.key, entry);
+    if (this.#recent.size > templatesMax) this.#recent.delete(this.#recent.keys().next().value as string);
+  }
+}
+
+const keyOf = (query: SqlText, version: number): string => version + JSON.stringify([query.sql, query.values]);
+
+function plan(query: SqlText, parameters: QueryParameters, context: PlanningContext): BoundPlan {
+  const { statement, text } = parseSelect(query);
+  const own = { ...context, text, plan: { ...context.plan, parameters }, omitsSystemCatalog: true } as const;
+  return { select: withSqlErrors(text, () => planStandardSelect(statement, own)), parameters };
+}
+
+function callsOf({ statement }: PlannedStandardSelect): FunctionCall[] {
+  return allNodes(statement.query).filter((node) => node.type === "call");
+}
+
+function requireLive({ select }: BoundPlan): void {
+  const refuse = (reason: string, node: SyntaxNode = select.statement.query): never => {
+    throw new StatementError(node, reason);
+  };
+  for (const call of callsOf(select)) {
+    const name = call.name.name.toLowerCase();
+    if (parameterIndexOf(call) !== undefined) refuse(`There is no parameter ${name}.`, call);
+    if (isVolatile(call) && !isClockCall(call))
+      refuse(`A live query cannot call ${name}(), because its value differs in each run. Pass a value instead.`, call);
+  }
+  for (const reason of select.sources.map(refusalOfSource)) if (reason !== undefined) refuse(reason);
+  if (!allSteps(select.root).some(({ type }) => type === "scan")) refuse("A live query must read a table or a view.");
+}
+
+function describe(select: PlannedStandardSelect): Description {
+  const scanned = new Set(allSteps(select.root).flatMap((step) => (step.type === "scan" ? [step.source] : [])));
+  return {
+    sources: select.sources,
+    scanned: [...scanned].sort((one, other) => compareKeys(one.name, other.name)),
+    usesClock: callsOf(select).some(isClockCall),
+    ...createRowEncoder(select.fields),
+  };
+}
+
+/** Turns the texts and integers that are compared with something into parameters, and returns their values. */
+function withParameters({ sql, values }: SqlText): [SqlText, (string | number)[]] {
+  const [pieces, kept, taken] = [sql.slice(0, 1), [] as unknown[], [] as (string | number)[]];
+  for (const [at, piece] of sql.slice(1).entries()) {
+    const value = values[at];
+    const isInteger = typeof value === "number" && Math.abs(value) < 2 ** 31 && Number.isInteger(value);
+    if ((isInteger || typeof value === "string") && endsInComparison.test(sql[at] as string))
+      pieces.push(`${pieces.pop()} $${taken.push(value)}${isInteger ? "::int" : ""} ${piece}`);
+    else {
+      pieces.push(piece);
+      kept.push(value);
+    }
+  }
+  return [{ sql: pieces, values: kept }, taken];
+}
+
+/** Returns undefined if the query needs its literals, as for an expression that GROUP BY repeats. */
+function tryShare(
+  query: SqlText,
+  context: PlanningContext,
+): { own: SqlText; bound: BoundPlan; values: Row } | undefined {
+  const [own, given] = withParameters(query);
+  if (given.length === 0) return undefined;
+  try {
+    const known = given.map((value) => (typeof value === "number" ? intType : undefined));
+    const { types } = plan(own, new QueryParameters(known), context).parameters;
+    const values = tryParseValues(given, types);
+    return values && { own, values, bound: plan(own, new QueryParameters(types, values), context) };
+  } catch (error) {
+    if (error instanceof SqlError) return undefined;
+    throw error;
+  }
+}
+
+/** Returns undefined if a text is not valid for its type. The same literal gives the error then. */
+function tryParseValues(given: readonly (string | number)[], types: readonly SqlType[]): Row | undefined {
+  try {
+    return given.map((value, at): SqlValue => {
+      if (typeof value === "number") return value;
+      const parse = findStandardCast(varcharType, withoutModifiers(exactType(types[at] as SqlType)));
+      return (parse ?? assert.fail("The type has no literals."))(value);
+    });
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,196 @@
+/** When live joins run again, what they may cost, and what their users see. */
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { StreamsNode } from "../streams/streams-node.ts";
+import { TableServers } from "./table-servers.ts";
+
+const dialect = "SET 'samsa.sql.dialect' = 'postgresql';";
+const schema = `CREATE TABLE member_rows (person int, project int, PRIMARY KEY (person, project));
+  CREATE TABLE issues (id int PRIMARY KEY, project int, modified int) WITH (STORED = true);
+  CREATE MATERIALIZED VIEW members AS SELECT * FROM member_rows;
+  CREATE INDEX newest ON issues (project, modified DESC);`;
+const issuesOf = [
+  "SELECT i.id FROM issues i JOIN members m ON m.project = i.project AND m.person = ",
+  " ORDER BY i.modified DESC, i.id LIMIT 2",
+];
+
+class Tracker {
+  readonly node: StreamsNode;
+  readonly servers: TableServers;
+
+  constructor(node: StreamsNode) {
+    this.node = node;
+    this.servers = new TableServers(node, "memory");
+  }
+
+  static play(work: (tracker: Tracker) => Promise<void>): Promise<void> {
+    return StreamsNode.with({}, async (node) => {
+      const tracker = new Tracker(node);
+      await tracker.servers.start("one");
+      await tracker.run(schema);
+      await work(tracker);
+      for (const host of [...tracker.servers.running.keys()]) await tracker.servers.stop(host);
+    });
+  }
+
+  run(text: string): Promise<void> {
+    return this.servers.execute("one", dialect + text);
+  }
+
+  /** Resolves when the views have the change, and the runs that it causes have ended. */
+  async change(text: string): Promise<void> {
+    await this.run(text);
+    await this.servers.select("one", "SELECT 1 FROM members, issues LIMIT 1", "on");
+    await this.node.sleep(200);
+  }
+
+  /** The list gets each different state. */
+  follow(sql: readonly string[], values: readonly unknown[] = [], host = "one"): string[] {
+    const states: string[] = [];
+    this.servers.on(host).live.follow({ sql, values }, (update) => {
+      const state =
+        "rows" in update ? update.rows.join() + (update.warning ?? "") : `${update.error}: ${update.message}`;
+      if (states.at(-1) !== state) states.push(state);
+    });
+    return states;
+  }
+
+  until(states: readonly string[], expected: string | RegExp): Promise<void> {
+    const holds = (state = "none"): boolean =>
+      typeof expected === "string" ? state === expected : expected.test(state);
+    return this.node
+      .until("the state", () => holds(states.at(-1)), 120_000)
+      .catch(() => assert.fail(`${states.join("; ")} instead of ${expected}`));
+  }
+
+  async runCount(host = "one", text = /./): Promise<number> {
+    const statements = await this.servers.on(host).live.statements();
+    return statements.reduce((sum, each) => sum + (text.test(each.text) ? each.runs : 0), 0);
+  }
+}
+
+for (const [count, host] of [
+  [10, "one"],
+  [100, "one"],
+  [10, "two"],
+] as const)
+  test(`a change runs only the queries that have read its range, and equal ones once, with ${count} people on server ${host}`, () =>
+    Tracker.play(async (tracker) => {
+      await tracker.change(`INSERT INTO member_rows SELECT n, n FROM generate_series(1, ${count}) n;
+        INSERT INTO issues SELECT n, 1, n FROM generate_series(1, 50) n;`);
+      if (host === "two") await tracker.servers.start(host);
+      const all = Array.from({ length: 2 * count }, (_, at) => tracker.follow(issuesOf, [1 + (at % count)], host));
+      await tracker.node.until("all are loaded", () => all.every((states) => /^(\[|$)/.test(states.at(-1) ?? "none")));
+      // The first reads of the second server can come before it knows the owner.
+      await tracker.change("INSERT INTO issues VALUES (99, 1000, 1); INSERT INTO member_rows VALUES (1000, 1000);");
+      const runsOf = async (text: string): Promise<number> => {
+        const before = await tracker.runCount(host);
+        await tracker.change(text);
+        return (await tracker.runCount(host)) - before;
+      };
+      assert.equal(await runsOf("INSERT INTO issues VALUES (100, 1000, 1);"), 0, "nobody has read that project");
+      assert.equal(await runsOf("UPDATE issues SET modified = 0 WHERE id = 3;"), 0, "the LIMIT has ended before it");
+      assert.equal(await runsOf("INSERT INTO issues VALUES (101, 2, 1);"), 1, "the range was empty");
+      assert.equal(await runsOf("UPDATE issues SET project = 3 WHERE id = 50;"), 2, "it leaves one, and enters one");
+      const rows = ["[49],[48]", "[101]", "[50]", ""];
+      for (const first of [0, count])
+        assert.deepEqual(
+          all.slice(first, first + 4).map((states) => states.at(-1)),
+          rows,
+        );
+    }));
+
+test("once a membership is deleted, its user gets no row of a later transaction, also while the members' view is paused", () =>
+  Tracker.play(async (tracker) => {
+    await tracker.change("INSERT INTO member_rows VALUES (1, 7), (2, 7), (3, 7); INSERT INTO issues VALUES (1, 7, 1);");
+    const [first, second, third] = [1, 2, 3].map((person) => tracker.follow(issuesOf, [person])) as [
+      string[],
+      string[],
+      string[],
+    ];
+    await tracker.until(third, "[1]");
+    await tracker.run("DELETE FROM member_rows WHERE person = 1; INSERT INTO issues VALUES (2, 7, 2);");
+    await tracker.until(third, "[2],[1]");
+    const [id] =
+      [...tracker.servers.on("one").runningQueries].find(([, { target }]) => target.name === "MEMBERS") ?? [];
+    await tracker.run(`PAUSE ${id};`);
+    await tracker.node.sleep(1000);
+    await tracker.run("DELETE FROM member_rows WHERE person = 2; INSERT INTO issues VALUES (3, 7, 3);");
+    await tracker.until(tracker.follow(["SELECT max(id) FROM issues"]), "[3]");
+    const late = tracker.follow([issuesOf[0] as string, " ORDER BY 1"], [2]);
+    await tracker.node.sleep(3000);
+    await tracker.run(`RESUME ${id};`);
+    await Promise.all([tracker.until(third, "[3],[2]"), tracker.until(second, ""), tracker.until(late, "")]);
+    assert.deepEqual(first, ["[1]", ""]);
+    assert.doesNotMatch([...second, ...late].join(), /\[3\]/);
+  }));
+
+test("a query beyond the limit is refused with its index, a costly one is paced, and neither delays a cheap one", () =>
+  Tracker.play(async (tracker) => {
+    await tracker.change(`INSERT INTO member_rows VALUES (1, 7); INSERT INTO issues VALUES (1, 7, 1);
+      CREATE MATERIALIZED VIEW notes AS SELECT n AS id, n % 4 AS kind, n % 1000 AS issue FROM generate_series(1, 10500) n, members;`);
+    // Ten scans of the view exceed the limit.
+    const sumOf = (condition: string): string =>
+      `SELECT ${Array.from({ length: 10 }, (_, at) => `(SELECT count(*) FROM notes WHERE ${condition} = ${at})`).join(" + ")}`;
+    const [refused, hopeless] = [tracker.follow([sumOf("issue")]), tracker.follow([sumOf("id % 7")])];
+    await tracker.until(refused, /^invalid: .* 100000 rows .* from notes\. .*: CREATE INDEX ON notes \(issue\);$/);
+    await tracker.until(hopeless, /^invalid: .* No index would help\. .* notes in a materialized view/);
+    const explain = async (text: string) =>
+      JSON.stringify(
+        await tracker.servers
+          .on("one")
+          .execute(`${dialect} EXPLAIN ${text};`, { properties: new Map(), variables: new Map() }),
+      );
+    assert.match(await explain(sumOf("issue")), /Hint: .* CREATE INDEX ON notes \(issue\);/);
+    assert.match(await explain(sumOf("id % 7")), /Hint: It reads all rows of notes\. .* materialized view/);
+    assert.doesNotMatch(await explain(issuesOf.join("1")), /Hint/);
+    const costly = tracker.follow(
+      ["SELECT max(modified) FROM issues, notes a JOIN notes b ON a.id = b.id + 0 WHERE a.kind + b.issue > ", ""],
+      [42],
+    );
+    const cheap = tracker.follow(["SELECT max(modified) FROM issues, notes WHERE notes.id = 1"]);
+    for (let modified = 2; modified <= 9; modified++) {
+      await tracker.run(`UPDATE issues SET modified = ${modified};`);
+      await tracker.until(cheap, `[${modified}]`);
+    }
+    await tracker.until(costly, "[9]");
+    assert((await tracker.runCount("one", /b\.issue/)) <= 5);
+    const statements = await tracker.servers.on("one").live.statements();
+    assert.equal(statements.filter(({ refusals }) => refusals > 0).length, 2);
+    assert.equal(statements[3]?.text, "SELECT max(modified) FROM issues, notes WHERE notes.id = ?", "the cheapest is last");
+    await tracker.run("CREATE INDEX ON notes (issue);");
+    await tracker.until(refused, '["109"]');
+  }));
+
+test("a query with now() changes without a step", () =>
+  Tracker.play(async (tracker) => {
+    await tracker.change(`INSERT INTO issues VALUES (1, 7, ${(Math.floor(tracker.node.nowMs / 1000) % 1e6) + 10});`);
+    const due = tracker.follow(["SELECT id FROM issues WHERE modified < extract(epoch FROM now()) % 1000000"]);
+    await tracker.until(due, "[1]");
+    assert.deepEqual(due, ["", "[1]"]);
+  }));
+
+test("a query of one table is refused until that is stored, and then follows it through a new column", () =>
+  Tracker.play(async (tracker) => {
+    await tracker.run("CREATE TABLE tags (id int PRIMARY KEY); INSERT INTO tags VALUES (1);");
+    const tags = tracker.follow(["SELECT * FROM tags ORDER BY id"]);
+    await tracker.until(tags, /^invalid: .*ALTER TABLE tags SET \(STORED = true\)/);
+    await tracker.run("ALTER TABLE tags SET (STORED = true);");
+    await tracker.until(tags, "[1]");
+    await tracker.run("ALTER TABLE tags ADD COLUMN name text; INSERT INTO tags VALUES (2, 'new');");
+    await tracker.until(tags, '[1,null],[2,"new"]');
+    await tracker.run("DROP TABLE tags;");
+    await tracker.until(tags, /^invalid: .*does not exist/);
+  }));
+
+test("a bad value in an indexed column fails the query as it fails the SELECT, until the row is repaired", () =>
+  Tracker.play(async (tracker) => {
+    await tracker.change("INSERT INTO member_rows VALUES (1, 7); INSERT INTO issues VALUES (1, 7, 1);");
+    const list = tracker.follow(issuesOf, [1]);
+    await tracker.until(list, "[1]");
+    await tracker.servers.put("issues", 2, { project: "seven", modified: 2 });
+    await tracker.until(list, /^invalid: .*project has a value that is no integer/);
+    await tracker.servers.put("issues", 2, { project: 7, modified: 2 });
+    await tracker.until(list, /^\[2\],\[1\]/);
+  }));
