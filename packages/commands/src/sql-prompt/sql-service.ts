@@ -105,6 +105,14 @@ export class SqlRestClient {
     return new Response(status === 204 ? null : ReadableStream.from(body), init);
   }
 
+  /** The costs of the server's live queries. Returns undefined for ksqlDB, and for Samsa before 0.11. */
+  async liveStatements(signal: AbortSignal): Promise<unknown> {
+    const response = await this.#request("samsa/live/statements", undefined, signal);
+    return this.#contentOf(response).catch((error: unknown) =>
+      response.status === 404 ? undefined : Promise.reject(error),
+    );
+  }
+
   /** Runs a SELECT. Yields the header, the rows and possibly a final message, grouped as they arrive. */
   async *query(ksql: string, state: SqlSessionState, signal: AbortSignal): AsyncGenerator<readonly unknown[]> {
     // Some servers send the end of a row's line together with the next row, which may take long.

@@ -61,6 +61,19 @@ export interface SqlView {
   }[];
 }
 
+/** The live queries of a SQL server that differ only in their values. `LiveStatement` of the SQL package explains the fields. */
+export interface SqlLiveStatement {
+  readonly text: string;
+  readonly kind: "rows" | "runs";
+  readonly subscribers: number;
+  readonly runs: number;
+  readonly runMs: number;
+  readonly rowsRead: number;
+  readonly load: number;
+  readonly refusals: number;
+  readonly advice: readonly string[];
+}
+
 export interface ViewRowsQuery {
   readonly view: string;
   readonly columns: readonly string[];
@@ -103,6 +116,8 @@ export interface SqlServer {
   names(): Promise<SqlCompletionNames>;
   queries(): Promise<readonly PersistentQuerySummary[]>;
   view(name: string): Promise<SqlView>;
+  /** The costliest comes first. Undefined if the server does not list them. */
+  liveStatements(): Promise<readonly SqlLiveStatement[] | undefined>;
   /** Passes on each result until the signal aborts; without `isLive`, only the first one. */
   followRows(query: ViewRowsQuery, listener: (result: SqlTextRows) => void, signal: AbortSignal): Promise<void>;
   /** Runs the statements in order, until one fails. */

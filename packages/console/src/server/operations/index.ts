@@ -43,6 +43,7 @@ import { describeConsole } from "./platform/describe-console.ts";
 import { describeTable } from "./platform/describe-table.ts";
 import { describeView } from "./platform/describe-view.ts";
 import { endTable } from "./platform/end-table.ts";
+import { listLiveQueries } from "./platform/list-live-queries.ts";
 import { listQueries } from "./platform/list-queries.ts";
 import { listSqlNames } from "./platform/list-sql-names.ts";
 import { listTables } from "./platform/list-tables.ts";
@@ -122,6 +123,7 @@ export const apiOperations = {
   listGroups,
   listOpenTransactions,
   describeView,
+  listLiveQueries,
   listQueries,
   listReassignments,
   listRules,

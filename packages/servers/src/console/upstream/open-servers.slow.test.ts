@@ -165,7 +165,21 @@ test("the console's requests to the SQL server and the schema registry have only
 
       await clients.admin.admin().acls.create([{ ...acl, resourceName: topic }]);
       assert.match((await firstResult(sqlOf("mia", securedUrl), true)).error, /no permission/);
-      for (const request of [(mia: SqlServer) => mia.view(name), (mia: SqlServer) => firstResult(mia, true)])
+      const textsOf = async (server: SqlServer) => (await server.liveStatements())?.map(({ text }) => text);
+      const following = new AbortController();
+      const followed = sqlOf("admin", securedUrl).followRows(
+        { view: name, columns: ["id"], limit: 7, isLive: true },
+        () => {},
+        following.signal,
+      );
+      const listed = 'SELECT left("id"::text, ?) FROM "paidBy" LIMIT ?';
+      await context.waitFor(async () => assert((await textsOf(sqlOf("admin", securedUrl)))?.includes(listed)), {
+        timeout: 30_000,
+      });
+      assert.deepEqual(await textsOf(sqlOf("mia", securedUrl)), []);
+      following.abort();
+      await followed;
+      for (const request of [textsOf, (mia: SqlServer) => mia.view(name), (mia: SqlServer) => firstResult(mia, true)])
         await assert.rejects(request(sqlOf("mia", openUrl)), { code: "CLUSTER_AUTHORIZATION_FAILED" });
     },
   );

@@ -1,8 +1,8 @@
-/** The description and the rows of a materialized view, for its page. */
+/** The description and the rows of a materialized view for its page, and the costs of live queries. */
 import { once } from "node:events";
 import { StartError } from "@samsa/commands/calling";
 import type { SqlRestClient } from "@samsa/commands/sql-service";
-import type { SqlServer } from "@samsa/console/server";
+import type { SqlLiveStatement, SqlServer } from "@samsa/console/server";
 import type { SourceDescriptions } from "@samsa/sql/entities";
 import { HttpSource, realTimers } from "@samsa/sql/live-internals";
 
@@ -19,7 +19,7 @@ const quote = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 export function createViewClient(
   service: SqlRestClient,
   authorize: () => Promise<void>,
-): Pick<SqlServer, "view" | "followRows"> {
+): Pick<SqlServer, "view" | "followRows" | "liveStatements"> {
   return {
     async view(name) {
       await authorize();
@@ -28,6 +28,10 @@ export function createViewClient(
       if (view === undefined || postgresql === undefined)
         throw new StartError(`${name} is not a materialized view, or you may not see its sources.`);
       return { ...view, topic, name: postgresql.name, columns: postgresql.columns };
+    },
+    async liveStatements() {
+      await authorize();
+      return (await service.liveStatements(AbortSignal.timeout(timeoutMs))) as SqlLiveStatement[] | undefined;
     },
     async followRows({ view, columns, limit, isLive }, listener, signal) {
       await authorize();

@@ -1,4 +1,4 @@
-/** `POST /samsa/live`: the live queries and one-off reads of `samsa/live`. */
+/** `POST /samsa/live`: the live queries and one-off reads of `samsa/live`. `GET /samsa/live/statements`: their costs. */
 import { randomUUID } from "node:crypto";
 import {
   decodeRequest,
@@ -17,6 +17,7 @@ import { RequestRefused } from "../request-refused.ts";
 export function serveLive(server: FastifyInstance, { callerOf, responses, textOf }: SqlServerContext): void {
   /** A user cannot change the streams of another one. */
   const streamsByUser = new WeakMap<object, OpenStreams>();
+  server.get("/samsa/live/statements", async (request) => callerOf(request).engine.live?.statements() ?? []);
   server.post("/samsa/live", async (request, reply) => {
     const { live } = callerOf(request).engine;
     if (live === undefined) throw new RequestRefused(404, "This server has no live queries.");
