@@ -158,7 +158,11 @@ test("a query beyond the limit is refused with its index, a costly one is paced,
     assert((await tracker.runCount("one", /b\.issue/)) <= 5);
     const statements = await tracker.servers.on("one").live.statements();
     assert.equal(statements.filter(({ refusals }) => refusals > 0).length, 2);
-    assert.equal(statements[3]?.text, "SELECT max(modified) FROM issues, notes WHERE notes.id = ?", "the cheapest is last");
+    assert.equal(
+      statements[3]?.text,
+      "SELECT max(modified) FROM issues, notes WHERE notes.id = ?",
+      "the cheapest is last",
+    );
     await tracker.run("CREATE INDEX ON notes (issue);");
     await tracker.until(refused, '["109"]');
   }));
