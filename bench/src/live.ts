@@ -1,19 +1,21 @@
 /** `npm run bench -- live [--short]`: many live queries on a large view, under writes and through a restart. */
 import assert from "node:assert/strict";
-import { type ChildProcess, spawn } from "node:child_process";
-import { on, once } from "node:events";
-import { appendFileSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
-import { cpus, tmpdir } from "node:os";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { install } from "@samsa/interop-tests/install";
-import { PostgresServer } from "@samsa/interop-tests/postgres-server";
-import { freePorts, removeSetup, samsaCommand, setUpNode, startBroker } from "@samsa/interop-tests/targets";
 import { connectSql, type LiveQuery, type SqlClient } from "@samsa/sql/live";
+import {
+  endReport,
+  execute,
+  memoryOf,
+  type Postgres,
+  print,
+  report,
+  startPipeline,
+  stop,
+  timeoutMs,
+} from "./live-pipeline.ts";
 import { percentile } from "./report.ts";
 import { post, retry } from "./requests.ts";
 
-type Postgres = ReturnType<PostgresServer["connect"]>;
 type Size = typeof sizes.full;
 /** `version` is the number of the commit that has last changed it. */
 type Order = { readonly version: number };
@@ -24,20 +26,15 @@ const sizes = {
 };
 const needed = { p99Ms: 500, subscriberKb: 50 };
 const [ordersPerCustomer, changesPerCommit] = [25, 10];
-const timeoutMs = 900_000;
-const lines: string[] = [];
-
-/** It runs in the SQL server, and reports the memory that survives a collection. */
-const memoryProbe = `process.on("message", () => {
-  gc(); gc();
-  process.send({ bytes: process.memoryUsage().heapUsed + process.memoryUsage().arrayBuffers });
-}).channel?.unref();`;
 
 export async function runLiveBench(isShort: boolean): Promise<void> {
   const size = isShort ? sizes.short : sizes.full;
-  install(["postgres-server"]);
   await using stack = new AsyncDisposableStack();
-  const { shop, sqlPort, startSqlServer } = await startPipeline(stack, size);
+  const { shop, sqlPort, startSqlServer } = await startPipeline(
+    stack,
+    `CREATE TABLE orders (id int PRIMARY KEY, customer int, version int, cents int, note text);
+    INSERT INTO orders SELECT id, id / ${ordersPerCustomer}, -id, id % 9999, md5(id::text) FROM generate_series(0, ${size.rows - 1}) id`,
+  );
   const server = startSqlServer();
   await createView(sqlPort);
   const db = stack.adopt(connectSql({ url: `http://127.0.0.1:${sqlPort}` }), (client) => client.close());
@@ -72,56 +69,15 @@ export async function runLiveBench(isShort: boolean): Promise<void> {
   await retry(async () => String(await lookUp(db, 0)));
   print(`from the restart to the first lookup: ${Math.round(performance.now() - restartMs)} ms`);
   await reportLoading("reconnecting after that", queries, db);
-  print(`${JSON.stringify(size)}, ${cpus()[0]?.model}, Node ${process.version}`);
-  const page = ["# Live queries", "", "One run of `npm run bench -- live`.", "", ...lines, ""].join("\n");
-  if (!isShort) writeFileSync(join(import.meta.dirname, "../results/live.md"), page);
-}
-
-async function startPipeline(stack: AsyncDisposableStack, { rows }: Size) {
-  const postgres = stack.adopt(await PostgresServer.start(), (each) => each.close());
-  const shop = stack.adopt(postgres.connect("postgres"), (sql) => sql.end());
-  await shop.unsafe(`CREATE TABLE orders (id int PRIMARY KEY, customer int, version int, cents int, note text);
-    INSERT INTO orders SELECT id, id / ${ordersPerCustomer}, -id, id % 9999, md5(id::text) FROM generate_series(0, ${rows - 1}) id`);
-  const [connectPort = 0, sqlPort = 0] = await freePorts(2);
-  const setup = stack.adopt(await setUpNode(), removeSetup);
-  appendFileSync(setup.configFile, `\nsamsa.servers=connect\nsamsa.connect.port=${connectPort}\n`);
-  stack.adopt(await startBroker("samsa", setup), async (each) => void (await each.stop()));
-  const config = { "connector.class": "postgresql", url: postgres.url("postgres") };
-  await retry(() => post(connectPort, "connectors", { name: "shop", config }));
-  const { path } = stack.use(mkdtempDisposableSync(join(tmpdir(), "samsa-live-")));
-  const [node, args] = samsaCommand([
-    "sql",
-    "server",
-    "--bootstrap-server",
-    setup.bootstrap,
-    "--port",
-    `${sqlPort}`,
-    "--state-directory",
-    path,
-  ]);
-  const probe = ["--expose-gc", "--import", `data:text/javascript,${encodeURIComponent(memoryProbe)}`];
-  const startSqlServer = (): ChildProcess =>
-    stack.adopt(spawn(node, [...probe, ...args], { stdio: ["ignore", "ignore", "inherit", "ipc"] }), stop);
-  return { shop, sqlPort, startSqlServer };
+  endReport(size, isShort ? undefined : { name: "live", title: "Live queries", command: "live" });
 }
 
 async function createView(port: number): Promise<void> {
-  const run = (ksql: string) => post(port, "ksql", { ksql, properties: { "samsa.sql.dialect": "postgresql" } });
+  const run = (text: string) => execute(port, text);
   await retry(() => run("CREATE TABLE orders WITH (KAFKA_TOPIC = 'shop.public.orders');"));
   await run(`CREATE MATERIALIZED VIEW recent AS SELECT * FROM orders;
     CREATE INDEX recent_by_customer ON recent (customer, version DESC);`);
   await post(port, "samsa/wait", { name: "recent", timeoutMs });
-}
-
-async function stop(server: ChildProcess): Promise<void> {
-  if (server.kill()) await once(server, "exit");
-}
-
-async function memoryOf(server: ChildProcess): Promise<number> {
-  server.send({});
-  // The server also reports that it is ready.
-  for await (const [{ bytes }] of on(server, "message", { close: ["exit"] })) if (bytes !== undefined) return bytes;
-  assert.fail("The SQL server has ended.");
 }
 
 async function lookUp(db: SqlClient, customer: number): Promise<number> {
@@ -171,14 +127,4 @@ async function measureChanges(shop: Postgres, queries: readonly LiveQuery<Order>
   for (; latencies.length < measured * changesPerCommit; await sleep(100))
     assert(performance.now() < startMs + timeoutMs, `Only ${latencies.length} changes have arrived.`);
   return latencies.sort((a, b) => a - b);
-}
-
-function report(name: string, value: number, max: number, unit: string): void {
-  if (value > max) process.exitCode = 1;
-  print(`${name} ${Math.round(value)} ${unit} (${value > max ? "missed" : "needed"}: ${max} ${unit})`);
-}
-
-function print(line: string): void {
-  console.log(line);
-  lines.push(`- ${line}`);
 }

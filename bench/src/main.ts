@@ -30,7 +30,9 @@ switch (name) {
   }
   case "live": {
     const { runLiveBench } = await import("./live.ts");
-    await runLiveBench(words.includes("--short"));
+    const { runLiveJoinsBench } = await import("./live-joins.ts");
+    if (!words.includes("--joins")) await runLiveBench(words.includes("--short"));
+    await runLiveJoinsBench(words.includes("--short"));
     break;
   }
   case "application": {

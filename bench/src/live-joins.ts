@@ -1,0 +1,142 @@
+/** `npm run bench -- live --joins [--short]`: the pages of an issue tracker follow a join of three stored tables, through a handler. */
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import { connectLive, connectSql, createLiveHandler, type LiveQuery, type SqlClient } from "@samsa/sql/live";
+import {
+  endReport,
+  execute,
+  memoryOf,
+  type Postgres,
+  print,
+  report,
+  startPipeline,
+  timeoutMs,
+} from "./live-pipeline.ts";
+import { percentile } from "./report.ts";
+import { post, retry } from "./requests.ts";
+
+type Size = typeof sizes.full;
+/** `modified` is the number of the commit that has last changed it. */
+type Issue = { readonly modified: number };
+
+/** Half of the rows are issues, and half are comments. */
+const sizes = {
+  full: { rows: 1_000_000, subscribers: 2000, changesPerSecond: 200, warmUpSeconds: 10, seconds: 30 },
+  short: { rows: 40_000, subscribers: 200, changesPerSecond: 50, warmUpSeconds: 3, seconds: 5 },
+};
+const needed = { p99Ms: 300, subscriberKb: 50 };
+const [projectsPerPerson, pageLength, changesPerCommit] = [2, 50, 2];
+const tables = ["members", "issues", "comments"];
+
+const issuesOf = (db: SqlClient, person: number): LiveQuery<Issue> => db.live<Issue>`
+  SELECT i.id, i.title, i.modified, (SELECT count(*)::int FROM comments c WHERE c.issue = i.id) AS comments
+  FROM issues i JOIN members m ON m.project = i.project AND m.person = ${person}
+  ORDER BY i.modified DESC, i.id LIMIT ${pageLength}`;
+
+export async function runLiveJoinsBench(isShort: boolean): Promise<void> {
+  const size = isShort ? sizes.short : sizes.full;
+  await using stack = new AsyncDisposableStack();
+  const { shop, sqlPort, startSqlServer } = await startPipeline(stack, createTables(size));
+  const server = startSqlServer();
+  await storeTables(sqlPort);
+  const db = stack.adopt(connectSql({ url: `http://127.0.0.1:${sqlPort}` }), (client) => client.close());
+  for (let person = 0; person < 100; person++) await issuesOf(db, person).read();
+
+  const bytesBefore = await memoryOf(server);
+  const startMs = performance.now();
+  const queries = await openPages(stack, db, size);
+  print(`the first rows: ${Math.round(performance.now() - startMs)} ms`);
+  const subscriberKb = ((await memoryOf(server)) - bytesBefore) / 1000 / queries.length;
+  report("the server's memory for a subscriber", subscriberKb, needed.subscriberKb, "KB");
+
+  const before = await fetchCosts(sqlPort);
+  const latencies = await measureChanges(shop, queries, size);
+  const median = percentile(latencies, 0.5);
+  report(`from a commit to the page: median ${median} ms, p99`, percentile(latencies, 0.99), needed.p99Ms, "ms");
+  const after = await fetchCosts(sqlPort);
+  const runs = after.runs - before.runs;
+  const runMs = (after.runs * after.runMs - before.runs * before.runMs) / runs;
+  print(`${runs} runs of ${runMs.toFixed(1)} ms, each with ${after.rowsRead} rows and ranges`);
+  endReport(size, isShort ? undefined : { name: "live-joins", title: "Live joins", command: "live --joins" });
+}
+
+/** The issue `id` is in a project of the person `id % subscribers`. */
+function createTables({ rows, subscribers }: Size): string {
+  const [issues, projects] = [rows / 2, subscribers * projectsPerPerson];
+  return `CREATE TABLE members (person int, project int, PRIMARY KEY (person, project));
+    CREATE TABLE issues (id int PRIMARY KEY, project int, modified int, title text);
+    CREATE TABLE comments (id int PRIMARY KEY, issue int, body text);
+    INSERT INTO members SELECT n % ${subscribers}, n FROM generate_series(0, ${projects - 1}) n;
+    INSERT INTO issues SELECT n, n % ${projects}, -n, md5(n::text) FROM generate_series(0, ${issues - 1}) n;
+    INSERT INTO comments SELECT n, abs(hashint4(n) % ${issues}), md5(n::text) FROM generate_series(0, ${issues - 1}) n`;
+}
+
+async function storeTables(port: number): Promise<void> {
+  for (const name of tables)
+    await retry(() => execute(port, `CREATE TABLE ${name} WITH (KAFKA_TOPIC = 'shop.public.${name}', STORED = true);`));
+  await execute(
+    port,
+    `SET 'samsa.wait.timeout.ms' = '${timeoutMs}';
+    CREATE INDEX ON issues (project, modified DESC); CREATE INDEX ON comments (issue);`,
+  );
+  for (const name of tables) await post(port, "samsa/wait", { name, timeoutMs });
+}
+
+/** Each page has its own connection to the handler, which runs in this process. */
+async function openPages(stack: AsyncDisposableStack, db: SqlClient, size: Size): Promise<LiveQuery<Issue>[]> {
+  const handler = createLiveHandler({
+    authenticate: ({ headers }) => headers.get("cookie"),
+    queries: { issues: (person) => issuesOf(db, Number(person)) },
+  });
+  const http = createServer(handler.node).listen({ host: "127.0.0.1", port: 0, backlog: size.subscribers });
+  stack.defer(() => {
+    handler.close();
+    http.close().closeAllConnections();
+  });
+  await once(http, "listening");
+  const url = `http://127.0.0.1:${(http.address() as AddressInfo).port}`;
+  const queries = Array.from({ length: size.subscribers }, (_, person) => {
+    const page = connectLive<typeof handler>({ url, headers: () => ({ cookie: `${person}` }) });
+    return stack.adopt(page, (each) => each.close()).query("issues");
+  });
+  for (const query of queries) query.subscribe(() => {});
+  const endMs = performance.now() + timeoutMs;
+  for (; queries.some(({ getSnapshot }) => getSnapshot().status !== "live"); await sleep(100))
+    assert(performance.now() < endMs && queries.every(({ getSnapshot }) => getSnapshot().status !== "failed"));
+  assert(queries.every(({ getSnapshot }) => getSnapshot().rows.length === pageLength));
+  return queries;
+}
+
+async function fetchCosts(port: number): Promise<{ runs: number; runMs: number; rowsRead: number }> {
+  const response = await fetch(`http://127.0.0.1:${port}/samsa/live/statements`);
+  return ((await response.json()) as [{ runs: number; runMs: number; rowsRead: number }])[0];
+}
+
+/** Each change moves an issue to the top of one page, so each causes a run. Its latency counts from when its commit was due. */
+async function measureChanges(shop: Postgres, queries: readonly LiveQuery<Issue>[], size: Size): Promise<number[]> {
+  const commitsPerSecond = size.changesPerSecond / changesPerCommit;
+  const [warmUp, measured] = [size.warmUpSeconds * commitsPerSecond, size.seconds * commitsPerSecond];
+  const latencies: number[] = [];
+  for (const query of queries) {
+    let seen = warmUp;
+    query.subscribe((rows) => {
+      for (const { modified } of rows) if (modified > seen) latencies.push(performance.now() - dueMs(modified));
+      seen = Math.max(seen, rows[0]?.modified ?? 0);
+    });
+  }
+  const startMs = performance.now();
+  const dueMs = (commit: number): number => startMs + (1000 * commit) / commitsPerSecond;
+  // The prime spreads the changes over the people, and no issue changes twice.
+  const idOf = (change: number): number => (change * 7919) % (size.rows / 2);
+  for (let commit = 1; commit <= warmUp + measured; commit++) {
+    if (dueMs(commit) > performance.now()) await sleep(Math.max(1, dueMs(commit) - performance.now()));
+    const ids = Array.from({ length: changesPerCommit }, (_, index) => idOf(commit * changesPerCommit + index));
+    await shop.unsafe(`UPDATE issues SET modified = ${commit} WHERE id IN (${ids})`);
+  }
+  for (; latencies.length < measured * changesPerCommit; await sleep(100))
+    assert(performance.now() < startMs + timeoutMs, `Only ${latencies.length} changes have arrived.`);
+  return latencies.sort((a, b) => a - b);
+}
