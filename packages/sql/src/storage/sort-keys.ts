@@ -42,7 +42,9 @@ export function sortKey(value: SqlValue): string {
   if (typeof value === "boolean") return value ? "t" : "f";
   if (typeof value === "bigint") return bigintKey(value);
   if (ArrayBuffer.isView(value)) return bytesKey(toBufferView(value));
-  return `a${Array.from(withSortedMaps(value) as Iterable<SqlValue>, sortKey).join("")}\0`;
+  let key = "a";
+  for (const item of (Array.isArray(value) ? value : withSortedMaps(value)) as Iterable<SqlValue>) key += sortKey(item);
+  return `${key}\0`;
 }
 
 export function orderedKey(value: SqlValue, { isDescending, areNullsFirst }: SortOrder): string {
