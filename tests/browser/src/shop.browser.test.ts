@@ -323,6 +323,29 @@ else {
     await page.close();
   });
 
+  test("a stored table is listed with the views, and its page has its live rows, indexes, state and progress", async () => {
+    async function execute(statements: string): Promise<void> {
+      const body = JSON.stringify({ ksql: `SET 'samsa.sql.dialect' = 'postgresql'; ${statements}` });
+      const headers = { "content-type": "application/json" };
+      const response = await fetch(`${sqlUrl}/ksql`, { method: "POST", headers, body });
+      assert(response.ok, await response.text());
+    }
+    await execute(`CREATE TABLE "teamMembers" (person text PRIMARY KEY, team int) WITH (STORED = true);
+      CREATE INDEX by_team ON "teamMembers" (team); INSERT INTO "teamMembers" VALUES ('Ann', 1);`);
+    const page = await openPage("/views");
+    const part = (name: string) => page.getByRole("region", { name, exact: true });
+    await link(page, "teamMembers").first().click();
+    await part("Rows").getByRole("row", { name: "Ann 1" }).waitFor();
+    await part("Indexes").getByText("by_team (team)").waitFor();
+    await part("Progress").getByText(/100 %/).waitFor();
+    for (const text of ["Running", "1 row"]) await page.locator("dl").getByText(text, { exact: true }).waitFor();
+    await execute(`UPDATE "teamMembers" SET team = 2;`);
+    await part("Rows").getByRole("row", { name: "Ann 2" }).waitFor();
+    await checkAccessibility(page);
+    await page.close();
+    await execute('DROP TABLE "teamMembers";');
+  });
+
   test("behind nginx, a customer's tab never gets another's order, and each total equals its items", async () => {
     const [port = 0] = await freePorts(1);
     const [proxy, { origin }] = [`http://127.0.0.1:${port}`, pageOf("Ann")];

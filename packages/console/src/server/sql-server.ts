@@ -39,8 +39,15 @@ export interface PersistentQuerySummary {
   readonly rowErrors: readonly { readonly timestamp: number; readonly message: string }[];
 }
 
-/** A materialized view. `DescribedView` of the SQL package explains the fields. */
+export interface SqlStoredTable {
+  readonly name: string;
+  readonly topic: string;
+  readonly set: string;
+}
+
+/** A materialized view or a stored table. `DescribedView` of the SQL package explains the fields. */
 export interface SqlView {
+  readonly kind: "view" | "table";
   readonly name: string;
   readonly topic: string;
   readonly columns: readonly { readonly name: string; readonly type: string; readonly details: string }[];
@@ -115,6 +122,7 @@ export interface SqlServer {
   readonly problems?: ProblemSource;
   names(): Promise<SqlCompletionNames>;
   queries(): Promise<readonly PersistentQuerySummary[]>;
+  storedTables(): Promise<readonly SqlStoredTable[]>;
   view(name: string): Promise<SqlView>;
   /** The costliest comes first. Undefined if the server does not list them. */
   liveStatements(): Promise<readonly SqlLiveStatement[] | undefined>;

@@ -49,7 +49,11 @@ export interface CommandStatusEntity {
 export interface SourcesEntity {
   readonly "@type": "streams" | "tables";
   readonly streams?: readonly SourceInfo[];
-  readonly tables?: readonly (SourceInfo & { readonly isWindowed: boolean })[];
+  readonly tables?: readonly (SourceInfo & {
+    readonly isWindowed: boolean;
+    /** Set for a stored table. The names are spelled as in the dialect `postgresql`. */
+    readonly stored?: { readonly name: string; readonly set: string };
+  })[];
 }
 
 export interface SourceInfo {

@@ -46,6 +46,7 @@ import { endTable } from "./platform/end-table.ts";
 import { listLiveQueries } from "./platform/list-live-queries.ts";
 import { listQueries } from "./platform/list-queries.ts";
 import { listSqlNames } from "./platform/list-sql-names.ts";
+import { listStoredTables } from "./platform/list-stored-tables.ts";
 import { listTables } from "./platform/list-tables.ts";
 import { readDataFlow } from "./platform/read-data-flow.ts";
 import { readHealth } from "./platform/read-health.ts";
@@ -124,6 +125,7 @@ export const apiOperations = {
   listOpenTransactions,
   describeView,
   listLiveQueries,
+  listStoredTables,
   listQueries,
   listReassignments,
   listRules,

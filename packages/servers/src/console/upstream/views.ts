@@ -1,9 +1,9 @@
-/** The description and the rows of a materialized view for its page, and the costs of live queries. */
+/** The description and the rows of a view or a stored table for its page, and the costs of live queries. */
 import { once } from "node:events";
 import { StartError } from "@samsa/commands/calling";
 import type { SqlRestClient } from "@samsa/commands/sql-service";
 import type { SqlLiveStatement, SqlServer } from "@samsa/console/server";
-import type { SourceDescriptions } from "@samsa/sql/entities";
+import type { SourceDescriptions, SourcesEntity } from "@samsa/sql/entities";
 import { HttpSource, realTimers } from "@samsa/sql/live-internals";
 
 const timeoutMs = 10_000;
@@ -19,15 +19,25 @@ const quote = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 export function createViewClient(
   service: SqlRestClient,
   authorize: () => Promise<void>,
-): Pick<SqlServer, "view" | "followRows" | "liveStatements"> {
+): Pick<SqlServer, "storedTables" | "view" | "followRows" | "liveStatements"> {
   return {
+    async storedTables() {
+      await authorize();
+      // The server can be ksqlDB's, which refuses the dialect's setting.
+      const plain = { ...session, properties: new Map() };
+      const [entity] = await service.execute("SHOW TABLES;", plain, AbortSignal.timeout(timeoutMs));
+      return ((entity as SourcesEntity).tables ?? []).flatMap(({ stored, topic }) =>
+        stored ? { ...stored, topic } : [],
+      );
+    },
     async view(name) {
       await authorize();
       const [entity] = await service.execute(`DESCRIBE ${quote(name)};`, session, AbortSignal.timeout(timeoutMs));
       const { view, postgresql, topic = "" } = (entity as SourceDescriptions).sourceDescription ?? {};
       if (view === undefined || postgresql === undefined)
-        throw new StartError(`${name} is not a materialized view, or you may not see its sources.`);
-      return { ...view, topic, name: postgresql.name, columns: postgresql.columns };
+        throw new StartError(`${name} is not a materialized view or a stored table, or you may not see its sources.`);
+      const kind = postgresql.kind === "TABLE" ? "table" : "view";
+      return { ...view, kind, topic, name: postgresql.name, columns: postgresql.columns };
     },
     async liveStatements() {
       await authorize();

@@ -1,4 +1,5 @@
 /** SHOW STREAMS, TABLES and VIEWS. A view is a table too. */
+import { defaultSpelling } from "../../parser/names.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { SourceDescriptions, SourceInfo, SourcesEntity } from "../entities.ts";
 import { describeSources } from "./describe-sources.ts";
@@ -17,7 +18,11 @@ export async function showSources(
       sourceDescriptions: await describeSources(sources, { isExtended }, context),
     };
   if (kind === "STREAM") return { "@type": "streams", streams: sources.map(sourceInfo) };
-  const tables = sources.map((source) => ({ ...sourceInfo(source), isWindowed: source.window !== undefined }));
+  const tables = sources.map((source) => ({
+    ...sourceInfo(source),
+    isWindowed: source.window !== undefined,
+    ...(source.stored && { stored: { name: defaultSpelling(source.name), set: source.stored.set.name.toLowerCase() } }),
+  }));
   return { "@type": "tables", tables };
 }
 

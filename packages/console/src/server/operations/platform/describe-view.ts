@@ -1,4 +1,4 @@
-/** A materialized view with its columns, indexes, problems and plan. */
+/** A materialized view or a stored table with its columns, indexes, problems and plan. */
 import { Type } from "typebox";
 import { defineApiOperation } from "../../operation.ts";
 import { requireSqlServer } from "../../sql-server.ts";

@@ -9,6 +9,7 @@ import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { nameToPathSegment, resourceNameFromUrl } from "../../parts/name-path.ts";
 import { DataFlowNeighbours } from "../../parts/neighbours.tsx";
 import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { StoredTables } from "./stored-tables.tsx";
 import { RequireSqlServer } from "./with-sql-server.tsx";
 
 type Query = ApiResult<"listQueries">[number];
@@ -89,6 +90,7 @@ export function ViewsPage() {
       </PageHeading>
       <RequireSqlServer>
         <ViewList />
+        <StoredTables />
       </RequireSqlServer>
     </>
   );

@@ -1,4 +1,4 @@
-/** The page of a materialized view. Its address has the name, which outlives the query of each version. */
+/** The page of a materialized view or a stored table. Its address has the name, which outlives the query of each version. */
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
@@ -43,12 +43,19 @@ function NamedView({ name }: { readonly name: string }) {
       <PageHeading title={name} about={view?.guarantee}>
         {view !== undefined && (
           <Link className="button" href={`/sql?topic=${encodeURIComponent(view.topic)}`}>
-            Query this view
+            Query this {view.kind}
           </Link>
         )}
       </PageHeading>
       {error !== null && <ErrorNotice error={error} />}
-      {error === null && (view === undefined ? <LoadingNotice what="the view" /> : <ViewDetails view={view} />)}
+      {error === null &&
+        (view === undefined ? (
+          <LoadingNotice what="the view" />
+        ) : view.kind === "table" ? (
+          <TableDetails view={view} />
+        ) : (
+          <ViewDetails view={view} />
+        ))}
     </>
   );
 }
@@ -62,11 +69,7 @@ function ViewDetails({ view }: ViewProps) {
       <DataFlowNeighbours kind="query" name={view.queryId} />
       <div className="stack view">
         {query?.failure != null && !isStopped && <ErrorNotice error={{ message: query.failure }} />}
-        {noticesOf(view).map((text) => (
-          <p key={text} className="notice warning sql-message">
-            {text}
-          </p>
-        ))}
+        <Notices view={view} />
         <MetricList
           values={{ State: state, "Complete up to": formatAge(view.completeAgoMs), Lag: query && formatLag(query) }}
         />
@@ -87,13 +90,55 @@ function ViewDetails({ view }: ViewProps) {
   );
 }
 
-function noticesOf({ problems, silentConnectors, replacement }: ViewProps["view"]): string[] {
+/** It has no query of its own, and its plan is always the same. */
+function TableDetails({ view }: ViewProps) {
+  const [mark, state] = view.problems.some(({ code }) => code === "view-stopped")
+    ? ["mark bad", "Stopped"]
+    : view.completeAgoMs === null
+      ? ["mark", "Loading"]
+      : ["mark good", "Running"];
+  return (
+    <>
+      <DataFlowNeighbours kind="topic" name={view.topic} />
+      <div className="stack view">
+        <Notices view={view} />
+        <MetricList
+          values={{
+            State: <span className={mark}>{state}</span>,
+            "Complete up to": formatAge(view.completeAgoMs),
+            Size: view.operators.at(-1)?.state?.size,
+          }}
+        />
+        <Part title="Progress">
+          <ul className="entries">
+            {view.progress.map((line) => (
+              <li key={line}>{line}</li>
+            ))}
+          </ul>
+        </Part>
+        <h2>Rows</h2>
+        <Rows view={view} />
+        <Structure view={view} />
+      </div>
+    </>
+  );
+}
+
+function Notices({ view }: ViewProps) {
+  return noticesOf(view).map((text) => (
+    <p key={text} className="notice warning sql-message">
+      {text}
+    </p>
+  ));
+}
+
+function noticesOf({ kind, problems, silentConnectors, replacement }: ViewProps["view"]): string[] {
   return [
     ...problems.map(
       ({ code, details }) =>
-        `The view ${code === "view-stopped" ? "is stopped" : "may be wrong"}. ${details.join(" ")}`,
+        `The ${kind} ${code === "view-stopped" ? "is stopped" : "may be wrong"}. ${details.join(" ")}`,
     ),
-    ...silentConnectors.map((name) => `The view waits for the connector ${name}.`),
+    ...silentConnectors.map((name) => `The ${kind} waits for the connector ${name}.`),
     ...(replacement === undefined ? [] : [replacement]),
   ];
 }

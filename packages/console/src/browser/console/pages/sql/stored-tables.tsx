@@ -1,0 +1,37 @@
+/** The list of stored tables. Each has a page like a view's. */
+import { useQuery } from "@tanstack/react-query";
+import { Link } from "wouter";
+import { type ApiResult, callApi } from "../../api.ts";
+import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
+import { nameToPathSegment } from "../../parts/name-path.ts";
+import { ErrorNotice } from "../../parts/notices.tsx";
+
+type StoredTable = ApiResult<"listStoredTables">[number];
+
+const refreshMs = 5000;
+
+const columns: readonly TableColumn<StoredTable>[] = [
+  {
+    title: "Table",
+    width: "minmax(0, 2fr)",
+    cell: ({ name }) => <Link href={`/views/${nameToPathSegment(name)}`}>{name}</Link>,
+  },
+  { title: "Topic", width: "minmax(0, 3fr)", cell: ({ topic }) => topic },
+  { title: "Set", width: "minmax(0, 1fr)", cell: ({ set }) => set },
+];
+
+export function StoredTables() {
+  const { data, error } = useQuery({
+    queryKey: ["sql", "stored tables"],
+    queryFn: () => callApi("listStoredTables", {}),
+    refetchInterval: refreshMs,
+  });
+  if (error === null && !data?.length) return null;
+  return (
+    <section aria-label="Stored tables">
+      <h2 className="section">Stored tables</h2>
+      {error !== null && <ErrorNotice error={error} />}
+      {data && <VirtualizedTable label="Stored tables" rows={data} columns={columns} keyOf={({ name }) => name} />}
+    </section>
+  );
+}
