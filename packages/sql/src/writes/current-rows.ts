@@ -4,19 +4,17 @@ import { mapInSteps, runInSlices } from "../parser/work-steps.ts";
 import type { ReadStep } from "../planning/steps.ts";
 import { flatMapInBatches, type RowBatches } from "../reads/pull/execute-step.ts";
 import { type StoredRecord, unpackRecord } from "../reads/pull/latest-records.ts";
-import { decodeRecordsToRows, type RecordRowsOptions } from "../reads/pull/record-rows.ts";
+import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
 import { withEventLoopYields } from "../reads/pull/time-slices.ts";
+import { hasIrreproducibleKeyBytes } from "../records/source-keys.ts";
 import type { DataSource } from "../sources/source.ts";
 import { readTopicRecords } from "../topics/topic-records.ts";
 import type { Row } from "../values/sql-value.ts";
+import { type CurrentRowsOptions, hasCurrentCopy } from "./current-copy.ts";
 import { encodeKey } from "./insert-values.ts";
-import { type PendingWrites, rowNameOf } from "./pending-writes.ts";
-import { keyIdentifier, type TableReader, type TableReadOptions } from "./table-cache.ts";
-
-interface CurrentRowsOptions extends TableReadOptions, Pick<RecordRowsOptions, "log" | "memory"> {
-  readonly tables: TableReader;
-  readonly pending: PendingWrites | undefined;
-}
+import { rowNameOf } from "./pending-writes.ts";
+import { readStoredKeys } from "./stored-rows.ts";
+import { keyIdentifier } from "./table-records.ts";
 
 export async function* readCurrentRows(
   source: DataSource,
@@ -24,19 +22,23 @@ export async function* readCurrentRows(
   options: CurrentRowsOptions,
 ): RowBatches {
   const { kafka, tables, pending } = options;
-  const cached = source.kind === "TABLE" ? (await tables.current(source, options)).latest?.items : undefined;
   const { clock } = kafka.cluster.world;
-  const step: ReadStep = { type: "read", source };
-  if (cached !== undefined && keys !== undefined) {
+  const ids = new Map<string, Row>();
+  if (source.kind === "TABLE" && keys !== undefined && !hasIrreproducibleKeyBytes(source)) {
     const idOf = keyIdentifier(source);
-    const ids = new Set<string>();
     const encoding = mapInSteps(keys, (values) => {
       const key = encodeKey(values, source);
-      if (key !== null) ids.add(idOf(key));
+      if (key !== null) ids.set(idOf(key), values);
     });
     await runInSlices(encoding, clock);
+  }
+  const stored = keys !== undefined && hasCurrentCopy(source) ? await readStoredKeys(source, ids, options) : undefined;
+  if (stored !== undefined) return yield* flatMapInBatches(stored, (row) => [row]);
+  const cached = source.kind === "TABLE" ? (await tables.current(source, options)).latest?.items : undefined;
+  const step: ReadStep = { type: "read", source };
+  if (cached !== undefined && keys !== undefined) {
     // One pass without a pause sees all rows of another commit or none.
-    const found = Array.from(ids, (id) => pending?.latest.get(rowNameOf(source, id)) ?? cached.get(id));
+    const found = Array.from(ids.keys(), (id) => pending?.latest.get(rowNameOf(source, id)) ?? cached.get(id));
     const batches = flatMapInBatches(found, (record) =>
       record === undefined ? [] : ["source" in record ? record : unpackRecord(record)],
     );

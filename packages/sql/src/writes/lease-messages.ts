@@ -24,6 +24,7 @@ export type LeaseOperation =
       readonly column: string;
       readonly count: number;
       readonly above: string;
+      readonly isAboveRows?: boolean | undefined;
       readonly timeoutMs: number;
     }
   | { readonly type: "lock"; readonly rows: readonly string[]; readonly hasMore: boolean; readonly timeoutMs: number }
@@ -76,6 +77,7 @@ const fieldsByType: Readonly<Record<LeaseOperation["type"], Readonly<Record<stri
     column: isText,
     count: isCount,
     above: (value) => typeof value === "string" && /^\d{1,19}$/.test(value),
+    isAboveRows: (value) => isBoolean(value ?? false),
     timeoutMs: isDuration,
   },
   lock: { rows: listOf(isText), hasMore: isBoolean, timeoutMs: isDuration },

@@ -60,8 +60,16 @@ export class RemoteLease implements WriteLease {
     await this.#request({ type: "begin", source: name, timeoutMs: finite(timeoutMs) }, signal);
   }
 
-  async reserve({ name }: DataSource, { column, count, above }: SerialRequest, wait: LeaseWait): Promise<bigint> {
-    const fields = { source: name, column, count, above: String(above), timeoutMs: finite(wait.timeoutMs) };
+  async reserve({ name }: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint> {
+    const { column, count, above, isAboveRows } = request;
+    const fields = {
+      source: name,
+      column,
+      count,
+      above: String(above),
+      isAboveRows,
+      timeoutMs: finite(wait.timeoutMs),
+    };
     return BigInt(String(await this.#request({ type: "reserve", ...fields }, wait.signal)));
   }
 

@@ -1,13 +1,11 @@
 /**
  * The latest record of each key of the tables that this server writes, and the highest values of their serial columns.
  * The first use reads the topic. Later ones read only what was appended, so they also see other producers.
+ * Of a stored table, only the records that its copy lacks are kept.
  */
 
-import type { Kafka } from "@samsa/client";
-import { type Deadline, fetchHighWatermarks, partitionByKey } from "@samsa/client/internals";
+import { partitionByKey, type ViewProgress } from "@samsa/client/internals";
 import type { Timer } from "@samsa/env";
-import { toBufferView } from "@samsa/values";
-import { fieldsOfRow } from "../postgresql/binding/row-expressions.ts";
 import {
   LatestByKey,
   type PackedRecord,
@@ -15,65 +13,89 @@ import {
   packRecord,
   type StoredRecord,
 } from "../reads/pull/latest-records.ts";
-import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
 import { defaultQueryBytesMax, type MemoryAccount, QueryMemory } from "../reads/query-memory.ts";
-import { awaitStable } from "../reads/views/fresh-reads.ts";
-import { keyWithoutWindow, type RecordHeader } from "../records/row-reader.ts";
-import { createKeyNormalizer, hasIrreproducibleKeyBytes } from "../records/source-keys.ts";
+import { hasIrreproducibleKeyBytes } from "../records/source-keys.ts";
 import type { DataSource } from "../sources/source.ts";
-import { partitionRangesOf, readTopicRecords } from "../topics/topic-records.ts";
+import { readTopicRecords } from "../topics/topic-records.ts";
 import { Turns } from "../topics/turns.ts";
 import { highestNumber } from "./plan-insert.ts";
+import {
+  fetchStableEnds,
+  keyIdentifier,
+  raiseNumbers,
+  serialColumnsOf,
+  type TableReadOptions,
+} from "./table-records.ts";
+import { TableTail, type TailState } from "./table-tail.ts";
+import type { SerialRequest } from "./write-lease.ts";
 
 /** An eighth of the heap. */
 const cacheShare = 3 / 8;
 /** Far below `delete.retention.ms`, after which a table that is behind would miss deletions. */
 const idleMsMax = 600_000;
 
-export interface TableReadOptions {
-  readonly kafka: Kafka;
-  readonly signal: AbortSignal;
-  readonly deadline: Deadline;
-}
+export type TableReader = Pick<TableCache, "current" | "tail">;
 
-/** Returns a function whose results are equal for equal keys, however they were serialized. */
-export function keyIdentifier(source: DataSource): (key: Uint8Array, headers?: readonly RecordHeader[]) => string {
-  const normalize = hasIrreproducibleKeyBytes(source) ? undefined : createKeyNormalizer(source);
-  return (key, headers = []) =>
-    toBufferView(keyWithoutWindow(normalize?.(key, headers, () => {}) ?? key)).toString("latin1");
+interface Entry {
+  readonly table: CachedTable;
+  tail?: TableTail;
+  expiry?: Timer;
 }
-
-export type TableReader = Pick<TableCache, "current">;
 
 export class TableCache {
-  readonly #tables = new Map<DataSource, { readonly table: CachedTable; expiry?: Timer }>();
+  readonly #tables = new Map<DataSource, Entry>();
   readonly #memory = new QueryMemory(cacheShare * defaultQueryBytesMax());
 
   /** Resolves when the table has everything that was committed before the call. */
   async current(source: DataSource, options: TableReadOptions): Promise<CachedTable> {
-    const entry = this.#tables.get(source) ?? { table: new CachedTable(source, this.#memory) };
-    this.#tables.set(source, entry);
-    entry.expiry?.cancel();
-    entry.expiry = options.kafka.cluster.world.clock.setTimer(idleMsMax, () => this.#evict(source), {
-      background: true,
-    });
-    await entry.table.catchUp(options);
-    return entry.table;
+    const { table } = this.#entryOf(source, options);
+    await table.catchUp(options);
+    return table;
+  }
+
+  /** See `TableTail.read`. */
+  async tail<Taken>(
+    source: DataSource,
+    step: ViewProgress,
+    options: TableReadOptions,
+    take: (state: TailState) => Taken,
+  ): Promise<{ readonly taken: Taken } | undefined> {
+    const entry = this.#entryOf(source, options);
+    entry.tail ??= new TableTail(source, this.#memory.openAccount());
+    const read = await entry.tail.read(step, options, take);
+    if (read !== undefined) void entry.table.forget();
+    return read;
+  }
+
+  /** Returns the first of the numbers. */
+  async reserve(source: DataSource, request: SerialRequest, options: TableReadOptions): Promise<bigint> {
+    const table = request.isAboveRows ? this.#entryOf(source, options).table : await this.current(source, options);
+    return table.reserve(request.column, request.count, request.above);
   }
 
   /** Spares the next statement a fetch. */
   async append(source: DataSource, record: StoredRecord): Promise<void> {
-    await this.#tables.get(source)?.table.append(record);
+    const { table, tail } = this.#tables.get(source) ?? {};
+    await Promise.all([table?.append(record), tail?.append(record)]);
   }
 
   close(): void {
     for (const source of this.#tables.keys()) this.#evict(source);
   }
 
+  #entryOf(source: DataSource, { kafka }: TableReadOptions): Entry {
+    const entry = this.#tables.get(source) ?? { table: new CachedTable(source, this.#memory) };
+    this.#tables.set(source, entry);
+    entry.expiry?.cancel();
+    entry.expiry = kafka.cluster.world.clock.setTimer(idleMsMax, () => this.#evict(source), { background: true });
+    return entry;
+  }
+
   #evict(source: DataSource): void {
     const entry = this.#tables.get(source);
     entry?.expiry?.cancel();
     entry?.table.close();
+    entry?.tail?.close();
     this.#tables.delete(source);
   }
 }
@@ -102,9 +124,7 @@ class CachedTable {
     this.#source = source;
     this.#memory = memory.openAccount();
     this.#partitionsMemory = memory.openAccount();
-    this.#highest = new Map(
-      source.columns.filter((column) => column.default === "identity").map(({ name }) => [name, 0n]),
-    );
+    this.#highest = serialColumnsOf(source);
   }
 
   /** By partition, the offsets before which it has all records. */
@@ -119,15 +139,10 @@ class CachedTable {
     return last + 1n;
   }
 
-  async catchUp({ kafka, signal, deadline }: TableReadOptions): Promise<void> {
+  async catchUp(options: TableReadOptions): Promise<void> {
+    const { kafka, signal } = options;
     const { topic } = this.#source;
-    const [partitions, written] = await Promise.all([
-      partitionRangesOf(kafka, new Map([[topic, "earliest"]])),
-      fetchHighWatermarks(kafka.cluster, [topic], deadline),
-    ]);
-    const ends = written.get(topic) ?? [];
-    if (partitions.some(({ partition, endOffset }) => endOffset < (ends[partition] ?? 0)))
-      await awaitStable(written, kafka, deadline, "The statement");
+    const { partitions, ends } = await fetchStableEnds(topic, options);
     await this.#turns.run(async () => {
       this.#follow(partitions.map(({ topicId, startOffset }) => `${topicId} ${startOffset}`).join());
       this.#partitionCount = partitions.length;
@@ -147,6 +162,15 @@ class CachedTable {
   append(record: StoredRecord): Promise<void> {
     return this.#turns.run(async () => {
       if (record.offset === (this.#nextOffsets[record.partition] ?? 0)) await this.#apply([record]);
+    });
+  }
+
+  /** The next use reads the topic again. The serial numbers stay. */
+  async forget(): Promise<void> {
+    if (this.#origin === "") return;
+    await this.#turns.run(async () => {
+      [this.#origin, this.#nextOffsets] = ["", []];
+      this.close();
     });
   }
 
@@ -172,7 +196,7 @@ class CachedTable {
   }
 
   async #apply(records: readonly StoredRecord[]): Promise<void> {
-    if (this.#highest.size > 0) await this.#raiseNumbers(records);
+    await raiseNumbers(this.#highest, this.#source, records, this.#memory);
     const idOf = keyIdentifier(this.#source);
     for (const record of records) {
       const { key, value, headers, partition, offset } = record;
@@ -188,16 +212,5 @@ class CachedTable {
         else this.#dropRecords();
       }
     }
-  }
-
-  async #raiseNumbers(records: readonly StoredRecord[]): Promise<void> {
-    const source: DataSource = { ...this.#source, kind: "STREAM" };
-    const names = fieldsOfRow(source).map(({ name }) => name);
-    for await (const rows of decodeRecordsToRows({ type: "read", source }, [records], {
-      log() {},
-      memory: this.#memory,
-    }))
-      for (const [name, highest] of this.#highest)
-        this.#highest.set(name, highestNumber([highest, ...rows.map((row) => row[names.indexOf(name)])]));
   }
 }

@@ -5,16 +5,12 @@ import { conditionError } from "../parser/sql-state.ts";
 import type { DataSource } from "../sources/source.ts";
 import { readTopicRecords } from "../topics/topic-records.ts";
 import { type PendingRecord, rowNameOf } from "./pending-writes.ts";
-import { keyIdentifier, type TableReader, type TableReadOptions } from "./table-cache.ts";
+import { fetchStableEnds, keyIdentifier, type TableReadOptions } from "./table-records.ts";
 
 /** The caller has locked the rows at the new owner. */
-export async function requireNoConflict(
-  all: readonly PendingRecord[],
-  tables: TableReader,
-  options: TableReadOptions,
-): Promise<void> {
+export async function requireNoConflict(all: readonly PendingRecord[], options: TableReadOptions): Promise<void> {
   for (const [source, records] of Map.groupBy(all, (record) => record.source))
-    if (records.some(({ basis }) => basis === "serial") || (await hasChangedRow(source, records, tables, options)))
+    if (records.some(({ basis }) => basis === "serial") || (await hasChangedRow(source, records, options)))
       throw conditionError(
         "serialization_failure",
         `Another server has written to ${defaultSpelling(source.name)} during the transaction, so no row was written. Run it again.`,
@@ -24,7 +20,6 @@ export async function requireNoConflict(
 async function hasChangedRow(
   source: DataSource,
   records: readonly PendingRecord[],
-  tables: TableReader,
   options: TableReadOptions,
 ): Promise<boolean> {
   const readEnds = new Map<string, readonly number[]>();
@@ -32,7 +27,7 @@ async function hasChangedRow(
     if (row !== undefined && typeof basis === "object" && !readEnds.has(row)) readEnds.set(row, basis);
   const [oldest] = readEnds.values();
   if (oldest === undefined) return false;
-  const { ends } = await tables.current(source, options);
+  const { ends } = await fetchStableEnds(source.topic, options);
   const ranges = new Map(ends.map((end, partition) => [partition, { start: oldest[partition] ?? 0, end }]));
   const positions = new Map([[source.topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
   const idOf = keyIdentifier(source);

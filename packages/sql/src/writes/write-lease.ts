@@ -17,6 +17,8 @@ export interface SerialRequest {
   readonly column: string;
   readonly count: number;
   readonly above: bigint;
+  /** `above` counts all rows, which the statement has read from their copy under this lease. */
+  readonly isAboveRows?: boolean | undefined;
 }
 
 /** The asynchronous methods reject with OwnerChanged if the lease is no longer valid. */
@@ -65,9 +67,9 @@ export class LocalLease implements WriteLease {
     this.#state.locks.watch(this.#owner);
   }
 
-  async reserve(source: DataSource, { column, count, above }: SerialRequest, wait: LeaseWait): Promise<bigint> {
+  async reserve(source: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint> {
     const options = { kafka: this.#credentials.kafka, signal: wait.signal, deadline: this.#deadline(wait) };
-    return (await this.#state.tables.current(source, options)).reserve(column, count, above);
+    return this.#state.tables.reserve(source, request, options);
   }
 
   /** `hasMore` if further rows of the statement follow. */

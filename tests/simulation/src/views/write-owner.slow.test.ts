@@ -184,17 +184,19 @@ for (const seed of seedsOf(1))
     play(
       async (servers, one) => {
         const { clock, random } = servers.simulation.world("director");
-        await servers.define(totalsView);
+        // Four seeds have each combination.
+        const stored = ["accounts", "transfers"].filter((_, bit) => (seed >> bit) % 2 === 1);
+        await servers.define(...stored.map((name) => `ALTER TABLE ${name} SET (STORED = true)`), totalsView);
         await one("SET samsa.fresh = on");
         await one("SELECT * FROM totals");
         const bank = new Bank(servers);
         let isFaulty = true;
         const causeFaults = async (): Promise<void> => {
-          for (let kind = 0; kind < 6; kind++) {
+          for (let count = 0; count < 6; count++) {
             await sleep(clock, 1000 + random.integer(2000));
             const [host, other] = servers.hasViewTask("one") ? sqlHosts : ["two", "one"];
             const faults = faultsOf(servers, host, 1 + random.integer(3));
-            const { name, begin, end } = faults[(seed + kind) % faults.length] as Fault;
+            const { name, begin, end } = faults[(seed + count) % faults.length] as Fault;
             const startMs = clock.monotonicMs();
             await begin();
             await bank.countInView(other);
@@ -216,8 +218,8 @@ for (const seed of seedsOf(1))
         // A commit with an unknown outcome has ended when its rows can be written again.
         for (const host of sqlHosts) await servers.connect(host)("UPDATE accounts SET n = n");
         const sql = servers.connect("two");
-        await bank.check(sql);
         await sql("SET samsa.fresh = on");
+        await bank.check(sql);
         assert.deepEqual(await sql("SELECT * FROM totals"), await sql("SELECT n, 0 FROM accounts WHERE id = 0"));
         t.diagnostic(
           `${bank.transfers.size} transfers, ${bank.counts.length} counts, ${bank.errors.length} errors, ${reads} reads`,

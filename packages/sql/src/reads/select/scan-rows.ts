@@ -13,7 +13,7 @@ import { recordPositionColumns } from "../pull/forward-query.ts";
 import { combineLookupKeys, type LookupKey, tableScanRefusal } from "../pull/key-lookup.ts";
 import { readSourceRows } from "../pull/source-rows.ts";
 import { withEventLoopYields } from "../pull/time-slices.ts";
-import { type EpochReadOptions, pinCommonEpoch } from "../views/common-epoch.ts";
+import { type EpochReadOptions, type OwnStore, pinCommonEpoch } from "../views/common-epoch.ts";
 import { awaitStoredColumns, TableColumns } from "../views/table-columns.ts";
 import { type ViewNeeds, ViewRead } from "../views/view-read.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
@@ -31,12 +31,19 @@ export async function* withScanReader<Item, Options extends EpochReadOptions>(
 ): AsyncGenerator<Item, void, undefined> {
   for (let tries = 1, hasBegun = false; ; tries++) {
     const plan = withCurrentVersions(given, options.epochs);
-    const rebuilding = awaitStoredColumns(needsOfViews(plan), options);
+    const { ownTables } = options;
+    const all = needsOfViews(plan);
+    const atEpoch = ownTables === undefined ? all : all.filter(([source]) => !ownTables.has(source));
+    const rebuilding = awaitStoredColumns(atEpoch, options);
     if (rebuilding !== undefined) await rebuilding;
-    const views = openViews(plan, tries < triesMax ? options : { ...options, forwardQuery: undefined });
+    const reading = tries < triesMax ? options : { ...options, forwardQuery: undefined };
+    const views = openViews(atEpoch, reading);
+    const own = new Map<DataSource, OwnStore | undefined>();
     try {
       if (views.size > 0) await pinCommonEpoch([...views.values()], options);
-      for await (const item of run(plan, createScanReader(views, options), options)) {
+      for (const [source, needs] of all)
+        if (ownTables?.has(source)) own.set(source, await ownTables.open(source, needs.keys, reading));
+      for await (const item of run(plan, createScanReader(views, own, options), options)) {
         hasBegun = true;
         yield item;
       }
@@ -45,25 +52,25 @@ export async function* withScanReader<Item, Options extends EpochReadOptions>(
       if (options.signal.aborted) return;
       if (hasBegun || tries === triesMax || !(error instanceof ViewTaskMoved)) throw error;
     } finally {
-      for (const view of views.values()) view.close();
+      for (const read of [...views.values(), ...own.values()]) read?.close();
     }
   }
 }
 
-function openViews(plan: PlannedStandardSelect, options: EpochReadOptions): Map<DataSource, ViewRead> {
+function openViews(all: NeedsOfViews, options: EpochReadOptions): Map<DataSource, ViewRead> {
   const views = new Map<DataSource, ViewRead>();
-  for (const [source, needs] of needsOfViews(plan)) {
-    // The copy of a table lacks the writes of an open transaction, and can be behind for an UPDATE.
-    if (source.stored && options.readOwnRows?.(source, undefined, options) !== undefined) continue;
+  for (const [source, needs] of all) {
     const view = options.epochs.viewOf(source);
     if (view !== undefined) views.set(source, new ViewRead(view, needs, options));
   }
   return views;
 }
 
-const knownNeeds = new WeakMap<PlannedStandardSelect, readonly (readonly [DataSource, ViewNeeds])[]>();
+type NeedsOfViews = readonly (readonly [DataSource, ViewNeeds])[];
 
-function needsOfViews(plan: PlannedStandardSelect): readonly (readonly [DataSource, ViewNeeds])[] {
+const knownNeeds = new WeakMap<PlannedStandardSelect, NeedsOfViews>();
+
+function needsOfViews(plan: PlannedStandardSelect): NeedsOfViews {
   const needs =
     knownNeeds.get(plan) ??
     [...scansOf(plan)].flatMap(([source, scans]) =>
@@ -73,7 +80,11 @@ function needsOfViews(plan: PlannedStandardSelect): readonly (readonly [DataSour
   return needs;
 }
 
-function createScanReader(views: ReadonlyMap<DataSource, ViewRead>, options: EpochReadOptions): ScanReader {
+function createScanReader(
+  views: ReadonlyMap<DataSource, ViewRead>,
+  own: ReadonlyMap<DataSource, OwnStore | undefined>,
+  options: EpochReadOptions,
+): ScanReader {
   const rowsOf: ScanReader = (scans) => {
     const [{ source }] = scans;
     const step: ReadStep = {
@@ -86,7 +97,7 @@ function createScanReader(views: ReadonlyMap<DataSource, ViewRead>, options: Epo
       readSourceRows(step, needsOf(source, scans), options);
     return withEventLoopYields(rows, options.kafka.cluster.world.clock);
   };
-  return Object.assign(rowsOf, { storeOf: (source: DataSource) => views.get(source)?.store });
+  return Object.assign(rowsOf, { storeOf: (source: DataSource) => views.get(source)?.store ?? own.get(source) });
 }
 
 function scansOf({ root }: PlannedStandardSelect): Map<DataSource, ScanStep[]> {

@@ -12,6 +12,7 @@ import type { RowBatches } from "../pull/execute-step.ts";
 import type { LookupKey } from "../pull/key-lookup.ts";
 import { restorePollIntervalMs, restoreWaitMsMax } from "../pull/restoring-table.ts";
 import type { SourceRowsOptions } from "../pull/source-rows.ts";
+import type { StoreReader } from "../select/feed-runner.ts";
 import { explainWait } from "./fresh-reads.ts";
 import type { ViewRead } from "./view-read.ts";
 
@@ -24,6 +25,8 @@ export interface EpochReadOptions extends SourceRowsOptions {
         options: EpochReadOptions,
       ) => RowBatches | undefined)
     | undefined;
+  /** Set if the session needs the current rows of some stored tables, and not those of an epoch. */
+  readonly ownTables?: OwnTables | undefined;
   readonly epochs: ServiceEpochs;
   /** Reads the last step while the next is being committed. A busy view is doing that much of the time. */
   readonly skipsCommitWait?: true;
@@ -34,6 +37,20 @@ export interface EpochReadOptions extends SourceRowsOptions {
   /** Waits for a common epoch also if a view is stopped. */
   readonly needsCommonEpoch?: true;
   readonly properties: ReadonlyMap<string, string>;
+}
+
+export interface OwnTables {
+  has(source: DataSource): boolean;
+  /** Returns undefined if the rows come from `readOwnRows` or from the topic. */
+  open(
+    source: DataSource,
+    keys: readonly LookupKey[] | undefined,
+    options: EpochReadOptions,
+  ): Promise<OwnStore | undefined>;
+}
+
+export interface OwnStore extends StoreReader {
+  close(): void;
 }
 
 /** By view; undefined for one that has published nothing. */

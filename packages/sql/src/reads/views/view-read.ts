@@ -75,8 +75,8 @@ export class ViewRead {
     const target = this.#source;
     const step = this.#step;
     if (step === undefined || this.#snapshot !== undefined || isLogOfRows(target)) return undefined;
-    if (this.#records === undefined && this.#rowOf !== undefined && this.view.task === undefined) {
-      const restoring = (await this.#forward(step)) ?? restoreErrorOfQuery(this.view.running);
+    if (this.#records === undefined) {
+      const restoring = await this.openRemote();
       if (this.store !== undefined) return undefined;
       // The copy of a table has the rows that its topic has lost.
       if (restoring && (isForwarded || target.stored || !(await hasSmallTopic(kafka, target)))) return restoring;
@@ -91,6 +91,12 @@ export class ViewRead {
       this.#latest,
     );
     return undefined;
+  }
+
+  /** Sets `store` if another server has the pinned step. Otherwise it returns the reason if a store will have it soon. */
+  async openRemote(): Promise<TableRestoring | undefined> {
+    if (this.#step === undefined || this.#rowOf === undefined || this.view.task !== undefined) return undefined;
+    return (await this.#forward(this.#step)) ?? restoreErrorOfQuery(this.view.running);
   }
 
   /** Those of the topic. They are laid out as in `ReadStep`. */

@@ -29,7 +29,7 @@ import type { PreparedStatement, QueryResultColumn, Session, StatementRun, State
 import { findReadWarnings } from "../problems/query-problems.ts";
 import type { SqlServiceState } from "../service-state.ts";
 import { ChangedColumnsError, isSameForDrivers } from "../sessions/changed-columns.ts";
-import { awaitOwnWrites, ownRowsReader, waitDeadlineOf } from "../sessions/own-writes.ts";
+import { awaitOwnWrites, ownRowsOptions, waitDeadlineOf } from "../sessions/own-writes.ts";
 import { changeSetting } from "../sessions/session-settings.ts";
 import { requireUsableSession } from "../sessions/session-state.ts";
 import { createStatementLog } from "../sessions/statement-log.ts";
@@ -147,7 +147,7 @@ export class PreparedSelect implements PreparedStatement {
       isForwarded: false,
       skipsCommitWait: true,
       passBytesMax: this.#context.readsTablesInPasses ? this.#context.memory.passBytesMax : undefined,
-      readOwnRows: ownRowsReader(this.#context),
+      ...ownRowsOptions(this.#context),
       queries: state.queries,
       epochs: state.epochs,
     };

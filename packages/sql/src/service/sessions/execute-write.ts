@@ -18,17 +18,21 @@ import { requirePermissions } from "../../users/require-permissions.ts";
 import { isSameType } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
+import { hasCurrentCopy } from "../../writes/current-copy.ts";
 import { readCurrentRows } from "../../writes/current-rows.ts";
 import type { RecordToInsert } from "../../writes/insert-values.ts";
 import { keyIdOfRow, PendingWrites, rowNameOf, type WriteBasis } from "../../writes/pending-writes.ts";
+import { highestNumber } from "../../writes/plan-insert.ts";
 import type { PlannedWrite } from "../../writes/plan-write.ts";
-import { keyIdentifier, type TableReader } from "../../writes/table-cache.ts";
+import { readHighestNumber } from "../../writes/stored-rows.ts";
+import type { TableReader } from "../../writes/table-cache.ts";
 import { needsOwner } from "../../writes/table-claims.ts";
+import { keyIdentifier } from "../../writes/table-records.ts";
 import type { WriteLease } from "../../writes/write-lease.ts";
 import type { WriteRequest, WrittenRow } from "../../writes/write-target.ts";
 import type { StatementRunOptions } from "../engine.ts";
 import type { SelectOptions } from "../selects/start-select.ts";
-import { awaitOwnWrites, ownRowsReader, waitDeadlineOf } from "./own-writes.ts";
+import { awaitOwnWrites, ownRowsOptions, waitDeadlineOf } from "./own-writes.ts";
 import { requireWritableSession, stateOfSession } from "./session-state.ts";
 import { createStatementLog } from "./statement-log.ts";
 import { leaseWaitOf, lockWaitOf, resumeTransaction, type WriteContext, withOwner } from "./write-owner.ts";
@@ -45,6 +49,8 @@ interface TargetReads {
   /** The end offsets at the first read. */
   ends: readonly number[] | undefined;
   keptPartitions?: ReadonlyMap<string, number> | undefined;
+  /** Replaces `keptPartitions` for a stored table. It has only the rows that were read, by their names. */
+  readonly storedPartitions: Map<string, number>;
   readonly reserved: { readonly column: string; readonly first: bigint; readonly count: number }[];
 }
 
@@ -151,7 +157,7 @@ async function addRecords(
       source,
       basis,
       row,
-      keptPartition: row === undefined ? undefined : reads.keptPartitions?.get(keyIdOfRow(row)),
+      keptPartition: row === undefined ? undefined : keptPartitionOf(row, reads, pending),
       key: key && toBufferView(key),
       value: value && toBufferView(value),
       headers: undefined,
@@ -170,8 +176,20 @@ function trackReads(target: DataSource, lease: WriteLease, { writer }: WriteCont
     reads.keptPartitions = table.keptPartitions?.items;
     return table;
   };
-  const reads: TargetReads = { lease, tables: { current }, ends: undefined, reserved: [] };
+  const tail: TableReader["tail"] = (source, step, options, take) =>
+    writer.tables.tail(source, step, options, (state) => {
+      if (source === target) reads.ends ??= state.ends;
+      return take(state);
+    });
+  const tables = { current, tail };
+  const reads: TargetReads = { lease, tables, ends: undefined, storedPartitions: new Map(), reserved: [] };
   return reads;
+}
+
+function keptPartitionOf(row: string, reads: TargetReads, { latest }: PendingWrites): number | undefined {
+  return (
+    reads.keptPartitions?.get(keyIdOfRow(row)) ?? latest.get(row)?.keptPartition ?? reads.storedPartitions.get(row)
+  );
 }
 
 function basisOf(source: DataSource, { ends, reserved }: TargetReads): WriteBasis {
@@ -215,7 +233,7 @@ async function computeRows(
     signal,
     isForwarded: false,
     log: createStatementLog(onNotice),
-    readOwnRows: ownRowsReader({ ...context, writer: reads }, source),
+    ...ownRowsOptions({ ...context, writer: reads }, source),
   };
   try {
     const steps = run();
@@ -243,7 +261,7 @@ async function computeRows(
 async function* rowsFor(
   request: WriteRequest,
   target: DataSource,
-  { lease, tables, reserved }: TargetReads,
+  { lease, tables, storedPartitions, reserved }: TargetReads,
   context: WriteContext,
   options: SelectOptions,
 ): AsyncGenerator<Row> {
@@ -253,18 +271,21 @@ async function* rowsFor(
   const reading = {
     ...options,
     tables,
+    keptPartitions: storedPartitions,
     pending: stateOfSession(session).transaction?.pending,
     deadline: waitDeadlineOf(options),
   };
   if (request.type === "numbers") {
-    const first = await lease.reserve(target, request, leaseWaitOf(session, options.signal));
+    const highest = hasCurrentCopy(target) ? await readHighestNumber(target, request.column, reading) : undefined;
+    const numbers = { ...request, above: highestNumber([request.above, highest]), isAboveRows: highest !== undefined };
+    const first = await lease.reserve(target, numbers, leaseWaitOf(session, options.signal));
     reserved.push({ ...request, first });
     yield [first];
   } else if (request.type === "keys")
     for await (const rows of readCurrentRows(target, request.keys, reading)) yield* rows;
   else {
     const { select } = request;
-    const others = sources.filter((source) => source !== target);
+    const others = sources.filter((source) => source !== target && !options.ownTables?.has(source));
     await awaitOwnWrites(others, context, options);
     if (isFreshRead(session.properties)) await awaitFresh(others, reading);
     yield* withScanReader(select, options, runStandardPull);

@@ -4,11 +4,15 @@ import { Deadline } from "@samsa/client/internals";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import { defaultSpelling } from "../../parser/names.ts";
 import { conditionError } from "../../parser/sql-state.ts";
-import type { EpochReadOptions } from "../../reads/views/common-epoch.ts";
+import type { LookupKey } from "../../reads/pull/key-lookup.ts";
+import type { EpochReadOptions, OwnTables } from "../../reads/views/common-epoch.ts";
 import { awaitFresh } from "../../reads/views/fresh-reads.ts";
 import { waitTimeoutOf } from "../../settings/settings.ts";
 import type { DataSource } from "../../sources/source.ts";
+import type { Row } from "../../values/sql-value.ts";
+import { type CurrentRowsOptions, hasCurrentCopy } from "../../writes/current-copy.ts";
 import { readCurrentRows } from "../../writes/current-rows.ts";
+import { openCurrentStore } from "../../writes/stored-rows.ts";
 import type { TableReader } from "../../writes/table-cache.ts";
 import type { Session } from "../engine.ts";
 import type { SelectOptions } from "../selects/start-select.ts";
@@ -17,7 +21,7 @@ import { stateOfSession } from "./session-state.ts";
 
 export interface OwnWritesContext {
   readonly session: Session;
-  readonly writer: { readonly tables: TableReader };
+  readonly writer: { readonly tables: TableReader; readonly storedPartitions?: Map<string, number> };
   /** The service's own, because a user may not see all that a view reads. */
   readonly state: Pick<SqlServiceState, "catalogue">;
 }
@@ -53,22 +57,42 @@ export function awaitOwnWrites(
   return awaitFresh(sources, { ...options, deadline, isAwaited }).then(() => void freshSources.add(id));
 }
 
-/** Reads the sources that the transaction has written, the `target` of a write, and own tables by their keys. */
-export function ownRowsReader(
+/**
+ * Reads the sources that the transaction has written, the `target` of a write, and own tables by their keys. A write
+ * also reads the current rows of own stored tables, as it does those of the others.
+ */
+export function ownRowsOptions(
   { session, writer }: OwnWritesContext,
   target?: DataSource,
-): EpochReadOptions["readOwnRows"] {
-  return (source, lookups, options) => {
-    const pending = stateOfSession(session).transaction?.pending;
-    const keys = lookups?.some(({ isAmbiguous }) => isAmbiguous) ? undefined : lookups?.map(({ values }) => values);
-    if (source !== target && !pending?.sources.has(source.topic) && !(source.ownsTopic && keys)) return undefined;
-    return readCurrentRows(source, keys, {
-      ...options,
-      pending,
-      tables: writer.tables,
-      deadline: waitDeadlineOf(options),
-    });
+): Pick<EpochReadOptions, "readOwnRows" | "ownTables"> {
+  const pending = stateOfSession(session).transaction?.pending;
+  const isWritten = (source: DataSource): boolean => source === target || pending?.sources.has(source.topic) === true;
+  const currentOf = (options: EpochReadOptions): CurrentRowsOptions => ({
+    ...options,
+    pending,
+    tables: writer.tables,
+    keptPartitions: writer.storedPartitions,
+    deadline: waitDeadlineOf(options),
+  });
+  const ownTables: OwnTables = {
+    has: (source) => source.stored !== undefined && (isWritten(source) || (target && source.ownsTopic) === true),
+    open: async (source, lookups, options) =>
+      hasCurrentCopy(source) && keysOf(lookups) === undefined
+        ? openCurrentStore(source, currentOf(options))
+        : undefined,
   };
+  return {
+    ownTables: target !== undefined || pending?.sources.size ? ownTables : undefined,
+    readOwnRows(source, lookups, options) {
+      const keys = keysOf(lookups);
+      if (!isWritten(source) && !(source.ownsTopic && keys)) return undefined;
+      return readCurrentRows(source, keys, currentOf(options));
+    },
+  };
+}
+
+function keysOf(lookups: readonly LookupKey[] | undefined): Row[] | undefined {
+  return lookups?.some(({ isAmbiguous }) => isAmbiguous) ? undefined : lookups?.map(({ values }) => values);
 }
 
 export function waitDeadlineOf({ kafka, properties, signal }: EpochReadOptions): Deadline {

@@ -55,13 +55,13 @@ export async function withOwner<Result>(
 export async function resumeTransaction(
   { records, sources, latest }: PendingWrites,
   lease: WriteLease,
-  { session, kafka, world, writer }: WriteContext,
+  { session, kafka, world }: WriteContext,
 ): Promise<void> {
   const { signal } = new AbortController();
   const wait = leaseWaitOf(session, signal);
   for (const source of sources.values()) if (needsOwner(source)) await lease.begin(source, wait);
   await lease.lock([...latest.keys()].sort(), lockWaitOf(session, signal));
-  await requireNoConflict(records, writer.tables, {
+  await requireNoConflict(records, {
     kafka,
     signal,
     deadline: new Deadline(world.clock, wait.timeoutMs),

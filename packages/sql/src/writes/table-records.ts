@@ -1,0 +1,62 @@
+/** What the cache of a table and the tail of a stored one both do with its topic and its records. */
+
+import type { Kafka } from "@samsa/client";
+import { type Deadline, fetchHighWatermarks } from "@samsa/client/internals";
+import { toBufferView } from "@samsa/values";
+import { fieldsOfRow } from "../postgresql/binding/row-expressions.ts";
+import type { StoredRecord } from "../reads/pull/latest-records.ts";
+import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
+import type { MemoryAccount } from "../reads/query-memory.ts";
+import { awaitStable } from "../reads/views/fresh-reads.ts";
+import { keyWithoutWindow, type RecordHeader } from "../records/row-reader.ts";
+import { createKeyNormalizer, hasIrreproducibleKeyBytes } from "../records/source-keys.ts";
+import type { DataSource } from "../sources/source.ts";
+import { partitionRangesOf } from "../topics/topic-records.ts";
+import { highestNumber } from "./plan-insert.ts";
+
+export interface TableReadOptions {
+  readonly kafka: Kafka;
+  readonly signal: AbortSignal;
+  readonly deadline: Deadline;
+}
+
+/** Returns a function whose results are equal for equal keys, however they were serialized. */
+export function keyIdentifier(source: DataSource): (key: Uint8Array, headers?: readonly RecordHeader[]) => string {
+  const normalize = hasIrreproducibleKeyBytes(source) ? undefined : createKeyNormalizer(source);
+  return (key, headers = []) =>
+    toBufferView(keyWithoutWindow(normalize?.(key, headers, () => {}) ?? key)).toString("latin1");
+}
+
+/** `ends` are after everything that was committed before the call, and no transaction is open before them. */
+export async function fetchStableEnds(
+  topic: string,
+  { kafka, deadline }: TableReadOptions,
+): Promise<{ readonly partitions: Awaited<ReturnType<typeof partitionRangesOf>>; readonly ends: readonly number[] }> {
+  const [partitions, written] = await Promise.all([
+    partitionRangesOf(kafka, new Map([[topic, "earliest"]])),
+    fetchHighWatermarks(kafka.cluster, [topic], deadline),
+  ]);
+  const ends = written.get(topic) ?? [];
+  if (partitions.some(({ partition, endOffset }) => endOffset < (ends[partition] ?? 0)))
+    await awaitStable(written, kafka, deadline, "The statement");
+  return { partitions, ends };
+}
+
+/** Zero for each, by their names. */
+export function serialColumnsOf({ columns }: DataSource): Map<string, bigint> {
+  return new Map(columns.filter((column) => column.default === "identity").map(({ name }) => [name, 0n]));
+}
+
+export async function raiseNumbers(
+  highest: Map<string, bigint>,
+  table: DataSource,
+  records: readonly StoredRecord[],
+  memory: MemoryAccount,
+): Promise<void> {
+  if (highest.size === 0) return;
+  const source: DataSource = { ...table, kind: "STREAM" };
+  const names = fieldsOfRow(source).map(({ name }) => name);
+  for await (const rows of decodeRecordsToRows({ type: "read", source }, [records], { log() {}, memory }))
+    for (const [name, number] of highest)
+      highest.set(name, highestNumber([number, ...rows.map((row) => row[names.indexOf(name)])]));
+}
