@@ -9,6 +9,7 @@ import { type KeyRange, mergeRanges } from "../storage/key-ranges.ts";
 import type { StoreEntry } from "../storage/operator-store.ts";
 import { afterAllKeys } from "../storage/sort-keys.ts";
 import type { RangeRequest } from "../views/task/result-snapshot.ts";
+import type { RunMeter } from "./run-meter.ts";
 
 /** What a run has read of one view or table. */
 export interface ReadSet {
@@ -60,8 +61,10 @@ export class ReadRecorder {
   /** By their names. */
   readonly sources: Map<string, SourceReads> = new Map();
   readonly reader: ScanReader;
+  readonly #meter: RunMeter;
 
-  constructor(read: ScanReader) {
+  constructor(read: ScanReader, meter: RunMeter) {
+    this.#meter = meter;
     const readsOf = (source: DataSource): SourceReads => {
       const own = this.sources.get(source.name) ?? { source, store: read.storeOf?.(source), reads: [], count: 0 };
       this.sources.set(source.name, own);
@@ -119,6 +122,7 @@ export class ReadRecorder {
   #count(own: SourceReads, count: number): void {
     own.count += count;
     this.count += count;
+    this.#meter.add("read", count);
     if (this.count > liveReadsMax) throw new ReadLimitExceeded(this.sources);
   }
 }

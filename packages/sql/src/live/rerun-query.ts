@@ -21,7 +21,8 @@ import { type GroupCut, type GroupMember, isAtOrAfter, QueryGroup } from "./quer
 import { ReadLimitExceeded, ReadRecorder, type ReadSet } from "./read-set.ts";
 import { readLimitRefusal, runMsMax, runTimeRefusal } from "./refusals.ts";
 import type { RerunPlan } from "./rerun-plans.ts";
-import { type RunReason, remoteSlowdown } from "./run-lanes.ts";
+import type { RunReason } from "./run-lanes.ts";
+import type { RunMeter } from "./run-meter.ts";
 import type { StatementCost } from "./statement-costs.ts";
 import { type FollowOptions, liveRowsMax, type Subscription } from "./subscription.ts";
 import { viewOf } from "./view-progress.ts";
@@ -37,14 +38,10 @@ interface Run {
   rows: string[];
   steps: readonly ViewProgress[];
   recorder?: ReadRecorder;
-  /** By the monotonic clock: when it had its epoch. */
-  startMs?: number;
   /** The value of `now()`, or a time just before it. */
   nowMs: number;
 }
 
-/** The least cost of reading a row or a range. */
-const readCostMs = 0.01;
 const rangeBytes = 3 * entryBytes;
 /** A query that has waited this long for its run gets a warning. */
 const staleAfterMs = 10_000;
@@ -134,26 +131,25 @@ export class RerunQuery implements GroupMember {
     this.#statement.expect(costMs);
   }
 
-  async run(cut: GroupCut, onBegun: () => void): Promise<number> {
+  async run(cut: GroupCut, meter: RunMeter): Promise<void> {
     assert(this.#state === "due", "only a query that is due is in a lane");
     const memory = this.#options.queryMemory.openAccount();
     const run: Run = { rows: [], steps: [], nowMs: this.#clock.nowMs() };
     this.#state = "running";
     try {
-      await this.#plan.use((select) => this.#select(select, run, { cut, memory, onBegun }));
+      await this.#plan.use((select) => this.#select(select, run, { cut, memory, meter }));
       this.#finish(run, cut);
     } catch (error) {
       this.fail(error);
     } finally {
       memory.close();
     }
-    return run.startMs === undefined ? 0 : (this.#lastCostMs ?? 0);
   }
 
   async #select(
     select: PlannedStandardSelect,
     run: Run,
-    { cut, memory, onBegun }: { readonly cut: GroupCut; readonly memory: MemoryAccount; readonly onBegun: () => void },
+    { cut, memory, meter }: { readonly cut: GroupCut; readonly memory: MemoryAccount; readonly meter: RunMeter },
   ): Promise<void> {
     const [clock, { views }] = [this.#clock, this.#group];
     const running = new AbortController();
@@ -165,6 +161,7 @@ export class RerunQuery implements GroupMember {
       clock,
       memory,
       signal: running.signal,
+      onWork: (steps: number) => meter.add("operatorStep", steps),
       skipsCommitWait: true,
       needsCommonEpoch: true,
       preferredSteps: (own: readonly TrackedView[]) => preferred && own.map((view) => preferred?.[views.indexOf(view)]),
@@ -172,15 +169,14 @@ export class RerunQuery implements GroupMember {
         this.#group.requireCurrent();
         preferred = undefined;
         run.steps = views.map((view) => steps[own.indexOf(view)] ?? assert.fail("The view has lost its steps."));
-        run.startMs = clock.monotonicMs();
         timer ??= clock.setTimer(runMsMax, () => running.abort(runTimeRefusal()));
-        onBegun();
+        meter.begin();
       },
     } as const;
     this.#running = running;
     try {
       const batches = withScanReader(select, options, (plan, read) => {
-        run.recorder = new ReadRecorder(read);
+        run.recorder = new ReadRecorder(read, meter);
         return pullBatches(plan, run.recorder.reader, options);
       });
       for await (const batch of batches) {
@@ -197,16 +193,16 @@ export class RerunQuery implements GroupMember {
     } finally {
       timer?.cancel();
       this.#running = undefined;
-      this.#recordCost(select, run);
+      this.#recordCost(select, run, meter);
     }
   }
 
-  #recordCost(select: PlannedStandardSelect, { startMs, recorder }: Run): void {
-    if (startMs === undefined || recorder === undefined) return;
-    const spentMs = (this.#clock.monotonicMs() - startMs) / (this.#group.isLocal ? 1 : remoteSlowdown);
+  #recordCost(select: PlannedStandardSelect, { recorder }: Run, { costMs, durationMs }: RunMeter): void {
+    if (recorder === undefined) return;
     const indexes = Array.from(recorder.sources.values(), ({ store }) => store?.indexes.map(({ id }) => id));
-    this.#lastCostMs = Math.max(spentMs, readCostMs * recorder.count);
-    this.#statement.addRun(this.#lastCostMs, recorder.count);
+    this.#lastCostMs = costMs;
+    this.#statement.expect(costMs);
+    this.#statement.addRun(Math.max(costMs, durationMs), recorder.count);
     this.#statement.advise(indexes.join(";"), () =>
       adviseIndexes(select, ({ name }) => recorder.sources.get(name)?.store?.indexes),
     );

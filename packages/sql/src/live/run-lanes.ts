@@ -4,18 +4,19 @@
  *
  *     first      cheap, and without rows yet     no pause
  *     touched    cheap                           no pause
- *     clock      cheap, and due only to now()    ┐ after a round, a pause of four times its cost,
+ *     clock      cheap, and due only to now()    ┐ after a round, a pause of four times its length,
  *     1, 2, …    each four times as costly       ┘ for this lane in all groups of the server
  *
  * A lane works in rounds. The runs of a round read the same cut, so that the queries of a page have states at one epoch.
  */
 import { type Clock, foregroundSliceMs, sleep, TimeSlice } from "@samsa/env";
+import { RunMeter } from "./run-meter.ts";
 
 export interface PacedRun<Cut> {
   /** The expected cost of its next run. */
   readonly costMs: number;
-  /** Never rejects. `onBegun` is called when it no longer waits for its views. Returns its cost. */
-  run(cut: Cut, onBegun: () => void): Promise<number>;
+  /** Never rejects. */
+  run(cut: Cut, meter: RunMeter): Promise<void>;
   /** Its run is not over, but has this cost at least. */
   noteCost(costMs: number): void;
 }
@@ -33,9 +34,7 @@ interface LaneHost<Cut> {
   readonly isLocal: boolean;
 }
 
-export const cheapRunMs = 50;
-/** Most of the time of a run that reads from other servers is spent waiting. */
-export const remoteSlowdown = 10;
+const cheapRunMs = 50;
 const pauseFactor = 4;
 const roundMsMax = 1000;
 const remoteRunsMax = 8;
@@ -120,21 +119,19 @@ export class RunLanes<Cut> {
     const clock = this.#clock;
     const { promise, resolve } = Promise.withResolvers<number>();
     const costMsMax = cheapRunMs * 4 ** (typeof name === "number" ? name : 0);
-    let timer: { cancel(): void } | undefined;
-    const onBegun = (): void => {
-      timer ??= clock.setTimer(costMsMax * (this.#host.isLocal ? 1 : remoteSlowdown), () => {
-        query.noteCost(2 * costMsMax);
-        resolve(costMsMax);
-      });
-    };
-    void query.run(cut, onBegun).then((costMs) => {
-      timer?.cancel();
+    const meter = new RunMeter(clock, costMsMax, () => {
+      query.noteCost(2 * costMsMax);
+      resolve(costMsMax);
+    });
+    void query.run(cut, meter).then(() => {
+      const { costMs, durationMs } = meter;
+      const isPaced = typeof name === "number" || name === "clock";
       const paused = classOf(costMs) || (name === "clock" ? name : undefined);
+      // In a lane without pauses, a long time is more likely a stall of the process.
+      const pauseMs = pauseFactor * (isPaced ? Math.max(costMs, durationMs) : costMs);
       if (paused !== undefined)
-        this.#pauseEnds.set(
-          paused,
-          Math.max(this.#pauseEnds.get(paused) ?? 0, clock.monotonicMs()) + pauseFactor * costMs,
-        );
+        this.#pauseEnds.set(paused, Math.max(this.#pauseEnds.get(paused) ?? 0, clock.monotonicMs()) + pauseMs);
+      meter.end();
       resolve(costMs);
     });
     return promise;

@@ -59,11 +59,10 @@ export class StatementCost {
     this.#lastCostsMs = [...this.#lastCostsMs.slice(1), costMs];
   }
 
-  addRun(costMs: number, rowsRead: number): void {
+  addRun(runMs: number, rowsRead: number): void {
     const { runs, ms, rows } = this.#total;
-    this.expect(costMs);
-    this.#total = { runs: runs + 1, ms: ms + costMs, rows: rows + rowsRead };
-    this.#recent = { ms: this.#recentMs + costMs, atMs: this.#clock.monotonicMs() };
+    this.#total = { runs: runs + 1, ms: ms + runMs, rows: rows + rowsRead };
+    this.#recent = { ms: this.#recentMs + runMs, atMs: this.#clock.monotonicMs() };
   }
 
   /** `find` is called again only when the run had other indexes. */

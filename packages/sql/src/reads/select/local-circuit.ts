@@ -19,6 +19,8 @@ export interface LocalQueryContext {
   readonly memory: MemoryAccount;
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  /** Gets the number of further steps that the operators have taken. */
+  readonly onWork?: (steps: number) => void;
 }
 
 const bufferBytesMin = 4 * 1024 * 1024;
@@ -72,6 +74,7 @@ export class LocalCircuit {
     for (const _ of work) {
       if (++steps % stepsPerCheck > 0) continue;
       this.account();
+      this.#context.onWork?.(stepsPerCheck);
       if (!slice.isOver) continue;
       yield await slice.pause();
       if (signal.aborted) return;

@@ -1,0 +1,52 @@
+/**
+ * Measures the cost of a run by its work: the rows and ranges that it reads, and the steps of its operators. Its time
+ * counts only a tenth. Otherwise every query of a busy machine would look costly, and be paced when it is late already.
+ */
+import type { Clock } from "@samsa/env";
+
+const costsMs = { read: 0.01, operatorStep: 0.001 };
+const timeShare = 0.1;
+
+export class RunMeter {
+  readonly #clock: Clock;
+  readonly #expectedMsMax: number;
+  #onExceeded: (() => void) | undefined;
+  #workMs = 0;
+  #startMs: number | undefined;
+  #timer: { cancel(): void } | undefined;
+
+  /** `onExceeded` is called once, as soon as the cost is above `expectedMsMax`. */
+  constructor(clock: Clock, expectedMsMax: number, onExceeded: () => void) {
+    this.#clock = clock;
+    this.#expectedMsMax = expectedMsMax;
+    this.#onExceeded = onExceeded;
+  }
+
+  get durationMs(): number {
+    return this.#startMs === undefined ? 0 : this.#clock.monotonicMs() - this.#startMs;
+  }
+
+  get costMs(): number {
+    return Math.max(this.#workMs, timeShare * this.durationMs);
+  }
+
+  /** Called when the run no longer waits for its views. */
+  begin(): void {
+    this.#startMs ??= this.#clock.monotonicMs();
+    this.#timer ??= this.#clock.setTimer(this.#expectedMsMax / timeShare, () => this.#exceed());
+  }
+
+  add(kind: keyof typeof costsMs, count: number): void {
+    this.#workMs += count * costsMs[kind];
+    if (this.#workMs > this.#expectedMsMax) this.#exceed();
+  }
+
+  end(): void {
+    this.#timer?.cancel();
+  }
+
+  #exceed(): void {
+    this.#onExceeded?.();
+    this.#onExceeded = undefined;
+  }
+}
