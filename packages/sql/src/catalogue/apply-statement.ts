@@ -3,10 +3,10 @@
  * that apply the same statements in the same order have the same catalogue.
  */
 
+import { storedTimeZoneOf } from "../settings/time-zone.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { spelling } from "../postgresql/binding/scope.ts";
-import { timeZoneOf } from "../settings/postgresql-settings.ts";
 import { defaultSqlSemanticsVersion, isPostgresql, type SqlSemanticsVersion } from "../settings/statement-version.ts";
 import type { SourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
@@ -158,7 +158,7 @@ function contextOfStatement(
   catalogue: Catalogue,
   { functions, version, properties }: ApplyStatementOptions,
 ): PlanContext {
-  return { ...createPlanContext(catalogue, functions, version), timeZone: timeZoneOf(properties) };
+  return { ...createPlanContext(catalogue, functions, version), castZone: storedTimeZoneOf(properties) };
 }
 
 function applyByType(

@@ -22,6 +22,8 @@ export interface CompilerContext {
   readonly findSystemFunction?: (name: string) => Overload | undefined;
   /** The session's TimeZone, unless it is UTC. */
   readonly timeZone?: string | undefined;
+  /** Replaces `timeZone` in a stored statement: see `stored-zone.ts`. */
+  readonly castZone?: string | undefined;
   readonly version?: SqlSemanticsVersion;
   /** Replaces the clock in a test. */
   readonly nowMs?: number | undefined;

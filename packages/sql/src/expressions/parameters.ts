@@ -1,5 +1,6 @@
 /** The values that a plan gets for each run: `$1`, `$2` and so on, and the time. One run at a time can use a plan. */
 
+import { withZone } from "../values/postgresql-types.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import { varcharType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
@@ -36,7 +37,9 @@ export class QueryParameters {
     const type = this.#types[index];
     if (type !== undefined) return { type, evaluate: () => this.#values[index] ?? null };
     this.#types[index] = undefined;
-    const infer: CompiledExpression["infer"] = (found, certainty) => {
+    const infer: CompiledExpression["infer"] = (used, certainty) => {
+      // A prepared statement keeps its types when its session changes the zone.
+      const found = withZone(used, undefined);
       if (certainty === "tentative") this.#tentativeTypes.set(index, found);
       else this.#types[index] ??= found;
     };

@@ -1,5 +1,6 @@
 /** What the planner needs besides the statement, and how it compiles expressions. */
 
+import { type CompilerContext } from "../expressions/compiler.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { compileExpression } from "../expressions/compile.ts";
 import type { CompiledExpression } from "../expressions/compiled.ts";
@@ -17,7 +18,7 @@ import type { SqlType, StructField } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { PlannedExpression } from "./steps.ts";
 
-export interface PlanContext {
+export interface PlanContext extends Pick<CompilerContext, "timeZone" | "castZone"> {
   /** Throws StatementError if there is no such stream or table. */
   readonly source: (name: Identifier) => DataSource;
   readonly functions: FunctionRegistry;
@@ -30,8 +31,6 @@ export interface PlanContext {
     name: Identifier,
     schema: string | undefined,
   ) => { readonly columns: readonly StructField[]; readonly rows: readonly Row[] } | undefined;
-  /** The session's TimeZone, unless it is UTC. */
-  readonly timeZone?: string | undefined;
   /** For the next version of a view: the positions of its key's columns. They stay its key if they are unique. */
   readonly keptKey?: readonly number[];
   readonly version: SqlSemanticsVersion;

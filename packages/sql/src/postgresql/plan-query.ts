@@ -7,7 +7,7 @@ import type { DataSource } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import { identityConversion } from "../values/casts.ts";
 import { plainConversion } from "../values/plain-types.ts";
-import { exactType, isJsonType } from "../values/postgresql-types.ts";
+import { exactType, isJsonType, withZone } from "../values/postgresql-types.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import { bindQuery } from "./binding/query.ts";
 import type { Field, QueryKind } from "./binding/scope.ts";
@@ -92,8 +92,9 @@ export function planStandardQuery(
   });
   if (kind !== "pull" && sources.size === 0)
     throw new StatementError(query, "A query that keeps running must read a stream, a table or a view.");
+  // Clients get instants in UTC.
   const results = bound.fields.map(({ column }) =>
-    isPostgresql(plan) ? { ...columnScalar(column), type: exactType(column.type) } : resultScalar(column),
+    isPostgresql(plan) ? { ...columnScalar(column), type: withZone(exactType(column.type), undefined) } : resultScalar(column),
   );
   // A stored view is planned again from its text, so an older version never gets a new rule.
   const joined = isPostgresql(plan)

@@ -3,6 +3,7 @@
  * is written to the log first.
  */
 
+import { withStoredTimeZone } from "../settings/time-zone.ts";
 import type { Kafka } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { type Logger, toError } from "@samsa/env";
@@ -193,9 +194,10 @@ export class SqlServiceState {
    */
   async change(
     given: CatalogueStatement,
-    properties: ReadonlyMap<string, string>,
+    ofSession: ReadonlyMap<string, string>,
     user?: AuthenticatedUser,
   ): Promise<ExecutedStatement> {
+    const properties = withStoredTimeZone(ofSession);
     const { kafka, environment, functions, registry } = this.#options;
     let before = this.#catalogue;
     let warnings: string[] = [];

@@ -1,5 +1,6 @@
 /** A server of a service: executes statements and runs queries. */
 
+import { timeZoneOf } from "../settings/time-zone.ts";
 import type { Kafka } from "@samsa/client";
 import { Deadline, type SourceFault, waitForSink } from "@samsa/client/internals";
 import type { FileLock, Logger, World } from "@samsa/env";
@@ -19,7 +20,6 @@ import { chooseDialect, type PlannedStandardSelect } from "../reads/select/plan-
 import { awaitSwitches } from "../reads/select/replaced-views.ts";
 import { awaitFresh } from "../reads/views/fresh-reads.ts";
 import { QueryErrorLog } from "../running/query-error-log.ts";
-import { timeZoneOf } from "../settings/postgresql-settings.ts";
 import { dialectOf, dialectSetting, isFreshRead, isVariableSubstitutionEnabled } from "../settings/settings.ts";
 import { isPostgresql, versionOfSession } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";

@@ -1,5 +1,5 @@
 /** The settings of PostgreSQL that drivers and migrations send. A value that would change results is refused. */
-import { dialectOf } from "./settings.ts";
+import { normalizeTimeZone } from "./time-zone.ts";
 
 export interface PostgresqlSetting {
   /** As SHOW spells it. A session's properties have it in lower case. */
@@ -82,7 +82,11 @@ export const postgresqlSettings: ReadonlyMap<string, PostgresqlSetting> = new Ma
     server_version_num: { default: "150000" },
     standard_conforming_strings: only("on", on),
     statement_timeout: duration,
-    TimeZone: anyText("UTC"),
+    TimeZone: {
+      default: "UTC",
+      allowed: "a name such as Europe/Oslo",
+      normalize: (value) => (value.length > 1000 ? undefined : normalizeTimeZone(value)),
+    },
     transaction_isolation: isolation,
     transaction_read_only: flag("off"),
   }).map(([name, rule]) => [name.toLowerCase(), { name, ...rule }]),
@@ -99,14 +103,4 @@ export function postgresqlSettingOf(properties: ReadonlyMap<string, string>, nam
 /** Zero stands for no limit. */
 export function durationSettingMs(properties: ReadonlyMap<string, string>, name: string): number {
   return parseDurationMs(properties.get(name) ?? "0");
-}
-
-/** Undefined for UTC. */
-export function timeZoneOf(properties: ReadonlyMap<string, string>): string | undefined {
-  const zone = properties.get("timezone");
-  return zone === undefined ||
-    dialectOf(properties) !== "postgresql" ||
-    /^(?:etc\/)?(?:utc|uct|gmt|z|zulu|universal)?[+-]?[0:]*$/i.test(zone)
-    ? undefined
-    : zone;
 }

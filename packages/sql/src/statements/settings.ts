@@ -63,6 +63,13 @@ export function readSetProperty(
 }
 
 function readSettingValue(reader: TokenReader): string {
+  if (reader.peek(1).kind === "text" && takePhrase(reader, "INTERVAL")) {
+    const { value } = readTextLiteral(reader);
+    if (takePhrase(reader, "HOUR")) takePhrase(reader, "TO MINUTE");
+    return `INTERVAL '${value}'`;
+  }
+  const sign = reader.symbolAhead(0);
+  if ((sign === "-" || sign === "+") && reader.advance()) return sign + (reader.takeKind("number") ?? reader.fail());
   const given = reader.takeKind("text") ?? reader.takeKind("number");
   return given ?? readLowerCase(reader).replace(/^on$/, "true").replace(/^off$/, "false");
 }

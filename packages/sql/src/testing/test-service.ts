@@ -1,5 +1,6 @@
 /** Runs statements and their queries without a broker: when `write` returns, all queries have processed the record. */
 
+import { timeZoneOf, withStoredTimeZone } from "../settings/time-zone.ts";
 import { bytes, type TestDriver, test, type ValueType } from "@samsa/streams";
 import { toBufferView } from "@samsa/values";
 import {
@@ -89,7 +90,7 @@ export class TestService {
 
   /** The context for planning statements. */
   get context(): PlanContext & Pick<CompilerContext, "nowMs"> {
-    return { ...createPlanContext(this.catalogue, this.#functions, this.version), nowMs: this.#nowMs };
+    return { ...createPlanContext(this.catalogue, this.#functions, this.version), timeZone: timeZoneOf(this.properties), nowMs: this.#nowMs };
   }
 
   set(name: string, value: string): void {
@@ -207,7 +208,7 @@ export class TestService {
       functions: this.#functions,
       number: this.#number,
       formats: this.#formats,
-      properties: this.properties,
+      properties: withStoredTimeZone(this.properties),
       version: this.version,
     };
     const applied = applyStatement(statement, this.catalogue, options);

@@ -11,6 +11,7 @@ import {
   type SqlType,
   type Variant,
   varcharType,
+  type Zone,
 } from "./sql-type.ts";
 
 const intervalField = "interval in ms";
@@ -89,6 +90,22 @@ export function mapScalarSqlTypes(type: SqlType, replace: (scalar: SqlType) => S
   if (type.kind !== "STRUCT" || isInterval(type)) return replace(type);
   const fields = type.fields.map((field) => ({ ...field, type: inner(field.type) }));
   return fields.every((field, at) => field.type === type.fields[at]?.type) ? type : { ...type, fields };
+}
+
+export const isInstant = (type: SqlType | null): boolean => type?.kind === "TIMESTAMP" && type.variant !== "local";
+
+/** Equal types stay one object, by which the items of a long list share their casts. */
+const lastZoned = new WeakMap<SqlType, SqlType>();
+
+/** Gives the instants in a type that zone. Undefined stands for UTC. */
+export function withZone(type: SqlType, zone: Zone | undefined): SqlType {
+  return mapScalarSqlTypes(type, (each) => {
+    if (each.zone === zone || !isInstant(each)) return each;
+    const last = lastZoned.get(each);
+    const zoned = last !== undefined && last.zone === zone ? last : { ...each, zone };
+    lastZoned.set(each, zoned);
+    return zoned;
+  });
 }
 
 /** Whether the type or one of its members is of the dialect `postgresql`. */

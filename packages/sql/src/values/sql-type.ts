@@ -11,6 +11,9 @@ export type Variant =
   | ("varchar" | "char" | "json" | "jsonb" | "uuid" | "enum" | "opaque")
   | ("date" | "time" | "local" | "timestamptz" | "interval");
 
+/** Returns the offset from UTC at an instant. Both are milliseconds. */
+export type Zone = (ms: number) => number;
+
 /** Only the columns of the dialect `postgresql` have these. In the standard dialect they end with the expression. */
 interface PostgresqlDetails {
   readonly variant?: Variant | undefined;
@@ -20,6 +23,8 @@ interface PostgresqlDetails {
   readonly isExact?: true;
   /** Returns the sort key of a text with COLLATE. */
   readonly collation?: ((text: string) => readonly number[]) | undefined;
+  /** Set for an instant inside a query whose session is not in UTC. Its casts, texts and functions use it. */
+  readonly zone?: Zone | undefined;
   /** That of an enum or an opaque type. */
   readonly name?: string;
   /** Those of an enum, in their order. */

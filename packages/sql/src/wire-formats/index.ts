@@ -1,6 +1,6 @@
 /** What a server needs for PostgreSQL's protocol. */
 
-export { timeZoneOf } from "../settings/postgresql-settings.ts";
+export { timeZoneOf } from "../settings/time-zone.ts";
 export type { Row, SqlValue } from "../values/sql-value.ts";
 export { driverTypeOf, isDriverArray, modifierOfType, oidOfType, typeOfOid } from "../values/type-oids.ts";
 export { binaryFormatOf } from "./binary-format.ts";

@@ -1,12 +1,12 @@
 /** The text format of values in PostgreSQL's protocol. */
 
+import { memoizeLast } from "../functions/collections/memoize-last.ts";
 import { conditionError } from "../parser/sql-state.ts";
 import { findStandardCast } from "../postgresql/expressions/casts.ts";
 import { withoutModifiers } from "../postgresql/expressions/conversions.ts";
-import { lacksZone } from "../postgresql/expressions/session-zone.ts";
 import { jsonOf, textOf } from "../postgresql/expressions/texts.ts";
-import { findZone, instantOf } from "../postgresql/expressions/times.ts";
-import { exactType, formatPostgresqlType } from "../values/postgresql-types.ts";
+import { findZone } from "../postgresql/expressions/times.ts";
+import { exactType, formatPostgresqlType, withZone } from "../values/postgresql-types.ts";
 import { type SqlType, varcharType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { isDriverArray } from "../values/type-oids.ts";
@@ -21,16 +21,16 @@ export interface ValueFormat {
 
 export function textFormatOf(given: SqlType): ValueFormat {
   const type = exactType(given);
-  let parse: ((text: string) => SqlValue) | undefined;
+  // A cast to `varchar(3)` would cut the text.
+  const parserIn = memoizeLast((zone: string) =>
+    findStandardCast(varcharType, withZone(withoutModifiers(type), zone === "" ? undefined : findZone(zone))),
+  );
   return {
     encode: encoderOf(type),
     decode(bytes, zone) {
-      // A cast to `varchar(3)` would cut the text.
-      parse ??= findStandardCast(varcharType, withoutModifiers(type));
+      const parse = parserIn(zone ?? "");
       if (parse === undefined) throw new Error(`A parameter cannot have the type ${formatPostgresqlType(type)}.`);
-      const text = decodeText(bytes);
-      const isLocal = zone !== undefined && type.variant === "timestamptz" && lacksZone(text);
-      return isLocal ? instantOf(parse(text) as number, findZone(zone)) : parse(text);
+      return parse(decodeText(bytes));
     },
   };
 }

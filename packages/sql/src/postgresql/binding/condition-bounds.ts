@@ -1,9 +1,11 @@
 /** Finds the comparisons of columns with constants and parameters in a condition, by which an index can be read. */
 
+import { addMs } from "../../values/microseconds.ts";
+import { dayMs } from "../expressions/times.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
 import { identityConversion } from "../../values/casts.ts";
-import type { SqlType } from "../../values/sql-type.ts";
+import { type SqlType, type Zone } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { standardFunctions } from "../expressions/calls.ts";
 import { findStandardCast } from "../expressions/casts.ts";
@@ -139,6 +141,7 @@ function comparedWith(
   const compared = value?.type;
   if (!compared || (given !== "=" && (compared.collation || type.variant === "enum" || type.variant === "char")))
     return undefined;
+  if (type.variant === "local" && compared.zone !== undefined) return localBounds(column, given, value, compared.zone);
   const isExact = type.variant !== "char" && findStandardCast(type, compared) === identityConversion;
   const isWider =
     [type, compared].every(({ kind }) => exactNumbers.includes(kind)) ||
@@ -155,6 +158,17 @@ function comparedWith(
       // The value is beyond the range of the column's type.
       return operator === "=" ? [] : [[]];
     }
+  };
+}
+
+/** Around a change of the clocks, the local times of an instant can have either offset. */
+function localBounds(column: Column, given: Operator, instant: CompiledExpression, zone: Zone): (row: Row) => Bound[][] {
+  return (row) => {
+    const ms = instant.evaluate(row) as number | null;
+    if (ms === null) return [];
+    const times = [...new Set([ms - dayMs, ms + dayMs].map((near) => addMs(ms, zone(near))))];
+    const operator = given === "=" ? given : (`${given[0]}=` as Operator);
+    return times.map((value) => [{ column, operator, value }]);
   };
 }
 

@@ -249,7 +249,7 @@ export class ExpressionBinder {
           };
         return last.compiled;
       },
-      shift: ["TIMESTAMP", "BIGINT", "INT"].includes(type?.kind ?? "") ? shiftOf(expression, columns) : undefined,
+      shift: ["TIMESTAMP", "BIGINT", "INT"].includes(type?.kind ?? "") ? shiftOf(expression, columns, plan.timeZone === undefined) : undefined,
       isNotNull: nullProofOf(expression, columns),
       strictIn: strictColumnsOf(expression, columns),
     };
@@ -420,15 +420,17 @@ export function hasSubquery(node: Expression): boolean {
   return isFound;
 }
 
-function shiftOf(node: Expression, columns: ReadonlyMap<Expression, Column>): Scalar["shift"] {
+/** Outside UTC neither a cast nor a day moves a time by a constant. */
+function shiftOf(node: Expression, columns: ReadonlyMap<Expression, Column>, isUtc: boolean): Scalar["shift"] {
   const column = columns.get(node);
   if (column !== undefined) return { column, ms: 0 };
   if (node.type === "cast")
-    return columns.has(node.value) && node.to.type !== "DATE" && !isRounding(node.to)
-      ? shiftOf(node.value, columns)
+    return isUtc && columns.has(node.value) && node.to.type !== "DATE" && !isRounding(node.to)
+      ? shiftOf(node.value, columns, isUtc)
       : undefined;
   if (node.type !== "infix" || (node.operator !== "+" && node.operator !== "-")) return undefined;
-  const base = shiftOf(node.left, columns);
+  const base = shiftOf(node.left, columns, isUtc);
+  if (base?.column.type.zone !== undefined && constantInterval(node.right)?.days !== 0) return undefined;
   const ms = node.right.type === "number" ? Number(node.right.digits) : intervalMsOf(node.right);
   return base === undefined || ms === undefined
     ? undefined

@@ -1,5 +1,6 @@
 /** Expressions over one row of a source: computed columns, defaults, and the values and conditions of writes. */
 
+import { zoneOfSession } from "../expressions/times.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { ColumnScope } from "../../expressions/scope.ts";
 import type { Expression } from "../../parser/expression-tree.ts";
@@ -9,12 +10,12 @@ import { replaceSubexpressions } from "../../parser/visit.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
 import { relationOfSource } from "../../planning/read-source.ts";
 import type { DataSource } from "../../sources/source.ts";
-import { postgresqlTypes } from "../../values/postgresql-types.ts";
+import { postgresqlTypes, withZone } from "../../values/postgresql-types.ts";
 import type { SqlType } from "../../values/sql-type.ts";
 import { compileStandardExpression } from "../expressions/compile.ts";
-import { cast, convertTo } from "../expressions/conversions.ts";
+import { cast, convertTo, inZone } from "../expressions/conversions.ts";
 import { refusingAt } from "../expressions/evaluation.ts";
-import { shiftedFor } from "../expressions/session-zone.ts";
+import { shiftedFor } from "../expressions/stored-zone.ts";
 import { type Field, fieldsOfTable, findField, unknownColumnError } from "./scope.ts";
 
 /** The columns of a row that is laid out as in `ReadStep`. */
@@ -62,15 +63,17 @@ export function compileAssignment(
 
 export function asAssigned(
   node: SyntaxNode,
-  value: CompiledExpression,
+  given: CompiledExpression,
   type: SqlType,
-  { timeZone }: PlanContext,
+  context: PlanContext,
 ): CompiledExpression {
+  const zone = zoneOfSession(context);
+  const value = inZone(given, zone);
   // Any value can be assigned to a text.
   const isText = type.kind === "VARCHAR" && [undefined, "varchar", "char"].includes(type.variant);
   return convertTo(
     node,
-    refusingAt(node, () => (isText ? cast(value, postgresqlTypes.text) : shiftedFor(value, type, timeZone))),
-    type,
+    refusingAt(node, () => (isText ? cast(value, postgresqlTypes.text) : shiftedFor(value, type, context.castZone))),
+    withZone(type, zone),
   );
 }

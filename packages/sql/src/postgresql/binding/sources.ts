@@ -1,5 +1,7 @@
 /** A stream, table or view in FROM. */
 
+import { zoneOfSession } from "../expressions/times.ts";
+import { withZone } from "../../values/postgresql-types.ts";
 import { defaultSpelling } from "../../parser/names.ts";
 import type { Identifier } from "../../parser/tree.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
@@ -20,7 +22,7 @@ export function bindSource(name: Identifier, { plan, kind, useTable }: BindConte
   const writtenOf = (own: string): string => spellingOfColumn(source, own);
   const layout = relationOfSource(source, source.name).columns;
   const columns = new Map(
-    layout.map((each): [string, Column] => [each.name, { name: writtenOf(each.name), type: each.type }]),
+    layout.map((each): [string, Column] => [each.name, { name: writtenOf(each.name), type: withZone(each.type, zoneOfSession(plan)) }]),
   );
   const columnOf = (own: string): Column => columns.get(own) as Column;
   const windowNames = source.window === undefined ? [] : windowColumnNames;

@@ -20,8 +20,8 @@ import type { SqlType } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { invalidText, realOf, uuidOfText, withoutPadding, withPadding } from "../../values/variant-values.ts";
 import { itemsOfText, jsonOf, textOf } from "./texts.ts";
-import { dayMs, dayOf, floorTo, modulo, timeOfText, timestampOfText } from "./times.ts";
-import { isInterval, secondDigitsOf, typeName, types, variantOf } from "./types.ts";
+import { dayMs, dayOf, floorTo, modulo, timeOfText, timestampOfText, instantOf, localTimeOf } from "./times.ts";
+import { isInterval, secondDigitsOf, typeName, types, variantOf, isLocal } from "./types.ts";
 
 /** All items of a long list ask for the same cast. */
 let last: { readonly from: SqlType; readonly to: SqlType; readonly convert: ValueConversion | undefined } | undefined;
@@ -37,7 +37,7 @@ function castOfScalar(from: SqlType, to: SqlType): ValueConversion | undefined {
     return from.objectName.oidOf as ValueConversion | undefined;
   const convert = castOfPlain(from, to);
   if (convert === undefined) return undefined;
-  const steps = [leavingVariant(from, to), convert, enteringVariant(from, to)] as (ValueConversion | undefined)[];
+  const steps = [leavingZone(from, to), leavingVariant(from, to), convert, enteringZone(from, to), enteringVariant(from, to)] as (ValueConversion | undefined)[];
   const [first = identityConversion, ...others] = steps.flatMap((step) =>
     step === identityConversion ? [] : (step ?? []),
   );
@@ -45,6 +45,14 @@ function castOfScalar(from: SqlType, to: SqlType): ValueConversion | undefined {
 }
 
 type Step = (value: never) => SqlValue;
+
+function leavingZone({ zone }: SqlType, to: SqlType): Step | undefined {
+  return zone && isLocal(to) ? (ms: number) => localTimeOf(ms, zone) : undefined;
+}
+
+function enteringZone(from: SqlType, { zone }: SqlType): Step | undefined {
+  return zone && isLocal(from) ? (ms: number) => instantOf(ms, zone) : undefined;
+}
 
 function leavingVariant(from: SqlType, to: SqlType): Step | undefined {
   if (from.variant === to.variant) return undefined;
@@ -145,7 +153,7 @@ const parsers: Readonly<Record<string, (text: string, to: SqlType) => SqlValue>>
   date: (text) => dayOf(timestampOfText(text, "ignored", 3)),
   time: (text, to) => timeOfText(text, secondDigitsOf(to)),
   local: (text, to) => timestampOfText(text, "ignored", secondDigitsOf(to)),
-  timestamp: (text, to) => timestampOfText(text, "applied", secondDigitsOf(to)),
+  timestamp: (text, to) => timestampOfText(text, "applied", secondDigitsOf(to), to.zone),
   interval: (text, to) =>
     intervalOf(parseIntervalText(text, secondDigitsOf(to)) ?? invalidText(text, "an interval such as '1 day 2 hours'")),
   json: checkedJson,

@@ -1,5 +1,6 @@
 /** Compiles expressions to closures with PostgreSQL's results. `evaluate` throws where PostgreSQL raises an error. */
 
+import { zoneOfSession } from "./times.ts";
 import { FunctionRegistry } from "../../expressions/calls/registry.ts";
 import { typeOfIntegerLiteral } from "../../expressions/coerce.ts";
 import { compileMap, compileStruct } from "../../expressions/collections.ts";
@@ -25,17 +26,17 @@ import { decimalOfText } from "../../values/casts.ts";
 import { typeOfDecimal } from "../../values/decimals.ts";
 import type { IntervalParts } from "../../values/interval-text.ts";
 import { partsOf } from "../../values/intervals.ts";
-import { exactType, numericType } from "../../values/postgresql-types.ts";
+import { exactType, numericType, withZone } from "../../values/postgresql-types.ts";
 import { resolveType } from "../../values/resolve-type.ts";
 import { intType, type SqlType } from "../../values/sql-type.ts";
 import { rowItems } from "../parser/nodes.ts";
 import { applyOperator, compileStandardCall } from "./calls.ts";
 import { combine, compareRows, holding, isComparison, isDistinct, isIn } from "./comparisons.ts";
-import { cast, isUntyped, numericTypeOf, unify } from "./conversions.ts";
+import { cast, isUntyped, numericTypeOf, unify, inZone } from "./conversions.ts";
 import { computed, constantOf, lenient, refusingAt } from "./evaluation.ts";
 import { fieldOf } from "./functions/json.ts";
 import { like } from "./functions/patterns.ts";
-import { requireZoneIndependence, shiftedFor } from "./session-zone.ts";
+import { requireZoneIndependence, shiftedFor } from "./stored-zone.ts";
 import { types, typesByName } from "./types.ts";
 
 export function compileStandardExpression(
@@ -106,21 +107,21 @@ class StandardCompiler implements ExpressionCompiler {
   }
 
   #checkZone(node: Expression, result: CompiledExpression): CompiledExpression {
-    const { timeZone } = this.context;
-    if (timeZone === undefined) return result;
+    const { castZone } = this.context;
+    if (castZone === undefined) return result;
     const operands: CompiledExpression[] = [];
     visitExpression(node, (part) => {
       const operand = this.#compiled.get(part);
       if (operand !== undefined) operands.push(operand);
       return operand === undefined;
     });
-    const name = node.type === "call" ? node.name.name : node.type === "infix" ? node.operator : node.type;
-    requireZoneIndependence(name, operands, result.type, timeZone);
+    requireZoneIndependence(node, operands, result.type, castZone);
     return result;
   }
 
   #inDialect(value: CompiledExpression): CompiledExpression {
-    return isPostgresql(this.context) && value.type !== null ? { ...value, type: exactType(value.type) } : value;
+    if (!isPostgresql(this.context) || value.type === null) return value;
+    return inZone({ ...value, type: exactType(value.type) }, zoneOfSession(this.context));
   }
 
   #compileParts(node: Expression): CompiledExpression {
@@ -222,7 +223,8 @@ class StandardCompiler implements ExpressionCompiler {
     const value = this.compile(node.value);
     const type = this.#resolveType(node.to);
     if (type === types.numeric || type === numericType) return cast(value, numericTypeOf(value, type.isExact));
-    return cast(shiftedFor(value, type, this.context.timeZone), isPostgresql(this.context) ? exactType(type) : type);
+    if (!isPostgresql(this.context)) return cast(value, type);
+    return cast(shiftedFor(value, type, this.context.castZone), withZone(exactType(type), zoneOfSession(this.context)));
   }
 
   #resolveType(type: DataType): SqlType {

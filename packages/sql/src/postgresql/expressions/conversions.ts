@@ -6,16 +6,8 @@ import type { SyntaxNode } from "../../parser/tree.ts";
 import { decimalOfText, findCast, identityConversion } from "../../values/casts.ts";
 import { typeOfDecimal } from "../../values/decimals.ts";
 import { plainConversion, plainType } from "../../values/plain-types.ts";
-import {
-  exactType,
-  formatPostgresqlType,
-  hasExactType,
-  isJsonType,
-  mapScalarSqlTypes,
-  numericType,
-  postgresqlTypes,
-} from "../../values/postgresql-types.ts";
-import { isSameType, type SqlType } from "../../values/sql-type.ts";
+import { exactType, formatPostgresqlType, hasExactType, isJsonType, mapScalarSqlTypes, numericType, postgresqlTypes, withZone } from "../../values/postgresql-types.ts";
+import { isSameType, type SqlType, type Zone } from "../../values/sql-type.ts";
 import { withoutPadding } from "../../values/variant-values.ts";
 import { asDecimalType, widerType } from "../../values/widening.ts";
 import { findStandardCast } from "./casts.ts";
@@ -75,6 +67,11 @@ function mismatch(one: SqlType, other: SqlType): never {
 }
 
 function wider(one: SqlType, other: SqlType): SqlType {
+  const [type, zone] = [widerInUtc(one, other), one.zone ?? other.zone];
+  return zone === undefined ? type : withZone(type, zone);
+}
+
+function widerInUtc(one: SqlType, other: SqlType): SqlType {
   if (!hasExactType(one) && !hasExactType(other)) return widerKind(one, other);
   if (one.kind === "ARRAY" && other.kind === "ARRAY") return { kind: "ARRAY", items: wider(one.items, other.items) };
   if (one.name !== other.name) return mismatch(one, other);
@@ -153,6 +150,21 @@ export function unify<const Values extends readonly CompiledExpression[]>(
 /** The type of the values in UNION, CASE and `=`. Throws StatementError if there is none. */
 export function commonType(node: SyntaxNode, values: readonly CompiledExpression[]): SqlType {
   return refusingAt(node, () => sharedType(values));
+}
+
+/** Gives the instants in a value the zone of the session. */
+export function inZone(value: CompiledExpression, zone: Zone | undefined): CompiledExpression {
+  return zone === undefined || value.type === null ? value : { ...value, type: withZone(value.type, zone) };
+}
+
+/** The time on the clocks of the session. */
+export function asLocalTime(time: CompiledExpression): CompiledExpression {
+  return time.type?.zone === undefined ? time : cast(time, postgresqlTypes.timestamp);
+}
+
+export function asInstant(local: CompiledExpression, zone: Zone): CompiledExpression & { readonly type: SqlType } {
+  const type = withZone(postgresqlTypes.timestamptz, zone);
+  return { ...cast(local, type), type };
 }
 
 /** Converts as an assignment does. Throws StatementError if that needs a CAST, as from a number to a boolean. */

@@ -1,10 +1,11 @@
 /** The arithmetic of intervals. */
 
+import { type Zone } from "../../values/sql-type.ts";
 import { wholeParts } from "../../values/interval-text.ts";
 import { type Interval, intervalOf, partsOf } from "../../values/intervals.ts";
 import { addMs, microsOf, roundHalfEven, type SecondDigits, withMicros } from "../../values/microseconds.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
-import { addMonths, checkedTimestamp, dayMs } from "./times.ts";
+import { addMonths, checkedTimestamp, dayMs, instantOf, localTimeOf } from "./times.ts";
 
 /** Returns `one + weight × other`. The weight is a whole number. */
 export function addIntervals(one: SqlValue, other: SqlValue, weight = 1): Interval {
@@ -47,9 +48,19 @@ function scaled(ms: number, digits: SecondDigits, scale: (units: number) => numb
   return digits === 3 ? scale(ms) : withMicros(0, roundHalfEven(scale(Math.floor(ms) * 1000 + microsOf(ms))));
 }
 
-export function shiftTimestamp(ms: number, interval: Interval, sign: 1 | -1): number {
+export function shiftTimestamp(ms: number, interval: Interval, sign: 1 | -1, zone?: Zone): number {
+  if (zone !== undefined) return shiftInZone(ms, interval, sign, zone);
   const months = interval[1];
   return checkedTimestamp(
     addMs(months === 0 ? ms : addMonths(ms, sign * months), sign * (interval[0] - months * 30 * dayMs)),
   );
+}
+
+/** Months and days keep the local time, so a day can have 23 or 25 hours. */
+function shiftInZone(start: number, interval: Interval, sign: 1 | -1, zone: Zone): number {
+  const { months, days, ms } = partsOf(interval);
+  let time = start;
+  if (months !== 0) time = instantOf(addMonths(localTimeOf(time, zone), sign * months), zone);
+  if (days !== 0) time = instantOf(checkedTimestamp(addMs(localTimeOf(time, zone), sign * days * dayMs)), zone);
+  return checkedTimestamp(addMs(time, sign * ms));
 }

@@ -3,12 +3,13 @@
  * where they would change the calls of ksqlDB's dialect and the users' functions of the same names.
  */
 
+import { zoneOfSession } from "./times.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { CompilerContext } from "../../expressions/compiler.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import { checkValueSize } from "../../values/limits.ts";
-import { exactType, hasExactType } from "../../values/postgresql-types.ts";
-import type { SqlType } from "../../values/sql-type.ts";
+import { exactType, hasExactType, isInstant, postgresqlTypes, withZone } from "../../values/postgresql-types.ts";
+import { type SqlType, type Zone } from "../../values/sql-type.ts";
 import { cast, isUntyped, numericTypeOf, withCollationOf, withoutModifiers } from "./conversions.ts";
 import { type Implementation, strict } from "./evaluation.ts";
 import { typeName, types, typesByName } from "./types.ts";
@@ -23,6 +24,8 @@ export interface Overload {
   /** For DESCRIBE FUNCTION. Undefined if it depends on the arguments. */
   readonly result?: string | undefined;
   readonly compile: (...values: Argument[]) => CompiledExpression;
+  /** Replaces `compile` in a session outside UTC, if no argument brings the zone. */
+  readonly compileInZone?: (zone: Zone, ...values: Argument[]) => CompiledExpression;
   /** Set if only the dialect `postgresql` has it. */
   readonly isPostgresql?: true;
 }
@@ -104,7 +107,7 @@ function parameterType(value: CompiledExpression, parameter: string, isExact: bo
 export function applyOverloads(
   overloads: readonly Overload[],
   values: readonly CompiledExpression[],
-  context: Pick<CompilerContext, "version">,
+  context: Pick<CompilerContext, "version" | "timeZone">,
 ): CompiledExpression | undefined {
   // The standard dialect can read a source of the dialect `postgresql`.
   const isExact = isPostgresql(context) || values.some(({ type }) => hasExactType(type));
@@ -118,12 +121,22 @@ export function applyOverloads(
     if (cost < lowest) [best, lowest] = [overload, cost];
   }
   if (best === undefined) return undefined;
-  const result = withSizeLimit(
-    best.compile(...values.map((value, at) => asArgument(value, parameterAt(best, at), isExact))),
-  );
+  const zone = zoneOfSession(context);
+  const time = zone && timeTypeOf(values, zone);
+  const converted = values.map((value, at) => {
+    const parameter = parameterAt(best, at);
+    return time && parameter === "timestamp" ? (cast(value, time) as Argument) : asArgument(value, parameter, isExact);
+  });
+  const result = withSizeLimit(zone && best.compileInZone ? best.compileInZone(zone, ...converted) : best.compile(...converted));
   return isExact && result.type !== null
     ? { ...result, type: withCollationOf(values, exactType(result.type)) }
     : result;
+}
+
+/** Outside UTC the times of one call must all be local, or all be instants. */
+function timeTypeOf(values: readonly CompiledExpression[], zone: Zone): SqlType {
+  const areLocal = values.some(({ type }) => type?.variant === "local") && !values.some(({ type }) => isInstant(type));
+  return areLocal ? postgresqlTypes.timestamp : withZone(postgresqlTypes.timestamptz, zone);
 }
 
 /** Arguments of a function with any number of them. */

@@ -9,7 +9,7 @@ import { openScale } from "../../values/postgresql-types.ts";
 import type { SqlType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { formatSqlValue } from "../../values/value-text.ts";
-import { timestampText } from "./times.ts";
+import { timestampText, instantText } from "./times.ts";
 import { isInterval, typeName, variantOf } from "./types.ts";
 
 /** The value is not NULL. */
@@ -26,7 +26,7 @@ export function textOf(value: SqlValue, type: SqlType): string {
     case "TIME":
       return clockText(value as number);
     case "TIMESTAMP":
-      return timestampText(value as number) + (variantOf(type) === "timestamptz" ? "+00" : "");
+      return variantOf(type) === "timestamptz" ? instantText(value as number, type.zone) : timestampText(value as number);
     case "BYTES":
       return `\\x${Buffer.from(value as Uint8Array).toString("hex")}`;
     case "ARRAY":
@@ -87,6 +87,6 @@ export function jsonOf(value: SqlValue, type: SqlType): string {
       type.fields.map((field, index) => [field.name, jsonOf((value as Row)[index] ?? null, field.type)]),
     );
   const text = textOf(value, type);
-  if (type.kind === "TIMESTAMP") return `"${text.replace(" ", "T").replace(/\+00$/, "+00:00")}"`;
+  if (type.kind === "TIMESTAMP") return `"${text.replace(" ", "T").replace(/[+-]\d\d$/, "$&:00")}"`;
   return type.kind !== "VARCHAR" && Number.isFinite(Number(text)) ? text : JSON.stringify(text);
 }

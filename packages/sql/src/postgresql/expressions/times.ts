@@ -1,5 +1,6 @@
 /** The calendar, time zones, and PostgreSQL's texts of times. All times are milliseconds. */
 
+import { type Zone } from "../../values/sql-type.ts";
 import { ZoneId } from "@js-joda/core";
 import { type CalendarDate, dateOfEpochDay, epochDayOf, formatIsoDate } from "@samsa/values";
 import { memoizeLast } from "../../functions/collections/memoize-last.ts";
@@ -62,8 +63,15 @@ export function timestampText(ms: number): string {
 const timestampPattern =
   /^(\d{4})(?:[-/](\d\d?)[-/](\d\d?)|(\d\d)(\d\d))(?:(?:T| +)(\d\d?:\d\d(?::\d\d(?:\.\d{1,9})?)?)(?: ?([ap]m)\b)?)? *(?:([+-][\d:]+)|([a-z][\w/+-]*))?$/i;
 
-/** A type without a zone ignores that of the text, as in PostgreSQL. */
-export function timestampOfText(text: string, zone: "applied" | "ignored", digits: SecondDigits): number {
+/** The text of an instant, such as `2026-03-29 03:00:00+02`. */
+export function instantText(ms: number, zone: Zone | undefined): string {
+  if (zone === undefined) return `${timestampText(ms)}+00`;
+  const offset = clockText(Math.abs(zone(ms))).replace(/(?::00)+$/, "");
+  return `${timestampText(localTimeOf(ms, zone))}${zone(ms) < 0 ? "-" : "+"}${offset}`;
+}
+
+/** A type without a zone ignores that of the text, as in PostgreSQL. `defaultZone` is for a text that has none. */
+export function timestampOfText(text: string, zone: "applied" | "ignored", digits: SecondDigits, defaultZone: Zone = utc): number {
   if (text === "epoch") return 0;
   const match = timestampPattern.exec(text.trim());
   if (match === null)
@@ -73,8 +81,10 @@ export function timestampOfText(text: string, zone: "applied" | "ignored", digit
     );
   const [, year, month = match[4], day = match[5], , , time = "0:00", half = "", offset, name] = match;
   const local = addMs(makeDate(Number(year), Number(month), Number(day)) * dayMs, timeOfText(time + half, digits));
-  const shift = offset === undefined ? 0 : parseTimestamp(`1970-01-01T00:00${offset.replace(/\b\d\b/, "0$&")}`);
-  const instant = name === undefined ? addMs(local, shift) : instantOf(local, findZone(name));
+  const instant =
+    offset === undefined
+      ? instantOf(local, name === undefined ? defaultZone : findZone(name))
+      : addMs(local, parseTimestamp(`1970-01-01T00:00${offset.replace(/\b\d\b/, "0$&")}`));
   return zone === "applied" ? instant : local;
 }
 
@@ -97,9 +107,6 @@ export function hourOfHalfDay(hour: number, isAfternoon: boolean): number {
   if (hour > 12) throw new Error(`The hour ${hour} does not exist on a clock with 12 hours.`);
   return (hour % 12) + (isAfternoon ? 12 : 0);
 }
-
-/** Returns the offset from UTC at an instant. */
-export type Zone = (ms: number) => number;
 
 export const utc: Zone = () => 0;
 
@@ -133,7 +140,7 @@ export const findZone: (name: string) => Zone = memoizeLast((name) => {
   const known = zones.get(key);
   if (known !== undefined) return known;
   // As in POSIX, a positive number is west of Greenwich.
-  const [, sign, hours, minutes = 0] = /^(?:utc|gmt)?([+-]?)(\d\d?)(?::(\d\d))?$/.exec(key) ?? [];
+  const [, sign, hours, minutes = 0] = /^(?:utc|gmt|<[^>]*>)?([+-]?)(\d\d?)(?::(\d\d))?$/.exec(key) ?? [];
   if (hours !== undefined) return () => (Number(hours) * 60 + Number(minutes)) * (sign === "-" ? 60_000 : -60_000);
   const id = ZoneId.getAvailableZoneIds().find((each) => each.toLowerCase() === key);
   if (id === undefined)
@@ -142,6 +149,13 @@ export const findZone: (name: string) => Zone = memoizeLast((name) => {
   zones.set(key, zone);
   return zone;
 });
+
+/** Undefined for a session in UTC. */
+export function zoneOfSession({ timeZone }: { readonly timeZone?: string | undefined }): Zone | undefined {
+  return timeZone === undefined ? undefined : findZone(timeZone);
+}
+
+export const localTimeOf = (ms: number, zone: Zone): number => addMs(ms, zone(ms));
 
 /** Keeps the offset of the days around the last time, unless the clocks change in them. */
 function regionZone(id: ZoneId): Zone {

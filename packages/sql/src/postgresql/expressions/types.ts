@@ -22,6 +22,10 @@ export function variantOf(type: SqlType | null): Variant | undefined {
   return type?.variant;
 }
 
+/** Whether the type is a date or time without a zone. */
+export const isLocal = (type: SqlType | null): boolean =>
+  type?.variant === "local" || type?.kind === "DATE" || type?.kind === "TIME";
+
 export function decimalType(wholeDigits: number, scale: number): DecimalSqlType {
   const precision = Math.max(1, wholeDigits + scale);
   if (precision > decimalPrecisionMax)

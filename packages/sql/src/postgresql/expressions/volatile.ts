@@ -1,12 +1,13 @@
 /** The calls whose results do not follow from their arguments. */
 
+import { zoneOfSession } from "./times.ts";
 import { compileCall } from "../../expressions/calls/compile-call.ts";
 import { type CompiledExpression, compiledLiteral } from "../../expressions/compiled.ts";
 import type { CompilerContext, ExpressionCompiler } from "../../expressions/compiler.ts";
 import type { FunctionCall } from "../../parser/expression-tree.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import type { SqlType } from "../../values/sql-type.ts";
-import { cast } from "./conversions.ts";
+import { cast, inZone } from "./conversions.ts";
 import { types } from "./types.ts";
 
 const clockTypes = new Map<string, SqlType>([
@@ -44,7 +45,7 @@ export function compileVolatile(call: FunctionCall, compiler: ExpressionCompiler
     startTimes.get(compiler.context) ??
     compiledLiteral(types.timestamp, compiler.context.nowMs ?? callOf("UNIX_TIMESTAMP").evaluate([]));
   startTimes.set(compiler.context, now);
-  return cast(now, type);
+  return cast(inZone(now, zoneOfSession(compiler.context)), type);
 }
 
 export function isClockCall(call: FunctionCall): boolean {

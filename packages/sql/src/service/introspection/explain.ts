@@ -1,5 +1,6 @@
 /** EXPLAIN of a running query, by its id or its view's name, or of a statement as if it were executed now. */
 
+import { timeZoneOf } from "../../settings/time-zone.ts";
 import { Builder } from "@samsa/streams";
 import { applyStatement, createPlanContext, isCatalogueStatement } from "../../catalogue/apply-statement.ts";
 import { findQuery } from "../../catalogue/catalogue.ts";
@@ -57,7 +58,7 @@ function explainSelect(statement: SelectStatement | StandardSelect, context: Int
     written: text,
     tokens,
   } = context;
-  const plan = createPlanContext(catalogue, functions, versionOfSession(properties));
+  const plan = { ...createPlanContext(catalogue, functions, versionOfSession(properties)), timeZone: timeZoneOf(properties) };
   const select = chooseDialect(statement, { text, tokens, properties, catalogue, plan });
   return {
     id: "",

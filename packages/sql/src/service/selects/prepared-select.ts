@@ -1,5 +1,6 @@
 /** A SELECT that is planned once and runs many times. It is planned again after a change of the catalogue. */
 
+import { timeZoneOf } from "../../settings/time-zone.ts";
 import type { Kafka } from "@samsa/client";
 import type { SourceFault } from "@samsa/client/internals";
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
@@ -14,7 +15,6 @@ import { pullBatches } from "../../reads/select/pull.ts";
 import { awaitSwitches } from "../../reads/select/replaced-views.ts";
 import { withScanReader } from "../../reads/select/scan-rows.ts";
 import { awaitFresh } from "../../reads/views/fresh-reads.ts";
-import { timeZoneOf } from "../../settings/postgresql-settings.ts";
 import { isFreshRead } from "../../settings/settings.ts";
 import { postgresqlVersion } from "../../settings/statement-version.ts";
 import { StatementError, withSqlErrors } from "../../statement-error.ts";

@@ -1,5 +1,6 @@
 /** Writes the transitions of replaced views to the log of statements, and lets statements wait for their end. */
 
+import { storedTimeZoneOf } from "../../settings/time-zone.ts";
 import { type Kafka, KafkaError } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { backoffMs, type Clock, type Logger, messageOf, sleep } from "@samsa/env";
@@ -15,7 +16,6 @@ import type { ServiceEpochs } from "../../epochs/service-epochs.ts";
 import type { ViewVersionLog } from "../../epochs/succession.ts";
 import { printIdentifier, spelledLike } from "../../parser/names.ts";
 import type { RunningQuery } from "../../running/running-query.ts";
-import { timeZoneOf } from "../../settings/postgresql-settings.ts";
 import { settingValueOf, watermarkOptionsOf } from "../../settings/settings.ts";
 import { postgresqlVersion } from "../../settings/statement-version.ts";
 import type { DataSource } from "../../sources/source.ts";
@@ -39,7 +39,7 @@ const drainMs = { poll: 1000, max: 600_000 };
 export function viewSettingsOf(properties: ReadonlyMap<string, string>): unknown[] {
   const names = ["commit.interval.ms", "samsa.types.header", "samsa.late.rows.keep"];
   return [
-    timeZoneOf(properties),
+    storedTimeZoneOf(properties),
     watermarkOptionsOf(properties),
     ...names.map((name) => settingValueOf(properties, name)),
   ];

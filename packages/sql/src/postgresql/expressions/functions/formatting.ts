@@ -1,5 +1,6 @@
 /** `to_char`, `to_timestamp` and `to_date`, with the usual parts of PostgreSQL's templates. The others are refused. */
 
+import { postgresqlTypes } from "../../../values/postgresql-types.ts";
 import { formatDecimal } from "@samsa/values";
 import { memoizeLast } from "../../../functions/collections/memoize-last.ts";
 import { conditionError } from "../../../parser/sql-state.ts";
@@ -7,7 +8,7 @@ import { rescaleDecimal } from "../../../values/decimals.ts";
 import { addMs, padded, type SecondDigits } from "../../../values/microseconds.ts";
 import type { DecimalSqlType } from "../../../values/sql-type.ts";
 import { calendarNamesByLetter } from "../../../values/time-patterns/names.ts";
-import { cast, numericTypeOf } from "../conversions.ts";
+import { cast, numericTypeOf, asInstant, asLocalTime } from "../conversions.ts";
 import { strict } from "../evaluation.ts";
 import { type Overload, onlyPostgresql, prepared } from "../overloads.ts";
 import { dayMs, dayOf, hourOfHalfDay, makeDate, makeTime } from "../times.ts";
@@ -205,7 +206,7 @@ export const formattingFunctions: readonly Overload[] = [
   ...(["timestamp", "time", "interval"] as const).map((type) =>
     prepared("to_char", `${type} text`, (time, template) => {
       const writerOf = preparing(template, (text) => timeWriter(text, type));
-      return strict(types.text, [time, template], (value: never, text: string) =>
+      return strict(types.text, [asLocalTime(time), template], (value: never, text: string) =>
         text === "" ? null : writerOf(text)(value),
       );
     }),
@@ -219,7 +220,13 @@ export const formattingFunctions: readonly Overload[] = [
       );
     }),
   ),
-  ...onlyPostgresql([parsing("to_timestamp", 6)]),
+  ...onlyPostgresql([
+    {
+      ...parsing("to_timestamp", 6),
+      compileInZone: (zone, ...texts) =>
+        asInstant({ ...parsing("to_timestamp", 6).compile(...texts), type: postgresqlTypes.timestamp }, zone),
+    },
+  ]),
   parsing("to_timestamp", 3),
   parsing("to_date", 3),
 ];

@@ -99,7 +99,7 @@ export const setFunctions: readonly Overload[] = [
   ),
   prepared("SETOF generate_series", "timestamp timestamp interval", (start, ...others) =>
     strict({ kind: "ARRAY", items: start.type }, [start, ...others], (first: number, last: number, step: Interval) =>
-      series(first, last, (value) => shiftTimestamp(value, step, 1)),
+      series(first, last, (value) => shiftTimestamp(value, step, 1, start.type.zone)),
     ),
   ),
 ];

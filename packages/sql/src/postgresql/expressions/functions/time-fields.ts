@@ -1,9 +1,10 @@
 /** The fields of times and intervals, for `extract`, `date_trunc` and `to_char`. */
+import { type Zone } from "../../../values/sql-type.ts";
 import { conditionError } from "../../../parser/sql-state.ts";
 import { findTimeUnit } from "../../../values/interval-text.ts";
 import { type Interval, intervalOf, partsOf } from "../../../values/intervals.ts";
 import { microsOf } from "../../../values/microseconds.ts";
-import { dateOf, dayMs, dayOf, floorTo, hourMs, makeDate, modulo, monthOf, startOfMonth } from "../times.ts";
+import { dateOf, dayMs, dayOf, floorTo, hourMs, makeDate, modulo, monthOf, startOfMonth, localTimeOf, utc } from "../times.ts";
 
 type Field = (ms: number) => number;
 
@@ -68,6 +69,19 @@ export function fieldReader(unit: string, type: (typeof typesWithFields)[number]
     interval: intervalFields.get(unit) ?? (ofClock && ((interval: Interval) => ofClock(partsOf(interval).ms))),
   };
   return readers[type] ?? unsupported(unit, type);
+}
+
+const offsetFields = new Map<string, Field>([
+  ["timezone", (offsetMs) => offsetMs / 1000],
+  ["timezone_hour", (offsetMs) => Math.trunc(offsetMs / hourMs)],
+  ["timezone_minute", (offsetMs) => Math.trunc(offsetMs / 60_000) % 60],
+]);
+
+export function instantFieldReader(unit: string, zone: Zone = utc): Field {
+  const ofOffset = offsetFields.get(unit);
+  if (ofOffset !== undefined) return (ms) => ofOffset(zone(ms));
+  const read = fieldReader(unit, "timestamp") as Field;
+  return zone === utc || unit === "epoch" ? read : (ms) => read(localTimeOf(ms, zone));
 }
 
 export function truncation(unit: string): Field {

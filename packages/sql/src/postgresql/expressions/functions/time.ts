@@ -1,10 +1,12 @@
-/** The operators and functions of dates, times and intervals. The zone of the session is UTC. */
+/** The operators and functions of dates, times and intervals. */
 
+import { type Zone } from "../../../values/sql-type.ts";
+import { isInstant } from "../../../values/postgresql-types.ts";
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import { findTimeUnit } from "../../../values/interval-text.ts";
 import { type Interval, intervalOf } from "../../../values/intervals.ts";
 import { addMs, type SecondDigits, withMicros } from "../../../values/microseconds.ts";
-import { cast } from "../conversions.ts";
+import { cast, asInstant, asLocalTime } from "../conversions.ts";
 import { constantOf, strict } from "../evaluation.ts";
 import { addIntervals, divideInterval, multiplyInterval, negateInterval, shiftTimestamp } from "../intervals.ts";
 import { type Argument, type Overload, onlyPostgresql, prepared, simple } from "../overloads.ts";
@@ -24,7 +26,7 @@ import {
 import { decimalType, types, variantOf } from "../types.ts";
 import { divisor } from "./numbers.ts";
 import { preparing } from "./patterns.ts";
-import { fieldReader, truncateInterval, truncation, typesWithFields, unitName } from "./time-fields.ts";
+import { fieldReader, truncateInterval, truncation, typesWithFields, unitName, instantFieldReader } from "./time-fields.ts";
 
 function commutative(overload: Overload): Overload[] {
   return [
@@ -39,7 +41,10 @@ function commutative(overload: Overload): Overload[] {
 
 function shifts(name: string, sign: 1 | -1): Overload[] {
   return [
-    simple(name, "timestamp interval", 0, (ms: number, by: Interval) => shiftTimestamp(ms, by, sign)),
+    prepared(name, "timestamp interval", (time, interval) => {
+      const { zone } = time.type;
+      return strict(time.type, [time, interval], (ms: number, by: Interval) => shiftTimestamp(ms, by, sign, zone));
+    }),
     simple(name, "date interval", "local", (days: number, by: Interval) => shiftTimestamp(days * dayMs, by, sign)),
     simple(
       name,
@@ -81,14 +86,17 @@ function dateTrunc(unit: Argument, time: Argument, zone?: Argument): CompiledExp
     truncate: truncation(unitName(text)),
     keepsOffset: findTimeUnit(unitName(text))?.part === "ms",
   }));
-  if (zone === undefined)
-    return strict(time.type, [time, unit], (ms: number, text: string) => unitOf(text).truncate(ms));
-  const zoneOf = preparing(zone, findZone);
-  return strict(types.timestamptz, [time, unit, zone], (ms: number, text: string, id: string) => {
+  const truncateIn = (own: Zone, ms: number, text: string): number => {
     const { truncate, keepsOffset } = unitOf(text);
-    const offset = zoneOf(id)(ms);
-    return keepsOffset ? addMs(truncate(ms + offset), -offset) : instantOf(truncate(ms + offset), zoneOf(id));
-  });
+    const offset = own(ms);
+    return keepsOffset ? addMs(truncate(ms + offset), -offset) : instantOf(truncate(ms + offset), own);
+  };
+  if (zone !== undefined) {
+    const zoneOf = preparing(zone, findZone);
+    return strict(types.timestamptz, [time, unit, zone], (ms: number, text: string, id: string) => truncateIn(zoneOf(id), ms, text));
+  }
+  const own = time.type.zone;
+  return strict(time.type, [time, unit], (ms: number, text: string) => own === undefined ? unitOf(text).truncate(ms) : truncateIn(own, ms, text));
 }
 
 function dateBin([stepMs, months]: Interval, ms: number, origin: number): number {
@@ -100,9 +108,11 @@ function dateBin([stepMs, months]: Interval, ms: number, origin: number): number
 const fieldScales: Readonly<Record<string, number>> = { epoch: 6, second: 6, millisecond: 3 };
 
 function extracting(type: (typeof typesWithFields)[number]): Overload[] {
+  const readerOf = (unit: string, time: Argument): ((value: never) => number) =>
+    isInstant(time.type) ? instantFieldReader(unit, time.type.zone) : fieldReader(unit, type);
   const extract = prepared("extract", `text ${type}`, (unit, time) => {
     const name = unitName(String(constantOf(unit)));
-    const read = fieldReader(name, type);
+    const read = readerOf(name, time);
     const scale = type === "date" ? 0 : (fieldScales[name] ?? 0);
     if (scale === 0) return strict(decimalType(13, 0), [time], (value: never) => BigInt(read(value)));
     return strict(decimalType(13, scale), [time], (value: never) => {
@@ -113,8 +123,8 @@ function extracting(type: (typeof typesWithFields)[number]): Overload[] {
     });
   });
   const datePart = prepared("date_part", `text ${type}`, (unit, time) => {
-    const readerOf = preparing(unit, (text) => fieldReader(unitName(text), type));
-    return strict(types.double, [time, unit], (value: never, text: string) => readerOf(text)(value) + 0);
+    const readerFor = preparing(unit, (text) => readerOf(unitName(text), time));
+    return strict(types.double, [time, unit], (value: never, text: string) => readerFor(text)(value) + 0);
   });
   return type === "date" ? [extract] : [extract, datePart];
 }
@@ -156,12 +166,16 @@ export const timeFunctions: readonly Overload[] = [
   simple("-", "interval", "interval", negateInterval),
   simple("::", "timestamp integer", 0, roundSeconds),
   simple("::", "time integer", 0, (ms: number, places: number) => roundSeconds(ms, places) % dayMs),
-  simple("age", "timestamp timestamp", "interval", age),
+  { ...prepared("age", "timestamp timestamp", (...times) => strict(types.interval, times.map(asLocalTime), age)), result: "interval" },
   simple("justify_hours", "interval", "interval", ([totalMs, months]: Interval) =>
     inDays(totalMs - months * 30 * dayMs, months),
   ),
   prepared("timezone", "text timestamp", atTimeZone),
-  prepared("date_trunc", "text timestamp text?", dateTrunc),
+  {
+    ...prepared("date_trunc", "text timestamp text?", dateTrunc),
+    compileInZone: (own, unit, time, zone?: Argument) =>
+      dateTrunc(unit, zone === undefined ? time : asInstant(time, own), zone),
+  },
   simple("date_trunc", "text interval", "interval", truncateInterval),
   simple("date_bin", "interval timestamp timestamp", 1, dateBin),
   ...typesWithFields.flatMap(extracting),

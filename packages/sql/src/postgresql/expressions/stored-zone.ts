@@ -1,25 +1,23 @@
 /**
- * Sessions whose TimeZone is not UTC, as those of JDBC. Casts and assignments use the zone. Functions and implicit
- * conversions compute in UTC, so those that depend on the zone are refused.
+ * Views and computed columns that a session outside UTC creates. They compute in UTC. Only their casts use the zone, as
+ * in 0.10, so whatever else depends on it is refused.
  */
 
+import { type Expression } from "../../parser/expression-tree.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import { conditionError } from "../../parser/sql-state.ts";
 import { partsOf } from "../../values/intervals.ts";
-import { addMs } from "../../values/microseconds.ts";
 import { postgresqlTypes } from "../../values/postgresql-types.ts";
 import type { SqlType } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { cast } from "./conversions.ts";
 import { constantOf, strict } from "./evaluation.ts";
-import { findZone, instantOf } from "./times.ts";
-import { types } from "./types.ts";
+import { findZone, instantOf, localTimeOf } from "./times.ts";
+import { types, isLocal } from "./types.ts";
 
 const isInstant = (type: SqlType | null): boolean =>
   type?.kind === "ARRAY" ? isInstant(type.items) : type?.kind === "TIMESTAMP" && type.variant !== "local";
-const isLocal = (type: SqlType | null): boolean =>
-  type?.variant === "local" || type?.kind === "DATE" || type?.kind === "TIME";
-export const lacksZone = (text: SqlValue | undefined): boolean =>
+const lacksZone = (text: SqlValue | undefined): boolean =>
   typeof text === "string" && /^ *\d{4}[-/\d]+(?:[T ]+[\d:.]+(?: ?[ap]m)?)? *$/i.test(text);
 
 /** Moves a value between an instant and the zone's local time, if a cast to that type needs it. */
@@ -27,7 +25,7 @@ export function shiftedFor(value: CompiledExpression, to: SqlType, zoneName: str
   if (zoneName === undefined || to.kind === "ARRAY") return value;
   const zone = findZone(zoneName);
   const { timestamp, timestamptz } = postgresqlTypes;
-  if (isInstant(value.type) && isLocal(to)) return strict(timestamp, [value], (ms: number) => addMs(ms, zone(ms)));
+  if (isInstant(value.type) && isLocal(to)) return strict(timestamp, [value], (ms: number) => localTimeOf(ms, zone));
   if (!isInstant(to) || !(isLocal(value.type) || value.type?.kind === "VARCHAR")) return value;
   return strict(timestamptz, [cast(value, timestamptz), value], (ms: number, given: SqlValue) =>
     typeof given === "string" && !lacksZone(given) ? ms : instantOf(ms, zone),
@@ -38,19 +36,21 @@ const localClocks = ["CURRENT_DATE", "CURRENT_TIME", "LOCALTIME", "LOCALTIMESTAM
 const calendarFunctions = ["DATE_TRUNC", "EXTRACT", "DATE_PART", "TO_CHAR", "AGE", "DATE"];
 
 export function requireZoneIndependence(
-  name: string,
+  node: Expression,
   operands: readonly CompiledExpression[],
   result: SqlType | null,
   zone: string,
 ): void {
-  if (!dependsOnZone(name, operands, result)) return;
+  if (!dependsOnZone(node, operands, result)) return;
   throw conditionError(
     "feature_not_supported",
-    `This depends on the session's TimeZone ${zone}, which is only supported in casts. Use AT TIME ZONE, or SET TIME ZONE 'UTC'.`,
+    `This depends on the session's TimeZone ${zone}, but views and computed columns are in UTC. Write (value AT TIME ZONE '${zone}') for the local time of a timestamptz, or SET TIME ZONE 'UTC'.`,
   );
 }
 
-function dependsOnZone(name: string, operands: readonly CompiledExpression[], result: SqlType | null): boolean {
+/** It must not find more than 0.10 did, because stored statements are planned again. */
+export function dependsOnZone(node: Expression, operands: readonly CompiledExpression[], result: SqlType | null): boolean {
+  const name = node.type === "call" ? node.name.name : node.type === "infix" ? node.operator : node.type;
   const hasInstant = operands.some(({ type }) => isInstant(type));
   if (localClocks.includes(name)) return true;
   if (/^(?:cast|struct|JSON.*|CONCAT.*)$/.test(name) || (!hasInstant && !isInstant(result))) return false;

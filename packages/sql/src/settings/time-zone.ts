@@ -1,0 +1,36 @@
+/** The value of the setting TimeZone. */
+import { dialectOf } from "./settings.ts";
+
+const twoDigits = (count: number): string => String(count).padStart(2, "0");
+
+/** A number of hours or an interval is east of Greenwich, unlike POSIX's `+02:00`. Returns the zone as SHOW has it. */
+export function normalizeTimeZone(value: string): string {
+  const [, sign, hours, minutes = 0] =
+    /^([+-]?)(\d\d?(?:\.\d+)?)$/.exec(value) ?? /^interval '([+-]?)(\d\d?)(?::(\d\d)(?::00)?| hours?)?'$/i.exec(value) ?? [];
+  if (hours === undefined) return value;
+  const total = Math.round(Number(hours) * 60 + Number(minutes));
+  const offset = twoDigits(Math.floor(total / 60)) + (total % 60 === 0 ? "" : `:${twoDigits(total % 60)}`);
+  return sign === "-" && total > 0 ? `<-${offset}>+${offset}` : `<+${offset}>-${offset}`;
+}
+
+/** The zone of a session, in a form that 0.10 reads alike. Undefined for UTC. */
+export function timeZoneOf(properties: ReadonlyMap<string, string>): string | undefined {
+  return unlessUtc(normalizeTimeZone(properties.get("timezone") ?? ""), properties);
+}
+
+/** The zone of a stored statement. Those of 0.10 can have a number, which is west of Greenwich. */
+export function storedTimeZoneOf(properties: ReadonlyMap<string, string>): string | undefined {
+  return unlessUtc(properties.get("timezone") ?? "", properties);
+}
+
+/** The properties of a session, as a statement stores them. */
+export function withStoredTimeZone(properties: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+  const zone = timeZoneOf(properties);
+  return zone === undefined ? properties : new Map(properties).set("timezone", zone);
+}
+
+function unlessUtc(given: string, properties: ReadonlyMap<string, string>): string | undefined {
+  const zone = given.replace(/^<[^>]*>/, "UTC");
+  const isUtc = /^(?:etc\/)?(?:utc|uct|gmt|z|zulu|universal)?[+-]?[0:]*$/i.test(zone);
+  return isUtc || dialectOf(properties) !== "postgresql" ? undefined : zone;
+}
