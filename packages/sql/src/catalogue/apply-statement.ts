@@ -3,11 +3,11 @@
  * that apply the same statements in the same order have the same catalogue.
  */
 
-import { storedTimeZoneOf } from "../settings/time-zone.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { spelling } from "../postgresql/binding/scope.ts";
 import { defaultSqlSemanticsVersion, isPostgresql, type SqlSemanticsVersion } from "../settings/statement-version.ts";
+import { storedTimeZoneOf } from "../settings/time-zone.ts";
 import type { SourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
 import type { AlterSource, DropSource } from "../statements/change-source.ts";
@@ -71,6 +71,8 @@ export interface ApplyStatementOptions {
   readonly leavesTablesUncompacted?: boolean | undefined;
   /** A view without TASKS runs in stages, as up to 0.9. */
   readonly keepsStages?: boolean | undefined;
+  /** A view has the functions of 0.10. Computed columns always do, because views read them. */
+  readonly keepsFunctions?: boolean | undefined;
   /** A view keeps the key that it has among these, if that is still unique. */
   readonly formerSources?: Catalogue["sources"];
 }
@@ -158,7 +160,11 @@ function contextOfStatement(
   catalogue: Catalogue,
   { functions, version, properties }: ApplyStatementOptions,
 ): PlanContext {
-  return { ...createPlanContext(catalogue, functions, version), castZone: storedTimeZoneOf(properties) };
+  return {
+    ...createPlanContext(catalogue, functions, version),
+    castZone: storedTimeZoneOf(properties),
+    keepsFunctions: true,
+  };
 }
 
 function applyByType(

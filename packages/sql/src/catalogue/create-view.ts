@@ -79,7 +79,10 @@ export function createView(
       name,
       `The topic ${topic} is in use, but a view needs its own. Add WITH (KAFKA_TOPIC = '…').`,
     );
-  const plan = planWithKeyOf(options.formerSources?.get(name.name), create, context);
+  const plan = planWithKeyOf(options.formerSources?.get(name.name), create, {
+    ...context,
+    keepsFunctions: options.keepsFunctions,
+  });
   // The limits count each use of a shared step.
   const { root } = buildViewDataflow({ ...plan, isOneTask: false }, viewTasksOf(options.properties));
   if (hasClock(root) && declaredTasksOf(options.keepsStages ? create : withDefaultTasks(create)) !== 1)
@@ -137,7 +140,11 @@ function planWithKeyOf(former: DataSource | undefined, create: CreateView, conte
 }
 
 function planView(create: CreateView, context: PlanContext): PlannedView {
-  const plan = planStandardQuery(create, context, "view");
+  let hasCorrections = false;
+  const onCorrection = (): void => {
+    hasCorrections = true;
+  };
+  const plan = planStandardQuery(create, { ...context, onCorrection }, "view");
   const timed = plan.sources.filter(({ watermark }) => watermark !== undefined);
   const eventTimes = timed.flatMap((source) => {
     const other = plan.sources.find(
@@ -155,6 +162,7 @@ function planView(create: CreateView, context: PlanContext): PlannedView {
   });
   return {
     ...plan,
+    hasCorrections,
     isStored: isDeclaredStored(create),
     isOneTask: declaredTasksOf(create) === 1,
     eventTimes: new Map(eventTimes),

@@ -12,7 +12,12 @@ export type StartOffsets = ReadonlyMap<string, readonly number[]>;
 export interface PlannedView extends StandardPlan {
   /** The time of a row of each source whose watermark is for a column. */
   readonly eventTimes: ReadonlyMap<DataSource, PlannedExpression>;
+  /** It calls a function whose result has been corrected since 0.10. */
+  readonly hasCorrections?: boolean;
 }
+
+export const hasCorrections = (query: PersistentQuery | undefined): boolean =>
+  query !== undefined && "relation" in query.plan && query.plan.hasCorrections === true;
 
 /** The stages are in `view-versions.ts`. */
 export interface ViewReplacement {

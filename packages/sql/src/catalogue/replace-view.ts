@@ -11,7 +11,7 @@ import type { ApplyStatementOptions, StatementOutcome } from "./apply-statement.
 import { type Catalogue, findSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
 import { createView, isStoredProperty } from "./create-view.ts";
 import { canHaveIndex } from "./indexes.ts";
-import type { PersistentQuery, ViewLineage, ViewReplacement } from "./persistent-query.ts";
+import { hasCorrections, type PersistentQuery, type ViewLineage, type ViewReplacement } from "./persistent-query.ts";
 import { requireNoCycle, requireSameKey } from "./replacement-checks.ts";
 import {
   hasSameQuery,
@@ -105,7 +105,7 @@ function addSameVersion(name: string, catalogue: Catalogue, replacing: Replacing
     const outcome = addVersion(
       { ...create, properties: create.properties.filter((property) => !isTasksProperty(property)) },
       catalogue,
-      { ...replacing, options: { ...replacing.options, version, properties } },
+      { ...replacing, options: { ...replacing.options, version, properties, keepsFunctions: false } },
     );
     return { ...outcome, message: `Refreshed ${shown}. Its query has the ID ${outcome.queryId}` };
   } catch (error) {
@@ -126,12 +126,15 @@ function addVersion(
     current: PersistentQuery;
     next?: PersistentQuery;
   };
+  const newest = superseded ?? current;
   const created = createView(
     withKeptProperties(given, current, old),
     { ...catalogue, sources: withoutMapEntry(catalogue.sources, name) },
     contextOf(catalogue, options),
     {
       ...options,
+      // A program can repeat its statement at each start, which must not change the view.
+      keepsFunctions: options.keepsFunctions || (hasSameQuery(given, newest) && !hasCorrections(newest)),
       formerSources: catalogue.sources,
       properties: withMapEntry(options.properties, viewTasksProperty, "1"),
     },

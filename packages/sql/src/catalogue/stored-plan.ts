@@ -1,9 +1,11 @@
 /** A view's state is only read with the plan that wrote it. */
+
 import { buildViewDataflow } from "../dataflow/build-dataflow.ts";
 import { fingerprintOf } from "../dataflow/fingerprint.ts";
 import { viewTasksOf } from "../settings/settings.ts";
 import type { StatementOutcome } from "./apply-statement.ts";
 import { withMapEntry } from "./catalogue.ts";
+import { hasCorrections } from "./persistent-query.ts";
 
 /** Returns undefined unless the statement has created a view. `tasks` replaces the number that it was planned with. */
 export function viewFingerprintOf(
@@ -12,7 +14,9 @@ export function viewFingerprintOf(
 ): string | undefined {
   const query = catalogue.queries.get(queryId);
   if (query === undefined || !("relation" in query.plan)) return undefined;
-  return fingerprintOf(buildViewDataflow(query.plan, tasks ?? viewTasksOf(query.properties)));
+  const ofSteps = fingerprintOf(buildViewDataflow(query.plan, tasks ?? viewTasksOf(query.properties)));
+  // 0.10 could not retract the rows of corrected functions, so it must stop such a view.
+  return hasCorrections(query) ? `${ofSteps}+0.11` : ofSteps;
 }
 
 /** Stops the view if its plan differs. Statements of 0.9 have no fingerprint, and stored-plans.test.ts guards theirs. */

@@ -24,6 +24,10 @@ export interface CompilerContext {
   readonly timeZone?: string | undefined;
   /** Replaces `timeZone` in a stored statement: see `stored-zone.ts`. */
   readonly castZone?: string | undefined;
+  /** Set for a stored statement that has the functions of 0.10. A view retracts a row by computing it again. */
+  readonly keepsFunctions?: boolean | undefined;
+  /** Called for an expression whose result can differ from that of 0.10. */
+  readonly onCorrection?: () => void;
   readonly version?: SqlSemanticsVersion;
   /** Replaces the clock in a test. */
   readonly nowMs?: number | undefined;

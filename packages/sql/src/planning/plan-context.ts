@@ -1,9 +1,9 @@
 /** What the planner needs besides the statement, and how it compiles expressions. */
 
-import { type CompilerContext } from "../expressions/compiler.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { compileExpression } from "../expressions/compile.ts";
 import type { CompiledExpression } from "../expressions/compiled.ts";
+import type { CompilerContext } from "../expressions/compiler.ts";
 import type { ColumnScope } from "../expressions/scope.ts";
 import type { ExpressionUse, withDifferenceWarning } from "../ksqldb/differences.ts";
 import type { DataType } from "../parser/data-types.ts";
@@ -18,7 +18,8 @@ import type { SqlType, StructField } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { PlannedExpression } from "./steps.ts";
 
-export interface PlanContext extends Pick<CompilerContext, "timeZone" | "castZone"> {
+export interface PlanContext
+  extends Pick<CompilerContext, "timeZone" | "castZone" | "keepsFunctions" | "onCorrection"> {
   /** Throws StatementError if there is no such stream or table. */
   readonly source: (name: Identifier) => DataSource;
   readonly functions: FunctionRegistry;

@@ -94,7 +94,9 @@ export function planStandardQuery(
     throw new StatementError(query, "A query that keeps running must read a stream, a table or a view.");
   // Clients get instants in UTC.
   const results = bound.fields.map(({ column }) =>
-    isPostgresql(plan) ? { ...columnScalar(column), type: withZone(exactType(column.type), undefined) } : resultScalar(column),
+    isPostgresql(plan)
+      ? { ...columnScalar(column), type: withZone(exactType(column.type), undefined) }
+      : resultScalar(column),
   );
   // A stored view is planned again from its text, so an older version never gets a new rule.
   const joined = isPostgresql(plan)

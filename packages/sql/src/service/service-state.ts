@@ -3,7 +3,6 @@
  * is written to the log first.
  */
 
-import { withStoredTimeZone } from "../settings/time-zone.ts";
 import type { Kafka } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { type Logger, toError } from "@samsa/env";
@@ -19,7 +18,7 @@ import { type Catalogue, emptyCatalogue } from "../catalogue/catalogue.ts";
 import { withDefaultGuarantee } from "../catalogue/default-guarantee.ts";
 import { requireOneTask } from "../catalogue/indexes.ts";
 import { UnavailableSources } from "../catalogue/outdated-sources.ts";
-import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import { hasCorrections, type PersistentQuery } from "../catalogue/persistent-query.ts";
 import { checkStoredPlan, viewFingerprintOf } from "../catalogue/stored-plan.ts";
 import { withoutReplacing } from "../catalogue/view-definition.ts";
 import { declaredTasksOf, withDefaultTasks } from "../catalogue/view-tasks.ts";
@@ -33,6 +32,7 @@ import { StoredTables } from "../running/stored-tables.ts";
 import { balanceViews } from "../running/view-balancer.ts";
 import { defaultFormats, viewTasksProperty } from "../settings/settings.ts";
 import { type SqlSemanticsVersion, syntaxOf, versionOfSession } from "../settings/statement-version.ts";
+import { withStoredTimeZone } from "../settings/time-zone.ts";
 import { printStatement } from "../statements/print-statement.ts";
 import { parseStatements } from "../statements/read-statements.ts";
 import { withStatementAuthor } from "../users/authorship.ts";
@@ -244,6 +244,7 @@ export class SqlServiceState {
         ...prepared,
         connector: statement.type === "create source" ? statement.connector : undefined,
         fingerprint: viewFingerprintOf(checked, viewTasks),
+        ...(hasCorrections(checked.catalogue.queries.get(checked.queryId ?? "")) && { hasCorrections: true }),
       };
     });
     if (done === undefined) return { ...checked, number: -1 };
@@ -288,6 +289,7 @@ export class SqlServiceState {
       historyStart,
       author,
       fingerprint,
+      hasCorrections: isCorrected,
       overloads = [],
       connector,
     }: LoggedStatement,
@@ -299,6 +301,7 @@ export class SqlServiceState {
       topicIds: topicIds === undefined ? undefined : new Map(Object.entries(topicIds)),
       historyStart,
       version,
+      keepsFunctions: !isCorrected,
     });
     if (Error.isError(outcome)) {
       this.#options.logger.error(`Statement ${number} cannot be executed here: ${outcome.message}\n${text}`);

@@ -1,6 +1,5 @@
 /** A server of a service: executes statements and runs queries. */
 
-import { timeZoneOf } from "../settings/time-zone.ts";
 import type { Kafka } from "@samsa/client";
 import { Deadline, type SourceFault, waitForSink } from "@samsa/client/internals";
 import type { FileLock, Logger, World } from "@samsa/env";
@@ -22,6 +21,7 @@ import { awaitFresh } from "../reads/views/fresh-reads.ts";
 import { QueryErrorLog } from "../running/query-error-log.ts";
 import { dialectOf, dialectSetting, isFreshRead, isVariableSubstitutionEnabled } from "../settings/settings.ts";
 import { isPostgresql, versionOfSession } from "../settings/statement-version.ts";
+import { timeZoneOf } from "../settings/time-zone.ts";
 import type { DataSource } from "../sources/source.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
 import { isTransactionEnd } from "../statements/postgresql/session-control.ts";

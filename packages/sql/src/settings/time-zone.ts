@@ -6,7 +6,9 @@ const twoDigits = (count: number): string => String(count).padStart(2, "0");
 /** A number of hours or an interval is east of Greenwich, unlike POSIX's `+02:00`. Returns the zone as SHOW has it. */
 export function normalizeTimeZone(value: string): string {
   const [, sign, hours, minutes = 0] =
-    /^([+-]?)(\d\d?(?:\.\d+)?)$/.exec(value) ?? /^interval '([+-]?)(\d\d?)(?::(\d\d)(?::00)?| hours?)?'$/i.exec(value) ?? [];
+    /^([+-]?)(\d\d?(?:\.\d+)?)$/.exec(value) ??
+    /^interval '([+-]?)(\d\d?)(?::(\d\d)(?::00)?| hours?)?'$/i.exec(value) ??
+    [];
   if (hours === undefined) return value;
   const total = Math.round(Number(hours) * 60 + Number(minutes));
   const offset = twoDigits(Math.floor(total / 60)) + (total % 60 === 0 ? "" : `:${twoDigits(total % 60)}`);

@@ -1,6 +1,5 @@
 /** Runs statements and their queries without a broker: when `write` returns, all queries have processed the record. */
 
-import { timeZoneOf, withStoredTimeZone } from "../settings/time-zone.ts";
 import { bytes, type TestDriver, test, type ValueType } from "@samsa/streams";
 import { toBufferView } from "@samsa/values";
 import {
@@ -34,6 +33,7 @@ import {
   type SqlSemanticsVersion,
   versionOfSession,
 } from "../settings/statement-version.ts";
+import { timeZoneOf, withStoredTimeZone } from "../settings/time-zone.ts";
 import type { DataSource } from "../sources/source.ts";
 import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
 import { StatementError } from "../statement-error.ts";
@@ -90,7 +90,11 @@ export class TestService {
 
   /** The context for planning statements. */
   get context(): PlanContext & Pick<CompilerContext, "nowMs"> {
-    return { ...createPlanContext(this.catalogue, this.#functions, this.version), timeZone: timeZoneOf(this.properties), nowMs: this.#nowMs };
+    return {
+      ...createPlanContext(this.catalogue, this.#functions, this.version),
+      timeZone: timeZoneOf(this.properties),
+      nowMs: this.#nowMs,
+    };
   }
 
   set(name: string, value: string): void {

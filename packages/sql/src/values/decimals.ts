@@ -19,7 +19,8 @@ export function parseDecimal(text: string): Decimal | undefined {
 /** The digits that JavaScript prints for the number. Throws for Infinity and NaN. */
 export function decimalOfDouble(value: number): Decimal {
   const decimal = parseDecimal(String(value));
-  if (decimal === undefined) throw new Error(`${value} cannot be converted to a DECIMAL.`);
+  if (decimal === undefined)
+    throw conditionError("numeric_value_out_of_range", `${value} cannot be converted to a DECIMAL.`);
   return decimal;
 }
 

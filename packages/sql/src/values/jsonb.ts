@@ -21,7 +21,8 @@ export const jsonDepthMax = 100;
 
 /** The one spelling that jsonb has for valid JSON. Shorter keys come first. */
 export function jsonbOf(json: string, depth = 0): string {
-  if (depth > jsonDepthMax) throw new Error(`The JSON has more than ${jsonDepthMax} levels.`);
+  if (depth > jsonDepthMax)
+    throw conditionError("program_limit_exceeded", `The JSON has more than ${jsonDepthMax} levels.`);
   const items = splitJsonArray(json);
   if (items !== undefined) return `[${items.map((item) => jsonbOf(item, depth + 1)).join(", ")}]`;
   const fields = splitJsonObject(json);

@@ -2,7 +2,9 @@
  * Dates and times as ISO 8601 text, for casts, comparisons and formats. The default zone is UTC. Missing trailing
  * fields have their minimum, so `2021` is the start of that year.
  */
+
 import { epochDayOf, formatIsoTime as isoTime, formatIsoTimestamp as isoTimestamp } from "@samsa/values";
+import { conditionError } from "../parser/sql-state.ts";
 
 const dayMs = 86_400_000;
 
@@ -26,7 +28,11 @@ export const isTimeOfDay = (ms: number): boolean => ms >= 0 && ms < dayMs;
 
 /** For example `08:06:05.120`. Zero seconds and milliseconds are omitted. */
 export function formatTime(ms: number): string {
-  if (!isTimeOfDay(ms)) throw new Error(`${ms} milliseconds are outside the range of TIME, which is one day.`);
+  if (!isTimeOfDay(ms))
+    throw conditionError(
+      "datetime_field_overflow",
+      `${ms} milliseconds are outside the range of TIME, which is one day.`,
+    );
   return isoTime(ms, 3).replace(/(?::00)?\.000$/, "");
 }
 
@@ -84,5 +90,5 @@ function readTime(text: string): { readonly ms: number; readonly rest: string } 
 }
 
 function wrong(text: string, type: string, example: string): Error {
-  return new Error(`'${text}' is not a ${type}. Expected for example '${example}'.`);
+  return conditionError("invalid_datetime_format", `'${text}' is not a ${type}. Expected for example '${example}'.`);
 }

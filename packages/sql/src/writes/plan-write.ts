@@ -1,6 +1,5 @@
 /** INSERT, UPDATE and DELETE: the records that a statement writes, and the rows that it returns. */
 
-import { timeZoneOf } from "../settings/time-zone.ts";
 import { type Catalogue, tryFindSource } from "../catalogue/catalogue.ts";
 import { mapInSteps, type WorkSteps, wrapSteps } from "../parser/work-steps.ts";
 import { compileOverRow, fieldsOfRow } from "../postgresql/binding/row-expressions.ts";
@@ -10,6 +9,7 @@ import { defaultColumnName } from "../postgresql/expressions/column-names.ts";
 import { refusingAt } from "../postgresql/expressions/evaluation.ts";
 import type { QueryItem } from "../postgresql/parser/query-tree.ts";
 import type { SelectContext } from "../reads/select/plan-select.ts";
+import { timeZoneOf } from "../settings/time-zone.ts";
 import { columnsWithRole, type DataSource, isGeneratedKey } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import type { WriteRows } from "../statements/postgresql/write-rows.ts";
@@ -83,7 +83,9 @@ function compileReturned(item: QueryItem, { statement, source, fields, context }
     const { value, alias } = item;
     const { type, evaluate } = compileOverRow(withoutSubquery(value, "RETURNING"), fields, context);
     const named = alias ?? (value.type === "column" ? findField([fields], value) : undefined);
-    return [{ name: named?.written ?? defaultColumnName(value), type: withZone(type ?? varcharType, undefined), evaluate }];
+    return [
+      { name: named?.written ?? defaultColumnName(value), type: withZone(type ?? varcharType, undefined), evaluate },
+    ];
   }
   if (item.source !== undefined && item.source.name !== statement.alias.name)
     throw new StatementError(

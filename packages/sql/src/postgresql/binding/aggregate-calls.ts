@@ -2,6 +2,7 @@
 
 import type { ColumnScope } from "../../expressions/scope.ts";
 import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
+import { conditionError } from "../../parser/sql-state.ts";
 import { planAggregateCall } from "../../planning/plan-calls.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
@@ -264,9 +265,9 @@ function bindList(call: FunctionCall, binder: ExpressionBinder): Bound {
 
 function jsonObject(tuples: readonly Row[], [keys, values]: readonly [Scalar, Scalar]): string {
   const entries = tuples.map(([key = null, value = null]) => {
-    if (key === null) throw new Error("A key cannot be NULL.");
+    if (key === null) throw conditionError("null_value_not_allowed", "A key cannot be NULL.");
     const json = jsonOf(key, keys.type);
-    if (/^[[{]/.test(json)) throw new Error("A key cannot be an object or an array.");
+    if (/^[[{]/.test(json)) throw conditionError("invalid_parameter_value", "A key cannot be an object or an array.");
     return `${json.startsWith('"') ? json : `"${json}"`} : ${jsonOf(value, values.type)}`;
   });
   return `{ ${entries.join(", ")} }`;

@@ -14,7 +14,7 @@ export function keyFunctionOf(node: SyntaxNode, type: SqlType, use: ComparisonUs
 
 /** For the columns of GROUP BY, DISTINCT, PARTITION BY and set operations. */
 export function requireComparable(node: SyntaxNode, values: readonly { readonly type: SqlType }[]): void {
-  for (const { type } of values) keyFunctionOf(node, type, "equality");
+  for (const { type } of values) keyFunctionOf(node, type, "grouping");
 }
 
 /** Returns the value itself if it is its own key. */

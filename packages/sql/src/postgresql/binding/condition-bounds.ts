@@ -1,15 +1,15 @@
 /** Finds the comparisons of columns with constants and parameters in a condition, by which an index can be read. */
 
-import { addMs } from "../../values/microseconds.ts";
-import { dayMs } from "../expressions/times.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { Expression, FunctionCall } from "../../parser/expression-tree.ts";
 import { identityConversion } from "../../values/casts.ts";
-import { type SqlType, type Zone } from "../../values/sql-type.ts";
+import { addMs } from "../../values/microseconds.ts";
+import type { SqlType, Zone } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { standardFunctions } from "../expressions/calls.ts";
 import { findStandardCast } from "../expressions/casts.ts";
 import { cast, comparedType, withoutModifiers } from "../expressions/conversions.ts";
+import { dayMs } from "../expressions/times.ts";
 import { isClockCall } from "../expressions/volatile.ts";
 import { allNodes, conjunctsOf, disjunctsOf, parameterIndexOf, rowItems, simpleValueKindOf } from "../parser/nodes.ts";
 import { allBounds, anyBounds, type Bound, type BoundKind, type Bounds, unbounded } from "../relations/bounds.ts";
@@ -162,7 +162,12 @@ function comparedWith(
 }
 
 /** Around a change of the clocks, the local times of an instant can have either offset. */
-function localBounds(column: Column, given: Operator, instant: CompiledExpression, zone: Zone): (row: Row) => Bound[][] {
+function localBounds(
+  column: Column,
+  given: Operator,
+  instant: CompiledExpression,
+  zone: Zone,
+): (row: Row) => Bound[][] {
   return (row) => {
     const ms = instant.evaluate(row) as number | null;
     if (ms === null) return [];

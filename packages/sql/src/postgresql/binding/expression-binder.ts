@@ -13,6 +13,7 @@ import { exactType } from "../../values/postgresql-types.ts";
 import { booleanType, varcharType } from "../../values/sql-type.ts";
 import { clockColumns } from "../clock/clock-columns.ts";
 import { continuousClockError, withClockUse } from "../clock/clock-use.ts";
+import { withImplicitClock } from "../expressions/calls.ts";
 import { compileStandardExpression, constantInterval } from "../expressions/compile.ts";
 import { cast } from "../expressions/conversions.ts";
 import { clockTypeOf, isVolatile } from "../expressions/volatile.ts";
@@ -249,7 +250,9 @@ export class ExpressionBinder {
           };
         return last.compiled;
       },
-      shift: ["TIMESTAMP", "BIGINT", "INT"].includes(type?.kind ?? "") ? shiftOf(expression, columns, plan.timeZone === undefined) : undefined,
+      shift: ["TIMESTAMP", "BIGINT", "INT"].includes(type?.kind ?? "")
+        ? shiftOf(expression, columns, plan.timeZone === undefined)
+        : undefined,
       isNotNull: nullProofOf(expression, columns),
       strictIn: strictColumnsOf(expression, columns),
     };
@@ -397,6 +400,8 @@ export class ExpressionBinder {
     return replaceSubexpressions(expression, (part) => {
       const row = isPostgresql(this.context.plan) ? resolveRow(part, this) : undefined;
       if (row !== undefined) return row;
+      const call = part.type === "call" ? withImplicitClock(part, this.context.plan) : part;
+      if (call !== part) return this.resolveNames(call);
       if (part.type !== "column" || part.source === undefined || fieldsOfTable(all, part.source).length > 0)
         return undefined;
       const of: ColumnReference = { type: "column", name: part.source, at: part.source.at };

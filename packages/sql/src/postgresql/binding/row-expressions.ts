@@ -1,6 +1,5 @@
 /** Expressions over one row of a source: computed columns, defaults, and the values and conditions of writes. */
 
-import { zoneOfSession } from "../expressions/times.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { ColumnScope } from "../../expressions/scope.ts";
 import type { Expression } from "../../parser/expression-tree.ts";
@@ -16,6 +15,7 @@ import { compileStandardExpression } from "../expressions/compile.ts";
 import { cast, convertTo, inZone } from "../expressions/conversions.ts";
 import { refusingAt } from "../expressions/evaluation.ts";
 import { shiftedFor } from "../expressions/stored-zone.ts";
+import { zoneOfSession } from "../expressions/times.ts";
 import { type Field, fieldsOfTable, findField, unknownColumnError } from "./scope.ts";
 
 /** The columns of a row that is laid out as in `ReadStep`. */

@@ -41,7 +41,7 @@ function fieldsOfItem(call: FunctionCall, own: Field, binder: ExpressionBinder):
   const { column } = own;
   // The elements of JSON are named `value`, and the table's name stands for them too.
   if (functionName.includes("_ELEMENTS")) return [namedField("value", column), { ...own, visibility: "pseudo" }];
-  if (!(functionName.includes("_EACH") || isZip(call)) || column.type.kind !== "STRUCT") return [own];
+  if (!(/_EACH|_TO_RECORD/.test(functionName) || isZip(call)) || column.type.kind !== "STRUCT") return [own];
   return column.type.fields.map(({ name, type }, index) => {
     const part = computedScalar(
       isZip(call) ? `${name} ${index + 1}` : name,

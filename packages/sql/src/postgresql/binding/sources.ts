@@ -1,13 +1,13 @@
 /** A stream, table or view in FROM. */
 
-import { zoneOfSession } from "../expressions/times.ts";
-import { withZone } from "../../values/postgresql-types.ts";
 import { defaultSpelling } from "../../parser/names.ts";
 import type { Identifier } from "../../parser/tree.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
 import { relationOfSource, windowColumnNames } from "../../planning/read-source.ts";
 import { type DataSource, eventTimeColumnOf, isGeneratedKey } from "../../sources/source.ts";
+import { withZone } from "../../values/postgresql-types.ts";
 import { bigintType, type SqlType } from "../../values/sql-type.ts";
+import { zoneOfSession } from "../expressions/times.ts";
 import { extend } from "../relations/build.ts";
 import type { Relation } from "../relations/relation.ts";
 import { type Column, columnScalar, computedScalar, type Scalar } from "../relations/scalar.ts";
@@ -22,7 +22,10 @@ export function bindSource(name: Identifier, { plan, kind, useTable }: BindConte
   const writtenOf = (own: string): string => spellingOfColumn(source, own);
   const layout = relationOfSource(source, source.name).columns;
   const columns = new Map(
-    layout.map((each): [string, Column] => [each.name, { name: writtenOf(each.name), type: withZone(each.type, zoneOfSession(plan)) }]),
+    layout.map((each): [string, Column] => [
+      each.name,
+      { name: writtenOf(each.name), type: withZone(each.type, zoneOfSession(plan)) },
+    ]),
   );
   const columnOf = (own: string): Column => columns.get(own) as Column;
   const windowNames = source.window === undefined ? [] : windowColumnNames;

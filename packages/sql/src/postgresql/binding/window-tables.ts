@@ -2,6 +2,7 @@
 
 import { messageOf } from "@samsa/env";
 import type { Expression } from "../../parser/expression-tree.ts";
+import { conditionError } from "../../parser/sql-state.ts";
 import { StatementError } from "../../statement-error.ts";
 import { ascending } from "../../storage/sort-keys.ts";
 import { booleanType, type SqlType, timestampType } from "../../values/sql-type.ts";
@@ -58,7 +59,7 @@ function timeOf({ time }: WindowTable, binder: ExpressionBinder): Scalar {
 
 function requireTime(time: SqlValue | undefined): number {
   if (typeof time === "number") return time;
-  throw new Error(`The row is in no window, because its time is ${time ?? "NULL"}.`);
+  throw conditionError("data_exception", `The row is in no window, because its time is ${time ?? "NULL"}.`);
 }
 
 function lengthMsOf(expression: Expression): number {

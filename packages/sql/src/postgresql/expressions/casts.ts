@@ -20,8 +20,8 @@ import type { SqlType } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { invalidText, realOf, uuidOfText, withoutPadding, withPadding } from "../../values/variant-values.ts";
 import { itemsOfText, jsonOf, textOf } from "./texts.ts";
-import { dayMs, dayOf, floorTo, modulo, timeOfText, timestampOfText, instantOf, localTimeOf } from "./times.ts";
-import { isInterval, secondDigitsOf, typeName, types, variantOf, isLocal } from "./types.ts";
+import { dayMs, dayOf, floorTo, instantOf, localTimeOf, modulo, timeOfText, timestampOfText } from "./times.ts";
+import { isInterval, isLocal, secondDigitsOf, typeName, types, variantOf } from "./types.ts";
 
 /** All items of a long list ask for the same cast. */
 let last: { readonly from: SqlType; readonly to: SqlType; readonly convert: ValueConversion | undefined } | undefined;
@@ -37,7 +37,13 @@ function castOfScalar(from: SqlType, to: SqlType): ValueConversion | undefined {
     return from.objectName.oidOf as ValueConversion | undefined;
   const convert = castOfPlain(from, to);
   if (convert === undefined) return undefined;
-  const steps = [leavingZone(from, to), leavingVariant(from, to), convert, enteringZone(from, to), enteringVariant(from, to)] as (ValueConversion | undefined)[];
+  const steps = [
+    leavingZone(from, to),
+    leavingVariant(from, to),
+    convert,
+    enteringZone(from, to),
+    enteringVariant(from, to),
+  ] as (ValueConversion | undefined)[];
   const [first = identityConversion, ...others] = steps.flatMap((step) =>
     step === identityConversion ? [] : (step ?? []),
   );

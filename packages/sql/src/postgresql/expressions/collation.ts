@@ -52,7 +52,10 @@ export function createCollation(locale: string): Collation {
       before.following ??= { first: 0, entries: new Map() };
       level = before.following;
     }
-    throw new Error("The query has too many different texts for COLLATE. Restrict its rows with WHERE.");
+    throw conditionError(
+      "program_limit_exceeded",
+      "The query has too many different texts for COLLATE. Restrict its rows with WHERE.",
+    );
   };
 }
 
@@ -80,7 +83,7 @@ const collations = new WeakMap<CompilerContext, Map<string, Collation>>();
 
 export function collated(value: CompiledExpression, name: string, context: CompilerContext): CompiledExpression {
   if (value.type !== null && typeName(value.type) !== "text")
-    throw new Error(`COLLATE needs a text, but this is ${typeName(value.type)}.`);
+    throw conditionError("datatype_mismatch", `COLLATE needs a text, but this is ${typeName(value.type)}.`);
   const [locale, own] = [localeOf(name), collations.get(context) ?? new Map<string, Collation>()];
   const collation = own.get(locale) ?? createCollation(locale);
   collations.set(context, own.set(locale, collation));

@@ -1,4 +1,5 @@
 /** Stores and operators compare values without their types. A type with another order gives them a key for each value. */
+
 import { conditionError } from "../../parser/sql-state.ts";
 import { decimalOfText, type ValueConversion } from "../../values/casts.ts";
 import { rescaleDecimal } from "../../values/decimals.ts";
@@ -8,8 +9,11 @@ import { formatPostgresqlType, isInterval, numericType } from "../../values/post
 import type { SqlType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { withoutPadding } from "../../values/variant-values.ts";
+import { lower } from "./texts.ts";
+import { isCitext } from "./types.ts";
 
-export type ComparisonUse = "equality" | "order";
+/** Grouping compares the values themselves, whatever their keys are. */
+export type ComparisonUse = "equality" | "order" | "grouping";
 
 /** Undefined if the values are their own keys. Throws if the type cannot be compared. NULL stays NULL. */
 export function comparisonKeyOf(type: SqlType, use: ComparisonUse): ValueConversion | undefined {
@@ -27,9 +31,14 @@ function nonNullKeyOf(type: SqlType, use: ComparisonUse): ((value: never) => Sql
     return ofFields.some(Boolean) ? (row: Row) => row.map((value, at) => ofFields[at]?.(value) ?? value) : undefined;
   }
   if (use === "order" && type.collation !== undefined) return type.collation;
+  if (isCitext(type)) {
+    if (use !== "grouping") return lower;
+    throw conditionError("feature_not_supported", "Values of the type citext cannot be grouped. Use lower(…).");
+  }
   switch (type.isExact && type.variant) {
     case "opaque":
-      throw new Error(
+      throw conditionError(
+        "feature_not_supported",
         `Values of the type ${type.name} are passed through, and cannot be compared, sorted or grouped. For their texts, use ::text.`,
       );
     case "json":
@@ -54,11 +63,16 @@ function nonNullKeyOf(type: SqlType, use: ComparisonUse): ((value: never) => Sql
 /** A label that the database has added later is passed through and grouped, but its position is unknown. */
 function enumKeyOf(type: SqlType): (label: string) => number {
   const [name, positions] = [formatPostgresqlType(type), new Map(type.labels?.map((label, at) => [label, at]))];
-  if (positions.size === 0) throw new Error(`The order of the enum ${name} is unknown. Declare it with its labels.`);
+  if (positions.size === 0)
+    throw conditionError(
+      "feature_not_supported",
+      `The order of the enum ${name} is unknown. Declare it with its labels.`,
+    );
   return (label) => {
     const position = positions.get(label);
     if (position !== undefined) return position;
-    throw new Error(
+    throw conditionError(
+      "invalid_text_representation",
       `The enum ${name} was declared without '${label}', so its order is unknown. Declare the table again, and REFRESH its views.`,
     );
   };

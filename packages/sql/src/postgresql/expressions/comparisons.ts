@@ -75,7 +75,7 @@ function pairsOf(
   right: Operand,
 ): { readonly type: SqlType; readonly values: readonly [CompiledExpression, CompiledExpression] }[] {
   if (left.length !== right.length)
-    throw new Error(`A row of ${left.length} cannot be compared with one of ${right.length}.`);
+    throw conditionError("syntax_error", `A row of ${left.length} cannot be compared with one of ${right.length}.`);
   return left.map((item, index) => unify([item, right[index] ?? item], comparedType));
 }
 

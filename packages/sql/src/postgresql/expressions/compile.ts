@@ -1,6 +1,5 @@
 /** Compiles expressions to closures with PostgreSQL's results. `evaluate` throws where PostgreSQL raises an error. */
 
-import { zoneOfSession } from "./times.ts";
 import { FunctionRegistry } from "../../expressions/calls/registry.ts";
 import { typeOfIntegerLiteral } from "../../expressions/coerce.ts";
 import { compileMap, compileStruct } from "../../expressions/collections.ts";
@@ -32,11 +31,12 @@ import { intType, type SqlType } from "../../values/sql-type.ts";
 import { rowItems } from "../parser/nodes.ts";
 import { applyOperator, compileStandardCall } from "./calls.ts";
 import { combine, compareRows, holding, isComparison, isDistinct, isIn } from "./comparisons.ts";
-import { cast, isUntyped, numericTypeOf, unify, inZone } from "./conversions.ts";
+import { cast, inZone, isUntyped, numericTypeOf, unify } from "./conversions.ts";
 import { computed, constantOf, lenient, refusingAt } from "./evaluation.ts";
 import { fieldOf } from "./functions/json.ts";
 import { like } from "./functions/patterns.ts";
 import { requireZoneIndependence, shiftedFor } from "./stored-zone.ts";
+import { zoneOfSession } from "./times.ts";
 import { types, typesByName } from "./types.ts";
 
 export function compileStandardExpression(
@@ -220,7 +220,7 @@ class StandardCompiler implements ExpressionCompiler {
   }
 
   #compileCast(node: CastExpression): CompiledExpression {
-    const value = this.compile(node.value);
+    const value = { ...this.compile(node.value), exact: undefined };
     const type = this.#resolveType(node.to);
     if (type === types.numeric || type === numericType) return cast(value, numericTypeOf(value, type.isExact));
     if (!isPostgresql(this.context)) return cast(value, type);

@@ -6,13 +6,22 @@ import type { SyntaxNode } from "../../parser/tree.ts";
 import { decimalOfText, findCast, identityConversion } from "../../values/casts.ts";
 import { typeOfDecimal } from "../../values/decimals.ts";
 import { plainConversion, plainType } from "../../values/plain-types.ts";
-import { exactType, formatPostgresqlType, hasExactType, isJsonType, mapScalarSqlTypes, numericType, postgresqlTypes, withZone } from "../../values/postgresql-types.ts";
+import {
+  exactType,
+  formatPostgresqlType,
+  hasExactType,
+  isJsonType,
+  mapScalarSqlTypes,
+  numericType,
+  postgresqlTypes,
+  withZone,
+} from "../../values/postgresql-types.ts";
 import { isSameType, type SqlType, type Zone } from "../../values/sql-type.ts";
 import { withoutPadding } from "../../values/variant-values.ts";
 import { asDecimalType, widerType } from "../../values/widening.ts";
 import { findStandardCast } from "./casts.ts";
 import { constantOf, refusingAt, strict } from "./evaluation.ts";
-import { isInterval, typeName, types, variantOf } from "./types.ts";
+import { isCitext, isInterval, typeName, types, variantOf } from "./types.ts";
 
 /** Whether the value takes its type from its use. */
 export function isUntyped({ type, isLiteral }: CompiledExpression): boolean {
@@ -55,7 +64,7 @@ export function withoutModifiers(type: SqlType): SqlType {
 /** A text that is computed from one with COLLATE has its order. */
 export function withCollationOf(values: readonly CompiledExpression[], type: SqlType): SqlType {
   const [collation, other] = new Set(values.flatMap((value) => value.type?.collation ?? []));
-  if (other !== undefined) throw new Error("The texts have different collations.");
+  if (other !== undefined) throw conditionError("collation_mismatch", "The texts have different collations.");
   return collation !== undefined && typeName(type) === "text" ? { ...type, collation } : type;
 }
 
@@ -74,6 +83,7 @@ function wider(one: SqlType, other: SqlType): SqlType {
 function widerInUtc(one: SqlType, other: SqlType): SqlType {
   if (!hasExactType(one) && !hasExactType(other)) return widerKind(one, other);
   if (one.kind === "ARRAY" && other.kind === "ARRAY") return { kind: "ARRAY", items: wider(one.items, other.items) };
+  if ([one, other].some(isCitext) && [one, other].some(isCharacterType)) return types.text;
   if (one.name !== other.name) return mismatch(one, other);
   // A table that was declared later can have more labels.
   if (one.labels && other.labels) return one.labels.length < other.labels.length ? other : one;
@@ -171,8 +181,12 @@ export function asInstant(local: CompiledExpression, zone: Zone): CompiledExpres
 export function convertTo(node: SyntaxNode, value: CompiledExpression, type: SqlType): CompiledExpression {
   return refusingAt(node, () => {
     if (value.type !== null && !isUntyped(value)) wider(type, value.type);
-    return cast(requiringLength(value, type), type);
+    return convertAssigned(value, type);
   });
+}
+
+export function convertAssigned(value: CompiledExpression, type: SqlType): CompiledExpression {
+  return cast(requiringLength(value, type), type);
 }
 
 /** A cast cuts a text, while an assignment only cuts spaces. */

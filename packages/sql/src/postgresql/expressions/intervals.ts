@@ -1,9 +1,9 @@
 /** The arithmetic of intervals. */
 
-import { type Zone } from "../../values/sql-type.ts";
 import { wholeParts } from "../../values/interval-text.ts";
 import { type Interval, intervalOf, partsOf } from "../../values/intervals.ts";
 import { addMs, microsOf, roundHalfEven, type SecondDigits, withMicros } from "../../values/microseconds.ts";
+import type { Zone } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { addMonths, checkedTimestamp, dayMs, instantOf, localTimeOf } from "./times.ts";
 

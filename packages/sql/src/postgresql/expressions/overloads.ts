@@ -3,15 +3,15 @@
  * where they would change the calls of ksqlDB's dialect and the users' functions of the same names.
  */
 
-import { zoneOfSession } from "./times.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { CompilerContext } from "../../expressions/compiler.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import { checkValueSize } from "../../values/limits.ts";
 import { exactType, hasExactType, isInstant, postgresqlTypes, withZone } from "../../values/postgresql-types.ts";
-import { type SqlType, type Zone } from "../../values/sql-type.ts";
+import type { SqlType, Zone } from "../../values/sql-type.ts";
 import { cast, isUntyped, numericTypeOf, withCollationOf, withoutModifiers } from "./conversions.ts";
 import { type Implementation, strict } from "./evaluation.ts";
+import { zoneOfSession } from "./times.ts";
 import { typeName, types, typesByName } from "./types.ts";
 
 /** A value that was converted to its parameter's type. A NULL for `any` is a text. */
@@ -28,6 +28,13 @@ export interface Overload {
   readonly compileInZone?: (zone: Zone, ...values: Argument[]) => CompiledExpression;
   /** Set if only the dialect `postgresql` has it. */
   readonly isPostgresql?: true;
+  /** Set if 0.10 lacked it. */
+  readonly isAdded?: true;
+}
+
+/** A user's function of the same name comes before these, because stored views call it. */
+export function added(overloads: readonly Overload[]): Overload[] {
+  return onlyPostgresql(overloads).map((overload) => ({ ...overload, isAdded: true }));
 }
 
 /** They replace later overloads with the same parameters. */
@@ -127,7 +134,9 @@ export function applyOverloads(
     const parameter = parameterAt(best, at);
     return time && parameter === "timestamp" ? (cast(value, time) as Argument) : asArgument(value, parameter, isExact);
   });
-  const result = withSizeLimit(zone && best.compileInZone ? best.compileInZone(zone, ...converted) : best.compile(...converted));
+  const result = withSizeLimit(
+    zone && best.compileInZone ? best.compileInZone(zone, ...converted) : best.compile(...converted),
+  );
   return isExact && result.type !== null
     ? { ...result, type: withCollationOf(values, exactType(result.type)) }
     : result;

@@ -26,7 +26,7 @@ export function numericDivision(top: DecimalSqlType, bottom: DecimalSqlType): Di
   };
 }
 
-function shownDecimal(digits: bigint, { scale, variant }: DecimalSqlType): Decimal {
+export function shownDecimal(digits: bigint, { scale, variant }: DecimalSqlType): Decimal {
   if (variant !== "numeric") return { digits, scale };
   const zeros = Math.min(scale, /0*$/.exec(String(digits))?.[0].length ?? 0);
   return { digits: digits / powerOfTen(zeros), scale: scale - zeros };

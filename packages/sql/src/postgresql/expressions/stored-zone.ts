@@ -3,8 +3,8 @@
  * in 0.10, so whatever else depends on it is refused.
  */
 
-import { type Expression } from "../../parser/expression-tree.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
+import type { Expression } from "../../parser/expression-tree.ts";
 import { conditionError } from "../../parser/sql-state.ts";
 import { partsOf } from "../../values/intervals.ts";
 import { postgresqlTypes } from "../../values/postgresql-types.ts";
@@ -13,7 +13,7 @@ import type { SqlValue } from "../../values/sql-value.ts";
 import { cast } from "./conversions.ts";
 import { constantOf, strict } from "./evaluation.ts";
 import { findZone, instantOf, localTimeOf } from "./times.ts";
-import { types, isLocal } from "./types.ts";
+import { isLocal, types } from "./types.ts";
 
 const isInstant = (type: SqlType | null): boolean =>
   type?.kind === "ARRAY" ? isInstant(type.items) : type?.kind === "TIMESTAMP" && type.variant !== "local";
@@ -49,12 +49,17 @@ export function requireZoneIndependence(
 }
 
 /** It must not find more than 0.10 did, because stored statements are planned again. */
-export function dependsOnZone(node: Expression, operands: readonly CompiledExpression[], result: SqlType | null): boolean {
+export function dependsOnZone(
+  node: Expression,
+  operands: readonly CompiledExpression[],
+  result: SqlType | null,
+): boolean {
   const name = node.type === "call" ? node.name.name : node.type === "infix" ? node.operator : node.type;
   const hasInstant = operands.some(({ type }) => isInstant(type));
   if (localClocks.includes(name)) return true;
   if (/^(?:cast|struct|JSON.*|CONCAT.*)$/.test(name) || (!hasInstant && !isInstant(result))) return false;
   if (name === "TIMEZONE") return false;
+  if (name === "MAKE_TIMESTAMPTZ" && result?.variant === "timestamptz" && operands.length === 6) return true;
   if (name === "TO_TIMESTAMP") return operands.length > 1;
   if (operands.some((each) => isLocal(each.type) || lacksZone(constantOf(each)))) return true;
   if (calendarFunctions.includes(name)) return operands.length < 3 && constantOf(operands[0]) !== "epoch";

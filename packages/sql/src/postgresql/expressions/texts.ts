@@ -9,7 +9,7 @@ import { openScale } from "../../values/postgresql-types.ts";
 import type { SqlType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { formatSqlValue } from "../../values/value-text.ts";
-import { timestampText, instantText } from "./times.ts";
+import { instantText, timestampText } from "./times.ts";
 import { isInterval, typeName, variantOf } from "./types.ts";
 
 /** The value is not NULL. */
@@ -26,7 +26,9 @@ export function textOf(value: SqlValue, type: SqlType): string {
     case "TIME":
       return clockText(value as number);
     case "TIMESTAMP":
-      return variantOf(type) === "timestamptz" ? instantText(value as number, type.zone) : timestampText(value as number);
+      return variantOf(type) === "timestamptz"
+        ? instantText(value as number, type.zone)
+        : timestampText(value as number);
     case "BYTES":
       return `\\x${Buffer.from(value as Uint8Array).toString("hex")}`;
     case "ARRAY":
@@ -89,4 +91,11 @@ export function jsonOf(value: SqlValue, type: SqlType): string {
   const text = textOf(value, type);
   if (type.kind === "TIMESTAMP") return `"${text.replace(" ", "T").replace(/[+-]\d\d$/, "$&:00")}"`;
   return type.kind !== "VARCHAR" && Number.isFinite(Number(text)) ? text : JSON.stringify(text);
+}
+
+const beyondAscii = /[\u0080-\uffff]/;
+
+/** Each character changes alone and stays one, so ß has no upper case. */
+export function lower(text: string): string {
+  return beyondAscii.test(text) ? Array.from(text, (each) => [...each.toLowerCase()][0]).join("") : text.toLowerCase();
 }

@@ -1,11 +1,11 @@
 /** The calendar, time zones, and PostgreSQL's texts of times. All times are milliseconds. */
 
-import { type Zone } from "../../values/sql-type.ts";
 import { ZoneId } from "@js-joda/core";
 import { type CalendarDate, dateOfEpochDay, epochDayOf, formatIsoDate } from "@samsa/values";
 import { memoizeLast } from "../../functions/collections/memoize-last.ts";
 import { conditionError } from "../../parser/sql-state.ts";
 import { addMs, clockText, roundToMicros, type SecondDigits } from "../../values/microseconds.ts";
+import type { Zone } from "../../values/sql-type.ts";
 import { utcOffsetSecondsAt } from "../../values/time-patterns/time-zones.ts";
 import { parseTimestamp } from "../../values/time-text.ts";
 
@@ -71,7 +71,12 @@ export function instantText(ms: number, zone: Zone | undefined): string {
 }
 
 /** A type without a zone ignores that of the text, as in PostgreSQL. `defaultZone` is for a text that has none. */
-export function timestampOfText(text: string, zone: "applied" | "ignored", digits: SecondDigits, defaultZone: Zone = utc): number {
+export function timestampOfText(
+  text: string,
+  zone: "applied" | "ignored",
+  digits: SecondDigits,
+  defaultZone: Zone = utc,
+): number {
   if (text === "epoch") return 0;
   const match = timestampPattern.exec(text.trim());
   if (match === null)
@@ -104,7 +109,8 @@ export function timeOfText(text: string, digits: SecondDigits): number {
 }
 
 export function hourOfHalfDay(hour: number, isAfternoon: boolean): number {
-  if (hour > 12) throw new Error(`The hour ${hour} does not exist on a clock with 12 hours.`);
+  if (hour > 12)
+    throw conditionError("datetime_field_overflow", `The hour ${hour} does not exist on a clock with 12 hours.`);
   return (hour % 12) + (isAfternoon ? 12 : 0);
 }
 

@@ -1,4 +1,5 @@
 /** The types of signatures, and of casts in the standard dialect. `exactType` gives those of the dialect `postgresql`. */
+import { conditionError } from "../../parser/sql-state.ts";
 import { decimalPrecisionMax } from "../../values/limits.ts";
 import type { SecondDigits } from "../../values/microseconds.ts";
 import { intervalType, isInterval, openScale } from "../../values/postgresql-types.ts";
@@ -26,10 +27,15 @@ export function variantOf(type: SqlType | null): Variant | undefined {
 export const isLocal = (type: SqlType | null): boolean =>
   type?.variant === "local" || type?.kind === "DATE" || type?.kind === "TIME";
 
+export const isCitext = (type: SqlType | null): boolean => type?.variant === "opaque" && type.name === "citext";
+
 export function decimalType(wholeDigits: number, scale: number): DecimalSqlType {
   const precision = Math.max(1, wholeDigits + scale);
   if (precision > decimalPrecisionMax)
-    throw new Error(`The result could have more than ${decimalPrecisionMax} digits. Use a CAST to numeric(38, 10).`);
+    throw conditionError(
+      "program_limit_exceeded",
+      `The result could have more than ${decimalPrecisionMax} digits. Use a CAST to numeric(38, 10).`,
+    );
   return { kind: "DECIMAL", precision, scale };
 }
 

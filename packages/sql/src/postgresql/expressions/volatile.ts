@@ -1,6 +1,5 @@
 /** The calls whose results do not follow from their arguments. */
 
-import { zoneOfSession } from "./times.ts";
 import { compileCall } from "../../expressions/calls/compile-call.ts";
 import { type CompiledExpression, compiledLiteral } from "../../expressions/compiled.ts";
 import type { CompilerContext, ExpressionCompiler } from "../../expressions/compiler.ts";
@@ -8,6 +7,7 @@ import type { FunctionCall } from "../../parser/expression-tree.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import type { SqlType } from "../../values/sql-type.ts";
 import { cast, inZone } from "./conversions.ts";
+import { zoneOfSession } from "./times.ts";
 import { types } from "./types.ts";
 
 const clockTypes = new Map<string, SqlType>([

@@ -1,4 +1,5 @@
 /** The window functions that need the size of the partition. So a change computes all rows of its partition again. */
+import { conditionError } from "../../parser/sql-state.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { type RowAt, type RowRelation, rank, type WindowFunction } from "./window-function.ts";
 
@@ -47,7 +48,8 @@ export function ntile(count: number): WindowFunction<readonly [size: number, ind
       buckets === null ? [size, 0, (rowAt(0)?.[count] ?? null) as number | null] : [size, index + 1, buckets],
     result([size, index, buckets]) {
       if (buckets === null) return null;
-      if (buckets < 1) throw new Error("The argument of ntile must be greater than zero.");
+      if (buckets < 1)
+        throw conditionError("invalid_argument_for_ntile_function", "The argument of ntile must be greater than zero.");
       const [rows, spare] = [Math.floor(size / buckets), size % buckets];
       return 1 + Math.floor(index < spare * (rows + 1) ? index / (rows + 1) : (index - spare) / rows);
     },

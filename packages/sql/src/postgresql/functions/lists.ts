@@ -1,5 +1,6 @@
 /** The results of aggregate functions that need all values of a group in order. */
 
+import { conditionError } from "../../parser/sql-state.ts";
 import type { SecondDigits } from "../../values/microseconds.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { estimateBytes } from "../../values/value-bytes.ts";
@@ -18,7 +19,11 @@ export function listedTuples(values: CountedValues, isDistinct: boolean, width: 
   for (const [tuple, count] of values)
     for (let left = isDistinct ? 1 : count; left > 0; left--) {
       for (let index = 0; index < width; index++) bytes += estimateBytes((tuple as Row)[index] ?? null);
-      if (bytes > bytesMax) throw new Error(`The group's values need more than the limit of ${bytesMax} bytes.`);
+      if (bytes > bytesMax)
+        throw conditionError(
+          "program_limit_exceeded",
+          `The group's values need more than the limit of ${bytesMax} bytes.`,
+        );
       tuples.push(tuple as Row);
     }
   return tuples;
@@ -69,7 +74,11 @@ export function listFold(result: (values: CountedValues) => SqlValue): Fold<Row 
     add: (list, value) => merge(list, [value]),
     merge,
     result(list) {
-      if (list === null) throw new Error(`The frame's values need more than the limit of ${bytesMax} bytes.`);
+      if (list === null)
+        throw conditionError(
+          "program_limit_exceeded",
+          `The frame's values need more than the limit of ${bytesMax} bytes.`,
+        );
       return result(list.map((value) => [value, 1]));
     },
   };

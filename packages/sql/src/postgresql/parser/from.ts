@@ -1,12 +1,22 @@
 /** Parses what follows FROM in standard SQL: tables, subqueries, windows, UNNEST and joins. */
 
+import type { Expression } from "../../parser/expression-tree.ts";
 import type { TokenReader } from "../../parser/token-reader.ts";
 import type { Identifier } from "../../parser/tree.ts";
 import { present } from "../../parser/tree.ts";
+import { readCastTo } from "./casts.ts";
 import { readExpressions, readStandardExpression } from "./expressions.ts";
 import { operatorCall, rowItems } from "./nodes.ts";
 import { isAtSubquery, readSubquery } from "./query.ts";
-import type { DerivedTable, FromItem, JoinedTable, NamedTable, TableAlias, WindowTable } from "./query-tree.ts";
+import type {
+  DerivedTable,
+  FromItem,
+  FunctionTable,
+  JoinedTable,
+  NamedTable,
+  TableAlias,
+  WindowTable,
+} from "./query-tree.ts";
 import { refuseUnsupported, takePhrase, takeSchema } from "./words.ts";
 
 export function readFrom(reader: TokenReader): FromItem {
@@ -74,6 +84,8 @@ function readTable(reader: TokenReader): FromItem {
   if (name === "TABLE") reader.refuse("TABLE(…) is not supported. Write FROM TUMBLE(source, time, size)", start);
   const given = readExpressions(reader);
   reader.expectSymbol(")");
+  if (reader.isPostgresql && /^JSONB?_TO_RECORD(?:SET)?$/.test(name))
+    return readRecordTable(reader, name, given, start);
   const call = operatorCall(name, given, reader.since(start));
   const hasOrdinality = reader.isPostgresql && takePhrase(reader, "WITH ORDINALITY");
   refuseUnsupported(reader, ["WITH ORDINALITY"]);
@@ -82,6 +94,29 @@ function readTable(reader: TokenReader): FromItem {
     call,
     ...(hasOrdinality && { hasOrdinality }),
     ...takeTableAlias(reader),
+    at: reader.since(start),
+  };
+}
+
+/** `[AS] [alias] (column type, …)`. The function gets the name and a NULL of each column. */
+function readRecordTable(
+  reader: TokenReader,
+  name: string,
+  given: readonly Expression[],
+  start: number,
+): FunctionTable {
+  const at = reader.since(start);
+  const alias = reader.symbolAhead(1) === "(" && takePhrase(reader, "AS") ? undefined : reader.takeAlias();
+  const readColumn = (): { readonly label: Identifier; readonly values: Expression[] } => {
+    const label = reader.readLabel();
+    const typed = readCastTo(reader, { type: "null", at: label.at }, label.at.start);
+    return { label, values: [{ type: "text", value: label.written ?? label.name, at: label.at }, typed] };
+  };
+  const columns = reader.isSymbol("(") ? reader.inParentheses(() => reader.list(readColumn)) : [];
+  return {
+    type: "function",
+    call: operatorCall(name, [...given, ...columns.flatMap(({ values }) => values)], at),
+    alias: { name: alias ?? { name, at }, columns: columns.map(({ label }) => label) },
     at: reader.since(start),
   };
 }

@@ -1,4 +1,5 @@
 /** `samsa.fresh`: waits until a SELECT's sources have everything that was committed before it began. */
+
 import { type Kafka, KafkaError } from "@samsa/client";
 import {
   coversEnds,
@@ -13,6 +14,7 @@ import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
 import type { ServiceEpochs } from "../../epochs/service-epochs.ts";
 import { viewReplacedError } from "../../epochs/service-epochs.ts";
 import type { TrackedView } from "../../epochs/tracked-view.ts";
+import { conditionError } from "../../parser/sql-state.ts";
 import type { RunningQuery } from "../../running/running-query.ts";
 import { type DataSource, kindInWords } from "../../sources/source.ts";
 import { ViewTaskMoved } from "../../views/task/result-snapshot.ts";
@@ -125,7 +127,8 @@ function requireReadSources(
 }
 
 function throwIfStopped({ stopReason, target, view }: RunningQuery): void {
-  if (stopReason !== undefined) throw new Error(`The view ${target.name} cannot advance: ${stopReason}`);
+  if (stopReason !== undefined)
+    throw conditionError("object_not_in_prerequisite_state", `The view ${target.name} cannot advance: ${stopReason}`);
   for (const { running } of view?.inputViews ?? []) throwIfStopped(running);
 }
 

@@ -1,6 +1,5 @@
 /** EXPLAIN of a running query, by its id or its view's name, or of a statement as if it were executed now. */
 
-import { timeZoneOf } from "../../settings/time-zone.ts";
 import { Builder } from "@samsa/streams";
 import { applyStatement, createPlanContext, isCatalogueStatement } from "../../catalogue/apply-statement.ts";
 import { findQuery } from "../../catalogue/catalogue.ts";
@@ -20,6 +19,7 @@ import { chooseDialect, type PlannedStandardSelect } from "../../reads/select/pl
 import { processorNameGenerator } from "../../records/graph-context.ts";
 import { autoOffsetResetSetting } from "../../settings/settings.ts";
 import { versionOfSession } from "../../settings/statement-version.ts";
+import { timeZoneOf } from "../../settings/time-zone.ts";
 import { StatementError } from "../../statement-error.ts";
 import { printStatement } from "../../statements/print-statement.ts";
 import type { ExplainStatement } from "../../statements/statement.ts";
@@ -58,7 +58,10 @@ function explainSelect(statement: SelectStatement | StandardSelect, context: Int
     written: text,
     tokens,
   } = context;
-  const plan = { ...createPlanContext(catalogue, functions, versionOfSession(properties)), timeZone: timeZoneOf(properties) };
+  const plan = {
+    ...createPlanContext(catalogue, functions, versionOfSession(properties)),
+    timeZone: timeZoneOf(properties),
+  };
   const select = chooseDialect(statement, { text, tokens, properties, catalogue, plan });
   return {
     id: "",

@@ -1,6 +1,5 @@
 /** A SELECT that is planned once and runs many times. It is planned again after a change of the catalogue. */
 
-import { timeZoneOf } from "../../settings/time-zone.ts";
 import type { Kafka } from "@samsa/client";
 import type { SourceFault } from "@samsa/client/internals";
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
@@ -17,6 +16,7 @@ import { withScanReader } from "../../reads/select/scan-rows.ts";
 import { awaitFresh } from "../../reads/views/fresh-reads.ts";
 import { isFreshRead } from "../../settings/settings.ts";
 import { postgresqlVersion } from "../../settings/statement-version.ts";
+import { timeZoneOf } from "../../settings/time-zone.ts";
 import { StatementError, withSqlErrors } from "../../statement-error.ts";
 import type { StandardSelect } from "../../statements/views.ts";
 import { requirePermissions } from "../../users/require-permissions.ts";

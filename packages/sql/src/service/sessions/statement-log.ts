@@ -1,14 +1,20 @@
 /** What a statement that runs once does with the problems of its rows. */
 
+import { conditionOf, withCondition } from "../../parser/sql-state.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import type { StatementRunOptions } from "../engine.ts";
 
 /** An expression that fails ends the statement, as in PostgreSQL. `log` gets the other problems. */
 export function failingAtErrors(log: ProcessingLog): ProcessingLog {
   return (problem) => {
-    if (problem.cause !== undefined && (problem.rows ?? 1) > 0) throw problem.cause;
+    if (problem.cause !== undefined && (problem.rows ?? 1) > 0) throw asDataError(problem.cause);
     log(problem);
   };
+}
+
+/** The functions of ksqlDB's dialect and of users know no SQLSTATE. */
+function asDataError(cause: unknown): unknown {
+  return Error.isError(cause) && conditionOf(cause) === undefined ? withCondition("data_exception", cause) : cause;
 }
 
 /** Problems that do not end the statement give one notice for each operation. */

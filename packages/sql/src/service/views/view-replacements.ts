@@ -1,6 +1,5 @@
 /** Writes the transitions of replaced views to the log of statements, and lets statements wait for their end. */
 
-import { storedTimeZoneOf } from "../../settings/time-zone.ts";
 import { type Kafka, KafkaError } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { backoffMs, type Clock, type Logger, messageOf, sleep } from "@samsa/env";
@@ -18,6 +17,7 @@ import { printIdentifier, spelledLike } from "../../parser/names.ts";
 import type { RunningQuery } from "../../running/running-query.ts";
 import { settingValueOf, watermarkOptionsOf } from "../../settings/settings.ts";
 import { postgresqlVersion } from "../../settings/statement-version.ts";
+import { storedTimeZoneOf } from "../../settings/time-zone.ts";
 import type { DataSource } from "../../sources/source.ts";
 import { StatementError } from "../../statement-error.ts";
 import { printPostgresqlType } from "../../values/postgresql-types.ts";

@@ -2,6 +2,7 @@
 
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import { compileNot } from "../../../expressions/logic.ts";
+import { conditionError } from "../../../parser/sql-state.ts";
 import { isSameValue } from "../../../values/comparing.ts";
 import { numericType } from "../../../values/postgresql-types.ts";
 import type { SqlType } from "../../../values/sql-type.ts";
@@ -10,7 +11,7 @@ import { comparisonKeyOf } from "../comparison-keys.ts";
 import { compare, holding, isComparison, quantify } from "../comparisons.ts";
 import { cast, isUntyped, sharedType, unify, withoutModifiers } from "../conversions.ts";
 import { constantOf, lenient, strict } from "../evaluation.ts";
-import { type Argument, type Overload, prepared, simple } from "../overloads.ts";
+import { type Argument, added, type Overload, prepared, simple } from "../overloads.ts";
 import { textOf } from "../texts.ts";
 import { types } from "../types.ts";
 import { like } from "./patterns.ts";
@@ -37,7 +38,7 @@ function quantified(quantifier: "ANY" | "ALL"): Overload {
     const [array, value] = withItem(right, left);
     const operator = String(constantOf(name));
     if (!isComparison(operator) && (value.type.kind !== "VARCHAR" || value.type.name !== undefined))
-      throw new Error(`${operator} requires texts.`);
+      throw conditionError("undefined_function", `${operator} requires texts.`);
     let current: SqlValue = null;
     const item = { type: value.type, evaluate: () => current };
     return holding([value], ([held = value]) => {
@@ -123,6 +124,26 @@ const concatenation = prepared("||,array_cat", "array array", (...given) => {
 const append = onItem("array_append", (items, value) => [...(items ?? []), value]);
 const prepend = onItem("array_prepend", (items, value) => [value, ...(items ?? [])]);
 
+const stringToArray = prepared("string_to_array", "text text text?", (...values) =>
+  lenient(types["text[]"], values, ([text, separator, forNull]) => {
+    if (typeof text !== "string") return null;
+    return (typeof separator === "string" && text !== "" ? split(text, separator) : [...text]).map((item) =>
+      item === forNull ? null : item,
+    );
+  }),
+);
+
+function replaceItems(given: Argument, old: Argument, next: Argument): CompiledExpression {
+  const [array] = withItem(withItem(given, old)[0], next);
+  const type = itemsOf(array);
+  const isSame = equalityOf(type);
+  return lenient(
+    withoutModifiers(array.type),
+    [array, cast(old, type), cast(next, type)],
+    ([items, from = null, to = null]) => (items as Row | null)?.map((item) => (isSame(item, from) ? to : item)) ?? null,
+  );
+}
+
 export const arrayFunctions: readonly Overload[] = [
   prepared("[]", "array integer", (array, index) =>
     strict(itemsOf(array), [array, index], (items: Row, at: number) => items[at - 1] ?? null),
@@ -163,14 +184,15 @@ export const arrayFunctions: readonly Overload[] = [
       );
     }),
   ),
-  prepared("string_to_array", "text text text?", (...values) =>
-    lenient(types["text[]"], values, ([text, separator, forNull]) => {
-      if (typeof text !== "string") return null;
-      return (typeof separator === "string" && text !== "" ? split(text, separator) : [...text]).map((item) =>
-        item === forNull ? null : item,
-      );
+  stringToArray,
+  ...added([
+    { ...stringToArray, names: ["SETOF STRING_TO_TABLE"] },
+    searching("array_positions", (items, isWanted) => items.flatMap((item, at) => (isWanted(item) ? at + 1 : [])), {
+      kind: "ARRAY",
+      items: types.integer,
     }),
-  ),
+    prepared("array_replace", "array any any", replaceItems),
+  ]),
 ];
 
 function isArrayText(value: Argument): boolean {

@@ -3,7 +3,7 @@ import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import { compare, holding, testOf } from "../comparisons.ts";
 import { unify } from "../conversions.ts";
 import { computed, lenient } from "../evaluation.ts";
-import { type Overload, prepared } from "../overloads.ts";
+import { added, type Overload, prepared } from "../overloads.ts";
 import { types } from "../types.ts";
 
 export const conditionalFunctions: readonly Overload[] = [
@@ -30,6 +30,17 @@ export const conditionalFunctions: readonly Overload[] = [
       ),
     );
   }),
+  ...added(
+    ["num_nulls", "num_nonnulls"].map((name) =>
+      prepared(name, "any any*", (...values) =>
+        lenient(
+          types.integer,
+          values,
+          (all) => all.filter((value) => (value === null) === (name === "num_nulls")).length,
+        ),
+      ),
+    ),
+  ),
   prepared("greatest", "any any*", (...values) => extreme(">", values)),
   prepared("least", "any any*", (...values) => extreme("<", values)),
   ...[true, false].map((truth) =>

@@ -1,14 +1,14 @@
 /** `to_char`, `to_timestamp` and `to_date`, with the usual parts of PostgreSQL's templates. The others are refused. */
 
-import { postgresqlTypes } from "../../../values/postgresql-types.ts";
 import { formatDecimal } from "@samsa/values";
 import { memoizeLast } from "../../../functions/collections/memoize-last.ts";
 import { conditionError } from "../../../parser/sql-state.ts";
 import { rescaleDecimal } from "../../../values/decimals.ts";
 import { addMs, padded, type SecondDigits } from "../../../values/microseconds.ts";
+import { postgresqlTypes } from "../../../values/postgresql-types.ts";
 import type { DecimalSqlType } from "../../../values/sql-type.ts";
 import { calendarNamesByLetter } from "../../../values/time-patterns/names.ts";
-import { cast, numericTypeOf, asInstant, asLocalTime } from "../conversions.ts";
+import { asInstant, asLocalTime, cast, numericTypeOf } from "../conversions.ts";
 import { strict } from "../evaluation.ts";
 import { type Overload, onlyPostgresql, prepared } from "../overloads.ts";
 import { dayMs, dayOf, hourOfHalfDay, makeDate, makeTime } from "../times.ts";

@@ -1,27 +1,33 @@
 /** The operators of JSON. They also take a text, and the STRUCT, MAP or ARRAY that a source has made of JSON. */
 
 import { type CompiledExpression, compiledLiteral } from "../../../expressions/compiled.ts";
+import { conditionError, type SqlCondition } from "../../../parser/sql-state.ts";
 import { splitJsonArray, splitJsonObject } from "../../../values/json-parts.ts";
 import { jsonbOf, jsonDepthMax, objectText } from "../../../values/jsonb.ts";
+import { checkValueSize } from "../../../values/limits.ts";
 import { findEqualMapKey } from "../../../values/maps.ts";
 import type { Row, SqlValue } from "../../../values/sql-value.ts";
 import { cast } from "../conversions.ts";
 import { constantOf, lenient, strict } from "../evaluation.ts";
-import { type Argument, type Overload, onlyPostgresql, prepared, simple } from "../overloads.ts";
+import { type Argument, added, type Overload, onlyPostgresql, prepared, simple } from "../overloads.ts";
 import { jsonOf, textOf } from "../texts.ts";
 import { typeName, types } from "../types.ts";
 
 /** The names of fields are mostly in upper case, so any case matches unless a field has exactly that name. */
 export function fieldOf(struct: CompiledExpression, name: string): CompiledExpression {
   if (struct.type?.kind !== "STRUCT")
-    throw new Error(
+    throw conditionError(
+      "wrong_object_type",
       `Only a STRUCT has fields, but this is ${typeName(struct.type)}. For a key, use ->'name' or ->(column).`,
     );
   const { fields } = struct.type;
   const field =
     fields.find((each) => each.name === name) ?? fields.find((each) => each.name.toUpperCase() === name.toUpperCase());
   if (field === undefined)
-    throw new Error(`Field ${name} does not exist. Expected one of ${fields.map((each) => each.name).join(", ")}.`);
+    throw conditionError(
+      "undefined_column",
+      `Field ${name} does not exist. Expected one of ${fields.map((each) => each.name).join(", ")}.`,
+    );
   const index = fields.indexOf(field);
   return strict(field.type, [struct], (values: Row) => values[index] ?? null);
 }
@@ -30,7 +36,8 @@ export function fieldOf(struct: CompiledExpression, name: string): CompiledExpre
 function member(value: CompiledExpression, key: CompiledExpression, isPath = false): CompiledExpression {
   const { type } = value;
   if (type?.kind === "STRUCT") {
-    if (!key.isLiteral) throw new Error("The name of a STRUCT's field must be a constant.");
+    if (!key.isLiteral)
+      throw conditionError("feature_not_supported", "The name of a STRUCT's field must be a constant.");
     return fieldOf(value, String(constantOf(key)));
   }
   if (type?.kind === "MAP")
@@ -46,7 +53,10 @@ function member(value: CompiledExpression, key: CompiledExpression, isPath = fal
       (items: Row, index: number) => items.at(index) ?? null,
     );
   if (type?.kind !== "VARCHAR")
-    throw new Error(`Expected JSON, a STRUCT, a MAP or an ARRAY, but this is ${typeName(type)}.`);
+    throw conditionError(
+      "undefined_function",
+      `Expected JSON, a STRUCT, a MAP or an ARRAY, but this is ${typeName(type)}.`,
+    );
   const result = typeName(type) === "json" ? type : types.json;
   return strict(result, [cast(value, result), key], (json: string, name: string | number) => {
     const isIndex = typeof name === "number" || (isPath && json.startsWith("[") && /^-?\d+$/.test(name));
@@ -73,7 +83,10 @@ function follow(value: CompiledExpression, ...keys: CompiledExpression[]): Compi
 function followPath(value: Argument, path: Argument): CompiledExpression {
   const keys = constantOf(cast(path, types["text[]"]));
   if (!Array.isArray(keys) || keys.length > jsonDepthMax)
-    throw new Error(`The path must be a constant such as '{a,0}', with at most ${jsonDepthMax} keys.`);
+    throw conditionError(
+      "feature_not_supported",
+      `The path must be a constant such as '{a,0}', with at most ${jsonDepthMax} keys.`,
+    );
   return follow(value, ...keys.map((key) => compiledLiteral(types.text, key)));
 }
 
@@ -106,7 +119,7 @@ function builders(name: "json" | "jsonb"): Overload[] {
       lenient(types[name], values, (row) => finish(`[${jsonsOf(values, row).join(", ")}]`)),
     ),
     prepared(`${name}_build_object`, "any*", (...values) => {
-      if (values.length % 2 === 1) throw new Error("Each key needs a value.");
+      if (values.length % 2 === 1) throw conditionError("invalid_parameter_value", "Each key needs a value.");
       const keys = values.filter((_, index) => index % 2 === 0);
       return lenient(types[name], values, (row) => {
         const jsons = jsonsOf(values, row);
@@ -123,7 +136,7 @@ function builders(name: "json" | "jsonb"): Overload[] {
 /** Two objects are merged. Anything else becomes an array. */
 function concatenation(...values: Argument[]): CompiledExpression {
   if (!values.every(({ type, isLiteral }) => isLiteral || type.variant === "jsonb"))
-    fail("|| needs jsonb on both sides. For the text of JSON, use ->> or ::text.");
+    fail("|| needs jsonb on both sides. For the text of JSON, use ->> or ::text.", "undefined_function");
   return strict(
     types.jsonb,
     values.map((value) => cast(value, types.jsonb)),
@@ -154,7 +167,7 @@ function hasKey(json: string, key: string): boolean {
 
 /** Arrays keep their nulls. */
 function withoutNulls(json: string, depth = 0): string {
-  if (depth > jsonDepthMax) fail(`The JSON has more than ${jsonDepthMax} levels.`);
+  if (depth > jsonDepthMax) fail(`The JSON has more than ${jsonDepthMax} levels.`, "program_limit_exceeded");
   const [fields, items] = [splitJsonObject(json), splitJsonArray(json)];
   if (items !== undefined) return `[${items.map((item) => withoutNulls(item, depth + 1)).join()}]`;
   if (fields === undefined) return json;
@@ -166,9 +179,10 @@ function withoutNulls(json: string, depth = 0): string {
 /** Only the last key of the path is created. An index beyond an array adds the value at that end. */
 function withValueAt(json: string, [first, ...rest]: Row, value: string, creates: boolean): string {
   if (first === undefined) return json;
-  const key = String(first ?? fail("A key cannot be NULL."));
+  const key = String(first ?? fail("A key cannot be NULL.", "null_value_not_allowed"));
   const [fields, items] = [splitJsonObject(json), splitJsonArray(json)];
-  if (items !== undefined && !/^[-+]?\d+$/.test(key)) fail(`'${key}' is not an index of an array.`);
+  if (items !== undefined && !/^[-+]?\d+$/.test(key))
+    fail(`'${key}' is not an index of an array.`, "invalid_text_representation");
   const index = Number(key);
   const old = fields?.get(key) ?? items?.at(index);
   if (old === undefined && (!creates || rest.length > 0)) return json;
@@ -177,12 +191,22 @@ function withValueAt(json: string, [first, ...rest]: Row, value: string, creates
   return items === undefined ? json : `[${items.toSpliced(index, old === undefined ? 0 : 1, item).join()}]`;
 }
 
+function prettyJson(json: string, indent = ""): string {
+  const inner = `${indent}    `;
+  const fields = splitJsonObject(json);
+  const lines = fields
+    ? Array.from(fields, ([key, item]) => `${JSON.stringify(key)}: ${prettyJson(item, inner)}`)
+    : splitJsonArray(json)?.map((item) => prettyJson(item, inner));
+  if (lines === undefined) return json;
+  return checkValueSize(`${json[0]}${lines.map((line) => `\n${inner}${line}`).join()}\n${indent}${json.at(-1)}`);
+}
+
 function toJson(value: Argument): CompiledExpression {
   return strict(types.json, [value], (each: SqlValue) => jsonOf(each, value.type));
 }
 
-function fail(reason: string): never {
-  throw new Error(reason);
+function fail(reason: string, condition: SqlCondition = "invalid_parameter_value"): never {
+  throw conditionError(condition, reason);
 }
 
 const kindsByStart: Readonly<Record<string, string>> = {
@@ -233,7 +257,9 @@ export const jsonFunctions: readonly Overload[] = [
     simple("-", "jsonb text", "jsonb", (json: string, key: string) => withoutKeys(json, [key])),
     simple("-", "jsonb array", "jsonb", withoutKeys),
   ]),
-  prepared("||", "json json", () => fail("|| is not supported for JSON. For its text, use ->> or ::text.")),
+  prepared("||", "json json", () =>
+    fail("|| is not supported for JSON. For its text, use ->> or ::text.", "feature_not_supported"),
+  ),
   simple("json_typeof,jsonb_typeof", "json", "text", (json: string) => kindsByStart[json.charAt(0)] ?? "number"),
   simple(
     "json_array_length,jsonb_array_length",
@@ -243,6 +269,7 @@ export const jsonFunctions: readonly Overload[] = [
   ),
   simple("json_array_length,jsonb_array_length", "array", "integer", (items: Row) => items.length),
   ...onlyPostgresql([prepared("row_to_json", "struct", toJson), prepared("array_to_json", "array", toJson)]),
+  ...added([simple("jsonb_pretty", "json", "text", (json: string) => prettyJson(jsonbOf(json)))]),
   ...builders("json"),
   ...builders("jsonb"),
 ];

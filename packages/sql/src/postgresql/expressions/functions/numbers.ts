@@ -2,7 +2,7 @@
 
 import { powerOfTen } from "@samsa/values";
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
-import { conditionError } from "../../../parser/sql-state.ts";
+import { conditionError, type SqlCondition } from "../../../parser/sql-state.ts";
 import type { BigintValue } from "../../../values/bigints.ts";
 import { divideRounded, type RoundingMode, rescaleDecimal } from "../../../values/decimals.ts";
 import { decimalPrecisionMax } from "../../../values/limits.ts";
@@ -13,7 +13,7 @@ import { realOf } from "../../../values/variant-values.ts";
 import { checkedBigint, checkedInt } from "../casts.ts";
 import { cast, numericTypeOf, unify } from "../conversions.ts";
 import { constantOf, strict } from "../evaluation.ts";
-import { type Overload, onlyPostgresql, prepared, simple } from "../overloads.ts";
+import { added, type Overload, onlyPostgresql, prepared, simple } from "../overloads.ts";
 import { numericDivision } from "../quotients.ts";
 import { decimalType, types } from "../types.ts";
 
@@ -40,10 +40,17 @@ function onDoubles(names: string, count: 1 | 2, operation: Operation<number>): O
   return simple(names, count === 1 ? "double" : "double double", "double", (one: number, other = 0) => {
     const result = operation(one, other);
     if (Number.isFinite(result) || !Number.isFinite(one) || !Number.isFinite(other)) return result;
-    throw new Error(
+    throw conditionError(
+      conditionOfDouble(names, one, result),
       `The result of ${names.split(",")[0]} is undefined or out of range for ${[one, other].slice(0, count).join(" and ")}.`,
     );
   });
+}
+
+function conditionOfDouble(names: string, first: number, result: number): SqlCondition {
+  if (/^(?:log|ln)/.test(names)) return "invalid_argument_for_logarithm";
+  const isUndefinedPower = /^(?:power|sqrt)/.test(names) && (Number.isNaN(result) || first === 0);
+  return isUndefinedPower ? "invalid_argument_for_power_function" : "numeric_value_out_of_range";
 }
 
 function digitsOf({ type }: Pick<CompiledExpression, "type">): { readonly whole: number; readonly scale: number } {
@@ -107,7 +114,11 @@ function onEachNumber(names: string, operation: (value: BigintValue) => BigintVa
 }
 
 function widthBucket(value: number, low: number, high: number, count: number): number {
-  if (count <= 0 || low === high) throw new Error("width_bucket needs different bounds and a positive count.");
+  if (count <= 0 || low === high)
+    throw conditionError(
+      "invalid_argument_for_width_bucket_function",
+      "width_bucket needs different bounds and a positive count.",
+    );
   return checkedInt(Math.max(0, Math.min(count, Math.floor((count * (value - low)) / (high - low))) + 1));
 }
 
@@ -128,7 +139,19 @@ function narrowed(name: string, count: 1 | 2, operation: Operation<number>): Ove
   ];
 }
 
+function gcd(one: bigint, other: bigint): bigint {
+  return other === 0n ? (one < 0n ? -one : one) : gcd(other, one % other);
+}
+
+const lcm = (one: bigint, other: bigint): bigint =>
+  one * other === 0n ? 0n : gcd((one * other) / gcd(one, other), 0n);
+
 export const numberFunctions: readonly Overload[] = [
+  ...added(
+    Object.entries({ gcd, lcm }).flatMap(([name, exact]) =>
+      onIntegers(name, (one, other) => Number(exact(BigInt(one), BigInt(other))), exact),
+    ),
+  ),
   ...onlyPostgresql([
     ...narrowed("+", 2, (one, other) => one + other),
     ...narrowed("-", 2, (one, other) => one - other),

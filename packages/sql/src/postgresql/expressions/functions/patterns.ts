@@ -6,13 +6,14 @@ import { type CompiledExpression, compiledLiteral } from "../../../expressions/c
 import { likeMatcher } from "../../../expressions/like.ts";
 import { memoizeLast } from "../../../functions/collections/memoize-last.ts";
 import { conditionError } from "../../../parser/sql-state.ts";
-import { checkTextLength } from "../../../values/limits.ts";
+import { checkTextLength, checkValueSize } from "../../../values/limits.ts";
+import type { SqlType } from "../../../values/sql-type.ts";
 import type { SqlValue } from "../../../values/sql-value.ts";
 import { constantOf, strict } from "../evaluation.ts";
-import { type Overload, onlyPostgresql, prepared } from "../overloads.ts";
+import { added, type Overload, onlyPostgresql, prepared } from "../overloads.ts";
+import { lower } from "../texts.ts";
 import { types } from "../types.ts";
 import { compileSimplePattern, isSimpleText } from "./simple-patterns.ts";
-import { lower } from "./text.ts";
 
 /** Caches what `prepare` makes of a text. A constant is prepared at once, so that a wrong one refuses the statement. */
 export function preparing<Result>(
@@ -31,11 +32,11 @@ export function like(
   pattern: CompiledExpression,
   escapeSign = "\\",
 ): CompiledExpression {
-  if ([...escapeSign].length > 1) throw new Error("ESCAPE requires one character.");
+  if ([...escapeSign].length > 1) throw conditionError("invalid_escape_sequence", "ESCAPE requires one character.");
   const fold = operator === "ILIKE" ? lower : (text: string) => text;
   const matcherOf = preparing(pattern, (text) => {
     if (escapeSign !== "" && text.replaceAll(escapeSign + escapeSign, "\0").endsWith(escapeSign))
-      throw new Error("The pattern of LIKE cannot end with its escape character.");
+      throw conditionError("invalid_escape_sequence", "The pattern of LIKE cannot end with its escape character.");
     return likeMatcher(fold(text), fold(escapeSign));
   });
   return strict(types.boolean, [value, pattern], (text: string, searched: string) => matcherOf(searched)(fold(text)));
@@ -90,7 +91,7 @@ interface Search {
 function searching(
   names: string,
   parameters: string,
-  result: keyof typeof types,
+  result: SqlType,
   call: (search: Search, third: string) => SqlValue,
 ): Overload {
   return prepared(names, parameters, (...values) => {
@@ -98,12 +99,12 @@ function searching(
       values[parameters.split(" ").indexOf("text?")] ?? compiledLiteral(types.text, names === "~*" ? "i" : ""),
     );
     if (typeof flags !== "string" || /[^gin]/.test(flags))
-      throw new Error("The flags must be a constant with the letters g, i and n.");
+      throw conditionError("feature_not_supported", "The flags must be a constant with the letters g, i and n.");
     const compile = preparing(values[1] as CompiledExpression, (pattern) => ({
       general: compilePattern(pattern, flags),
       simple: flags === "" && values[1]?.isLiteral ? compileSimplePattern(pattern) : undefined,
     }));
-    return strict(types[result], values, (text: string, pattern: string, third: string) => {
+    return strict(result, values, (text: string, pattern: string, third: string) => {
       const { general, simple } = compile(pattern);
       return call({ general, simple: simple && isSimpleText(text) ? simple : undefined, text, flags }, third);
     });
@@ -117,7 +118,20 @@ function firstMatch({ general, simple, text }: Search): (string | null)[] | null
     return match?.slice(match.length > 1 ? 1 : 0) ?? null;
   }
   const matcher = general.matcher(text);
-  if (!matcher.find()) return null;
+  return matcher.find() ? groupsOf(matcher) : null;
+}
+
+function allMatches({ general, text, flags }: Search): (string | null)[][] {
+  const matcher = general.matcher(text);
+  const matches: (string | null)[][] = [];
+  while ((matches.length === 0 || flags.includes("g")) && matcher.find()) {
+    matches.push(groupsOf(matcher));
+    checkValueSize(matches);
+  }
+  return matches;
+}
+
+function groupsOf(matcher: ReturnType<RE2JS["matcher"]>): (string | null)[] {
   const length = matcher.groupCount();
   return length === 0 ? [matcher.group(0)] : Array.from({ length }, (_, index) => matcher.group(index + 1));
 }
@@ -164,19 +178,23 @@ export const patternFunctions: readonly Overload[] = [
     searching(
       names,
       "text text text?",
-      "boolean",
+      types.boolean,
       ({ general, simple, text }) => simple?.test(text) ?? general.matcher(text).find(),
     ),
   ),
-  searching("regexp_match", "text text text?", "text[]", firstMatch),
-  searching("substring", "text text", "text", (search) => firstMatch(search)?.[0] ?? null),
-  searching("regexp_substr", "text text", "text", ({ general, text }) => {
+  ...added([
+    searching("SETOF regexp_matches", "text text text?", { kind: "ARRAY", items: types["text[]"] }, allMatches),
+    searching("SETOF regexp_split_to_table", "text text text?", types["text[]"], splitAtMatches),
+  ]),
+  searching("regexp_match", "text text text?", types["text[]"], firstMatch),
+  searching("substring", "text text", types.text, (search) => firstMatch(search)?.[0] ?? null),
+  searching("regexp_substr", "text text", types.text, ({ general, text }) => {
     const matcher = general.matcher(text);
     return matcher.find() ? matcher.group(0) : null;
   }),
-  searching("regexp_replace", "text text text text?", "text", replace),
-  searching("regexp_split_to_array", "text text text?", "text[]", splitAtMatches),
-  searching("regexp_count", "text text", "integer", ({ general, text }) => {
+  searching("regexp_replace", "text text text text?", types.text, replace),
+  searching("regexp_split_to_array", "text text text?", types["text[]"], splitAtMatches),
+  searching("regexp_count", "text text", types.integer, ({ general, text }) => {
     const matcher = general.matcher(text);
     let count = 0;
     while (matcher.find()) count++;

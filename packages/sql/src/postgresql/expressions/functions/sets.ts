@@ -22,7 +22,8 @@ function series(first: number, last: number, next: (value: number) => number): n
   if (sign === 0) throw conditionError("invalid_parameter_value", "The step of a series cannot be zero.");
   const values: number[] = [];
   for (let value = first; sign * (last - value) >= 0; value = next(value))
-    if (values.push(value) > seriesLengthMax) throw new Error(`A series can have at most ${seriesLengthMax} rows.`);
+    if (values.push(value) > seriesLengthMax)
+      throw conditionError("program_limit_exceeded", `A series can have at most ${seriesLengthMax} rows.`);
   return values;
 }
 
@@ -77,7 +78,10 @@ function zippedArrays(...arrays: Argument[]): CompiledExpression {
 
 function itemTypeOf({ type }: Argument): SqlType {
   if (type.kind === "ARRAY") return type.items;
-  throw new Error(`UNNEST takes an ARRAY, not ${type.kind}. For JSON, use jsonb_array_elements.`);
+  throw conditionError(
+    "undefined_function",
+    `UNNEST takes an ARRAY, not ${type.kind}. For JSON, use jsonb_array_elements.`,
+  );
 }
 
 export const setFunctions: readonly Overload[] = [

@@ -6,24 +6,16 @@ import { checkTextLength } from "../../../values/limits.ts";
 import type { SqlValue } from "../../../values/sql-value.ts";
 import { cast } from "../conversions.ts";
 import { lenient, strict } from "../evaluation.ts";
-import { type Argument, type Overload, prepared, simple } from "../overloads.ts";
-import { textOf } from "../texts.ts";
+import { type Argument, added, type Overload, prepared, simple } from "../overloads.ts";
+import { lower, textOf } from "../texts.ts";
 import { types } from "../types.ts";
 
 const surrogate = /[\ud800-\udfff]/;
-const beyondAscii = /[\u0080-\uffff]/;
 
 const lengthOf = (text: string): number => (surrogate.test(text) ? [...text].length : text.length);
 
 function slice(text: string, start: number, end?: number): string {
   return surrogate.test(text) ? [...text].slice(start, end).join("") : text.slice(start, end);
-}
-
-/** Each character changes alone and stays one, so ß has no upper case. */
-export function lower(text: string): string {
-  return beyondAscii.test(text)
-    ? Array.from(text, (each) => slice(each.toLowerCase(), 0, 1)).join("")
-    : text.toLowerCase();
 }
 
 function upper(text: string): string {
@@ -74,7 +66,7 @@ export function join(parts: readonly string[], separator: string): string {
 }
 
 function splitPart(text: string, separator: string, number: number): string {
-  if (number === 0) throw new Error("The position of split_part cannot be 0.");
+  if (number === 0) throw conditionError("invalid_parameter_value", "The position of split_part cannot be 0.");
   if (number < 0 || separator === "") return split(text, separator).at(number < 0 ? number : number - 1) ?? "";
   let start = 0;
   for (let count = 1; count < number; count++) {
@@ -102,9 +94,18 @@ function format([pattern, ...values]: SqlValue[]): SqlValue {
   return pattern.replaceAll(/%.?/g, (sign) => {
     if (sign === "%%") return "%";
     if (sign !== "%s" || values.length === 0)
-      throw new Error("format supports %s and %%, and needs an argument for each %s.");
+      throw conditionError("feature_not_supported", "format supports %s and %%, and needs an argument for each %s.");
     return String(values.shift() ?? "");
   });
+}
+
+function decode(text: string, encoding: string): Uint8Array {
+  if (encoding !== "hex" && encoding !== "base64")
+    throw conditionError("feature_not_supported", "decode supports 'hex' and 'base64'.");
+  const bare = text.replaceAll(/\s/g, "");
+  const [pattern, step] = encoding === "hex" ? [/^[\da-f]*$/i, 2] : [/^[\da-z+/]*={0,2}$/i, 4];
+  if (pattern.test(bare) && bare.length % step === 0) return Buffer.from(bare, encoding);
+  throw conditionError("invalid_parameter_value", `The text is not valid ${encoding}.`);
 }
 
 /** A function that takes values of any type as their texts, and NULL too. */
@@ -150,7 +151,19 @@ export const textFunctions: readonly Overload[] = [
   simple("translate", "text text text", "text", translate),
   simple("split_part", "text text integer", "text", splitPart),
   simple("ascii", "text", "integer", (text: string) => text.codePointAt(0) ?? 0),
-  simple("chr", "integer", "text", (code: number) => String.fromCodePoint(code)),
+  simple("chr", "integer", "text", (code: number) => {
+    if (code >= 0 && code <= 0x10ffff) return String.fromCodePoint(code);
+    throw conditionError("program_limit_exceeded", `There is no character with the code ${code}.`);
+  }),
+  ...added([
+    simple("bit_length", "text", "integer", (text: string) => 8 * Buffer.byteLength(text)),
+    simple("to_hex", "integer", "text", (value: number) => (value >>> 0).toString(16)),
+    simple("to_hex", "bigint", "text", (value: number | bigint) => BigInt.asUintN(64, BigInt(value)).toString(16)),
+    ...["sha224", "sha384", "sha512"].map((name) =>
+      simple(name, "bytea", "bytea", (bytes: Uint8Array) => hash(name, bytes, "buffer")),
+    ),
+    simple("decode", "text text", "bytea", decode),
+  ]),
   ...["text", "bytea"].map((type) => simple("md5", type, "text", (value: string | Uint8Array) => hash("md5", value))),
   simple("sha256", "bytea", "bytea", (bytes: Uint8Array) => hash("sha256", bytes, "buffer")),
   simple("encode", "bytea text", "text", (bytes: Uint8Array, encoding: string) => {
@@ -159,6 +172,6 @@ export const textFunctions: readonly Overload[] = [
       return Buffer.from(bytes)
         .toString(encoding)
         .replaceAll(/[^=]{76}/g, "$&\n");
-    throw new Error("encode supports 'hex' and 'base64'.");
+    throw conditionError("feature_not_supported", "encode supports 'hex' and 'base64'.");
   }),
 ];

@@ -1,10 +1,23 @@
 /** The fields of times and intervals, for `extract`, `date_trunc` and `to_char`. */
-import { type Zone } from "../../../values/sql-type.ts";
+
 import { conditionError } from "../../../parser/sql-state.ts";
 import { findTimeUnit } from "../../../values/interval-text.ts";
 import { type Interval, intervalOf, partsOf } from "../../../values/intervals.ts";
 import { microsOf } from "../../../values/microseconds.ts";
-import { dateOf, dayMs, dayOf, floorTo, hourMs, makeDate, modulo, monthOf, startOfMonth, localTimeOf, utc } from "../times.ts";
+import type { Zone } from "../../../values/sql-type.ts";
+import {
+  dateOf,
+  dayMs,
+  dayOf,
+  floorTo,
+  hourMs,
+  localTimeOf,
+  makeDate,
+  modulo,
+  monthOf,
+  startOfMonth,
+  utc,
+} from "../times.ts";
 
 type Field = (ms: number) => number;
 

@@ -1,15 +1,16 @@
 /** The operators and functions of dates, times and intervals. */
 
-import { type Zone } from "../../../values/sql-type.ts";
-import { isInstant } from "../../../values/postgresql-types.ts";
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
+import { conditionError } from "../../../parser/sql-state.ts";
 import { findTimeUnit } from "../../../values/interval-text.ts";
-import { type Interval, intervalOf } from "../../../values/intervals.ts";
+import { type Interval, intervalOf, partsOf } from "../../../values/intervals.ts";
 import { addMs, type SecondDigits, withMicros } from "../../../values/microseconds.ts";
-import { cast, asInstant, asLocalTime } from "../conversions.ts";
+import { isInstant } from "../../../values/postgresql-types.ts";
+import type { Zone } from "../../../values/sql-type.ts";
+import { asInstant, asLocalTime, cast } from "../conversions.ts";
 import { constantOf, strict } from "../evaluation.ts";
 import { addIntervals, divideInterval, multiplyInterval, negateInterval, shiftTimestamp } from "../intervals.ts";
-import { type Argument, type Overload, onlyPostgresql, prepared, simple } from "../overloads.ts";
+import { type Argument, added, type Overload, onlyPostgresql, prepared, simple } from "../overloads.ts";
 import {
   checkedTimestamp,
   dayMs,
@@ -26,7 +27,14 @@ import {
 import { decimalType, types, variantOf } from "../types.ts";
 import { divisor } from "./numbers.ts";
 import { preparing } from "./patterns.ts";
-import { fieldReader, truncateInterval, truncation, typesWithFields, unitName, instantFieldReader } from "./time-fields.ts";
+import {
+  fieldReader,
+  instantFieldReader,
+  truncateInterval,
+  truncation,
+  typesWithFields,
+  unitName,
+} from "./time-fields.ts";
 
 function commutative(overload: Overload): Overload[] {
   return [
@@ -93,15 +101,22 @@ function dateTrunc(unit: Argument, time: Argument, zone?: Argument): CompiledExp
   };
   if (zone !== undefined) {
     const zoneOf = preparing(zone, findZone);
-    return strict(types.timestamptz, [time, unit, zone], (ms: number, text: string, id: string) => truncateIn(zoneOf(id), ms, text));
+    return strict(types.timestamptz, [time, unit, zone], (ms: number, text: string, id: string) =>
+      truncateIn(zoneOf(id), ms, text),
+    );
   }
   const own = time.type.zone;
-  return strict(time.type, [time, unit], (ms: number, text: string) => own === undefined ? unitOf(text).truncate(ms) : truncateIn(own, ms, text));
+  return strict(time.type, [time, unit], (ms: number, text: string) =>
+    own === undefined ? unitOf(text).truncate(ms) : truncateIn(own, ms, text),
+  );
 }
 
 function dateBin([stepMs, months]: Interval, ms: number, origin: number): number {
   if (months !== 0 || stepMs <= 0)
-    throw new Error("The interval of date_bin must be positive, and without months or years.");
+    throw conditionError(
+      "feature_not_supported",
+      "The interval of date_bin must be positive, and without months or years.",
+    );
   return addMs(origin, floorTo(addMs(ms, -origin), stepMs));
 }
 
@@ -157,7 +172,35 @@ function rounding(digits: SecondDigits): Overload[] {
   ];
 }
 
+/** A month has 30 days. The days get the sign of the months. */
+function justifyDays(interval: Interval): Interval {
+  const { months, days, ms } = partsOf(interval);
+  const total = 30 * months + days;
+  return intervalOf({ months: Math.trunc(total / 30), days: total % 30, ms });
+}
+
+function makeTimestamptz(own: Zone, ...values: Argument[]): CompiledExpression {
+  type Parts = [year: number, month: number, day: number, hour: number, minute: number, second: number, zone?: string];
+  return strict(types.timestamptz, values, (...[year, month, day, hour, minute, second, name]: Parts) => {
+    const local = addMs(makeDate(year, month, day) * dayMs, makeTime(hour, minute, second, 6));
+    // Here an offset is east of Greenwich, as in the text of a time.
+    const zone = name === undefined ? own : findZone(name.replace(/^[+-]/, (sign) => (sign === "+" ? "-" : "+")));
+    return instantOf(local, zone);
+  });
+}
+
 export const timeFunctions: readonly Overload[] = [
+  ...added([
+    simple("justify_days", "interval", "interval", justifyDays),
+    simple("justify_interval", "interval", "interval", ([totalMs]: Interval) => justifyDays(inDays(totalMs))),
+    {
+      ...prepared("make_timestamptz", `${"integer ".repeat(5)}double text?`, (...values) =>
+        makeTimestamptz(utc, ...values),
+      ),
+      result: "timestamptz",
+      compileInZone: makeTimestamptz,
+    },
+  ]),
   ...shifts("+", 1).flatMap(commutative),
   ...shifts("-", -1),
   simple("-", "timestamp timestamp", "interval", (one: number, other: number) => inDays(addMs(one, -other))),
@@ -166,7 +209,10 @@ export const timeFunctions: readonly Overload[] = [
   simple("-", "interval", "interval", negateInterval),
   simple("::", "timestamp integer", 0, roundSeconds),
   simple("::", "time integer", 0, (ms: number, places: number) => roundSeconds(ms, places) % dayMs),
-  { ...prepared("age", "timestamp timestamp", (...times) => strict(types.interval, times.map(asLocalTime), age)), result: "interval" },
+  {
+    ...prepared("age", "timestamp timestamp", (...times) => strict(types.interval, times.map(asLocalTime), age)),
+    result: "interval",
+  },
   simple("justify_hours", "interval", "interval", ([totalMs, months]: Interval) =>
     inDays(totalMs - months * 30 * dayMs, months),
   ),
