@@ -3,7 +3,7 @@ import { sanitizeName } from "@samsa/registry/types";
 import { readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { publishesDefinitions } from "../configuration/copy-profile.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
-import type { ComparableSource, DatabaseTable, IndexedColumn } from "../connector/rows/comparable.ts";
+import type { ComparableSource, DatabaseLocale, DatabaseTable, IndexedColumn } from "../connector/rows/comparable.ts";
 import type { TableDefinition } from "../connector/rows/table-definition.ts";
 import { defineColumns } from "../connectors/debezium/published-definitions.ts";
 import type { ConfiguredConnector } from "../storage/configurations.ts";
@@ -25,6 +25,7 @@ export type DescribedTables =
       readonly value_format: string;
       /** Whether the source also creates the topic of an empty table. */
       readonly creates_topics: boolean;
+      readonly locale: DatabaseLocale | undefined;
       readonly tables: readonly DescribedTable[];
     };
 
@@ -44,10 +45,13 @@ export async function describeTables(
   const context = createConnectorContext({ ...setup, configuration, connectorName: name, signal });
   const nameOf = converters.value.structs?.sanitizesNames ? sanitizeName : String;
   const tables: DescribedTable[] = [];
+  let locale: DatabaseLocale | undefined;
   try {
     await using database = await (connector as ComparableSource).openTables(context);
     for (const table of database.tables)
       if (topics.length === 0 || topics.includes(table.topic)) tables.push(await describeTable(table, nameOf));
+    // Only warnings need it, and a user may lack the privilege.
+    locale = await database.readLocale?.().catch(() => undefined);
   } catch (error) {
     throw new ConnectError(500, `The tables of ${name} could not be listed: ${hide(messageWithCauses(error))}`);
   }
@@ -55,6 +59,7 @@ export async function describeTables(
     key_format: configuration.keyFormat,
     value_format: configuration.valueFormat,
     creates_topics: publishesDefinitions(configuration.written),
+    locale,
     tables,
   };
 }

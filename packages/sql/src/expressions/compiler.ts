@@ -2,7 +2,7 @@
 
 import type { DataType } from "../parser/data-types.ts";
 import type { Expression } from "../parser/expression-tree.ts";
-import type { Identifier } from "../parser/tree.ts";
+import type { Identifier, SyntaxNode } from "../parser/tree.ts";
 import type { Overload } from "../postgresql/expressions/overloads.ts";
 import type { SqlSemanticsVersion } from "../settings/statement-version.ts";
 import type { SqlType } from "../values/sql-type.ts";
@@ -28,9 +28,19 @@ export interface CompilerContext {
   readonly keepsFunctions?: boolean | undefined;
   /** Called for an expression whose result can differ from that of 0.10. */
   readonly onCorrection?: () => void;
+  readonly observer?: PlanObserver;
   readonly version?: SqlSemanticsVersion;
   /** Replaces the clock in a test. */
   readonly nowMs?: number | undefined;
+}
+
+/** Learns the types of a query's parts while it is planned. */
+export interface PlanObserver {
+  expression(node: Expression, operands: ReadonlyMap<Expression, CompiledExpression>, result: CompiledExpression): void;
+  /** For a part whose value the row has. */
+  slot(node: Expression, type: SqlType): void;
+  /** For an item of ORDER BY in a query or a window. */
+  sort(node: SyntaxNode, type: SqlType): void;
 }
 
 /** A lambda parameter. Its value changes with each call. */

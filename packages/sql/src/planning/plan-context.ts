@@ -19,7 +19,7 @@ import type { Row } from "../values/sql-value.ts";
 import type { PlannedExpression } from "./steps.ts";
 
 export interface PlanContext
-  extends Pick<CompilerContext, "timeZone" | "castZone" | "keepsFunctions" | "onCorrection"> {
+  extends Pick<CompilerContext, "timeZone" | "castZone" | "keepsFunctions" | "onCorrection" | "observer"> {
   /** Throws StatementError if there is no such stream or table. */
   readonly source: (name: Identifier) => DataSource;
   readonly functions: FunctionRegistry;

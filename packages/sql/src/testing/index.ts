@@ -27,3 +27,4 @@ export { digestOfResults, randomViewCase, runViewCase, type ViewCase, viewCaseSo
 export { toPostgres } from "./views/random-queries.ts";
 export { SimulatedView } from "./views/simulated-view.ts";
 export { planOfView } from "./views/view-plans.ts";
+export { openZoneSample, zoneSample } from "./zone-sample.ts";

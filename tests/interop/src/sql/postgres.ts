@@ -45,6 +45,10 @@ export class Postgres implements AsyncDisposable {
     return new Postgres(database);
   }
 
+  async run(statements: string): Promise<void> {
+    await this.#database.exec(statements);
+  }
+
   /** All values as text. */
   async rows(select: string): Promise<readonly (readonly (string | null)[])[]> {
     const { rows } = await this.#database.query(select, [], { rowMode: "array" });

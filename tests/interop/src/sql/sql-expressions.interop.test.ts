@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { testSeed as seed } from "@samsa/env/seeds";
-import { evaluateStandard, sampleColumns } from "@samsa/sql/testing";
+import { evaluateStandard, openZoneSample, sampleColumns, zoneSample } from "@samsa/sql/testing";
 import { createRandom } from "../../../crash/src/random.ts";
 import { Postgres } from "./postgres.ts";
 import { randomStandardExpression } from "./standard-expressions.ts";
@@ -69,3 +69,22 @@ test(`${count} random expressions have PostgreSQL's results, except for the trai
     comparable(outcome).replace(/(?<=^numeric: "-?\d+)(?:\.0+|(\.\d*[1-9])0*)"/, '$1"'),
   );
 });
+
+for (const zone of ["Europe/Oslo", "America/New_York", "Australia/Lord_Howe"])
+  test(`${count / 5} random expressions have PostgreSQL's results in ${zone} (seed ${seed})`, async () => {
+    const random = createRandom(seed);
+    const evaluate = openZoneSample(zone);
+    await postgres.run(`BEGIN; DROP TABLE sample; SET LOCAL TIME ZONE '${zone}'; ${zoneSample}`);
+    const differences: string[] = [];
+    try {
+      for (let left = count / 5; left > 0; left--) {
+        const expression = randomStandardExpression(random, "zoned");
+        const [row] = await postgres.rows(`SELECT (${expression})::text FROM sample`);
+        const [actual, expected] = [await evaluate(expression), JSON.stringify(row?.[0])];
+        if (actual !== expected) differences.push(`${expression}\n  ${actual}\n  PostgreSQL: ${expected}`);
+      }
+    } finally {
+      await postgres.run("ROLLBACK");
+    }
+    assert.deepEqual(differences.sort((one, other) => one.length - other.length).slice(0, 10), []);
+  });

@@ -47,6 +47,33 @@ const grammar: Readonly<Record<string, readonly [leaves: string, operations?: st
   outermost: [
     "$large + $large; $large - $large; $large * $large; $large / $large; $large % $large; $numeric::int; $double::int; $numeric::numeric(4, 1); $int; $numeric; $double; $text; $text; $text; $bool; $bool; $bool; $timestamp; $timestamp; $interval; $interval",
   ],
+  // For the dialect `postgresql` in a time zone, over `zoneSample`.
+  zoned: [
+    `$instant; $instant; $local; $day; $span; ($time $is $time); ($instant $is $written); ($time BETWEEN $time AND $time); ($instant IN ($time, $time));
+    ($time = ANY (ARRAY[$instant, $time])); extract($field FROM $instant)::float8; date_part('timezone', $instant); $instant::time;
+    to_char($time, 'IYYY IW Dy DD HH24 MI'); to_json($instant); jsonb_build_array($time, ARRAY[$instant]); concat($time, $instant);
+    (SELECT count(*) FROM times t WHERE t.at $is $time); (SELECT count(*) FROM times t WHERE t.ts $is $instant)`,
+  ],
+  time: ["$instant; $instant; $local; $day"],
+  instant: [
+    "at; ats[1]; timestamptz $written; timestamptz $written; timestamptz '2026-10-25 00:30Z'; timestamptz '2026-11-01 01:30-04'",
+    `($instant + $step); ($instant - $step); ($step + $instant); $time::timestamptz; date_trunc($period, $instant); date_trunc($period, $day);
+    date_trunc($period, $time, $zone); ($local AT TIME ZONE $zone); greatest($instant, $time); CASE WHEN $time < $time THEN $time ELSE $instant END;
+    date_bin('7 hours', $instant, $written); to_timestamp($written, 'YYYY-MM-DD HH24:MI'); $instant::text::timestamptz`,
+  ],
+  local: [
+    "ts; timestamp $written",
+    "$instant::timestamp; ($instant AT TIME ZONE $zone); ($day AT TIME ZONE $zone); ($local + $step); ($day - $step); date_trunc($period, $local)",
+  ],
+  day: ["dt; date $written", "$instant::date; date($instant); ($day + 1)"],
+  span: ["($instant - $time); ($time - $local); ($local - $written); age($time, $time)"],
+  step: [
+    "interval '1 day'; interval '24 hours'; interval '30 minutes'; interval '1 month -1 day'; interval '7 months'; interval '-2 days 1 hour'",
+  ],
+  written: [
+    `'2026-03-29 02:30'; '2026-03-28 02:30'; '2026-03-29 00:00'; '2026-10-25 02:30'; '2026-10-26 02:00'; '2026-03-08 02:30'; '2026-03-07 02:00';
+    '2026-11-01 01:30'; '2026-10-31 01:00'; '2026-04-05 01:45'; '2026-10-04 02:15'; '2026-10-03 02:00'; '2025-12-31 23:30'`,
+  ],
   large: ["$int; big; 2147483647; (-2147483648); 9007199254740991; 9223372036854775807; (-1)"],
   is: ["=; <>; <; <=; >; >="],
   unit: ["'year'; 'month'; 'day'; 'hour'; 'minute'; 'second'"],

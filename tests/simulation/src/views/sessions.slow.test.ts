@@ -149,23 +149,27 @@ test("a request without a connection has a transaction only if it also ends it",
     assert.equal(await sql("SELECT id FROM a ORDER BY id"), "SELECT 2 | id | 2 | 3");
   }));
 
-test("other isolation levels are refused, and so is what depends on a TimeZone besides UTC", () =>
+test("other isolation levels are refused", () =>
   play(async (connect) => {
     const sql = connect();
     assert.equal(await sql("BEGIN ISOLATION LEVEL SERIALIZABLE"), "0A000");
     assert.equal(await sql("SET default_transaction_isolation = 'repeatable read'"), "22023");
-    await sql(`SET "TimeZone" = 'Europe/Berlin'`);
-    for (const value of [
-      "current_date",
-      "date_trunc('day', now())",
-      "now() > '2026-01-01'",
-      "now() - interval '1 day'",
-    ])
-      assert.equal(await sql(`SELECT ${value}`), "0A000", value);
-    assert.match(
-      await sql("SELECT now() - interval '1 hour' > '2026-01-01 00:00Z', date_trunc('day', now()::timestamp)"),
-      /^SELECT 1/,
-    );
+  }));
+
+test("a prepared statement follows each later SET TIME ZONE, and its instants stay in UTC", () =>
+  play(async (connect, _, servers) => {
+    const sql = connect();
+    await sql("SET TIME ZONE 'Europe/Berlin'");
+    const statement = await servers
+      .on("sql")
+      .prepare("SELECT coalesce($1, now())::timestamp::text, now()", sql.session);
+    const found: unknown[] = [];
+    for (const zone of ["'Europe/Berlin'", "'+02'", "-8", "INTERVAL '+05:30' HOUR TO MINUTE", "DEFAULT"]) {
+      await sql(`SET TIME ZONE ${zone}`);
+      for await (const [row] of statement.run([0], new AbortController())) found.push(String(row?.[0]).slice(11, 16));
+    }
+    assert.deepEqual(found, ["01:00", "02:00", "16:00", "05:30", "00:00"]);
+    assert.equal(statement.columns?.[1]?.type.zone, undefined);
   }));
 
 test("writes by key cost the same at ten times the rows", async () => {

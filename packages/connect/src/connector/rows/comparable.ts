@@ -46,6 +46,12 @@ export interface IndexedColumn {
   readonly nulls_first: boolean;
 }
 
+export interface DatabaseLocale {
+  readonly time_zone: string;
+  /** As COLLATE names it. Null for the order of code points. */
+  readonly collation: string | null;
+}
+
 export interface DatabaseTables extends AsyncDisposable {
   readonly tables: readonly DatabaseTable[];
   /** Returns the tables whose snapshot is not complete. It needs no connection. */
@@ -54,6 +60,7 @@ export interface DatabaseTables extends AsyncDisposable {
   unseen?(offsetOf: OffsetReader): readonly string[];
   /** Changes nothing. The position can seem lost if the source commits a later one meanwhile. */
   findRepairs?(offsetOf: OffsetReader): Promise<SourceRepairs>;
+  readLocale?(): Promise<DatabaseLocale | undefined>;
   /** Returns a test of whether the source has committed all changes that the database has now. */
   mark(): Promise<(offsetOf: OffsetReader) => boolean>;
 }

@@ -10,6 +10,7 @@ import {
 import { sleepOrThrow } from "../../tasks/task-context.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
 import { listUnseenTables } from "../debezium/known-tables.ts";
+import { readDatabaseLocale } from "./catalog/database-locale.ts";
 import { formatTableName, listColumns, listIndexes, listTables, listUniqueKeys } from "./catalog/table-catalog.ts";
 import type { PostgresAddress } from "./connections/address.ts";
 import { atOneMoment, openSourceSession } from "./connections/source-session.ts";
@@ -101,6 +102,7 @@ export async function openPostgresTables(
     unfinished: (offsetOf) => positionIn(offsetOf)?.unfinished ?? tables.map((table) => table.name),
     unseen: (offsetOf) => listUnseenTables({ offsetOf }, prefix, tables),
     findRepairs: (offsetOf) => findPostgresRepairs(context, { database, address }, offsetOf({ server: prefix })),
+    readLocale: () => readDatabaseLocale(database),
     async mark() {
       const sleep = (delayMs: number) => sleepOrThrow(context.clock, delayMs, context.signal);
       const end = await readCommittedWalEnd(database, { isUrgent: false, sleep });

@@ -115,6 +115,7 @@ export class ExpressionBinder {
 
   /** Returns a column whose values sort as those of the given one do in its type. */
   sortKeyOf(node: SyntaxNode, column: Column): Column {
+    this.context.plan.observer?.sort(node, column.type);
     return this.add(keyScalar(node, this.#scalarOf(column), "order"));
   }
 

@@ -94,6 +94,7 @@ class StandardCompiler implements ExpressionCompiler {
       const slot = referencesColumn(part, this.#variables) ? undefined : this.#scope.known(part);
       if (slot !== undefined) {
         this.#compiled.set(part, this.#inDialect(readSlot(slot)));
+        this.context.observer?.slot(part, slot.type);
         break;
       }
       chain.push(part);
@@ -101,21 +102,22 @@ class StandardCompiler implements ExpressionCompiler {
     for (const part of chain.reverse())
       this.#compiled.set(
         part,
-        refusingAt(part, () => this.#checkZone(part, this.#inDialect(this.#compileParts(part)))),
+        refusingAt(part, () => this.#inspect(part, this.#inDialect(this.#compileParts(part)))),
       );
     return this.#compiled.get(node) as CompiledExpression;
   }
 
-  #checkZone(node: Expression, result: CompiledExpression): CompiledExpression {
-    const { castZone } = this.context;
-    if (castZone === undefined) return result;
-    const operands: CompiledExpression[] = [];
+  #inspect(node: Expression, result: CompiledExpression): CompiledExpression {
+    const { castZone, observer } = this.context;
+    if (castZone === undefined && observer === undefined) return result;
+    const operands = new Map<Expression, CompiledExpression>();
     visitExpression(node, (part) => {
       const operand = this.#compiled.get(part);
-      if (operand !== undefined) operands.push(operand);
+      if (operand !== undefined) operands.set(part, operand);
       return operand === undefined;
     });
-    requireZoneIndependence(node, operands, result.type, castZone);
+    observer?.expression(node, operands, result);
+    if (castZone !== undefined) requireZoneIndependence(node, [...operands.values()], result.type, castZone);
     return result;
   }
 

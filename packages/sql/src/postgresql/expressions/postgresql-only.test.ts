@@ -17,7 +17,7 @@ async function evaluate(expression: string): Promise<string> {
   return JSON.stringify(rows[0]?.[0]);
 }
 
-test("bit operators, named arguments and full-text search have PostgreSQL's results and error codes", async () => {
+test("bit operators, named arguments, full-text search and further functions have PostgreSQL's results and error codes", async () => {
   const recorded = readFileSync(new URL("testdata/postgresql-only.txt", import.meta.url), "utf8")
     .trim()
     .split("\n");

@@ -17,7 +17,7 @@ import { isLocal, types } from "./types.ts";
 
 const isInstant = (type: SqlType | null): boolean =>
   type?.kind === "ARRAY" ? isInstant(type.items) : type?.kind === "TIMESTAMP" && type.variant !== "local";
-const lacksZone = (text: SqlValue | undefined): boolean =>
+export const lacksZone = (text: SqlValue | undefined): boolean =>
   typeof text === "string" && /^ *\d{4}[-/\d]+(?:[T ]+[\d:.]+(?: ?[ap]m)?)? *$/i.test(text);
 
 /** Moves a value between an instant and the zone's local time, if a cast to that type needs it. */

@@ -14,20 +14,30 @@ import { type IntrospectionContext, queryStatusOf } from "../introspection/intro
 import { findColumnWarnings, findFieldNumberWarnings, findTextComparisonWarnings } from "../schemas/column-warnings.ts";
 import { findRecordWarnings } from "../schemas/record-warnings.ts";
 import { findExpiringResultWarnings } from "../topics/expiring-results.ts";
+import { findLocaleWarnings } from "./locale-warnings.ts";
 import { findViewDoubts } from "./query-problems.ts";
 import { findTimeUnitWarnings } from "./time-unit-warnings.ts";
 
 /** `before` is the catalogue before the statement, and `queryId` the query that it has created or replaced. */
 export async function findNewQueryWarnings(
   queryId: string | undefined,
-  { kafka, functions, state: { catalogue } }: IntrospectionContext,
+  context: IntrospectionContext,
   before: Catalogue,
 ): Promise<string[]> {
+  const {
+    kafka,
+    functions,
+    state: { catalogue },
+  } = context;
   const query = catalogue.queries.get(queryId ?? "");
   const target = query && catalogue.sources.get(query.into);
   if (query === undefined || target === undefined || before.queries.has(query.id)) return [];
   const planning = createPlanContext(catalogue, functions, query.version);
-  return [...expiredStartNotices(query), ...(await findExpiringResultWarnings(kafka, query, planning, target))];
+  return [
+    ...expiredStartNotices(query),
+    ...(await findExpiringResultWarnings(kafka, query, planning, target)),
+    ...(await findLocaleWarnings(query, before, context)),
+  ];
 }
 
 /** `before` is the catalogue before the statement. */

@@ -41,12 +41,20 @@ export interface ConnectorTable {
   }[])[];
 }
 
+export interface DatabaseLocale {
+  readonly time_zone: string;
+  /** As COLLATE names it. Null for the order of code points. */
+  readonly collation: string | null;
+}
+
 type ConnectorTables =
   | { readonly unsupported: string }
   | {
       readonly key_format: string;
       readonly value_format: string;
       readonly creates_topics: boolean;
+      /** Only PostgreSQL has one, and no worker of 0.10. */
+      readonly locale?: DatabaseLocale;
       readonly tables: readonly ConnectorTable[];
     };
 

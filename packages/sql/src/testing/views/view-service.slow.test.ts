@@ -116,6 +116,32 @@ test("a view whose stored fingerprint differs is stopped with the remedy, and ca
   await run("DROP MATERIALIZED VIEW other; DROP MATERIALIZED VIEW same;");
 });
 
+test("a view of 0.10 keeps its functions, also when its statement is repeated, and a new one has the corrected ones", async (t) => {
+  const dialect = "SET 'samsa.sql.dialect' = 'postgresql';";
+  const define = (name: string): string =>
+    `MATERIALIZED VIEW ${name} AS SELECT id, floor(100 * rate ^ 1)::int AS n FROM rates;`;
+  await run(`${dialect} CREATE TABLE rates (id int PRIMARY KEY, rate numeric(5, 2)); INSERT INTO rates VALUES (1, 1.15);
+    CREATE ${define("corrected")}`);
+  const topic = (await kafka.admin().topics.list()).find(({ name }) => name.endsWith("-statements"))?.name ?? "";
+  let last: TopicRecord | undefined;
+  const reading = { endsWithLast: true, signal: t.signal };
+  for await (const records of readTopicRecords(kafka, new Map([[topic, { last: 1 }]]), reading)) last = records.at(-1);
+  const { hasCorrections, ...logged } = JSON.parse(String(last?.value));
+  assert.equal(hasCorrections, true);
+  const statement = logged.statement.replace(/corrected/gi, "kept");
+  await kafka.admin().topics.create([{ name: "kept" }]);
+  const older = { ...logged, after: last?.offset, statement, fingerprint: logged.fingerprint.replace("+0.11", "") };
+  await kafka.producer().send(topic, { value: JSON.stringify(older) });
+  await becomes(t, "SELECT n FROM corrected;", ["[115]"]);
+  await becomes(t, "SELECT n FROM kept;", ["[114]"]);
+  for (const name of ["kept", "corrected"])
+    assert.match(
+      JSON.stringify(await run(`${dialect} CREATE OR REPLACE ${define(name)}`)),
+      /has this definition already/,
+    );
+  await run(`${dialect} DROP MATERIALIZED VIEW kept; DROP MATERIALIZED VIEW corrected; DROP TABLE rates;`);
+});
+
 test("a rebuild of a view's application is refused, because the topic would keep stale rows", async () => {
   const applicationId = [...service.runningQueries.values()][0]?.applicationId ?? "";
   await assert.rejects(rebuild({ kafka, applicationId }), /is a query of SQL/);

@@ -154,7 +154,8 @@ export function utcOffsetOfLocalTime(zone: ZoneId, localMs: number): number {
 }
 
 /** One of them is in summer time. */
-const [januaryMs, julyMs] = [1_704_067_200_000, 1_719_792_000_000];
+export const januaryMs = 1_704_067_200_000;
+export const julyMs = 1_719_792_000_000;
 
 const fullNames = new Map<string, string>();
 
