@@ -36,6 +36,12 @@ export interface ConnectSqlOptions extends ConnectOptions {
   readonly password?: string | undefined;
 }
 
+/** The options of `SqlClient.with`. */
+export interface SqlClientOptions extends ReadOptions {
+  /** The time zone in which `live`, `all` and `one` compute, such as `Europe/Oslo`. UTC by default. */
+  readonly timeZone?: string | undefined;
+}
+
 /** Reads from a SQL server, in the dialect `postgresql`. */
 export interface SqlClient {
   /** Returns a SELECT that stays current. */
@@ -58,8 +64,8 @@ export interface SqlClient {
    * `failed`. Rejects with a `LiveError` if a query cannot catch up, or after 30 seconds.
    */
   caughtUp(options?: CaughtUpOptions): Promise<void>;
-  /** Returns the same client with these options for `all` and `one`. */
-  with(options: ReadOptions): SqlClient;
+  /** Returns the same client with these options. Only `timeZone` also applies to `live`. */
+  with(options: SqlClientOptions): SqlClient;
   /** Ends all subscriptions, and forgets their rows. */
   close(): void;
 }
@@ -125,8 +131,9 @@ function postOf(options: ConnectOptions, login: Record<string, string>): PostReq
   };
 }
 
-function sqlClientOf(queries: SharedQueries, options: ReadOptions): SqlClient {
-  const live: SqlClient["live"] = (query, ...values) => createLiveQuery(queries, sqlTextOf(query, values));
+function sqlClientOf(queries: SharedQueries, options: SqlClientOptions): SqlClient {
+  const live: SqlClient["live"] = (query, ...values) =>
+    createLiveQuery(queries, { ...sqlTextOf(query, values), timeZone: options.timeZone });
   return {
     live,
     all: async (...template) => live(...template).read(options),

@@ -8,6 +8,7 @@ export {
   connectSql,
   type LiveClient,
   type SqlClient,
+  type SqlClientOptions,
 } from "./clients.ts";
 export { createLiveHandler, type LiveHandler, type LiveHandlerOptions, type NamedQuery } from "./handler.ts";
 export type { CaughtUpOptions, LiveQuery, ReadOptions } from "./live-query.ts";

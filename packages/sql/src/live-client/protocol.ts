@@ -10,6 +10,8 @@ export interface SqlText {
   readonly values: readonly unknown[];
   /** The client gives these names to the columns. */
   readonly names?: readonly string[];
+  /** UTC by default. */
+  readonly timeZone?: string | undefined;
 }
 
 export type QueryText = SqlText | { readonly name: string; readonly input?: unknown };

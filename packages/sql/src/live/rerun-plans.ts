@@ -2,6 +2,7 @@
  * The plans of a user's live queries that run again. A plan is much larger than a result, so queries that differ only in
  * their values share theirs, and only the recently used ones are kept.
  */
+
 import assert from "node:assert";
 import { allSteps } from "../dataflow/steps.ts";
 import { QueryParameters } from "../expressions/parameters.ts";
@@ -11,13 +12,14 @@ import { SqlError } from "../parser/sql-error.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
 import { findStandardCast } from "../postgresql/expressions/casts.ts";
 import { withoutModifiers } from "../postgresql/expressions/conversions.ts";
+import { zoneOfSession } from "../postgresql/expressions/times.ts";
 import { isClockCall, isVolatile } from "../postgresql/expressions/volatile.ts";
 import { allNodes, parameterIndexOf } from "../postgresql/parser/nodes.ts";
 import { type PlannedStandardSelect, planStandardSelect, type SelectContext } from "../reads/select/plan-select.ts";
 import type { DataSource } from "../sources/source.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
 import { compareKeys } from "../storage/sort-keys.ts";
-import { exactType } from "../values/postgresql-types.ts";
+import { exactType, withZone } from "../values/postgresql-types.ts";
 import { intType, type SqlType, varcharType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { createRowEncoder } from "./encode-rows.ts";
@@ -67,7 +69,8 @@ export class RerunPlans {
   find(query: SqlText, version: number): RerunPlan | undefined {
     const [shared, texts] = withParameters(query);
     const template = this.#recent.get(keyOf(shared, version))?.template;
-    const values = template?.types.length === texts.length ? tryParseValues(texts, template.types) : undefined;
+    const values =
+      template?.types.length === texts.length ? tryParseValues(texts, template.types, template.context) : undefined;
     return template && values && this.#planOf(template, values);
   }
 
@@ -105,7 +108,8 @@ export class RerunPlans {
   }
 }
 
-const keyOf = (query: SqlText, version: number): string => version + JSON.stringify([query.sql, query.values]);
+const keyOf = (query: SqlText, version: number): string =>
+  version + JSON.stringify([query.sql, query.values, query.timeZone]);
 
 function plan(query: SqlText, parameters: QueryParameters, context: PlanningContext): BoundPlan {
   const { statement, text } = parseSelect(query);
@@ -142,7 +146,7 @@ function describe(select: PlannedStandardSelect): Description {
 }
 
 /** Turns the texts and integers that are compared with something into parameters, and returns their values. */
-function withParameters({ sql, values }: SqlText): [SqlText, (string | number)[]] {
+function withParameters({ sql, values, timeZone }: SqlText): [SqlText, (string | number)[]] {
   const [pieces, kept, taken] = [sql.slice(0, 1), [] as unknown[], [] as (string | number)[]];
   for (const [at, piece] of sql.slice(1).entries()) {
     const value = values[at];
@@ -154,7 +158,7 @@ function withParameters({ sql, values }: SqlText): [SqlText, (string | number)[]
       kept.push(value);
     }
   }
-  return [{ sql: pieces, values: kept }, taken];
+  return [{ sql: pieces, values: kept, timeZone }, taken];
 }
 
 /** Returns undefined if the query needs its literals, as for an expression that GROUP BY repeats. */
@@ -167,7 +171,7 @@ function tryShare(
   try {
     const known = given.map((value) => (typeof value === "number" ? intType : undefined));
     const { types } = plan(own, new QueryParameters(known), context).parameters;
-    const values = tryParseValues(given, types);
+    const values = tryParseValues(given, types, context);
     return values && { own, values, bound: plan(own, new QueryParameters(types, values), context) };
   } catch (error) {
     if (error instanceof SqlError) return undefined;
@@ -176,11 +180,18 @@ function tryShare(
 }
 
 /** Returns undefined if a text is not valid for its type. The same literal gives the error then. */
-function tryParseValues(given: readonly (string | number)[], types: readonly SqlType[]): Row | undefined {
+function tryParseValues(
+  given: readonly (string | number)[],
+  types: readonly SqlType[],
+  context: PlanningContext,
+): Row | undefined {
   try {
     return given.map((value, at): SqlValue => {
       if (typeof value === "number") return value;
-      const parse = findStandardCast(varcharType, withoutModifiers(exactType(types[at] as SqlType)));
+      const parse = findStandardCast(
+        varcharType,
+        withZone(withoutModifiers(exactType(types[at] as SqlType)), zoneOfSession(context.plan)),
+      );
       return (parse ?? assert.fail("The type has no literals."))(value);
     });
   } catch {

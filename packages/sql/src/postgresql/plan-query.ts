@@ -84,7 +84,7 @@ export function planStandardQuery(
     textOf: (node) => shortened(writtenAs(node), hashedTextLengthMax).replace(/\s+/g, " "),
     // Indentation does not count. The first cut bounds the work for the parts of a long expression.
     labelOf: (node) => shortened(shortened(writtenAs(node), 1000).replace(/\s+/g, " "), shownTextLengthMax),
-    useTable(node, source) {
+    countTable(node, source) {
       if (++tables > tablesMax)
         throw new StatementError(node, `A query can read at most ${tablesMax} tables. Make a part of it a view.`);
       if (source !== undefined) sources.add(source);

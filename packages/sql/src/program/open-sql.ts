@@ -28,6 +28,8 @@ import { rowToObject } from "./rows.ts";
 export interface CallOptions {
   /** Aborts queries: iterating over their rows throws then. */
   readonly signal?: AbortSignal;
+  /** The time zone of `live`, and of statements in the dialect `postgresql`, such as `Europe/Oslo`. UTC by default. */
+  readonly timeZone?: string | undefined;
   /** Properties for these calls only: `{ "auto.offset.reset": "earliest" }`. */
   readonly properties?: Readonly<Record<string, string>>;
   /** Returns integers beyond 2^53 as bigints. By default they are errors. */
@@ -163,7 +165,7 @@ export class Sql implements AsyncDisposable {
     query: TemplateStringsArray | BuiltQuery<Row>,
     ...values: (Parameter | SqlFragment)[]
   ): LiveQuery<Row> {
-    return createLiveQuery(this.#live, sqlTextOf(query, values));
+    return createLiveQuery(this.#live, { ...sqlTextOf(query, values), timeZone: this.#options.timeZone });
   }
 
   /** Returns all rows of a pull query. */
@@ -246,7 +248,11 @@ export class Sql implements AsyncDisposable {
   }
 
   #session(): Session {
-    return { properties: new Map(Object.entries(this.#options.properties ?? {})), variables: new Map() };
+    const { properties, timeZone } = this.#options;
+    return {
+      properties: new Map(Object.entries({ ...properties, ...(timeZone && { timezone: timeZone }) })),
+      variables: new Map(),
+    };
   }
 }
 

@@ -46,9 +46,9 @@ class Tracker {
   }
 
   /** The list gets each different state. */
-  follow(sql: readonly string[], values: readonly unknown[] = [], host = "one"): string[] {
+  follow(sql: readonly string[], values: readonly unknown[] = [], host = "one", timeZone?: string): string[] {
     const states: string[] = [];
-    this.servers.on(host).live.follow({ sql, values }, (update) => {
+    this.servers.on(host).live.follow({ sql, values, timeZone }, (update) => {
       const state =
         "rows" in update ? update.rows.join() + (update.warning ?? "") : `${update.error}: ${update.message}`;
       if (states.at(-1) !== state) states.push(state);
@@ -197,4 +197,26 @@ test("a bad value in an indexed column fails the query as it fails the SELECT, u
     await tracker.until(list, /^invalid: .*project has a value that is no integer/);
     await tracker.servers.put("issues", 2, { project: 7, modified: 2 });
     await tracker.until(list, /^\[2\],\[1\]/);
+  }));
+
+test("equal live queries in different time zones each have their own rows, with and without runs", () =>
+  Tracker.play(async (tracker) => {
+    await tracker.run(`CREATE TABLE visits (id int PRIMARY KEY, at timestamptz);
+      CREATE MATERIALIZED VIEW seen AS SELECT * FROM visits;
+      INSERT INTO visits VALUES (1, '2026-03-28 23:30Z');`);
+    const follow = (select: string, zone: string | undefined): string[] =>
+      tracker.follow([`SELECT ${select} FROM seen WHERE at >= `, ""], ["2026-03-29"], "one", zone);
+    const [hours, sum] = ["extract(hour FROM at)::int", "sum(extract(hour FROM at))::int"];
+    const followed = [
+      { zone: "Europe/Oslo", rows: "[0],[5]", total: "[5]" },
+      { zone: undefined, rows: "[3]", total: "[3]" },
+      { zone: "Asia/Tokyo", rows: "[8],[12]", total: "[20]" },
+      { zone: "Nowhere", rows: /^invalid: .*Unknown time zone/, total: /^invalid: .*Unknown time zone/ },
+    ].flatMap(({ zone, rows, total }) => [
+      { states: follow(hours, zone), expected: rows },
+      { states: follow(sum, zone), expected: total },
+    ]);
+    for (const { states } of followed) await tracker.until(states, /^(?!none)/);
+    await tracker.run("INSERT INTO visits VALUES (2, '2026-03-29 03:00Z');");
+    for (const { states, expected } of followed) await tracker.until(states, expected);
   }));

@@ -75,7 +75,7 @@ function bindNamed(node: NamedTable, context: BindContext): BoundTable {
   const [common] = matchingName(context.commonTables, name);
   if (common === undefined || schema !== undefined)
     return tryBindSystemRelation(node, context) ?? bindSource(name, context);
-  context.useTable(name);
+  context.countTable(name);
   // Each reference gets its own relations, so that its conditions can move into them.
   const bound = requireUncorrelated(context.bindQuery(common.query, common.context), common, "WITH");
   context.twins.addUse(common, bound.relation);

@@ -61,7 +61,7 @@ export interface BindContext {
   /** Returns that part as EXPLAIN shows it. */
   readonly labelOf: (node: SyntaxNode) => string;
   /** Is called for each table in FROM, with its source if it is one. */
-  readonly useTable: (node: SyntaxNode, source?: DataSource) => void;
+  readonly countTable: (node: SyntaxNode, source?: DataSource) => void;
   readonly bindQuery: (query: Query, context: BindContext) => BoundQuery;
   readonly twins: Twins;
   /** See `possibleRowNames`. */

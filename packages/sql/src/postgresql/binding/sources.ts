@@ -14,9 +14,9 @@ import { type Column, columnScalar, computedScalar, type Scalar } from "../relat
 import { planEventTime } from "./event-time.ts";
 import type { BindContext, BoundTable, Field } from "./scope.ts";
 
-export function bindSource(name: Identifier, { plan, kind, useTable }: BindContext): BoundTable {
+export function bindSource(name: Identifier, { plan, kind, countTable }: BindContext): BoundTable {
   const source = findSourceIgnoringCase(name, plan);
-  useTable(name, source);
+  countTable(name, source);
   const { watermark, view } = source;
   const spellings = [...(source.valueFormat.fieldNames ?? []), ...(source.keyFormat.fieldNames ?? [])];
   const writtenOf = (own: string): string => spellingOfColumn(source, own);

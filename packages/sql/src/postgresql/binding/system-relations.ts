@@ -8,13 +8,13 @@ import { withFacts } from "../relations/facts.ts";
 import { type Column, computedScalar, tupleType } from "../relations/scalar.ts";
 import type { BindContext, BoundTable } from "./scope.ts";
 
-export function tryBindSystemRelation(node: NamedTable, { plan, useTable }: BindContext): BoundTable | undefined {
+export function tryBindSystemRelation(node: NamedTable, { plan, countTable }: BindContext): BoundTable | undefined {
   const { name, schema } = node;
   if (schema === "public") return undefined;
   const found = plan.findSystemRelation?.(name, schema);
   if (found === undefined && schema === undefined) return undefined;
   if (found === undefined) throw new StatementError(node, `${schema} is only supported in a SELECT that runs once.`);
-  useTable(name);
+  countTable(name);
   const columns = found.columns.map((each): Column => ({ name: each.name, type: each.type }));
   const position: Column = { name: "position", type: bigintType };
   const tuples = computedScalar(name.name, tupleType, [], () => found.rows.map((row, at) => [...row, at]));

@@ -41,6 +41,7 @@ import type { SharedChanges } from "../../reads/select/push.ts";
 import { QueryErrorLog } from "../../running/query-error-log.ts";
 import { dialectSetting } from "../../settings/settings.ts";
 import { versionOfSession } from "../../settings/statement-version.ts";
+import { timeZoneOf } from "../../settings/time-zone.ts";
 import type { DataSource } from "../../sources/source.ts";
 import { withSqlErrors } from "../../statement-error.ts";
 import { requirePermissions } from "../../users/require-permissions.ts";
@@ -134,7 +135,7 @@ export class LiveQueries implements LiveSource {
   }
 
   async read(query: QueryText, isFresh: boolean, signal: AbortSignal = this.ended): Promise<ResultRows> {
-    const session = { properties: new Map(properties).set("samsa.fresh", String(isFresh)), variables: new Map() };
+    const session = { properties: propertiesOf(query).set("samsa.fresh", String(isFresh)), variables: new Map() };
     const memory = this.#parts.memory.openAccount();
     try {
       const { statement, text } = parseSelect(query);
@@ -306,11 +307,12 @@ export class LiveQueries implements LiveSource {
     if (catalogue !== this.#catalogue.value)
       this.#catalogue = { value: catalogue, version: this.#catalogue.version + 1 };
     const { version } = this.#catalogue;
+    const own = query.timeZone === undefined ? properties : propertiesOf(query);
     try {
-      return this.#plans.find(query, version) ?? this.#plan(written, visible, this.#options);
+      return this.#plans.find(query, version) ?? this.#plan(written, visible, { ...this.#options, properties: own });
     } catch (error) {
       if (!(error instanceof SqlError)) throw error;
-      return this.#plans.create(query, version, this.#contextOf(visible, properties));
+      return this.#plans.create(query, version, this.#contextOf(visible, own));
     }
   }
 
@@ -327,7 +329,10 @@ export class LiveQueries implements LiveSource {
     return {
       catalogue,
       properties: given,
-      plan: createPlanContext(catalogue, this.#parts.functions, versionOfSession(given)),
+      plan: {
+        ...createPlanContext(catalogue, this.#parts.functions, versionOfSession(given)),
+        timeZone: timeZoneOf(given),
+      },
     };
   }
 
@@ -342,6 +347,11 @@ export class LiveQueries implements LiveSource {
     }
     return this.#checks.get(key) as Result;
   }
+}
+
+function propertiesOf(query: QueryText): Map<string, string> {
+  const own = new Map(properties);
+  return "sql" in query && query.timeZone !== undefined ? own.set("timezone", query.timeZone) : own;
 }
 
 function classify(error: unknown): Failure {
