@@ -20,6 +20,7 @@ const covered: Readonly<Record<string, Suite["covers"]>> = {
   "pages-come-back": webPages,
   "web-gateway": webPages,
   shop: ["examples/shop", "packages/sql/src/live-client", "packages/console/src/browser/console/pages/sql"],
+  tracker: ["docs/develop/live-queries.md", "packages/sql/src/live-client"],
   manual: ["docs/README.md", "packages/console/src/browser/manual", "packages/console/tools/manual"],
 };
 const otherNeeds: Readonly<Record<string, Suite["needs"]>> = {
@@ -36,6 +37,7 @@ export const browserSuites: readonly Suite[] = filesOfTier("browser")
     // Only Samsa can be a standby, or serve a console itself.
     const onSamsa: Suite = { ...suite, needs: ["chromium"], brokers: ["samsa"] };
     if (name === "standby" || name === "manual") return onSamsa;
+    if (name === "tracker") return { ...onSamsa, needs: ["chromium", "postgres-server", "node-drivers"] };
     if (name === "shop") {
       const shop: Suite = { ...onSamsa, needs: ["chromium", "postgres-server", "redis", "nginx"] };
       return [shop, { ...shop, name: "short-shop", core: true, only: /behind nginx|a view's page/ }];

@@ -5,3 +5,4 @@ export { OpenStreams } from "./open-streams.ts";
 export { eventStreamHeaders, failureOf, failureStatus, realTimers, streamHeader } from "./protocol.ts";
 export { decodeRequest, encodeRows } from "./requests.ts";
 export { SharedQueries } from "./shared-queries.ts";
+export { Together } from "./together.ts";

@@ -52,8 +52,7 @@ export class Together {
     this.#members.push(member);
     this.#requestAlignment();
     return (update) => {
-      // A query without sources has no steps, and holds at each epoch.
-      if ("error" in update || update.step === 0) this.#leave(member, update);
+      if ("error" in update) this.#leave(member, update);
       else {
         remember(member);
         member.newest = update;

@@ -1,4 +1,5 @@
 /** A load balancer between clients of live queries and the SQL servers. Each request goes to a random server. */
+import assert from "node:assert/strict";
 import type { Random } from "@samsa/env";
 import {
   createLiveQuery,
@@ -47,7 +48,9 @@ export class LiveNetwork {
     live.ended.throwIfAborted();
     const streams = this.#streams.get(live) ?? new OpenStreams(live, this.#node.simulation.world(host).clock);
     this.#streams.set(live, streams);
-    const request = decodeRequest(JSON.parse(body)) as Parameters<OpenStreams["change"]>[0];
+    const request = decodeRequest(JSON.parse(body));
+    if ("freshEpochs" in request) return Response.json(await live.freshEpochs(request.freshEpochs, signal));
+    assert("add" in request);
     const changed = streams.change(request);
     if (changed !== undefined) {
       await this.#delay();
