@@ -7,6 +7,7 @@ const guides: Readonly<Record<string, string>> = {
   connect: "custom-connectors",
   sql: "sql-programs",
   live: "live-queries",
+  react: "live-queries",
 };
 
 /** The other entry points begin with a function. */
