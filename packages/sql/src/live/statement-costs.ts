@@ -105,13 +105,19 @@ export class StatementCosts {
     const key = JSON.stringify([kind, topics, text]);
     const known = this.#statements.get(key);
     if (known !== undefined) return known;
-    if (this.#statements.size >= statementsMax) {
-      const unused = [...this.#statements].find(([, { subscribers }]) => subscribers === 0);
-      if (unused !== undefined) this.#statements.delete(unused[0]);
-    }
+    if (this.#statements.size >= statementsMax) this.#forgetOldest();
     const cost = new StatementCost({ text, kind }, topics, this.#clock);
     this.#statements.set(key, cost);
     return cost;
+  }
+
+  /** It looks at two for each new one, so the unused ones are removed quicker than they are added. */
+  #forgetOldest(): void {
+    const [first, second] = this.#statements;
+    for (const [key, cost] of [first, second].filter((entry) => entry !== undefined)) {
+      this.#statements.delete(key);
+      if (cost.subscribers > 0) this.#statements.set(key, cost);
+    }
   }
 }
 

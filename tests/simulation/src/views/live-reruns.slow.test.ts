@@ -220,3 +220,15 @@ test("equal live queries in different time zones each have their own rows, with 
     await tracker.run("INSERT INTO visits VALUES (2, '2026-03-29 03:00Z');");
     for (const { states, expected } of followed) await tracker.until(states, expected);
   }));
+
+test("a join keeps its rows with a warning while its server has no broker", () =>
+  Tracker.play(async (tracker) => {
+    await tracker.change("INSERT INTO member_rows VALUES (1, 7); INSERT INTO issues VALUES (1, 7, 1);");
+    const list = tracker.follow(issuesOf, [1]);
+    await tracker.until(list, "[1]");
+    await tracker.node.node.stop();
+    await tracker.until(list, "[1]view-stale");
+    await tracker.node.node.start();
+    await tracker.until(list, "[1]");
+    assert.deepEqual(list, ["[1]", "[1]view-stale", "[1]"]);
+  }));
