@@ -17,7 +17,7 @@ import { withImplicitClock } from "../expressions/calls.ts";
 import { compileStandardExpression, constantInterval } from "../expressions/compile.ts";
 import { cast } from "../expressions/conversions.ts";
 import { clockTypeOf, isVolatile } from "../expressions/volatile.ts";
-import { conjunctsOf, disjunctsOf, isRow, simpleValueKindOf } from "../parser/nodes.ts";
+import { conjunctsOf, disjunctsOf, isRow, operatorCall, simpleValueKindOf } from "../parser/nodes.ts";
 import type { Query, SortItem } from "../parser/query-tree.ts";
 import { withColumn } from "../relations/build.ts";
 import { nullProofOf } from "../relations/not-null.ts";
@@ -403,6 +403,10 @@ export class ExpressionBinder {
       if (row !== undefined) return row;
       const call = part.type === "call" ? withImplicitClock(part, this.context.plan) : part;
       if (call !== part) return this.resolveNames(call);
+      // The word is not reserved here, so a column of that name comes first.
+      const isUser = part.type === "column" && !part.source && part.name.token?.toUpperCase() === "USER";
+      if (isUser && this.context.plan.findSystemFunction && !this.fieldOf(part))
+        return operatorCall("CURRENT_USER", [], part.at);
       if (part.type !== "column" || part.source === undefined || fieldsOfTable(all, part.source).length > 0)
         return undefined;
       const of: ColumnReference = { type: "column", name: part.source, at: part.source.at };

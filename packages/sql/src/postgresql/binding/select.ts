@@ -63,7 +63,7 @@ export function bindSelect(
   const results = [...items.map(({ value }) => value), ...sortValues, ...distinctValues].filter(
     (value) => value.type !== "field of all",
   );
-  const expand = createResultExpander(binder);
+  const expand = createResultExpander(binder, results);
   // A grouping set can make even a constant NULL.
   const grouped = new Map<Value, Column>();
   const columnOf = (value: Value): Column => {

@@ -19,6 +19,7 @@ import { bitOperators } from "./functions/bits.ts";
 import { conditionalFunctions } from "./functions/conditionals.ts";
 import { formattingFunctions } from "./functions/formatting.ts";
 import { jsonFunctions } from "./functions/json.ts";
+import { jsonPathFunctions } from "./functions/json-paths.ts";
 import { numberFunctions } from "./functions/numbers.ts";
 import { patternFunctions } from "./functions/patterns.ts";
 import { recordFunctions } from "./functions/records.ts";
@@ -38,6 +39,7 @@ for (const overload of [
   timeFunctions,
   formattingFunctions,
   jsonFunctions,
+  jsonPathFunctions,
   arrayFunctions,
   conditionalFunctions,
   setFunctions,

@@ -17,7 +17,7 @@ import type {
   TableAlias,
   WindowTable,
 } from "./query-tree.ts";
-import { refuseUnsupported, takePhrase, takeSchema } from "./words.ts";
+import { anySchema, refuseUnsupported, takePhrase, takeSchema } from "./words.ts";
 
 export function readFrom(reader: TokenReader): FromItem {
   const { start } = reader.next;
@@ -82,7 +82,7 @@ function readTable(reader: TokenReader): FromItem {
   reader.advance();
   if (name === "TUMBLE" || name === "HOP" || name === "SESSION") return readWindowTable(reader, name, start);
   if (name === "TABLE") reader.refuse("TABLE(…) is not supported. Write FROM TUMBLE(source, time, size)", start);
-  const given = readExpressions(reader);
+  const given = reader.isPostgresql && reader.symbolAhead(0) === ")" ? [] : readExpressions(reader);
   reader.expectSymbol(")");
   if (reader.isPostgresql && /^JSONB?_TO_RECORD(?:SET)?$/.test(name))
     return readRecordTable(reader, name, given, start);
@@ -126,7 +126,7 @@ function readSource(reader: TokenReader): NamedTable | DerivedTable {
   if (reader.isSymbol("("))
     return { type: "derived", query: readSubquery(reader), ...takeTableAlias(reader), at: reader.since(start) };
   const schema = reader.next.value.toLowerCase();
-  const hasSchema = takeSchema(reader, /^(?:public|pg_catalog|information_schema)$/i);
+  const hasSchema = takeSchema(reader, anySchema);
   const name = hasSchema ? reader.readLabel() : reader.readName();
   if (reader.symbolAhead(0) === "." && reader.advance())
     reader.refuse(

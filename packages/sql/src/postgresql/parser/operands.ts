@@ -10,14 +10,14 @@ import { precedences, readExpressions, readStandardExpression } from "./expressi
 import { operatorCall, wholeRowName } from "./nodes.ts";
 import { readOrderBy, readOver } from "./over.ts";
 import { isAtSubquery, readSubquery } from "./query.ts";
-import { refuseUnsupported, takePhrase, takeSchema } from "./words.ts";
+import { anySchema, refuseUnsupported, takePhrase, takeSchema } from "./words.ts";
 
 const callsWithoutParentheses = ["CURRENT_DATE", "CURRENT_TIME", "CURRENT_TIMESTAMP", "LOCALTIME", "LOCALTIMESTAMP"];
 
 const sessionCalls = ["CURRENT_CATALOG", "CURRENT_ROLE", "CURRENT_SCHEMA", "CURRENT_USER", "SESSION_USER"];
 
 export function readStandardOperand(reader: TokenReader): Expression {
-  if (reader.symbolAhead(3) === "." || reader.symbolAhead(3) === "(") takeSchema(reader);
+  if (reader.symbolAhead(3) === "." || reader.symbolAhead(3) === "(") takeSchema(reader, anySchema);
   const { start, end } = reader.next;
   const word = reader.wordAhead(0);
   if (reader.symbolAhead(0) === "(" && !isAtLambda(reader)) return readParenthesised(reader);

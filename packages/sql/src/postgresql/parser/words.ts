@@ -8,6 +8,11 @@ export const standardReservedWords: ReadonlySet<string> = new Set(
   RIGHT SELECT SIMILAR SOME TABLESAMPLE THEN TRUE UNION USING WHEN WHERE WINDOW WITH WITHIN`.split(/\s+/),
 );
 
+export function quoteName(name: string): string {
+  const isBare = /^[a-z_][a-z\d_]*$/.test(name) && !standardReservedWords.has(name.toUpperCase());
+  return isBare ? name : `"${name.replaceAll('"', '""')}"`;
+}
+
 /** Reads the words if all of them are next. Errors do not list them as expected. */
 export function takePhrase(reader: TokenReader, phrase: string): boolean {
   const words = phrase.split(" ");
@@ -20,6 +25,8 @@ export function refuseUnsupported(reader: TokenReader, phrases: readonly string[
   const found = phrases.find((phrase) => takePhrase(reader, phrase));
   if (found !== undefined) reader.refuse(`${found}${detail} is not supported`, start, "feature_not_supported");
 }
+
+export const anySchema: RegExp = /^(?:public|pg_catalog|information_schema)$/i;
 
 /** Skips `public.` or `pg_catalog.`, since all names are in one schema. */
 export function takeSchema(reader: TokenReader, schemas: RegExp = /^(?:public|pg_catalog)$/i): boolean {

@@ -58,10 +58,14 @@ function member(value: CompiledExpression, key: CompiledExpression, isPath = fal
       `Expected JSON, a STRUCT, a MAP or an ARRAY, but this is ${typeName(type)}.`,
     );
   const result = typeName(type) === "json" ? type : types.json;
-  return strict(result, [cast(value, result), key], (json: string, name: string | number) => {
-    const isIndex = typeof name === "number" || (isPath && json.startsWith("[") && /^-?\d+$/.test(name));
-    return (isIndex ? splitJsonArray(json)?.at(Number(name)) : splitJsonObject(json)?.get(name)) ?? null;
-  });
+  return strict(result, [cast(value, result), key], (json: string, name: string | number) =>
+    jsonMember(json, name, isPath),
+  );
+}
+
+function jsonMember(json: string, name: string | number, isPath: boolean): string | null {
+  const isIndex = typeof name === "number" || (isPath && json.startsWith("[") && /^-?\d+$/.test(name));
+  return (isIndex ? splitJsonArray(json)?.at(Number(name)) : splitJsonObject(json)?.get(name)) ?? null;
 }
 
 function unquoted(value: CompiledExpression): CompiledExpression {
@@ -81,7 +85,14 @@ function follow(value: CompiledExpression, ...keys: CompiledExpression[]): Compi
 }
 
 function followPath(value: Argument, path: Argument): CompiledExpression {
-  const keys = constantOf(cast(path, types["text[]"]));
+  const texts = cast(path, types["text[]"]);
+  const keys = constantOf(texts);
+  if (!Array.isArray(keys) && value.type.kind === "VARCHAR") {
+    const json = follow(value);
+    return strict(json.type ?? types.json, [json, texts], (text: string, all: readonly (string | null)[]) =>
+      all.reduce((inner, key) => (inner === null || key === null ? null : jsonMember(inner, key, true)), text),
+    );
+  }
   if (!Array.isArray(keys) || keys.length > jsonDepthMax)
     throw conditionError(
       "feature_not_supported",

@@ -4,6 +4,7 @@ import { hash } from "node:crypto";
 import { conditionError } from "../../../parser/sql-state.ts";
 import { checkTextLength } from "../../../values/limits.ts";
 import type { SqlValue } from "../../../values/sql-value.ts";
+import { quoteName } from "../../parser/words.ts";
 import { cast } from "../conversions.ts";
 import { lenient, strict } from "../evaluation.ts";
 import { type Argument, added, type Overload, prepared, simple } from "../overloads.ts";
@@ -93,9 +94,12 @@ function format([pattern, ...values]: SqlValue[]): SqlValue {
   if (typeof pattern !== "string") return null;
   return pattern.replaceAll(/%.?/g, (sign) => {
     if (sign === "%%") return "%";
-    if (sign !== "%s" || values.length === 0)
-      throw conditionError("feature_not_supported", "format supports %s and %%, and needs an argument for each %s.");
-    return String(values.shift() ?? "");
+    if ((sign !== "%s" && sign !== "%I") || values.length === 0)
+      throw conditionError("feature_not_supported", "format supports %s, %I and %%, and needs an argument for each %s and %I.");
+    const value = values.shift() ?? null;
+    if (sign === "%s") return String(value ?? "");
+    if (value === null) throw conditionError("data_exception", "NULL cannot be formatted as a name.");
+    return quoteName(String(value));
   });
 }
 
