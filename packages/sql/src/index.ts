@@ -18,6 +18,7 @@ export type {
   StatementChange,
   StatementChangeListener,
   StatementRun,
+  StatementRunOptions,
 } from "./service/engine.ts";
 export type { CommandStatusEntity, Entity } from "./service/entities.ts";
 export { openSqlService } from "./service/open-service.ts";

@@ -16,6 +16,8 @@ export interface Session {
   readonly variables: Map<string, string>;
   /** The properties that RESET restores, such as those with which a driver has connected. */
   readonly defaults?: ReadonlyMap<string, string>;
+  /** The number by which a driver cancels the statements of its connection. */
+  processId?: number;
 }
 
 export interface SqlEngine extends AsyncDisposable {
@@ -57,6 +59,8 @@ export interface PreparedStatement {
   readonly parameterTypes: readonly SqlType[];
   /** Undefined if it returns no rows. Names can repeat. */
   readonly columns: readonly QueryResultColumn[] | undefined;
+  /** Set for a SELECT. */
+  readonly sources?: readonly unknown[];
   /** Set for COPY. Each row of an export has one value: a piece of its data, as text or bytes. */
   readonly copy?: CopyDescription;
   /** True if it can be used in place of preparing its text again. */

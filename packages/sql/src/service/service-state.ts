@@ -30,7 +30,7 @@ import { QueryCleanup } from "../running/query-cleanup.ts";
 import { type QueryEnvironment, RunningQuery } from "../running/running-query.ts";
 import { StoredTables } from "../running/stored-tables.ts";
 import { balanceViews } from "../running/view-balancer.ts";
-import { defaultFormats, viewTasksProperty } from "../settings/settings.ts";
+import { defaultFormats, isCustomSetting, viewTasksProperty } from "../settings/settings.ts";
 import { type SqlSemanticsVersion, syntaxOf, versionOfSession } from "../settings/statement-version.ts";
 import { withStoredTimeZone } from "../settings/time-zone.ts";
 import { printStatement } from "../statements/print-statement.ts";
@@ -237,7 +237,10 @@ export class SqlServiceState {
             : statement,
         ),
         properties: {
-          ...Object.fromEntries(withDefaultGuarantee(properties, checked)),
+          // An application's own settings can hold a token.
+          ...Object.fromEntries(
+            [...withDefaultGuarantee(properties, checked)].filter(([name]) => !isCustomSetting(name)),
+          ),
           ...(viewTasks && { [viewTasksProperty]: String(viewTasks) }),
         },
         ...(overloads.length > 0 && { overloads }),

@@ -1,4 +1,5 @@
 /** The settings of PostgreSQL that drivers and migrations send. A value that would change results is refused. */
+import { isCustomSetting } from "./settings.ts";
 import { normalizeTimeZone } from "./time-zone.ts";
 
 export interface PostgresqlSetting {
@@ -63,6 +64,7 @@ export const postgresqlSettings: ReadonlyMap<string, PostgresqlSetting> = new Ma
       /^(?:debug[1-5]?|log|info|notice|warning|error)$/i,
     ),
     DateStyle: only("ISO, MDY", /^(?:iso|mdy|us)(?: *, *(?:iso|mdy|us))?$/i),
+    default_table_access_method: only("heap", /^heap$/i),
     default_text_search_config: only("pg_catalog.english", /^(?:pg_catalog\.)?english$/i),
     default_transaction_isolation: isolation,
     default_transaction_read_only: flag("off"),
@@ -76,7 +78,9 @@ export const postgresqlSettings: ReadonlyMap<string, PostgresqlSetting> = new Ma
     lock_timeout: duration,
     max_identifier_length: { default: "63" },
     row_security: flag("on"),
-    search_path: matching('"$user", public', "a list with public", /(?:^|,) *"?public"? *(?:,|$)/i),
+    "samsa.stable_now": flag("off"),
+    // Tools that qualify all names leave only pg_catalog, or nothing.
+    search_path: matching('"$user", public', "a list with public", /(?:^|,) *"?public"? *(?:,|$)|^(?:pg_catalog)?$/i),
     server_encoding: { default: "UTF8" },
     server_version: { default: "15.0" },
     server_version_num: { default: "150000" },
@@ -91,6 +95,13 @@ export const postgresqlSettings: ReadonlyMap<string, PostgresqlSetting> = new Ma
     transaction_read_only: flag("off"),
   }).map(([name, rule]) => [name.toLowerCase(), { name, ...rule }]),
 );
+
+const customSetting = matching("", "at most 16,384 characters", /^.{0,16384}$/s);
+
+/** Also an application's own, such as `app.tenant`. `name` is in lower case. */
+export function findPostgresqlSetting(name: string): PostgresqlSetting | undefined {
+  return postgresqlSettings.get(name) ?? (isCustomSetting(name) ? { name, ...customSetting } : undefined);
+}
 
 /** The value of the session, or else the default. `name` is in lower case. */
 export function postgresqlSettingOf(properties: ReadonlyMap<string, string>, name: string): string | undefined {

@@ -81,6 +81,13 @@ export function settingNameError(name: string): string | undefined {
   return `Unknown setting ${name}. ${hint}`;
 }
 
+/** Whether an application can have the name for itself. One that resembles a setting of Samsa is taken for a typo. */
+export function isCustomSetting(name: string): boolean {
+  if (name.length > 200 || !/^\w+(?:\.\w+)+$/.test(name) || /\b(?:samsa|ksql)\./.test(name)) return false;
+  const known = normalizeSettingName(name);
+  return isSettingEffective(name) && !sessionSettings.has(known) && !findClosestName(known, sessionSettings.keys());
+}
+
 /** Returns why the value is invalid, as a sentence; undefined if it is valid. */
 export function settingValueError(name: string, value: string): string | undefined {
   const setting = sessionSettings.get(normalizeSettingName(name));

@@ -10,7 +10,7 @@ import { printIdentifier, printTextLiteral, readTextLiteral } from "../parser/na
 import type { TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, TextLiteral, WithoutTextRange } from "../parser/tree.ts";
 import { refuseUnsupported, takePhrase } from "../postgresql/parser/words.ts";
-import { postgresqlSettings } from "../settings/postgresql-settings.ts";
+import { findPostgresqlSetting, postgresqlSettings } from "../settings/postgresql-settings.ts";
 import { isDialectSetting } from "../settings/settings.ts";
 import type { Statement } from "./statement.ts";
 
@@ -122,5 +122,5 @@ export function applySetting(statement: Statement, properties: Map<string, strin
 
 /** The names of PostgreSQL's settings can have any case. */
 export function propertyNameOf({ name: { value } }: Pick<SetProperty, "name">): string {
-  return postgresqlSettings.has(value.toLowerCase()) ? value.toLowerCase() : value;
+  return findPostgresqlSetting(value.toLowerCase()) ? value.toLowerCase() : value;
 }

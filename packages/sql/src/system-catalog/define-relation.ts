@@ -5,10 +5,11 @@ import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { driverTypes } from "../values/type-oids.ts";
 import type { Class } from "./classes.ts";
+import type { SystemSession } from "./system-functions.ts";
 import type { SystemObjects } from "./system-objects.ts";
 
 export interface SystemClass extends Class {
-  readonly rowsOf: (objects: SystemObjects) => Row[];
+  readonly rowsOf: (session: Pick<SystemSession, "objects" | "properties">) => Row[];
 }
 
 /** Takes a name in `pg_type`, also with `[]`. */
@@ -23,7 +24,10 @@ const absentValues: Readonly<Record<string, SqlValue>> = { bool: false, oid: 0, 
 export function defineRelation(
   qualifiedName: string,
   columns: string,
-  recordsOf: (objects: SystemObjects) => readonly Readonly<Record<string, SqlValue | undefined>>[] = () => [],
+  recordsOf: (
+    objects: SystemObjects,
+    properties: ReadonlyMap<string, string>,
+  ) => readonly Readonly<Record<string, SqlValue | undefined>>[] = () => [],
 ): SystemClass {
   const [name = "", schema = "pg_catalog"] = qualifiedName.split(".").reverse();
   const parts = columns.split(/\s+/).map((column) => column.split(":") as [string, string?]);
@@ -32,8 +36,8 @@ export function defineRelation(
     name,
     kind: "v",
     attributes: parts.map(([column, type]) => ({ name: column, type: typeNamed(type) })),
-    rowsOf: (objects) =>
-      recordsOf(objects).map((record) =>
+    rowsOf: ({ objects, properties }) =>
+      recordsOf(objects, properties).map((record) =>
         parts.map(([column, type = ""]) => record[column] ?? absentValues[type] ?? null),
       ),
   };

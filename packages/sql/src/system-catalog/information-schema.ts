@@ -9,7 +9,15 @@ import { databaseName, formatType, type SystemObjects, schemaOids } from "./syst
 const yesIf = (isSo: boolean | undefined): string => (isSo ? "YES" : "NO");
 const tablesIn = ({ classes }: SystemObjects): Class[] => [...classes.values()].filter(({ kind }) => kind !== "i");
 const namesOf = ({ schema, name }: Class) => ({ table_catalog: databaseName, table_schema: schema, table_name: name });
-const isWritable = ({ source }: Class): boolean => source?.isReadOnly === false && source.envelope === undefined;
+export const isWritable = ({ source }: Class): boolean => source?.isReadOnly === false && source.envelope === undefined;
+
+const keyColumns = "constraint_catalog constraint_schema constraint_name table_catalog table_schema table_name";
+const primaryKeysIn = ({ classes }: SystemObjects) =>
+  [...classes.values()].flatMap(({ schema, name, index, attributes }) => {
+    if (index?.kind !== "primary") return [];
+    const own = { constraint_catalog: databaseName, constraint_schema: schema, constraint_name: name };
+    return { names: { ...own, ...namesOf(index.table) }, attributes };
+  });
 
 export const informationSchema: readonly SystemClass[] = [
   defineRelation("information_schema.schemata", "catalog_name schema_name", () =>
@@ -52,6 +60,14 @@ export const informationSchema: readonly SystemClass[] = [
           };
         }),
       ),
+  ),
+  defineRelation("information_schema.table_constraints", `${keyColumns} constraint_type`, (objects) =>
+    primaryKeysIn(objects).map(({ names }) => ({ ...names, constraint_type: "PRIMARY KEY" })),
+  ),
+  defineRelation("information_schema.key_column_usage", `${keyColumns} column_name ordinal_position:int4`, (objects) =>
+    primaryKeysIn(objects).flatMap(({ names, attributes }) =>
+      attributes.map(({ name }, at) => ({ ...names, column_name: name, ordinal_position: at + 1 })),
+    ),
   ),
 ];
 

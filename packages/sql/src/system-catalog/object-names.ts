@@ -1,10 +1,10 @@
 /** The types `regclass`, `regtype` and `regnamespace`: the name of an object, which converts to and from its OID. */
 
 import { conditionError } from "../parser/sql-state.ts";
+import { quoteName } from "../postgresql/parser/words.ts";
 import { postgresqlTypes } from "../values/postgresql-types.ts";
 import type { SqlType } from "../values/sql-type.ts";
-import { formatType, type SystemObjects, schemaOids } from "./system-objects.ts";
-import { quoteName } from "./type-names.ts";
+import { formatType, type SystemObjects, type SystemType, schemaOids } from "./system-objects.ts";
 
 interface NamedObject {
   readonly oid: number;
@@ -13,13 +13,16 @@ interface NamedObject {
   readonly shown: string;
 }
 
+/** No value has this type, but tools leave out the functions that return it. */
+const triggerType: SystemType = { schema: "pg_catalog", name: "trigger", oid: 2279, sizeBytes: 4 };
+
 const kinds = {
   REGCLASS: ({ classes }: SystemObjects): NamedObject[] =>
     [...classes].map(([oid, { schema, name }]) => {
       return { oid, schema, name, shown: (schema === "information_schema" ? `${schema}.` : "") + quoteName(name) };
     }),
   REGTYPE: ({ types }: SystemObjects): NamedObject[] =>
-    [...types.values()].map((type) => ({ ...type, shown: formatType(type) })),
+    [...types.values(), triggerType].map((type) => ({ ...type, shown: formatType(type) })),
   REGNAMESPACE: (): NamedObject[] => [...schemaOids].map(([name, oid]) => ({ oid, name, shown: name })),
 };
 
@@ -35,12 +38,16 @@ export interface ObjectNames {
   readonly find: (text: string) => NamedObject | undefined;
 }
 
+export function splitQualifiedName(text: string): string[] {
+  return (text.match(/(?:"[^"]*")+|[^."\s][^."]*/g) ?? []).map((part) =>
+    part.startsWith('"') ? part.slice(1, -1).replaceAll('""', '"') : part.trim().toLowerCase(),
+  );
+}
+
 export function objectNamesOf(kind: NameKind, objects: SystemObjects): ObjectNames {
   const all = kinds[kind](objects);
   const find = (text: string): NamedObject | undefined => {
-    const [name, schema] = (text.trim().match(/(?:"[^"]*")+|[^."]+/g) ?? [])
-      .map((part) => (part.startsWith('"') ? part.slice(1, -1).replaceAll('""', '"') : part.toLowerCase()))
-      .reverse();
+    const [name, schema] = splitQualifiedName(text).reverse();
     const isInPath = (each: NamedObject) => (schema ? each.schema === schema : each.schema !== "information_schema");
     return all.find((each) => each.shown === text || (isInPath(each) && (each.name === name || each.shown === name)));
   };

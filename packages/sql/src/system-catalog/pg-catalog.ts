@@ -1,6 +1,8 @@
-/** The relations of `pg_catalog`, with the columns that psql and drivers read. */
+/** The relations of `pg_catalog`, with the columns that psql, drivers and tools read. */
 
+import { postgresqlSettingOf, postgresqlSettings } from "../settings/postgresql-settings.ts";
 import { modifierOfType } from "../values/type-oids.ts";
+import type { Attribute } from "./classes.ts";
 import { defineRelation, type SystemClass } from "./define-relation.ts";
 import { databaseName, indexDefinitionOf, roleOf, type SystemObjects, schemaOids } from "./system-objects.ts";
 
@@ -20,7 +22,11 @@ const indexesIn = (objects: SystemObjects) =>
     return { oid, own: each, table, kind, tableOid: objects.oidOfClass(table), numbers };
   });
 
-/** `pg_tables` and `pg_matviews`. */
+/** An item of `indoption`. The first bit is for DESC, and the second for NULLS FIRST. */
+const optionOf = ({ order = "" }: Attribute): number =>
+  Number(order.includes("DESC")) + (/DESC$|FIRST/.test(order) ? 2 : 0);
+
+/** `pg_tables`, `pg_views` and `pg_matviews`. */
 const listOf = (noun: string, kind: string): SystemClass =>
   defineRelation(`pg_${noun}s`, `schemaname ${noun}name ${noun}owner`, ({ classes }) =>
     [...classes.values()]
@@ -40,10 +46,11 @@ export const pgCatalog: readonly SystemClass[] = [
     "pg_class",
     `oid:oid relname relnamespace:oid reloftype:oid relowner:oid relam:oid reltablespace:oid reltoastrelid:oid
     relhasindex:bool relpersistence:char relkind:char relchecks:int2 relhasrules:bool relhastriggers:bool
-    relrowsecurity:bool relforcerowsecurity:bool relreplident:char relispartition:bool reloptions:text[] relpartbound`,
+    relrowsecurity:bool relforcerowsecurity:bool relreplident:char relispartition:bool reloptions:text[] relpartbound
+    reltype:oid relpages:int4 reltuples:float4 relnatts:int2 relhassubclass:bool relispopulated:bool relacl:text[]`,
     (objects) => {
       const indexed = new Set(indexesIn(objects).map(({ tableOid }) => tableOid));
-      return [...objects.classes].map(([oid, { schema, name, kind, source, index }]) => ({
+      return [...objects.classes].map(([oid, { schema, name, kind, source, index, attributes }]) => ({
         oid,
         relname: name,
         relnamespace: schemaOids.get(schema),
@@ -53,13 +60,19 @@ export const pgCatalog: readonly SystemClass[] = [
         relpersistence: "p",
         relkind: kind,
         relreplident: "d",
+        // PostgreSQL has these for a table that was never analyzed.
+        relpages: 0,
+        reltuples: -1,
+        relnatts: attributes.length,
+        relispopulated: true,
       }));
     },
   ),
   defineRelation(
     "pg_attribute",
     `attrelid:oid attname atttypid:oid attlen:int2 attnum:int2 atttypmod:int4 attstorage:char attcompression:char
-    attnotnull:bool atthasdef:bool attidentity:char attgenerated:char attisdropped:bool attcollation:oid attstattarget:int4`,
+    attnotnull:bool atthasdef:bool attidentity:char attgenerated:char attisdropped:bool attcollation:oid attstattarget:int4
+    attndims:int4 attislocal:bool attinhcount:int4 attacl:text[] attoptions:text[] attfdwoptions:text[]`,
     (objects) =>
       attributesIn(objects).map((each) => ({
         attrelid: each.oid,
@@ -69,6 +82,9 @@ export const pgCatalog: readonly SystemClass[] = [
         attnum: each.number,
         atttypmod: modifierOfType(each.type),
         attstorage: "p",
+        attndims: objects.typeOf(each.type).item ? 1 : 0,
+        attislocal: true,
+        attinhcount: 0,
         attnotnull: each.isNotNull,
         atthasdef: each.expression !== undefined,
         attidentity: each.isIdentity ? "d" : "",
@@ -83,7 +99,8 @@ export const pgCatalog: readonly SystemClass[] = [
   defineRelation(
     "pg_type",
     `oid:oid typname typnamespace:oid typlen:int2 typtype:char typcategory:char typdelim:char typrelid:oid typelem:oid
-    typarray:oid typinput typnotnull:bool typbasetype:oid typtypmod:int4 typcollation:oid`,
+    typarray:oid typinput typnotnull:bool typbasetype:oid typtypmod:int4 typcollation:oid typowner:oid typisdefined:bool
+    typndims:int4 typdefault`,
     ({ types }) =>
       [...types.values()].map(({ oid, name, schema, sizeBytes, item, arrayOid, labels }) => ({
         oid,
@@ -97,6 +114,8 @@ export const pgCatalog: readonly SystemClass[] = [
         typarray: arrayOid,
         typinput: `${item ? "array" : labels ? "enum" : name}_in`,
         typtypmod: -1,
+        typisdefined: true,
+        typndims: 0,
       })),
   ),
   defineRelation("pg_enum", "enumtypid:oid enumsortorder:float4 enumlabel", ({ types }) =>
@@ -107,9 +126,10 @@ export const pgCatalog: readonly SystemClass[] = [
   defineRelation(
     "pg_index",
     `indexrelid:oid indrelid:oid indnkeyatts:int2 indisunique:bool indnullsnotdistinct:bool indisprimary:bool
-    indimmediate:bool indisclustered:bool indisvalid:bool indisreplident:bool indkey:int2[] indpred`,
+    indimmediate:bool indisclustered:bool indisvalid:bool indisreplident:bool indkey:int2[] indpred
+    indnatts:int2 indisexclusion:bool indisready:bool indclass:oid[] indoption indexprs`,
     (objects) =>
-      indexesIn(objects).map(({ oid, tableOid, kind, numbers }) => ({
+      indexesIn(objects).map(({ oid, own, tableOid, kind, numbers }) => ({
         indexrelid: oid,
         indrelid: tableOid,
         indnkeyatts: numbers.length,
@@ -119,12 +139,18 @@ export const pgCatalog: readonly SystemClass[] = [
         indimmediate: true,
         indisvalid: true,
         indkey: numbers,
+        indnatts: numbers.length,
+        indisready: true,
+        indclass: numbers.map(() => 0),
+        // Tools split the text of an int2vector.
+        indoption: own.attributes.map(optionOf).join(" "),
       })),
   ),
   defineRelation(
     "pg_constraint",
     `oid:oid conname contype:char condeferrable:bool condeferred:bool convalidated:bool conrelid:oid conindid:oid
-    conparentid:oid confrelid:oid conislocal:bool coninhcount:int2 connoinherit:bool conperiod:bool conkey:int2[]`,
+    conparentid:oid confrelid:oid conislocal:bool coninhcount:int2 connoinherit:bool conperiod:bool conkey:int2[]
+    connamespace:oid contypid:oid confupdtype:char confdeltype:char confmatchtype:char confkey:int2[] conbin`,
     (objects) =>
       indexesIn(objects)
         .filter(({ kind }) => kind === "primary")
@@ -132,6 +158,7 @@ export const pgCatalog: readonly SystemClass[] = [
           oid,
           conname: own.name,
           contype: "p",
+          connamespace: schemaOids.get(own.schema),
           convalidated: true,
           conrelid: tableOid,
           conindid: oid,
@@ -143,7 +170,8 @@ export const pgCatalog: readonly SystemClass[] = [
   defineRelation("pg_roles", "oid:oid rolname", ({ roles }) => [...roles].map(([oid, rolname]) => ({ oid, rolname }))),
   defineRelation(
     "pg_database",
-    "datname datdba:oid encoding:int4 datlocprovider:char datcollate datctype daticulocale datlocale daticurules datacl:text[]",
+    `datname datdba:oid encoding:int4 datlocprovider:char datcollate datctype daticulocale datlocale daticurules datacl:text[]
+    oid:oid datistemplate:bool datallowconn:bool datconnlimit:int4 dattablespace:oid`,
     (objects) => [
       {
         datname: databaseName,
@@ -152,10 +180,14 @@ export const pgCatalog: readonly SystemClass[] = [
         datlocprovider: "c",
         datcollate: "C",
         datctype: "C.UTF-8",
+        oid: objects.oidOf("database", databaseName),
+        datallowconn: true,
+        datconnlimit: -1,
       },
     ],
   ),
   listOf("table", "r"),
+  listOf("view", "v"),
   listOf("matview", "m"),
   defineRelation("pg_indexes", "schemaname tablename indexname indexdef", (objects) =>
     indexesIn(objects).map(({ own, table }) => ({
@@ -165,19 +197,17 @@ export const pgCatalog: readonly SystemClass[] = [
       indexdef: indexDefinitionOf(own),
     })),
   ),
-
-  // A service has no such objects, but psql asks for those of each table.
-  defineRelation("pg_collation", "oid:oid collname"),
-  defineRelation("pg_description", "objoid:oid classoid:oid objsubid:int4 description"),
-  defineRelation("pg_inherits", "inhrelid:oid inhparent:oid inhseqno:int4 inhdetachpending:bool"),
-  defineRelation(
-    "pg_policy",
-    "polname polrelid:oid polcmd:char polpermissive:bool polroles:oid[] polqual polwithcheck",
+  defineRelation("pg_settings", "name setting", (_, properties) =>
+    [...postgresqlSettings].map(([key, { name }]) => ({ name, setting: postgresqlSettingOf(properties, key) })),
   ),
-  defineRelation("pg_publication", "oid:oid pubname puballtables:bool"),
-  defineRelation("pg_publication_namespace", "pnpubid:oid pnnspid:oid"),
-  defineRelation("pg_publication_rel", "prpubid:oid prrelid:oid prqual prattrs:int2[]"),
-  defineRelation("pg_statistic_ext", "oid:oid stxrelid:oid stxname stxnamespace:oid stxstattarget:int2 stxkind:char[]"),
+  // Tools list tables through these. No statistics are kept, so their counts are NULL.
+  ...["pg_stat_user_tables", "pg_statio_all_tables"].map((relation) =>
+    defineRelation(relation, "relid:oid schemaname relname n_live_tup:int8", ({ classes }) =>
+      [...classes].flatMap(([relid, { schema, name, kind }]) =>
+        kind === "r" || kind === "m" ? { relid, schemaname: schema, relname: name } : [],
+      ),
+    ),
+  ),
 ];
 
 const categories = Object.entries({

@@ -37,7 +37,7 @@ test("a regclass shows its name, and converts to its OID and back", async () => 
 });
 
 test("a missing system relation and a view over one are refused, and a user's table keeps its name", async () => {
-  await assert.rejects(select("SELECT * FROM pg_catalog.pg_proc"), /only a part of pg_catalog/);
+  await assert.rejects(select("SELECT * FROM pg_catalog.pg_locks"), /only a part of pg_catalog/);
   const view = "CREATE MATERIALIZED VIEW no AS SELECT 1 FROM t, information_schema.tables";
   assert.throws(() => runStatements(service, view), /runs once/);
   runStatements(service, "CREATE TABLE pg_am (a int)");
@@ -70,6 +70,28 @@ test("a view's column is NOT NULL only if its query rules NULL out", async () =>
     const names = `SELECT string_agg(attname, '' ORDER BY attnum) FROM pg_attribute WHERE attnotnull AND attrelid = 'v${at}'::regclass`;
     assert.equal(await select(names), expected, query);
   }
+});
+
+test("a scalar function in FROM is one row, and several functions with rows in a result advance together", async () => {
+  assert.equal(await select("SELECT *, user FROM current_schema(), lower('A') WITH ORDINALITY"), "public,a,1,samsa");
+  assert.equal(await select('SELECT "user", user FROM (SELECT 1 AS user) s'), "1,1");
+  assert.equal(await select("SELECT unnest('{a,b}'::text[]), generate_series(5, 7) + 1 ORDER BY 2"), "a,6 | b,7 | ,8");
+});
+
+test("a JSON path selects keys and items in the lax mode, and a filter is refused", async () => {
+  const json = `'{"a": [{"b": 1}, {"b": [2, 3]}, 4], "c d": null}'::jsonb`;
+  for (const [path, expected] of Object.entries({
+    "$.a.b": "[1, [2, 3]]",
+    "$.a[*].b[0]": "[1, 2]",
+    "lax $ .a[ last ]": "[4]",
+    '$."c d"': "[null]",
+    "$.a[0].*": "[1]",
+    "$.a[3].x": "[]",
+  }))
+    assert.equal(await select(`SELECT jsonb_path_query_array(${json}, '${path}')`), expected, path);
+  assert.equal(await select(`SELECT ${json} #>> ARRAY[k, '0', 'b'] FROM unnest('{a,NULL}'::text[]) k`), "1 | ");
+  for (const path of ["$.a ? (@ > 1)", "strict $.a", "$.a.size()", "$.**", "", "a"])
+    await assert.rejects(select(`SELECT jsonb_path_exists(${json}, '${path}')`), /is not supported/, path);
 });
 
 test("EXISTS without a select list finds whether a table exists", async () => {

@@ -7,27 +7,26 @@ import { type Catalogue, tryFindSource } from "../catalogue/catalogue.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { StatementError } from "../statement-error.ts";
 import { typeNamed } from "./define-relation.ts";
+import { emptyRelations } from "./empty-relations.ts";
 import { informationSchema } from "./information-schema.ts";
 import { functionNameType, isNameKind, objectNamesOf } from "./object-names.ts";
 import { pgCatalog } from "./pg-catalog.ts";
 import { type SystemSession, systemFunctions } from "./system-functions.ts";
 import { SystemObjects } from "./system-objects.ts";
 
-const systemClasses = [...pgCatalog, ...informationSchema];
+const systemClasses = [...pgCatalog, ...emptyRelations, ...informationSchema];
 
 export function withSystemCatalog(
   plan: PlanContext,
   catalogue: Catalogue,
-  { principal, properties, changeSetting }: Omit<SystemSession, "objects">,
+  given: Omit<SystemSession, "objects">,
 ): PlanContext {
   let objects: SystemObjects | undefined;
   const session: SystemSession = {
-    principal,
-    properties,
-    changeSetting,
+    ...given,
     // Most queries never need them.
     get objects() {
-      objects ??= new SystemObjects(catalogue, systemClasses, principal);
+      objects ??= new SystemObjects(catalogue, systemClasses, given.principal);
       return objects;
     },
   };
@@ -37,9 +36,9 @@ export function withSystemCatalog(
     findSystemRelation(name, schema) {
       if (schema === undefined && tryFindSource(name, catalogue) !== undefined) return undefined;
       const found = systemClasses.find(
-        (each) => each.name === name.written && each.schema === (schema ?? "pg_catalog"),
+        (each) => each.name === name.name.toLowerCase() && each.schema === (schema ?? "pg_catalog"),
       );
-      if (found !== undefined) return { columns: found.attributes, rows: found.rowsOf(session.objects) };
+      if (found !== undefined) return { columns: found.attributes, rows: found.rowsOf(session) };
       if (schema === undefined) return undefined;
       throw new StatementError(
         name,

@@ -4,13 +4,16 @@ import { conditionError } from "../parser/sql-state.ts";
 import { cast } from "../postgresql/expressions/conversions.ts";
 import { lenient, strict } from "../postgresql/expressions/evaluation.ts";
 import { type Overload, prepared } from "../postgresql/expressions/overloads.ts";
+import { quoteName, standardReservedWords } from "../postgresql/parser/words.ts";
 import { postgresqlSettingOf } from "../settings/postgresql-settings.ts";
 import { settingNameError, settingValueOf } from "../settings/settings.ts";
 import { syntaxOf } from "../settings/statement-version.ts";
 import { parseStatements } from "../statements/read-statements.ts";
-import type { SqlValue } from "../values/sql-value.ts";
+import type { SqlType } from "../values/sql-type.ts";
+import type { Row, SqlValue } from "../values/sql-value.ts";
 import { typeNamed } from "./define-relation.ts";
-import { type NameKind, objectNamesOf } from "./object-names.ts";
+import { isWritable } from "./information-schema.ts";
+import { type NameKind, objectNamesOf, splitQualifiedName } from "./object-names.ts";
 import { utf8Encoding } from "./pg-catalog.ts";
 import {
   databaseName,
@@ -21,14 +24,20 @@ import {
   type SystemObjects,
   schemaOids,
 } from "./system-objects.ts";
-import { quoteName } from "./type-names.ts";
 
 export interface SystemSession {
   readonly principal: string | undefined;
   readonly properties: ReadonlyMap<string, string>;
   /** Only a driver's session outlasts its SELECT. */
-  readonly changeSetting?: ((name: string, value: string | undefined, isLocal: boolean) => void) | undefined;
+  readonly connection?: SystemConnection | undefined;
   readonly objects: SystemObjects;
+}
+
+export interface SystemConnection {
+  readonly processId: number | undefined;
+  readonly changeSetting: (name: string, value: string | undefined, isLocal: boolean) => void;
+  /** Expressions cannot wait, so this delays the next rows of the result. */
+  readonly delay: (ms: number) => void;
 }
 
 type Definition = readonly [names: string, overloadOf: (session: SystemSession) => Overload];
@@ -91,10 +100,38 @@ function currentSetting({ properties }: SystemSession, given: string, mayBeMissi
 }
 
 function setConfig(session: SystemSession, name: string, value: string | null, isLocal: boolean): string | undefined {
-  if (session.changeSetting === undefined) throw new Error("set_config needs the PostgreSQL port. Use SET.");
-  session.changeSetting(name.toLowerCase(), value ?? undefined, isLocal);
+  if (session.connection === undefined) throw new Error("set_config needs the PostgreSQL port. Use SET.");
+  session.connection.changeSetting(name.toLowerCase(), value ?? undefined, isLocal);
   return currentSetting(session, name);
 }
+
+function connectionOf({ connection }: SystemSession, caller: string): SystemConnection {
+  if (connection === undefined) throw conditionError("feature_not_supported", `${caller} needs the PostgreSQL port.`);
+  return connection;
+}
+
+/** The user is an optional first argument. It tells what the table allows, since only a broker knows the ACLs. */
+function hasTablePrivilege({ objects }: SystemSession, ...values: (string | number | null)[]): boolean | undefined {
+  if (values.includes(null)) return undefined;
+  const [table, privileges] = values.slice(-2).map(String) as [string, string];
+  const found = objects.classes.get(objectNamesOf("REGCLASS", objects).type.objectName?.oidOf?.(table) ?? 0);
+  return found && (/select/i.test(privileges) || (isWritable(found) && /insert|update|delete/i.test(privileges)));
+}
+
+const keywordType: SqlType = { kind: "STRUCT", fields: [{ name: "word", type: typeNamed("text") }] };
+const keywords = [...standardReservedWords].map((word) => [word.toLowerCase()]);
+
+/** Each item with its position. */
+const expandArray = prepared("", "array", (array) => {
+  const items = array.type.kind === "ARRAY" ? array.type.items : array.type;
+  const fields = [
+    { name: "x", type: items },
+    { name: "n", type: typeNamed("int4") },
+  ];
+  return strict({ kind: "ARRAY", items: { kind: "STRUCT", fields } }, [array], (all: Row) =>
+    all.map((item, at) => [item, at + 1]),
+  );
+});
 
 const definitions: readonly Definition[] = [
   define("version", "", "text", (session) => `PostgreSQL ${currentSetting(session, "server_version")} (Samsa)`),
@@ -104,6 +141,27 @@ const definitions: readonly Definition[] = [
   define("current_schema", "", "text", () => "public"),
   define("current_schemas", "boolean", "text[]", (_, all: boolean) => (all ? ["pg_catalog", "public"] : ["public"])),
   define("current_user,current_role,session_user", "", "text", ({ principal }) => roleOf(principal)),
+  define("pg_backend_pid", "", "int4", (session) => connectionOf(session, "pg_backend_pid").processId),
+  define("pg_sleep", "double", "text", (session, seconds: number) => {
+    connectionOf(session, "pg_sleep").delay(seconds > 0 ? seconds * 1000 : 0);
+    return "";
+  }),
+  define("array_lower", "array integer", "int4", (_, items: Row, dimension: number) =>
+    dimension === 1 && items.length > 0 ? 1 : null,
+  ),
+  define("SETOF generate_subscripts", "array integer", "int4[]", (_, items: Row, dimension: number) =>
+    dimension === 1 ? items.map((_, at) => at + 1) : [],
+  ),
+  define("parse_ident", "text", "text[]", (_, name: string) => splitQualifiedName(name)),
+  [
+    "SETOF pg_get_keywords",
+    () => ({
+      names: [],
+      parameters: [],
+      compile: () => lenient({ kind: "ARRAY", items: keywordType }, [], () => keywords),
+    }),
+  ],
+  ["SETOF _pg_expandarray", () => expandArray],
   define("pg_is_in_recovery", "", "bool", () => false),
   define("quote_ident", "text", "text", (_, name: string) => quoteName(name)),
   define("pg_size_pretty", "double", "text", (_, bytes: number) => formatSize(bytes)),
@@ -121,9 +179,12 @@ const definitions: readonly Definition[] = [
     const type = objects.types.get(oid);
     return type === undefined ? "???" : formatType(type, modifier ?? -1);
   }),
-  define("has_schema_privilege", "text text", "bool", (_, schema: string, privilege: string) =>
-    /^usage$/i.test(privilege) ? schemaOids.has(schema) : schema === "public",
-  ),
+  define("has_schema_privilege", "text text text?", "bool", (_, ...values: string[]) => {
+    const [schema = "", privilege = ""] = values.slice(-2);
+    return /^usage$/i.test(privilege) ? schemaOids.has(schema) : schema === "public";
+  }),
+  define("has_table_privilege,has_any_column_privilege", "any any text?", "bool", hasTablePrivilege),
+  define("pg_type_is_visible", "oid", "bool", ({ objects }, oid: number) => objects.types.has(oid) || undefined),
   define("pg_table_is_visible", "oid", "bool", ({ objects }, oid: number) => {
     const found = objects.classes.get(oid);
     return found && found.schema !== "information_schema";
@@ -141,10 +202,16 @@ const definitions: readonly Definition[] = [
     return key?.index?.kind === "primary" ? `PRIMARY KEY ${indexedColumnsOf(key)}` : null;
   }),
 
-  // A service has no comments, sequences, statistics, publications, partitioned tables or advisory locks.
-  define("obj_description,col_description,pg_get_statisticsobjdef_columns", "oid any?", "text", () => null),
+  // A service has no comments, collations, sequences, statistics, publications, partitioned tables or advisory locks.
+  define(
+    "obj_description,col_description,shobj_description,pg_get_partkeydef,pg_get_statisticsobjdef_columns",
+    "oid any?",
+    "text",
+    () => null,
+  ),
   define("pg_get_serial_sequence", "text text", "text", () => null),
-  define("pg_table_size", "oid", "int8", () => null),
+  define("pg_table_size,pg_relation_size,pg_total_relation_size", "oid", "int8", () => null),
+  define("pg_collation_is_visible", "oid", "bool", () => null),
   define("pg_relation_is_publishable", "oid", "bool", () => false),
   define("SETOF pg_partition_ancestors", "oid", "oid[]", () => []),
   define("pg_advisory_unlock_all", "", "text", () => ""),

@@ -2,10 +2,11 @@
 
 import { hash } from "node:crypto";
 import type { Catalogue } from "../catalogue/catalogue.ts";
+import { quoteName } from "../postgresql/parser/words.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import { driverTypes, isDriverArray, oidOfType } from "../values/type-oids.ts";
 import { type Class, classesOf } from "./classes.ts";
-import { formatBuiltInType, quoteName } from "./type-names.ts";
+import { formatBuiltInType } from "./type-names.ts";
 
 export const schemaOids: ReadonlyMap<string, number> = new Map([
   ["pg_catalog", 11],

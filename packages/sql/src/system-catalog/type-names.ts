@@ -1,11 +1,4 @@
-/** How PostgreSQL writes the names of types and other objects. */
-
-import { standardReservedWords } from "../postgresql/parser/words.ts";
-
-export function quoteName(name: string): string {
-  const isBare = /^[a-z_][a-z\d_]*$/.test(name) && !standardReservedWords.has(name.toUpperCase());
-  return isBare ? name : `"${name.replaceAll('"', '""')}"`;
-}
+/** How PostgreSQL writes the names of types. */
 
 /** `%` is the place of a modifier, unless that is last. */
 const longNames: ReadonlyMap<string, string> = new Map(

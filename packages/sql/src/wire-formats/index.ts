@@ -4,5 +4,5 @@ export { timeZoneOf } from "../settings/time-zone.ts";
 export type { Row, SqlValue } from "../values/sql-value.ts";
 export { driverTypeOf, isDriverArray, modifierOfType, oidOfType, typeOfOid } from "../values/type-oids.ts";
 export { binaryFormatOf } from "./binary-format.ts";
-export { splitStatements, wordsOf } from "./split-statements.ts";
+export { splitAfterWord, splitStatements, wordsOf } from "./split-statements.ts";
 export { textFormatOf, type ValueFormat } from "./text-format.ts";

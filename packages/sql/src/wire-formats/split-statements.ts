@@ -29,6 +29,13 @@ export function* splitStatements(text: string): WorkSteps<TextRange[]> {
   return ranges;
 }
 
+/** Splits the text after the first such keyword, which is in upper case. Without one, the second part is empty. */
+export function splitAfterWord(text: string, word: string): readonly [string, string] {
+  for (const { kind, value, end } of scanTokens(text, () => true))
+    if (kind === "word" && value === word) return [text.slice(0, end), text.slice(end)];
+  return [text, ""];
+}
+
 /** The tokens of a statement. Unquoted names are in lower case. */
 export function wordsOf(text: string): string[] {
   return readTokens(text, true)

@@ -153,7 +153,7 @@ test("other isolation levels are refused", () =>
   play(async (connect) => {
     const sql = connect();
     assert.equal(await sql("BEGIN ISOLATION LEVEL SERIALIZABLE"), "0A000");
-    assert.equal(await sql("SET default_transaction_isolation = 'repeatable read'"), "22023");
+    assert.equal(await sql("SET default_transaction_isolation = 'serializable'"), "22023");
   }));
 
 test("a prepared statement follows each later SET TIME ZONE, and its instants stay in UTC", () =>

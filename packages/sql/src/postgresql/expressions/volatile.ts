@@ -6,6 +6,7 @@ import type { CompilerContext, ExpressionCompiler } from "../../expressions/comp
 import type { FunctionCall } from "../../parser/expression-tree.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import type { SqlType } from "../../values/sql-type.ts";
+import type { SqlValue } from "../../values/sql-value.ts";
 import { cast, inZone } from "./conversions.ts";
 import { zoneOfSession } from "./times.ts";
 import { types } from "./types.ts";
@@ -40,8 +41,16 @@ export function compileVolatile(call: FunctionCall, compiler: ExpressionCompiler
   const type = clockTypes.get(call.name.name);
   if (call.name.name === "GEN_RANDOM_UUID" && isPostgresql(compiler.context)) return cast(callOf("UUID"), types.uuid);
   if (type === undefined) return callOf(call.name.name.replace("GEN_RANDOM_", ""));
+  const { parameters } = compiler.context;
+  const { name } = call.name;
+  const ofStatement = parameters?.perRun("now", types.timestamp, () => callOf("UNIX_TIMESTAMP").evaluate([]));
+  const evaluate = (): SqlValue => {
+    const clock = parameters?.transactionClock;
+    const isOfTransaction = name === "TRANSACTION_TIMESTAMP" || (clock?.isNow && name !== "STATEMENT_TIMESTAMP");
+    return (isOfTransaction ? clock?.startMs : undefined) ?? ofStatement?.evaluate([]) ?? null;
+  };
   const now =
-    compiler.context.parameters?.perRun("now", types.timestamp, () => callOf("UNIX_TIMESTAMP").evaluate([])) ??
+    (ofStatement && { ...ofStatement, evaluate }) ??
     startTimes.get(compiler.context) ??
     compiledLiteral(types.timestamp, compiler.context.nowMs ?? callOf("UNIX_TIMESTAMP").evaluate([]));
   startTimes.set(compiler.context, now);

@@ -5,6 +5,7 @@ import { createCompactionCheck } from "../../topics/compacted-topics.ts";
 import { partitionRangesOf, readTopicRecords, type TopicRecord } from "../../topics/topic-records.ts";
 import type { RowBatches } from "./execute-step.ts";
 import { KeyShare } from "./key-share.ts";
+import type { StoredRecord } from "./latest-records.ts";
 import { decodeRecordsToRows } from "./record-rows.ts";
 import type { TopicRowsOptions } from "./source-rows.ts";
 
@@ -30,6 +31,16 @@ export async function* readTableInPasses(step: ReadStep, options: TopicRowsOptio
     if (now.some(({ partition, endOffset }) => endOffset !== ranges.get(partition)?.end))
       throw conditionError("serialization_failure", `The topic ${topic} was compacted while it was read. Try again.`);
   }
+  yield* decodeInPasses(step, records, options, bytesMax);
+}
+
+/** Each call of `records` must yield the same ones. */
+export async function* decodeInPasses(
+  step: ReadStep,
+  records: () => AsyncIterable<readonly StoredRecord[]>,
+  { kafka, log, memory }: TopicRowsOptions,
+  bytesMax: number,
+): RowBatches {
   const share = new KeyShare(bytesMax);
   const checkCompaction = createCompactionCheck(kafka, log);
   do yield* decodeRecordsToRows(step, records(), { log, memory, share, checkCompaction });

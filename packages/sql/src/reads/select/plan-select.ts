@@ -41,7 +41,7 @@ export interface SelectContext {
   readonly catalogue: Catalogue;
   readonly plan: PlanContext;
   readonly principal?: string | undefined;
-  readonly changeSetting?: SystemSession["changeSetting"];
+  readonly connection?: SystemSession["connection"];
   /** Leaves out `pg_catalog` and `information_schema`, whose rows become a part of the plan. */
   readonly omitsSystemCatalog?: true;
 }
@@ -85,11 +85,11 @@ export function planStandardSelect(
   selectContext: SelectContext,
   described?: StandardPlan["fields"],
 ): PlannedStandardSelect {
-  const { text, plan: given, catalogue, properties, principal, changeSetting } = selectContext;
+  const { text, plan: given, catalogue, properties, principal, connection } = selectContext;
   const kind = statement.emit === undefined ? "pull" : "push";
   const context =
     kind === "pull" && isPostgresql(given) && !selectContext.omitsSystemCatalog
-      ? withSystemCatalog(given, catalogue, { properties, principal, changeSetting })
+      ? withSystemCatalog(given, catalogue, { properties, principal, connection })
       : given;
   const { limit, offset, ...unlimited } = statement.query;
   const query = kind === "pull" ? unlimited : statement.query;

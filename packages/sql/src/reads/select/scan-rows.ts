@@ -93,6 +93,7 @@ function createScanReader(
     };
     const rows =
       views.get(source)?.rows() ??
+      options.snapshot?.rowsOf(step, needsOf(source, scans).keys, options) ??
       options.readOwnRows?.(source, needsOf(source, scans).keys, options) ??
       readSourceRows(step, needsOf(source, scans), options);
     return withEventLoopYields(rows, options.kafka.cluster.world.clock);

@@ -14,6 +14,7 @@ import { restorePollIntervalMs, restoreWaitMsMax } from "../pull/restoring-table
 import type { SourceRowsOptions } from "../pull/source-rows.ts";
 import type { StoreReader } from "../select/feed-runner.ts";
 import { explainWait } from "./fresh-reads.ts";
+import type { TransactionSnapshot } from "./transaction-snapshot.ts";
 import type { ViewRead } from "./view-read.ts";
 
 export interface EpochReadOptions extends SourceRowsOptions {
@@ -28,6 +29,8 @@ export interface EpochReadOptions extends SourceRowsOptions {
   /** Set if the session needs the current rows of some stored tables, and not those of an epoch. */
   readonly ownTables?: OwnTables | undefined;
   readonly epochs: ServiceEpochs;
+  /** That of a REPEATABLE READ transaction. */
+  readonly snapshot?: TransactionSnapshot | undefined;
   /** Reads the last step while the next is being committed. A busy view is doing that much of the time. */
   readonly skipsCommitWait?: true;
   /** Gets the step of each view before its rows are read, and again if the query starts again. */
@@ -61,7 +64,8 @@ const briefMs = 1000;
 export const firstReadTimeoutMs = 300_000;
 
 export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochReadOptions): Promise<void> {
-  const { epochs, properties, signal, isForwarded } = options;
+  const { epochs, properties, signal, isForwarded, snapshot } = options;
+  if (snapshot !== undefined) return snapshot.pin(reads, options);
   const within = (timeoutMs: number): Deadline => new Deadline(epochs.kafka.cluster.world.clock, timeoutMs, signal);
   const views = reads.map(({ view }) => view);
   const preferred = options.preferredSteps?.(views);

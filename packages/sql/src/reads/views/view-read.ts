@@ -69,6 +69,17 @@ export class ViewRead {
     return step === undefined || result === undefined || this.#snapshot !== undefined;
   }
 
+  /** Reads exactly this step, from `rows` if a transaction has preserved them. Returns false if that is impossible. */
+  async hold(step: ViewProgress, rows: ResultSnapshot | undefined): Promise<boolean> {
+    const { target } = this.view.running;
+    this.pin(step);
+    if (this.store === undefined && rows && this.#rowOf) this.store = this.#readerOf(rows, rows.readyIndexes);
+    // The topic of a stored table can have lost rows.
+    if (this.store === undefined && target.stored && this.view.task === undefined) await this.#forward(step);
+    if (this.store !== undefined || target.stored) return this.store !== undefined;
+    return (await this.load()) === undefined && this.fits(step);
+  }
+
   /** Gets the rows that the store does not have. Returns the reason if it is better to wait for a restore. */
   async load(): Promise<TableRestoring | undefined> {
     const { kafka, signal, isForwarded } = this.#options;
@@ -164,7 +175,7 @@ function isUnreachable(error: unknown): boolean {
 }
 
 /** Compaction removes only aborted records and markers there, so the step needs no extension. */
-async function* recordsBefore(
+export async function* recordsBefore(
   ends: readonly number[],
   batches: ReturnType<StepRecords["upTo"]>,
 ): ReturnType<StepRecords["upTo"]> {

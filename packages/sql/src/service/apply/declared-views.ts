@@ -6,10 +6,10 @@ import { storedDefinitionOf, withoutReplacing } from "../../catalogue/view-defin
 import { versionsOfView } from "../../catalogue/view-versions.ts";
 import { spellingOfColumn } from "../../postgresql/binding/sources.ts";
 import { defaultColumnName } from "../../postgresql/expressions/column-names.ts";
+import { quoteName } from "../../postgresql/parser/words.ts";
 import { isPostgresql, versionOfSession } from "../../settings/statement-version.ts";
 import { type DataSource, isGeneratedKey } from "../../sources/source.ts";
 import type { CreateView } from "../../statements/views.ts";
-import { quoteName } from "../../system-catalog/type-names.ts";
 import { printPostgresqlType } from "../../values/postgresql-types.ts";
 import { viewSettingsOf } from "../views/view-replacements.ts";
 import type { InSession } from "./declarations.ts";

@@ -2,7 +2,7 @@
 
 import type { Kafka } from "@samsa/client";
 import type { SourceFault } from "@samsa/client/internals";
-import { foregroundSliceMs, TimeSlice } from "@samsa/env";
+import { foregroundSliceMs, sleep, TimeSlice } from "@samsa/env";
 import { createPlanContext } from "../../catalogue/apply-statement.ts";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { FunctionRegistry } from "../../expressions/calls/registry.ts";
@@ -30,8 +30,9 @@ import { findReadWarnings } from "../problems/query-problems.ts";
 import type { SqlServiceState } from "../service-state.ts";
 import { ChangedColumnsError, isSameForDrivers } from "../sessions/changed-columns.ts";
 import { awaitOwnWrites, ownRowsOptions, waitDeadlineOf } from "../sessions/own-writes.ts";
+import { admitRepeatableRead } from "../sessions/repeatable-read.ts";
 import { changeSetting } from "../sessions/session-settings.ts";
-import { requireUsableSession } from "../sessions/session-state.ts";
+import { requireUsableSession, stateOfSession, transactionClockOf } from "../sessions/session-state.ts";
 import { createStatementLog } from "../sessions/statement-log.ts";
 import type { SelectOptions } from "./start-select.ts";
 
@@ -57,6 +58,8 @@ interface Plan {
   readonly catalogue: Catalogue;
   readonly timeZone: string | undefined;
   readonly visible: CatalogueAndQueries;
+  /** What `pg_sleep` has requested since the last rows. */
+  readonly delay: { ms: number };
   /** When the user's permissions were checked, by the monotonic clock. */
   checkedMs: number;
   /** Set if the plan can have the rows of `pg_catalog` that a user may see, which change with the ACLs. */
@@ -65,6 +68,8 @@ interface Plan {
 
 /** A check costs a request to a broker, which is several times the work of a lookup. */
 const permissionsValidMs = 1000;
+/** That of a timer. */
+const delayMsMax = 2 ** 31 - 1;
 
 export class PreparedSelect implements PreparedStatement {
   readonly parameterTypes: readonly SqlType[];
@@ -133,7 +138,11 @@ export class PreparedSelect implements PreparedStatement {
     requireUsableSession(this.#context.session);
     const { clock } = kafka.cluster.world;
     const plan = this.#takeIdlePlan(values) ?? (await this.#planAgain(values));
-    const { select, visible } = plan;
+    const { select, visible, delay } = plan;
+    const { transaction } = stateOfSession(this.#context.session);
+    if (transaction !== undefined) transaction.hasStarted = true;
+    plan.parameters.transactionClock = transactionClockOf(this.#context.session);
+    delay.ms = 0;
     const memory = this.#context.memory.openAccount();
     const log = createStatementLog(onNotice);
     const options: SelectOptions = {
@@ -156,18 +165,31 @@ export class PreparedSelect implements PreparedStatement {
         await requirePermissions(user, { reads: select.sources.map(({ topic }) => topic) });
         plan.checkedMs = clock.monotonicMs();
       }
-      await awaitOwnWrites(select.sources, this.#context, options);
-      const faults = isFreshRead(properties)
-        ? await awaitFresh(select.sources, { ...options, deadline: waitDeadlineOf(options) })
-        : undefined;
+      let faults: SourceFault[] | undefined;
+      if (transaction?.isolation === "repeatable read" && select.sources.length > 0)
+        faults = await admitRepeatableRead(transaction, select.sources, this.#context, options);
+      else {
+        await awaitOwnWrites(select.sources, this.#context, options);
+        if (isFreshRead(properties))
+          faults = await awaitFresh(select.sources, { ...options, deadline: waitDeadlineOf(options) });
+      }
+      const snapshot = transaction?.snapshot;
+      const reading = snapshot ? { ...options, snapshot, readOwnRows: undefined } : options;
       if (faults !== undefined) onFresh?.(faults);
       for (const error of findReadWarnings(select.sources, visible, { epochs: state.epochs, faults, withRows: true }))
         log(error);
       let count = 0;
-      for await (const rows of withScanReader(select, options, pullBatches)) {
+      const wait = async (): Promise<void> => {
+        await sleep(clock, Math.min(delay.ms, delayMsMax), { signal });
+        signal.throwIfAborted();
+        delay.ms = 0;
+      };
+      for await (const rows of withScanReader(select, reading, pullBatches)) {
+        if (delay.ms > 0) await wait();
         count += rows.length;
         yield rows;
       }
+      if (delay.ms > 0) await wait();
       signal.throwIfAborted();
       return `SELECT ${count}`;
     } finally {
@@ -206,6 +228,7 @@ async function createPlan(
     parameters,
     timeZone: timeZoneOf(properties),
   };
+  const delay = { ms: 0 };
   const select = withSqlErrors(text, () => {
     if (statement.emit !== undefined)
       throw new StatementError(
@@ -218,7 +241,13 @@ async function createPlan(
       plan,
       catalogue: visible.catalogue,
       principal: user?.principal,
-      changeSetting: (name, value, isLocal) => changeSetting(name, value, { session, isLocal }),
+      connection: {
+        processId: session.processId,
+        changeSetting: (name, value, isLocal) => changeSetting(name, value, { session, isLocal }),
+        delay(ms) {
+          delay.ms += ms;
+        },
+      },
     });
   });
   const expiresMs =
@@ -227,6 +256,7 @@ async function createPlan(
       : undefined;
   return {
     expiresMs,
+    delay,
     select,
     parameters,
     catalogue,

@@ -24,10 +24,10 @@ export async function controlSession(
   context: WriteContext,
   notify: Notify,
 ): Promise<string> {
-  const { command, savepoint, isReadOnly } = statement;
+  const { command, savepoint, isReadOnly, isolation } = statement;
   const { session, memory } = context;
   const state = stateOfSession(session);
-  if (savepoint !== undefined) return useSavepoint(statement, session, notify);
+  if (savepoint !== undefined) return applySavepointCommand(statement, session, notify);
   if (isTransactionEnd(statement))
     return endTransaction(command === "COMMIT" || command === "END" ? "COMMIT" : "ROLLBACK", context, notify);
   if (command === "BEGIN" || command === "START TRANSACTION") {
@@ -35,6 +35,12 @@ export async function controlSession(
     else {
       state.transaction = {
         status: "open",
+        isolation:
+          state.hasChosenIsolation && session.properties.get("default_transaction_isolation") === "repeatable read"
+            ? "repeatable read"
+            : "read committed",
+        hasStarted: false,
+        startMs: context.state.epochs.nowMs(),
         pending: new PendingWrites(memory.openAccount()),
         savepoints: [],
         locals: new Map(),
@@ -43,10 +49,12 @@ export async function controlSession(
       addSavepoint(undefined, state.transaction, session);
     }
   }
-  if (isReadOnly !== undefined) {
-    const name = `${command === "SET SESSION CHARACTERISTICS" ? "default_" : ""}transaction_read_only`;
-    changeSetting(name, isReadOnly ? "on" : "off", { session, notify });
-  }
+  const prefix = command === "SET SESSION CHARACTERISTICS" ? "default_" : "";
+  if (isReadOnly !== undefined)
+    changeSetting(`${prefix}transaction_read_only`, isReadOnly ? "on" : "off", { session, notify });
+  // Outside a transaction, 0.10 took READ COMMITTED without a notice.
+  if (isolation !== undefined && (prefix !== "" || state.transaction !== undefined || isolation === "repeatable read"))
+    changeSetting(`${prefix}transaction_isolation`, isolation, { session, notify });
   if (command === "DISCARD ALL" && state.transaction !== undefined)
     throw conditionError("active_sql_transaction", "DISCARD ALL cannot run in a transaction.");
   if (command === "DISCARD ALL" || command === "RESET ALL")
@@ -75,11 +83,16 @@ async function endTransaction(command: "COMMIT" | "ROLLBACK", context: WriteCont
     return tag;
   } finally {
     transaction.pending.truncate();
+    transaction.snapshot?.close();
     if (tag === "ROLLBACK") rollBack(0, transaction, session, notify);
   }
 }
 
-function useSavepoint({ command, savepoint: name = "" }: SessionControl, session: Session, notify: Notify): string {
+function applySavepointCommand(
+  { command, savepoint: name = "" }: SessionControl,
+  session: Session,
+  notify: Notify,
+): string {
   const { transaction } = stateOfSession(session);
   if (transaction === undefined)
     throw conditionError("no_active_sql_transaction", "A savepoint needs an open transaction.");

@@ -26,7 +26,7 @@ import { controlSession } from "./control-session.ts";
 import { entityTableOf } from "./entity-rows.ts";
 import { executeWrite } from "./execute-write.ts";
 import { changeSetting, showSetting } from "./session-settings.ts";
-import { requireUsableSession } from "./session-state.ts";
+import { requireUsableSession, transactionClockOf } from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
 
 interface CommandContext extends WriteContext {
@@ -82,6 +82,7 @@ async function prepareWrite(statement: WriteRows, types: GivenTypes, context: Co
   const slice = new TimeSlice(context.world.clock, foregroundSliceMs);
   const planWith = async (parameters: QueryParameters, catalogue: Catalogue): Promise<PlannedWrite> => {
     slice.begin();
+    parameters.transactionClock = transactionClockOf(context.session);
     const plan = { ...createPlanContext(catalogue, functions, postgresqlVersion), parameters };
     const steps = wrapSteps(planWrite(statement, { text, properties, catalogue, plan }), (step) =>
       withSqlErrors(text, step),

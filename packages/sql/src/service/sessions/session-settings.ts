@@ -2,12 +2,12 @@
 
 import { conditionError } from "../../parser/sql-state.ts";
 import { findZone } from "../../postgresql/expressions/times.ts";
-import { postgresqlSettingOf, postgresqlSettings } from "../../settings/postgresql-settings.ts";
+import { findPostgresqlSetting, postgresqlSettingOf, postgresqlSettings } from "../../settings/postgresql-settings.ts";
 import { settingNameError, settingValueError, settingValueOf } from "../../settings/settings.ts";
 import type { ShowSetting } from "../../statements/postgresql/session-control.ts";
 import { propertyNameOf } from "../../statements/settings.ts";
 import type { Session, StatementRunOptions } from "../engine.ts";
-import { stateOfSession } from "./session-state.ts";
+import { type Isolation, stateOfSession } from "./session-state.ts";
 
 interface SettingChange {
   readonly session: Session;
@@ -15,13 +15,23 @@ interface SettingChange {
   readonly notify?: StatementRunOptions["onNotice"];
 }
 
+const settingsMax = 300;
+const isolationSettings = ["transaction_isolation", "default_transaction_isolation"];
+
 /** Undefined resets the setting. Throws if the name or the value is refused. */
 export function changeSetting(
   name: string,
   given: string | undefined,
   { session, isLocal, notify }: SettingChange,
 ): void {
-  const value = given === undefined ? session.defaults?.get(name) : checkedSetting(name, given);
+  // `checkedSetting` refuses this level, because the SET of a request would have no effect.
+  const isRepeatable = isolationSettings.includes(name) && given?.trim().toLowerCase() === "repeatable read";
+  const value =
+    given === undefined ? session.defaults?.get(name) : isRepeatable ? "repeatable read" : checkedSetting(name, given);
+  if (name === "default_transaction_isolation") stateOfSession(session).hasChosenIsolation = true;
+  if (name === "transaction_isolation") changeIsolation(session, isRepeatable ? "repeatable read" : "read committed");
+  if (session.properties.size >= settingsMax && value !== undefined && !session.properties.has(name))
+    throw conditionError("program_limit_exceeded", `A session can have at most ${settingsMax} settings.`);
   const locals = stateOfSession(session).transaction?.locals;
   if (!isLocal && !name.startsWith("transaction_")) locals?.delete(name);
   else if (locals === undefined) {
@@ -31,6 +41,14 @@ export function changeSetting(
   putProperty(session, name, value);
 }
 
+function changeIsolation(session: Session, isolation: Isolation): void {
+  const { transaction } = stateOfSession(session);
+  if (transaction === undefined || transaction.isolation === isolation) return;
+  if (transaction.hasStarted || transaction.savepoints.length > 1)
+    throw conditionError("active_sql_transaction", "The isolation level must be set before any query or savepoint.");
+  transaction.isolation = isolation;
+}
+
 export function putProperty({ properties }: Session, name: string, value: string | undefined): void {
   if (value === undefined) properties.delete(name);
   else properties.set(name, value);
@@ -38,7 +56,7 @@ export function putProperty({ properties }: Session, name: string, value: string
 
 /** Returns the value as SHOW has it. */
 export function checkedSetting(name: string, value: string): string {
-  const setting = postgresqlSettings.get(name);
+  const setting = findPostgresqlSetting(name);
   if (setting === undefined) {
     const reason = settingValueError(name, value);
     if (reason === undefined) return value;
@@ -46,7 +64,7 @@ export function checkedSetting(name: string, value: string): string {
   }
   if (setting.normalize === undefined)
     throw conditionError("cant_change_runtime_param", `${setting.name} cannot be changed.`);
-  const normalized = setting.normalize(value.trim());
+  const normalized = setting.normalize(postgresqlSettings.has(name) ? value.trim() : value);
   if (normalized === undefined)
     throw conditionError("invalid_parameter_value", `${setting.name} supports ${setting.allowed}, not '${value}'.`);
   if (name === "timezone") findZone(normalized);
@@ -58,7 +76,7 @@ export function showSetting(
   { properties }: Session,
 ): { readonly name: string; readonly value: string } {
   const name = propertyNameOf(statement);
-  const known = postgresqlSettings.get(name);
+  const known = postgresqlSettings.get(name) ?? (properties.has(name) ? findPostgresqlSetting(name) : undefined);
   const reason = known === undefined ? settingNameError(name) : undefined;
   if (reason !== undefined) throw conditionError("undefined_object", reason);
   return {

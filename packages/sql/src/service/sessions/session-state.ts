@@ -1,9 +1,13 @@
 /** The transaction of a session, and what the session has written. */
 
+import type { QueryParameters } from "../../expressions/parameters.ts";
 import { conditionError } from "../../parser/sql-state.ts";
+import type { TransactionSnapshot } from "../../reads/views/transaction-snapshot.ts";
 import { postgresqlSettingOf } from "../../settings/postgresql-settings.ts";
 import type { PendingWrites, WriteMark } from "../../writes/pending-writes.ts";
 import type { Session } from "../engine.ts";
+
+export type Isolation = "read committed" | "repeatable read";
 
 export interface Savepoint {
   /** Undefined for the beginning of the transaction. */
@@ -16,6 +20,12 @@ export interface Savepoint {
 
 export interface SessionTransaction {
   status: "open" | "failed";
+  isolation: Isolation;
+  /** Whether it has run a SELECT or a write. Its isolation level is then fixed. */
+  hasStarted: boolean;
+  /** Taken by the first read at REPEATABLE READ. */
+  snapshot?: TransactionSnapshot;
+  readonly startMs: number;
   readonly pending: PendingWrites;
   /** The oldest comes first. */
   readonly savepoints: Savepoint[];
@@ -27,6 +37,8 @@ export interface SessionTransaction {
 
 interface SessionState {
   transaction: SessionTransaction | undefined;
+  /** Whether a SET has chosen its default isolation level. In the properties of a request, that has no effect. */
+  hasChosenIsolation?: true;
   /** The topics of all its commits. */
   readonly written: Set<string>;
   /** The lists of sources that are known to include its last commit. */
@@ -62,7 +74,16 @@ export function failTransaction(session: Session): void {
 export function endSession(session: Session): void {
   const state = stateOfSession(session);
   state.transaction?.pending.truncate();
+  state.transaction?.snapshot?.close();
   state.transaction = undefined;
+}
+
+/** 0.10 promised that `now()` is the time of its statement, so a session must ask for PostgreSQL's rule. */
+export function transactionClockOf(session: Session): QueryParameters["transactionClock"] {
+  const { transaction } = stateOfSession(session);
+  if (transaction === undefined) return undefined;
+  const isNow = transaction.isolation === "repeatable read" || session.properties.get("samsa.stable_now") === "on";
+  return { startMs: transaction.startMs, isNow };
 }
 
 export function requireUsableSession(session: Session): void {
@@ -73,7 +94,12 @@ export function requireUsableSession(session: Session): void {
     );
 }
 
-export function requireWritableSession({ properties }: Session): void {
+export function requireWritableSession(session: Session): void {
+  const { properties } = session;
+  const { transaction } = stateOfSession(session);
   if (postgresqlSettingOf(properties, "transaction_read_only") === "on")
     throw conditionError("read_only_sql_transaction", "The transaction is read-only.");
+  if (transaction?.isolation === "repeatable read")
+    throw conditionError("feature_not_supported", "A REPEATABLE READ transaction can only read. Use READ COMMITTED.");
+  if (transaction !== undefined) transaction.hasStarted = true;
 }

@@ -1,7 +1,7 @@
 /**
  * The statements with which drivers control a session:
  *
- *     BEGIN | START TRANSACTION | SET TRANSACTION [ISOLATION LEVEL READ COMMITTED] [READ ONLY | READ WRITE]
+ *     BEGIN | START TRANSACTION | SET TRANSACTION [ISOLATION LEVEL level] [READ ONLY | READ WRITE]
  *     COMMIT      ROLLBACK      SAVEPOINT name      RELEASE name      ROLLBACK TO name
  *     RESET ALL      DISCARD ALL      SHOW name
  */
@@ -19,6 +19,7 @@ export interface SessionControl extends SyntaxNode {
   readonly command: (typeof commandsWithModes | typeof otherCommands)[number];
   readonly savepoint?: string;
   readonly isReadOnly?: boolean;
+  readonly isolation?: "read committed" | "repeatable read";
   readonly text: string;
 }
 
@@ -64,31 +65,33 @@ function isSettingAhead(reader: TokenReader): boolean {
 function readClauses(
   reader: TokenReader,
   command: SessionControl["command"],
-): Pick<SessionControl, "savepoint" | "isReadOnly"> {
+): Pick<SessionControl, "savepoint" | "isReadOnly" | "isolation"> {
   if (command === "UNLISTEN") reader.expectSymbol("*");
   if (command !== "SAVEPOINT" && command !== "RELEASE") {
     ["WORK", "TRANSACTION", "AS TRANSACTION"].some((phrase) => takePhrase(reader, phrase));
     refuseUnsupported(reader, ["AND CHAIN", "PREPARED", "SNAPSHOT"]);
-    if (commandsWithModes.some((each) => each === command)) return present("isReadOnly", readModes(reader));
+    if (commandsWithModes.some((each) => each === command)) return readModes(reader);
     if (command !== "ROLLBACK" || !takePhrase(reader, "TO")) return {};
   }
   takePhrase(reader, "SAVEPOINT");
   return { savepoint: inOwnDialect(reader, (own) => own.readLabel()).name };
 }
 
-/** Returns whether the transaction is read-only, if a mode says so. */
-function readModes(reader: TokenReader): boolean | undefined {
+function readModes(reader: TokenReader): Pick<SessionControl, "isReadOnly" | "isolation"> {
+  let isolation: SessionControl["isolation"];
   let isReadOnly: boolean | undefined;
   for (; !isAtStatementEnd(reader); reader.takeSymbol(",")) {
-    refuseUnsupported(reader, ["ISOLATION LEVEL SERIALIZABLE", "ISOLATION LEVEL REPEATABLE READ"]);
-    if (reader.takeWord("ISOLATION", "LEVEL", "READ")) {
+    refuseUnsupported(reader, ["ISOLATION LEVEL SERIALIZABLE"]);
+    if (takePhrase(reader, "ISOLATION LEVEL REPEATABLE READ")) isolation = "repeatable read";
+    else if (reader.takeWord("ISOLATION", "LEVEL", "READ")) {
+      isolation = "read committed";
       if (!takePhrase(reader, "UNCOMMITTED")) reader.expectWord("COMMITTED");
     } else if (reader.takeWord("READ")) {
       isReadOnly = reader.takeWord("ONLY");
       if (!isReadOnly) reader.expectWord("WRITE");
     } else if (!takePhrase(reader, "DEFERRABLE") && !takePhrase(reader, "NOT DEFERRABLE")) reader.expectSymbol(";");
   }
-  return isReadOnly;
+  return { ...present("isReadOnly", isReadOnly), ...present("isolation", isolation) };
 }
 
 /** COMMIT or ROLLBACK, also to a savepoint. */
