@@ -6,6 +6,7 @@
 import type { StatementChangeListener } from "@samsa/sql";
 import { splitStatements, timeZoneOf, typeOfOid } from "@samsa/sql/wire-formats";
 import type { Channel } from "./channel.ts";
+import { prepareCursorStatement } from "./cursors.ts";
 import { type MessageReader, requestTypes } from "./message-reader.ts";
 import { responseTypes } from "./message-writer.ts";
 import { NamedObjects } from "./named-objects.ts";
@@ -52,7 +53,7 @@ export class Connection {
     const { output } = this.#channel;
     try {
       output.begin(responseTypes.authentication).int32(0).end();
-      this.#session.start(parameters);
+      this.#session.start(parameters, key.processId);
       output.begin(responseTypes.backendKeyData).int32(key.processId).int32(key.secret).end();
       this.#ready();
       await this.#handleAll();
@@ -194,9 +195,10 @@ export class Connection {
   ): Promise<Statement> {
     const text = whole.slice(start, end);
     this.#source = { text: whole, start };
+    const types = oids.map(typeOfOid);
     const prepared =
       prepareOwnStatement(text, this.#statements, this.#portals) ??
-      (await this.#session.prepare(text, oids.map(typeOfOid)));
+      (await (prepareCursorStatement(text, types, this.#session, this.#portals) ?? this.#session.prepare(text, types)));
     return new Statement(prepared, this.#source, oids);
   }
 

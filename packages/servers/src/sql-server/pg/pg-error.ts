@@ -7,6 +7,7 @@ const codes = {
   character_not_in_repertoire: "22021",
   invalid_text_representation: "22P02",
   invalid_binary_representation: "22P03",
+  no_active_sql_transaction: "25P01",
   idle_in_transaction_session_timeout: "25P03",
   invalid_sql_statement_name: "26000",
   invalid_authorization_specification: "28000",

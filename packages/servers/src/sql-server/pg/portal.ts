@@ -1,5 +1,5 @@
 /** One run of a statement, whose rows a client can fetch in parts. */
-import type { StatementChangeListener, StatementRun } from "@samsa/sql";
+import type { StatementChangeListener, StatementRun, StatementRunOptions } from "@samsa/sql";
 import type { Row, SqlValue, ValueFormat } from "@samsa/sql/wire-formats";
 import type { Channel } from "./channel.ts";
 import { receiveCopyData, sendCopyData } from "./copy.ts";
@@ -64,6 +64,21 @@ export class Portal {
       this.#release();
       throw reason;
     }
+  }
+
+  /** For a cursor: returns at most that many rows, and none at the end. It starts the run, also for a count of zero. */
+  async take(rowsMax: number, onNotice: StatementRunOptions["onNotice"]): Promise<readonly Row[]> {
+    const { signal } = this.#aborting;
+    this.#run ??= this.statement.prepared.run(this.#values, { signal, onNotice });
+    while (this.#state === "ready" && this.#sentOfBatch === this.#batch.length) {
+      const next = await this.#run.next();
+      signal.throwIfAborted();
+      if (next.done) this.#state = "done";
+      else [this.#batch, this.#sentOfBatch] = [next.value, 0];
+    }
+    const rows = this.#batch.slice(this.#sentOfBatch, this.#sentOfBatch + rowsMax);
+    this.#sentOfBatch += rows.length;
+    return rows;
   }
 
   abort(reason: unknown): void {

@@ -47,6 +47,40 @@ suite("the PostgreSQL port", () => {
     assert.equal(await client.send(bind("", "s", "1"), sync), "E:26000 Z:I");
   });
 
+  test("a cursor returns its rows in parts, and ends with its transaction", async () => {
+    using client = await RawPgClient.open(port);
+    const declare = 'DECLARE "for" NO SCROLL CURSOR FOR SELECT generate_series(1, 4)';
+    assert.equal(await client.send(query(declare)), "E:25P01 Z:I");
+    assert.equal(
+      await client.send(query(`BEGIN; ${declare}; FETCH "for"; FETCH FORWARD 2 FROM "for"; FETCH ALL IN "for"`)),
+      "C:BEGIN C:DECLARE CURSOR T D:1 C:FETCH 1 T D:2 D:3 C:FETCH 2 T D:4 C:FETCH 1 Z:T",
+    );
+    assert.equal(await client.send(query('FETCH 9 "for"; COMMIT')), "T C:FETCH 0 C:COMMIT Z:I");
+    assert.equal(await client.send(query('FETCH "for"')), "E:34000 Z:I");
+    for (const text of ["FETCH BACKWARD 1 c", "FETCH 0 c", "DECLARE c CURSOR WITH HOLD FOR SELECT 1", "DECLARE"])
+      assert.equal(await client.send(query(text)), "E:0A000 Z:I", text);
+    assert.equal(await client.send(query("DECLARE c CURSOR FOR COMMIT")), "E:42601 Z:I");
+  });
+
+  test("a session has settings of its own, a process id, and a timeout for pg_sleep", async () => {
+    using client = await RawPgClient.open(port, "app.role", "Reader");
+    const rowsOf = async (text: string) => (await client.send(query(text))).match(/[DE]:\S*/g)?.join(" ");
+    assert.equal(await rowsOf("SELECT pg_backend_pid()"), `D:${client.key.readInt32BE()}`);
+    assert.equal(
+      await rowsOf("SET App.Tenant = 'Ab'; SHOW app.tenant; SELECT current_setting('app.role')"),
+      "D:Ab D:Reader",
+    );
+    assert.equal(
+      await rowsOf("BEGIN; SELECT set_config('app.tenant', 'c', true); COMMIT; SHOW app.tenant"),
+      "D:c D:Ab",
+    );
+    assert.equal(await rowsOf("SELECT current_setting('app.none', true) IS NULL; SHOW app.none"), "D:t E:42704");
+    for (const name of ["samsa.frehs", "auto.offset.rest", "request.samsa.view.ranges", "tenant"])
+      assert.equal(await rowsOf(`SET ${name} = 'x'`), "E:42704", name);
+    assert.equal(await rowsOf(Array.from({ length: 300 }, (_, at) => `SET app.n${at} = 1`).join(";")), "E:54000");
+    assert.equal(await rowsOf("RESET ALL; SET statement_timeout = 20; SELECT pg_sleep(1e12)"), "E:57014");
+  });
+
   test("portals of one statement are fetched in parts, and end with their transaction", async () => {
     using client = await RawPgClient.open(port);
     await client.send(query("BEGIN"));

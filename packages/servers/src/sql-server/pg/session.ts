@@ -71,7 +71,8 @@ export class PgSession {
   }
 
   /** Throws if a setting is refused. RESET returns to these values. */
-  start(parameters: ReadonlyMap<string, string>): void {
+  start(parameters: ReadonlyMap<string, string>, processId: number): void {
+    this.#session.processId = processId;
     for (const [name, value] of parameters) {
       if (name === "replication" || isDialectSetting(name))
         throw new PgError("feature_not_supported", `This port does not support the parameter ${name}.`);
@@ -120,6 +121,8 @@ export class PgSession {
 
   async #control(command: "BEGIN" | "COMMIT" | "ROLLBACK"): Promise<void> {
     this.#isInImplicitTransaction = command === "BEGIN";
-    await (await this.prepare(command)).run([], { signal: this.#channel.closed }).next();
+    // The session's default level can be one that only reads.
+    const text = command === "BEGIN" ? "BEGIN ISOLATION LEVEL READ COMMITTED" : command;
+    await (await this.prepare(text)).run([], { signal: this.#channel.closed }).next();
   }
 }
