@@ -54,6 +54,9 @@ export const paths = {
   postgres: join(cacheDirectory, "postgres"),
   nodeDrivers: join(cacheDirectory, "node-drivers"),
   driversPython: join(cacheDirectory, "python-drivers", "bin", "python"),
+  orms: join(cacheDirectory, "orms"),
+  toolsPython: join(cacheDirectory, "python-tools", "bin", "python"),
+  jdbcMetadata: join(cacheDirectory, "jdbc-metadata"),
   jdbc: join(cacheDirectory, "jdbc"),
   pgx: join(cacheDirectory, "pgx", "pgx"),
   registryClients: join(cacheDirectory, "registry-clients"),
@@ -280,10 +283,30 @@ function installNodeDrivers(): void {
   once(paths.nodeDrivers, packages.join(), () => sh("npm", [...options, ...packages]));
 }
 
+function installOrms(): void {
+  const prisma = ["prisma", "@prisma/client", "@prisma/adapter-pg"].map((name) => `${name}@7.10.1`);
+  const packages = ["pg@8.23.1", "typeorm@1.1.4", "sequelize@6.37.8", "knex@3.3.0", ...prisma];
+  const schema = readFileSync(join(sourceDirectory, "tools", "schema.prisma"), "utf8");
+  once(paths.orms, packages.join() + schema, () => {
+    sh("npm", ["install", "--silent", "--ignore-scripts", "--no-audit", "--prefix", paths.orms, ...packages]);
+    writeFileSync(join(paths.orms, "schema.prisma"), schema);
+    // Prisma would download its engine for migrations, which generating a client does not need.
+    const env = { PRISMA_SCHEMA_ENGINE_BINARY: "/bin/false", CHECKPOINT_DISABLE: "1" };
+    sh(process.execPath, ["node_modules/prisma/build/index.js", "generate", "--no-hints"], { cwd: paths.orms, env });
+  });
+}
+
+const jdbcDriver = dependency("org.postgresql", "postgresql", "42.7.8");
+
+function installPostgresTools(): void {
+  installPython(paths.toolsPython, "tools/requirements.txt");
+  installJavaProgram(paths.jdbcMetadata, "jdbc-metadata", [jdbcDriver]);
+}
+
 function installPostgresDrivers(): void {
   installNodeDrivers();
   installPython(paths.driversPython, "drivers/requirements.txt");
-  installJavaProgram(paths.jdbc, "jdbc", [dependency("org.postgresql", "postgresql", "42.7.8")]);
+  installJavaProgram(paths.jdbc, "jdbc", [jdbcDriver]);
   installGoProgram(paths.pgx, "pgx");
 }
 
@@ -466,7 +489,9 @@ export type Prerequisite =
   | "postgres"
   | "registry-clients"
   | "node-drivers"
+  | "orms"
   | "postgres-drivers"
+  | "postgres-tools"
   | "postgres-server"
   | "redis"
   | "nginx"
@@ -501,6 +526,8 @@ export function install(needs: readonly Prerequisite[], log: (line: string) => v
     if (need === "flink") installFlink();
     if (need === "franz") installGoProgram(paths.franz, "go");
     if (need === "node-drivers") installNodeDrivers();
+    if (need === "orms") installOrms();
+    if (need === "postgres-tools") installPostgresTools();
     if (need === "postgres-drivers") installPostgresDrivers();
     if (need === "s3-server") installS3Server();
     if (need === "java-clients") installJavaClients();
