@@ -1,10 +1,10 @@
 /** Why a query cannot be live, and what would help. */
 import { LiveError } from "../live-client/protocol.ts";
 import { defaultSpelling } from "../parser/names.ts";
+import { quoteName } from "../postgresql/parser/words.ts";
 import { adviseIndexes } from "../reads/access/index-advice.ts";
 import type { PlannedStandardSelect } from "../reads/select/plan-select.ts";
 import { type DataSource, isLogOfRows } from "../sources/source.ts";
-import { quoteName } from "../system-catalog/type-names.ts";
 import type { ReadLimitExceeded } from "./read-set.ts";
 
 export const runMsMax = 30_000;

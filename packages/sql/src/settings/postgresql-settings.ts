@@ -77,6 +77,7 @@ export const postgresqlSettings: ReadonlyMap<string, PostgresqlSetting> = new Ma
     jit: flag("off"),
     lock_timeout: duration,
     max_identifier_length: { default: "63" },
+    max_index_keys: { default: "32" },
     row_security: flag("on"),
     "samsa.stable_now": flag("off"),
     // Tools that qualify all names leave only pg_catalog, or nothing.

@@ -3,13 +3,13 @@
 import { defaultSpelling } from "../../parser/names.ts";
 import { relationOfSource } from "../../planning/read-source.ts";
 import { isIndexable } from "../../postgresql/binding/condition-bounds.ts";
+import { quoteName } from "../../postgresql/parser/words.ts";
 import { allBounds } from "../../postgresql/relations/bounds.ts";
 import type { Relation, Scan, SortColumn } from "../../postgresql/relations/relation.ts";
 import { type Column, isEquality, type Scalar } from "../../postgresql/relations/scalar.ts";
 import { inputsOf } from "../../postgresql/relations/traverse.ts";
 import type { DataSource, IndexColumn, ViewIndex } from "../../sources/source.ts";
 import { ascending } from "../../storage/sort-keys.ts";
-import { quoteName } from "../../system-catalog/type-names.ts";
 import { declaredIndexes, planReads } from "../select/plan-reads.ts";
 import type { PlannedStandardSelect } from "../select/plan-select.ts";
 import type { AccessPath } from "./access-path.ts";

@@ -174,7 +174,7 @@ export class PreparedSelect implements PreparedStatement {
           faults = await awaitFresh(select.sources, { ...options, deadline: waitDeadlineOf(options) });
       }
       const snapshot = transaction?.snapshot;
-      const reading = snapshot ? { ...options, snapshot, readOwnRows: undefined } : options;
+      const reading = snapshot ? { ...options, snapshot } : options;
       if (faults !== undefined) onFresh?.(faults);
       for (const error of findReadWarnings(select.sources, visible, { epochs: state.epochs, faults, withRows: true }))
         log(error);

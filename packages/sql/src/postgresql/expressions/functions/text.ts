@@ -95,7 +95,10 @@ function format([pattern, ...values]: SqlValue[]): SqlValue {
   return pattern.replaceAll(/%.?/g, (sign) => {
     if (sign === "%%") return "%";
     if ((sign !== "%s" && sign !== "%I") || values.length === 0)
-      throw conditionError("feature_not_supported", "format supports %s, %I and %%, and needs an argument for each %s and %I.");
+      throw conditionError(
+        "feature_not_supported",
+        "format supports %s, %I and %%, and needs an argument for each %s and %I.",
+      );
     const value = values.shift() ?? null;
     if (sign === "%s") return String(value ?? "");
     if (value === null) throw conditionError("data_exception", "NULL cannot be formatted as a name.");
