@@ -20,7 +20,8 @@ export interface HttpStreamRequest {
   readonly url: URL;
   /** The names are in lower case. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  readonly body?: string | Uint8Array | undefined;
+  /** If its chunks end with an error, the request is cut off, and fails with that error. */
+  readonly body?: string | Uint8Array | AsyncIterable<Uint8Array> | undefined;
   /** For `https:`. By default the platform's authorities are trusted. */
   readonly tls?: TlsOptions | undefined;
   /** The timeout for the complete response. */

@@ -29,9 +29,16 @@ export function sendWithNodeHttp(request: HttpStreamRequest, signal: AbortSignal
     };
     signal.addEventListener("abort", () => fail(new Error("the request was aborted")), { once: true });
     if (idleTimeoutMs !== undefined) sent.on("timeout", () => fail(httpTimeoutError(idleTimeoutMs)));
+    sent.on("error", (error) => reject(withMessage(error)));
+    if (isStreamed(body))
+      process.getBuiltinModule("node:stream").Readable.from(body, { highWaterMark: 1 }).on("error", fail).pipe(sent);
     // As a Buffer, because Node would encode the headers like a text that follows them.
-    sent.on("error", (error) => reject(withMessage(error))).end(typeof body === "string" ? Buffer.from(body) : body);
+    else sent.end(typeof body === "string" ? Buffer.from(body) : body);
   });
+}
+
+function isStreamed(body: HttpStreamRequest["body"]): body is AsyncIterable<Uint8Array> {
+  return typeof body === "object" && Symbol.asyncIterator in body;
 }
 
 function moduleFor({ protocol }: URL): Pick<typeof import("node:http"), "request" | "Agent"> {
@@ -46,7 +53,7 @@ function optionsOf(request: HttpStreamRequest): RequestOptions {
       // Some firewalls refuse requests without it.
       "user-agent": "samsa",
       ...Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, asLatin1(value)])),
-      ...(body === undefined ? {} : { "content-length": String(Buffer.byteLength(body)) }),
+      ...(body === undefined || isStreamed(body) ? {} : { "content-length": String(Buffer.byteLength(body)) }),
     },
     agent: agentOf(request),
     maxHeaderSize: headerBytesMax,

@@ -20,6 +20,8 @@ const readBytes = 16 * 1024;
 export function createSimulatedHttpTransport(network: Network): HttpTransport {
   return ({ method, url, headers = {}, body = "" }: HttpStreamRequest, signal: AbortSignal) =>
     new Promise<HttpStreamResponse>((resolve, reject) => {
+      if (typeof body === "object" && Symbol.asyncIterator in body)
+        throw new Error("A simulated request cannot be streamed.");
       const request = { method, path: url.pathname + url.search, headers, body: Buffer.from(body) };
       const connection = network.connect(
         { host: url.hostname, port: Number(url.port) || 80, tls: url.protocol === "https:" ? {} : undefined },
