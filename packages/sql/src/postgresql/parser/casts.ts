@@ -29,7 +29,13 @@ const typeNames = Object.entries({
 
 /** Parses a type, and returns the cast of the value to it. */
 export function readCastTo(reader: TokenReader, value: Expression, start: number): Expression {
+  // PostgreSQL prints a literal without a type in this way.
+  if (reader.isPostgresql && value.type === "null" && takePhrase(reader, "UNKNOWN")) return value;
+  const isInterval = reader.isPostgresql && reader.wordAhead(0) === "INTERVAL";
   const { to, modifier } = readType(reader);
+  // It also prints the unit of a literal, whose text then has only whole units.
+  const hasUnit = /^(?:YEAR|MONTH|DAY|HOUR|MINUTE|SECOND)$/.test(reader.wordAhead(0));
+  if (isInterval && hasUnit && value.type === "text" && /[:a-z]/.test(value.value)) reader.advance();
   if (reader.symbolAhead(0) === "[" && reader.symbolAhead(1) === "]") {
     if (modifier !== undefined) reader.refuse("a length or precision is not supported in this array type");
     reader.advance();

@@ -50,6 +50,7 @@ const operatorRows: readonly (readonly [string, number, OperationReader])[] = [
   ["= <> != < <= > >=", precedences.comparison, readComparison],
   ["NOT BETWEEN IN LIKE ILIKE", precedences.test, readTest],
   ["|| -> ->> #> #>> ~ ~* !~ !~* @> <@ && ? ?| ?& & | # << >> @@", precedences.other, readInfix],
+  ["~~ ~~* !~~ !~~*", precedences.other, readLikeOperator],
   ["OPERATOR", precedences.other, readQualifiedOperator],
   ["+ -", precedences.sum, readInfix],
   ["* / %", precedences.product, readInfix],
@@ -154,14 +155,30 @@ function readInfix(reader: TokenReader, { operator, precedence, left, start }: O
   return negatedIf(operator.startsWith("!"), operatorCall(operator.replace("!", ""), [left, right], at));
 }
 
+/** LIKE and ILIKE as PostgreSQL prints them. ESCAPE is a call of `like_escape` there. */
+function readLikeOperator(reader: TokenReader, operation: Operation): Expression {
+  const { operator, precedence, left, start } = operation;
+  const [isNegated, word] = [operator.startsWith("!"), operator.endsWith("*") ? "ILIKE" : "LIKE"];
+  const quantified = takeQuantified(reader, { ...operation, operator: isNegated ? `NOT ${word}` : word });
+  if (quantified !== undefined) return quantified;
+  const pattern = readStandardExpression(reader, precedence + 1);
+  const operands =
+    pattern.type === "call" && pattern.name.name === "LIKE_ESCAPE" && pattern.arguments !== "*"
+      ? pattern.arguments.map((each, index) => (index === 1 && each.type === "cast" ? each.value : each))
+      : [pattern];
+  return negatedIf(isNegated, operatorCall(word, [left, ...operands], reader.since(start)));
+}
+
 /** `OPERATOR(pg_catalog.~)`. */
 function readQualifiedOperator(reader: TokenReader, operation: Operation): Expression {
   reader.expectSymbol("(");
   takeSchema(reader);
-  const operator = reader.symbolAhead(0)?.replace("!=", "<>") ?? "";
+  const signs = operatorSigns(reader);
+  const operator = signs.join("").replace("!=", "<>");
   const read = operators.get(operator)?.read;
-  if (read === undefined || ![readInfix, readComparison].includes(read)) return reader.fail("an operator");
-  reader.advance();
+  if (read === undefined || ![readInfix, readComparison, readLikeOperator].includes(read))
+    return reader.fail("an operator");
+  for (const _ of signs) reader.advance();
   reader.expectSymbol(")");
   return read(reader, { ...operation, operator });
 }

@@ -159,6 +159,15 @@ function readNamedArguments(
   );
 }
 
+/** PostgreSQL prints the last arguments of a function such as `json_extract_path` as `VARIADIC ARRAY[…]`. */
+function readArgument(reader: TokenReader): Expression | Expression[] {
+  if (!takePhrase(reader, "VARIADIC ARRAY")) return readStandardExpression(reader);
+  reader.expectSymbol("[");
+  const items = readExpressions(reader);
+  reader.expectSymbol("]");
+  return items;
+}
+
 function readArguments(reader: TokenReader, name: Identifier): Arguments {
   if (reader.takeSymbol("*")) return { arguments: "*" };
   if (reader.isSymbol(")")) return { arguments: [] };
@@ -166,7 +175,7 @@ function readArguments(reader: TokenReader, name: Identifier): Arguments {
   if (names !== undefined) return { arguments: readNamedArguments(reader, name, names) };
   const isDistinct = !takePhrase(reader, "ALL") && takePhrase(reader, "DISTINCT");
   return {
-    arguments: readExpressions(reader),
+    arguments: reader.isPostgresql ? reader.longList(readArgument).flat() : readExpressions(reader),
     ...(isDistinct && { isDistinct }),
     ...(reader.isWord("ORDER") && { orderBy: readOrderBy(reader) }),
   };
