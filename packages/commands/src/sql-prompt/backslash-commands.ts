@@ -15,6 +15,7 @@ export const psqlHelp: string = String.raw`Statements end with a semicolon and m
   \d[+] name       its columns; with + also its topic, queries and errors
   \dt, \dm [a*]    tables, materialized views
   \df [name], \dT  functions, types
+  \copy orders FROM 'orders.csv' (FORMAT csv, HEADER)   loads a file; TO writes one
   \i file          runs the statements in a file
   \q               leaves the prompt
 `;
@@ -30,6 +31,7 @@ type BackslashCommand =
   | ListCommand
   | { readonly type: "quit" }
   | { readonly type: "help" }
+  | { readonly type: "nothing" }
   | { readonly type: "file"; readonly path: string }
   | { readonly type: "statement"; readonly text: string };
 
@@ -45,6 +47,8 @@ export function parseBackslashCommand(line: string): BackslashCommand {
   const [, name = "", plus, rest = ""] = /^\\([^\s+;]*)(\+?)(.*)/.exec(line) ?? [];
   const argument = rest.replace(/;$/, "").trim();
   if (name === "q" || name === "quit") return { type: "quit" };
+  // A dump has these to keep psql from running commands in its data, and no command here runs a program.
+  if (name === "restrict" || name === "unrestrict") return { type: "nothing" };
   if (name === "?" || name === "h") return { type: "help" };
   if (name === "i" && argument === "") throw new StartError("\\i needs a file.");
   if (name === "i") return { type: "file", path: argument.replace(/^'(.*)'$/, "$1") };

@@ -11,6 +11,7 @@ export class SqlPromptScreen {
   /** Writes one JSON value per line instead of tables. */
   readonly isJson: boolean;
   readonly #terminal: Terminal;
+  readonly #decoder = new TextDecoder();
   #spool: number | undefined;
 
   constructor(terminal: Terminal, isJson: boolean) {
@@ -27,6 +28,15 @@ export class SqlPromptScreen {
     if (text === "") return;
     this.#terminal.write(this.#terminal.isOutputTty ? escapeControlsKeepingLines(text) : text);
     this.note(text);
+  }
+
+  /** For the data of COPY, which need not be text. */
+  async writeBytes(bytes: Buffer): Promise<void> {
+    const text =
+      this.#terminal.isOutputTty || this.#spool !== undefined ? this.#decoder.decode(bytes, { stream: true }) : "";
+    this.#terminal.write(this.#terminal.isOutputTty ? escapeControlsKeepingLines(text) : bytes);
+    this.note(text);
+    await this.waitForDrain();
   }
 
   /** Resolves when the reader of the output has caught up, so that results do not pile up in memory. */

@@ -1,6 +1,12 @@
 /** A client for the HTTP API of SQL servers, Samsa's or ksqlDB's: one statement per request, with streamed rows. */
 
-import { createRealWorld, type HttpStreamResponse, readHttpResponse, silentLogger } from "@samsa/env";
+import {
+  createRealWorld,
+  type HttpStreamRequest,
+  type HttpStreamResponse,
+  readHttpResponse,
+  silentLogger,
+} from "@samsa/env";
 import type { ApplyEvent } from "@samsa/sql";
 import { parseExactJson, printUnquotedJson } from "@samsa/values";
 import { commandLinePrefix } from "../calling/invocation.ts";
@@ -14,6 +20,8 @@ export interface SqlSessionState {
   /** The last statement of this session that changed the server's state: it is executed before the next one. */
   readonly commandSequenceNumber: number;
 }
+
+type CopyEvent = { readonly warning: string } | { readonly data: Buffer } | { readonly tag: string };
 
 /** The maximum length of a complete response, or of one row of a streamed one. */
 const partLengthMax = 64 * 1024 * 1024;
@@ -95,6 +103,36 @@ export class SqlRestClient {
     throw new StartError(`${this.address} closed the connection. Apply ${file} again.`);
   }
 
+  /** Runs a COPY. `input` is the data of a load. The last event has the command tag. */
+  async *copy(
+    ksql: string,
+    input: AsyncIterable<Uint8Array> | undefined,
+    state: SqlSessionState,
+    signal: AbortSignal,
+  ): AsyncGenerator<CopyEvent> {
+    async function* body(): AsyncGenerator<Uint8Array> {
+      yield Buffer.from(`${bodyOf(ksql, state)}\n`);
+      yield* input ?? [];
+    }
+    const ending = new AbortController();
+    const until = AbortSignal.any([signal, ending.signal]);
+    try {
+      for await (const lines of this.#lines("samsa/copy?heartbeats=true", body(), until, () => false))
+        for (const event of lines.map(objectIn)) {
+          const [error, warning, data, tag] = ["error", "warning", "data", "done"].map((name) =>
+            getJsonField(event, name),
+          );
+          if (error !== undefined) throw new StartError(String(error));
+          if (warning !== undefined) yield { warning: String(warning) };
+          if (data !== undefined) yield { data: Buffer.from(String(data), "base64") };
+          if (tag !== undefined) return yield { tag: String(tag) };
+        }
+    } finally {
+      ending.abort();
+    }
+    throw new StartError(`${this.address} closed the connection before the end of COPY.`);
+  }
+
   /** Sends a request of `samsa/live` with this client's login and certificates. */
   async postLive(request: string, signal: AbortSignal): Promise<Response> {
     const { status, headers, body } = await this.#request("samsa/live", request, signal);
@@ -135,7 +173,7 @@ export class SqlRestClient {
   /** Ends when the signal is aborted. `isWhole`: whether an unfinished line already contains everything. */
   async *#lines(
     path: string,
-    body: string,
+    body: string | AsyncIterable<Uint8Array>,
     signal: AbortSignal,
     isWhole: (rest: string) => boolean,
   ): AsyncGenerator<readonly string[]> {
@@ -180,7 +218,7 @@ export class SqlRestClient {
     return this.#contentOf(await this.#request(path, body, signal));
   }
 
-  async #request(path: string, body: string | undefined, signal: AbortSignal): Promise<HttpStreamResponse> {
+  async #request(path: string, body: HttpStreamRequest["body"], signal: AbortSignal): Promise<HttpStreamResponse> {
     const url = new URL(path, `${this.#url.href.replace(/\/$/, "")}/`);
     const headers = {
       ...this.#headers,

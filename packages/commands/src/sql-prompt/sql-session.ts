@@ -2,17 +2,21 @@
  * A session with a SQL server: runs statements and shows their results. The values of SET and DEFINE are kept here,
  * because servers do not keep them between requests.
  */
-import { readFileSync } from "node:fs";
-import { decodeTextLeniently } from "@samsa/env";
+import { isUtf8 } from "node:buffer";
+import { accessSync, constants } from "node:fs";
+import { withLineFeeds } from "@samsa/env";
+import { RepeatedNotices } from "@samsa/sql/repeated-notices";
 import { dialectOf, dialectSetting } from "@samsa/sql/settings";
 import { parseStatements } from "@samsa/sql/statements";
 import { substituteVariables } from "@samsa/sql/variables";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { isUserFacingError, StartError } from "../calling/start-error.ts";
 import { parseBackslashCommand, psqlHelp, relationsStatements, showRelations } from "./backslash-commands.ts";
+import { parseCopyCommand, runCopyCommand } from "./copy-command.ts";
 import { formatKsqlEntityOrJson } from "./results/entity.ts";
 import { showQueryRows } from "./results/rows.ts";
 import type { SqlPromptScreen } from "./screen.ts";
+import { readFileAsUtf8, ScriptReader } from "./script-reader.ts";
 import { getJsonField, type SqlRestClient, type SqlSessionState } from "./sql-service.ts";
 import { type EnteredSqlStatement, refuseReplacedCharacters, SqlStatementSplitter } from "./statement-reader.ts";
 
@@ -23,8 +27,20 @@ const scriptDepthMax = 20;
 const ownStatement = /^(?:SET|UNSET|RESET|DEFINE|UNDEFINE|RUN|SPOOL)\b/i;
 
 const writeAfterWith = /^WITH\b.*\)\s*(?:INSERT|UPDATE|DELETE)\s/is;
+/** A dump has these calls. Each is a statement that the server does not take as a query. */
+const setConfigCall = /^SELECT pg_catalog\.set_config\('(\w+)', ('[^']*'), false\);?$/;
+const setvalCall = /^SELECT\s+(?:pg_catalog\.)?(?=setval\s*\()/i;
 /** Matches a pull query with a WHERE clause, and the name of its source. */
 const lookUp = /\bFROM\s+(`[^`]+`|"[^"]+"|\w+)(?:\s+(?:AS\s+)?\w+)?\s+WHERE\b/i;
+
+/** Returns the data that follows a COPY in its script. */
+type DataReader = () => AsyncIterable<Uint8Array>;
+
+interface CopyOptions {
+  readonly signal: AbortSignal;
+  readonly openInput: (name: "stdin" | "pstdin") => AsyncIterable<Uint8Array>;
+  readonly isInScript: boolean;
+}
 
 export class SqlSession {
   readonly #service: SqlRestClient;
@@ -35,6 +51,9 @@ export class SqlSession {
   readonly #lookedUp = new Set<string>();
   #commandSequenceNumber = -1;
   #scriptDepth = 0;
+  readonly #notices = new RepeatedNotices();
+  /** For the data of COPY. Undefined while it is used for statements. */
+  standardInput: AsyncIterable<Uint8Array> | undefined;
 
   readonly #defaultDialect: string | undefined;
   /** After `\q`, no further statement runs. */
@@ -62,10 +81,25 @@ export class SqlSession {
   }
 
   /** Resolves when the statement is complete or the signal is aborted. Rejects if the statement fails. */
-  async run({ text, margin }: EnteredSqlStatement, signal: AbortSignal): Promise<void> {
+  async run(statement: EnteredSqlStatement, signal: AbortSignal, readData?: DataReader): Promise<void> {
+    const { text, margin, skippedLines = 0 } = statement;
+    let linesBefore = skippedLines;
+    const openInput = (name: "stdin" | "pstdin"): AsyncIterable<Uint8Array> => {
+      const input = name === "stdin" && readData ? readData() : this.standardInput;
+      if (input === undefined)
+        throw new StartError("The input is not available for data here. Use \\copy with a file.");
+      return input;
+    };
     this.#screen.note(`sql> ${text}\n`);
     try {
-      if (this.isPostgresql && text.startsWith("\\")) await this.#runBackslashCommand(text, signal);
+      if (this.isPostgresql && /^\\?copy\b/i.test(text)) {
+        linesBefore = 0;
+        await this.#copy(statement, { signal, openInput, isInScript: readData !== undefined });
+      } else if (this.isPostgresql && setConfigCall.test(text))
+        await this.#runOwn(margin + text.replace(setConfigCall, "SET $1 = $2"), signal);
+      else if (this.isPostgresql && setvalCall.test(text))
+        await this.#execute(margin + text.replace(setvalCall, "SELECT pg_catalog."), signal);
+      else if (this.isPostgresql && text.startsWith("\\")) await this.#runBackslashCommand(text, signal);
       else if (ownStatement.test(text)) await this.#runOwn(margin + text, signal);
       else if (this.isPostgresql && writeAfterWith.test(text.replaceAll(/'[^']*'|--.*/g, "")))
         await this.#execute(margin + text, signal);
@@ -73,7 +107,7 @@ export class SqlSession {
       else if (/^PRINT\b/i.test(text)) await this.#print(margin + text, signal);
       else await this.#execute(margin + text, signal);
     } catch (error) {
-      if (!signal.aborted) throw error;
+      if (!signal.aborted) throw withLinesBefore(error, linesBefore);
     }
   }
 
@@ -81,10 +115,11 @@ export class SqlSession {
   async runFile(path: string, signal: AbortSignal): Promise<void> {
     if (this.#scriptDepth === scriptDepthMax)
       throw new StartError(`${path} was not run: scripts are nested more than ${scriptDepthMax} deep.`);
-    const { text, isValid } = decodeTextLeniently(readFileSync(resolveFromCallerDirectory(path)));
+    const resolved = resolveFromCallerDirectory(path);
+    accessSync(resolved, constants.R_OK);
     this.#scriptDepth++;
     try {
-      await this.runText(text, signal, isValid);
+      await this.runScript(readFileAsUtf8(resolved), signal, "file");
     } catch (error) {
       throw isUserFacingError(error) ? new StartError(`${path}: ${error.message}`) : error;
     } finally {
@@ -92,13 +127,43 @@ export class SqlSession {
     }
   }
 
-  /** `isValid`: whether the text was decoded without replacing bytes. */
-  async runText(text: string, signal: AbortSignal, isValid = true): Promise<void> {
-    for (const statement of this.newSplitter().split(text.replaceAll("\r\n", "\n"))) {
+  /** Runs each statement as soon as it is complete. */
+  async runScript(input: AsyncIterable<Uint8Array>, signal: AbortSignal, kind: "file" | "input"): Promise<void> {
+    const [script, splitter] = [new ScriptReader(input), this.newSplitter()];
+    let isValid = true;
+    const runAll = async (statements: Iterable<EnteredSqlStatement>): Promise<void> => {
+      for (const entered of statements) {
+        if (signal.aborted || this.hasQuit) return;
+        const statement = { ...entered, skippedLines: script.dataLines };
+        if (!isValid) refuseReplacedCharacters(statement);
+        await this.run(statement, signal, () => script.copyData(kind === "file"));
+      }
+    };
+    try {
+      while (!signal.aborted && !this.hasQuit) {
+        const lines = await script.nextLines();
+        if (lines === undefined) return await runAll(splitter.end());
+        isValid &&= isUtf8(lines);
+        const text =
+          kind === "file" && !this.isPostgresql ? withLineFeeds(String(lines)) : this.#withOwnLineEnds(String(lines));
+        await runAll(splitter.add(text.endsWith("\n") ? text : `${text}\n`));
+      }
+    } finally {
+      // After a failure, an upload can still wait for more input.
+      script.close().catch(() => {});
+    }
+  }
+
+  async runText(text: string, signal: AbortSignal): Promise<void> {
+    for (const statement of this.newSplitter().split(this.#withOwnLineEnds(text))) {
       if (signal.aborted || this.hasQuit) return;
-      if (!isValid) refuseReplacedCharacters(statement);
       await this.run(statement, signal);
     }
+  }
+
+  /** As in psql, a literal keeps its CR LF. */
+  #withOwnLineEnds(text: string): string {
+    return this.isPostgresql ? text : text.replaceAll("\r\n", "\n");
   }
 
   /** Sets the value of `${name}`, which is case-insensitive; undefined removes it. */
@@ -108,13 +173,29 @@ export class SqlSession {
     if (value !== undefined) this.#variables.set(name, value);
   }
 
+  /** An error names a line of the data, so the message also says where that is. */
+  async #copy(
+    { text, margin, skippedLines = 0 }: EnteredSqlStatement,
+    { isInScript, ...options }: CopyOptions,
+  ): Promise<void> {
+    const variables = new Map(Array.from(this.#variables, ([name, value]) => [name.toUpperCase(), value]));
+    const command = parseCopyCommand(substituteVariables(text, variables, { dialect: "postgresql" }));
+    try {
+      await runCopyCommand(command, { ...options, service: this.#service, state: this.state, screen: this.#screen });
+    } catch (error) {
+      if (!isInScript || !isUserFacingError(error)) throw error;
+      throw new StartError(`COPY in line ${skippedLines + margin.split("\n").length} failed. ${error.message}`);
+    }
+  }
+
   async #runBackslashCommand(line: string, signal: AbortSignal): Promise<void> {
     const command = parseBackslashCommand(line);
     if (command.type === "quit") this.hasQuit = true;
     else if (command.type === "help") this.#screen.write(psqlHelp);
     else if (command.type === "file") await this.runFile(command.path, signal);
     else if (command.type === "statement") await this.#execute(command.text, signal);
-    else showRelations(command, await this.#service.execute(relationsStatements, this.state, signal), this.#screen);
+    else if (command.type === "list")
+      showRelations(command, await this.#service.execute(relationsStatements, this.state, signal), this.#screen);
   }
 
   async #runOwn(written: string, signal: AbortSignal): Promise<void> {
@@ -211,6 +292,13 @@ export class SqlSession {
     this.#screen.write(this.#screen.isJson ? `${JSON.stringify(entity)}\n` : text);
     const warnings = getJsonField(entity, "warnings");
     if (Array.isArray(warnings))
-      for (const warning of warnings) this.#screen.writeMessage(`Warning: ${String(getJsonField(warning, "message"))}`);
+      for (const message of warnings.map((warning) => String(getJsonField(warning, "message"))))
+        if (!this.#notices.shouldSkip(message, this.#properties)) this.#screen.writeMessage(`Warning: ${message}`);
   }
+}
+
+/** The server has not seen the data of COPY before a statement, so its line is too low. */
+function withLinesBefore(error: unknown, lines: number): unknown {
+  if (lines === 0 || !isUserFacingError(error)) return error;
+  return new StartError(error.message.replace(/^Line (\d+)/, (_, line) => `Line ${Number(line) + lines}`));
 }

@@ -20,6 +20,8 @@ export interface EnteredSqlStatement {
   readonly text: string;
   /** Line feeds and spaces instead of the preceding text, so that errors refer to positions in the whole text. */
   readonly margin: string;
+  /** The lines before the margin. */
+  readonly skippedLines?: number;
 }
 
 const quotedOrComment = /('[^']*'|"[^"]*"|`[^`]*`)|--[^\r\n]*|\/\*.*?\*\//gs;
@@ -30,9 +32,9 @@ export function hasReplacedCharacters(text: string): boolean {
 }
 
 /** For input with invalid bytes, which were decoded as U+FFFD. Throws `StartError` unless they are in comments. */
-export function refuseReplacedCharacters({ text, margin }: EnteredSqlStatement): void {
+export function refuseReplacedCharacters({ text, margin, skippedLines = 0 }: EnteredSqlStatement): void {
   if (!hasReplacedCharacters(text)) return;
-  const line = margin.split("\n").length;
+  const line = skippedLines + margin.split("\n").length;
   throw new StartError(`The statement in line ${line} has a character that is not UTF-8. Save the script as UTF-8.`);
 }
 

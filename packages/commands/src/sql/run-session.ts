@@ -1,5 +1,4 @@
 /** What `samsa sql` and `samsa psql` share: connects, and runs scripts, the standard input or a prompt. */
-import { isUtf8 } from "node:buffer";
 import { StartError } from "../calling/start-error.ts";
 import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
 import { findServer, type ServerOptions, sidecarServerKinds } from "../servers/find-server.ts";
@@ -7,8 +6,7 @@ import { runSqlPrompt } from "../sql-prompt/prompt.ts";
 import { SqlPromptScreen } from "../sql-prompt/screen.ts";
 import { SqlRestClient } from "../sql-prompt/sql-service.ts";
 import { SqlSession } from "../sql-prompt/sql-session.ts";
-import { type EnteredSqlStatement, refuseReplacedCharacters } from "../sql-prompt/statement-reader.ts";
-import { readLines, stripBom } from "../terminal/lines.ts";
+import { stripBom } from "../terminal/lines.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 export type SqlScript = { readonly text: string } | { readonly path: string } | "input";
@@ -40,31 +38,15 @@ export async function runSqlSession(
   for (const [name, value] of propertiesFromPairsAndFile(variables)) session.define(name, value);
   const { keyboard } = terminal;
   if (keyboard !== undefined && scripts.length === 0) return await runSqlPrompt({ keyboard, service, session, screen });
+  if (scripts.length > 0 && !scripts.includes("input"))
+    session.standardInput = { [Symbol.asyncIterator]: () => stripBom(terminal.input) };
   const stop = new AbortController();
   const ignoreNoMore = terminal.onInterrupt(() => stop.abort());
   for (const script of scripts.length === 0 ? ["input" as const] : scripts) {
     if (stop.signal.aborted || session.hasQuit) break;
-    if (script === "input") await runLines(session, terminal.input, stop.signal);
+    if (script === "input") await session.runScript(stripBom(terminal.input), stop.signal, "input");
     else
       await ("text" in script ? session.runText(script.text, stop.signal) : session.runFile(script.path, stop.signal));
   }
   ignoreNoMore();
-}
-
-/** Runs each statement as soon as it is complete. */
-async function runLines(session: SqlSession, input: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
-  const reader = session.newSplitter();
-  let isValid = true;
-  const run = (statement: EnteredSqlStatement) => {
-    if (!isValid) refuseReplacedCharacters(statement);
-    return session.run(statement, signal);
-  };
-  for await (const line of readLines(stripBom(input))) {
-    isValid &&= isUtf8(line);
-    for (const statement of reader.add(`${line}\n`)) {
-      await run(statement);
-      if (signal.aborted || session.hasQuit) return;
-    }
-  }
-  for (const statement of reader.end()) await run(statement);
 }

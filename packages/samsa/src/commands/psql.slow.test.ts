@@ -1,6 +1,6 @@
 /** `samsa psql` and `openSql` in PostgreSQL's dialect, on a node. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -132,4 +132,83 @@ test("lists and messages spell names as the session's dialect does", async () =>
     ["DROP TABLE IF EXISTS shops", /Table shops does not exist/],
   ] as const)
     assert.match(await psql("-c", statement).catch(String), expected);
+});
+
+/** As pg_dump 18 writes it. Its views exist before the rows, and its keys are added after them. */
+const dump = `\\restrict key1
+SET transaction_timeout = 0;
+SELECT pg_catalog.set_config('search_path', '', false);
+SET xmloption = content;
+SET client_min_messages = warning;
+SET default_tablespace = '';
+SET default_table_access_method = heap;
+CREATE TABLE public.guests (
+    id integer NOT NULL,
+    email character varying(50)
+)
+WITH (fillfactor='80');
+ALTER TABLE public.guests OWNER TO postgres;
+CREATE SEQUENCE public.guests_id_seq AS integer START WITH 1;
+ALTER TABLE public.guests_id_seq OWNER TO postgres;
+CREATE TABLE public.visits (guest integer NOT NULL, day date NOT NULL);
+CREATE MATERIALIZED VIEW public.outside AS
+ SELECT g.email, count(*) AS n
+   FROM (public.guests g JOIN public.visits v ON ((v.guest = g.id)))
+  WHERE (((g.email)::text !~~ like_escape('%!_%'::text, '!'::text)) AND ((g.email)::text ~~* ANY (ARRAY['%@B'::text])))
+  GROUP BY g.email
+  WITH NO DATA;
+ALTER TABLE ONLY public.guests ALTER COLUMN id SET DEFAULT nextval('public.guests_id_seq'::regclass);
+COPY public.guests (id, email) FROM stdin;
+1\ta;@b
+2\ta_@b
+\\.
+COPY public.visits (guest, day) FROM stdin;
+1\t2026-01-01
+2\t2026-01-01
+\\.
+SELECT pg_catalog.setval('public.guests_id_seq', 2, true);
+ALTER TABLE ONLY public.guests
+    ADD CONSTRAINT guests_pkey PRIMARY KEY (id);
+ALTER TABLE ONLY public.visits
+    ADD CONSTRAINT visits_pkey PRIMARY KEY (guest, day);
+GRANT SELECT ON TABLE public.guests TO reader;
+\\unrestrict key1
+`;
+
+test("a dump loads with its keys and views, and names each reason for no effect once", async () => {
+  const path = join(directory, "dump.sql");
+  writeFileSync(path, `${dump}SELECT nothing;`);
+  const lastLine = dump.split("\n").length;
+  await assert.rejects(psql("-f", path), new RegExp(`Line ${lastLine}, column 8`));
+  await assert.rejects(psql("-c", "INSERT INTO guests VALUES (1, 'x')"), /Duplicate key id = 1/);
+  await psql("-c", "INSERT INTO guests (email) VALUES ('c@b')", "-c", "INSERT INTO visits VALUES (3, '2026-01-02')");
+  await psql("-c", "UPDATE guests SET email = 'd@b' WHERE id = 2", "-c", "DELETE FROM visits WHERE guest = 1");
+  const read = ["--json", "-c", "SET samsa.fresh = on", "-c", "SELECT * FROM outside ORDER BY 1"];
+  const rows = '{"email":"c@b","n":1}\n{"email":"d@b","n":1}\n';
+  assert.equal(await psql(...read), rows, "the view from before the keys follows the tables");
+  await psql("-c", "REFRESH MATERIALIZED VIEW outside");
+  assert.equal(await psql(...read), rows, "a new view skips the records with generated keys");
+  writeFileSync(path, dump.replaceAll(/guests|visits/g, "$&2").replace(/CREATE MATERIALIZED.*?;/s, ""));
+  const output = await psql("-f", path);
+  assert.deepEqual(output.match(/no owner|serial column/g), ["no owner", "serial column"]);
+});
+
+test("ADD PRIMARY KEY refuses duplicate and missing keys, and keeps the rows", async () => {
+  await psql("-c", "CREATE TABLE twins (a int, b int); INSERT INTO twins VALUES (1, 1), (1, NULL)");
+  await assert.rejects(psql("-c", "ALTER TABLE twins ADD PRIMARY KEY (a)"), /Duplicate key a = 1/);
+  await assert.rejects(psql("-c", "ALTER TABLE twins ADD PRIMARY KEY (b)"), /needs its key/);
+  assert.equal(await psql("--json", "-c", "SELECT count(*) FROM twins"), '{"count":2}\n');
+});
+
+test("\\copy writes and loads files, a literal keeps its CR LF, and a script that is cut off loads nothing", async () => {
+  const [script, csv] = [join(directory, "copy.sql"), join(directory, "it's.csv")];
+  const file = `'${csv.replace("'", "''")}'`;
+  writeFileSync(script, "CREATE TABLE texts (body text);\r\nINSERT INTO texts VALUES ('a\r\nb');\r\n");
+  await psql("-f", script, "-c", `\\copy (SELECT body FROM texts) TO ${file} CSV HEADER`);
+  assert.equal(readFileSync(csv, "utf8"), 'body\n"a\r\nb"\n');
+  writeFileSync(csv, Buffer.from("\ufeffbody\r\nü\r\n", "utf16le"));
+  assert.equal(await psql("-c", `\\copy texts from ${file} (FORMAT csv, HEADER)`), "COPY 1\n");
+  writeFileSync(script, "\nCOPY texts FROM stdin;\nhal");
+  await assert.rejects(psql("-f", script), /COPY in line 2 failed. The file ends within the data/);
+  assert.equal(await psql("-c", "COPY (SELECT * FROM texts ORDER BY 1) TO STDOUT"), "a\\r\\nb\nü\n");
 });

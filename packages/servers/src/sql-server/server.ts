@@ -9,6 +9,7 @@ import type { SqlCallerContext, SqlServerContext } from "./context.ts";
 import { serveApply } from "./endpoints/apply.ts";
 import { serveCloseQuery } from "./endpoints/close-query.ts";
 import { serveClusterStatus } from "./endpoints/cluster-status.ts";
+import { serveCopy } from "./endpoints/copy.ts";
 import { serveHealthcheck } from "./endpoints/healthcheck.ts";
 import { serveInfo } from "./endpoints/info.ts";
 import { serveInsertsStream } from "./endpoints/inserts-stream.ts";
@@ -53,6 +54,7 @@ const endpoints = [
   serveWait,
   serveLive,
   serveApply,
+  serveCopy,
 ];
 
 export function createSqlServer(options: SqlApiOptions): FastifyInstance {

@@ -4,7 +4,7 @@ import type { ColumnDefinition } from "../parser/columns.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { matchingName } from "../postgresql/binding/scope.ts";
-import { columnsWithRole, type DataSource, readOnlyReason } from "../sources/source.ts";
+import { columnsWithRole, type DataSource, isGeneratedKey, readOnlyReason } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import type { CreateSource } from "../statements/create-source.ts";
 import type { AlterTable, TableChange } from "../statements/postgresql/alter-table.ts";
@@ -60,6 +60,10 @@ export function alterTable(
     old,
     renames,
   );
+  if (addsFirstKey(changes, old)) {
+    const sources = withMapEntry(catalogue.sources, old.name, { ...source, hadGeneratedKey: true });
+    return { catalogue: { ...catalogue, sources }, message, rekeyedTable: old };
+  }
   const changesRecords = changes.some(changesMeaningOfRecords);
   const keyOf = (each: DataSource): string =>
     JSON.stringify(columnsWithRole(each, "key").map((key) => [key.name, key.type]));
@@ -70,6 +74,14 @@ export function alterTable(
     warnings: changes.flatMap(noticesOfChange),
     ...(changesRecords && old.ownsTopic && { emptyTopic: old.topic }),
   };
+}
+
+/** Only in JSON do the records with the new key also fit the old definition. */
+function addsFirstKey(changes: readonly TableChange[], old: DataSource): boolean {
+  const isJson =
+    old.keyFormat.name === "JSON" && old.valueFormat.name === "JSON" && old.valueFormat.isWrapped !== false;
+  const lacksKey = old.columns.some(({ name }) => isGeneratedKey(old, name));
+  return isJson && lacksKey && changes.length === 1 && changes[0]?.type === "key";
 }
 
 /** Errors get the position of `node`, because the declaration is from an earlier text. */
@@ -90,7 +102,8 @@ export function redefineSource(
   };
   try {
     const { source } = defineSource(declaration, context, formats);
-    if (isWrapped !== false || source.valueFormat.isWrapped === false) return source;
+    if (isWrapped !== false || source.valueFormat.isWrapped === false)
+      return old.hadGeneratedKey ? { ...source, hadGeneratedKey: true } : source;
     throw new StatementError(node, "A single value that is not wrapped cannot get further columns.");
   } catch (error) {
     throw error instanceof StatementError ? new StatementError(node, error.message) : error;
@@ -104,7 +117,7 @@ export function requireUnused(source: DataSource, catalogue: Catalogue, node: Sy
     throw new StatementError(node, `The queries of ${names} use the columns of ${source.name}. DROP them first.`);
 }
 
-function applyChange(columns: readonly ColumnDefinition[], change: TableChange): readonly ColumnDefinition[] {
+export function applyChange(columns: readonly ColumnDefinition[], change: TableChange): readonly ColumnDefinition[] {
   if (change.type === "key")
     return withPrimaryKey(columns, change.columns, (node, reason) => {
       throw new StatementError(node, `${reason}.`);
@@ -133,7 +146,7 @@ function changesMeaningOfRecords(change: TableChange): boolean {
 }
 
 function noticesOfChange(change: TableChange): string[] {
-  if (change.type === "change" && change.to.isNotNull)
+  if (change.type === "change" && change.to.isNotNull && change.to.default !== "identity")
     return [`Not enforced for existing rows: ${change.name.token} NOT NULL.`];
   if (change.type !== "add" || !(change.column.isNotNull || change.column.default)) return [];
   return [`Existing rows have NULL in ${change.column.name.token}, until an UPDATE sets it.`];

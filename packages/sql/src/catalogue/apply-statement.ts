@@ -8,6 +8,7 @@ import type { PlanContext } from "../planning/plan-context.ts";
 import { spelling } from "../postgresql/binding/scope.ts";
 import { defaultSqlSemanticsVersion, isPostgresql, type SqlSemanticsVersion } from "../settings/statement-version.ts";
 import { storedTimeZoneOf } from "../settings/time-zone.ts";
+import type { DataSource } from "../sources/source.ts";
 import type { SourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
 import type { AlterSource, DropSource } from "../statements/change-source.ts";
@@ -89,6 +90,8 @@ export interface StatementOutcome {
   readonly newTopic?: string;
   /** The change would give the records of this topic another meaning, so it must have none. */
   readonly emptyTopic?: string;
+  /** The table before it got its PRIMARY KEY. Its records need that key before the statement is logged. */
+  readonly rekeyedTable?: DataSource;
   readonly deletedTopic?: string;
   /** The topics of the views that CASCADE has dropped. */
   readonly cascadedTopics?: readonly string[];

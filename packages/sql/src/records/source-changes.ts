@@ -15,7 +15,13 @@ import { takeValueLosses } from "../values/value-losses.ts";
 import type { SerializedKey } from "./flow.ts";
 import { logValueLosses, type ProcessingLog } from "./graph-context.ts";
 import { createKeyWriter } from "./key-writer.ts";
-import { createRowReader, type RecordHeader, type RecordPosition, type RowReader } from "./row-reader.ts";
+import {
+  createRowReader,
+  keyWithoutWindow,
+  type RecordHeader,
+  type RecordPosition,
+  type RowReader,
+} from "./row-reader.ts";
 import {
   createKeyNormalizer,
   hasIrreproducibleKeyBytes,
@@ -95,6 +101,7 @@ export class SourceChangeDecoder {
   readonly #columns: readonly FormatColumn[];
   readonly #keyCount: number;
   readonly #ignoresKeyBytes: boolean;
+  readonly #hasRawKeys: boolean;
   /** Undefined if records keep their keys. */
   readonly #writeKey: ((values: Row) => Uint8Array | null) | undefined;
   readonly #normalizeKey: KeyNormalizer | undefined;
@@ -107,6 +114,7 @@ export class SourceChangeDecoder {
     hasRawKeys = false,
   ) {
     this.#normalizeKey = hasRawKeys ? undefined : createKeyNormalizer(source);
+    this.#hasRawKeys = hasRawKeys;
     this.#source = source;
     this.#time = time;
     this.#ignoresKeyBytes = ignoresKeyBytes;
@@ -149,7 +157,7 @@ export class SourceChangeDecoder {
       if (timeMs < 0) this.#log({ doing, reason: `${this.#time.text} is NULL or before 1970` });
       return timeMs;
     } catch (error) {
-      if (!this.#isBlankLine(key, value)) this.#log({ doing, reason: messageOf(error) });
+      if (!this.#isBlankLine(key, value) && !this.#isFormerKey(key)) this.#log({ doing, reason: messageOf(error) });
       return -1;
     }
   }
@@ -175,7 +183,7 @@ export class SourceChangeDecoder {
       if (ownKey === null && !isTombstone && this.#source.kind === "TABLE") this.#report(keylessRowWarning);
       return { key: ownKey, row: isTombstone ? null : row };
     } catch (error) {
-      if (this.#isBlankLine(key, value)) return undefined;
+      if (this.#isBlankLine(key, value) || this.#isFormerKey(key)) return undefined;
       this.#reportLosses();
       this.#log({
         code: "records-skipped",
@@ -249,6 +257,12 @@ export class SourceChangeDecoder {
     return (
       declaration !== undefined && valueFormat.name === "JSON" && key === null && value !== null && isBlankText(value)
     );
+  }
+
+  /** Raw keys are those of current rows, so one of them is never skipped silently. */
+  #isFormerKey(key: SerializedKey | null): boolean {
+    if (!this.#source.hadGeneratedKey || this.#hasRawKeys || key === null) return false;
+    return /^"[\da-f-]{36}"$/.test(Buffer.from(keyWithoutWindow(key)).toString());
   }
 
   #reportLosses(): void {

@@ -140,6 +140,10 @@ export class SqlServiceState {
     return this.#options.version;
   }
 
+  get stateDirectory(): string {
+    return this.#options.environment.stateDirectory;
+  }
+
   get epochs(): QueryEnvironment["epochs"] {
     return this.#options.environment.epochs;
   }

@@ -41,7 +41,9 @@ import { decodeLeaseRequest, leaseRequestProperty } from "../writes/lease-messag
 import type { TableWriter } from "../writes/table-writer.ts";
 import { applyStatements } from "./apply/apply-statements.ts";
 import type { ApplyEvent } from "./apply/changes.ts";
+import { withMergedAlterations, withoutPsqlLines } from "./apply/dumped-schema.ts";
 import { prepareExport } from "./copy/prepare-export.ts";
+import { prepareLoad } from "./copy/prepare-load.ts";
 import type {
   ApplyRequest,
   PreparedStatement,
@@ -164,10 +166,10 @@ export class SqlService implements SqlEngine {
 
   async *apply(given: string, session: Session, request: ApplyRequest): AsyncGenerator<ApplyEvent> {
     if (dialectOf(session.properties) === undefined) session.properties.set(dialectSetting, "postgresql");
-    const { text, statements } = await this.#parse(withLineFeeds(given), session);
+    const { text, statements } = await this.#parse(withoutPsqlLines(withLineFeeds(given)), session);
     const state = await this.#state();
     try {
-      yield* applyStatements(statements, {
+      yield* applyStatements(withMergedAlterations(statements), {
         ...this.#parts,
         ...request,
         state,
@@ -211,8 +213,10 @@ export class SqlService implements SqlEngine {
     if (!isTransactionEnd(statement)) requireUsableSession(session);
     const context = { ...this.#parts, session, text };
     if (statement.type === "standard select") return PreparedSelect.create(statement, parameterTypes, context);
-    if (statement.type === "copy" && statement.rows.direction === "out")
-      return prepareExport(statement, statement.rows.query, context);
+    if (statement.type === "copy")
+      return statement.rows.direction === "out"
+        ? prepareExport(statement, statement.rows.query, context)
+        : prepareLoad(statement, statement.rows, context);
     return prepareCommand(statement, parameterTypes, {
       ...context,
       execute: ({ onChange, signal }) => this.#execute({ text, statements: [statement] }, session, onChange, signal),

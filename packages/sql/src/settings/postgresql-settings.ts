@@ -65,7 +65,9 @@ export const postgresqlSettings: ReadonlyMap<string, PostgresqlSetting> = new Ma
     ),
     DateStyle: only("ISO, MDY", /^(?:iso|mdy|us)(?: *, *(?:iso|mdy|us))?$/i),
     default_table_access_method: only("heap", /^heap$/i),
+    default_tablespace: anyText(""),
     default_text_search_config: only("pg_catalog.english", /^(?:pg_catalog\.)?english$/i),
+    default_toast_compression: anyText("pglz"),
     default_transaction_isolation: isolation,
     default_transaction_read_only: flag("off"),
     extra_float_digits: matching("1", "1, 2 or 3", /^[123]$/),
@@ -94,6 +96,8 @@ export const postgresqlSettings: ReadonlyMap<string, PostgresqlSetting> = new Ma
     },
     transaction_isolation: isolation,
     transaction_read_only: flag("off"),
+    transaction_timeout: only("0", /^0$/),
+    xmloption: only("content", /^content$/i),
   }).map(([name, rule]) => [name.toLowerCase(), { name, ...rule }]),
 );
 

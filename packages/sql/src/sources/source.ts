@@ -46,6 +46,8 @@ export interface DataSource {
   readonly declaration?: CreateSource;
   /** The table was declared without a topic. INSERT enforces its key, and DROP deletes its rows. */
   readonly ownsTopic?: true;
+  /** It got its PRIMARY KEY later, so its topic can still have deleted rows with generated keys. */
+  readonly hadGeneratedKey?: true;
   /** Undefined if it was created without authentication. */
   readonly author?: StatementAuthor;
 }

@@ -9,7 +9,7 @@ import { type ColumnDefinition, printColumnDefinition, readColumnDefinition } fr
 import { printAsWritten, printProperties, readProperties } from "../parser/names.ts";
 import type { TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../parser/tree.ts";
-import { refuseUnsupported } from "../postgresql/parser/words.ts";
+import { refuseUnsupported, takePhrase } from "../postgresql/parser/words.ts";
 import {
   noticesOfUnenforced,
   printDatabaseUnique,
@@ -19,6 +19,7 @@ import {
   withPrimaryKey,
 } from "./postgresql/columns.ts";
 import { inOwnDialect, readCatalogueName } from "./postgresql/parts.ts";
+import { storageReason } from "./postgresql/without-effect.ts";
 import { printWatermark, tryReadWatermark, type WatermarkClause } from "./watermark.ts";
 
 export interface CreateSource extends SyntaxNode {
@@ -52,17 +53,28 @@ export function readSourceKind(reader: TokenReader): SourceKind {
   return "TABLE";
 }
 
+/** Those of PostgreSQL's tables, which a dump has. */
+const storageParameter = /^(?:fillfactor|autovacuum_\w+|toast_tuple_target|parallel_workers)$/i;
+
 /** Parses what follows CREATE. */
 export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSource> {
   const isReplacing = reader.takeWord("OR", "REPLACE");
   const isReadOnly = reader.takeWord("SOURCE");
+  const isUnlogged = reader.isPostgresql && takePhrase(reader, "UNLOGGED");
   const kind = readSourceKind(reader);
   const isIfNotExists = reader.takeWord("IF", "NOT", "EXISTS");
   const name = readCatalogueName(reader);
   const hasElements = reader.isSymbol("(");
-  const elements = hasElements ? inOwnDialect(reader, (own) => readElements(own, kind)) : { columns: [] };
+  const elements: ReturnType<typeof readElements> = hasElements
+    ? inOwnDialect(reader, (own) => readElements(own, kind))
+    : { columns: [] };
   if (reader.isPostgresql) refuseUnsupported(reader, ["PARTITION BY", "PARTITION OF", "INHERITS"]);
-  const properties = readProperties(reader);
+  const given = readProperties(reader);
+  const properties = given.filter(({ name }) => !reader.isPostgresql || !storageParameter.test(name.name));
+  const notices =
+    isUnlogged || properties.length < given.length
+      ? [`UNLOGGED or a storage parameter has no effect: ${storageReason}.`]
+      : [];
   const isQuery = !hasElements && !isReadOnly && reader.takeWord("AS");
   if (isQuery && kind === "TABLE" && reader.isPostgresql) requireEmit(reader);
   const query = isQuery ? { query: readSelect(reader) } : {};
@@ -74,6 +86,7 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
     isIfNotExists,
     name,
     ...elements,
+    ...(notices.length > 0 && { notices: [...(elements.notices ?? []), ...notices] }),
     properties,
     ...query,
   };

@@ -33,6 +33,7 @@ export interface CreateView extends SyntaxNode, EmittedQuery {
   readonly columns: readonly Identifier[];
   readonly ifNotExists: boolean;
   readonly isReplacing?: boolean;
+  readonly notices?: readonly string[];
   readonly properties: readonly WithClauseProperty[];
 }
 
@@ -65,9 +66,18 @@ export function tryReadCreateView(reader: TokenReader): WithoutTextRange<CreateV
   const properties = readProperties(reader);
   reader.expectWord("AS");
   const query = reader.firstOf({ dialect: standardDialect, read: readEmittedQuery });
-  refuseUnsupported(reader, ["WITH NO DATA"]);
-  reader.takeWord("WITH", "DATA");
-  return { type: "create view", ...names, ifNotExists, ...(isReplacing && { isReplacing }), properties, ...query };
+  if (!reader.isPostgresql) refuseUnsupported(reader, ["WITH NO DATA"]);
+  const notices = takePhrase(reader, "WITH NO DATA") && ["WITH NO DATA has no effect: a view always has its rows."];
+  if (!notices) reader.takeWord("WITH", "DATA");
+  return {
+    type: "create view",
+    ...names,
+    ifNotExists,
+    ...(isReplacing && { isReplacing }),
+    properties,
+    ...query,
+    ...(notices && { notices }),
+  };
 }
 
 /** Parses what follows REFRESH. */

@@ -19,12 +19,23 @@ export interface WriteCredentials {
   readonly user?: AuthenticatedUser | undefined;
 }
 
+/** Records that are not in memory. */
+export interface LargeCommit {
+  readonly topic: string;
+  readonly sizeBytes: number;
+  batches(): AsyncIterable<readonly TableRecord[]>;
+}
+
+type SeveralRecords = readonly TableRecord[] | LargeCommit;
+
 /** By topic. A stream has none. */
 type Claims = ReadonlyMap<string, TableClaim>;
 type BytesProducer = Producer<Uint8Array | null, Uint8Array | null>;
 
 /** After a server's crash in a commit, readers of its tables wait this long, or until another server writes them. */
 const transactionTimeoutMs = 30_000;
+/** A large commit gets further time for this rate, up to the default of `transaction.max.timeout.ms`. */
+const largeCommit = { bytesPerMs: 500, timeoutMsMax: 900_000 };
 /** That of a producer. */
 const deliveryTimeoutMs = 120_000;
 /** Another producer's open transaction can hide a commit for longer. */
@@ -78,6 +89,10 @@ export class Commits {
     await this.#open.get(topic);
   }
 
+  load(commit: LargeCommit, claims: Claims): Promise<void> {
+    return this.#writeSeveral(commit, claims);
+  }
+
   /** Aborts the commits to the topic that other servers leave open, because these hide all later records. */
   async abortAbandoned(topic: string): Promise<void> {
     const { cluster } = this.#kafka;
@@ -117,15 +132,20 @@ export class Commits {
   }
 
   /** Only commits with a common topic wait for each other, so an offline topic delays no other. */
-  async #writeSeveral(records: readonly TableRecord[], claims: Claims): Promise<void> {
-    const topics = [...new Set(records.map(({ source }) => source.topic))];
+  async #writeSeveral(records: SeveralRecords, claims: Claims): Promise<void> {
+    const topics = "batches" in records ? [records.topic] : [...new Set(records.map(({ source }) => source.topic))];
     const othersOf = (): Promise<void>[] => topics.flatMap((topic) => this.#open.get(topic) ?? []);
     for (let others = othersOf(); others.length > 0; others = othersOf()) await others[0];
     if (topics.some((topic) => isLost(claims.get(topic) ?? "unfenced"))) throw new OwnerChanged();
     const done = Promise.withResolvers<void>();
     for (const topic of topics) this.#open.set(topic, done.promise);
     try {
-      const ends = await this.#transact(records, claims, done.promise, this.#idle.pop());
+      const ends = await this.#transact(
+        records,
+        claims,
+        done.promise,
+        "batches" in records ? undefined : this.#idle.pop(),
+      );
       await awaitStable(ends, this.#kafka, this.#deadline(visibleTimeoutMs), "COMMIT").catch(() => {});
     } finally {
       for (const topic of topics) this.#open.delete(topic);
@@ -134,12 +154,12 @@ export class Commits {
   }
 
   async #transact(
-    records: readonly TableRecord[],
+    records: SeveralRecords,
     claims: Claims,
     done: Promise<void>,
     idle?: BytesProducer,
   ): Promise<TopicEnds> {
-    const producer = idle ?? this.#createProducer();
+    const producer = idle ?? this.#createProducer(timeoutOf(records));
     let isCommitting = false;
     try {
       const ends = await producer.transaction(async (transaction) => {
@@ -155,11 +175,11 @@ export class Commits {
         isCommitting = true;
         return sent;
       });
-      this.#keep(producer);
+      this.#keep(producer, records);
       return ends;
     } catch (cause) {
       if (cause instanceof OwnerChanged) {
-        this.#keep(producer);
+        this.#keep(producer, records);
         throw cause;
       }
       await producer.close({ timeoutMs: 0 }).catch(() => {});
@@ -190,13 +210,16 @@ export class Commits {
     }
   }
 
-  #createProducer(): BytesProducer {
+  #createProducer(timeoutMs: number): BytesProducer {
     const transactionalId = `${this.#ownIdPrefix}${this.#producerCount++}`;
-    return this.#kafka.limitedProducer({ transactionalId, transactionTimeoutMs, lingerMs: 0 }, topicSizeLimits);
+    return this.#kafka.limitedProducer(
+      { transactionalId, transactionTimeoutMs: timeoutMs, lingerMs: 0 },
+      topicSizeLimits,
+    );
   }
 
-  #keep(producer: BytesProducer): void {
-    if (this.#idle.length < idleProducersMax) this.#idle.push(producer);
+  #keep(producer: BytesProducer, records: SeveralRecords): void {
+    if (timeoutOf(records) === transactionTimeoutMs && this.#idle.length < idleProducersMax) this.#idle.push(producer);
     else producer.close().catch(() => {});
   }
 
@@ -209,7 +232,15 @@ function recordToSend({ key, value, timestamp, keptPartition }: TableRecord) {
   return { key, value, timestamp, ...(keptPartition !== undefined && { partition: keptPartition }) };
 }
 
-async function sendAll(records: readonly TableRecord[], producer: RecordProducer): Promise<TopicEnds> {
+function timeoutOf(records: SeveralRecords): number {
+  if (!("batches" in records)) return transactionTimeoutMs;
+  return Math.min(
+    transactionTimeoutMs + Math.ceil(records.sizeBytes / largeCommit.bytesPerMs),
+    largeCommit.timeoutMsMax,
+  );
+}
+
+async function sendAll(records: SeveralRecords, producer: RecordProducer): Promise<TopicEnds> {
   const ends = new Map<string, number[]>();
   const send = async (record: TableRecord): Promise<void> => {
     const { topic } = record.source;
@@ -219,7 +250,8 @@ async function sendAll(records: readonly TableRecord[], producer: RecordProducer
     offsets[partition] = offset + 1;
     ends.set(topic, offsets);
   };
-  for (let start = 0; start < records.length; start += sendsMax)
-    await Promise.all(records.slice(start, start + sendsMax).map(send));
+  for await (const batch of "batches" in records ? records.batches() : [records])
+    for (let start = 0; start < batch.length; start += sendsMax)
+      await Promise.all(batch.slice(start, start + sendsMax).map(send));
   return ends;
 }

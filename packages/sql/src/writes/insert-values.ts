@@ -6,6 +6,7 @@ import { coerceToType } from "../expressions/coerce.ts";
 import { compileExpression } from "../expressions/compile.ts";
 import { createRowFormat, nullValueSkippedWarning, type RecordPart } from "../formats/create-format.ts";
 import { SchemaNotReady } from "../formats/registry/subject.ts";
+import type { FormatColumn, RowFormat } from "../formats/row-format.ts";
 import type { Expression } from "../parser/expression-tree.ts";
 import { defaultSpelling } from "../parser/names.ts";
 import { printExpression } from "../parser/print-expression.ts";
@@ -186,10 +187,8 @@ export function columnValuesToRecord(
   const omitted = values.map(({ name }) => omitsMissing && hasValue && !given.has(name));
   const encode = (part: RecordPart, row: readonly SqlValue[]): Uint8Array | null => {
     const isWritten = (_: unknown, index: number): boolean => part === "key" || !omitted[index];
-    const format = createRowFormat(
-      source[`${part}Format`],
+    const format = writingFormatOf(source, part, part === "key" ? "" : omitted.join(), () =>
       columnsAsWritten(source, part, part === "key" ? keys : values).filter(isWritten),
-      part,
     );
     return bytesOf(format.encode(row.filter(isWritten), 0, report));
   };
@@ -210,6 +209,27 @@ export function columnValuesToRecord(
 
 export function encodeKey(values: readonly SqlValue[], source: DataSource): Uint8Array | null {
   return bytesOf(createRowFormat(source.keyFormat, columnsAsWritten(source, "key"), "key").encode(values, 0));
+}
+
+/** Creating a format costs more than encoding a row, and the rows of a statement mostly have the same columns. */
+const lastFormats = {
+  key: new WeakMap<DataSource, { readonly layout: string; readonly format: RowFormat }>(),
+  value: new WeakMap<DataSource, { readonly layout: string; readonly format: RowFormat }>(),
+};
+
+function writingFormatOf(
+  source: DataSource,
+  part: RecordPart,
+  layout: string,
+  columnsOf: () => readonly FormatColumn[],
+): RowFormat {
+  const last = lastFormats[part].get(source);
+  if (last?.layout === layout) return last.format;
+  const settings = source[`${part}Format`];
+  const format = createRowFormat(settings, columnsOf(), part);
+  // Other formats depend on the schemas that are loaded.
+  if (settings.name === "JSON") lastFormats[part].set(source, { layout, format });
+  return format;
 }
 
 function bytesOf(written: string | Uint8Array | null): Uint8Array | null {

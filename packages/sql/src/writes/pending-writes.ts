@@ -34,6 +34,8 @@ export const rowNameOf = ({ topic }: DataSource, keyId: string): string => `${to
 export const topicOfRow = (row: string): string => row.slice(0, row.indexOf(" "));
 
 export const keyIdOfRow = (row: string): string => row.slice(row.indexOf(" ") + 1);
+/** The name of the lock on all rows. No row has it, because the ids of keys are in Latin-1. */
+export const tableLockOf = (topic: string): string => `${topic} ∀`;
 
 export const pendingBytesOf = ({ key, value }: TableRecord): number =>
   8 * entryBytes + 3 * (key?.length ?? 0) + (value?.length ?? 0);

@@ -121,7 +121,7 @@ function withTypedItems(query: Query, columns: readonly SourceColumn[]): Query {
   return { ...query, body: { ...body, items } };
 }
 
-function* numberRows(
+export function* numberRows(
   inserted: readonly ColumnValues[],
   column: SourceColumn,
   { statement: { at }, context }: WriteTarget,

@@ -2,7 +2,7 @@
 
 import { Deadline } from "@samsa/client/internals";
 import type { DataSource } from "../sources/source.ts";
-import type { Commits, WriteCredentials } from "./commits.ts";
+import type { Commits, LargeCommit, WriteCredentials } from "./commits.ts";
 import type { TableRecord } from "./pending-writes.ts";
 import { LockOwner, type RowLocks } from "./row-locks.ts";
 import type { TableCache } from "./table-cache.ts";
@@ -86,6 +86,19 @@ export class LocalLease implements WriteLease {
 
   commit(records: readonly TableRecord[]): Promise<void> {
     return this.#state.commits.write(records, this.#claims, this.#credentials);
+  }
+
+  /** Like `begin`, but first asks whether the claim is still held, because a load would only learn that at its end. */
+  async beginLoad(source: DataSource, wait: LeaseWait): Promise<void> {
+    const deadline = this.#deadline(wait);
+    const claim = await this.#state.claims.claim(source, deadline);
+    // The commit reports a refusal.
+    if (claim !== "unfenced") await claim.verify([0], deadline).catch(() => {});
+    this.#claims.set(source.topic, await this.#state.claims.claim(source, deadline));
+  }
+
+  load(commit: LargeCommit): Promise<void> {
+    return this.#state.commits.load(commit, this.#claims);
   }
 
   release(kept: number): void {

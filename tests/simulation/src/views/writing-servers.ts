@@ -30,8 +30,8 @@ export class SqlFailure extends Error {
   }
 }
 
-/** Resolves to the rows, with `|` between their values. */
-export type SqlConnection = ((text: string) => Promise<string[]>) & { close(): void; isOpen(): boolean };
+/** Resolves to the rows, with `|` between their values. `data` is that of COPY FROM. */
+export type SqlConnection = ((text: string, data?: string) => Promise<string[]>) & { close(): void; isOpen(): boolean };
 
 interface Process {
   readonly service: SqlService;
@@ -130,12 +130,13 @@ export class WritingServers {
   connect(host: string): SqlConnection {
     const { service, clock, killed } = this.#processes.get(host) ?? assert.fail(`${host} does not run`);
     const session = { properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() };
-    const execute = async (text: string): Promise<string[]> => {
+    const execute = async (text: string, data = ""): Promise<string[]> => {
       // The timers of a frozen or killed process do not fire.
       await sleep(clock, 1);
       try {
         const rows: string[] = [];
-        for await (const batch of (await service.prepare(text, session)).run([], new AbortController()))
+        const options = { signal: new AbortController().signal, input: ReadableStream.from([Buffer.from(data)]) };
+        for await (const batch of (await service.prepare(text, session)).run([], options))
           rows.push(...batch.map((row) => row.join("|")));
         return rows;
       } catch (error) {
@@ -143,10 +144,10 @@ export class WritingServers {
         throw new SqlFailure(sqlStateOf(error), messageOf(error));
       }
     };
-    const run = (text: string): Promise<string[]> =>
+    const run = (text: string, data?: string): Promise<string[]> =>
       new Deadline(this.clock, responseTimeoutMs)
         .within(
-          Promise.race([execute(text), killed.promise.then(() => Promise.reject(new Error("killed")))]),
+          Promise.race([execute(text, data), killed.promise.then(() => Promise.reject(new Error("killed")))]),
           "no response",
         )
         .catch((error: unknown) => {

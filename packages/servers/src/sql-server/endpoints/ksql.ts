@@ -21,14 +21,9 @@ export function serveKsql(server: FastifyInstance, { callerOf, auditOf, limits }
     const { engine, outcomes } = callerOf(request);
     const text = requireStringField(body, "ksql");
     const session = sessionFromRequestBody(body);
-    const { commandSequenceNumber } = body;
     if (await isQuery(text))
       throw new RequestRefused(400, "Send SELECT and PRINT to /query-stream or /query, not to /ksql.", queryEndpoint);
-    if (typeof commandSequenceNumber === "number") {
-      const isCaughtUp = await resolvesWithin(limits.catchUpMs, engine.caughtUp(commandSequenceNumber));
-      if (!isCaughtUp)
-        throw new RequestRefused(503, `Statement ${commandSequenceNumber} has not been executed yet.`, notCaughtUp);
-    }
+    await awaitEarlierStatement(body, engine, limits);
     const entities = await engine.execute(text, session, auditOf(request));
     for (const entity of entities) keep(entity, outcomes);
     // Sent as a buffer, because fastify would add a charset to the content type of a string, which ksqlDB's responses
@@ -41,6 +36,16 @@ export function serveKsql(server: FastifyInstance, { callerOf, auditOf, limits }
     outcomes.delete(entity.commandId);
     outcomes.set(entity.commandId, entity.commandStatus);
   }
+}
+
+export async function awaitEarlierStatement(
+  { commandSequenceNumber }: JsonBody,
+  engine: SqlCallerContext["engine"],
+  limits: SqlServerContext["limits"],
+): Promise<void> {
+  if (typeof commandSequenceNumber !== "number") return;
+  if (!(await resolvesWithin(limits.catchUpMs, engine.caughtUp(commandSequenceNumber))))
+    throw new RequestRefused(503, `Statement ${commandSequenceNumber} has not been executed yet.`, notCaughtUp);
 }
 
 /** Returns false for a text that cannot be parsed: the engine reports the error. */

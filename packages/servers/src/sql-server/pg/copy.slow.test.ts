@@ -1,9 +1,17 @@
-/** COPY through the port. The suite `sql-copy` compares it with PostgreSQL. */
+/** COPY through the port. */
 
 import assert from "node:assert/strict";
 import { after, before, suite, test } from "node:test";
-import { bind, execute, parse, query, RawPgClient, sync } from "../testing/raw-pg-client.ts";
+import { testSeed } from "@samsa/env/seeds";
+import { SeededPrng } from "@samsa/env/simulated";
+import { bind, execute, message, parse, query, RawPgClient, sync } from "../testing/raw-pg-client.ts";
 import { startPgPorts } from "../testing/test-pg-port.ts";
+
+const copyDone = message("c");
+const copyData = (data: string | Buffer): Buffer => message("d", Buffer.from(data));
+/** With their padding, 200 rows are a large load. */
+const paddedRows = (ids: readonly number[]): string => ids.map((id) => `${id}\t${"x".repeat(1000)}\n`).join("");
+const range = (start: number, length: number): number[] => Array.from({ length }, (_, index) => start + index);
 
 suite("COPY", () => {
   let ports: Awaited<ReturnType<typeof startPgPorts>>;
@@ -72,5 +80,135 @@ suite("COPY", () => {
     const lines = (await exported("COPY (SELECT id, length(body) FROM wide) TO STDOUT")).trim().split("\n");
     const expected = Array.from({ length: 3000 }, (_, id) => `${id}\t${id === 8 ? 3 : 2000}`).toSpliced(7, 1);
     assert.deepEqual(lines.sort(), expected.sort());
+  });
+
+  /** Returns the error with its message, or else the command tag with the warnings. */
+  async function load(text: string, ...chunks: (string | Buffer)[]): Promise<string> {
+    const responses = await client.send(query(text), ...chunks.map(copyData), copyDone);
+    return [/(?:E:\w+|COPY \d+)/.exec(responses)?.[0], ...client.reports].join(" ");
+  }
+
+  const rowsOf = (select: string): Promise<string> => exported(`COPY (${select}) TO STDOUT`);
+
+  test("an export loads again as it was, in chunks of one byte", async () => {
+    for (const [index, options] of [
+      "",
+      "(FORMAT csv, HEADER)",
+      "CSV DELIMITER ';' QUOTE '''' ESCAPE '\\' NULL 'ø'",
+    ].entries()) {
+      await run(`CREATE TABLE notes${index} (id int PRIMARY KEY, "Body" text)`);
+      const bytes = Buffer.from(await exported(`COPY notes TO STDOUT ${options}`));
+      const chunks = Array.from(bytes, (byte) => Buffer.of(byte));
+      // Only a transaction reads the chunks as they arrive.
+      assert.equal(await load(`BEGIN; COPY notes${index} FROM STDIN ${options}; COMMIT`, ...chunks), "COPY 4");
+      assert.equal(
+        await rowsOf(`SELECT * FROM notes${index} ORDER BY id`),
+        await rowsOf("SELECT * FROM notes ORDER BY id"),
+      );
+    }
+  });
+
+  test("a load has the defaults, serial numbers and time zone of an INSERT, also in a stored table", async () => {
+    await run(`CREATE TABLE items (id serial PRIMARY KEY, price numeric(4,1), at timestamptz, tags text[], unit text DEFAULT 'kg')
+      WITH (STORED = true); SET TIME ZONE 'Asia/Tokyo'`);
+    const text = "COPY items (price, at, tags) FROM STDIN";
+    const messages = [
+      parse("", text),
+      bind("", ""),
+      execute(),
+      sync,
+      copyData('1.25\t2026-01-01 09:00\t{a,"b c"}'),
+      copyDone,
+      sync,
+    ];
+    assert.equal(await client.send(...messages), "1 2 G C:COPY 1 Z:I");
+    await run("RESET TIME ZONE");
+    assert.equal(await load(text, `2\t\\N\t{${"x".repeat(1000)}}\n`.repeat(200)), "COPY 200");
+    assert.equal(await rowsOf("SELECT * FROM items WHERE id = 1"), '1\t1.3\t2026-01-01 00:00:00+00\t{a,"b c"}\tkg\n');
+    assert.equal(await rowsOf("SELECT count(*), max(id) FROM items"), "201\t201\n");
+  });
+
+  test("files of spreadsheets load, or get a message that names the line and the cause", async () => {
+    await run("CREATE TABLE prices (id int, name varchar(5) NOT NULL, price numeric)");
+    const cases: [options: string, data: string | Buffer, outcome: RegExp][] = [
+      ["CSV HEADER", '\ufeffID,Name,Price\r\n1,"a\r\nb",1.5\r\n\r\n', /^COPY 1$/],
+      ["CSV", "\ufeff1,a,1\r2,b,2\r", /^COPY 2$/],
+      ["CSV ENCODING 'WIN1252'", Buffer.from("1,\x80,1\n\\.\n", "latin1"), /^COPY 1$/],
+      ["CSV", Buffer.from("1,\xe9,1\n", "latin1"), /22021 Line 1, column name: .* ENCODING/],
+      ["CSV", Buffer.from("\ufeff1,a,1\n", "utf16le"), /22021 Line 1: .* UTF-16/],
+      ["CSV", "id,name,price\n", /22P02 Line 1, column id: .* Add the option HEADER/],
+      ["CSV HEADER", "Prices\nid,name,price\n", /Line 2, column id: .* only be in the first line/],
+      ["CSV HEADER", "price,name,id\n1,a,1\n", /22P04 Line 1: .* \(price, name, id\)/],
+      ["CSV", "1;a;1,5\n", /22P04 Line 1, column price: .* DELIMITER ';'/],
+      ["", "1,a,1\n", /22P04 .* FORMAT csv, DELIMITER ','/],
+      ["CSV", '1,"a\nb",1\n2,b,"1,5"\n', /22P02 Line 3, column price: .* decimal point/],
+      ["CSV", "1,a,1\n,,\n", /23502 Line 2, column name: .* row is empty/],
+      ["CSV", "1,a,1,,\n", /22P04 Line 1: .* empty columns/],
+      ["CSV", "1,longer,1\n", /22001 Line 1, column name/],
+      ["CSV", '1,a,1\n2,"b,2\n', /22P04 Line 2: A quote is not closed/],
+      ["", "1\ta\t1\n2\tb\rc\t2\n", /22P04 Line 2: .* carriage return/],
+    ];
+    for (const [options, data, outcome] of cases)
+      assert.match(await load(`COPY prices FROM STDIN ${options}`, data), outcome);
+    assert.equal(await rowsOf("SELECT name FROM prices ORDER BY 1"), "a\na\\r\\nb\nb\n€\n");
+  });
+
+  test("a bad row or a duplicate key loads nothing, in a small load, a large one and a transaction", async () => {
+    await run("CREATE TABLE keyed (id int PRIMARY KEY, body text); INSERT INTO keyed VALUES (0, ''), (1, '')");
+    await run("DELETE FROM keyed WHERE id = 1");
+    for (const count of [5, 200]) {
+      const [text, rows, last] = ["COPY keyed FROM STDIN", paddedRows(range(1, count)), `Line ${count + 1}`];
+      assert.match(await load(text, rows, "x\ty\n"), new RegExp(`22P02 ${last}, column id`));
+      assert.match(await load(text, rows, "2\ty\n"), new RegExp(`23505 ${last}: .* id = 2: line 2 has it too`));
+      assert.match(await load(text, rows, "0\ty\n"), new RegExp(`23505 ${last}: .* id = 0: such a row exists`));
+      assert.equal(await client.send(query(text), copyData(rows), message("f", "stop")), "G E:57014 Z:I");
+      assert.equal(await load(`BEGIN; ${text}`, rows), `COPY ${count}`);
+      assert.equal(await rowsOf("SELECT count(*) FROM keyed"), `${count + 1}\n`);
+      await run("ROLLBACK");
+    }
+    assert.equal(await rowsOf("SELECT count(*) FROM keyed"), "1\n");
+  });
+
+  test("a load with more keys than fit in memory finds each duplicate", async () => {
+    await run("CREATE TABLE long (id text PRIMARY KEY)");
+    const rowOf = (id: number): string => `${String(id).padEnd(2000, "x")}\n`;
+    const rows = range(0, 2500).map(rowOf).join("");
+    for (const id of [1, 2]) assert.match(await load("COPY long FROM STDIN", rows, rowOf(id)), /23505 Line 2501/);
+    assert.match(await load("BEGIN; COPY long FROM STDIN", rows), /53200 .* outside of one/);
+    await run("ROLLBACK");
+    assert.equal(await load("COPY long FROM STDIN", rows), "COPY 2500");
+  });
+
+  test("a load whose client sends nothing ends at its statement_timeout", async () => {
+    const responses = await client.send(query("SET statement_timeout = 200; COPY keyed FROM STDIN"));
+    assert.match(responses, /E:57014 Z:I$/);
+    using other = await RawPgClient.open(port);
+    assert.equal(await other.send(copyData("late\n"), copyDone, query("SELECT 1")), "T D:1 C:SELECT 1 Z:I");
+    client[Symbol.dispose]();
+    client = await RawPgClient.open(port);
+  });
+
+  test(`damaged data ends only its statement, and loads all rows or none (seed ${testSeed})`, async () => {
+    await run(
+      "CREATE TABLE damaged (n int, body text, at timestamptz, tags int[], meta jsonb, bytes bytea, price numeric)",
+    );
+    await run(String.raw`INSERT INTO damaged
+      SELECT n, E'a,"\n\\ü', '2026-01-31 10:00:00.5', '{1,NULL}', '{"a": [1]}', '\x00', 1.5 FROM generate_series(1, 3) n`);
+    const sorted = "COPY (SELECT * FROM damaged ORDER BY n) TO STDOUT";
+    const samples = [await exported(sorted), await exported(`${sorted} CSV`)];
+    const random = new SeededPrng(testSeed);
+    const pieces = ["", '"', "\\", "\n", "\r", "\t", ",", "\0", "\xff", "{", "\\.\n", "9".repeat(400)];
+    let [count, failures] = [3, 0];
+    for (let round = 0; round < Number(process.env.SAMSA_ROUNDS ?? 150); round++) {
+      const text = Buffer.from(samples[round % 2] ?? "").toString("latin1");
+      const at = random.integer(text.length);
+      const damaged = text.slice(0, at) + pieces[random.integer(pieces.length)] + text.slice(at + random.integer(4));
+      const outcome = await load(`COPY damaged FROM STDIN ${round % 2 ? "CSV" : ""}`, Buffer.from(damaged, "latin1"));
+      assert.match(outcome, /^(?:COPY \d+|E:(?:22|54|0A)\w+ Line \d+)/, `${JSON.stringify(damaged)}: ${outcome}`);
+      if (outcome.startsWith("E")) failures++;
+      else count += Number.parseInt(outcome.slice(5), 10);
+    }
+    assert(failures > 20 && count > 3);
+    assert.equal(await rowsOf("SELECT count(*) FROM damaged"), `${count}\n`);
   });
 });

@@ -98,6 +98,22 @@ test("the owner checks the user's permissions for the writes that another server
   assert.equal(await run(owner, "SELECT count(*) FROM orders"), "3");
 });
 
+test("COPY needs the user's permission to read for an export, and to write for a load of any size", async () => {
+  await run(owner, "CREATE TABLE orders_log (line text)");
+  const load = async (name: UserName, rows: number): Promise<unknown> => {
+    const prepared = await logIn(owner, name).prepare("COPY orders_log FROM STDIN", sessionOf());
+    const input = ReadableStream.from([Buffer.from(`${"x".repeat(999)}\n`.repeat(rows))]);
+    return (await prepared.run([], { signal: new AbortController().signal, input }).next()).value;
+  };
+  for (const rows of [1, 200]) {
+    await assert.rejects(load("ben", rows), /User:ben has no permission to WRITE the topic orders_log/);
+    assert.equal(await load("anna", rows), `COPY ${rows}`);
+  }
+  assert.equal(await run(logIn(owner, "ben"), "COPY (SELECT count(*) FROM orders_log) TO STDOUT"), "201\n");
+  await allow("limited", "orders_log", "WRITE");
+  await assert.rejects(run(logIn(owner, "limited"), "COPY orders_log TO STDOUT"), /no permission to READ/);
+});
+
 test("an invalid forwarded write is refused", async () => {
   for (const request of ["[]", '{"type":"constructor"}', '{"type":"lock","rows":[1]}'])
     await assert.rejects(

@@ -12,6 +12,8 @@ import { awaitFresh, type FreshContext } from "../../reads/views/fresh-reads.ts"
 import { waitTimeoutOf } from "../../settings/settings.ts";
 import { StatementError } from "../../statement-error.ts";
 import type { CreateConnector } from "../../statements/connectors.ts";
+import { RepeatedNotices } from "../../statements/postgresql/repeated-notices.ts";
+import { applySetting } from "../../statements/settings.ts";
 import type { Statement } from "../../statements/statement.ts";
 import type { ApplyRequest } from "../engine.ts";
 import { declareConnectorTables } from "../schemas/connector-tables.ts";
@@ -36,6 +38,14 @@ export async function* applyStatements(
   statements: readonly Statement[],
   context: ApplyContext,
 ): AsyncGenerator<ApplyEvent> {
+  const properties = new Map(context.session.properties);
+  for (const statement of statements) applySetting(statement, properties, context.defaultDialect);
+  const notices = new RepeatedNotices();
+  for await (const event of applyAll(statements, context))
+    if (!("warning" in event && notices.shouldSkip(event.warning, properties))) yield event;
+}
+
+async function* applyAll(statements: readonly Statement[], context: ApplyContext): AsyncGenerator<ApplyEvent> {
   const { state, dryRun, drop, principal } = context;
   const all = readDeclarations(statements, context.session.properties, context.defaultDialect);
   if (drop && all.length === 0) throw new Error("The text declares nothing, so it would drop everything.");

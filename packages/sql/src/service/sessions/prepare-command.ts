@@ -26,7 +26,7 @@ import { controlSession } from "./control-session.ts";
 import { entityTableOf } from "./entity-rows.ts";
 import { executeWrite } from "./execute-write.ts";
 import { changeSetting, showSetting } from "./session-settings.ts";
-import { requireUsableSession, transactionClockOf } from "./session-state.ts";
+import { requireUsableSession, stateOfSession, transactionClockOf } from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
 
 interface CommandContext extends WriteContext {
@@ -136,8 +136,10 @@ function commandOf(statement: Statement, context: CommandContext): Command {
       const { onNotice } = options;
       const entities = await context.execute(options);
       for (const entity of entities) {
-        if (entity["@type"] === "warning_entity") onNotice?.(entity.message);
-        for (const { message } of entity.warnings) onNotice?.(message);
+        // The message of an ALTER without an effect is only its tag.
+        if (entity["@type"] === "warning_entity" && !/^ALTER \w+$/.test(entity.message)) onNotice?.(entity.message);
+        for (const { message } of entity.warnings)
+          if (!stateOfSession(session).notices.shouldSkip(message, session.properties)) onNotice?.(message);
       }
       return { tag: commandTagOf(context.text), rows: entities.flatMap((entity) => table?.rowsOf(entity) ?? []) };
     },
@@ -163,6 +165,7 @@ function commandTagOf(text: string): string {
   );
   const [verb = "", kind, last] = words.map(({ value }) => value);
   if (verb === "INSERT") return "INSERT 0 0";
+  if (verb === "SELECT") return "SELECT 0";
   if (!["CREATE", "ALTER", "DROP", "REFRESH", "IMPORT"].includes(verb)) return verb;
   return kind === "MATERIALIZED" || kind === "FOREIGN" ? `${verb} ${kind} ${last}` : `${verb} ${kind}`;
 }

@@ -33,7 +33,7 @@ export function changeSetting(
   if (session.properties.size >= settingsMax && value !== undefined && !session.properties.has(name))
     throw conditionError("program_limit_exceeded", `A session can have at most ${settingsMax} settings.`);
   const locals = stateOfSession(session).transaction?.locals;
-  if (!isLocal && !name.startsWith("transaction_")) locals?.delete(name);
+  if (!isLocal && (!name.startsWith("transaction_") || name === "transaction_timeout")) locals?.delete(name);
   else if (locals === undefined) {
     notify?.("This SET has no effect outside a transaction.");
     return;

@@ -4,6 +4,7 @@ import type { QueryParameters } from "../../expressions/parameters.ts";
 import { conditionError } from "../../parser/sql-state.ts";
 import type { TransactionSnapshot } from "../../reads/views/transaction-snapshot.ts";
 import { postgresqlSettingOf } from "../../settings/postgresql-settings.ts";
+import { RepeatedNotices } from "../../statements/postgresql/repeated-notices.ts";
 import type { PendingWrites, WriteMark } from "../../writes/pending-writes.ts";
 import type { Session } from "../engine.ts";
 
@@ -43,6 +44,7 @@ interface SessionState {
   readonly written: Set<string>;
   /** The lists of sources that are known to include its last commit. */
   readonly freshSources: Set<string>;
+  readonly notices: RepeatedNotices;
 }
 
 const states = new WeakMap<Session, SessionState>();
@@ -50,7 +52,7 @@ const states = new WeakMap<Session, SessionState>();
 export function stateOfSession(session: Session): SessionState {
   let state = states.get(session);
   if (state === undefined) {
-    state = { transaction: undefined, written: new Set(), freshSources: new Set() };
+    state = { transaction: undefined, written: new Set(), freshSources: new Set(), notices: new RepeatedNotices() };
     states.set(session, state);
   }
   return state;

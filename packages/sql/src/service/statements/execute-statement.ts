@@ -31,6 +31,7 @@ import type { RecordProducer } from "../../users/user-producer.ts";
 import type { CatalogueAndQueries } from "../../users/visible-state.ts";
 import { insertStatementToRecord } from "../../writes/insert-values.ts";
 import { type PlannedWrite, planWrite, resolveInsert } from "../../writes/plan-write.ts";
+import { addPrimaryKey } from "../copy/add-primary-key.ts";
 import type { StatementChangeListener } from "../engine.ts";
 import type { CommandStatusEntity, Entity, KsqlEntityBody } from "../entities.ts";
 import { executeIntrospection, isIntrospectionStatement } from "../introspection/introspect.ts";
@@ -225,9 +226,16 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
 /** A replacement has ended when its statement returns, so the next statement finds the new columns. */
 async function changeCatalogue(
   statement: CatalogueStatement,
-  { state, session: { properties }, signal }: StatementContext,
+  { state, session: { properties }, signal, writing }: StatementContext,
 ): Promise<ExecutedStatement> {
-  const done = await state.change(statement, properties);
+  const log = (): Promise<ExecutedStatement> => state.change(statement, properties);
+  const outcome =
+    statement.type === "alter table" && applyStatement(statement, state.catalogue, state.applyOptions(properties));
+  if (outcome && outcome.rekeyedTable !== undefined) {
+    const access = { ...writing, source: outcome.rekeyedTable, signal: signal ?? new AbortController().signal };
+    return addPrimaryKey(statement, findSource(statement.name, outcome.catalogue), access, log);
+  }
+  const done = await log();
   const query = done.catalogue.queries.get(done.queryId ?? "");
   if (query?.replacement === undefined || state.replacements === undefined) return done;
   const last = await state.replacements.awaitEnd(query, waitTimeoutOf(properties, Number.POSITIVE_INFINITY), signal);

@@ -12,17 +12,23 @@ export interface StatementWithoutEffect extends SyntaxNode {
   readonly failure?: string;
 }
 
+const sequenceReason = "a serial column continues after its highest value";
+export const storageReason = "the rows are in a topic";
+
 /** The first words of statements, and why these have no effect. */
 const reasons = Object.entries({
   "ALTER INDEX": "an index can only be created and dropped",
   "CREATE EXTENSION": "there are no extensions",
   "CREATE SCHEMA": "public is the only schema",
-  "CREATE SEQUENCE,ALTER SEQUENCE,DROP SEQUENCE": "a serial column continues after its highest value",
+  "CREATE SEQUENCE,ALTER SEQUENCE,DROP SEQUENCE": sequenceReason,
+  "GRANT,ALTER DEFAULT PRIVILEGES,REVOKE USAGE ON SCHEMA,REVOKE ALL ON SCHEMA":
+    "the ACLs of the topics give permissions",
+  "CREATE PUBLICATION,ALTER PUBLICATION,CREATE STATISTICS": storageReason,
   "COMMENT ON": "comments are not stored",
 }).flatMap(([phrases, reason]) => phrases.split(",").map((phrase) => ({ phrase, reason })));
 
 const unsupported = [
-  ..."LISTEN,NOTIFY,LOCK,DECLARE,GRANT,REVOKE,MERGE,CALL,PREPARE,CREATE TEMP,CREATE TEMPORARY".split(","),
+  ..."LISTEN,NOTIFY,LOCK,DECLARE,REVOKE,MERGE,CALL,PREPARE,CREATE TEMP,CREATE TEMPORARY".split(","),
   ...["FUNCTION", "PROCEDURE", "TRIGGER", "POLICY", "DOMAIN", "ROLE", "DATABASE"].flatMap((kind) => [
     `CREATE ${kind}`,
     `CREATE OR REPLACE ${kind}`,
@@ -41,15 +47,45 @@ const statementWords: ReadonlySet<string> = new Set([
 
 export function tryReadWithoutEffect(reader: TokenReader): StatementWithoutEffect | undefined {
   const { start } = reader.next;
-  refuseUnsupported(reader, unsupported);
-  const [found, text] = reader.withText(() => {
-    const match = reasons.find(({ phrase }) => takePhrase(reader, phrase));
-    if (match) skipStatement(reader);
-    return match;
+  const [reason, text] = reader.withText(() => {
+    const dumped = reasonOfDumped(reader);
+    const match = dumped === undefined ? reasons.find(({ phrase }) => takePhrase(reader, phrase)) : undefined;
+    // These have words such as SELECT in them.
+    if (dumped !== undefined || /GRANT|PRIVILEGES/.test(match?.phrase ?? ""))
+      while (!isAtStatementEnd(reader)) reader.advance();
+    else if (match) skipStatement(reader);
+    return dumped ?? match?.reason;
   });
-  if (found === undefined) return undefined;
-  const notice = `${text.replaceAll(/\s+/g, " ")} has no effect: ${found.reason}.`;
+  if (reason === undefined) {
+    refuseUnsupported(reader, unsupported);
+    return undefined;
+  }
+  const notice = `${text.replaceAll(/\s+/g, " ")} has no effect: ${reason}.`;
   return { type: "without effect", text, notices: [notice], at: reader.since(start) };
+}
+
+/** Statements of a dump that their first words do not tell. In the patterns, `x` is a quoted name or a text. */
+const alteration = String.raw`^ALTER (?:TABLE|MATERIALIZED VIEW|TYPE|SCHEMA) (?:ONLY )?(?:\S+ \. )?\S+`;
+const dumpedForms: readonly (readonly [RegExp, string])[] = [
+  [/^SELECT (?:PG_CATALOG \. )?SETVAL \(/, sequenceReason],
+  [new RegExp(String.raw`${alteration} OWNER TO \S+ ;`), "objects have no owner"],
+  [
+    new RegExp(
+      String.raw`${alteration} (?:REPLICA IDENTITY|CLUSTER ON|ALTER COLUMN \S+ SET (?:STATISTICS|STORAGE|COMPRESSION)) [^,;]*;`,
+    ),
+    storageReason,
+  ],
+];
+const dumpedTokensMax = 16;
+
+export function reasonOfDumped(reader: TokenReader): string | undefined {
+  if (reader.wordAhead(0) !== "ALTER" && ![1, 3].some((ahead) => reader.wordAhead(ahead) === "SETVAL"))
+    return undefined;
+  const words = Array.from({ length: dumpedTokensMax }, (_, ahead) => {
+    const { kind, value } = reader.peek(ahead);
+    return kind === "end" ? ";" : kind === "word" || kind === "symbol" ? value : "x";
+  }).join(" ");
+  return dumpedForms.find(([pattern]) => pattern.test(words))?.[1];
 }
 
 /** After a forgotten semicolon, the next statement must not be skipped too. */

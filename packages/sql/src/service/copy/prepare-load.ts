@@ -1,0 +1,165 @@
+/**
+ * COPY FROM. A small load, and one in a transaction, is an INSERT. A large one is kept on disk until its input has
+ * ended, so a slow client holds no lock and no open Kafka transaction.
+ */
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
+import { createPlanContext } from "../../catalogue/apply-statement.ts";
+import { findDuplicateKey } from "../../copy/find-duplicate.ts";
+import {
+  duplicateKeyError,
+  encodeLoadedRows,
+  enforcesKey,
+  insertLoadedRows,
+  numberedColumnsOf,
+  planLoad,
+} from "../../copy/plan-load.ts";
+import { type LoadedRow, type LoadPlan, readLoadedRows } from "../../copy/read-rows.ts";
+import { RecordSpool } from "../../copy/record-spool.ts";
+import { Spool } from "../../copy/spool.ts";
+import { conditionError, conditionOf } from "../../parser/sql-state.ts";
+import { hasIrreproducibleKeyBytes } from "../../records/source-keys.ts";
+import { postgresqlVersion } from "../../settings/statement-version.ts";
+import { timeZoneOf } from "../../settings/time-zone.ts";
+import { fetchWriterSchemas } from "../../sources/writer-schemas.ts";
+import { withSqlErrors } from "../../statement-error.ts";
+import type { CopyLoad, CopyStatement } from "../../statements/postgresql/copy.ts";
+import { requirePermissions } from "../../users/require-permissions.ts";
+import { stateVisibleToUser } from "../../users/visible-state.ts";
+import type { Row } from "../../values/sql-value.ts";
+import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
+import type { WriteLease } from "../../writes/write-lease.ts";
+import type { PreparedStatement, StatementRun } from "../engine.ts";
+import { executeWrite } from "../sessions/execute-write.ts";
+import { requireUsableSession, requireWritableSession, stateOfSession } from "../sessions/session-state.ts";
+import { leaseWaitOf, type WriteContext } from "../sessions/write-owner.ts";
+import { type TableAccess, withWholeTable } from "./whole-table.ts";
+
+interface Load extends TableAccess {
+  readonly plan: LoadPlan;
+  readonly onNotice: (message: string) => void;
+}
+
+/** Up to this size of its input, a load locks only its rows. */
+const smallLoadBytesMax = 128 * 1024;
+/** In a transaction, each INSERT has about this many rows. */
+const insertRows = 10_000;
+const noticesMax = 10;
+
+export async function prepareLoad(
+  statement: CopyStatement,
+  rows: CopyLoad,
+  context: WriteContext & { readonly text: string },
+): Promise<PreparedStatement> {
+  const { state, user, functions, session, text } = context;
+  const { properties } = session;
+  const createPlan = async (): Promise<LoadPlan> => {
+    const { catalogue } = user === undefined ? state : await stateVisibleToUser(state, user);
+    const plan = { ...createPlanContext(catalogue, functions, postgresqlVersion), timeZone: timeZoneOf(properties) };
+    return withSqlErrors(text, () => planLoad(statement, rows, { text, properties, catalogue, plan }));
+  };
+  return {
+    parameterTypes: [],
+    columns: undefined,
+    copy: { direction: "in", isBinary: false, columnCount: (await createPlan()).columns.length },
+    async *run(_, { input, signal, onNotice }): StatementRun {
+      if (input === undefined) throw conditionError("feature_not_supported", "COPY FROM is not supported here.");
+      requireUsableSession(session);
+      requireWritableSession(session);
+      const plan = await createPlan();
+      const { source } = plan.target;
+      const reads = enforcesKey(source) || numberedColumnsOf(plan).length > 0 ? [source.topic] : [];
+      if (user !== undefined) await requirePermissions(user, { reads, writes: [source.topic] });
+      await fetchWriterSchemas(source);
+      const noticed = new Set<string>();
+      const noticeOnce = (message: string): void => {
+        if (noticed.size < noticesMax && !noticed.has(message) && noticed.add(message)) onNotice?.(message);
+      };
+      return `COPY ${await loadRows(input, { ...context, source, plan, signal, onNotice: noticeOnce })}`;
+    },
+  };
+}
+
+/** Returns the number of rows. */
+async function loadRows(input: AsyncIterable<Uint8Array>, load: Load): Promise<number> {
+  const { source, session, world, state } = load;
+  if (stateOfSession(session).transaction !== undefined)
+    return insert(input, load, insertRows).catch((cause: unknown) => {
+      if (conditionOf(cause) !== "out_of_memory") throw cause;
+      const message = "A transaction keeps its rows in memory, which is used up. Run a large COPY outside of one.";
+      throw conditionError("out_of_memory", message, { cause });
+    });
+  await using data = new Spool(world, state.stateDirectory);
+  for await (const bytes of input) await data.append(bytes);
+  // Keys with a schema can only be compared as values.
+  return data.sizeBytes <= smallLoadBytesMax || (enforcesKey(source) && hasIrreproducibleKeyBytes(source))
+    ? await insert(data.blocks(), load, Number.POSITIVE_INFINITY)
+    : await loadWholeTable(data, load);
+}
+
+async function* rowsOf(input: AsyncIterable<Uint8Array>, load: Load): AsyncGenerator<LoadedRow[]> {
+  const slice = new TimeSlice(load.world.clock, foregroundSliceMs);
+  for await (const rows of readLoadedRows(input, load.plan, load.onNotice)) {
+    yield rows;
+    if (slice.isOver) await slice.pause();
+    load.signal.throwIfAborted();
+  }
+}
+
+async function insert(input: AsyncIterable<Uint8Array>, load: Load, rowsPerInsert: number): Promise<number> {
+  const { source, plan, memory } = load;
+  const account = memory.openAccount();
+  let [count, rows]: [number, LoadedRow[]] = [0, []];
+  const write = async (): Promise<void> => {
+    const planned = { source, columns: undefined, run: () => insertLoadedRows(rows, plan) };
+    if (rows.length > 0) await executeWrite(plan.target.statement, planned, load, load);
+    [count, rows] = [count + rows.length, []];
+    account.close();
+  };
+  try {
+    for await (const batch of rowsOf(input, load)) {
+      for (const row of batch) {
+        account.add(entryBytes + estimateBytes(row.values));
+        rows.push(row);
+      }
+      if (rows.length >= rowsPerInsert) await write();
+    }
+    await write();
+    return count;
+  } finally {
+    account.close();
+  }
+}
+
+async function loadWholeTable(data: Spool, load: Load): Promise<number> {
+  const { source, plan } = load;
+  // Serial numbers are only valid under the claim. Other rows are converted before the table is locked.
+  await using early = numberedColumnsOf(plan).length === 0 ? await encodeAll(data, load, undefined) : undefined;
+  return await withWholeTable(load, { readsTable: enforcesKey(source) }, async ({ lease, commit }) => {
+    await using numbered = early === undefined ? await encodeAll(data, load, lease) : undefined;
+    const records = (early ?? numbered) as RecordSpool;
+    const duplicate = enforcesKey(source) ? await findDuplicateKey(records, source, load) : undefined;
+    if (duplicate !== undefined) throw duplicateKeyError(source, duplicate.key, duplicate.line, duplicate.earlierLine);
+    await commit([records]);
+    return records.count;
+  });
+}
+
+async function encodeAll(data: Spool, load: Load, lease: WriteLease | undefined): Promise<RecordSpool> {
+  const { source, plan, world, state, session, signal, onNotice } = load;
+  await using stack = new AsyncDisposableStack();
+  const records = stack.use(new RecordSpool(world, state.stateDirectory));
+  for await (const rows of rowsOf(data.blocks(), load)) {
+    const steps = encodeLoadedRows(rows, plan);
+    let step = steps.next();
+    while (!step.done) {
+      const request = step.value;
+      const first =
+        request?.type === "numbers" && (await lease?.reserve(source, request, leaseWaitOf(session, signal)));
+      step = steps.next(typeof first === "bigint" ? [[first] as Row] : []);
+    }
+    for (const { record } of step.value) for (const loss of record.losses) onNotice(loss);
+    await records.add(step.value.map(({ record }, index) => ({ ...record, line: rows[index]?.line ?? 0 })));
+  }
+  stack.move();
+  return records;
+}

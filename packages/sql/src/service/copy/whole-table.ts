@@ -1,0 +1,106 @@
+/**
+ * Writes more rows than a transaction can lock and keep in memory.
+ *
+ * The lock of the whole table at the owner makes other writers wait. This server then claims the table for itself, so
+ * the records need not pass through the owner, and the fence keeps them correct if the lock is lost.
+ */
+import { Deadline } from "@samsa/client/internals";
+import type { RecordSpool } from "../../copy/record-spool.ts";
+import { defaultSpelling } from "../../parser/names.ts";
+import { conditionError } from "../../parser/sql-state.ts";
+import { waitTimeoutOf } from "../../settings/settings.ts";
+import type { DataSource } from "../../sources/source.ts";
+import { PendingWrites, type TableRecord, tableLockOf } from "../../writes/pending-writes.ts";
+import { needsOwner, OwnerChanged } from "../../writes/table-claims.ts";
+import { keyIdentifier } from "../../writes/table-records.ts";
+import type { LocalLease } from "../../writes/write-lease.ts";
+import { stateOfSession } from "../sessions/session-state.ts";
+import { leaseWaitOf, lockWaitOf, type WriteContext, withOwner } from "../sessions/write-owner.ts";
+
+export interface TableAccess extends WriteContext {
+  readonly source: DataSource;
+  readonly signal: AbortSignal;
+}
+
+export interface ClaimedTable {
+  readonly lease: LocalLease;
+  /** Writes all records in their order, or none. */
+  commit(spools: readonly RecordSpool[]): Promise<void>;
+}
+
+const triesMax = 5;
+
+/** Calls `work` again if another server takes the table before the commit. */
+export async function withWholeTable<Result>(
+  access: TableAccess,
+  { readsTable }: { readonly readsTable: boolean },
+  work: (table: ClaimedTable) => Promise<Result>,
+): Promise<Result> {
+  const { source, session, signal, memory } = access;
+  const pending = new PendingWrites(memory.openAccount());
+  try {
+    for (let tries = 1; ; tries++) {
+      if (needsOwner(source))
+        await withOwner(pending, true, access, async (lease) => {
+          await lease.begin(source, leaseWaitOf(session, signal));
+          await lease.lock([tableLockOf(source.topic)], lockWaitOf(session, signal));
+        });
+      const lease = access.writer.localLease(access);
+      try {
+        return await work(await claimTable(lease, access, readsTable));
+      } catch (error) {
+        if (!(error instanceof OwnerChanged)) throw error;
+        if (tries === triesMax)
+          throw conditionError("serialization_failure", "Other servers keep taking over the writes. Try again.");
+      } finally {
+        lease.close();
+      }
+    }
+  } finally {
+    pending.truncate();
+  }
+}
+
+async function claimTable(lease: LocalLease, access: TableAccess, readsTable: boolean): Promise<ClaimedTable> {
+  const { source, session, signal, kafka, writer, world } = access;
+  let keptPartitions: ReadonlyMap<string, number> | undefined;
+  if (needsOwner(source)) {
+    await lease.beginLoad(source, leaseWaitOf(session, signal));
+    if (readsTable) {
+      // This also waits for the open commits of the former owner.
+      const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
+      keptPartitions = (await writer.tables.current(source, { kafka, signal, deadline })).keptPartitions?.items;
+    }
+  }
+  const idOf = keyIdentifier(source);
+  async function* batchesOf(spools: readonly RecordSpool[]): AsyncGenerator<TableRecord[]> {
+    for (const spool of spools)
+      for await (const batch of spool.batches()) {
+        const nowMs = Math.floor(world.clock.nowMs());
+        yield batch.map(({ key, value, timestamp = nowMs }) => {
+          const keptPartition = key !== null && keptPartitions?.size ? keptPartitions.get(idOf(key)) : undefined;
+          return { source, key, value, timestamp, keptPartition, headers: undefined };
+        });
+        signal.throwIfAborted();
+        requireUnchanged(access);
+      }
+  }
+  return {
+    lease,
+    async commit(spools) {
+      const { written, freshSources } = stateOfSession(session);
+      written.add(source.topic);
+      freshSources.clear();
+      const sizeBytes = spools.reduce((sum, spool) => sum + spool.sizeBytes, 0);
+      await lease.load({ topic: source.topic, sizeBytes, batches: () => batchesOf(spools) });
+    },
+  };
+}
+
+function requireUnchanged({ source, state }: TableAccess): void {
+  const now = state.catalogue.sources.get(source.name);
+  const layoutOf = ({ topic, columns }: DataSource): string =>
+    JSON.stringify([topic, columns.map(({ name, role, type }) => [name, role, type])]);
+  if (now !== source && (now === undefined || layoutOf(now) !== layoutOf(source)))
+    throw conditionError("serialization_failure", `${defaultSpelling(source.name)} was dropped or changed meanwhile.`);
+}
