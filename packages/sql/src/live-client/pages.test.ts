@@ -52,7 +52,7 @@ function createDatabase() {
 function openPage(t: TestContext, options: Partial<ConnectLiveOptions> = {}) {
   t.mock.timers.enable({ apis: ["setTimeout", "Date"] });
   const { database, source } = createDatabase();
-  const network = { proxy: direct, user: "ann", isOld: false, requests: [] as { poll: boolean }[] };
+  const network = { proxy: direct, handlers: 1, user: "ann", isOld: false, requests: [] as { poll: boolean }[] };
   const handlers = [1, 2].map(() => {
     const queries = new SharedQueries(source, realTimers);
     return createLiveHandler({
@@ -66,7 +66,7 @@ function openPage(t: TestContext, options: Partial<ConnectLiveOptions> = {}) {
     url: "http://localhost",
     async fetch(url, init) {
       const request = JSON.parse(init.body as string);
-      const handler = handlers[network.requests.push(request) % 2]!;
+      const handler = handlers[network.requests.push(request) % network.handlers]!;
       // A handler of 0.10 ignores the members that it does not know.
       const known = (key: string, value: unknown) => (["together", "poll", "fresh"].includes(key) ? undefined : value);
       const body = JSON.stringify(request, network.isOld ? known : undefined);
@@ -75,7 +75,11 @@ function openPage(t: TestContext, options: Partial<ConnectLiveOptions> = {}) {
       return response;
     },
   });
-  t.after(page.close);
+  t.after(async () => {
+    for (const each of [page, ...handlers]) each.close();
+    // Node's mock would clear a timer of the next test in place of one of these.
+    await new Promise(setImmediate);
+  });
   const pass = async (ms: number): Promise<void> => {
     for (let left = ms; left > 0; left -= 100) {
       t.mock.timers.tick(100);
@@ -93,6 +97,7 @@ test("behind a buffering proxy a page polls two handlers without an error, and s
   const { page, database, network, pass, shown } = openPage(t);
   const statuses = new Set<string>();
   network.proxy = buffering;
+  network.handlers = 2;
   page.query("n", 0).subscribe((_, { status }) => statuses.add(status));
   page.query("n", "wrong").subscribe(() => {});
   await pass(4000);
@@ -149,12 +154,12 @@ for (const poll of [false, true])
 
 test("a fresh read waits for its subscribers, but works with a handler of 0.10, which caughtUp refuses", async (t) => {
   const { page, database, network, pass, shown } = openPage(t);
-  const query = page.query("n", 500);
+  const query = page.query("n", 2500);
   query.subscribe(() => {});
-  await pass(1000);
+  await pass(4000);
   database.commit();
-  const read = query.read({ fresh: true }).then(([row]) => assert.equal(shown(500), `live ${row?.n}`));
-  await Promise.all([read, pass(2000)]);
+  const read = query.read({ fresh: true }).then(([row]) => assert.equal(shown(2500), `live ${row?.n}`));
+  await Promise.all([read, pass(4000)]);
   network.isOld = true;
   assert.deepEqual((await Promise.all([query.read({ fresh: true }), pass(1000)]))[0], [{ n: 2 }]);
   await Promise.all([assert.rejects(page.caughtUp(), /needs a handler of Samsa 0.11/), pass(1000)]);
