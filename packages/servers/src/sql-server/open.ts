@@ -79,7 +79,7 @@ export async function openServer(context: ServerContext, options: SqlServerOptio
         ["samsa_query_lag_records", { query }, tasks.reduce((sum, { lag }) => sum + (lag ?? 0), 0)],
         ["samsa_query_row_errors_total", { query }, problems.count],
       ]),
-      ...(await viewSamples(engine.runningQueries)),
+      ...(await viewSamples(new Map([...engine.runningQueries, ...engine.tableCopies]))),
     ],
     async close() {
       clearInterval(trimming);
@@ -97,7 +97,7 @@ async function defaultEndpointOf({ host, port, nodeHost, certificate }: ServerCo
 }
 
 function viewSamples(queries: Awaited<ReturnType<typeof openSqlService>>["runningQueries"]): Promise<MetricSample[]> {
-  const views = [...queries].filter(([, { target, query }]) => target.view !== undefined && !query.replacement);
+  const views = [...queries].filter(([, { watch, query }]) => watch !== undefined && !query.replacement);
   return Promise.all(
     views.map(async ([query, { target, completeness }]): Promise<MetricSample> => {
       // Without a sample, an alert would miss a view that has rows of an unknown age.

@@ -62,6 +62,44 @@ test("a file creates a whole pipeline, changes nothing the second time, and foll
   await untilCopyHas("SELECT city, total FROM listed", ["Oslo,2.00"]);
 });
 
+test("a file stores a table with its database's indexes and without a secret, and it is read through migrations", async () => {
+  const psql = async (query: string): Promise<string> => {
+    const url = `postgresql://127.0.0.1:${pgPort}/samsa`;
+    const { stdout, stderr } = await run("psql", ["-XAtq", url, "-c", "SET samsa.fresh = on", "-c", query], {
+      exitCodes: [0, 1],
+    });
+    return (String(stdout) + stderr).trim();
+  };
+  await inPostgres(
+    "shop",
+    `CREATE TABLE users (id int, team int, n int, old text, secret text, PRIMARY KEY (team, id));
+    CREATE INDEX ON users (n DESC NULLS LAST) INCLUDE (old); CREATE INDEX ON users (lower(old)); CREATE INDEX ON users (secret);
+    INSERT INTO users VALUES (1, 1, 5, 'a', 'hidden'), (2, 1, 6, 'b', 'hidden')`,
+  );
+  const file = `${first.replace("topics =", "'tasks.max' = 1, topics =").replace("FROM SERVER", "EXCEPT (users) FROM SERVER")}
+    IMPORT FOREIGN SCHEMA public LIMIT TO (users) FROM SERVER shop OPTIONS (stored 'true', omit_columns 'users.secret');`;
+  assert.equal(
+    await apply(file),
+    "create table users, create index users_team_id_idx, create index users_n_idx, Applied 3 changes.",
+  );
+  assert.deepEqual(JSON.parse(await apply(file, "--drop", "--json")).changes, []);
+  assert.equal(await psql("SELECT * FROM users ORDER BY n DESC NULLS LAST LIMIT 1"), "2|1|6|b");
+  assert.match(await psql("EXPLAIN SELECT id FROM users ORDER BY n DESC NULLS LAST LIMIT 1"), /users_n_idx IN ORDER/);
+  await inPostgres("shop", "ALTER TABLE users DROP old, ADD city text DEFAULT 'Oslo', ALTER n TYPE bigint");
+  await inPostgres("shop", "UPDATE users SET n = 1e10 WHERE id = 2");
+  assert.equal(await psql("SELECT id, n FROM users WHERE id = 1"), "1|5");
+  assert.match(await psql("SELECT n FROM users"), /users.n has a value that is no integer, in the row with id = 2/);
+  assert.match(await psql("SELECT old FROM users"), /users.old was renamed or dropped in the database/);
+  assert.equal(await apply(file), "replace table users, Applied 1 change.");
+  assert.equal(await psql("SELECT * FROM users ORDER BY n"), "1|1|5|Oslo\n2|1|10000000000|Oslo");
+  await inPostgres("shop", "TRUNCATE users");
+  // The database has dropped it with the column that it included.
+  assert.equal(await apply(file, "--drop"), "drop index users_n_idx, Applied 1 change.");
+  assert.equal(await psql("SELECT count(*) FROM users"), "0");
+  await psql("DROP TABLE users");
+  await inPostgres("shop", "DROP TABLE users");
+});
+
 test("psql describes a table and an index as it does in PostgreSQL", async () => {
   await inPostgres("shop", views);
   const describe = async (url: string, ...commands: string[]): Promise<string> => {

@@ -312,3 +312,37 @@ test("a user with READ only on a view is warned of an input's row with an error,
   assert.doesNotMatch(await warningsOf(dora), /zero|ratios|divisors/i);
   assert.match(await warningsOf(server), /view ratios.*zero/);
 });
+
+test("a stored table needs READ on its own topic, to be stored and to be read, and on no other of its set", async (t) => {
+  const [dora, server] = [authenticate("dora"), authenticate("server")];
+  const sessionWith = (more: object = {}): Session => ({
+    properties: new Map(Object.entries({ "samsa.sql.dialect": "postgresql", "samsa.fresh": "on", ...more })),
+    variables: new Map(),
+  });
+  async function select(table: string, settings?: object): Promise<string> {
+    const result = await dora.query(`SELECT n FROM ${table};`, sessionWith(settings), t);
+    assert(result.type === "rows");
+    const rows: unknown[] = [];
+    for await (const { columns } of result.rows) rows.push(columns);
+    return rows.join();
+  }
+  await server.execute(
+    `CREATE TABLE open (n int PRIMARY KEY) WITH (STORED = true); INSERT INTO open VALUES (1);
+    CREATE TABLE closed (n int PRIMARY KEY) WITH (STORED = true); INSERT INTO closed VALUES (2);`,
+    sessionWith(),
+  );
+  await allow("User:dora", "READ", "open");
+  await allow("User:dora", "WRITE", "closed");
+  await t.waitFor(async () => assert.equal(await select("open"), "1"), { timeout: 60_000 });
+  const refusal = /no permission to READ the topic closed/;
+  await t.waitFor(() => assert.rejects(select("closed"), refusal), { timeout: 60_000 });
+  await assert.rejects(dora.execute("REFRESH TABLE closed", sessionWith()), refusal);
+  await assert.rejects(
+    dora.execute("CREATE INDEX ON open (n DESC)", sessionWith()),
+    /permission to WRITE the topic open/,
+  );
+  // Other servers request ranges in this way, with the login of their user.
+  const queryId = [...service.tableCopies.keys()].find((id) => id.includes("CLOSED"));
+  const ranges = JSON.stringify({ queryId, step: 1, ranges: [["\0", "\0\xff"]] });
+  await assert.rejects(select("open", { "request.samsa.view.ranges": ranges }), /does not have that version/);
+});
