@@ -5,6 +5,7 @@
  * kept, and the one with the greatest timestamp counts, in whatever order the partitions are read.
  */
 
+import type { Backlog } from "../../storage/backlog.ts";
 import { ChangeSet } from "../../storage/change-set.ts";
 import { groupPrefix, type OperatorStore } from "../../storage/operator-store.ts";
 import { isIdentical } from "../../storage/row-map.ts";
@@ -12,7 +13,7 @@ import { sortInSteps } from "../../storage/sort-in-steps.ts";
 import { sortKey } from "../../storage/sort-keys.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { bufferedInput } from "./buffered-input.ts";
-import type { ChangeContext, ChangeOperator, Work } from "./operator.ts";
+import type { ChangeContext, ChangeOperator, Emit, Work } from "./operator.ts";
 
 /** Without a key it is a TRUNCATE, and without a row a deletion. `unchanged` columns keep their previous values. */
 export type TableRecord = readonly [
@@ -32,14 +33,21 @@ export interface LatestRowsOptions {
   readonly table: string;
   /** False if each key has one partition, so that no older record can follow its deletion. */
   readonly keepsDeletions: boolean;
+  /** With it, a TRUNCATE can take several transactions. */
+  readonly backlog?: Backlog | undefined;
 }
+
+/** The rows before `firstKey` are done. */
+type Truncation = readonly [partition: number, timestamp: number, firstKey: string];
 
 /** All rows are one group, so that TRUNCATE finds them. */
 const rowsPrefix = groupPrefix("");
 const truncateKey = groupPrefix("truncate");
+/** It also changes the indexes and the undo log, while the other tables of the set wait. */
+const resultsPerTruncatedRow = 25;
 
 export function latestRowsOperator(
-  { table, keepsDeletions }: LatestRowsOptions,
+  { table, keepsDeletions, backlog }: LatestRowsOptions,
   context: Omit<ChangeContext, "store"> & { readonly store: VersionStore },
 ): ChangeOperator {
   const { emit, origin, store, report } = context;
@@ -74,8 +82,12 @@ export function latestRowsOperator(
     return row.map((value, index) => (unchanged.includes(index) ? (previous?.[index] ?? null) : value));
   }
 
-  function* truncate(partition: number, timestamp: number): Work {
-    for (const [key, value] of store.scan(rowsPrefix)) {
+  /** Returns the rest if the transaction is full. */
+  function* truncate(job: Row): Generator<void, Truncation | undefined, undefined> {
+    const [partition, timestamp, firstKey] = job as Truncation;
+    for (const [key, value] of store.scan(firstKey, rowsPrefix)) {
+      if (backlog?.mustDefer) return [partition, timestamp, key];
+      backlog?.countResults(resultsPerTruncatedRow);
       const versions = value as readonly Version[];
       replace(
         key,
@@ -84,6 +96,7 @@ export function latestRowsOperator(
       );
       yield;
     }
+    return undefined;
   }
 
   /** The sort is stable, so the records of one key keep their order. */
@@ -99,9 +112,16 @@ export function latestRowsOperator(
       yield replace(key, before, after);
     }
   }
+  const buffer = bufferedInput(records, context);
+  const add: Emit = (record, weight) => {
+    buffer(record, weight);
+    // The task flushes before it reads on, so no record overtakes the backlog.
+    if (backlog !== undefined && record[0] === null) context.buffer(Number.POSITIVE_INFINITY);
+  };
   return {
-    inputs: [bufferedInput(records, context)],
+    inputs: [add],
     *flush() {
+      if (backlog !== undefined) yield* backlog.resume(truncate);
       const [changes, batch] = [records.take(), [] as TableRecord[]];
       if (changes.length === 0) return;
       let truncated = store.get(truncateKey) as Version | undefined;
@@ -111,7 +131,8 @@ export function latestRowsOperator(
           yield* apply(batch.splice(0));
           if (truncated === undefined || timestamp > truncated[1]) truncated = [partition, timestamp, null];
           store.write(truncateKey, truncated);
-          yield* truncate(partition, timestamp);
+          const rest = yield* truncate([partition, timestamp, rowsPrefix] satisfies Truncation);
+          if (rest !== undefined) backlog?.add(rest);
         } else if (truncated === undefined || partition === truncated[0] || timestamp >= truncated[1])
           batch.push(row as TableRecord);
       }

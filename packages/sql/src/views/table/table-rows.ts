@@ -49,8 +49,8 @@ export class TableRows implements VersionStore {
     return this.#hasDeletions ? this.#store.get(deletionKeyOf(key)) : undefined;
   }
 
-  put(key: string, value: Row | undefined): void {
-    const store = this.#store;
+  put(given: string, value: Row | undefined): void {
+    const [store, key] = [this.#store, given.startsWith(rowsPrefix) ? given : rowsPrefix + given.slice(1)];
     const versions = (value ?? []) as readonly Version[];
     const [partition = 0, timestamp = 0, row = null] = versions.at(-1) ?? [];
     const old = store.get(key) as TableEntry | undefined;
@@ -71,10 +71,11 @@ export class TableRows implements VersionStore {
     this.#store.write(key, value);
   }
 
-  /** Yields all keys. */
-  *scan(): Generator<StoreEntry, void, undefined> {
-    for (const [key, versions] of this.#store.scan(deletionsPrefix)) yield [rowsPrefix + key.slice(1), versions];
-    for (const [key, entry] of this.#store.scan(rowsPrefix)) yield [key, versionsOf(entry)];
+  /** Yields the rows from this key on, and then the deletions under their own keys, which `put` also takes. */
+  *scan(first: string): Generator<StoreEntry, void, undefined> {
+    const isOfRow = first.startsWith(rowsPrefix);
+    if (isOfRow) for (const [key, entry] of this.#store.scan(first, rowsPrefix)) yield [key, versionsOf(entry)];
+    yield* this.#store.scan(isOfRow ? deletionsPrefix : first, deletionsPrefix);
   }
 
   #countBadValues(row: Row, change: 1 | -1): void {

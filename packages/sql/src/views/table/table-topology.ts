@@ -75,7 +75,10 @@ export function buildTableTopology(
     state: { kind: "table", keeps: "all rows" },
     create: (context) => {
       const store = new TableRows(context.store, () => context.partitionCount?.() === 1);
-      return latestRowsOperator({ table: target.name, keepsDeletions: true }, { ...context, store });
+      return latestRowsOperator(
+        { table: target.name, keepsDeletions: true, backlog: context.openBacklog() },
+        { ...context, store },
+      );
     },
   };
   const key = sortedKeyOf(target).map((name) => target.columns.findIndex((column) => column.name === name));
