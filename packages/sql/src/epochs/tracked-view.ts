@@ -253,6 +253,7 @@ export class TrackedView implements CutSource {
       format && fetchRowBytesMax(context.kafka, this.topic, deadline.remaining),
       this.#versions.catchUp(deadline),
     ]);
+    context.signal.throwIfAborted();
     const succession = this.running.query.lineage && createSuccession(this, this.#epochs, this.#versions);
     const watermarks = watermarkOptionsOf(this.running.query.properties);
     const stepIntervalMs = this.intervalMs > epochIntervalMs ? this.intervalMs : 0;

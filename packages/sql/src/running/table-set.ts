@@ -64,7 +64,11 @@ export class TableSet {
       id,
       number,
       topics: [topic],
-      open: (running.view as TrackedView).openTask,
+      async open(context) {
+        // Its topic can have been recreated while no server read it.
+        await running.watch?.input.start();
+        return (running.view as TrackedView).openTask(context);
+      },
       describeWork: () => JSON.stringify(running.view?.task?.longWork ?? null),
       failed: (error) => {
         if (!this.#members.has(member)) return;
@@ -129,6 +133,8 @@ export class TableSet {
       stateDirectory,
       startTimeoutMs,
       fetchWaitMsMax: idleFetchWaitMs,
+      // With a handler, a record that the changelog refuses ends the application with RefusedStateError.
+      onBadRecord: () => "skip",
       openWholeTask: (context) => this.#openTask(context),
       onRecreated: (topic) => this.#forCopiesOf(topic, ({ onRecreated }) => onRecreated?.(topic)),
       onDeleted: (records) => this.#forCopiesOf(records.topic, ({ onDeleted }) => onDeleted?.(records)),

@@ -79,6 +79,11 @@ export class StartOffsets {
     for (const each of work) this.#doneWork.set(nameOf(each.done), each);
   }
 
+  /** The next reader of these topics is their first one, so it is not told that they were recreated. */
+  forget(topics: readonly string[]): void {
+    for (const topic of topics) this.#firstTopicIds.delete(topic);
+  }
+
   async of(topics: readonly string[], partition: number, signal: AbortSignal): Promise<StartOffset[]> {
     const { cluster } = this.#kafka;
     const deadline = new Deadline(cluster.world.clock, taskOpenTimeoutMs, signal);

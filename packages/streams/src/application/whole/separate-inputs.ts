@@ -21,6 +21,8 @@ export class SeparateInputs {
     const isFree = (taken: ReadonlyMap<string, WholeInputs>): boolean =>
       topics.every((topic) => taken.get(topic)?.isClosed ?? true);
     const [reader, taken] = [...this.#readers].find(([, each]) => isFree(each)) ?? this.#addReader();
+    // A new table can have the topic name of a dropped one.
+    this.#parts.startOffsets.forget(topics);
     const inputs = new WholeInputs({ ...this.#parts, reader, isShared: true });
     for (const topic of topics) taken.set(topic, inputs);
     return inputs;
