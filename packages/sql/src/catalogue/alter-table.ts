@@ -4,7 +4,7 @@ import type { ColumnDefinition } from "../parser/columns.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { matchingName } from "../postgresql/binding/scope.ts";
-import { columnsWithRole, type DataSource, isGeneratedKey, readOnlyReason } from "../sources/source.ts";
+import { columnsWithRole, type DataSource, isGeneratedKey, readOnlyReason, type ViewIndex } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import type { CreateSource } from "../statements/create-source.ts";
 import type { AlterTable, TableChange } from "../statements/postgresql/alter-table.ts";
@@ -68,8 +68,12 @@ export function alterTable(
   const keyOf = (each: DataSource): string =>
     JSON.stringify(columnsWithRole(each, "key").map((key) => [key.name, key.type]));
   if (changesRecords && !(isFollowing && keyOf(source) === keyOf(old))) requireUnused(old, catalogue, name);
+  const stored = old.stored && { ...old.stored, indexes: withRenamedColumns(old.stored.indexes, changes) };
   return {
-    catalogue: { ...catalogue, sources: withMapEntry(catalogue.sources, old.name, source) },
+    catalogue: {
+      ...catalogue,
+      sources: withMapEntry(catalogue.sources, old.name, { ...source, ...(stored && { stored }) }),
+    },
     message,
     warnings: changes.flatMap(noticesOfChange),
     ...(changesRecords && old.ownsTopic && { emptyTopic: old.topic }),
@@ -138,6 +142,14 @@ export function applyChange(columns: readonly ColumnDefinition[], change: TableC
 
 function renameOf(change: TableChange): [from: string, to: string][] {
   return change.type === "change" && change.to.name !== undefined ? [[change.name.name, change.to.name.name]] : [];
+}
+
+function withRenamedColumns(indexes: readonly ViewIndex[], changes: readonly TableChange[]): ViewIndex[] {
+  const renames = new Map(changes.flatMap(renameOf));
+  return indexes.map((index) => ({
+    ...index,
+    columns: index.columns.map((column) => ({ ...column, name: renames.get(column.name) ?? column.name })),
+  }));
 }
 
 function changesMeaningOfRecords(change: TableChange): boolean {

@@ -20,6 +20,8 @@ import type { PlannedExpression } from "./steps.ts";
 
 export interface PlanContext
   extends Pick<CompilerContext, "timeZone" | "castZone" | "keepsFunctions" | "onCorrection" | "observer"> {
+  /** Such a column is no part of `*`. */
+  readonly isPendingColumn?: ((source: DataSource, name: string) => boolean) | undefined;
   /** Throws StatementError if there is no such stream or table. */
   readonly source: (name: Identifier) => DataSource;
   readonly functions: FunctionRegistry;

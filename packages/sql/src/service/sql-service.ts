@@ -18,6 +18,7 @@ import { type QueryMemory, withAccount } from "../reads/query-memory.ts";
 import { chooseDialect, type PlannedStandardSelect } from "../reads/select/plan-select.ts";
 import { awaitSwitches } from "../reads/select/replaced-views.ts";
 import { awaitFresh } from "../reads/views/fresh-reads.ts";
+import { pendingColumnsOf } from "../reads/views/table-columns.ts";
 import { QueryErrorLog } from "../running/query-error-log.ts";
 import { dialectOf, dialectSetting, isFreshRead, isVariableSubstitutionEnabled } from "../settings/settings.ts";
 import { isPostgresql, versionOfSession } from "../settings/statement-version.ts";
@@ -243,6 +244,7 @@ export class SqlService implements SqlEngine {
         plan: {
           ...createPlanContext(catalogue, functions, versionOfSession(session.properties)),
           timeZone: timeZoneOf(session.properties),
+          isPendingColumn: pendingColumnsOf(this.#parts.state.epochs, session.properties),
         },
       };
       if (user !== undefined && statement.type === "select")

@@ -97,6 +97,7 @@ test("a source connector and an exactly-once query continue after a restore with
   const data = mkdtempSync(join(directory, "data-"));
   let written = 0;
   const sqlOf = (brokers: string) => openSql({ brokers, stateDirectory: mkdtempSync(join(directory, "state-")) });
+  const strict = { "samsa.sql.dialect": "postgresql" };
   const total = async (db: Awaited<ReturnType<typeof sqlOf>>) => {
     const rows = await db.all<{ ORDERS: number }>`SELECT * FROM counts`.catch(() => []);
     return rows.reduce((sum, { ORDERS }) => sum + ORDERS, 0);
@@ -112,6 +113,8 @@ test("a source connector and an exactly-once query continue after a restore with
     };
     await db.run`CREATE STREAM orders (city VARCHAR) WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'JSON')`;
     await db.with({ properties }).run`CREATE TABLE counts AS SELECT city, COUNT(*) AS orders FROM orders GROUP BY city`;
+    await db.with({ properties: strict }).run`CREATE TABLE cities (city text PRIMARY KEY, orders bigint)
+      WITH (KAFKA_TOPIC = 'COUNTS', KEY_FORMAT = 'KAFKA', STORED = true)`;
     const appending = setInterval(() => appendFileSync(file, `{"city":"city ${written++ % 7}"}\n`), 2);
     try {
       await eventuallyEquals(async () => (await total(db)) > 0, true);
@@ -131,4 +134,7 @@ test("a source connector and an exactly-once query continue after a restore with
   appendFileSync(file, '{"city":"last"}\n');
   await eventuallyEquals(() => db.all`SELECT orders FROM counts WHERE city = 'last'`.catch(() => []), [{ ORDERS: 1 }]);
   await eventuallyEquals(() => total(db), written + 1);
+  const stored = () => db.with({ properties: strict }).all`SELECT sum(orders)::int AS n FROM cities`.catch(String);
+  await eventuallyEquals(stored, [{ n: written + 1 }]);
+  assert.match(JSON.stringify(await db.with({ properties: strict }).run`DESCRIBE cities`), /"problems":\[\].*size: 8 rows|size: 8 rows.*"problems":\[\]/);
 });

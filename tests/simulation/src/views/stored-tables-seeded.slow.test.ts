@@ -57,15 +57,23 @@ for (const seed of seedsOf(1))
       const disturbances: readonly ((host: string) => Promise<unknown>)[] = [
         (host) => Promise.resolve(sql.kill(host)).then(() => sql.start(host)),
         (host) => sql.stop(host).then(() => sql.start(host)),
-        (host) => sql.run(`ALTER TABLE ${random.integer(2) ? "t" : "u"} ADD COLUMN c${++added} text`, host),
+        (host) =>
+          sql.run(
+            `SET 'samsa.wait.timeout.ms' = '1'; ALTER TABLE ${random.integer(2) ? "t" : "u"} ADD COLUMN c${++added} text`,
+            host,
+          ),
         (host) => sql.run(`SET 'samsa.wait.timeout.ms' = '1'; REFRESH TABLE ${random.integer(2) ? "t" : "u"}`, host),
         (host) => sql.run("SET 'samsa.wait.timeout.ms' = '1'; DROP INDEX t_n_idx; CREATE INDEX ON t (n)", host),
       ];
+      const seen = new Map<object, number>();
       const pickHost = (): string => hosts[random.integer(2)] as string;
       const read = async (): Promise<void> => {
-        const reading = sql.read(query, { "samsa.wait.timeout.ms": "120000" }, pickHost());
+        const host = pickHost();
+        const reading = sql.read(query, { "samsa.wait.timeout.ms": "120000" }, host);
         const [last = 0, ...totals] = ((await reading).split(" ")[0] as string).split(",").map(Number);
         assert.deepEqual(totals, [sums[last], sums[last], sums[last]], `transaction ${last}`);
+        assert(last >= (seen.get(sql.on(host)) ?? 0), `${host} has gone back to transaction ${last}`);
+        seen.set(sql.on(host), last);
       };
       for (let round = 0; round < 10; round++) {
         await disturbances[random.integer(disturbances.length)]?.(pickHost());

@@ -24,6 +24,10 @@ scenario("stored tables share one changelog, follow writes, and are read by thei
       .map((name) => name.replace(/.*query_/, "")),
     ["TABLES_DEFAULT_0-progress", "TABLES_DEFAULT_0-state-changelog", "members", "teams"],
   );
+  await sql.run("DROP TABLE teams; CREATE TABLE teams (id int PRIMARY KEY, n int) WITH (STORED = true)");
+  await sql.run("CREATE INDEX by_n ON teams (n); ALTER TABLE teams RENAME n TO size; INSERT INTO teams VALUES (3, 4)");
+  assert.equal(await sql.fresh("SELECT * FROM teams"), "3,4");
+  assert.match(await sql.run("DESCRIBE teams"), /by_n \(size\)/);
   await sql.run("DROP TABLE members; DROP TABLE teams");
   await sql.node.sleep(5000);
   assert.deepEqual(
@@ -60,6 +64,7 @@ scenario("a table that is in use is converted without a missing row, and EXPLAIN
   await sql.whileRunning(sql.run("ALTER TABLE t SET (STORED = true)"), async (round) => {
     await sql.put("t", 0, { n: round });
     assert.equal(await sql.fresh("SELECT n FROM t WHERE id = 0"), String(round));
+    await sql.node.sleep(100);
   });
   assert.doesNotMatch(await sql.run("EXPLAIN SELECT n FROM t WHERE id = 1"), /Hint/);
   assert.match(await sql.run("CREATE INDEX ON t (n); DESCRIBE t"), /t_n_idx \(n\).*/);
@@ -76,15 +81,14 @@ scenario("a migration builds a new copy while the former one is read, and then r
   await sql.start("two");
   assert.equal(await sql.fresh("SELECT count(*) FROM t", "two"), "4000");
   const before = await sql.countStoredRows();
-  await sql.run("ALTER TABLE t ADD COLUMN note text");
-  const readers = new Set<string>();
-  await sql.whileRunning(sql.read("SELECT note FROM t WHERE n = 7", {}, "two"), async (round) => {
-    readers.add([...sql.on("two").tableCopies.keys()].join());
+  const notice = await sql.run("SET 'samsa.wait.timeout.ms' = '1'; ALTER TABLE t ADD COLUMN note text");
+  assert.match(notice, /The copy of t is still being built/);
+  assert.equal(await sql.read("SELECT * FROM t WHERE n = 7"), "7,7");
+  await sql.whileRunning(sql.read("SELECT note FROM t WHERE n = 7"), async (round) => {
     await sql.put("t", 0, { n: -round });
     assert.equal(await sql.fresh(`SELECT id FROM t WHERE n = ${-round}`, round % 2 ? "one" : "two"), "0");
   });
-  assert(readers.has("TABLE_T_0,TABLE_T_2"), "a read has met both copies");
-  assert.equal(await sql.read("SELECT note FROM t WHERE n = 7"), "n7");
+  assert.equal(await sql.read("SELECT * FROM t WHERE n = 7"), "7,7,n7");
   await sql.run("ALTER TABLE t DROP COLUMN note");
   await sql.node.sleep(10_000);
   assert.deepEqual([...sql.on("one").tableCopies.keys()], ["TABLE_T_3"]);
@@ -152,7 +156,6 @@ scenario("a migration says so if the topic has lost rows that the former copy ha
   assert.equal(await sql.fresh("SELECT id FROM t"), "1 2");
   await sql.node.kafka.admin().records.delete([{ topic: "t", partition: 0, offset: 1 }]);
   await sql.run("ALTER TABLE t ADD COLUMN note text");
-  await sql.read("SELECT note FROM t");
   assert.match(await sql.fresh("SELECT id FROM t"), /^2 .*may be wrong.*no longer has its oldest records/);
 });
 
@@ -247,4 +250,34 @@ scenario("a step writes the same records at ten times the rows, and at ten times
   assert.deepEqual([records > 0, searches], [true, 0]);
   assert.deepEqual(await measure("b", 2000, 2), [records, 0]);
   assert.deepEqual(await measure("c", 200, 20), [records, 0]);
+});
+
+scenario("a TRUNCATE takes several transactions, also across a kill, and an index shows its progress", async (sql) => {
+  await sql.run(
+    `CREATE TABLE t (id int PRIMARY KEY, n int) ${over("t", "STORED = true, CLEANUP_POLICY = 'delete', ENVELOPE = 'DEBEZIUM'")}`,
+  );
+  const change = (id: number, op = "c") =>
+    sql.put("t", { id }, { op, source: {}, before: null, after: op === "t" ? null : { id, n: id } });
+  await Promise.all(Array.from({ length: 21_000 }, (_, id) => change(id)));
+  assert.equal(await sql.fresh("SELECT n FROM t WHERE id = 20999"), "20999");
+  const [copy] = sql.on("one").tableCopies.values();
+  const building = sql.run("CREATE INDEX ON t (n)");
+  await sql.node.until("a part is built", () => copy?.longWork?.indexes[0]?.[1] === 10_000);
+  await building;
+  await sql.start("two");
+  await Promise.all([change(0, "t"), change(5)]);
+  await sql.node.until("a part is deleted", () => copy?.longWork?.rows === 11_000);
+  sql.kill("one");
+  assert.equal(await sql.fresh("SELECT id FROM t WHERE n >= 0"), "5");
+  assert.equal(await sql.fresh("SELECT id FROM t"), "5");
+});
+
+scenario("a row that the changelog refuses raises its limits, and is stored whole", async (sql) => {
+  await sql.run(`CREATE TABLE t (id int PRIMARY KEY, note text) ${over("t")}`);
+  assert.equal(await sql.fresh("SELECT count(*) FROM t"), "0");
+  const name = (await topicsOf(sql)).find((each) => each.endsWith("-changelog")) as string;
+  await sql.node.kafka.admin().configs.alter([{ type: "topic", name, set: { "max.message.bytes": "2000" } }]);
+  const { random } = sql.node.simulation.world("client");
+  await sql.put("t", 1, { note: Array.from({ length: 9000 }, () => random.integer(10)).join("") });
+  assert.equal(await sql.fresh("SELECT length(note) FROM t"), "9000");
 });

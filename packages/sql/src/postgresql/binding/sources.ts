@@ -51,7 +51,7 @@ export function bindSource(name: Identifier, { plan, kind, countTable }: BindCon
     columns.set("ROWTIME", extended[1]);
   }
   const shown = [...source.columns.map((each) => each.name), ...windowNames].filter(
-    (own) => !isGeneratedKey(source, own),
+    (own) => !isGeneratedKey(source, own) && !plan.isPendingColumn?.(source, own),
   );
   const fieldOf = (own: string): Field => ({
     name: own,

@@ -5,14 +5,15 @@ import { Deadline } from "@samsa/client/internals";
 import { type ServiceEpochs, viewReplacedError } from "../../epochs/service-epochs.ts";
 import { defaultSpelling } from "../../parser/names.ts";
 import { conditionError } from "../../parser/sql-state.ts";
+import type { PlanContext } from "../../planning/plan-context.ts";
 import { relationOfSource } from "../../planning/read-source.ts";
-import { waitTimeoutOf } from "../../settings/settings.ts";
-import type { DataSource, ViewIndex } from "../../sources/source.ts";
+import { isFreshRead, waitTimeoutOf } from "../../settings/settings.ts";
+import { type DataSource, sortedKeyOf, type ViewIndex } from "../../sources/source.ts";
 import { columnNameOf, missingColumnCause } from "../../status/remedies.ts";
 import type { StoreEntry } from "../../storage/operator-store.ts";
 import { newRow } from "../../values/new-row.ts";
 import { formatPostgresqlType } from "../../values/postgresql-types.ts";
-import { isSameType } from "../../values/sql-type.ts";
+import { isSameType, type SqlType } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { formatSqlValue } from "../../values/value-text.ts";
 import { badColumnsOf, type TableEntry } from "../../views/table/table-rows.ts";
@@ -41,6 +42,8 @@ export class TableColumns {
 
   /** An index has a bad value as NULL, so a condition on that column would miss its row in silence. */
   canUse({ columns }: ViewIndex, step: StepProgress | undefined): boolean {
+    // The index can be newer than the plan.
+    if (!columns.every(({ name }) => this.source.columns.some((each) => each.name === name))) return false;
     return !step?.badValues?.some(([bad]) => this.#names.has(bad) && columns.some(({ name }) => name === bad));
   }
 
@@ -61,9 +64,10 @@ export class TableColumns {
     const layout = relationOfSource(this.source, this.source.name).columns;
     const positions = layout.map(({ name, type }) => {
       if (name === "ROWOFFSET") return copy.columns.length;
-      const index = copy.columns.findIndex((each) => each.name === name && isSameType(each.type, type));
+      const index = copy.columns.findIndex((each) => each.name === name && canReadAs(each.type, type));
       return definitionOf(copy, name) === definitionOf(this.source, name) ? index : -1;
     });
+    if (String(sortedKeyOf(copy)) !== String(sortedKeyOf(this.source))) return undefined;
     const isRead = (at: number): boolean => this.#names.has(layout[at]?.name ?? "");
     if (layout.some(({ isPseudo }, at) => !isPseudo && isRead(at) && positions[at] === -1)) return undefined;
     const read = positions.filter((_, at) => isRead(at));
@@ -84,6 +88,12 @@ export class TableColumns {
   }
 }
 
+/** A greater length or more labels change no stored value. */
+function canReadAs(stored: SqlType, declared: SqlType): boolean {
+  const [from, to] = [stored, declared].map((type) => formatPostgresqlType(type).replaceAll(/\(.*?\)/g, ""));
+  return (from === to && isSameType(stored, declared)) || (stored.kind === "INT" && declared.kind === "BIGINT");
+}
+
 function definitionOf({ declaration }: DataSource, name: string): string | undefined {
   return declaration?.columns.find((each) => each.name.name === name)?.computed?.text;
 }
@@ -98,6 +108,18 @@ function badValueError(source: DataSource, index: number, row: Row): Error {
     "data_exception",
     `The column ${columnNameOf({ source, name })} has a value that is no ${formatPostgresqlType(type)}, in the row with ${key.join(", ")}. ${remedy}`,
   );
+}
+
+/** `*` leaves out the columns that only a copy in its first load has, so that it need not wait. A fresh read has them. */
+export function pendingColumnsOf(
+  epochs: ServiceEpochs,
+  properties: ReadonlyMap<string, string>,
+): PlanContext["isPendingColumn"] {
+  if (isFreshRead(properties)) return undefined;
+  return (source, name) => {
+    const copy = source.stored && epochs.viewOf(source)?.running.target;
+    return copy !== undefined && !copy.columns.some((each) => each.name === name);
+  };
 }
 
 /** Returns a promise if a table has a column only in a copy that is still being built. */

@@ -14,6 +14,7 @@ import { pullBatches } from "../../reads/select/pull.ts";
 import { awaitSwitches } from "../../reads/select/replaced-views.ts";
 import { withScanReader } from "../../reads/select/scan-rows.ts";
 import { awaitFresh } from "../../reads/views/fresh-reads.ts";
+import { pendingColumnsOf } from "../../reads/views/table-columns.ts";
 import { isFreshRead } from "../../settings/settings.ts";
 import { postgresqlVersion } from "../../settings/statement-version.ts";
 import { timeZoneOf } from "../../settings/time-zone.ts";
@@ -227,6 +228,7 @@ async function createPlan(
     ...createPlanContext(visible.catalogue, functions, postgresqlVersion),
     parameters,
     timeZone: timeZoneOf(properties),
+    isPendingColumn: pendingColumnsOf(state.epochs, properties),
   };
   const delay = { ms: 0 };
   const select = withSqlErrors(text, () => {
@@ -254,8 +256,11 @@ async function createPlan(
     user && select.sources.length === 0
       ? state.kafka.cluster.world.clock.monotonicMs() + permissionsValidMs
       : undefined;
+  const isInterim = select.sources.some((source) =>
+    source.columns.some(({ name }) => plan.isPendingColumn?.(source, name)),
+  );
   return {
-    expiresMs,
+    expiresMs: isInterim ? Number.NEGATIVE_INFINITY : expiresMs,
     delay,
     select,
     parameters,

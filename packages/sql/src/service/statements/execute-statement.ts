@@ -9,6 +9,7 @@ import {
   isCatalogueStatement,
 } from "../../catalogue/apply-statement.ts";
 import { type Catalogue, findSource } from "../../catalogue/catalogue.ts";
+import { tablesWithNewCopies } from "../../catalogue/stored-tables.ts";
 import { guaranteeOf } from "../../catalogue/view-tasks.ts";
 import { withCompletedReplacements } from "../../catalogue/view-versions.ts";
 import type { FunctionRegistry } from "../../expressions/calls/registry.ts";
@@ -22,7 +23,6 @@ import { postgresqlVersion } from "../../settings/statement-version.ts";
 import { fetchWriterSchemas } from "../../sources/writer-schemas.ts";
 import { StatementError, withSqlErrors } from "../../statement-error.ts";
 import type { InsertValues } from "../../statements/insert.ts";
-import type { AlterTable } from "../../statements/postgresql/alter-table.ts";
 import type { WriteRows } from "../../statements/postgresql/write-rows.ts";
 import { printStatement } from "../../statements/print-statement.ts";
 import { applySetting, propertyNameOf } from "../../statements/settings.ts";
@@ -172,7 +172,7 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
             context,
           )
         : await findNewQueryWarnings(done.queryId, context, before);
-    const ofCopy = statement.type === "alter table" ? await awaitCopy(statement, context) : [];
+    const ofCopy = await awaitCopies(before, done.catalogue, context);
     return { ...statusOf(statement, done), losses: [...(done.warnings ?? []), ...ofQuery, ...ofCopy, ...readers] };
   }
   if (isIntrospectionStatement(statement)) return executeIntrospection(statement, context);
@@ -242,15 +242,16 @@ async function changeCatalogue(
   return { ...done, catalogue: state.catalogue, number: last };
 }
 
-/** SET and REFRESH TABLE return when reads use the new copy. Returns a notice if the wait has timed out. */
-async function awaitCopy(
-  { name, properties, isRefresh }: AlterTable,
+/** A statement that gives an existing table a new copy returns when reads use that, or else with a notice. */
+async function awaitCopies(
+  before: Catalogue,
+  after: Catalogue,
   { state, session, world, signal }: StatementContext,
 ): Promise<string[]> {
-  if (properties === undefined && !isRefresh) return [];
   const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
-  const notice = await state.tables?.awaitCopy(findSource(name, state.catalogue).name, deadline);
-  return notice === undefined ? [] : [notice];
+  const changed = tablesWithNewCopies(before, after).filter(({ name }) => before.sources.has(name));
+  const notices = await Promise.all(changed.map(({ name }) => state.tables?.awaitCopy(name, deadline)));
+  return notices.filter((notice) => notice !== undefined);
 }
 
 function settingText(name: string, value: string): string {
