@@ -157,6 +157,12 @@ export class TransactionSnapshot {
           : conditionError("serialization_failure", `REPEATABLE READ needs a current epoch. ${reason}`);
       }
       if (!this.#tryHold(all)) for (const views of [needed, ...all.map((view) => [view])]) this.#tryHold(views);
+      // A step can be known from its topic a moment before its task has ended the commit.
+      for (const { view, step, local } of [...this.#views.values()]) {
+        if (local !== undefined) continue;
+        if (view.task?.commitEnded !== undefined) await deadline.wait(view.task.commitEnded);
+        this.#hold(view, step);
+      }
     } finally {
       release();
     }
@@ -177,12 +183,14 @@ export class TransactionSnapshot {
     const held = Array.from(this.#views, ([topic, { step }]) => ({ topic, steps: [step] }));
     const steps = this.#epoch && stepsAt(this.#epoch, [...held, ...views])?.slice(held.length);
     if (steps === undefined) return false;
-    for (const [index, view] of views.entries()) {
-      const [step, { task }] = [steps[index] as ViewProgress, view];
-      const rows = task?.circuit.result?.snapshot(step.step, { add: (bytes) => this.#preserve(view, bytes) });
-      this.#views.set(view.topic, { view, step, local: rows && { task, rows } });
-    }
+    for (const [index, view] of views.entries()) this.#hold(view, steps[index] as ViewProgress);
     return true;
+  }
+
+  #hold(view: TrackedView, step: ViewProgress): void {
+    const { task } = view;
+    const rows = task?.circuit.result?.snapshot(step.step, { add: (bytes) => this.#preserve(view, bytes) });
+    this.#views.set(view.topic, { view, step, local: rows && { task, rows } });
   }
 
   /** An error ends the snapshot of this view only, which frees its rows. */
