@@ -41,6 +41,7 @@ export function alterTable(
       throw new StatementError(
         name,
         `${name.token} was created in another dialect, so ALTER can only add plain columns.`,
+        "feature_not_supported",
       );
     });
     return alterSource({ ...statement, type: "alter source", addedColumns }, catalogue, context);
@@ -108,7 +109,7 @@ export function redefineSource(
     const { source } = defineSource(declaration, context, formats);
     if (isWrapped !== false || source.valueFormat.isWrapped === false)
       return old.hadGeneratedKey ? { ...source, hadGeneratedKey: true } : source;
-    throw new StatementError(node, "A single value that is not wrapped cannot get further columns.");
+    throw new StatementError(node, "A single value that is not wrapped cannot get further columns.", "feature_not_supported");
   } catch (error) {
     throw error instanceof StatementError ? new StatementError(node, error.message) : error;
   }
@@ -118,7 +119,11 @@ export function requireUnused(source: DataSource, catalogue: Catalogue, node: Sy
   const { readers, writers } = queriesUsingSource(source, catalogue);
   const names = [...readers, ...writers].map(({ into }) => into).join(", ");
   if (names !== "")
-    throw new StatementError(node, `The queries of ${names} use the columns of ${source.name}. DROP them first.`);
+    throw new StatementError(
+      node,
+      `The queries of ${names} use the columns of ${source.name}. DROP them first.`,
+      "dependent_objects_still_exist",
+    );
 }
 
 export function applyChange(columns: readonly ColumnDefinition[], change: TableChange): readonly ColumnDefinition[] {

@@ -7,7 +7,11 @@ import type { CompiledExpression } from "./compiled.ts";
 /** Checks that `value` is a BOOLEAN. `word` names the operator or clause in the error. */
 export function compileCondition(node: Expression, value: CompiledExpression, word: string): CompiledExpression {
   if (value.type === null || value.type.kind === "BOOLEAN") return value;
-  throw new StatementError(node, `${word} requires a condition, but this is ${formatSqlType(value.type)}.`);
+  throw new StatementError(
+    node,
+    `${word} requires a condition, but this is ${formatSqlType(value.type)}.`,
+    "datatype_mismatch",
+  );
 }
 
 export function compileAnd(left: CompiledExpression, right: CompiledExpression): CompiledExpression {

@@ -86,12 +86,20 @@ export function planStandardQuery(
     labelOf: (node) => shortened(shortened(writtenAs(node), 1000).replace(/\s+/g, " "), shownTextLengthMax),
     countTable(node, source) {
       if (++tables > tablesMax)
-        throw new StatementError(node, `A query can read at most ${tablesMax} tables. Make a part of it a view.`);
+        throw new StatementError(
+          node,
+          `A query can read at most ${tablesMax} tables. Make a part of it a view.`,
+          "program_limit_exceeded",
+        );
       if (source !== undefined) sources.add(source);
     },
   });
   if (kind !== "pull" && sources.size === 0)
-    throw new StatementError(query, "A query that keeps running must read a stream, a table or a view.");
+    throw new StatementError(
+      query,
+      "A query that keeps running must read a stream, a table or a view.",
+      "feature_not_supported",
+    );
   // Clients get instants in UTC.
   const results = bound.fields.map(({ column }) =>
     isPostgresql(plan)
@@ -148,6 +156,7 @@ function finalColumn(relation: Relation, node: SyntaxNode, kind: QueryKind): Col
     throw new StatementError(
       node,
       "In standard SQL only a materialized view can have EMIT FINAL. Follow that view with EMIT CHANGES.",
+      "feature_not_supported",
     );
   const column =
     closingColumn(relation, relation.columns) ??
@@ -156,5 +165,6 @@ function finalColumn(relation: Relation, node: SyntaxNode, kind: QueryKind): Col
   throw new StatementError(
     node,
     "EMIT FINAL needs rows that close with a window: TUMBLE, HOP or SESSION by the WATERMARK column of a stream, and window_start or window_end in each GROUP BY and PARTITION BY. An inner or LEFT join of streams that bounds their times closes too. Put other joins and OVER into a second view.",
+    "feature_not_supported",
   );
 }

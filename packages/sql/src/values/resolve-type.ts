@@ -17,7 +17,8 @@ export function resolveType(dataType: DataType, customTypes: ReadonlyMap<string,
       const { name, labels } = dataType;
       const seen = new Set<string>();
       const repeated = labels.find((label) => seen.size === seen.add(label).size);
-      if (repeated !== undefined) throw new StatementError(dataType, `The enum has the label '${repeated}' twice.`);
+      if (repeated !== undefined)
+        throw new StatementError(dataType, `The enum has the label '${repeated}' twice.`, "duplicate_object");
       return { kind: "VARCHAR", variant: "enum", isExact: true, name, labels };
     }
     case "DECIMAL":
@@ -71,17 +72,25 @@ function resolveBuiltIn(dataType: PostgresqlDataType): SqlType {
   if (first === undefined) return type;
   if (type.variant === "opaque") return opaqueType(printDataType(dataType));
   if (modifiers.length > (name === "numeric" ? 2 : 1))
-    throw new StatementError(dataType, `The type ${name} has too many numbers in its parentheses.`);
+    throw new StatementError(
+      dataType,
+      `The type ${name} has too many numbers in its parentheses.`,
+      "invalid_parameter_value",
+    );
   if (name === "numeric")
     return { ...resolveDecimal({ type: "DECIMAL", precision: first, scale, at }), variant: "decimal", isExact: true };
   const within = (min: number, max: number): number => {
     if (/^\d+$/.test(first) && Number(first) >= min && Number(first) <= max) return Number(first);
-    throw new StatementError(dataType, `The number after ${name} must be from ${min} to ${max}, not ${first}.`);
+    throw new StatementError(
+      dataType,
+      `The number after ${name} must be from ${min} to ${max}, not ${first}.`,
+      "invalid_parameter_value",
+    );
   };
   if (name === "float") return within(1, 53) <= 24 ? postgresqlTypes.real : type;
   if (type.kind.startsWith("TIME") || name === "interval") return { ...type, modifier: within(0, 6) };
   if (type.variant === "varchar" || type.variant === "char") return { ...type, modifier: within(1, declaredLengthMax) };
-  throw new StatementError(dataType, `The type ${name} takes no length or precision.`);
+  throw new StatementError(dataType, `The type ${name} takes no length or precision.`, "syntax_error");
 }
 
 function resolveDecimal(dataType: DecimalType): SqlType {
@@ -91,12 +100,14 @@ function resolveDecimal(dataType: DecimalType): SqlType {
     throw new StatementError(
       dataType,
       `The precision of a DECIMAL must be from 1 to ${decimalPrecisionMax}, not ${dataType.precision}.`,
+      "invalid_parameter_value",
     );
   }
   if (!Number.isInteger(scale) || scale > precision) {
     throw new StatementError(
       dataType,
       `The scale of a DECIMAL with ${precision} digits must be from 0 to ${precision}.`,
+      "invalid_parameter_value",
     );
   }
   return { kind: "DECIMAL", precision, scale };

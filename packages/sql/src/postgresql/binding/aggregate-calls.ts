@@ -101,6 +101,7 @@ export function bindAggregateCall(call: FunctionCall, binder: ExpressionBinder, 
     throw new StatementError(
       call,
       "WITHIN GROUP (ORDER BY value) belongs to percentile_cont, percentile_disc and mode.",
+      "wrong_object_type",
     );
   const condition = call.filter && convertScalar(call, binder.bind(call.filter), booleanType);
   const { type, accumulator, value } = unaryAggregates.has(name)
@@ -129,14 +130,19 @@ export function argumentsOf(call: FunctionCall, least: number, most: number = le
   const given = call.arguments === "*" ? [] : call.arguments;
   if (given.length >= least && given.length <= most) return given;
   const count = least === most ? String(least) : `${least} to ${most}`;
-  throw new StatementError(call, `${call.name.name} takes ${count} ${count === "1" ? "argument" : "arguments"}.`);
+  throw new StatementError(
+    call,
+    `${call.name.name} takes ${count} ${count === "1" ? "argument" : "arguments"}.`,
+    "undefined_function",
+  );
 }
 
 /** Throws StatementError unless the expression is a number that does not depend on the row. */
 export function constantNumber(expression: Expression, binder: ExpressionBinder): number {
   const { isLiteral, evaluate } = withoutRow(convertScalar(expression, binder.bind(expression), doubleType));
   const value = isLiteral ? evaluate([]) : null;
-  if (typeof value !== "number") throw new StatementError(expression, "This must be a constant number.");
+  if (typeof value !== "number")
+    throw new StatementError(expression, "This must be a constant number.", "feature_not_supported");
   return value;
 }
 
@@ -187,7 +193,8 @@ function bindOrderedSet(call: FunctionCall, binder: ExpressionBinder): Bound {
   const [order] = call.withinGroup as [NonNullable<FunctionCall["withinGroup"]>[number]];
   const [argument] = argumentsOf(call, name === "MODE" ? 0 : 1);
   const fraction = argument === undefined ? 0 : constantNumber(argument, binder);
-  if (!(fraction >= 0 && fraction <= 1)) throw new StatementError(call, "A percentile must be between 0 and 1.");
+  if (!(fraction >= 0 && fraction <= 1))
+    throw new StatementError(call, "A percentile must be between 0 and 1.", "numeric_value_out_of_range");
   const given = sortableScalar(order, binder.bind(order.value));
   const value = name === "PERCENTILE_CONT" && !isInterval(given.type) ? convertScalar(order, given, doubleType) : given;
   const result = (values: CountedValues): SqlValue =>
@@ -206,7 +213,11 @@ function bindList(call: FunctionCall, binder: ExpressionBinder): Bound {
   const count = isObject ? 2 : listFunctions.get(name.name);
   const nodes = argumentsOf(call, count ?? 0, count ?? Number.POSITIVE_INFINITY);
   if (isDistinct && !orderBy.every(({ value }) => nodes.some((node) => binder.idOf(node) === binder.idOf(value))))
-    throw new StatementError(call, "With DISTINCT, ORDER BY can only have the function's arguments.");
+    throw new StatementError(
+      call,
+      "With DISTINCT, ORDER BY can only have the function's arguments.",
+      "invalid_column_reference",
+    );
   const given = nodes.map((node) => binder.bind(node));
   // The lists of one group have their rows in the same order.
   const ties =
@@ -295,7 +306,7 @@ function planOtherAggregate(
       return scalar === undefined || scalar.inputs.length === 0 ? undefined : { index, type: scalar.type };
     },
     column(node) {
-      throw new StatementError(node, "This must be a constant.");
+      throw new StatementError(node, "This must be a constant.", "feature_not_supported");
     },
   };
   const { type, arguments: values, aggregator } = planAggregateCall(call, scope, plan);

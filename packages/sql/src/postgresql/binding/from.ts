@@ -167,7 +167,11 @@ function joinAs(node: JoinedTable, left: Relation, right: Relation, conditions: 
 
 function requireLateralKind(node: JoinedTable, left: Relation, right: Relation): void {
   if ((node.kind === "RIGHT" || node.kind === "FULL") && dependsOn(right, left))
-    throw new StatementError(node.right, `The right side of a ${node.kind} JOIN cannot refer to its left side.`);
+    throw new StatementError(
+      node.right,
+      `The right side of a ${node.kind} JOIN cannot refer to its left side.`,
+      "invalid_column_reference",
+    );
 }
 
 function joinUsing(node: JoinedTable, left: BoundTable, right: BoundTable): BoundTable {

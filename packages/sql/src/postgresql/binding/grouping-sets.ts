@@ -89,7 +89,7 @@ export function bindGroupingCall(
   const keys = argumentsOf(call, 1, groupingArgumentsMax).map((node) => {
     const { column } = binder.bind(node);
     if (column !== undefined && sets.some((set) => set.includes(column))) return column;
-    throw new StatementError(node, "An argument of GROUPING must be one of the values in GROUP BY.");
+    throw new StatementError(node, "An argument of GROUPING must be one of the values in GROUP BY.", "grouping_error");
   });
   const results = sets.map((set) => keys.reduce((bits, key) => 2 * bits + Number(!set.includes(key)), 0));
   const parts = number === undefined ? [] : [columnScalar(number)];

@@ -46,5 +46,6 @@ export function requireOwnAggregate(call: FunctionCall, binder: ExpressionBinder
     throw new StatementError(
       call,
       "An aggregate of the outer query must be in its SELECT, HAVING or ORDER BY, and each column needs the name of a table that the subquery does not have.",
+      "feature_not_supported",
     );
 }

@@ -15,7 +15,7 @@ import type { Query } from "../parser/query-tree.ts";
 const noColumns: ColumnScope = {
   known: () => undefined,
   column(node) {
-    throw new StatementError(node, "LIMIT and OFFSET cannot read a column.");
+    throw new StatementError(node, "LIMIT and OFFSET cannot read a column.", "invalid_column_reference");
   },
 };
 
@@ -25,7 +25,8 @@ export function compileRowCount(count: Query["limit"], context: CompilerContext)
   const { evaluate } = refusingAt(count, () => cast(compileStandardExpression(count, noColumns, context), bigintType));
   return () => {
     const value = refusingAt(count, () => evaluate([]));
-    if (Number(value) < 0) throw new StatementError(count, "LIMIT and OFFSET must not be negative.");
+    if (Number(value) < 0)
+      throw new StatementError(count, "LIMIT and OFFSET must not be negative.", "invalid_row_count_in_limit_clause");
     return value === null ? undefined : Math.min(Number(value), Number.MAX_SAFE_INTEGER);
   };
 }
@@ -34,7 +35,8 @@ export function compileRowCount(count: Query["limit"], context: CompilerContext)
 export function plannedRowCount(count: Query["limit"], context: CompilerContext): number | undefined {
   if (typeof count === "object")
     visitExpression(count, (part) => {
-      if (part.type === "call" && isVolatile(part)) throw new StatementError(part, "This must be a constant.");
+      if (part.type === "call" && isVolatile(part))
+        throw new StatementError(part, "This must be a constant.", "feature_not_supported");
       const index = parameterIndexOf(part);
       if (index !== undefined) context.parameters?.pin(index);
       return true;

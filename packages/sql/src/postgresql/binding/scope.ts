@@ -138,7 +138,11 @@ export function withAlias({ relation, fields, order = [] }: BoundTable, alias: T
   const shown = fields.filter(({ visibility }) => visibility === undefined);
   const surplus = alias.columns[shown.length];
   if (surplus !== undefined)
-    throw new StatementError(surplus, `${spelling(alias.name).written} has only ${shown.length} columns.`);
+    throw new StatementError(
+      surplus,
+      `${spelling(alias.name).written} has only ${shown.length} columns.`,
+      "invalid_column_reference",
+    );
   const renamed = (field: Field): Field => ({
     ...field,
     table: alias.name.name,
@@ -162,5 +166,6 @@ export function correlationKeys({ conditions, keys }: Correlation, node: SyntaxN
   throw new StatementError(
     node,
     "A subquery that groups, ranks or limits its rows, or returns one value, can only be correlated by equalities. Use a join.",
+    "feature_not_supported",
   );
 }

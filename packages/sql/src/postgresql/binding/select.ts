@@ -159,7 +159,9 @@ function itemsOf(item: QueryItem, binder: ExpressionBinder): Item[] {
   if (item.type === "all") {
     const fields = fieldsOfTable(binder.fields, item.source).filter(({ visibility }) => visibility !== "pseudo");
     if (fields.length === 0)
-      throw item.source ? unknownTableError(item.source) : new StatementError(item, "SELECT * needs FROM.");
+      throw item.source
+        ? unknownTableError(item.source)
+        : new StatementError(item, "SELECT * needs FROM.", "syntax_error");
     return fields.map(({ name, written, nestedNames, column }) => ({
       name,
       written,

@@ -27,6 +27,7 @@ export function bindSetOperation(node: SetOperation, left: BoundTable, right: Bo
     throw new StatementError(
       node.right,
       `The queries of ${operator} have ${left.fields.length} and ${right.fields.length} columns.`,
+      "syntax_error",
     );
   const pairs = left.fields.map((field, index) =>
     unifyScalars(node, [valueOfField(field), valueOfField(right.fields[index] as Field)]),

@@ -54,6 +54,7 @@ export function bindSubquery(node: SubqueryExpression, binder: ExpressionBinder,
     throw new StatementError(
       node,
       `This subquery must return ${width === 1 ? "one column" : `${width} columns`}, not ${fields.length}.`,
+      "syntax_error",
     );
   if (node.kind === "scalar") return (isUnnested ? lateralValue : scalarValue)(node, inner, binder);
   if (node.kind === "array") return arrayOfRows(node, inner, binder);
@@ -62,6 +63,7 @@ export function bindSubquery(node: SubqueryExpression, binder: ExpressionBinder,
     throw new StatementError(
       node,
       "EXISTS and IN over a correlated aggregate without GROUP BY are not supported. Compare its value instead.",
+      "feature_not_supported",
     );
   if (node.kind === "exists") return hasMatch(binder, relation, correlation.conditions);
   const pairs = values.map((value, index) =>

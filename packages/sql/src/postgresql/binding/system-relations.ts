@@ -13,7 +13,8 @@ export function tryBindSystemRelation(node: NamedTable, { plan, countTable }: Bi
   if (schema === "public") return undefined;
   const found = plan.findSystemRelation?.(name, schema);
   if (found === undefined && schema === undefined) return undefined;
-  if (found === undefined) throw new StatementError(node, `${schema} is only supported in a SELECT that runs once.`);
+  if (found === undefined)
+    throw new StatementError(node, `${schema} is only supported in a SELECT that runs once.`, "feature_not_supported");
   countTable(name);
   const columns = found.columns.map((each): Column => ({ name: each.name, type: each.type }));
   const position: Column = { name: "position", type: bigintType };

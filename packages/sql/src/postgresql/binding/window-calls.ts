@@ -141,6 +141,7 @@ function bindWindowCall(call: OverCall, order: readonly SortColumn[], binder: Ex
     throw new StatementError(
       call,
       "DISTINCT and ORDER BY among the arguments are not supported over an ordered window.",
+      "feature_not_supported",
     );
   const ranking = rankings.get(name);
   if (ranking !== undefined) {
@@ -192,7 +193,11 @@ function bindNthValue(call: OverCall, order: readonly SortColumn[], binder: Expr
   const [first, second] = argumentsOf(call, 2) as [Expression, Expression];
   const position = constantNumber(second, binder);
   if (!Number.isInteger(position) || position < 1)
-    throw new StatementError(second, "The position in nth_value must be a whole number from 1 on.");
+    throw new StatementError(
+      second,
+      "The position in nth_value must be a whole number from 1 on.",
+      "invalid_argument_for_nth_value_function",
+    );
   const value = binder.bind(first);
   const column = { name: binder.context.textOf(call), type: withoutModifiers(value.type) };
   return overFrame({ column, value: tupleScalar([value]), fold: nthValue(position) }, call, order, binder);

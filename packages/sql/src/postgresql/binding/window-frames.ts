@@ -69,7 +69,11 @@ function rangeEdge(
 ): BoundEdge {
   const [item, second] = over.orderBy;
   if (item === undefined || second !== undefined || binder.bind(right).inputs.length > 0)
-    throw new StatementError(right, "RANGE with a distance needs a constant, and exactly one value in ORDER BY.");
+    throw new StatementError(
+      right,
+      "RANGE with a distance needs a constant, and exactly one value in ORDER BY.",
+      "windowing_error",
+    );
   const operator = (kind === "preceding") === item.isDescending ? "+" : "-";
   const moved = binder.bind({ type: "infix", operator, left: item.value, right, at: right.at });
   const inputs = unifyScalars(right, [binder.bind(item.value), moved]).map((scalar) => binder.add(scalar));

@@ -41,7 +41,7 @@ export function bindWindowTable(node: WindowTable, source: BoundTable, context: 
   const intervals = node.kind === "HOP" ? 2 : 1;
   const { length } = node.arguments;
   if (length !== intervals && (length !== intervals + 1 || node.kind === "SESSION"))
-    throw new StatementError(node, `The arguments are ${signatures[node.kind]}.`);
+    throw new StatementError(node, `The arguments are ${signatures[node.kind]}.`, "undefined_function");
   const relation = node.kind === "SESSION" ? withSessions(node, binder) : withWindows(node, intervals, binder);
   const table = source.fields[0]?.table;
   const added = relation.columns
@@ -68,23 +68,36 @@ function lengthMsOf(expression: Expression): number {
   throw new StatementError(
     expression,
     "This must be a positive interval of days or less, such as INTERVAL '1' MINUTE. For months, group by date_trunc.",
+    "invalid_parameter_value",
   );
 }
 
 function withWindows(node: WindowTable, intervals: number, binder: ExpressionBinder): Relation {
   const [slideMs = 0, sizeMs = slideMs] = node.arguments.slice(0, intervals).map(lengthMsOf);
   if (slideMs > sizeMs)
-    throw new StatementError(node, `The slide is longer than the size. The arguments are ${signatures.HOP}.`);
+    throw new StatementError(
+      node,
+      `The slide is longer than the size. The arguments are ${signatures.HOP}.`,
+      "invalid_parameter_value",
+    );
   if (sizeMs / slideMs > windowsPerRowMax)
-    throw new StatementError(node, `A row can be in at most ${windowsPerRowMax} windows. Choose a longer slide.`);
+    throw new StatementError(
+      node,
+      `A row can be in at most ${windowsPerRowMax} windows. Choose a longer slide.`,
+      "program_limit_exceeded",
+    );
   const zone = node.arguments[intervals];
   if (zone !== undefined && (zone.type !== "text" || slideMs % (24 * hourMs) > 0 || sizeMs % (24 * hourMs) > 0))
-    throw new StatementError(zone, "A time zone is a text such as 'Europe/Oslo', and needs windows of whole days.");
+    throw new StatementError(
+      zone,
+      "A time zone is a text such as 'Europe/Oslo', and needs windows of whole days.",
+      "invalid_parameter_value",
+    );
   let windowsOf: ReturnType<typeof timeWindows>;
   try {
     windowsOf = timeWindows(slideMs, sizeMs, zone?.value);
   } catch (error) {
-    throw new StatementError(zone ?? node, messageOf(error));
+    throw new StatementError(zone ?? node, messageOf(error), "invalid_parameter_value");
   }
   const time = timeOf(node, binder);
   const end: Column = { name: "window_end", type: boundTypeOf(time.type) };

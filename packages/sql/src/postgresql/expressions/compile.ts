@@ -184,6 +184,7 @@ class StandardCompiler implements ExpressionCompiler {
         throw new StatementError(
           node,
           `A ${node.type}${node.type === "lambda" && isPostgresql(this.context) ? " or a named argument" : ""} is not allowed here.`,
+          "feature_not_supported",
         );
       case "number":
         return numberOf(node, "");

@@ -9,7 +9,11 @@ import { type Column, distinctColumns, type Scalar } from "./scalar.ts";
 export const stepsMax = 2000;
 
 export function tooManyStepsError(node: SyntaxNode): StatementError {
-  return new StatementError(node, `The query has more than ${stepsMax} steps. Make a part of it a view.`);
+  return new StatementError(
+    node,
+    `The query has more than ${stepsMax} steps. Make a part of it a view.`,
+    "program_limit_exceeded",
+  );
 }
 
 /** Bounds the work of a rule that visits a shared step once for each use. */
