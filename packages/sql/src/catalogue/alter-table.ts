@@ -109,7 +109,11 @@ export function redefineSource(
     const { source } = defineSource(declaration, context, formats);
     if (isWrapped !== false || source.valueFormat.isWrapped === false)
       return old.hadGeneratedKey ? { ...source, hadGeneratedKey: true } : source;
-    throw new StatementError(node, "A single value that is not wrapped cannot get further columns.", "feature_not_supported");
+    throw new StatementError(
+      node,
+      "A single value that is not wrapped cannot get further columns.",
+      "feature_not_supported",
+    );
   } catch (error) {
     throw error instanceof StatementError ? new StatementError(node, error.message) : error;
   }

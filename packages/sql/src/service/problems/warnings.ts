@@ -36,7 +36,7 @@ export async function findNewQueryWarnings(
   return [
     ...expiredStartNotices(query),
     ...(await findExpiringResultWarnings(kafka, query, planning, target)),
-    ...(await findLocaleWarnings(query, before, context)),
+    ...(await findLocaleWarnings(query, before, context).catch(failedLocaleWarnings)),
   ];
 }
 
@@ -121,6 +121,11 @@ async function warningsOfView(
     );
   return (await Promise.all(found)).flat();
 }
+
+/** The view exists already, so its statement does not fail. */
+const failedLocaleWarnings = (error: unknown): string[] => [
+  `The view could not be compared with the time zone and collation of its database: ${messageOf(error)}`,
+];
 
 const failedComparisonWarnings = (error: unknown): string[] => [
   `The columns could not be compared with the topic: ${messageOf(error)}`,
