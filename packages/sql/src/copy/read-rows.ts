@@ -29,6 +29,7 @@ export interface LoadPlan {
 const batchBytes = 16 * 1024;
 /** Titles and further headers are looked for up to this line. */
 const headLinesMax = 10;
+const otherColumnsHint = " So has the header. The file must have the columns that are listed after the table, or all.";
 const utf8Bom = "\xef\xbb\xbf";
 
 export async function* readLoadedRows(
@@ -56,16 +57,19 @@ class LoadedRowReader {
   readonly #format: CopyFormat;
   readonly #names: readonly string[];
   readonly #columns: readonly SourceColumn[];
+  readonly #isRequired: readonly boolean[];
   readonly #parsers: readonly ((bytes: Buffer) => SqlValue)[];
   /** Undefined for UTF-8. */
   readonly #decoder: TextDecoder | undefined;
   readonly #warn: (message: string) => void;
+  #headerLength: number | undefined;
   #state: "header" | "rows" | "ended";
 
   constructor({ target, columns, format }: LoadPlan, warn: (message: string) => void) {
     this.#format = { ...format, nullText: Buffer.from(format.nullText).toString("latin1") };
     this.#names = columns.map(({ name }) => spellingOfColumn(target.source, name));
     this.#columns = columns;
+    this.#isRequired = columns.map(({ role, isNotNull = false }) => isNotNull || (role === "key" && target.source.kind === "TABLE"));
     this.#parsers = columns.map((column) => parserOf(column, target));
     this.#decoder = format.encoding === "utf-8" ? undefined : new TextDecoder(format.encoding);
     this.#warn = warn;
@@ -97,6 +101,7 @@ class LoadedRowReader {
   #checkHeader(text: string, line: number): void {
     const names = this.#names;
     const fields = splitFields(text, this.#format).map((field) => this.#bytesOf(field ?? "").toString());
+    this.#headerLength = fields.at(-1) === "" ? undefined : fields.length;
     const order = columnsNamedBy(fields, names);
     if (order?.some((position, index) => position !== index)) {
       const list = order.map((position) => names[position]).join(", ");
@@ -112,7 +117,7 @@ class LoadedRowReader {
     const hint = (): string => layoutHint(text, line, format, names);
     if (fields.length !== names.length) {
       const counts = `The row has ${fields.length} ${fields.length === 1 ? "value" : "values"} for ${names.length} columns.`;
-      throw columnError(line, names[fields.length], counts + hint(), "bad_copy_file_format");
+      throw columnError(line, names[fields.length], counts + (fields.length === this.#headerLength && fields.length > 1 ? otherColumnsHint : hint()), "bad_copy_file_format");
     }
     const values = fields.map((field, index) => {
       try {
@@ -130,7 +135,7 @@ class LoadedRowReader {
   }
 
   #nullOf(index: number): null {
-    if (!this.#columns[index]?.isNotNull) return null;
+    if (!this.#isRequired[index]) return null;
     throw conditionError("not_null_violation", "The column is NOT NULL, but has no value.");
   }
 

@@ -144,6 +144,7 @@ suite("COPY", () => {
       ["CSV", '1,"a\nb",1\n2,b,"1,5"\n', /22P02 Line 3, column price: .* decimal point/],
       ["CSV", "1,a,1\n,,\n", /23502 Line 2, column name: .* row is empty/],
       ["CSV", "1,a,1,,\n", /22P04 Line 1: .* empty columns/],
+      ["CSV HEADER", "id,name,price,note\n1,a,1,b\n", /22P04 Line 2: .* So has the header/],
       ["CSV", "1,longer,1\n", /22001 Line 1, column name/],
       ["CSV", '1,a,1\n2,"b,2\n', /22P04 Line 2: A quote is not closed/],
       ["", "1\ta\t1\n2\tb\rc\t2\n", /22P04 Line 2: .* carriage return/],
