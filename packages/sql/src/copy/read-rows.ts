@@ -4,8 +4,11 @@ import { toBufferView } from "@samsa/values";
 import { conditionError, conditionOf } from "../parser/sql-state.ts";
 import { asAssigned } from "../postgresql/binding/row-expressions.ts";
 import { spellingOfColumn } from "../postgresql/binding/sources.ts";
+import { findStandardCast } from "../postgresql/expressions/casts.ts";
 import { withoutModifiers } from "../postgresql/expressions/conversions.ts";
 import type { SourceColumn } from "../sources/source.ts";
+import { formatPostgresqlType } from "../values/postgresql-types.ts";
+import { varcharType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { textFormatOf } from "../wire-formats/text-format.ts";
 import type { WriteTarget } from "../writes/write-target.ts";
@@ -69,7 +72,9 @@ class LoadedRowReader {
     this.#format = { ...format, nullText: Buffer.from(format.nullText).toString("latin1") };
     this.#names = columns.map(({ name }) => spellingOfColumn(target.source, name));
     this.#columns = columns;
-    this.#isRequired = columns.map(({ role, isNotNull = false }) => isNotNull || (role === "key" && target.source.kind === "TABLE"));
+    this.#isRequired = columns.map(
+      ({ role, isNotNull = false }) => isNotNull || (role === "key" && target.source.kind === "TABLE"),
+    );
     this.#parsers = columns.map((column) => parserOf(column, target));
     this.#decoder = format.encoding === "utf-8" ? undefined : new TextDecoder(format.encoding);
     this.#warn = warn;
@@ -117,7 +122,12 @@ class LoadedRowReader {
     const hint = (): string => layoutHint(text, line, format, names);
     if (fields.length !== names.length) {
       const counts = `The row has ${fields.length} ${fields.length === 1 ? "value" : "values"} for ${names.length} columns.`;
-      throw columnError(line, names[fields.length], counts + (fields.length === this.#headerLength && fields.length > 1 ? otherColumnsHint : hint()), "bad_copy_file_format");
+      throw columnError(
+        line,
+        names[fields.length],
+        counts + (fields.length === this.#headerLength && fields.length > 1 ? otherColumnsHint : hint()),
+        "bad_copy_file_format",
+      );
     }
     const values = fields.map((field, index) => {
       try {
@@ -168,6 +178,13 @@ type ColumnErrorParts = [number, string | undefined, string, Parameters<typeof c
 
 /** Converts as an INSERT does with a parameter. */
 function parserOf({ type }: SourceColumn, { statement, context }: WriteTarget): (bytes: Buffer) => SqlValue {
+  if (findStandardCast(varcharType, withoutModifiers(type)) === undefined)
+    return () => {
+      throw conditionError(
+        "feature_not_supported",
+        `COPY cannot load a value of the type ${formatPostgresqlType(type)}.`,
+      );
+    };
   const { decode } = textFormatOf(type);
   const given = { type: withoutModifiers(type), evaluate: (row: Row) => row[0] ?? null };
   const { evaluate } = asAssigned(statement, given, type, context);
