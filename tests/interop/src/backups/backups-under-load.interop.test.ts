@@ -136,5 +136,8 @@ test("a source connector and an exactly-once query continue after a restore with
   await eventuallyEquals(() => total(db), written + 1);
   const stored = () => db.with({ properties: strict }).all`SELECT sum(orders)::int AS n FROM cities`.catch(String);
   await eventuallyEquals(stored, [{ n: written + 1 }]);
-  assert.match(JSON.stringify(await db.with({ properties: strict }).run`DESCRIBE cities`), /"problems":\[\].*size: 8 rows|size: 8 rows.*"problems":\[\]/);
+  assert.match(
+    JSON.stringify(await db.with({ properties: strict }).run`DESCRIBE cities`),
+    /"problems":\[\].*size: 8 rows|size: 8 rows.*"problems":\[\]/,
+  );
 });

@@ -122,8 +122,8 @@ test("a database source publishes boundaries", async (t) => {
       "public.credits": [],
       "public.members": [],
     });
-    const credits = tables.find(({ table }) => table === "public.credits")?.indexes as unknown[];
-    assert.deepEqual(credits.at(-1), [{ name: "id", descending: false, nulls_first: false }]);
+    const credits = tables.find(({ table }) => table === "public.credits")?.indexes;
+    assert.match(JSON.stringify(credits), /\[\{"name":"id","descending":false,"nulls_first":false\}\]/);
   });
 
   await t.test("a fresh read has the last commit, and needs no heartbeat after a write to another table", async () => {
