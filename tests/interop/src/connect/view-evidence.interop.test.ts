@@ -1,6 +1,6 @@
 /**
  * Changes a PostgreSQL database and its connector at random. The one oracle: a read that claims to be complete up to a
- * time has every commit before it. After the advised remedies, each view equals its query.
+ * time has every commit before it. After the advised remedies, each view and each stored table equals its query.
  */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
@@ -50,6 +50,8 @@ type Rows = ReadonlyMap<number, string>;
 
 interface View {
   readonly name: string;
+  /** It is a stored table, and the query selects all its rows. */
+  readonly isTable?: boolean;
   /** `prefix` precedes the name of each table. */
   readonly query: (prefix: string) => string;
   /** Its result after each commit; undefined while the query is invalid. */
@@ -112,7 +114,11 @@ async function repair(view: View, shop: ChangingShop): Promise<void> {
     } else if (advice.includes("samsa health acknowledge"))
       await request("DELETE", `${connectUrl}/samsa/problems/${shop.name}`);
     else if (advice.includes("REFRESH"))
-      await samsa.unsafe(`REFRESH MATERIALIZED VIEW ${view.name} WITH (ALLOW_HISTORY_LOSS = true)`);
+      await samsa.unsafe(
+        view.isTable
+          ? `REFRESH TABLE ${view.name}`
+          : `REFRESH MATERIALIZED VIEW ${view.name} WITH (ALLOW_HISTORY_LOSS = true)`,
+      );
     assert.deepEqual(doubts, [], view.name);
   });
   assert.deepEqual(rows, view.history.at(-1)?.rows, view.name);
@@ -133,13 +139,22 @@ for (const seed of seedsOf(2))
           `SELECT id, m.body || n.body AS body FROM ${prefix}members m JOIN ${prefix}notes n USING (id)`,
       },
     ].map((view) => ({ ...view, name: `${name}_all_${view.name}`, history: [] }));
+    const tables = shopTables.map(
+      (table): View => ({
+        name: `${name}_${table}`,
+        isTable: true,
+        query: () => `SELECT id, body FROM ${table}`,
+        history: [],
+      }),
+    );
+    const all = [...views, ...tables];
     await inPostgres("postgres", `CREATE DATABASE ${name}`);
     const database = postgres.connect(name);
     t.after(() => database.end());
     async function commit(statements: string): Promise<void> {
       await database.unsafe(statements);
       const committedMs = Date.now();
-      for (const { query, history } of views)
+      for (const { query, history } of all)
         history.push({ committedMs, rows: await database.unsafe(query("")).then(rowsOf, () => undefined) });
     }
     const shop = new ChangingShop({
@@ -153,10 +168,10 @@ for (const seed of seedsOf(2))
     });
     await shop.open();
     await eventually(() =>
-      samsa.unsafe(`IMPORT FOREIGN SCHEMA public FROM SERVER ${name} OPTIONS (prefix '${name}_')`),
+      samsa.unsafe(`IMPORT FOREIGN SCHEMA public FROM SERVER ${name} OPTIONS (prefix '${name}_', stored 'true')`),
     );
     for (const view of views) await samsa.unsafe(`CREATE MATERIALIZED VIEW ${view.name} AS ${view.query(`${name}_`)}`);
-    for (const view of views) await repair(view, shop);
+    for (const view of all) await repair(view, shop);
 
     const unused = Object.entries(changesOfShop);
     let claims = 0;
@@ -169,14 +184,15 @@ for (const seed of seedsOf(2))
       const undo = await change(shop, table);
       await shop.writeRows();
       // Otherwise the connector may never see the state in between.
-      if (random.chance(0.75)) for (const view of views) claims += Number(await checkClaims(view, random));
+      if (random.chance(0.75)) for (const view of all) claims += Number(await checkClaims(view, random));
       await undo?.();
       await shop.writeRows();
-      for (const view of views) claims += Number(await checkClaims(view, random));
-      for (const view of views) await repair(view, shop);
+      for (const view of all) claims += Number(await checkClaims(view, random));
+      for (const view of all) await repair(view, shop);
     }
     assert(claims > 0, "no read has claimed to be complete");
     for (const view of views) await samsa.unsafe(`DROP MATERIALIZED VIEW ${view.name}`);
+    for (const table of tables) await samsa.unsafe(`DROP TABLE ${table.name}`);
     await connector("DELETE", name);
   });
 

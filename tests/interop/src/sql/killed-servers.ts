@@ -28,13 +28,18 @@ export class KillableSqlServers {
   static async start(
     bootstrap: string,
     directory: string,
-    { count = 2, env = {} }: { readonly count?: number; readonly env?: Record<string, string> } = {},
+    {
+      count = 2,
+      env = {},
+      connect,
+    }: { readonly count?: number; readonly env?: Record<string, string>; readonly connect?: string | undefined } = {},
   ): Promise<KillableSqlServers> {
     const [, [file = "", ...command]] = samsaCommand(["sql", "server", "--bootstrap-server", bootstrap]);
     const ports = await freePorts(count);
     const servers = ports.map((port) => {
       const address = `127.0.0.1:${port}`;
       const args = ["--port", String(port), "--endpoint", address, "--state-directory", join(directory, String(port))];
+      if (connect !== undefined) args.push("--connect", connect);
       const onLine = (words: readonly string[]): void => {
         if (words.join(" ").includes("The SQL server is ready")) server.isReady = true;
       };
@@ -65,7 +70,11 @@ export class KillableSqlServers {
       const response = await this.#send(index, "ksql", { ksql: statement, streamsProperties }).catch(() => undefined);
       if (response?.status === 200) return JSON.parse(response.text);
       if (response !== undefined)
-        assert.match(response.text, /stopping|not be stored|does not (answer|respond)/, statement);
+        assert.match(
+          response.text,
+          /stopping|not be stored|does not (answer|respond)/,
+          `${statement}: ${response.text}`,
+        );
       await sleep(retryMs);
     }
   }

@@ -20,16 +20,18 @@ interface PipelineOptions {
   readonly nodeOptions?: readonly string[];
   /** It must give each table a row. */
   readonly schema: string;
+  /** The statements that declare the tables. By default each gets a CREATE TABLE for its topic. */
+  readonly importing?: string;
   /** Queries by the name of their view. */
   readonly views: Readonly<Record<string, string>>;
   /** The view that a sink writes to the database `copy`. */
-  readonly copiedView: string;
+  readonly copiedView?: string;
 }
 
 const retrying = { intervalMs: 250, timeoutMs: 150_000 };
 
 export async function startViewPipeline(stack: AsyncDisposableStack, options: PipelineOptions) {
-  const { nodes, nodeOptions = [] } = options;
+  const { nodes, nodeOptions = [], importing, copiedView } = options;
   const closed = <Part extends { close(): Promise<void> }>(part: Part): Part => stack.adopt(part, () => part.close());
   const directory = stack.use(mkdtempDisposableSync(join(tmpdir(), "samsa-view-pipeline-"))).path;
   const postgres = closed(await PostgresServer.start());
@@ -59,10 +61,15 @@ export async function startViewPipeline(stack: AsyncDisposableStack, options: Pi
   await worker.call("PUT", "/connectors/bank/config", {
     "connector.class": "postgresql",
     url: postgres.url("postgres"),
+    ...(importing !== undefined && { profile: "copy" }),
   });
   const env = { NODE_OPTIONS: nodeOptions.join(" ") };
   const servers = closed(
-    await KillableSqlServers.start(cluster.bootstrap, directory, { count: options.sqlServers, env }),
+    await KillableSqlServers.start(cluster.bootstrap, directory, {
+      count: options.sqlServers,
+      env,
+      connect: importing && `http://127.0.0.1:${port}`,
+    }),
   );
   const logs = (): string => `${servers}\nThe worker said:\n${worker.daemon.output().slice(-6000)}`;
 
@@ -83,13 +90,18 @@ export async function startViewPipeline(stack: AsyncDisposableStack, options: Pi
     return lines.map((line) => (line.startsWith("[") ? JSON.parse(line) : assert.fail(line)));
   }
 
-  for (const { relname } of await database`SELECT relname FROM pg_stat_user_tables`)
-    await retry(() => servers.execute(`CREATE TABLE ${relname} WITH (KAFKA_TOPIC = 'bank.public.${relname}');`));
+  if (importing !== undefined) await retry(() => servers.execute(importing));
+  else
+    for (const { relname } of await database`SELECT relname FROM pg_stat_user_tables`)
+      await retry(() => servers.execute(`CREATE TABLE ${relname} WITH (KAFKA_TOPIC = 'bank.public.${relname}');`));
+  const dialect = importing === undefined ? "" : "SET 'samsa.sql.dialect' = 'postgresql'; ";
   for (const [name, query] of Object.entries(options.views))
-    await servers.execute(`CREATE MATERIALIZED VIEW ${name} AS ${query};`);
-  const sink = { "connector.class": "postgresql-sink", url: postgres.url("copy"), topics: options.copiedView };
-  await worker.call("PUT", "/connectors/copy/config", sink);
-  await retry(async () => assert.equal((await copy.unsafe(`SELECT 1 FROM ${options.copiedView} LIMIT 1`)).length, 1));
+    await servers.execute(`${dialect}CREATE MATERIALIZED VIEW ${name} AS ${query};`);
+  if (copiedView !== undefined) {
+    const sink = { "connector.class": "postgresql-sink", url: postgres.url("copy"), topics: copiedView };
+    await worker.call("PUT", "/connectors/copy/config", sink);
+    await retry(async () => assert.equal((await copy.unsafe(`SELECT 1 FROM ${copiedView} LIMIT 1`)).length, 1));
+  }
 
   async function killWorker(): Promise<void> {
     mustRun();

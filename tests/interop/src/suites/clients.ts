@@ -131,6 +131,7 @@ export const clientSuites: readonly Suite[] = [
         core: true,
       },
       { name: "views-large-transaction", needs: ["postgres-server"] },
+      { name: "stored-reads", needs: ["postgres-server"], short: { environment: { SAMSA_ROUNDS: "2" } } },
     ],
   ),
   ...covering(
