@@ -34,7 +34,7 @@ export interface SourceReads {
 }
 
 /** The rows and ranges that one run may read. */
-export const liveReadsMax = 100_000;
+const liveReadsMax = 100_000;
 
 export class ReadLimitExceeded extends Error {
   readonly sources: ReadonlyMap<string, SourceReads>;

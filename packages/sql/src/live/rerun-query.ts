@@ -103,18 +103,14 @@ export class RerunQuery implements GroupMember {
   }
 
   reportProgress(): void {
-    const [last, { cut, frontier }] = [this.#last, this.#group];
+    const [last, { cut }] = [this.#last, this.#group];
     if (last === undefined || cut === undefined) return;
     if (this.#state !== "current") {
       const isStale = this.#clock.monotonicMs() - this.#dueSinceMs > staleAfterMs;
       this.#publish({ ...last.result, warning: isStale ? "view-stale" : undefined });
     } else if (this.#plan.usesClock) this.#becomeDue("clock");
     else if (isAtOrAfter(cut.steps, last.steps))
-      this.#publish({
-        ...last.result,
-        ...this.#group.progressAt(cut.steps),
-        epochs: last.result.epochs ?? frontier.epochs,
-      });
+      this.#publish({ ...last.result, ...this.#group.progressAt(cut.steps) });
   }
 
   fail(error: unknown): void {
@@ -223,12 +219,14 @@ export class RerunQuery implements GroupMember {
     );
     const isTouched = group.watch(this, sets, steps, cut);
     const progress = group.progressAt(steps);
+    // A step can arrive before its epoch does.
+    const epoch = Math.max(...steps.map((step) => step.epoch));
     const result: LiveResult = {
       ...progress,
       ...(this.#plan.usesClock && { completeMs: Math.min(progress.completeMs, Math.floor(nowMs)) }),
       columns: this.#plan.columns,
       rows,
-      epochs: this.#options.epochs.rangeOf(steps),
+      epochs: this.#options.epochs.rangeOf(steps) ?? [epoch, epoch],
       frontier: isTouched ? undefined : group.frontier,
     };
     this.#last = { steps, result };
