@@ -11,6 +11,7 @@ import { syntaxOf } from "../../settings/statement-version.ts";
 import type { DataSource } from "../../sources/source.ts";
 import { parseStatements } from "../../statements/read-statements.ts";
 import type { StandardSelect } from "../../statements/views.ts";
+import { lowerBound } from "../../storage/lsm/layer.ts";
 import type { LsmStore } from "../../storage/lsm/lsm-store.ts";
 import type { StoreEntry } from "../../storage/operator-store.ts";
 import { ascending, compareKeys, orderedKeyOfColumns } from "../../storage/sort-keys.ts";
@@ -77,8 +78,9 @@ export class MemoryStores {
       return rows.map((row): StoreEntry => [prefix + orderedKeyOfColumns(row, order), row]);
     });
     entries.sort((one, other) => compareKeys(one[0], other[0]));
+    const keys = entries.map(([key]) => key);
     const take: LsmStore["take"] = ([first, end], isBackward, countMax) => {
-      const [from, to] = [positionOf(entries, first), positionOf(entries, end)];
+      const [from, to] = [lowerBound(keys, first, 0), lowerBound(keys, end, 0)];
       const count = Math.min(countMax, to - from);
       this.#rowsRead += count;
       const taken = isBackward ? entries.slice(to - count, to).reverse() : entries.slice(from, from + count);
@@ -92,14 +94,4 @@ export class MemoryStores {
     this.#rows.set(source.name, rows);
     this.#stores.set(source.name, { indexes, read: (request) => snapshot.read(request), rowOf: ([, row]) => row });
   }
-}
-
-function positionOf(entries: readonly StoreEntry[], key: string): number {
-  let low = 0;
-  for (let high = entries.length; low < high; ) {
-    const middle = (low + high) >>> 1;
-    if ((entries[middle] as StoreEntry)[0] < key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
