@@ -17,7 +17,7 @@ import type { ViewVersionLog } from "../epochs/succession.ts";
 import type { TrackedView } from "../epochs/tracked-view.ts";
 import { defaultSpelling } from "../parser/names.ts";
 import { type DataSource, isStoredTable, type StoredTable } from "../sources/source.ts";
-import { queryOfCopy } from "../views/table/table-topology.ts";
+import { queryOfCopy } from "./copy-query.ts";
 import { type QueryEnvironment, RunningQuery } from "./running-query.ts";
 import { TableSet } from "./table-set.ts";
 

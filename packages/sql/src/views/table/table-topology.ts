@@ -1,45 +1,15 @@
 /** A stored table as a consistent view with one operator and no topic, and what its set declares to their group. */
 
 import { Builder, bytes } from "@samsa/streams";
-import { createPersistentQuery } from "../../catalogue/new-query.ts";
 import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-query.ts";
 import { latestRowsOperator } from "../../dataflow/operators/latest-rows.ts";
 import type { OperatorStep, ScanStep } from "../../dataflow/steps.ts";
 import { relationOfSource } from "../../planning/read-source.ts";
-import { Twins } from "../../postgresql/relations/twins.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
-import { postgresqlVersion } from "../../settings/statement-version.ts";
-import { type DataSource, type StoredTable, sortedKeyOf } from "../../sources/source.ts";
-import { printSourceDefinition } from "../../statements/print-source.ts";
+import { type DataSource, sortedKeyOf } from "../../sources/source.ts";
 import { memberStoreDefinition, sharedStoreName, smallSegments } from "../task/shared-store.ts";
 import { type buildWholeTopology, unreachable } from "../task/whole-topology.ts";
 import { TableRows } from "./table-rows.ts";
-
-/** It is not in the catalogue, so no statement can pause or terminate it, and it keeps nobody from dropping the table. */
-export function queryOfCopy(source: StoredTable): PersistentQuery {
-  const plan: PlannedView = {
-    relation: { type: "scan", source, columns: [], keys: [[]], constraints: [], isAppendOnly: false, times: new Map() },
-    fields: [],
-    order: [],
-    key: [],
-    final: undefined,
-    isAppendOnly: false,
-    twins: new Twins(),
-    sources: [source],
-    eventTimes: new Map(),
-    at: { start: 0, end: 0 },
-  };
-  return createPersistentQuery({
-    id: source.stored.id,
-    statement: printSourceDefinition(source),
-    plan,
-    into: source.name,
-    properties: new Map(),
-    offsetReset: "earliest",
-    isKeeper: true,
-    version: postgresqlVersion,
-  });
-}
 
 /** It names no table, so it stays the same while these come and go. */
 export function buildSetTopology(progressTopic: string): Builder {

@@ -1,0 +1,34 @@
+/** The copy of a stored table as a persistent query, so that it has the status and the problems of one. */
+
+import { createPersistentQuery } from "../catalogue/new-query.ts";
+import type { PersistentQuery, PlannedView } from "../catalogue/persistent-query.ts";
+import { Twins } from "../postgresql/relations/twins.ts";
+import { postgresqlVersion } from "../settings/statement-version.ts";
+import type { StoredTable } from "../sources/source.ts";
+import { printSourceDefinition } from "../statements/print-source.ts";
+
+/** It is not in the catalogue, so no statement can pause or terminate it, and it keeps nobody from dropping the table. */
+export function queryOfCopy(source: StoredTable): PersistentQuery {
+  const plan: PlannedView = {
+    relation: { type: "scan", source, columns: [], keys: [[]], constraints: [], isAppendOnly: false, times: new Map() },
+    fields: [],
+    order: [],
+    key: [],
+    final: undefined,
+    isAppendOnly: false,
+    twins: new Twins(),
+    sources: [source],
+    eventTimes: new Map(),
+    at: { start: 0, end: 0 },
+  };
+  return createPersistentQuery({
+    id: source.stored.id,
+    statement: printSourceDefinition(source),
+    plan,
+    into: source.name,
+    properties: new Map(),
+    offsetReset: "earliest",
+    isKeeper: true,
+    version: postgresqlVersion,
+  });
+}
