@@ -169,7 +169,7 @@ scenario(
     );
     for (const name of [...waiting, "small"])
       await sql.node.createTopic(name, 0, { partitions: name === "small" ? 1 : 4 });
-    const ids = Array.from({ length: 48 }, (_, id) => id);
+    const ids = Array.from({ length: 68 }, (_, id) => id);
     await Promise.all(waiting.flatMap((name) => ids.map((id) => sql.put(name, id, value, id % 4))));
     await sql.reportSnapshot(waiting, "running");
     await sql.run(tables.join(""));
@@ -187,7 +187,7 @@ scenario(
     );
     await sql.reportSnapshot(waiting, "complete");
     await sql.whileRunning(Promise.all(waiting.map((name) => sql.read(`SELECT count(*) FROM ${name}`))), change);
-    assert.equal(await sql.read("SELECT count(*) FROM w8"), "48");
+    assert.equal(await sql.read("SELECT count(*) FROM w8"), "68");
   },
 );
 
