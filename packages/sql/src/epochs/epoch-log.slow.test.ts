@@ -13,7 +13,7 @@ async function openLog(t: TestContext, stack: AsyncDisposableStack) {
   const kafka = stack.use(new Kafka({ brokers: node.bootstrapServers, logger: silentLogger }));
   const { signal } = stack.adopt(new AbortController(), (closing) => closing.abort());
   const boundaries = new SourceBoundaries(kafka, { logger: silentLogger, changed() {} });
-  const log = new EpochLog(kafka, "epochs", new LogTails(kafka, silentLogger, signal, () => {}), boundaries);
+  const log = new EpochLog(kafka, "epochs", "commits", new LogTails(kafka, silentLogger, signal, () => {}), boundaries);
   stack.defer(() => log.close());
   await kafka.admin().topics.create([{ name: "a" }, { name: "b" }]);
   await t.waitFor(() => assert(isLoaded(log.tail)), { timeout: 60_000 });

@@ -5,6 +5,7 @@
 
 import type { Kafka, Producer } from "@samsa/client";
 import {
+  areSameEnds,
   coversEnds,
   createTopic,
   Deadline,
@@ -20,6 +21,7 @@ import {
 import { Turns } from "../topics/turns.ts";
 import { type Epoch, isPartOf, type OutdatedColumns, rankOf } from "../views/task/cuts.ts";
 import { smallSegments } from "../views/task/shared-store.ts";
+import { CommitLog, type CommitParts } from "./commit-log.ts";
 import { partialEpochsMax } from "./epoch-pacing.ts";
 import type { LogTail, LogTails } from "./log-tails.ts";
 import type { ClockSample } from "./view-clock.ts";
@@ -32,6 +34,8 @@ export interface SourceSample {
   /** The ends and times of these topics hold only for a reader of their other columns. */
   readonly outdatedColumns: OutdatedColumns;
   readonly boundaries: ReadonlyMap<string, SourceBoundary>;
+  /** Whether it leaves out a commit that only some of its partitions show yet. */
+  readonly isHeldBack: boolean;
 }
 
 const version = 1;
@@ -41,6 +45,8 @@ const keptPerRank = 16;
 /** A partial epoch can be the newest that two views have in common, until they have published a full one. */
 const keptPartial = 3 * partialEpochsMax;
 const sampleTimeoutMs = 3000;
+/** In each record once a server has listed a commit. Until then, a sample needs no look at that list. */
+const commitLogMark = { hasCommitLog: true };
 
 export class EpochLog {
   /** The oldest comes first. */
@@ -58,16 +64,23 @@ export class EpochLog {
   readonly #producer: Producer<string, string>;
   /** The offset after the last record that was taken. */
   #nextOffset = 0;
+  readonly #commitsTopic: string;
+  readonly #tails: LogTails;
+  #commits: CommitLog | undefined;
+  #marking: Promise<unknown> | undefined;
 
   constructor(
     kafka: Kafka,
     topic: string,
+    commitsTopic: string,
     tails: LogTails,
     boundaries: SourceBoundaries,
     sampling: Turns = new Turns(),
   ) {
     this.#sampling = sampling;
     this.#kafka = kafka;
+    this.#commitsTopic = commitsTopic;
+    this.#tails = tails;
     this.#boundaries = boundaries;
     this.#producer = kafka.producer({ lingerMs: 0 });
     this.tail = tails.follow(topic, {
@@ -123,6 +136,14 @@ export class EpochLog {
       if (bounded === undefined) ends.delete(topic);
       else ends.set(topic, bounded);
     }
+    const writable = [...available.keys()].filter((topic) => !boundaries.has(topic));
+    const heldBack = await this.#holdBack(ends, newest, writable, signal);
+    for (const [topic, lower] of heldBack) {
+      ends.set(topic, lower);
+      const lastMs = newest?.ends.has(topic) ? (newest.completeMs.get(topic) ?? newest.timeMs) : 0;
+      completeMs.set(topic, Math.max(lastMs, this.sample?.completeMs.get(topic) ?? 0));
+      available.delete(topic);
+    }
     for (const [topic, own] of ends) {
       if (!available.has(topic) && !boundaries.has(topic)) continue;
       // Each view checks the epoch's columns itself.
@@ -133,6 +154,7 @@ export class EpochLog {
     }
     this.sample = {
       boundaries,
+      isHeldBack: heldBack.size > 0,
       completeMs,
       outdatedColumns,
       ends: new Map([...ends].filter(([topic]) => available.has(topic))),
@@ -162,6 +184,7 @@ export class EpochLog {
       ...encodeEnds(ends, outdatedColumns),
       completeMs: Object.fromEntries([...completeMs].filter(([, ms]) => ms !== timeMs)),
       unread: unread.length === 0 ? undefined : unread,
+      ...(this.#commits && commitLogMark),
     });
     const sending = this.#producer.send(this.tail.topic, { partition: 0, value });
     const sent = await new Deadline(clock, 10 * sampleTimeoutMs, signal).within(sending, "an epoch was not stored");
@@ -169,9 +192,34 @@ export class EpochLog {
     return sent.offset === offset;
   }
 
+  /** Must precede the end of the commit's transaction. */
+  async listCommit(parts: CommitParts): Promise<void> {
+    // The mark also invalidates the samples that are under way.
+    this.#marking ??= ensureInternalTopic(this.#kafka, this.#commitsTopic, configs)
+      .then(() => this.#producer.send(this.tail.topic, { partition: 0, value: JSON.stringify(commitLogMark) }))
+      .catch((error: unknown) => {
+        this.#marking = undefined;
+        throw error;
+      });
+    await this.#marking;
+    await this.#producer.send(this.#commitsTopic, { partition: 0, value: JSON.stringify({ parts }) });
+  }
+
   /** An unsent epoch does not matter. */
   async close(): Promise<void> {
     await this.#producer.close({ timeoutMs: 0 }).catch(() => {});
+  }
+
+  async #holdBack(
+    sampled: TopicEnds,
+    newest: Epoch | undefined,
+    writable: readonly string[],
+    signal: AbortSignal,
+  ): Promise<TopicEnds> {
+    const isUnchanged = writable.every((topic) => areSameEnds(sampled.get(topic), newest?.ends.get(topic)));
+    if (this.#commits === undefined || isUnchanged) return new Map();
+    const deadline = new Deadline(this.#kafka.cluster.world.clock, sampleTimeoutMs, signal);
+    return this.#commits.holdBack(sampled, newest?.ends, writable, deadline);
   }
 
   /** Another server has read later boundaries of these. An epoch goes back only if a source has lost records. */
@@ -186,6 +234,10 @@ export class EpochLog {
   #take(value: string, offset: number): void {
     if (offset < this.#nextOffset) return;
     this.#nextOffset = offset + 1;
+    if (this.#commits === undefined && hasCommitLogMark(value)) {
+      const prepare = (): Promise<void> => ensureInternalTopic(this.#kafka, this.#commitsTopic, configs);
+      this.#commits = new CommitLog(this.#kafka, this.#commitsTopic, this.#tails, prepare);
+    }
     const epoch = decodeEpoch(value, offset);
     if (epoch === undefined) return;
     // The numbers ascend also if the topic was created again.
@@ -239,6 +291,14 @@ function decodeEnds(json: {
     ends: new Map([...topicEndsOf(json.ends), ...partial.map(([topic, { ends }]) => [topic, ends] as const)]),
     outdatedColumns: new Map(partial.map(([topic, { outdatedColumns }]) => [topic, outdatedColumns])),
   };
+}
+
+function hasCommitLogMark(value: string): boolean {
+  try {
+    return JSON.parse(value).hasCommitLog === true;
+  } catch {
+    return false;
+  }
 }
 
 function decodeEpoch(value: string, offset: number): Epoch | undefined {

@@ -9,6 +9,7 @@ import { Turns } from "../topics/turns.ts";
 import { type Epoch, fitsEpoch, stepsAt } from "../views/task/cuts.ts";
 import { ReadTurns } from "../views/task/read-turns.ts";
 import { ViewTaskMoved } from "../views/task/result-snapshot.ts";
+import type { CommitParts } from "./commit-log.ts";
 import { EpochLog } from "./epoch-log.ts";
 import { EpochPacing, epochIntervalMs } from "./epoch-pacing.ts";
 import { isLoaded, LogTails } from "./log-tails.ts";
@@ -18,6 +19,8 @@ import { type ClockSample, sampleClock } from "./view-clock.ts";
 /** Tasks report new records. These samples find added partitions, and confirm that quiet sources are quiet. */
 const quietIntervalMs = 1000;
 const sampleIntervalMsMin = 20;
+/** It covers the failover of a broker, and is below the timeout of the transaction. */
+const listTimeoutMs = 15_000;
 
 export class ServiceEpochs {
   /** By `viewKeyOf`. It includes the copies of stored tables that are read. */
@@ -41,6 +44,7 @@ export class ServiceEpochs {
   readonly readTurns: ReadTurns;
   /** That of the epochs. */
   readonly topic: string;
+  readonly #commitsTopic: string;
   readonly #logger: Logger;
   readonly #clock: Clock;
   readonly #closing = new AbortController();
@@ -56,11 +60,14 @@ export class ServiceEpochs {
   /** The number of the last sample that must be for all views. */
   #fullCount = 0;
   #problem: string | undefined;
+  #hasUnlistedCommit = false;
 
-  constructor(kafka: Kafka, topic: string, logger: Logger, nowMs: () => number) {
+  /** `prefix` is that of the service's topics. */
+  constructor(kafka: Kafka, prefix: string, logger: Logger, nowMs: () => number) {
     this.nowMs = nowMs;
     this.kafka = kafka;
-    this.topic = topic;
+    this.topic = `${prefix}epochs`;
+    this.#commitsTopic = `${prefix}commits`;
     this.#logger = logger;
     this.#clock = kafka.cluster.world.clock;
     this.pacing = new EpochPacing(this.#clock, this.views);
@@ -76,7 +83,7 @@ export class ServiceEpochs {
   /** It is opened for the first view, so a service without one has no such topic. */
   get log(): EpochLog {
     if (this.#log === undefined) {
-      this.#log = new EpochLog(this.kafka, this.topic, this.tails, this.boundaries, this.sampling);
+      this.#log = new EpochLog(this.kafka, this.topic, this.#commitsTopic, this.tails, this.boundaries, this.sampling);
       this.#log.onEpoch = this.pacing.arrived;
       this.#log.isNeeded = (epoch) =>
         this.hasLaggingView((last) => last.epoch <= epoch.number && fitsEpoch(last, epoch));
@@ -114,6 +121,28 @@ export class ServiceEpochs {
     const epoch = await this.until(() => (this.#confirmedCount >= needed ? log.recent.at(-1) : undefined), deadline);
     if (epoch === undefined) throw deadline.endError(`waiting for an epoch${this.problem ? ` (${this.problem})` : ""}`);
     return epoch.number;
+  }
+
+  /** Keeps epochs from splitting a commit whose transaction is about to end. Never rejects, because the write matters more. */
+  async listCommit(all: CommitParts): Promise<void> {
+    if (all.length < 2) return;
+    const topics = this.#sourceTopics;
+    const parts = all.filter(([topic]) => topics.has(topic));
+    if (parts.length < 2) return;
+    const listing = this.log.listCommit(parts).then(() => {
+      this.#hasUnlistedCommit = false;
+    });
+    try {
+      // While the topic fails, only the first commit waits for it.
+      const deadline = new Deadline(this.#clock, this.#hasUnlistedCommit ? 0 : listTimeoutMs, this.#closing.signal);
+      await deadline.within(listing, "no broker responded");
+    } catch (error) {
+      if (!this.#hasUnlistedCommit && !this.#closing.signal.aborted)
+        this.#logger.warn(
+          `A view can take a commit in two steps while the topic ${this.#commitsTopic} is not written: ${messageOf(error)}`,
+        );
+      this.#hasUnlistedCommit = true;
+    }
   }
 
   /** Returns the steps of the newest epoch that all views have published. */
@@ -179,6 +208,10 @@ export class ServiceEpochs {
     await this.#log?.close();
   }
 
+  get #sourceTopics(): Set<string> {
+    return new Set([...this.versions].flatMap(({ sourceTopics }) => sourceTopics));
+  }
+
   #wakeWaiters(): void {
     for (const wake of this.#waiters) wake();
   }
@@ -228,7 +261,7 @@ export class ServiceEpochs {
   /** Returns the least time until the next one. */
   async #sample(log: EpochLog): Promise<number> {
     const [number, requestedMs] = [++this.#begunCount, this.#requestedMs];
-    const topics = new Set([...this.versions].flatMap(({ sourceTopics }) => sourceTopics));
+    const topics = this.#sourceTopics;
     this.#requestedMs = Number.POSITIVE_INFINITY;
     const urgent = this.pacing.isPausing && this.#confirmedCount >= this.#fullCount ? this.pacing.urgentTopics : [];
     const only = urgent.length === 0 ? undefined : urgent;
@@ -238,6 +271,8 @@ export class ServiceEpochs {
       if (isCurrent) this.#confirmedCount = number;
       // The other server's epoch can lack the urgent views of this one.
       else this.request(only ? 0 : Math.min(requestedMs, epochIntervalMs));
+      // No task reports the records of that commit again.
+      if (log.sample?.isHeldBack) this.request(Math.max(sampleIntervalMsMin, Math.min(requestedMs, epochIntervalMs)));
       this.notify(log.sample?.ends);
       // Two servers that retry in step would invalidate each other's records again.
       return isCurrent ? 0 : this.kafka.cluster.world.random.integer(sampleIntervalMsMin);

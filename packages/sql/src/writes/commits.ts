@@ -3,9 +3,10 @@
 import { type Kafka, KafkaError, type Producer } from "@samsa/client";
 import { Deadline, fetchHighWatermarks, type TopicEnds, topicSizeLimits } from "@samsa/client/internals";
 import { type Logger, messageOf } from "@samsa/env";
+import type { CommitPart, CommitParts } from "../epochs/commit-log.ts";
+import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { conditionError } from "../parser/sql-state.ts";
 import { awaitStable } from "../reads/views/fresh-reads.ts";
-import type { Turns } from "../topics/turns.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import { explainRefusal, type RecordProducer } from "../users/user-producer.ts";
 import type { TableRecord } from "./pending-writes.ts";
@@ -27,6 +28,8 @@ export interface LargeCommit {
 }
 
 type SeveralRecords = readonly TableRecord[] | LargeCommit;
+
+export type CommitEpochs = Pick<ServiceEpochs, "sampling" | "listCommit">;
 
 /** By topic. A stream has none. */
 type Claims = ReadonlyMap<string, TableClaim>;
@@ -57,7 +60,7 @@ export class Commits {
   readonly #kafka: Kafka;
   readonly #idPrefix: string;
   readonly #ownIdPrefix: string;
-  readonly #sampling: Turns;
+  readonly #epochs: CommitEpochs;
   readonly #tables: TableCache;
   /** By topic, the end of the Kafka transaction that is under way. */
   readonly #open = new Map<string, Promise<void>>();
@@ -67,13 +70,12 @@ export class Commits {
   readonly #idle: BytesProducer[] = [];
   #producerCount = 0;
 
-  /** `sampling` is that of the epochs. */
-  constructor(kafka: Kafka, idPrefix: string, serverId: string, sampling: Turns, tables: TableCache, logger: Logger) {
+  constructor(kafka: Kafka, idPrefix: string, serverId: string, epochs: CommitEpochs, tables: TableCache, logger: Logger) {
     this.#logger = logger;
     this.#kafka = kafka;
     this.#idPrefix = idPrefix;
     this.#ownIdPrefix = `${idPrefix}${serverId}-`;
-    this.#sampling = sampling;
+    this.#epochs = epochs;
     this.#tables = tables;
   }
 
@@ -163,11 +165,15 @@ export class Commits {
     let isCommitting = false;
     try {
       const ends = await producer.transaction(async (transaction) => {
-        const sent = await sendAll(records, transaction);
-        await Promise.all(Array.from(sent, ([topic, offsets]) => this.#verify(topic, claims.get(topic), offsets)));
+        const parts = await sendAll(records, transaction);
+        const sent = endsOf(parts);
+        await Promise.all([
+          ...Array.from(sent, ([topic, offsets]) => this.#verify(topic, claims.get(topic), offsets)),
+          this.#epochs.listCommit(parts),
+        ]);
         await new Promise<void>(
           (begin) =>
-            void this.#sampling.run(() => {
+            void this.#epochs.sampling.run(() => {
               begin();
               return done;
             }),
@@ -240,18 +246,28 @@ function timeoutOf(records: SeveralRecords): number {
   );
 }
 
-async function sendAll(records: SeveralRecords, producer: RecordProducer): Promise<TopicEnds> {
-  const ends = new Map<string, number[]>();
+async function sendAll(records: SeveralRecords, producer: RecordProducer): Promise<CommitParts> {
+  const parts = new Map<string, CommitPart>();
   const send = async (record: TableRecord): Promise<void> => {
     const { topic } = record.source;
     const { partition, offset } = await producer.send(topic, recordToSend(record));
-    const offsets = ends.get(topic) ?? [];
-    while (offsets.length <= partition) offsets.push(0);
-    offsets[partition] = offset + 1;
-    ends.set(topic, offsets);
+    const name = `${topic}-${partition}`;
+    const [, , first = offset, end = 0] = parts.get(name) ?? [];
+    parts.set(name, [topic, partition, Math.min(first, offset), Math.max(end, offset + 1)]);
   };
   for await (const batch of "batches" in records ? records.batches() : [records])
     for (let start = 0; start < batch.length; start += sendsMax)
       await Promise.all(batch.slice(start, start + sendsMax).map(send));
+  return [...parts.values()];
+}
+
+function endsOf(parts: CommitParts): TopicEnds {
+  const ends = new Map<string, number[]>();
+  for (const [topic, partition, , end] of parts) {
+    const offsets = ends.get(topic) ?? [];
+    while (offsets.length <= partition) offsets.push(0);
+    offsets[partition] = end;
+    ends.set(topic, offsets);
+  }
   return ends;
 }

@@ -11,8 +11,7 @@ import { type Logger, messageOf } from "@samsa/env";
 import { sqlStatusNames } from "@samsa/health/problems";
 import type { QueryForwarder } from "../reads/pull/forward-query.ts";
 import type { StatusTopic } from "../status/status-topic.ts";
-import type { Turns } from "../topics/turns.ts";
-import { Commits, type WriteCredentials } from "./commits.ts";
+import { Commits, type CommitEpochs, type WriteCredentials } from "./commits.ts";
 import { RemoteLease, type WriteOwner } from "./remote-lease.ts";
 import { RowLocks } from "./row-locks.ts";
 import { ServedLeases } from "./served-leases.ts";
@@ -25,8 +24,7 @@ interface TableWriterOptions {
   readonly logger: Logger;
   /** That of the service's topics and transactional ids. */
   readonly prefix: string;
-  /** That of the epochs. */
-  readonly sampling: Turns;
+  readonly epochs: CommitEpochs;
   readonly statusTopic: StatusTopic;
   readonly endpoint: string | undefined;
   readonly lastStatement: () => number;
@@ -51,12 +49,12 @@ export class TableWriter {
   #unreachable: { readonly id: string; readonly untilMs: number } | undefined;
 
   constructor(options: TableWriterOptions) {
-    const { kafka, logger, prefix, sampling } = options;
+    const { kafka, logger, prefix, epochs } = options;
     const { random } = kafka.cluster.world;
     const idPrefix = `${prefix}writes-`;
     this.#options = options;
     this.#id = random.bytes(8).toString("hex");
-    const commits = new Commits(kafka, idPrefix, this.#id, sampling, this.tables, logger);
+    const commits = new Commits(kafka, idPrefix, this.#id, epochs, this.tables, logger);
     // If that fails, the coordinator aborts them after their timeout.
     const onClaim = (topic: string): void => void commits.abortAbandoned(topic).catch(() => {});
     const claims = new TableClaims(kafka, idPrefix, logger, onClaim);

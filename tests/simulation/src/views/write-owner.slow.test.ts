@@ -21,11 +21,10 @@ const codeOf = (work: Promise<unknown>): Promise<string> =>
 function play(
   work: (servers: WritingServers, one: SqlConnection, two: SqlConnection) => Promise<void>,
   servers = new WritingServers(testSeed),
-  partitions = 3,
 ): Promise<void> {
   return servers.play(async () => {
     await servers.define(
-      `CREATE TABLE accounts (id int PRIMARY KEY, n int) WITH (PARTITIONS = ${partitions})`,
+      "CREATE TABLE accounts (id int PRIMARY KEY, n int) WITH (PARTITIONS = 3)",
       "CREATE TABLE transfers (id serial PRIMARY KEY, tag text, payer int, payee int, amount int)",
       `INSERT INTO accounts VALUES (0, 0), ${accounts.map((id) => `(${id}, 0)`)}`,
     );
@@ -178,7 +177,6 @@ function faultsOf(servers: WritingServers, host: string, broker: number): Fault[
 
 const pauseMsMax = 15_000;
 
-// The accounts have one partition: with several servers, a commit to several can take two steps of a view.
 for (const seed of seedsOf(1))
   test(`transfers through two servers lose no acknowledged write under kills, freezes and cut links, and their view is right and pauses for 15 s at most (seed ${seed})`, (t) =>
     play(
@@ -227,8 +225,34 @@ for (const seed of seedsOf(1))
         assert(bank.counts.length > 10 && Math.min(...reads) > 10, "the clients have made progress");
       },
       new WritingServers(seed, 3),
-      1,
     ));
+
+test("a view takes a commit in one step although one of its partitions shows it later, also after a restart", () =>
+  play(async (servers, one) => {
+    await servers.define(totalsView);
+    const readEverywhere = async (): Promise<string[]> => {
+      await sleep(servers.clock, 2000);
+      return (await Promise.all(sqlHosts.map((host) => servers.connect(host)("SELECT * FROM totals")))).flat();
+    };
+    await one("SET samsa.fresh = on");
+    await one("SELECT * FROM totals");
+    const kafka = servers.client();
+    const [counter] = (await readWholeTopic(kafka, "accounts")).filter(({ key }) => `${key}` === "0");
+    const { key, value, partition } = counter ?? assert.fail("no counter");
+    for (const text of ["BEGIN", "UPDATE accounts SET n = CASE id WHEN 0 THEN 1 WHEN 1 THEN -9 ELSE id END"])
+      await one(text);
+    await using producer = kafka.producer({ transactionalId: "other" });
+    await producer.transaction(async (transaction) => {
+      await transaction.send("accounts", { key, value, partition });
+      await one("COMMIT");
+      assert.deepEqual(await readEverywhere(), ["0|0", "0|0"]);
+      servers.kill("one");
+      await servers.start("one");
+      await sleep(servers.clock, 15_000);
+      assert.deepEqual(await readEverywhere(), ["0|0", "0|0"]);
+    });
+    assert.deepEqual(await readEverywhere(), ["1|0", "1|0"]);
+  }));
 
 test("concurrent writes through two servers get no error", () =>
   play(async (servers, one) => {

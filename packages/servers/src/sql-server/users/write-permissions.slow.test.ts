@@ -9,7 +9,7 @@ import { silentLogger } from "@samsa/env";
 import { openSqlService, type QueryForwarder, type SqlService } from "@samsa/sql";
 import { startNode } from "samsa";
 
-const users = { server: "1", anna: "2", ben: "3", limited: "4" };
+const users = { server: "1", anna: "2", ben: "3", limited: "4", blind: "5" };
 const node = await startNode({
   users,
   properties: {
@@ -128,4 +128,16 @@ test("a server without a transactional id and the status topic writes single row
   const anna = logIn(await open("limited", "limited:1", warnings), "anna");
   for (const n of ["1", "2"]) assert.equal(await run(anna, "UPDATE orders SET n = n + 1 WHERE id = 1 RETURNING n"), n);
   assert.equal(warnings.filter((warning) => warning.includes("are not fenced")).length, 1);
+});
+
+test("a server without READ on a table commits several rows, and warns once that they are not fenced", async () => {
+  await allow("blind", "_samsa-sql-default_-statements", "ALL");
+  await allow("blind", "orders", "WRITE");
+  const ids = { resourceType: "TRANSACTIONAL_ID", resourceName: "_samsa-sql-", patternType: "PREFIXED" } as const;
+  await admin.admin().acls.create([{ ...ids, principal: "User:blind", operation: "WRITE" }]);
+  const warnings: string[] = [];
+  const anna = logIn(await open("blind", "blind:1", warnings), "anna");
+  for (const n of [7, 8]) assert.equal(await run(anna, `UPDATE orders SET n = ${n} RETURNING n`), `${n},${n},${n}`);
+  assert.equal(await run(owner, "SELECT sum(n) FROM orders"), "24");
+  assert.equal(warnings.filter((warning) => warning.includes("Give this server READ on it")).length, 1);
 });

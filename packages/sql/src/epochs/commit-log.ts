@@ -1,0 +1,120 @@
+/**
+ * The offsets of SQL's commits to several partitions, so that no epoch has a part of one. Partitions get their markers
+ * at different times, and a fetch does not name the other partitions of a transaction.
+ *
+ * A writer lists a commit before it ends the transaction, and a sampler reads the list after its sample. So the sampler
+ * knows each commit that is visible in the sample.
+ */
+
+import { type Kafka, KafkaError } from "@samsa/client";
+import { type Deadline, fetchAvailableEnds, type TopicEnds } from "@samsa/client/internals";
+import { isLoaded, type LogTail, type LogTails } from "./log-tails.ts";
+
+/** The records of a commit in one partition. */
+export type CommitPart = readonly [topic: string, partition: number, first: number, end: number];
+export type CommitParts = readonly CommitPart[];
+
+interface ListedCommit {
+  readonly parts: CommitParts;
+  /** By the monotonic clock. */
+  readonly arrivedMs: number;
+}
+
+/** A commit holds back its other partitions only this long, because one can be offline or deleted. */
+const holdMsMax = 45_000;
+/** A server that starts reads this many commits. */
+const recentOffsets = 1000;
+const pollMs = 2;
+
+export class CommitLog {
+  readonly #kafka: Kafka;
+  readonly #tails: LogTails;
+  readonly #tail: LogTail;
+  /** The oldest comes first. */
+  #commits: ListedCommit[] = [];
+
+  constructor(kafka: Kafka, topic: string, tails: LogTails, prepare: () => Promise<void>) {
+    this.#kafka = kafka;
+    this.#tails = tails;
+    this.#tail = tails.follow(topic, {
+      prepare,
+      recentOffsets,
+      take: ({ value }) => {
+        this.#forgetExpired();
+        this.#commits.push({ parts: decodeParts(String(value)), arrivedMs: kafka.cluster.world.clock.monotonicMs() });
+        return true;
+      },
+    });
+  }
+
+  /**
+   * Returns the lower ends of those topics in which `sampled` has a part of a commit. They are not below `last`, the ends
+   * of the newest epoch. `topics` are the available ones that SQL can write.
+   */
+  async holdBack(
+    sampled: TopicEnds,
+    last: TopicEnds | undefined,
+    topics: readonly string[],
+    deadline: Deadline,
+  ): Promise<TopicEnds> {
+    const written = await this.#readToEnd(topics, deadline);
+    this.#forgetExpired();
+    this.#commits = this.#commits.filter(({ parts }) => last === undefined || !hasBegun(parts, last));
+    // A topic can have been created again since the commit.
+    const existing = this.#commits.map(({ parts }) => parts).filter((parts) => isWhole(parts, written));
+    return endsBeforeSplitCommits(sampled, existing);
+  }
+
+  /** Returns the high watermarks of those topics that are available. */
+  async #readToEnd(topics: readonly string[], deadline: Deadline): Promise<TopicEnds> {
+    const { cluster } = this.#kafka;
+    const tail = this.#tail;
+    const written = await fetchAvailableEnds(cluster, [tail.topic, ...topics], { isReadCommitted: false, deadline });
+    const [end] = written.get(tail.topic) ?? [];
+    if (end === undefined) {
+      if (cluster.metadata.errors.has(tail.topic)) this.#tails.restart(tail);
+      throw new KafkaError("LEADER_NOT_AVAILABLE", tail.problem ?? `The topic ${tail.topic} is not available.`);
+    }
+    while (!isLoaded(tail) || (tail.state?.fetchOffset ?? 0) < end) {
+      deadline.throwIfEnded(`reading the topic ${tail.topic}`);
+      await deadline.sleep(pollMs);
+    }
+    return written;
+  }
+
+  #forgetExpired(): void {
+    const oldestMs = this.#kafka.cluster.world.clock.monotonicMs() - holdMsMax;
+    while ((this.#commits[0]?.arrivedMs ?? oldestMs) < oldestMs) this.#commits.shift();
+  }
+}
+
+/** Returns only the topics whose ends are lowered. To leave out one commit can split a later one. */
+export function endsBeforeSplitCommits(sampled: TopicEnds, commits: readonly CommitParts[]): TopicEnds {
+  const ends = new Map(sampled);
+  const isSplit = (parts: CommitParts): boolean => hasBegun(parts, ends) && !isWhole(parts, ends);
+  for (let split = commits.find(isSplit); split !== undefined; split = commits.find(isSplit))
+    for (const [topic, partition, first] of split) {
+      const offsets = ends.get(topic) ?? [];
+      if ((offsets[partition] ?? 0) > first) ends.set(topic, offsets.with(partition, first));
+    }
+  return new Map([...ends].filter(([topic, offsets]) => offsets !== sampled.get(topic)));
+}
+
+const hasBegun = (parts: CommitParts, ends: TopicEnds): boolean =>
+  parts.some(([topic, partition, first]) => (ends.get(topic)?.[partition] ?? 0) > first);
+
+/** It ignores the topics that `ends` lack. */
+const isWhole = (parts: CommitParts, ends: TopicEnds): boolean =>
+  parts.every(([topic, partition, , end]) => !ends.has(topic) || (ends.get(topic)?.[partition] ?? 0) >= end);
+
+/** An invalid record has no parts. */
+function decodeParts(value: string): CommitParts {
+  const isOffset = (each: unknown): boolean => Number.isSafeInteger(each) && (each as number) >= 0;
+  const isPart = (part: unknown): part is CommitPart =>
+    Array.isArray(part) && part.length === 4 && typeof part[0] === "string" && part.slice(1).every(isOffset);
+  try {
+    return JSON.parse(value).parts.filter(isPart);
+  } catch {
+    return [];
+  }
+}
