@@ -12,6 +12,7 @@ import { sqlStatusNames } from "@samsa/health/problems";
 import type { QueryForwarder } from "../reads/pull/forward-query.ts";
 import type { StatusTopic } from "../status/status-topic.ts";
 import { Commits, type CommitEpochs, type WriteCredentials } from "./commits.ts";
+import { OwnerProofs } from "./owner-proofs.ts";
 import { RemoteLease, type WriteOwner } from "./remote-lease.ts";
 import { RowLocks } from "./row-locks.ts";
 import { ServedLeases } from "./served-leases.ts";
@@ -45,6 +46,7 @@ export class TableWriter {
   readonly #options: TableWriterOptions;
   readonly #id: string;
   readonly #state: OwnerState;
+  readonly #proofs: OwnerProofs;
   #loading: Promise<void> | undefined;
   #unreachable: { readonly id: string; readonly untilMs: number } | undefined;
 
@@ -59,6 +61,7 @@ export class TableWriter {
     const onClaim = (topic: string): void => void commits.abortAbandoned(topic).catch(() => {});
     const claims = new TableClaims(kafka, idPrefix, logger, onClaim);
     this.#state = { locks: new RowLocks(), claims, commits, tables: this.tables };
+    this.#proofs = new OwnerProofs(kafka, idPrefix);
     this.served = new ServedLeases(this.#id, this.#state, kafka);
   }
 
@@ -69,7 +72,7 @@ export class TableWriter {
 
   /** Returns a lease at the owner. `failed` is the transaction's last one, which is closed or used again. */
   async openLease(credentials: LeaseCredentials, failed?: WriteLease): Promise<WriteLease> {
-    const { forwardQuery } = credentials;
+    const { forwardQuery, user } = credentials;
     const { kafka, endpoint, statusTopic, lastStatement } = this.#options;
     const { world } = kafka.cluster;
     if (endpoint !== undefined || forwardQuery !== undefined) {
@@ -81,10 +84,15 @@ export class TableWriter {
       // After a lost claim, another server may regard itself as the owner too.
       if (owner?.id !== this.#id || failed instanceof LocalLease) this.#announce();
     } else if (forwardQuery !== undefined && !this.#isUnreachable(owner)) {
-      failed?.close();
       const onUnreachable = (error: unknown): void => this.#takeOver(owner, error);
-      return new RemoteLease({ owner, world, forwardQuery, lastStatement, onUnreachable });
+      const doubt = user && (await this.#proofs.findDoubt(owner.endpoint));
+      if (doubt === undefined) {
+        failed?.close();
+        return new RemoteLease({ owner, world, forwardQuery, lastStatement, onUnreachable });
+      }
+      onUnreachable(doubt);
     }
+    if (user !== undefined && endpoint !== undefined) this.#proofs.give(endpoint);
     if (failed instanceof LocalLease) {
       failed.forgetClaims();
       return failed;

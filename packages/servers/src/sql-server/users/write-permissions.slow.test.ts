@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
+import { sqlStatusKey, sqlStatusNames, sqlStatusTopic } from "@samsa/health/problems";
 import { openSqlService, type QueryForwarder, type SqlService } from "@samsa/sql";
 import { startNode } from "samsa";
 
@@ -70,7 +71,7 @@ const owner = await open("server", "owner:1");
 await allow("anna", "orders", "READ", "WRITE");
 await allow("ben", "orders", "READ");
 await run(owner, "CREATE TABLE orders (id serial PRIMARY KEY, n int)");
-await run(owner, "INSERT INTO orders (n) VALUES (0)");
+await run(logIn(owner, "anna"), "INSERT INTO orders (n) VALUES (0)");
 
 test("the owner checks the user's permissions for the writes that another server passes on", async () => {
   const other = await open("server", "other:1");
@@ -140,4 +141,18 @@ test("a server without READ on a table commits several rows, and warns once that
   for (const n of [7, 8]) assert.equal(await run(anna, `UPDATE orders SET n = ${n} RETURNING n`), `${n},${n},${n}`);
   assert.equal(await run(owner, "SELECT sum(n) FROM orders"), "24");
   assert.equal(warnings.filter((warning) => warning.includes("Give this server READ on it")).length, 1);
+});
+
+test("a server forwards no login to an endpoint that only the status topic names, and takes over the writes", async () => {
+  const value = JSON.stringify({ id: "1", endpoint: "stranger:1" });
+  await using producer = admin.producer();
+  await producer.send(sqlStatusTopic("default_"), { key: sqlStatusKey("", sqlStatusNames.writer), value });
+  const [warnings, endpoints]: [string[], string[]] = [[], []];
+  const anna = logIn(await open("server", "third:1", warnings), "anna", ({ endpoint }) => {
+    endpoints.push(endpoint);
+    throw new Error("connection refused");
+  });
+  assert.equal(await run(anna, "UPDATE orders SET n = 9 WHERE id = 1 RETURNING n"), "9");
+  assert.deepEqual(endpoints, []);
+  assert.match(warnings.join(), /takes over the writes from stranger:1: It is not known as a server/);
 });

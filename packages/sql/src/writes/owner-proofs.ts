@@ -1,0 +1,48 @@
+/**
+ * A forwarded write has the user's password, and whoever may acknowledge problems can write the status topic. So an owner
+ * also creates a transactional id with its endpoint, which only servers may do.
+ */
+
+import type { Kafka } from "@samsa/client";
+import { Deadline } from "@samsa/client/internals";
+import { isPermanentRefusal } from "./table-claims.ts";
+
+/** An owner gives its proof and its name at the same time. */
+const timeoutMs = 3000;
+const retryMs = 100;
+const renewAfterMs = 300_000;
+
+export class OwnerProofs {
+  readonly #kafka: Kafka;
+  readonly #idPrefix: string;
+  /** Endpoints. */
+  readonly #proven = new Set<string>();
+  #givenMs = Number.NEGATIVE_INFINITY;
+
+  constructor(kafka: Kafka, idPrefix: string) {
+    this.#kafka = kafka;
+    this.#idPrefix = `${idPrefix}owner-`;
+  }
+
+  /** It is renewed, because transactional ids expire. If it fails, the other servers take over the writes. */
+  give(endpoint: string): void {
+    const nowMs = this.#kafka.cluster.world.clock.monotonicMs();
+    if (nowMs - this.#givenMs < renewAfterMs) return;
+    this.#givenMs = nowMs;
+    const { transactions } = this.#kafka.admin();
+    transactions.fence(this.#idPrefix + endpoint).catch(() => {});
+  }
+
+  /** Resolves to the reason if the endpoint is not known to be that of a server. */
+  async findDoubt(endpoint: string): Promise<Error | undefined> {
+    const deadline = new Deadline(this.#kafka.cluster.world.clock, timeoutMs);
+    while (!this.#proven.has(endpoint)) {
+      const [found] = await this.#kafka.admin().transactions.describe([this.#idPrefix + endpoint], deadline.remaining);
+      if (found === undefined) throw new Error("The transactional id was not described.");
+      if (found.error === undefined) this.#proven.add(endpoint);
+      else if (deadline.leftMs > 2 * retryMs && !isPermanentRefusal(found.error)) await deadline.sleep(retryMs);
+      else return new Error(`It is not known as a server of this service: ${found.error.message}`);
+    }
+    return undefined;
+  }
+}
