@@ -14,3 +14,9 @@ test("isPlainJsonb accepts PostgreSQL's spelling, and after any edit only what j
       }
   assert.ok(!isPlainJsonb("[".repeat(jsonDepthMax + 2) + "]".repeat(jsonDepthMax + 2)));
 });
+
+test("jsonbOf sorts the keys, keeps the last of equal ones, and normalizes numbers and escapes", () => {
+  const json = String.raw`{ "é":[ 1e2 ,-0, 1.50,"\u0041,:]" ,{}],"b" :1,"\u0062":{"ab":null,"c":[[]]},"z":"\\"}`;
+  assert.equal(jsonbOf(json), String.raw`{"b": {"c": [[]], "ab": null}, "z": "\\", "é": [100, 0, 1.50, "A,:]", {}]}`);
+  assert.throws(() => jsonbOf("[".repeat(jsonDepthMax + 2) + "]".repeat(jsonDepthMax + 2)), /more than 100 levels/);
+});

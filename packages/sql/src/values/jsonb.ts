@@ -3,7 +3,7 @@
 import { formatDecimal } from "@samsa/values";
 import { conditionError } from "../parser/sql-state.ts";
 import { parseDecimal } from "./decimals.ts";
-import { compactJson, splitJsonArray, splitJsonObject, trimIfValidJson } from "./json-parts.ts";
+import { compactJson, trimIfValidJson } from "./json-parts.ts";
 
 export function objectText(entries: readonly (readonly [string, string])[], colon = ":", comma = ","): string {
   return `{${entries.map(([key, json]) => JSON.stringify(key) + colon + json).join(comma)}}`;
@@ -16,28 +16,46 @@ export function checkedJson(text: string): string {
   return json;
 }
 
-/** Each level of a jsonb value reads its text once more. */
+/** Each level of a jsonb value copies its text once more. */
 export const jsonDepthMax = 100;
 
+/** It skips white space and separators. */
+const nextToken = /[\s,:]*("[^"\\]*(?:\\.[^"\\]*)*"|[^\s,:[\]{}]+|[[\]{}])/y;
+
 /** The one spelling that jsonb has for valid JSON. Shorter keys come first. */
-export function jsonbOf(json: string, depth = 0): string {
-  if (depth > jsonDepthMax)
-    throw conditionError("program_limit_exceeded", `The JSON has more than ${jsonDepthMax} levels.`);
-  const items = splitJsonArray(json);
-  if (items !== undefined) return `[${items.map((item) => jsonbOf(item, depth + 1)).join(", ")}]`;
-  const fields = splitJsonObject(json);
-  if (fields === undefined) {
-    const number = parseDecimal(json);
-    return number === undefined ? compactJson(json) : formatDecimal(number.digits, number.scale);
-  }
-  const sorted = [...fields].sort(
-    ([one], [other]) => Buffer.byteLength(one) - Buffer.byteLength(other) || (one < other ? -1 : 1),
-  );
-  return objectText(
-    sorted.map(([key, item]) => [key, jsonbOf(item, depth + 1)]),
-    ": ",
-    ", ",
-  );
+export function jsonbOf(json: string): string {
+  let at = 0;
+  const next = (): string => {
+    nextToken.lastIndex = at;
+    const token = nextToken.exec(json)?.[1];
+    if (token === undefined) throw conditionError("invalid_text_representation", "The JSON ends early.");
+    at = nextToken.lastIndex;
+    return token;
+  };
+  const spell = (first: string, depth: number): string => {
+    if (depth > jsonDepthMax)
+      throw conditionError("program_limit_exceeded", `The JSON has more than ${jsonDepthMax} levels.`);
+    if (first === "[") {
+      const items: string[] = [];
+      for (let token = next(); token !== "]"; token = next()) items.push(spell(token, depth + 1));
+      return `[${items.join(", ")}]`;
+    }
+    if (first !== "{") return scalarOf(first);
+    const fields = new Map<string, string>();
+    for (let token = next(); token !== "}"; token = next())
+      fields.set(token.includes("\\") ? JSON.parse(token) : token.slice(1, -1), spell(next(), depth + 1));
+    const sorted = [...fields].sort(
+      ([one], [other]) => Buffer.byteLength(one) - Buffer.byteLength(other) || (one < other ? -1 : 1),
+    );
+    return objectText(sorted, ": ", ", ");
+  };
+  return json.startsWith("[") || json.startsWith("{") ? spell(next(), 0) : scalarOf(json);
+}
+
+function scalarOf(json: string): string {
+  if (matchEnd(plainScalar, json, 0) === json.length) return json;
+  const number = parseDecimal(json);
+  return number === undefined ? compactJson(json) : formatDecimal(number.digits, number.scale);
 }
 
 const plainName = /"[ !#-[\]-~]*": /y;
