@@ -11,7 +11,7 @@ import { findStandardCast } from "../expressions/casts.ts";
 import { cast, comparedType, withoutModifiers } from "../expressions/conversions.ts";
 import { dayMs } from "../expressions/times.ts";
 import { isClockCall } from "../expressions/volatile.ts";
-import { allNodes, conjunctsOf, disjunctsOf, parameterIndexOf, rowItems, simpleValueKindOf } from "../parser/nodes.ts";
+import { allNodes, conjunctsOf, disjunctsOf, isLongPlainList, parameterIndexOf, rowItems } from "../parser/nodes.ts";
 import { allBounds, anyBounds, type Bound, type BoundKind, type Bounds, unbounded } from "../relations/bounds.ts";
 import { type Column, type Scalar, withoutRow } from "../relations/scalar.ts";
 
@@ -19,7 +19,6 @@ type Bind = (node: Expression) => Scalar;
 type Operator = Exclude<Bound["operator"], "begins with">;
 
 const mirrors: Readonly<Record<string, Operator>> = { "=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<=" };
-const shortListMax = 100;
 const exactNumbers: readonly string[] = ["INT", "BIGINT", "DECIMAL"];
 
 /** Whether equal values have equal keys. */
@@ -30,6 +29,7 @@ export function isIndexable({ kind, variant = "varchar", modifier }: SqlType): b
 
 /** The condition has no subquery. */
 export function conditionBounds(node: Expression, bind: Bind): Bounds {
+  // Such a list is bound once, as an array. Its items have one kind, so the array changes none of their values.
   if (node.type === "in" && isLongPlainList(node.list)) {
     const { value, list: items, at } = node;
     return callBounds("ANY", [value, { type: "array", items, at }, { type: "text", value: "=", at }], bind);
@@ -53,13 +53,6 @@ export function conditionBounds(node: Expression, bind: Bind): Bounds {
     default:
       return unbounded;
   }
-}
-
-/** Such a list is bound once, as an array. Its items have one kind, so the array changes none of their values. */
-function isLongPlainList(list: readonly Expression[]): boolean {
-  const kinds = new Set(list.length > shortListMax ? list.map(simpleValueKindOf) : []);
-  kinds.delete("null");
-  return kinds.size === 1 && !kinds.has(undefined);
 }
 
 function fixed(node: Expression, value: SqlValue, bind: Bind): Bounds {
@@ -196,12 +189,15 @@ function constantOperand(node: Expression, bind: Bind): CompiledExpression | und
   const scalar = bind(node);
   const value = scalar.inputs.length === 0 ? withoutRow(scalar) : undefined;
   if (value === undefined || value.isLiteral) return value;
+  if (node.type === "array" && isLongPlainList(node.items) && node.items.some(isParameter)) return value;
   const calls = allNodes(node).filter((part) => part.type === "call");
   const isOfRun = (call: FunctionCall): boolean => parameterIndexOf(call) !== undefined || isClockCall(call);
   return calls.some(isOfRun) && calls.every((call) => isOfRun(call) || standardFunctions.has(call.name.name))
     ? value
     : undefined;
 }
+
+const isParameter = (node: Expression): boolean => parameterIndexOf(node) !== undefined;
 
 function boundsOf(column: Column, kind: BoundKind, alternatives: Bounds["alternatives"]): Bounds {
   return { kinds: new Map([[column, kind]]), alternatives };

@@ -17,7 +17,7 @@ import { withImplicitClock } from "../expressions/calls.ts";
 import { compileStandardExpression, constantInterval } from "../expressions/compile.ts";
 import { cast } from "../expressions/conversions.ts";
 import { clockTypeOf, isVolatile } from "../expressions/volatile.ts";
-import { conjunctsOf, disjunctsOf, isRow, operatorCall, simpleValueKindOf } from "../parser/nodes.ts";
+import { conjunctsOf, disjunctsOf, isLongPlainList, isRow, operatorCall, simpleValueKindOf } from "../parser/nodes.ts";
 import type { Query, SortItem } from "../parser/query-tree.ts";
 import { withColumn } from "../relations/build.ts";
 import { nullProofOf } from "../relations/not-null.ts";
@@ -230,6 +230,7 @@ export class ExpressionBinder {
     if (whole !== undefined) return this.#scalarOf(whole);
     const inputs = [...new Set(columns.values())];
     const isLiteral = ["number", "text"].includes(simpleValueKindOf(expression) ?? "");
+    const isReusable = isLiteral || (expression.type === "array" && isLongPlainList(expression.items));
     let last: { readonly positions: string | undefined; readonly compiled: CompiledExpression } | undefined;
     return {
       text: textOf(expression),
@@ -237,7 +238,7 @@ export class ExpressionBinder {
       type: type ?? varcharType,
       inputs,
       compile(indexOf) {
-        if (isLiteral && inputs.length === 0) return first;
+        if (isReusable && inputs.length === 0) return first;
         // Each run of a prepared statement has new operators.
         const positions = (plan as CompilerContext).parameters && inputs.map(indexOf).join();
         if (last === undefined || positions === undefined || positions !== last.positions)

@@ -123,7 +123,8 @@ class StandardCompiler implements ExpressionCompiler {
 
   #inDialect(value: CompiledExpression): CompiledExpression {
     if (!isPostgresql(this.context) || value.type === null) return value;
-    return inZone({ ...value, type: exactType(value.type) }, zoneOfSession(this.context));
+    const type = exactType(value.type);
+    return inZone(type === value.type ? value : { ...value, type }, zoneOfSession(this.context));
   }
 
   #compileParts(node: Expression): CompiledExpression {

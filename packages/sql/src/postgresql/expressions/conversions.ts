@@ -63,7 +63,7 @@ export function withoutModifiers(type: SqlType): SqlType {
 
 /** A text that is computed from one with COLLATE has its order. */
 export function withCollationOf(values: readonly CompiledExpression[], type: SqlType): SqlType {
-  const [collation, other] = new Set(values.flatMap((value) => value.type?.collation ?? []));
+  const [collation, other] = new Set(values.map((value) => value.type?.collation).filter((each) => each !== undefined));
   if (other !== undefined) throw conditionError("collation_mismatch", "The texts have different collations.");
   return collation !== undefined && typeName(type) === "text" ? { ...type, collation } : type;
 }
@@ -114,7 +114,8 @@ function widerKind(one: SqlType, other: SqlType): SqlType {
 export function sharedType(values: readonly CompiledExpression[]): SqlType {
   const first = values[0]?.type ?? types.text;
   const isLikeFirst = ({ type }: CompiledExpression): boolean =>
-    type !== null && isSameType(type, first) && formatPostgresqlType(type) === formatPostgresqlType(first);
+    type === first ||
+    (type !== null && isSameType(type, first) && formatPostgresqlType(type) === formatPostgresqlType(first));
   return withCollationOf(
     values,
     hasExactType(first) && values.every(isLikeFirst) ? first : withoutModifiers(widestType(values)),
@@ -138,7 +139,11 @@ export function comparedType(values: readonly CompiledExpression[]): SqlType {
 }
 
 function widestType(values: readonly CompiledExpression[]): SqlType {
-  const known = values.flatMap((value) => (isUntyped(value) ? [] : (value.type ?? [])));
+  const known = values
+    .filter((value) => !isUntyped(value))
+    .map(({ type }) => type as SqlType)
+    // A list can have thousands of items of one type.
+    .filter((type, index, all) => type !== all[index - 1] || type !== all[index - 2]);
   const type = known.length === 0 ? types.text : known.reduce(wider);
   return type.kind === "DECIMAL"
     ? values

@@ -55,6 +55,15 @@ export function simpleValueKindOf(node: Expression): "number" | "text" | "null" 
   return parameterIndexOf(node) === undefined ? undefined : "parameter";
 }
 
+const shortListMax = 100;
+
+/** Whether it has many literals of one kind, or many parameters. */
+export function isLongPlainList(list: readonly Expression[]): boolean {
+  const kinds = new Set(list.length > shortListMax ? list.map(simpleValueKindOf) : []);
+  kinds.delete("null");
+  return kinds.size === 1 && !kinds.has(undefined);
+}
+
 export function isRow(node: Expression): boolean {
   return rowItems(node)[0] !== node;
 }
