@@ -84,6 +84,7 @@ export class TopicFence {
   #renewedMs: number;
   #renewal: Promise<void> | undefined;
   #isLost = false;
+  #hasWritten = false;
 
   private constructor(kafka: Kafka, topic: TopicInfo, identity: ProducerIdentity, startMs: number) {
     this.#kafka = kafka;
@@ -127,6 +128,11 @@ export class TopicFence {
   /** A holder learns this only from its own requests. */
   get isLost(): boolean {
     return this.#isLost;
+  }
+
+  /** Whether a record was stored or a transaction verified. */
+  get hasWritten(): boolean {
+    return this.#hasWritten;
   }
 
   /** Loses the fence if the topic was created again or has more partitions, because those have no markers. */
@@ -192,6 +198,7 @@ export class TopicFence {
       if (found.producers.some(({ producerEpoch }) => producerEpoch > this.#identity.producerEpoch))
         this.#isLost = true;
     }
+    this.#hasWritten ||= !this.#isLost;
     return !this.#isLost;
   }
 
@@ -242,6 +249,7 @@ export class TopicFence {
       } as const;
       const offset = await appendBatch(cluster, { topic: this.#topic.name, partition }, bytes, options);
       state.sequence += batch.length;
+      this.#hasWritten = true;
       return { status: "stored", partition, offset };
     } catch (error) {
       // A response says nothing about earlier attempts.

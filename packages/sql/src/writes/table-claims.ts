@@ -23,11 +23,16 @@ interface TableEntry {
   source?: DataSource;
   updating?: Promise<void> | undefined;
   usedMs: number;
+  /** The recent claims in a row that another server took before anything was written. */
+  unusedClaims: number;
 }
 
 const claimTimeoutMs = 60_000;
 /** A server waits this long before it takes a table back, so that the other one gets its writes done. */
 const turnMs = { min: 50, max: 250 };
+/** The wait doubles with each unused claim. Otherwise two servers of a slow cluster would interrupt each other for ever. */
+const doublingsMax = 4;
+const contentionMsMax = 10_000;
 /** Idle claims are forgotten beyond this number, which is reached if many tables were dropped. */
 const entriesMax = 1000;
 const idleMsMax = 3_600_000;
@@ -73,7 +78,8 @@ export class TableClaims {
 
   #entryOf(topic: string): TableEntry {
     const nowMs = this.#kafka.cluster.world.clock.monotonicMs();
-    const entry = this.#entries.get(topic) ?? { usedMs: nowMs };
+    const entry = this.#entries.get(topic) ?? { usedMs: nowMs, unusedClaims: 0 };
+    if (nowMs - entry.usedMs > contentionMsMax) entry.unusedClaims = 0;
     entry.usedMs = nowMs;
     if (!this.#entries.has(topic) && this.#entries.size >= entriesMax)
       for (const [name, { usedMs }] of this.#entries) if (nowMs - usedMs > idleMsMax) this.#entries.delete(name);
@@ -85,10 +91,13 @@ export class TableClaims {
     const { clock, random } = this.#kafka.cluster.world;
     const deadline = new Deadline(clock, claimTimeoutMs);
     const { topic } = source;
-    const awaitTurn = (): Promise<void> => deadline.sleep(turnMs.min + random.integer(turnMs.max - turnMs.min));
+    const awaitTurn = (lost?: TopicFence): Promise<void> => {
+      entry.unusedClaims = lost?.hasWritten ? 0 : Math.min(doublingsMax, entry.unusedClaims + 1);
+      return deadline.sleep((turnMs.min + random.integer(turnMs.max - turnMs.min)) * 2 ** entry.unusedClaims);
+    };
     try {
       if (entry.claim instanceof TopicFence)
-        await (entry.claim.isLost ? awaitTurn() : entry.claim.checkTopic(deadline));
+        await (entry.claim.isLost ? awaitTurn(entry.claim) : entry.claim.checkTopic(deadline));
       if (entry.claim === undefined || isLost(entry.claim)) {
         const transactionalId = `${this.#idPrefix}table-${topic}`;
         entry.claim = await TopicFence.acquire(this.#kafka, { topic, transactionalId }, deadline);
