@@ -70,7 +70,14 @@ export class Commits {
   readonly #idle: BytesProducer[] = [];
   #producerCount = 0;
 
-  constructor(kafka: Kafka, idPrefix: string, serverId: string, epochs: CommitEpochs, tables: TableCache, logger: Logger) {
+  constructor(
+    kafka: Kafka,
+    idPrefix: string,
+    serverId: string,
+    epochs: CommitEpochs,
+    tables: TableCache,
+    logger: Logger,
+  ) {
     this.#logger = logger;
     this.#kafka = kafka;
     this.#idPrefix = idPrefix;

@@ -11,7 +11,7 @@ import { type Logger, messageOf } from "@samsa/env";
 import { sqlStatusNames } from "@samsa/health/problems";
 import type { QueryForwarder } from "../reads/pull/forward-query.ts";
 import type { StatusTopic } from "../status/status-topic.ts";
-import { Commits, type CommitEpochs, type WriteCredentials } from "./commits.ts";
+import { type CommitEpochs, Commits, type WriteCredentials } from "./commits.ts";
 import { OwnerProofs } from "./owner-proofs.ts";
 import { RemoteLease, type WriteOwner } from "./remote-lease.ts";
 import { RowLocks } from "./row-locks.ts";

@@ -179,53 +179,50 @@ const pauseMsMax = 15_000;
 
 for (const seed of seedsOf(1))
   test(`transfers through two servers lose no acknowledged write under kills, freezes and cut links, and their view is right and pauses for 15 s at most (seed ${seed})`, (t) =>
-    play(
-      async (servers, one) => {
-        const { clock, random } = servers.simulation.world("director");
-        // Four seeds have each combination.
-        const stored = ["accounts", "transfers"].filter((_, bit) => (seed >> bit) % 2 === 1);
-        await servers.define(...stored.map((name) => `ALTER TABLE ${name} SET (STORED = true)`), totalsView);
-        await one("SET samsa.fresh = on");
-        await one("SELECT * FROM totals");
-        const bank = new Bank(servers);
-        let isFaulty = true;
-        const causeFaults = async (): Promise<void> => {
-          for (let count = 0; count < 6; count++) {
-            await sleep(clock, 1000 + random.integer(2000));
-            const [host, other] = servers.hasViewTask("one") ? sqlHosts : ["two", "one"];
-            const faults = faultsOf(servers, host, 1 + random.integer(3));
-            const { name, begin, end } = faults[(seed + count) % faults.length] as Fault;
-            const startMs = clock.monotonicMs();
-            await begin();
-            await bank.countInView(other);
-            const pauseMs = Math.round(clock.monotonicMs() - startMs);
-            t.diagnostic(`${name}: ${pauseMs} ms`);
-            assert(pauseMs <= pauseMsMax, `with ${name}, a write takes ${pauseMs} ms to reach the view`);
-            await sleep(clock, random.integer(2000));
-            await end();
-            while (!servers.cluster.isWhole) await sleep(clock, 100);
-          }
-        };
-        const [reads] = await Promise.all([
-          Promise.all(sqlHosts.map((host) => readTotals(servers, host, () => isFaulty))),
-          runClients(bank, () => isFaulty, 1000),
-          causeFaults().finally(() => {
-            isFaulty = false;
-          }),
-        ]);
-        // A commit with an unknown outcome has ended when its rows can be written again.
-        for (const host of sqlHosts) await servers.connect(host)("UPDATE accounts SET n = n");
-        const sql = servers.connect("two");
-        await sql("SET samsa.fresh = on");
-        await bank.check(sql);
-        assert.deepEqual(await sql("SELECT * FROM totals"), await sql("SELECT n, 0 FROM accounts WHERE id = 0"));
-        t.diagnostic(
-          `${bank.transfers.size} transfers, ${bank.counts.length} counts, ${bank.errors.length} errors, ${reads} reads`,
-        );
-        assert(bank.counts.length > 10 && Math.min(...reads) > 10, "the clients have made progress");
-      },
-      new WritingServers(seed, 3),
-    ));
+    play(async (servers, one) => {
+      const { clock, random } = servers.simulation.world("director");
+      // Four seeds have each combination.
+      const stored = ["accounts", "transfers"].filter((_, bit) => (seed >> bit) % 2 === 1);
+      await servers.define(...stored.map((name) => `ALTER TABLE ${name} SET (STORED = true)`), totalsView);
+      await one("SET samsa.fresh = on");
+      await one("SELECT * FROM totals");
+      const bank = new Bank(servers);
+      let isFaulty = true;
+      const causeFaults = async (): Promise<void> => {
+        for (let count = 0; count < 6; count++) {
+          await sleep(clock, 1000 + random.integer(2000));
+          const [host, other] = servers.hasViewTask("one") ? sqlHosts : ["two", "one"];
+          const faults = faultsOf(servers, host, 1 + random.integer(3));
+          const { name, begin, end } = faults[(seed + count) % faults.length] as Fault;
+          const startMs = clock.monotonicMs();
+          await begin();
+          await bank.countInView(other);
+          const pauseMs = Math.round(clock.monotonicMs() - startMs);
+          t.diagnostic(`${name}: ${pauseMs} ms`);
+          assert(pauseMs <= pauseMsMax, `with ${name}, a write takes ${pauseMs} ms to reach the view`);
+          await sleep(clock, random.integer(2000));
+          await end();
+          while (!servers.cluster.isWhole) await sleep(clock, 100);
+        }
+      };
+      const [reads] = await Promise.all([
+        Promise.all(sqlHosts.map((host) => readTotals(servers, host, () => isFaulty))),
+        runClients(bank, () => isFaulty, 1000),
+        causeFaults().finally(() => {
+          isFaulty = false;
+        }),
+      ]);
+      // A commit with an unknown outcome has ended when its rows can be written again.
+      for (const host of sqlHosts) await servers.connect(host)("UPDATE accounts SET n = n");
+      const sql = servers.connect("two");
+      await sql("SET samsa.fresh = on");
+      await bank.check(sql);
+      assert.deepEqual(await sql("SELECT * FROM totals"), await sql("SELECT n, 0 FROM accounts WHERE id = 0"));
+      t.diagnostic(
+        `${bank.transfers.size} transfers, ${bank.counts.length} counts, ${bank.errors.length} errors, ${reads} reads`,
+      );
+      assert(bank.counts.length > 10 && Math.min(...reads) > 10, "the clients have made progress");
+    }, new WritingServers(seed, 3)));
 
 test("a view takes a commit in one step although one of its partitions shows it later, also after a restart", () =>
   play(async (servers, one) => {
