@@ -38,6 +38,7 @@ import { OwnerWait } from "./owner-wait.ts";
 import { createColumnTest, listReadColumns, type ReadColumn } from "./read-columns.ts";
 import { type ServiceEpochs, viewKeyOf } from "./service-epochs.ts";
 import type { SetProgress } from "./set-progress.ts";
+import { SilentOwner } from "./silent-owner.ts";
 import { StepLease } from "./step-lease.ts";
 import { createSuccession, type ViewVersionLog, withRetirement } from "./succession.ts";
 
@@ -66,6 +67,7 @@ export class TrackedView implements CutSource {
   readonly lease: StepLease;
   readonly readColumns: readonly ReadColumn[];
   readonly ownerWait: OwnerWait;
+  readonly silentOwner: SilentOwner;
   /** Its `commit.interval.ms`. */
   readonly intervalMs: number;
   readonly #epochs: ServiceEpochs;
@@ -121,6 +123,7 @@ export class TrackedView implements CutSource {
         },
       });
     this.lease = shared?.lease ?? new StepLease(this.tail, epochs);
+    this.silentOwner = new SilentOwner(epochs.kafka.cluster.world.clock);
     this.ownerWait = new OwnerWait(epochs.kafka.cluster.world.clock);
     epochs.versions.add(this);
     if (query.properties.has("commit.interval.ms") && this.intervalMs <= epochIntervalMs)

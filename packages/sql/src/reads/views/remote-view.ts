@@ -74,11 +74,8 @@ export class RemoteView {
         [dialectSetting]: "postgresql",
         [requestProperty]: JSON.stringify({ ...request, queryId: query.id, step } satisfies RemoteRequest),
       };
-      return forward({
-        endpoint,
-        signal,
-        body: JSON.stringify({ sql: `SELECT 1 FROM ${printIdentifier(target)};`, properties }),
-      });
+      const body = JSON.stringify({ sql: `SELECT 1 FROM ${printIdentifier(target)};`, properties });
+      return view.silentOwner.request(endpoint, (own) => forward({ endpoint, signal: own, body }), signal);
     });
   }
 
