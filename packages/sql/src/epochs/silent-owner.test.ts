@@ -13,7 +13,10 @@ test("after a timeout, requests to that endpoint fail until a probe gets a respo
   }
   const request = async (endpoint: string, isResponding: boolean): Promise<string> => {
     responds = isResponding;
-    const outcome = await Array.fromAsync(owner.request(endpoint, send, new AbortController().signal)).catch(String);
+    const outcome = await owner
+      .request(endpoint, send, new AbortController().signal)
+      .next()
+      .then(({ value }) => value, String);
     await setImmediate();
     return String(outcome);
   };
