@@ -1,4 +1,4 @@
-/** SQL over streams, compatible with ksqlDB. */
+/** Tables, materialized views and live queries in PostgreSQL's SQL, and ksqlDB's language over streams. */
 
 export { createFunctionRegistry } from "./expressions/calls/registry.ts";
 export { isSqlFunction, type SqlFunction } from "./functions/sql-function.ts";

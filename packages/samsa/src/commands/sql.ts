@@ -11,7 +11,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     setUsage(command.command("server"), {
       example: "samsa sql server --port 8088",
       refuses: ["--file", "--execute"],
-    }).description("run a ksqlDB-compatible SQL server"),
+    }).description("run a SQL server for tables, views and live queries"),
   );
   definePrompt(command, terminal);
 }

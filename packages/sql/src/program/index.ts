@@ -1,4 +1,4 @@
-/** SQL over streams, embedded in a program: ksqlDB without a server. */
+/** The SQL engine, embedded in a program without a server. */
 import "./checked-classes.ts";
 
 export {
