@@ -82,10 +82,8 @@ const clientPages: ReadonlyMap<string, string> = new Map([
   ["pictures/commit.svg", "commit.svg"],
   ["reference/api/client.md", "api.md"],
   ["reference/client.md", "client-details.md"],
-  ["reference/consumers.md", "consumer-details.md"],
   ["reference/kafkajs.md", "kafkajs.md"],
   ["reference/client-calls.md", "client-calls.md"],
-  ["reference/client-monitoring.md", "client-monitoring.md"],
 ]);
 
 stageAndPackNpmPackage(JSON.parse(JSON.stringify(client).replaceAll("./dist/", "./")), destination, (staged) => {

@@ -1,6 +1,6 @@
 /**
  * Checks that a cluster has what a feature needs. Older and hosted clusters lack APIs, and a cluster that was upgraded
- * can have features disabled. `docs/reference/kafka-versions.md` has the table for users.
+ * can have features disabled. `docs/reference/compatibility.md` has the table for users.
  */
 import { apiKey } from "@samsa/protocol";
 import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-request";

@@ -15,7 +15,7 @@ after(() => rmSync(directory, { recursive: true, force: true }));
 
 const pages = [
   ...guidesWithPrograms.map((name) => `docs/develop/${name}.md`),
-  "docs/reference/client-monitoring.md",
+  "docs/reference/client.md",
   "docs/reference/client-calls.md",
 ];
 
