@@ -13,7 +13,7 @@ import type { ImportSchema } from "../../statements/postgresql/import-schema.ts"
 import type { Statement } from "../../statements/statement.ts";
 import { ConnectApi, type ConnectRequestSender } from "../statements/connect-api.ts";
 import { type DefinedTable, withDefinedColumns } from "./defined-columns.ts";
-import { requireOmittedColumns, tableNameOf } from "./import-options.ts";
+import { requireNoRenamedSecret, requireOmittedColumns, tableNameOf, withKeptProperties } from "./import-options.ts";
 import { failureOf, importTable, missingKeyText, statementsOf, type TableImport } from "./table-import.ts";
 
 export interface ConnectorTablesContext {
@@ -121,11 +121,12 @@ function requireName(name: Identifier, names: readonly string[], refusal: string
   throw new StatementError(name, `${refusal} ${name.written ?? name.name}${others}.`);
 }
 
-async function completeCreate(create: CreateSource, context: ConnectorTablesContext): Promise<CreateSource> {
+async function completeCreate(given: CreateSource, context: ConnectorTablesContext): Promise<CreateSource> {
   const { catalogue, sendToConnect } = context;
-  if (create.query || sendToConnect === undefined || create.columns.some(({ role }) => role !== "COMPUTED"))
-    return create;
-  if (!create.isReplacing && catalogue.sources.has(create.name.name)) return create;
+  const old = catalogue.sources.get(given.name.name);
+  if (given.query || given.columns.some(({ role }) => role !== "COMPUTED") || (old && !given.isReplacing)) return given;
+  const create = withKeptProperties(given, old);
+  if (sendToConnect === undefined) return create;
   const { topic, envelope, valueFormat = "JSON", keySchemaId, valueSchemaId } = readSourceProperties(create.properties);
   const wantsRows = envelope === undefined ? valueFormat === "JSON" : envelope === "DEBEZIUM";
   if (!topic?.includes(".") || !wantsRows || (keySchemaId ?? valueSchemaId) !== undefined) return create;
@@ -135,6 +136,7 @@ async function completeCreate(create: CreateSource, context: ConnectorTablesCont
     return { ...create, notices: [...(create.notices ?? []), `The columns are those of the newest records. ${table}`] };
   if (create.kind === "TABLE" && table.key.length === 0) throw new Error(missingKeyText(table));
   if ((await waitForTopics([table], context)).length > 0) throw new Error(missingTopicText(table));
+  requireNoRenamedSecret(create, table, old);
   return withDefinedColumns(create, table, catalogue);
 }
 

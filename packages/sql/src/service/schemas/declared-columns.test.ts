@@ -117,6 +117,36 @@ test("an import with stored takes the plain indexes, and leaves out secrets also
   assert.equal(indexes(), undefined);
 });
 
+test("a secret that is renamed or misspelled is not imported, and one that is dropped delays nothing", async () => {
+  const { define, run, columnsOf } = open();
+  const create = "CREATE TABLE users WITH (KAFKA_TOPIC = 'shop.public.users', OMIT_COLUMNS = 'pasword')";
+  define("public.teams", { id: "integer" });
+  define("public.users", { id: "integer", n: "integer", password: "text" });
+  await assert.rejects(run(create), /OMIT_COLUMNS of users has pasword, which the database lacks/);
+  await run(`${importAll} OPTIONS (omit_columns 'users.password')`);
+  define("public.users", { id: "integer", n: "bigint" });
+  assert.equal(await run(importAll), "");
+  define("public.users", { id: "integer", n: "bigint", hash: "text" });
+  assert.match(await run(importAll), /users is not imported.* has password, which .* It could be hash now/);
+  assert.equal(await columnsOf("users"), "id integer, n bigint");
+  assert.equal(await run(`${importAll} OPTIONS (omit_columns 'users.hash')`), "");
+  assert.equal(await run(`${importAll} OPTIONS (omit_columns '')`), "users.hash is no longer left out.");
+  assert.equal(await columnsOf("users"), "id integer, n bigint, hash text");
+});
+
+test("the CREATE that a stopped view advises keeps a table's copy, indexes and left-out columns", async () => {
+  const { service, define, run, columnsOf } = open();
+  const declare = "CREATE OR REPLACE TABLE users WITH (KAFKA_TOPIC = 'shop.public.users'";
+  define("public.users", { id: "integer", n: "integer", password: "text" });
+  await run(`${importAll} OPTIONS (stored 'true', omit_columns 'users.password'); CREATE INDEX ON users (n)`);
+  define("public.users", { id: "integer", n: "integer", password: "text", note: "text" });
+  await run(`${declare})`);
+  assert.equal(await columnsOf("users"), "id integer, n integer, note text");
+  assert.equal(service.catalogue.sources.get("USERS")?.stored?.indexes.length, 1);
+  await run(`${declare}, STORED = false)`);
+  assert.equal(service.catalogue.sources.get("USERS")?.stored, undefined);
+});
+
 for (const deploy of [importAll, "CREATE OR REPLACE TABLE orders WITH (KAFKA_TOPIC = 'shop.public.orders')"])
   test(`${deploy} declares an empty table, and follows its migrations`, async () => {
     const { service, define, run, columnsOf } = open();

@@ -4,8 +4,9 @@ import { printAsWritten } from "../../parser/names.ts";
 import type { Identifier, WithClauseProperty } from "../../parser/tree.ts";
 import { isIndexable } from "../../postgresql/binding/condition-bounds.ts";
 import { type DataSource, sortedKeyOf } from "../../sources/source.ts";
-import { splitNames, withProperties } from "../../sources/source-properties.ts";
+import { readSourceProperties, splitNames, withProperties } from "../../sources/source-properties.ts";
 import { StatementError } from "../../statement-error.ts";
+import type { CreateSource } from "../../statements/create-source.ts";
 import type { ImportSchema } from "../../statements/postgresql/import-schema.ts";
 import type { CreateIndex } from "../../statements/postgresql/indexes.ts";
 import type { DefinedTable } from "./defined-columns.ts";
@@ -21,6 +22,28 @@ export function requireOmittedColumns({ omitted }: ImportSchema, tables: readonl
   const unknown = splitNames(omitted?.value.value ?? "").find((name) => !known.has(name.toUpperCase()));
   if (omitted !== undefined && unknown !== undefined)
     throw new StatementError(omitted, `The connector reads no column ${unknown}. Write each as table.column.`);
+}
+
+/** Throws if the table gets a new column while it lacks an omitted one, which may have been renamed. */
+export function requireNoRenamedSecret(create: CreateSource, table: DefinedTable, old: DataSource | undefined): void {
+  const { omittedColumns = [] } = readSourceProperties(create.properties);
+  const lacking = omittedColumns.find((name) => !table.columns.some((each) => each.name.toUpperCase() === name));
+  const known = [...omittedColumns, ...(old?.columns ?? []).map(({ name }) => name.toUpperCase())];
+  const added = table.columns.flatMap(({ name }) => (known.includes(name.toUpperCase()) ? [] : name));
+  if (lacking === undefined || added.length === 0) return;
+  const suspects = old === undefined ? "" : ` It could be ${added.join(" or ")} now.`;
+  throw new StatementError(
+    create.name,
+    `OMIT_COLUMNS of ${printAsWritten(create.name)} has ${lacking.toLowerCase()}, which the database lacks.${suspects} Name all columns to leave out, in an import with OPTIONS (omit_columns '…').`,
+  );
+}
+
+/** A CREATE that takes its columns from a connector keeps these properties, as an import does. */
+export function withKeptProperties(create: CreateSource, old: DataSource | undefined): CreateSource {
+  const nameOf = ({ name }: WithClauseProperty): string => name.name.toUpperCase();
+  const names = ["STORED", "STORED_SET", "OMIT_COLUMNS"].filter((name) => !create.properties.map(nameOf).includes(name));
+  const kept = old?.envelope && old.declaration?.properties.filter((each) => names.includes(nameOf(each)));
+  return kept?.length ? { ...create, properties: [...create.properties, ...kept] } : create;
 }
 
 /** A table keeps its earlier properties unless the statement has the option. So an import without it adds no secret. */

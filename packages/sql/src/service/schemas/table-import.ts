@@ -9,7 +9,7 @@ import type { CreateSource } from "../../statements/create-source.ts";
 import type { ImportSchema } from "../../statements/postgresql/import-schema.ts";
 import type { Statement } from "../../statements/statement.ts";
 import { type DefinedTable, withDefinedColumns } from "./defined-columns.ts";
-import { importedIndexesOf, importedPropertiesOf } from "./import-options.ts";
+import { importedIndexesOf, importedPropertiesOf, requireNoRenamedSecret } from "./import-options.ts";
 
 interface TableImportContext {
   readonly catalogue: Catalogue;
@@ -84,6 +84,7 @@ function declare(
   const flags = { isReplacing: true, isReadOnly: false, isIfNotExists: false };
   const properties = importedPropertiesOf(table, statement, old?.declaration?.properties ?? []);
   const create: CreateSource = { type: "create source", kind: "TABLE", ...flags, name, columns: [], properties, at };
+  requireNoRenamedSecret(create, table, old);
   const empty = { ...catalogue, sources: new Map() };
   const asNew = withDefinedColumns(create, table, empty);
   // It throws for columns that no table can have.
