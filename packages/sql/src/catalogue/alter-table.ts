@@ -27,7 +27,7 @@ export function alterTable(
     return { catalogue, message: `${name.token} does not exist.` };
   const old = findSource(name, catalogue);
   const message = `ALTER ${kind}`;
-  if (statement.isRefresh) return refreshTable(old, name, catalogue);
+  if (statement.isRefresh) return refreshTable(old, statement, catalogue);
   if (statement.properties !== undefined) {
     const { properties, ...others } = statement;
     return alterTable(others, withStorageProperties(old, properties, name, catalogue), context, formats);

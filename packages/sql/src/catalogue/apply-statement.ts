@@ -90,6 +90,8 @@ export interface StatementOutcome {
   readonly newTopic?: string;
   /** The change would give the records of this topic another meaning, so it must have none. */
   readonly emptyTopic?: string;
+  /** The new copy of a table may lack rows that the former one has. */
+  readonly allowsRowLoss?: boolean;
   /** The table before it got its PRIMARY KEY. Its records need that key before the statement is logged. */
   readonly rekeyedTable?: DataSource;
   readonly deletedTopic?: string;
@@ -154,7 +156,7 @@ export function applyStatement(
   options: ApplyStatementOptions,
 ): StatementOutcome {
   if (statement.type === "create source") requireStorable(statement, options);
-  const outcome = withTableCopies(applyByType(statement, catalogue, options), catalogue, statement, options.number);
+  const outcome = withTableCopies(applyByType(statement, catalogue, options), catalogue, statement, options);
   requireReadColumns(outcome.catalogue, statement);
   return outcome;
 }

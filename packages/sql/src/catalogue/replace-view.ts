@@ -14,9 +14,8 @@ import { canHaveIndex } from "./indexes.ts";
 import { hasCorrections, type PersistentQuery, type ViewLineage, type ViewReplacement } from "./persistent-query.ts";
 import { requireNoCycle, requireSameKey } from "./replacement-checks.ts";
 import {
+  allowsHistoryLoss,
   hasSameQuery,
-  historyLossProperty,
-  isHistoryLossProperty,
   storedDefinitionOf,
   withoutReplacing,
 } from "./view-definition.ts";
@@ -50,7 +49,12 @@ export function replaceView(
     throw new StatementError(node, `The query of ${shown} was terminated. DROP the view and create it again.`);
   if (statement.type === "create view" && next === undefined && hasSameStages(statement, current))
     return { catalogue: before, message: `${shown} has this definition already.` };
-  const replacing = { options, contextOf, node, allowsHistoryLoss: allowsHistoryLoss(statement) };
+  const replacing = {
+    options,
+    contextOf,
+    node,
+    allowsHistoryLoss: allowsHistoryLoss(statement.properties, { isRefresh: statement.type === "refresh view" }),
+  };
   const affected = new Set([name]);
   for (const each of affected) for (const { into } of appendOnlyReadersOf(each, before)) affected.add(into);
   const sources = new Map(before.sources);
@@ -76,18 +80,6 @@ export function replaceView(
 function hasSameStages(create: CreateView, current: PersistentQuery): boolean {
   const tasks = declaredTasksOf(create) ?? 1;
   return tasks > 1 && tasks === viewTasksOf(current.properties) && hasSameQuery(create, current);
-}
-
-function allowsHistoryLoss({ type, properties }: CreateView | RefreshView): boolean {
-  const other = properties.find((property) => !isHistoryLossProperty(property));
-  if (type === "refresh view" && other !== undefined)
-    throw new StatementError(other, `REFRESH takes only ${historyLossProperty}.`);
-  const given = properties.findLast(isHistoryLossProperty)?.value;
-  if (given === undefined) return false;
-  const text = "value" in given ? String(given.value).toLowerCase() : "";
-  if (text !== "true" && text !== "false")
-    throw new StatementError(given, `${historyLossProperty} must be true or false.`);
-  return text === "true";
 }
 
 /** The difference between two versions has updates and deletions, whatever the queries are. */

@@ -16,9 +16,11 @@ import {
 import { readSourceProperties, withProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
 import type { CreateSource } from "../statements/create-source.ts";
+import type { AlterTable } from "../statements/postgresql/alter-table.ts";
 import type { ApplyStatementOptions, CatalogueStatement, StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, withMapEntry } from "./catalogue.ts";
 import { canHaveIndex } from "./indexes.ts";
+import { allowsHistoryLoss } from "./view-definition.ts";
 
 const storageProperties = ["STORED", "STORED_SET"];
 const defaultSet = "DEFAULT";
@@ -74,7 +76,8 @@ export function withStorageProperties(
 }
 
 /** `withTableCopies` gives it the new copy. */
-export function refreshTable(old: DataSource, name: Identifier, catalogue: Catalogue): StatementOutcome {
+export function refreshTable(old: DataSource, statement: AlterTable, catalogue: Catalogue): StatementOutcome {
+  const { name, properties = [] } = statement;
   if (old.stored === undefined)
     throw new StatementError(
       name,
@@ -84,15 +87,15 @@ export function refreshTable(old: DataSource, name: Identifier, catalogue: Catal
   return {
     catalogue: { ...catalogue, sources: withMapEntry(catalogue.sources, old.name, { ...old }) },
     message: "REFRESH TABLE",
+    allowsRowLoss: allowsHistoryLoss(properties, { isRefresh: true }),
   };
 }
 
-/** `number` is that of the statement. */
 export function withTableCopies(
   outcome: StatementOutcome,
   before: Catalogue,
   statement: CatalogueStatement,
-  number: number,
+  { number, historyStart }: Pick<ApplyStatementOptions, "number" | "historyStart">,
 ): StatementOutcome {
   let { sources } = outcome.catalogue;
   const warnings: string[] = [];
@@ -112,7 +115,8 @@ export function withTableCopies(
         id: `TABLES_${storedSet}_${number}`,
       };
       const isRefresh = statement.type === "alter table" && statement.isRefresh === true;
-      stored = { ...copyAfter(old, source, { set, number, isRefresh }), indexes: indexes ?? [] };
+      const startOffsets = historyStart?.offsets[source.topic] ?? [];
+      stored = { ...copyAfter(old, source, { set, number, startOffsets, isRefresh }), indexes: indexes ?? [] };
     }
     sources = withMapEntry(sources, name, { ...source, stored });
   }
@@ -146,20 +150,20 @@ function findSet(
 function copyAfter(
   old: DataSource | undefined,
   source: DataSource,
-  { set, number, isRefresh }: Pick<TableCopy, "set" | "number"> & { readonly isRefresh: boolean },
+  { isRefresh, ...given }: Pick<TableCopy, "set" | "number" | "startOffsets"> & { readonly isRefresh: boolean },
 ): TableCopy {
-  const copy = { id: `TABLE_${source.name}_${number}`, number, set, indexes: [], formers: [], isMigrated: false };
+  const copy = { ...given, id: `TABLE_${source.name}_${given.number}`, indexes: [], formers: [] };
   if (
     old === undefined ||
     !isStoredTable(old) ||
-    old.stored.set.id !== set.id ||
+    old.stored.set.id !== copy.set.id ||
     identityOf(old) !== identityOf(source)
   )
     return { ...copy, isConverted: old !== undefined };
   if (!isRefresh && decodingOf(old) === decodingOf(source)) return old.stored;
   const { formers, isConverted } = old.stored;
   const former = { ...old, stored: { ...old.stored, formers: [] } };
-  return { ...copy, formers: [former, ...formers].slice(0, formersMax), isConverted, isMigrated: !isRefresh };
+  return { ...copy, formers: [former, ...formers].slice(0, formersMax), isConverted };
 }
 
 /** Copies that agree in this have the same rows under the same keys. */

@@ -4,6 +4,7 @@ import { scanTokens } from "../parser/lexer.ts";
 import { SqlError } from "../parser/sql-error.ts";
 import type { WithClauseProperty } from "../parser/tree.ts";
 import { isPostgresql, syntaxOf } from "../settings/statement-version.ts";
+import { StatementError } from "../statement-error.ts";
 import { parseStatements } from "../statements/read-statements.ts";
 import type { CreateView } from "../statements/views.ts";
 import type { Catalogue } from "./catalogue.ts";
@@ -14,6 +15,20 @@ export const historyLossProperty = "ALLOW_HISTORY_LOSS";
 
 export const isHistoryLossProperty = ({ name }: WithClauseProperty): boolean =>
   name.name.toUpperCase() === historyLossProperty;
+
+export function allowsHistoryLoss(
+  properties: readonly WithClauseProperty[],
+  { isRefresh }: { readonly isRefresh: boolean },
+): boolean {
+  const other = properties.find((property) => !isHistoryLossProperty(property));
+  if (isRefresh && other !== undefined) throw new StatementError(other, `REFRESH takes only ${historyLossProperty}.`);
+  const given = properties.findLast(isHistoryLossProperty)?.value;
+  if (given === undefined) return false;
+  const text = "value" in given ? String(given.value).toLowerCase() : "";
+  if (text !== "true" && text !== "false")
+    throw new StatementError(given, `${historyLossProperty} must be true or false.`);
+  return text === "true";
+}
 
 export function withoutReplacing(create: CreateView): CreateView {
   return {

@@ -65,8 +65,8 @@ export interface TableCopy {
   readonly formers: readonly StoredTable[];
   /** The table was in use without a copy in this set, so its topic is read until it has one. */
   readonly isConverted: boolean;
-  /** It replaces a copy because the columns have changed, so nobody expects other rows. */
-  readonly isMigrated: boolean;
+  /** By partition, where the topic began when this copy did. It is empty if all began at 0. */
+  readonly startOffsets: readonly number[];
 }
 
 export type StoredTable = DataSource & { readonly stored: TableCopy };

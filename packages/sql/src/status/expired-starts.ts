@@ -1,7 +1,19 @@
-/** A new view lacks the records that its sources have already deleted. */
+/** A new view or copy lacks the records that its topics have already deleted. */
+
+import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import { tablesWithNewCopies } from "../catalogue/stored-tables.ts";
 
 export const expiredStartNotices = ({ historyStart }: PersistentQuery): string[] =>
   Object.keys(historyStart?.offsets ?? {}).map(
     (topic) => `The first records of ${topic} were deleted before the view began, so it does not include them.`,
   );
+
+/** Only a loss since the former copy is news. */
+export function expiredRowNotices(before: Catalogue, after: Catalogue): string[] {
+  return tablesWithNewCopies(before, after).flatMap(({ name, topic, stored }) => {
+    const known = before.sources.get(name)?.stored?.startOffsets ?? [];
+    if (!stored.startOffsets.some((offset, partition) => offset > (known[partition] ?? 0))) return [];
+    return `The first records of ${topic} were deleted, so the table lacks the rows that were not written since.`;
+  });
+}

@@ -5,7 +5,6 @@ import { Deadline, fetchAvailableEnds } from "@samsa/client/internals";
 import { type Logger, messageOf, sleep } from "@samsa/env";
 import type { RunningQuery } from "../running/running-query.ts";
 import { type DataSource, kindInWords } from "../sources/source.ts";
-import { partitionRangesOf } from "../topics/topic-records.ts";
 import { refreshStatementOf } from "./remedies.ts";
 import type { ViewStatus } from "./view-status.ts";
 
@@ -41,7 +40,6 @@ export class InputWatch {
       const deadline = new Deadline(kafka.cluster.world.clock, timeoutMs, signal);
       await deadline.within(status.topic.load(), "the status of the views was not read");
       if (status.get("start") === undefined) await this.#storeStart(deadline);
-      if (running.target.stored?.isMigrated && status.get("checkpoint") === undefined) await this.#checkOldestRecords();
       await this.#checkpoint();
     } catch (error) {
       // Views in stages ran without this topic in 0.9.
@@ -116,18 +114,6 @@ export class InputWatch {
     if (topics.length === 0) return;
     const ends = await fetchAvailableEnds(kafka.cluster, topics, { isReadCommitted: false, deadline });
     if (status.get("start") === undefined) status.set("start", { ends: Object.fromEntries(ends) });
-  }
-
-  /** A copy keeps the rows whose records expire, but the next one has only those of the topic. */
-  async #checkOldestRecords(): Promise<void> {
-    const { kafka, running, status } = this.#options;
-    const { topic, hasStatedCleanup } = running.target;
-    const ranges = hasStatedCleanup ? [] : await partitionRangesOf(kafka, new Map([[topic, "earliest"]]));
-    if (ranges.some(({ startOffset }) => startOffset > 0))
-      status.raise(
-        `doubt:${topic}`,
-        `The table was read again for its new columns, but ${topic} no longer has its oldest records. Write the missing rows again, as with a snapshot, and run ${refreshStatementOf(running.target)}`,
-      );
   }
 
   async #checkpoint(givenMs = 0): Promise<void> {

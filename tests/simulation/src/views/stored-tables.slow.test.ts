@@ -149,14 +149,22 @@ scenario("a deleted topic stops only its table, and after it returns REFRESH TAB
   assert.equal(await sql.fresh("SELECT n FROM a"), "2");
 });
 
-scenario("a migration says so if the topic has lost rows that the former copy had", async (sql) => {
+scenario("no statement rebuilds a copy that has rows which its topic has lost, unless it allows that", async (sql) => {
   await sql.node.createTopic("t", 0, { partitions: 2 });
   await sql.run(`CREATE TABLE t (id int PRIMARY KEY, n int) ${over("t")}`);
   for (const id of [1, 2]) await sql.put("t", id, { n: id });
   assert.equal(await sql.fresh("SELECT id FROM t"), "1 2");
   await sql.node.kafka.admin().records.delete([{ topic: "t", partition: 0, offset: 1 }]);
-  await sql.run("ALTER TABLE t ADD COLUMN note text");
-  assert.match(await sql.fresh("SELECT id FROM t"), /^2 .*may be wrong.*no longer has its oldest records/);
+  for (const text of ["ALTER TABLE t ADD COLUMN note text", "ALTER TABLE t SET (STORED_SET = 'b')", "REFRESH TABLE t"])
+    await assert.rejects(sql.run(text), /t would lose rows: the topic t no longer has the offsets 0 to 0/, text);
+  await sql.run("CREATE INDEX ON t (n); ALTER TABLE t ALTER n SET DEFAULT 1");
+  assert.equal(await sql.fresh("SELECT id FROM t"), "1 2");
+  await sql.put("t", 1, { n: 1 });
+  assert.match(await sql.run("REFRESH TABLE t WITH (ALLOW_HISTORY_LOSS = true)"), /first records of t were deleted/);
+  await sql.stop("one");
+  await sql.start("two");
+  assert.doesNotMatch(await sql.run("ALTER TABLE t ADD COLUMN note text"), /first records/);
+  assert.equal(await sql.fresh("SELECT id, note FROM t"), "1, 2,");
 });
 
 scenario(

@@ -41,7 +41,9 @@ export function requireNoRenamedSecret(create: CreateSource, table: DefinedTable
 /** A CREATE that takes its columns from a connector keeps these properties, as an import does. */
 export function withKeptProperties(create: CreateSource, old: DataSource | undefined): CreateSource {
   const nameOf = ({ name }: WithClauseProperty): string => name.name.toUpperCase();
-  const names = ["STORED", "STORED_SET", "OMIT_COLUMNS"].filter((name) => !create.properties.map(nameOf).includes(name));
+  const names = ["STORED", "STORED_SET", "OMIT_COLUMNS"].filter(
+    (name) => !create.properties.map(nameOf).includes(name),
+  );
   const kept = old?.envelope && old.declaration?.properties.filter((each) => names.includes(nameOf(each)));
   return kept?.length ? { ...create, properties: [...create.properties, ...kept] } : create;
 }

@@ -27,6 +27,7 @@ import type { WriteRows } from "../../statements/postgresql/write-rows.ts";
 import { printStatement } from "../../statements/print-statement.ts";
 import { applySetting, propertyNameOf } from "../../statements/settings.ts";
 import { isQueryStatement, type Statement } from "../../statements/statement.ts";
+import { expiredRowNotices } from "../../status/expired-starts.ts";
 import type { RecordProducer } from "../../users/user-producer.ts";
 import type { CatalogueAndQueries } from "../../users/visible-state.ts";
 import { insertStatementToRecord } from "../../writes/insert-values.ts";
@@ -251,7 +252,7 @@ async function awaitCopies(
   const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
   const changed = tablesWithNewCopies(before, after).filter(({ name }) => before.sources.has(name));
   const notices = await Promise.all(changed.map(({ name }) => state.tables?.awaitCopy(name, deadline)));
-  return notices.filter((notice) => notice !== undefined);
+  return [...expiredRowNotices(before, after), ...notices.filter((notice) => notice !== undefined)];
 }
 
 function settingText(name: string, value: string): string {

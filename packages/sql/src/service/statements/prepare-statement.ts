@@ -18,7 +18,7 @@ import type { AclLoader, AuthenticatedUser, StatementAuthor, TopicAccess } from 
 import type { StatementToLog } from "../log/statement-log.ts";
 import { registerSchemas } from "../schemas/register-schemas.ts";
 import { checkQueryTopics, ensureTopic, fetchQueryStartOffsets, fetchTopicIds } from "../topics/source-topics.ts";
-import { fetchHistoryStart, requireHistory } from "../views/view-history.ts";
+import { fetchHistoryStart, requireHistory, requireTableHistory } from "../views/view-history.ts";
 import { planViewTopic, requireUnusedTopic } from "../views/view-topic.ts";
 
 export interface PrepareStatementContext {
@@ -33,7 +33,16 @@ export interface PrepareStatementContext {
 
 /** Creates the topic of a new stream or table, and registers its schemas. Rejects with an Error whose message is shown to the user. */
 export async function prepareStatement(
-  { catalogue, queryId, topic: givenTopic, deletedTopic, cascadedTopics = [], newTopic, emptyTopic }: StatementOutcome,
+  {
+    catalogue,
+    queryId,
+    topic: givenTopic,
+    deletedTopic,
+    cascadedTopics = [],
+    newTopic,
+    emptyTopic,
+    allowsRowLoss = false,
+  }: StatementOutcome,
   { kafka: own, readRules, user, before, statementTopic }: PrepareStatementContext,
 ): Promise<
   Pick<StatementToLog, "starts" | "topicIds" | "historyStart" | "author"> & { readonly viewPartitions?: number }
@@ -51,9 +60,9 @@ export async function prepareStatement(
   const use = { reads: [...new Set(uses.flatMap(({ reads }) => reads))], writes: uses.flatMap((each) => each.writes) };
   if (user !== undefined) await requirePermissions(user, { reads: use.reads });
   // The server reads the topic of a stored table with its own permissions.
-  const stored = tablesWithNewCopies(before, catalogue).map((table) => table.topic);
+  const stored = tablesWithNewCopies(before, catalogue);
   if (stored.length > 0) await own.admin().cluster.requireCapability("streams groups", "A stored table");
-  if (user !== undefined) await requirePermissions(user, { reads: stored });
+  if (user !== undefined) await requirePermissions(user, { reads: stored.map((table) => table.topic) });
   const isShared = query !== undefined && query.id === queryId;
   if (isShared && target !== undefined) await checkQueryTopics(kafka, query, target);
   for (const each of added) await requireHistory(own, each, catalogue);
@@ -65,6 +74,7 @@ export async function prepareStatement(
   const isView = target?.view !== undefined;
   const topic = givenTopic && isView ? await planViewTopic(kafka, givenTopic) : givenTopic;
   if (topic !== undefined) await ensureTopic(kafka, topic).catch((error: unknown) => refuse(error, topic.name, user));
+  const tableStart = stored.length > 0 && (await requireTableHistory(own, stored, before, allowsRowLoss));
   if (user && query && target) await ensureLateRowsTopic(user, query, target);
   for (const source of catalogue.sources.values()) {
     const old = before.sources.get(source.name);
@@ -79,6 +89,7 @@ export async function prepareStatement(
     ...(viewPartitions && { viewPartitions }),
     // Without it the view counts from offset 0, which can only refuse a replacement.
     ...(isView && { historyStart: await fetchHistoryStart(kafka, use.reads).catch(() => undefined) }),
+    ...(tableStart && { historyStart: tableStart }),
     ...(starts && { starts }),
     ...(topicIds && { topicIds }),
     ...(author && { author }),

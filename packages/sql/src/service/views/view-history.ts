@@ -1,4 +1,4 @@
-/** A view's state can have records that its sources have deleted since. Its next version would lack them. */
+/** A view's state or a table's copy can have records that their topics have deleted since. The next one would lack them. */
 
 import type { Kafka } from "@samsa/client";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
@@ -6,7 +6,8 @@ import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
 import type { HistoryStart, PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { historyLossProperty } from "../../catalogue/view-definition.ts";
 import { versionsOfView } from "../../catalogue/view-versions.ts";
-import type { DataSource } from "../../sources/source.ts";
+import { type DataSource, isStoredTable, type StoredTable } from "../../sources/source.ts";
+import { statementNameOf } from "../../status/remedies.ts";
 import { countTopicOffsets, partitionRangesOf } from "../../topics/topic-records.ts";
 import { fetchTopicIds } from "../topics/source-topics.ts";
 
@@ -55,10 +56,42 @@ async function findLoss(
     return "was deleted and created again";
   const policy = described?.configs?.[0]?.value ?? "delete";
   if (kind === "TABLE" && policy === "compact") return undefined;
-  for (const [partition, start] of Array.from(now.offsets[topic] ?? []).entries()) {
-    const first = historyStart?.offsets[topic]?.[partition] ?? 0;
-    if (start > first) return `no longer has the offsets ${first} to ${start - 1} of partition ${partition}`;
-  }
+  const deleted = describeDeletedOffsets(historyStart?.offsets[topic], now.offsets[topic]);
+  if (deleted !== undefined) return deleted;
   const mayBeCompacted = kind === "STREAM" && policy.includes("compact") && (await countTopicOffsets(kafka, topic)) > 0;
   return mayBeCompacted ? "is compacted, so it may have only the last event of each key" : undefined;
+}
+
+/** Returns where the topics of the new copies begin. Rejects if a former copy has rows that its topic has lost. */
+export async function requireTableHistory(
+  kafka: Kafka,
+  tables: readonly StoredTable[],
+  { sources }: Catalogue,
+  allowsRowLoss: boolean,
+): Promise<HistoryStart | undefined> {
+  const replaced = tables.flatMap(({ name, topic, hasStatedCleanup }) => {
+    const old = sources.get(name);
+    return old && isStoredTable(old) && old.topic === topic && !hasStatedCleanup && !allowsRowLoss ? old : [];
+  });
+  const fetching = fetchHistoryStart(kafka, tables.map(({ topic }) => topic));
+  // A broker may not know a new topic yet. Its copy then counts from offset 0, which can only refuse a later one.
+  if (replaced.length === 0) return fetching.catch(() => undefined);
+  const now = await fetching;
+  for (const old of replaced) {
+    const [{ topic }, name] = [old, statementNameOf(old)];
+    const loss = describeDeletedOffsets(old.stored.startOffsets, now.offsets[topic]);
+    if (loss !== undefined)
+      throw new Error(
+        `${name} would lose rows: the topic ${topic} ${loss}, and a new copy is read from it. Set its cleanup.policy to compact, and write the rows again, as with samsa connect snapshot. Then run REFRESH TABLE ${name} WITH (${historyLossProperty} = true), and repeat other changes.`,
+      );
+  }
+  return now;
+}
+
+function describeDeletedOffsets(before: readonly number[] = [], now: readonly number[] = []): string | undefined {
+  for (const [partition, start] of Array.from(now).entries()) {
+    const first = before[partition] ?? 0;
+    if (start > first) return `no longer has the offsets ${first} to ${start - 1} of partition ${partition}`;
+  }
+  return undefined;
 }

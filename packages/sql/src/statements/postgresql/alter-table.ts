@@ -7,11 +7,11 @@
  *     ALTER [COLUMN] name SET | DROP DEFAULT | NOT NULL | ALTER [COLUMN] name TYPE type | RENAME [COLUMN] name TO name
  *     SET (property = value, …)
  *
- *     REFRESH TABLE name
+ *     REFRESH TABLE name [WITH (ALLOW_HISTORY_LOSS = true)]
  */
 
 import type { ColumnDefinition } from "../../parser/columns.ts";
-import { readPropertyList } from "../../parser/names.ts";
+import { readProperties, readPropertyList } from "../../parser/names.ts";
 import { readPostgresqlType } from "../../parser/postgresql-types.ts";
 import type { TokenReader } from "../../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../../parser/tree.ts";
@@ -26,7 +26,7 @@ export interface AlterTable extends SyntaxNode {
   readonly name: Identifier;
   readonly isIfExists: boolean;
   readonly changes: readonly TableChange[];
-  /** Those of SET. */
+  /** Those of SET or REFRESH. */
   readonly properties?: readonly WithClauseProperty[];
   readonly isRefresh?: true;
   readonly notices: readonly string[];
@@ -65,9 +65,12 @@ export function readAlterTable(reader: TokenReader): WithoutTextRange<AlterTable
 
 /** Parses what follows REFRESH TABLE. */
 export function readRefreshTable(reader: TokenReader): WithoutTextRange<AlterTable> {
-  const [name, text] = reader.withText(() => readCatalogueName(reader));
+  const [parts, text] = reader.withText(() => ({
+    name: readCatalogueName(reader),
+    properties: readProperties(reader),
+  }));
   const unchanged = { kind: "TABLE", isIfExists: false, changes: [], notices: [] } as const;
-  return { type: "alter table", ...unchanged, name, isRefresh: true, text: `REFRESH TABLE ${text}` };
+  return { type: "alter table", ...unchanged, ...parts, isRefresh: true, text: `REFRESH TABLE ${text}` };
 }
 
 /** Returns undefined for a change without an effect. */
