@@ -312,6 +312,13 @@ export const problemKinds = {
     text: "A view may be wrong, because the topic of a table that it reads may differ from the database.",
     remedy: "Repair the connector's problem. The view then follows by itself.",
   },
+  "column-unreadable": {
+    since: "0.11",
+    severity: "notice",
+    ends: "cause",
+    text: "Reads of a stored table's column fail. Its other columns are current.",
+    remedy: "After a migration of its database, import the table again. Otherwise write those rows again.",
+  },
   "view-stale": {
     since: "0.11",
     severity: "notice",

@@ -13,12 +13,7 @@ import { createView, isStoredProperty } from "./create-view.ts";
 import { canHaveIndex } from "./indexes.ts";
 import { hasCorrections, type PersistentQuery, type ViewLineage, type ViewReplacement } from "./persistent-query.ts";
 import { requireNoCycle, requireSameKey } from "./replacement-checks.ts";
-import {
-  allowsHistoryLoss,
-  hasSameQuery,
-  storedDefinitionOf,
-  withoutReplacing,
-} from "./view-definition.ts";
+import { allowsHistoryLoss, hasSameQuery, storedDefinitionOf, withoutReplacing } from "./view-definition.ts";
 import { declaredTasksOf, isTasksProperty, withDefaultTasks } from "./view-tasks.ts";
 import { appendOnlyReadersOf, versionsOfView } from "./view-versions.ts";
 

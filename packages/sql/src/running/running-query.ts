@@ -219,6 +219,7 @@ export class RunningQuery {
       ...problemIfAny("query-failed", "", [this.failure?.reason]),
       ...problemIfAny("query-stalled", "", this.#progress.reasonsAt(this.#environment.world.clock.monotonicMs())),
       ...this.viewProblems,
+      ...(this.watch?.sources.columnProblems ?? []),
       ...this.problems.unacknowledged,
     ]);
   }

@@ -65,6 +65,19 @@ export class SourceWatch {
     return [...ofTables, ...problemIfAny("view-stopped", "", [reason])];
   }
 
+  /** Those of a stored table. They are not among `problems`, which also the readers of other columns get. */
+  get columnProblems(): Problem[] {
+    const { target: source, view } = this.#running;
+    if (source.stored === undefined) return [];
+    const dropped = source.envelope ? this.#boundaries.droppedColumnsOf(source.topic) : [];
+    const lost = source.columns.filter(({ name }) => dropped.some((each) => each.toUpperCase() === name.toUpperCase()));
+    const bad = view?.steps.at(-1)?.badValues ?? [];
+    return problemIfAny("column-unreadable", "", [
+      ...lost.map(({ name }) => `The column ${columnNameOf({ source, name })} ${missingColumnCause}.`),
+      ...bad.map(([name]) => `The column ${columnNameOf({ source, name })} has values that do not fit its type.`),
+    ]);
+  }
+
   /** A stop cancels a new version of a view, so the connector first looks whether the table is back. */
   async confirmStop(deadline: Deadline): Promise<void> {
     if (this.stopReason === undefined) return;

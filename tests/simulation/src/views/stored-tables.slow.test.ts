@@ -111,6 +111,8 @@ for (const [kind, properties, write] of [
       `CREATE TABLE t (id int PRIMARY KEY, n int, name text) ${over("t", properties)}; CREATE INDEX ON t (n)`,
     );
     await sql.start("two");
+    const problemsOn = (host: string) =>
+      [...sql.on(host).tableCopies.values()].flatMap((copy) => copy.listProblems().map(({ code }) => code));
     await write(sql, 1, { n: 1, name: "old" });
     await write(sql, 2, { n: 2, name: "good" });
     await write(sql, 1, { n: "many", name: "new" });
@@ -120,10 +122,12 @@ for (const [kind, properties, write] of [
       for (const query of ["SELECT n FROM t", "SELECT id FROM t WHERE n > 0"])
         await assert.rejects(sql.fresh(query, host), /t\.n has a value that is no integer, in the row with id = 1/);
       assert.match(await sql.run("DESCRIBE t", host), /bad values in n: 1/);
+      assert.deepEqual(problemsOn(host), ["column-unreadable"]);
     }
     await write(sql, 1, { n: 3, name: "new" });
     assert.equal(await sql.fresh("SELECT id FROM t WHERE n > 0 ORDER BY n"), "2 1");
     assert.doesNotMatch(await sql.run("DESCRIBE t"), /bad values/);
+    assert.deepEqual(problemsOn("one"), []);
   });
 
 scenario("a deleted topic stops only its table, and after it returns REFRESH TABLE ends the doubt", async (sql) => {

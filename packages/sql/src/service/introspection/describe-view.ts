@@ -75,7 +75,7 @@ async function describeStoredTable(
     hasLiveQueries: true,
     liveQueryCount: ViewFeed.subscriberCountOf(running.view),
     indexes: indexes.map((index) => printIndex(index, source)),
-    problems: running.viewProblems.map(hide),
+    problems: [...running.viewProblems.map(hide), ...(running.watch?.sources.columnProblems ?? [])],
     replacement: ofNext && ["A new copy is being built.", ...ofNext.progress].join("\n  "),
     operators: listOperators(running.view.graph.view.dataflow.root, sizes, true),
   };

@@ -73,7 +73,10 @@ export async function requireTableHistory(
     const old = sources.get(name);
     return old && isStoredTable(old) && old.topic === topic && !hasStatedCleanup && !allowsRowLoss ? old : [];
   });
-  const fetching = fetchHistoryStart(kafka, tables.map(({ topic }) => topic));
+  const fetching = fetchHistoryStart(
+    kafka,
+    tables.map(({ topic }) => topic),
+  );
   // A broker may not know a new topic yet. Its copy then counts from offset 0, which can only refuse a later one.
   if (replaced.length === 0) return fetching.catch(() => undefined);
   const now = await fetching;
