@@ -118,3 +118,21 @@ test("the list keeps its rows while a search loads, and loses those of a team th
   await item(page, "Fix the roof").waitFor({ state: "detached" });
   await page.close();
 });
+
+test("after a double click the box keeps the second value while only the first write has arrived", async () => {
+  await psql("UPDATE issues SET done = false");
+  const page = await openCheckedPage(browser, `${origin}/?anns-token`, errors);
+  const [first, second] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  await page.route(/done=true/, (route) => first.promise.then(() => route.continue()));
+  await page.route(/done=false/, (route) => second.promise.then(() => route.continue()));
+  await item(page, "Fix the roof: open").click();
+  await page.getByRole("checkbox").check();
+  await page.getByRole("checkbox").uncheck();
+  await page.evaluate("states.splice(0)");
+  first.resolve();
+  await item(page, "done").waitFor();
+  second.resolve();
+  await item(page, "open").waitFor();
+  assert.deepEqual(new Set((await takeStates(page)).map(({ isChecked }) => isChecked)), new Set([false]));
+  await page.close();
+});
