@@ -342,6 +342,9 @@ else {
     await execute(`UPDATE "teamMembers" SET team = 2;`);
     await part("Rows").getByRole("row", { name: "Ann 2" }).waitFor();
     await checkAccessibility(page);
+    await link(page, "Show the flow").click();
+    await page.getByRole("link", { name: "Stored table teamMembers" }).click();
+    await part("Indexes").waitFor();
     await page.close();
     await execute('DROP TABLE "teamMembers";');
   });

@@ -1,7 +1,7 @@
 /** Describes connectors, queries, groups, tables and queues in the same way: a node with the topics that it reads and writes. */
 import { delayedTopicOf } from "@samsa/client/internals";
 import type { ConnectorSummary, TableSummary } from "../context.ts";
-import type { PersistentQuerySummary } from "../sql-server.ts";
+import type { PersistentQuerySummary, SqlStoredTable } from "../sql-server.ts";
 import { type DataFlowNode, type DataFlowNodeKind, type DataFlowNodeProblem, flowNodeId } from "./flow-graph.ts";
 import type { GroupTopicProgress, GroupWithTopics } from "./read-groups.ts";
 
@@ -16,6 +16,7 @@ export interface DataFlowProcessor extends DataFlowNode {
 export interface ClusterWorkloads {
   readonly connectors: readonly ConnectorSummary[];
   readonly queries: readonly PersistentQuerySummary[];
+  readonly storedTables: readonly SqlStoredTable[];
   readonly tables: readonly TableSummary[];
   readonly groups: readonly GroupWithTopics[];
   readonly queues: ReadonlySet<string>;
@@ -45,6 +46,7 @@ export function queryNodeId({ id, view }: PersistentQuerySummary): string {
 export function buildDataFlowProcessors({
   connectors,
   queries,
+  storedTables,
   tables,
   groups,
   queues,
@@ -88,6 +90,11 @@ export function buildDataFlowProcessors({
         completeMs: query.completeMs,
       };
     }),
+    ...storedTables.map(({ name, topic }) => ({
+      ...nodeOf("stored", name, null),
+      inputs: new Map([[topic, unknown]]),
+      outputs: [],
+    })),
     ...tables.map((table) => ({
       ...nodeOf("table", table.topic, tableProblem(table)),
       name: table.name,

@@ -27,6 +27,7 @@ export interface ClusterDataFlow extends DataFlowGraph {
 }
 
 const describeTimeoutMs = 5000;
+const needsTopic: ReadonlySet<DataFlowNode["kind"]> = new Set(["group", "application", "stored", "table"]);
 
 export const readClusterDataFlow = cacheRecentResult(async (context): Promise<ClusterDataFlow> => {
   const missing = new Set<string>();
@@ -34,8 +35,8 @@ export const readClusterDataFlow = cacheRecentResult(async (context): Promise<Cl
   const edges = await readDataFlowEdges(context, topics, processors);
   const connected = new Set(edges.flatMap(({ from, to }) => [from, to]));
   const topicsOfNodes = Map.groupBy(topics, ({ nodeId }) => nodeId);
-  // Groups that only read internal or hidden topics are left out.
-  const shown = processors.filter(({ id, kind }) => connected.has(id) || (kind !== "table" && !isGroup(kind)));
+  // Groups and tables that only read internal or hidden topics are left out.
+  const shown = processors.filter(({ id, kind }) => connected.has(id) || !needsTopic.has(kind));
   return {
     nodes: [
       ...topics.filter(({ name, nodeId }) => nodeId === flowNodeId("topic", name)).map(topicNode),
@@ -55,8 +56,6 @@ export const readClusterDataFlow = cacheRecentResult(async (context): Promise<Cl
   };
 });
 
-const isGroup = (kind: DataFlowNode["kind"]): boolean => kind === "group" || kind === "application";
-
 async function readProcessors(context: ConsoleContext, notify: (reason: string) => void) {
   const { admin, connect, sql } = context;
   const optional = async <Item>(what: string, request: Promise<readonly Item[] | null> | undefined) =>
@@ -64,7 +63,7 @@ async function readProcessors(context: ConsoleContext, notify: (reason: string) 
       // What users may not see is not missing for them.
       if (httpStatusForError(error) !== 403) notify(`The ${what} are missing: ${errorMessageOf(error)}`);
     })) ?? [];
-  const [all, groups, connectors, queries, tables] = await Promise.all([
+  const [all, groups, connectors, queries, storedTables, tables] = await Promise.all([
     admin.topics.list(),
     optional(
       "groups",
@@ -72,13 +71,14 @@ async function readProcessors(context: ConsoleContext, notify: (reason: string) 
     ),
     optional("connectors", connect?.list()),
     optional("queries", sql?.queries()),
+    optional("stored tables", sql?.storedTables()),
     optional("tables", visibleTables(context)),
   ]);
   const owners = findTopicOwners(all, new Set(groups.map(({ groupId }) => groupId)));
   const namesOf = (kind: string) =>
     new Set([...owners.values()].flatMap((each) => (each.kind === kind ? each.name : [])));
   const queues = namesOf("queue");
-  const workloads = { groups, connectors, queries, tables, queues, applicationIds: namesOf("application") };
+  const workloads = { groups, connectors, queries, storedTables, tables, queues, applicationIds: namesOf("application") };
   const processors = buildDataFlowProcessors(workloads);
   const viewIds = new Map(
     processors.flatMap(({ id, kind, outputs }) =>

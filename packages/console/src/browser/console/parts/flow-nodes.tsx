@@ -7,6 +7,7 @@ export const flowNodeKinds: Readonly<Record<DataFlowNodeKind, { readonly title: 
   topic: { title: "Topic", path: "/topics" },
   query: { title: "Query", path: "/queries" },
   view: { title: "View", path: "/views" },
+  stored: { title: "Stored table", path: "/views" },
   application: { title: "Application", path: "/applications" },
   group: { title: "Group", path: "/groups" },
   queue: { title: "Queue", path: "/queues" },

@@ -99,7 +99,7 @@ function TableDetails({ view }: ViewProps) {
       : ["mark good", "Running"];
   return (
     <>
-      <DataFlowNeighbours kind="topic" name={view.topic} />
+      <DataFlowNeighbours kind="stored" name={view.name} />
       <div className="stack view">
         <Notices view={view} />
         <MetricList
