@@ -83,7 +83,8 @@ export class RerunPlans {
     const { own, bound, values } = tryShare(query, context) ?? { own: query, bound: literal, values: [] };
     const { types } = bound.parameters;
     const template = { key: keyOf(own, version), query: own, types, description: describe(bound.select), context };
-    this.#keep(template, bound);
+    // A query that needs its literals is planned here for each subscription.
+    if (!this.#recent.has(template.key)) this.#keep(template, bound);
     return this.#planOf(template, values);
   }
 
