@@ -2,6 +2,7 @@
 
 import { KafkaError } from "@samsa/client";
 import { type KeyRange, rangeBeyond } from "../../storage/key-ranges.ts";
+import { lowerBound } from "../../storage/lsm/layer.ts";
 import type { LsmStore } from "../../storage/lsm/lsm-store.ts";
 import type { StoreEntry } from "../../storage/operator-store.ts";
 import { compareKeys } from "../../storage/sort-keys.ts";
@@ -12,6 +13,26 @@ import { estimateBytes } from "../../values/value-bytes.ts";
 export interface ResultChange {
   readonly before: Row | undefined;
   readonly after: Row | undefined;
+}
+
+/** What a committed step has changed. All snapshots of earlier steps share it. */
+export class CommittedStep {
+  readonly bytes: number;
+  readonly #changes: ReadonlyMap<string, ResultChange>;
+  #sortedKeys: readonly string[] | undefined;
+
+  constructor(changes: ReadonlyMap<string, ResultChange>, bytes: number) {
+    this.#changes = changes;
+    this.bytes = bytes;
+  }
+
+  /** Sets the entries that it has replaced in the range. */
+  undo([first, end]: KeyRange, entries: Map<string, Row | undefined>): void {
+    this.#sortedKeys ??= [...this.#changes.keys()].sort();
+    const keys = this.#sortedKeys;
+    for (const key of keys.slice(lowerBound(keys, first, 0), lowerBound(keys, end, 0)))
+      entries.set(key, this.#changes.get(key)?.before);
+  }
 }
 
 export interface SnapshotMemory {
@@ -51,7 +72,9 @@ export class ResultSnapshot {
   readonly step: number;
   readonly #memory: SnapshotMemory;
   readonly #source: SnapshotSource;
-  /** The entries that committed steps have replaced. */
+  /** Those that were committed when it was taken. The newest comes first. */
+  #laterSteps: readonly CommittedStep[] = [];
+  /** The entries that steps have replaced since then. */
   readonly #preserved = new Map<string, Row | undefined>();
   #failure: { readonly error: unknown } | undefined;
 
@@ -81,15 +104,17 @@ export class ResultSnapshot {
     if (batch.length > 0) yield batch;
   }
 
+  /** Goes back through these steps. Like `preserve`, it never throws. */
+  undo(laterSteps: readonly CommittedStep[]): void {
+    this.#laterSteps = laterSteps;
+    this.#account(bytesOfSteps(laterSteps));
+  }
+
   /** Called by the writer, so it never throws. */
   preserve(key: string, entry: Row | undefined): void {
     if (this.#preserved.has(key) || this.#failure !== undefined) return;
     this.#preserved.set(key, entry);
-    try {
-      this.#memory.add(bytesOf(key, entry));
-    } catch (error) {
-      this.fail(error);
-    }
+    this.#account(bytesOf(key, entry));
   }
 
   fail(error: unknown): void {
@@ -101,6 +126,16 @@ export class ResultSnapshot {
     this.#source.closed();
     for (const [key, entry] of this.#preserved) this.#memory.add(-bytesOf(key, entry));
     this.#preserved.clear();
+    if (this.#laterSteps.length > 0) this.#memory.add(-bytesOfSteps(this.#laterSteps));
+    this.#laterSteps = [];
+  }
+
+  #account(bytes: number): void {
+    try {
+      this.#memory.add(bytes);
+    } catch (error) {
+      this.fail(error);
+    }
   }
 
   #layers(index: number | undefined): Layers {
@@ -135,6 +170,7 @@ export class ResultSnapshot {
     for (const [key, [before]] of undone?.entries ?? [])
       if (isInside(key)) older.set(key, (before as Row | null) ?? undefined);
     for (const key of this.#preserved.keys()) if (isInside(key)) older.set(key, this.#preserved.get(key));
+    for (const step of this.#laterSteps) step.undo([first, end], older);
     for (const entry of older.size === 0 ? current.entries : withOlder(current.entries, older, isBackward))
       if (isInside(entry[0])) batch.push(entry);
     return rest;
@@ -148,6 +184,10 @@ function withOlder(
 ): StoreEntry[] {
   const entries = [...new Map([...current, ...older])].filter((each): each is [string, Row] => each[1] !== undefined);
   return entries.sort((one, other) => compareKeys(one[0], other[0]) * (isBackward ? -1 : 1));
+}
+
+function bytesOfSteps(steps: readonly CommittedStep[]): number {
+  return steps.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
 function bytesOf(key: string, entry: Row | undefined): number {

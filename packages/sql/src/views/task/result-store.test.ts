@@ -119,6 +119,22 @@ test("a snapshot that needs too much memory fails, and the view continues", () =
   );
 });
 
+test("a snapshot of an earlier step copies none of the later changes, and counts their memory until it closes", () => {
+  const store = opener()(1, false);
+  for (let step = 2; step <= 4; step++) {
+    for (let id = 0; id < 100; id++) store.put(`\0${id}`, [step]);
+    store.endStep();
+    store.published();
+  }
+  const added: number[] = [];
+  const snapshot = store.snapshot(2, { add: (bytes) => added.push(bytes) });
+  const one = { index: undefined, ranges: [["\x007", "\x007\0"]], isBackward: false, count: undefined } as const;
+  assert.deepEqual([...(snapshot?.read(one) ?? [])], [[["\x007", [2]]]]);
+  snapshot?.close();
+  assert.deepEqual(added.map(Math.sign), [1, -1]);
+  assert.equal(added[0], -Number(added[1]));
+});
+
 for (const [count, steps] of [
   [400, 4],
   [1, 70],

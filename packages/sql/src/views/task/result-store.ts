@@ -14,7 +14,13 @@ import type { Row } from "../../values/sql-value.ts";
 import { estimateBytes } from "../../values/value-bytes.ts";
 import { ChangedKeys, type KeyChanges } from "./changed-keys.ts";
 import { ResultIndexes, rowsPrefix } from "./result-indexes.ts";
-import { type ResultChange, ResultSnapshot, type SnapshotMemory, type SnapshotSource } from "./result-snapshot.ts";
+import {
+  CommittedStep,
+  type ResultChange,
+  ResultSnapshot,
+  type SnapshotMemory,
+  type SnapshotSource,
+} from "./result-snapshot.ts";
 
 /** The undo log of a step in memory. */
 const changesBytesMax = 8 * 1024 * 1024;
@@ -23,7 +29,7 @@ const history = { bytesMax: 2 * 1024 * 1024, stepsMax: 64 };
 const changeOverheadBytes = 100;
 
 /** The newest step comes first. */
-type History = readonly { readonly changes: ReadonlyMap<string, ResultChange>; readonly bytes: number }[];
+type History = readonly CommittedStep[];
 
 interface FrozenStep extends Pick<SnapshotSource, "layers"> {
   readonly step: number;
@@ -145,7 +151,7 @@ export class ResultStore extends LsmStore {
   }
 
   get #nextHistory(): History {
-    const all = this.areChangesStored ? [] : [{ changes: this.#changes, bytes: this.#changesBytes }, ...this.#history];
+    const all = this.areChangesStored ? [] : [new CommittedStep(this.#changes, this.#changesBytes), ...this.#history];
     let bytes = 0;
     return all.slice(0, history.stepsMax).filter((each) => {
       bytes += each.bytes;
@@ -197,8 +203,7 @@ export class ResultStore extends LsmStore {
       closed: () => snapshots.delete(snapshot),
     });
     snapshots.add(snapshot);
-    for (const { changes } of steps.slice(0, age).reverse())
-      for (const [key, { before }] of changes) snapshot.preserve(key, before);
+    if (age > 0) snapshot.undo(steps.slice(0, age));
     return snapshot;
   }
 
