@@ -78,7 +78,15 @@ async function readProcessors(context: ConsoleContext, notify: (reason: string) 
   const namesOf = (kind: string) =>
     new Set([...owners.values()].flatMap((each) => (each.kind === kind ? each.name : [])));
   const queues = namesOf("queue");
-  const workloads = { groups, connectors, queries, storedTables, tables, queues, applicationIds: namesOf("application") };
+  const workloads = {
+    groups,
+    connectors,
+    queries,
+    storedTables,
+    tables,
+    queues,
+    applicationIds: namesOf("application"),
+  };
   const processors = buildDataFlowProcessors(workloads);
   const viewIds = new Map(
     processors.flatMap(({ id, kind, outputs }) =>

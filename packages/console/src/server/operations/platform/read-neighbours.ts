@@ -9,7 +9,10 @@ const neighboursMax = 4;
 
 export const readNeighbours = defineApiOperation({
   access: "read",
-  input: Type.Object({ kind: Type.Enum(["connector", "topic", "query", "stored", "group", "table"]), name: Type.String() }),
+  input: Type.Object({
+    kind: Type.Enum(["connector", "topic", "query", "stored", "group", "table"]),
+    name: Type.String(),
+  }),
   async handle(context, { kind, name }) {
     const { nodes, edges, topicNodeIds, queryNodeIds } = await readClusterDataFlow(context);
     // A streams application has the page of its group.
