@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { chaptersOf, llmsTextOf } from "../../console/tools/manual/contents.mjs";
-import { indexSource, root } from "../../console/tools/manual/sources.mjs";
+import { contentsSource, root } from "../../console/tools/manual/sources.mjs";
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
 
 export function writePackedDocuments(staged: string, description: string): void {
   writeFileSync(join(staged, "README.md"), withPackageFirst(read("README.md")));
-  writeFileSync(join(staged, "llms.txt"), llmsTextOf(chaptersOf(read(indexSource)), description));
+  writeFileSync(join(staged, "llms.txt"), llmsTextOf(chaptersOf(read(contentsSource)), description));
 }
 
 /** Readers of the package need no clone, so these two sections change places. */

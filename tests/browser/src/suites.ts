@@ -21,7 +21,7 @@ const covered: Readonly<Record<string, Suite["covers"]>> = {
   "web-gateway": webPages,
   shop: ["examples/shop", "packages/sql/src/live-client", "packages/console/src/browser/console/pages/sql"],
   tracker: ["docs/develop/live-queries.md", "packages/sql/src/live-client"],
-  manual: ["docs/README.md", "packages/console/src/browser/manual", "packages/console/tools/manual"],
+  manual: ["docs/contents.md", "packages/console/src/browser/manual", "packages/console/tools/manual"],
 };
 const otherNeeds: Readonly<Record<string, Suite["needs"]>> = {
   copies: ["postgres-server"],

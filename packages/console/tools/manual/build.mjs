@@ -10,7 +10,7 @@ import { brotliCompressSync, constants } from "node:zlib";
 import { build } from "esbuild";
 import { chaptersOf, llmsTextOf, sidebarOf } from "./contents.mjs";
 import { escapeHtml, renderSections } from "./markdown.mjs";
-import { documentFiles, indexSource, root, sitePathOf } from "./sources.mjs";
+import { contentsSource, documentFiles, indexSource, root, sitePathOf } from "./sources.mjs";
 
 /** @typedef {{ source: string, sections: import("./markdown.mjs").Section[] }} Page */
 
@@ -28,7 +28,7 @@ const read = (path) => readFileSync(join(root, path));
 export async function buildManual(file) {
   const { version, description } = JSON.parse(read("package.json").toString());
   const documents = documentFiles();
-  const chapters = chaptersOf(read(indexSource).toString());
+  const chapters = chaptersOf(read(contentsSource).toString());
   /** @type {Map<string, string | Uint8Array>} */
   const site = new Map();
   const pages = documents.filter((path) => path.endsWith(".md")).map((source) => renderPage(source, documents, site));
@@ -87,9 +87,9 @@ function renderPage(source, documents, site) {
  */
 function searchTextsOf(pages, chapters) {
   const entries = new Map(chapters.flatMap(({ entries }) => entries.map((entry) => [entry.source, entry])));
-  // The index only repeats the titles and the summaries.
+  // The index and the contents only repeat the titles and the summaries.
   return pages
-    .filter(({ source }) => source !== indexSource)
+    .filter(({ source }) => source !== indexSource && source !== contentsSource)
     .flatMap(({ source, sections }) =>
       sections.flatMap(({ depth, id, heading, text, symptoms }) => {
         const place = {

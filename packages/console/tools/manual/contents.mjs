@@ -1,7 +1,7 @@
-/** The table of contents, which is the index page's lists: as the sidebar, and as llms.txt. */
+/** The table of contents, which is the lists of docs/contents.md: as the sidebar, and as llms.txt. */
 import { posix } from "node:path";
 import { escapeHtml } from "./markdown.mjs";
-import { indexSource } from "./sources.mjs";
+import { contentsSource } from "./sources.mjs";
 
 /**
  * @typedef {{ source: string, title: string, summary: string }} Entry
@@ -10,14 +10,14 @@ import { indexSource } from "./sources.mjs";
 
 /**
  * An entry is a list item that links to a whole page, with an optional sentence after a colon.
- * @param {string} index
+ * @param {string} contents
  * @returns {Chapter[]}
  */
-export function chaptersOf(index) {
-  const chapters = index.split(/^## /m).map((part) => ({
+export function chaptersOf(contents) {
+  const chapters = contents.split(/^## /m).map((part) => ({
     name: part.slice(0, part.search(/\r?\n/)),
     entries: Array.from(part.matchAll(/^- \[(.+?)\]\(([^)#]+)\)(?:: (.+))?$/gm), ([, title = "", path, summary]) => ({
-      source: posix.join(indexSource, "..", path ?? ""),
+      source: posix.join(contentsSource, "..", path ?? ""),
       title: title.replaceAll("`", ""),
       summary: summary ?? "",
     })),

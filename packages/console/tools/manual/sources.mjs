@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 
 export const root = fileURLToPath(new URL("../../../..", import.meta.url));
 export const indexSource = "docs/README.md";
+export const contentsSource = "docs/contents.md";
 
 /** Returns what the npm package has besides the program: pages, pictures, examples and deployment files. */
 export function documentFiles() {

@@ -38,11 +38,11 @@ test("each code of a finding or a problem has an anchor", () => {
   );
 });
 
-test("llms.txt links to the Markdown of each page in the index", () => {
+test("llms.txt links to the Markdown of each page in the contents", () => {
   const links = Array.from(textOf("llms.txt").matchAll(/\]\((.+?)\)/g), ([, path = ""]) => path);
   for (const path of links) assert.match(textOf(path), /^# /);
   const unlisted = [...manual.keys()].filter((path) => /^docs\/.*\.md$/.test(path) && !links.includes(path));
-  assert.deepEqual(unlisted, ["docs/README.md"]);
+  assert.deepEqual(unlisted, ["docs/README.md", "docs/contents.md"]);
 });
 
 test("code is highlighted, comments are hidden, and the stylesheet has each colour of the diagrams", () => {

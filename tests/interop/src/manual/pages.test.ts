@@ -25,16 +25,22 @@ test("paragraphs, list items and table cells have fewer than 100 words", () => {
   }
 });
 
-test("the index links to every page", () => {
-  const index = read("docs/README.md");
-  for (const page of docs.filter((each) => each !== "docs/README.md"))
-    assert(index.includes(`(${page.slice("docs/".length)})`), page);
+test("the index leads with a dozen pages, and links to the contents", () => {
+  const [lead = ""] = read("docs/README.md").split("\n## ");
+  assert.equal(lead.match(/^\|.*\.md\) \|$/gm)?.length, 12);
+  assert(lead.includes("(contents.md)"));
 });
 
-test("the index has a sentence for each guide", () => {
-  const index = read("docs/README.md");
+test("docs/contents.md links to every page", () => {
+  const contents = read("docs/contents.md");
+  for (const page of docs.filter((each) => each !== "docs/contents.md"))
+    assert(contents.includes(`(${page.slice("docs/".length)})`), page);
+});
+
+test("docs/contents.md has a sentence for each guide", () => {
+  const contents = read("docs/contents.md");
   for (const page of docs.filter((each) => /^docs\/(start|develop|operate)\//.test(each)))
-    assert.match(index, new RegExp(`\\(${page.slice("docs/".length)}\\): [A-Z].+\\.$`, "m"));
+    assert.match(contents, new RegExp(`\\(${page.slice("docs/".length)}\\): [A-Z].+\\.$`, "m"));
 });
 
 test("each guide has tested steps, unless it is listed here", () => {

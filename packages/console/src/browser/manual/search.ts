@@ -3,8 +3,8 @@ import MiniSearch, { type SearchResult } from "minisearch";
 import { termOf, termsOf, wordsOf } from "./terms.ts";
 
 /**
- * A section of a page. The first one has no anchor, and the page's sentence in the index as its summary. A row of a
- * troubleshooting table counts as a section too, with its symptom as the summary.
+ * A section of a page. The first one has no anchor, and the page's sentence in the contents as its summary. A row of
+ * a troubleshooting table counts as a section too, with its symptom as the summary.
  */
 export interface SearchText {
   readonly path: string;
