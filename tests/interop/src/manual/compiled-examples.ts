@@ -1,7 +1,7 @@
 /** Compiles the examples of documentation pages with strict settings before they run. */
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { library } from "../../../../packages/samsa/tools/library.mjs";
 import { run } from "../processes.ts";
 import { type Program, programsOf } from "./programs.ts";
@@ -28,7 +28,7 @@ export async function compileExamples(
     const programs = programsOf(readFileSync(join(root, page), "utf8"));
     assert(programs.length > 0, `${page} has no program`);
     return programs.map((program, index) => {
-      const path = join(directory, program.file ?? `${basename(page, ".md")}-${index + 1}.mts`);
+      const path = join(directory, program.file ?? `${page.replaceAll("/", "-")}-${index + 1}.mts`);
       const code = program.code.replaceAll(/"samsa\/(\w+)"/g, (_, entry) => JSON.stringify(sources[entry]));
       writeFileSync(path, code.replaceAll("127.0.0.1:9092", bootstrapServers), { flag: "wx" });
       return { ...program, path };
