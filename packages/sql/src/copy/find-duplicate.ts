@@ -8,6 +8,7 @@ import { sourceKeyFormatAndColumns } from "../records/source-keys.ts";
 import type { DataSource } from "../sources/source.ts";
 import { readTopicRecords } from "../topics/topic-records.ts";
 import type { Row } from "../values/sql-value.ts";
+import type { PendingWrites } from "../writes/pending-writes.ts";
 import { keyIdentifier } from "../writes/table-records.ts";
 import type { RecordSpool } from "./record-spool.ts";
 
@@ -23,6 +24,8 @@ interface SearchOptions {
   readonly signal: AbortSignal;
   /** If set, the rows of the table's topic count too. */
   readonly kafka?: Kafka;
+  /** Its records follow those of the topic. */
+  readonly pending?: PendingWrites;
 }
 
 export async function findDuplicateKey(
@@ -69,19 +72,18 @@ async function findRepeated(
 async function findExisting(
   source: DataSource,
   lines: Map<string, number>,
-  { kafka, signal }: SearchOptions,
+  { kafka, pending, signal }: SearchOptions,
 ): Promise<Found | undefined> {
   if (kafka === undefined) return undefined;
   const idOf = keyIdentifier(source);
-  for await (const batch of readTopicRecords(kafka, new Map([[source.topic, "earliest"]]), {
-    endsWithLast: true,
-    signal,
-  }))
-    for (const { key, value, headers } of batch) {
-      const id = key === null ? "" : idOf(key, headers?.headers);
-      const line = lines.get(id);
-      if (key !== null && line !== undefined) lines.set(id, value === null ? Math.abs(line) : -Math.abs(line));
-    }
+  const committed = readTopicRecords(kafka, new Map([[source.topic, "earliest"]]), { endsWithLast: true, signal });
+  for (const batches of [committed, pending?.recordsOf(source.topic) ?? []])
+    for await (const batch of batches)
+      for (const { key, value, headers } of batch) {
+        const id = key === null ? "" : idOf(key, headers?.headers);
+        const line = lines.get(id);
+        if (key !== null && line !== undefined) lines.set(id, value === null ? Math.abs(line) : -Math.abs(line));
+      }
   signal.throwIfAborted();
   for (const [id, line] of lines) if (line < 0) return { id, line: -line };
   return undefined;

@@ -22,6 +22,10 @@ export class Spool implements AsyncDisposable {
     this.#directory = directory;
   }
 
+  get memoryBytes(): number {
+    return this.sizeBytes - this.#writtenBytes;
+  }
+
   /** The bytes are in one block. They must not change afterwards. */
   async append(bytes: Uint8Array): Promise<void> {
     this.#unwritten.push(bytes);

@@ -22,7 +22,7 @@ export interface WriteCredentials {
 
 /** Records that are not in memory. */
 export interface LargeCommit {
-  readonly topic: string;
+  readonly topics: readonly string[];
   readonly sizeBytes: number;
   batches(): AsyncIterable<readonly TableRecord[]>;
 }
@@ -142,7 +142,7 @@ export class Commits {
 
   /** Only commits with a common topic wait for each other, so an offline topic delays no other. */
   async #writeSeveral(records: SeveralRecords, claims: Claims): Promise<void> {
-    const topics = "batches" in records ? [records.topic] : [...new Set(records.map(({ source }) => source.topic))];
+    const topics = "batches" in records ? records.topics : [...new Set(records.map(({ source }) => source.topic))];
     const othersOf = (): Promise<void>[] => topics.flatMap((topic) => this.#open.get(topic) ?? []);
     for (let others = othersOf(); others.length > 0; others = othersOf()) await others[0];
     if (topics.some((topic) => isLost(claims.get(topic) ?? "unfenced"))) throw new OwnerChanged();

@@ -32,11 +32,13 @@ export async function* readCurrentRows(
     });
     await runInSlices(encoding, clock);
   }
-  const stored = keys !== undefined && hasCurrentCopy(source) ? await readStoredKeys(source, ids, options) : undefined;
+  // The rows of a large load have no index.
+  const isLookup = keys !== undefined && !pending?.loadsOf(source.topic).length;
+  const stored = isLookup && hasCurrentCopy(source) ? await readStoredKeys(source, ids, options) : undefined;
   if (stored !== undefined) return yield* flatMapInBatches(stored, (row) => [row]);
   const cached = source.kind === "TABLE" ? (await tables.current(source, options)).latest?.items : undefined;
   const step: ReadStep = { type: "read", source };
-  if (cached !== undefined && keys !== undefined) {
+  if (cached !== undefined && isLookup) {
     // One pass without a pause sees all rows of another commit or none.
     const found = Array.from(ids.keys(), (id) => pending?.latest.get(rowNameOf(source, id)) ?? cached.get(id));
     const batches = flatMapInBatches(found, (record) =>
@@ -47,7 +49,7 @@ export async function* readCurrentRows(
   async function* records(): AsyncGenerator<readonly StoredRecord[]> {
     if (cached !== undefined) yield* flatMapInBatches([...cached.values()], (packed) => [unpackRecord(packed)]);
     else yield* readTopicRecords(kafka, new Map([[source.topic, "earliest"]]), { ...options, endsWithLast: true });
-    yield pending?.records.filter((record) => record.source.topic === source.topic) ?? [];
+    if (pending !== undefined) yield* pending.recordsOf(source.topic);
   }
   yield* decodeRecordsToRows(step, withEventLoopYields(records(), clock), {
     ...options,

@@ -1,5 +1,6 @@
-/** The records of an open transaction. They stay in memory until its commit, so a rollback writes nothing. */
+/** The records of an open transaction. They stay in memory or on disk until its commit, so a rollback writes nothing. */
 
+import { conditionError } from "../parser/sql-state.ts";
 import type { StoredRecord } from "../reads/pull/latest-records.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
 import type { DataSource } from "../sources/source.ts";
@@ -24,8 +25,26 @@ export interface PendingRecord extends TableRecord, StoredRecord {
   readonly basis: WriteBasis;
 }
 
+/** The records of a large COPY. The transaction has the lock of their whole table. */
+export interface PendingLoad {
+  readonly source: DataSource;
+  readonly spool: AsyncDisposable & {
+    readonly sizeBytes: number;
+    readonly memoryBytes: number;
+    batches(): AsyncIterable<
+      readonly (Pick<TableRecord, "key" | "value"> & { readonly timestamp: number | undefined })[]
+    >;
+  };
+  /** The end offsets of the table when its keys were checked or its serial numbers taken. Undefined if it has neither. */
+  readonly ends: readonly number[] | undefined;
+  /** By the names of the serial columns. */
+  readonly highest: ReadonlyMap<string, bigint>;
+  readonly timestamp: number;
+}
+
 export interface WriteMark {
   readonly records: number;
+  readonly loads: number;
   readonly locks: number;
 }
 
@@ -40,8 +59,13 @@ export const tableLockOf = (topic: string): string => `${topic} ∀`;
 export const pendingBytesOf = ({ key, value }: TableRecord): number =>
   8 * entryBytes + 3 * (key?.length ?? 0) + (value?.length ?? 0);
 
+/** Each can have an open file. */
+const loadsMax = 1000;
+
 export class PendingWrites {
   readonly records: PendingRecord[] = [];
+  /** `position` is the number of `records` that precede the load. */
+  readonly loads: (PendingLoad & { position: number })[] = [];
   /** By the names of the rows. */
   readonly latest: Map<string, PendingRecord> = new Map();
   /** By their topics. */
@@ -57,7 +81,55 @@ export class PendingWrites {
   }
 
   get mark(): WriteMark {
-    return { records: this.records.length, locks: this.lease?.lockCount ?? 0 };
+    return { records: this.records.length, loads: this.loads.length, locks: this.lease?.lockCount ?? 0 };
+  }
+
+  get isEmpty(): boolean {
+    return this.sources.size === 0;
+  }
+
+  loadsOf(topic: string): PendingLoad[] {
+    return this.loads.filter(({ source }) => source.topic === topic);
+  }
+
+  /** The records and the loads of a topic, in the order of their statements. */
+  async *recordsOf(topic: string): AsyncGenerator<readonly (TableRecord & StoredRecord)[]> {
+    const between = (start: number, end?: number): PendingRecord[] =>
+      this.records.slice(start, end).filter(({ source }) => source.topic === topic);
+    let start = 0;
+    for (const { source, spool, position, timestamp: loadedMs } of this.loads) {
+      if (source.topic !== topic) continue;
+      yield between(start, position);
+      start = position;
+      for await (const batch of spool.batches())
+        yield batch.map(({ key, value, timestamp = loadedMs }) => {
+          return { source, key, value, timestamp, headers: undefined, partition: -1, offset: position };
+        });
+    }
+    yield between(start);
+  }
+
+  /** The spool is closed when the load is forgotten. */
+  addLoad(load: PendingLoad): void {
+    this.loads.push({ ...load, position: this.records.length });
+    this.sources.set(load.source.topic, load.source);
+    this.#memory.add(load.spool.memoryBytes);
+    if (this.loads.length > loadsMax)
+      throw conditionError("program_limit_exceeded", `A transaction can have at most ${loadsMax} large loads.`);
+  }
+
+  /** The load takes the place of all records of its table. No savepoint may be set, because the marks change. */
+  replaceTable(load: PendingLoad): void {
+    const isKept = ({ source }: { readonly source: DataSource }): boolean => source.topic !== load.source.topic;
+    for (const each of this.loads) each.position = this.records.slice(0, each.position).filter(isKept).length;
+    for (const each of this.loads.splice(0))
+      if (isKept(each)) this.loads.push(each);
+      else this.#close(each);
+    for (const record of this.records.splice(0))
+      if (isKept(record)) this.records.push(record);
+      else this.#memory.add(-pendingBytesOf(record));
+    this.#indexAll();
+    this.addLoad(load);
   }
 
   add(record: PendingRecord): void {
@@ -73,16 +145,28 @@ export class PendingWrites {
       this.lease?.close();
       this.lease = undefined;
     }
-    this.dropRecords(mark?.records ?? 0);
+    this.dropRecords(mark?.records ?? 0, mark?.loads);
   }
 
-  /** Keeps the first `records`, and all locks. */
-  dropRecords(records: number): void {
-    if (records === 0) this.hasChangedOwner = false;
-    if (records === this.records.length) return;
+  /** Keeps the first `records` and `loads`, and all locks. */
+  dropRecords(records: number, loads = 0): void {
+    if (records + loads === 0) this.hasChangedOwner = false;
+    if (records === this.records.length && loads === this.loads.length) return;
+    for (const load of this.loads.splice(loads)) this.#close(load);
     for (const record of this.records.splice(records)) this.#memory.add(-pendingBytesOf(record));
+    this.#indexAll();
+  }
+
+  #close({ spool }: PendingLoad): void {
+    this.#memory.add(-spool.memoryBytes);
+    // The file has no name, so nothing is left to clean up after an error.
+    spool[Symbol.asyncDispose]().then(undefined, () => {});
+  }
+
+  #indexAll(): void {
     this.latest.clear();
     this.sources.clear();
+    for (const { source } of this.loads) this.sources.set(source.topic, source);
     for (const record of this.records) this.#index(record);
   }
 

@@ -4,17 +4,40 @@ import { defaultSpelling } from "../parser/names.ts";
 import { conditionError } from "../parser/sql-state.ts";
 import type { DataSource } from "../sources/source.ts";
 import { readTopicRecords } from "../topics/topic-records.ts";
-import { type PendingRecord, rowNameOf } from "./pending-writes.ts";
+import { type PendingLoad, type PendingRecord, rowNameOf } from "./pending-writes.ts";
 import { fetchStableEnds, keyIdentifier, type TableReadOptions } from "./table-records.ts";
 
 /** The caller has locked the rows at the new owner. */
 export async function requireNoConflict(all: readonly PendingRecord[], options: TableReadOptions): Promise<void> {
   for (const [source, records] of Map.groupBy(all, (record) => record.source))
     if (records.some(({ basis }) => basis === "serial") || (await hasChangedRow(source, records, options)))
-      throw conditionError(
-        "serialization_failure",
-        `Another server has written to ${defaultSpelling(source.name)} during the transaction, so no row was written. Run it again.`,
-      );
+      throw conflictError(source);
+}
+
+/** A load has locked its table, so any later record means that the lock was lost. */
+export async function requireNoWriteSince(loads: readonly PendingLoad[], options: TableReadOptions): Promise<void> {
+  for (const { source, ends } of loads) {
+    if (ends === undefined) continue;
+    for await (const batch of await readSince(source, ends, options)) if (batch.length > 0) throw conflictError(source);
+  }
+}
+
+function conflictError({ name }: DataSource): Error {
+  return conditionError(
+    "serialization_failure",
+    `Another server has written to ${defaultSpelling(name)} during the transaction, so no row was written. Run it again.`,
+  );
+}
+
+async function readSince(
+  { topic }: DataSource,
+  starts: readonly number[],
+  options: TableReadOptions,
+): Promise<ReturnType<typeof readTopicRecords>> {
+  const { ends } = await fetchStableEnds(topic, options);
+  const ranges = new Map(ends.map((end, partition) => [partition, { start: starts[partition] ?? 0, end }]));
+  const positions = new Map([[topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
+  return readTopicRecords(options.kafka, positions, { endsWithLast: true, signal: options.signal });
 }
 
 async function hasChangedRow(
@@ -27,11 +50,8 @@ async function hasChangedRow(
     if (row !== undefined && typeof basis === "object" && !readEnds.has(row)) readEnds.set(row, basis);
   const [oldest] = readEnds.values();
   if (oldest === undefined) return false;
-  const { ends } = await fetchStableEnds(source.topic, options);
-  const ranges = new Map(ends.map((end, partition) => [partition, { start: oldest[partition] ?? 0, end }]));
-  const positions = new Map([[source.topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
   const idOf = keyIdentifier(source);
-  for await (const batch of readTopicRecords(options.kafka, positions, { endsWithLast: true, signal: options.signal }))
+  for await (const batch of await readSince(source, oldest, options))
     for (const { key, headers, partition, offset } of batch) {
       const read = key === null ? undefined : readEnds.get(rowNameOf(source, idOf(key, headers?.headers)));
       if (read !== undefined && offset >= (read[partition] ?? 0)) return true;

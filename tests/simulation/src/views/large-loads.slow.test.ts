@@ -38,6 +38,43 @@ test("a large load waits for a transaction with rows of its table, and finds its
   });
 });
 
+test("a transaction with a large load commits all its tables at any server, and fails if its lock was lost", async () => {
+  await new WritingServers(testSeed).play(async (servers) => {
+    await servers.define(...table, "CREATE TABLE log (id serial, body text)");
+    const [one, two] = [servers.connect("one"), servers.connect("two")];
+    const begin = async (sql: typeof one, first: number): Promise<void> => {
+      for (const text of ["BEGIN", "INSERT INTO log (body) VALUES ('')"]) await sql(text);
+      const rows = rowsOf((index) => `${first + index}\t`);
+      await sql("COPY t FROM STDIN", rows);
+    };
+    for (const [sql, other, first] of [
+      [one, two, 1000],
+      [two, one, 2000],
+    ] as const) {
+      await begin(sql, first);
+      const inserting = codeOf(other(`INSERT INTO t VALUES (${first}, '')`));
+      await sleep(servers.clock, 1000);
+      await sql("COMMIT");
+      assert.equal(await inserting, "23505");
+    }
+    for (const [sql, other, first] of [
+      [one, two, 3000],
+      [two, one, 4000],
+    ] as const) {
+      servers.isCut = true;
+      await sql("BEGIN");
+      await sql(
+        "COPY t FROM STDIN",
+        rowsOf((index) => `${first + index}\t`),
+      );
+      await other(`INSERT INTO t VALUES (${first}, '')`);
+      assert.equal(await codeOf(sql("COMMIT")), "40001");
+    }
+    assert.deepEqual(await one("SELECT count(*) FROM t"), [String(2 * rowCount + 3)]);
+    assert.deepEqual(await one("SELECT count(DISTINCT id) FROM log"), ["2"]);
+  });
+});
+
 for (const seed of seedsOf(3))
   test(`large loads and inserts through two servers get distinct serial numbers, and a load is whole or absent (seed ${seed})`, async () => {
     await new WritingServers(seed).play(async (servers) => {

@@ -99,7 +99,6 @@ suite("COPY", () => {
       await run(`CREATE TABLE notes${index} (id int PRIMARY KEY, "Body" text)`);
       const bytes = Buffer.from(await exported(`COPY notes TO STDOUT ${options}`));
       const chunks = Array.from(bytes, (byte) => Buffer.of(byte));
-      // Only a transaction reads the chunks as they arrive.
       assert.equal(await load(`BEGIN; COPY notes${index} FROM STDIN ${options}; COMMIT`, ...chunks), "COPY 4");
       assert.equal(
         await rowsOf(`SELECT * FROM notes${index} ORDER BY id`),
@@ -175,9 +174,56 @@ suite("COPY", () => {
     const rowOf = (id: number): string => `${String(id).padEnd(2000, "x")}\n`;
     const rows = range(0, 2500).map(rowOf).join("");
     for (const id of [1, 2]) assert.match(await load("COPY long FROM STDIN", rows, rowOf(id)), /23505 Line 2501/);
-    assert.match(await load("BEGIN; COPY long FROM STDIN", rows), /53200 .* outside of one/);
+    assert.equal(await load("BEGIN; COPY long FROM STDIN", rows), "COPY 2500");
     await run("ROLLBACK");
     assert.equal(await load("COPY long FROM STDIN", rows), "COPY 2500");
+  });
+
+  for (const stored of [false, true])
+    test(`large loads in a transaction keep their order among its writes and savepoints (stored: ${stored})`, async () => {
+      const name = `mixed_${stored}`;
+      const copy = `COPY ${name} FROM STDIN`;
+      await run(`CREATE TABLE ${name} (id serial PRIMARY KEY, body text) WITH (STORED = ${stored})`);
+      await run(`INSERT INTO ${name} VALUES (1, 'old'), (999, 'old'); DELETE FROM ${name} WHERE id = 999`);
+      await run(`BEGIN; TRUNCATE ${name}; INSERT INTO ${name} VALUES (0, 'own')`);
+      assert.equal(await load(copy, paddedRows([...range(1, 199), 2000])), "COPY 200");
+      await run(`UPDATE ${name} SET body = 'new' WHERE id = 2; DELETE FROM ${name} WHERE id = 3; SAVEPOINT s`);
+      for (const id of [0, 4]) {
+        assert.match(await load(copy, paddedRows([...range(300, 200), id])), /23505 Line 201/);
+        await run("ROLLBACK TO s");
+      }
+      assert.match(await client.send(query(`INSERT INTO ${name} VALUES (5, '')`)), /E:23505/);
+      assert.equal(await load(`ROLLBACK TO s; ${copy}`, paddedRows(range(300, 200))), "COPY 200");
+      assert.equal(await load(`ROLLBACK TO s; ${copy}`, paddedRows([3, ...range(600, 199)])), "COPY 200");
+      await run(`INSERT INTO ${name} (body) VALUES ('next')`);
+      const summary = `SELECT count(*), max(id), count(*) FILTER (WHERE length(body) = 1000) FROM ${name}`;
+      assert.equal(await rowsOf(summary), "401\t2001\t398\n");
+      using other = await RawPgClient.open(port);
+      assert.match(await other.send(query(`SET samsa.fresh = on; SELECT body FROM ${name}`)), /T D:old C/);
+      await run("COMMIT");
+      assert.equal(await rowsOf(summary), "401\t2001\t398\n");
+    });
+
+  test("a transaction adds a primary key to the rows that it has loaded, as a dump does", async () => {
+    await run("BEGIN; CREATE TABLE few (id serial, body text); CREATE TABLE many (id serial, body text)");
+    assert.equal(await load("COPY few FROM STDIN", "1\ta\n2\tb\n"), "COPY 2");
+    assert.equal(await load("COPY many FROM STDIN", paddedRows(range(1, 200))), "COPY 200");
+    await run("UPDATE many SET body = 'new' WHERE id = 1; DELETE FROM many WHERE id = 2");
+    await run("ALTER TABLE few ADD PRIMARY KEY (id); ALTER TABLE many ADD PRIMARY KEY (id)");
+    await run("INSERT INTO few (body) VALUES ('c'); COMMIT; INSERT INTO many (body) VALUES ('last')");
+    assert.equal(await rowsOf("SELECT * FROM few ORDER BY id"), "1\ta\n2\tb\n3\tc\n");
+    assert.equal(await rowsOf("SELECT count(*) FROM many"), "200\n");
+    assert.equal(await rowsOf("SELECT * FROM many WHERE id IN (1, 2, 201) ORDER BY id"), "1\tnew\n201\tlast\n");
+    await run("CREATE TABLE twice (id int)");
+    const addKey = "ALTER TABLE twice ADD PRIMARY KEY (id)";
+    for (const [before, code] of [
+      ["BEGIN; INSERT INTO twice VALUES (1), (1)", "23505"],
+      ["BEGIN; INSERT INTO twice VALUES (1); SAVEPOINT s", "0A000"],
+      ["INSERT INTO twice VALUES (1); COMMIT; BEGIN; INSERT INTO twice VALUES (2)", "0A000"],
+    ]) {
+      assert.match(await client.send(query(`${before}; ${addKey}`)), new RegExp(`E:${code}`));
+      await run("ROLLBACK");
+    }
   });
 
   test("a load whose client sends nothing ends at its statement_timeout", async () => {

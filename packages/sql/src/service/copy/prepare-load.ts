@@ -1,6 +1,6 @@
 /**
- * COPY FROM. A small load, and one in a transaction, is an INSERT. A large one is kept on disk until its input has
- * ended, so a slow client holds no lock and no open Kafka transaction.
+ * COPY FROM. The input is kept on disk until it has ended, so a slow client holds no lock and no open Kafka
+ * transaction. A small load is then an INSERT. The records of a large one stay on disk until their commit.
  */
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { createPlanContext } from "../../catalogue/apply-statement.ts";
@@ -16,7 +16,7 @@ import {
 import { type LoadedRow, type LoadPlan, readLoadedRows } from "../../copy/read-rows.ts";
 import { RecordSpool } from "../../copy/record-spool.ts";
 import { Spool } from "../../copy/spool.ts";
-import { conditionError, conditionOf } from "../../parser/sql-state.ts";
+import { conditionError } from "../../parser/sql-state.ts";
 import { hasIrreproducibleKeyBytes } from "../../records/source-keys.ts";
 import { postgresqlVersion } from "../../settings/statement-version.ts";
 import { timeZoneOf } from "../../settings/time-zone.ts";
@@ -27,12 +27,15 @@ import { requirePermissions } from "../../users/require-permissions.ts";
 import { stateVisibleToUser } from "../../users/visible-state.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
+import type { PendingWrites } from "../../writes/pending-writes.ts";
+import { highestNumber } from "../../writes/plan-insert.ts";
+import { serialColumnsOf } from "../../writes/table-records.ts";
 import type { WriteLease } from "../../writes/write-lease.ts";
 import type { PreparedStatement, StatementRun } from "../engine.ts";
 import { executeWrite } from "../sessions/execute-write.ts";
 import { requireUsableSession, requireWritableSession, stateOfSession } from "../sessions/session-state.ts";
 import { leaseWaitOf, type WriteContext } from "../sessions/write-owner.ts";
-import { type TableAccess, withWholeTable } from "./whole-table.ts";
+import { type TableAccess, withLockedTable, withWholeTable } from "./whole-table.ts";
 
 interface Load extends TableAccess {
   readonly plan: LoadPlan;
@@ -41,8 +44,6 @@ interface Load extends TableAccess {
 
 /** Up to this size of its input, a load locks only its rows. */
 const smallLoadBytesMax = 128 * 1024;
-/** In a transaction, each INSERT has about this many rows. */
-const insertRows = 10_000;
 const noticesMax = 10;
 
 export async function prepareLoad(
@@ -82,18 +83,13 @@ export async function prepareLoad(
 /** Returns the number of rows. */
 async function loadRows(input: AsyncIterable<Uint8Array>, load: Load): Promise<number> {
   const { source, session, world, state } = load;
-  if (stateOfSession(session).transaction !== undefined)
-    return insert(input, load, insertRows).catch((cause: unknown) => {
-      if (conditionOf(cause) !== "out_of_memory") throw cause;
-      const message = "A transaction keeps its rows in memory, which is used up. Run a large COPY outside of one.";
-      throw conditionError("out_of_memory", message, { cause });
-    });
+  const { transaction } = stateOfSession(session);
   await using data = new Spool(world, state.stateDirectory);
   for await (const bytes of input) await data.append(bytes);
   // Keys with a schema can only be compared as values.
-  return data.sizeBytes <= smallLoadBytesMax || (enforcesKey(source) && hasIrreproducibleKeyBytes(source))
-    ? await insert(data.blocks(), load, Number.POSITIVE_INFINITY)
-    : await loadWholeTable(data, load);
+  if (data.sizeBytes <= smallLoadBytesMax || (enforcesKey(source) && hasIrreproducibleKeyBytes(source)))
+    return await insert(data, load);
+  return await (transaction === undefined ? loadWholeTable(data, load) : addLoad(data, transaction.pending, load));
 }
 
 async function* rowsOf(input: AsyncIterable<Uint8Array>, load: Load): AsyncGenerator<LoadedRow[]> {
@@ -105,29 +101,46 @@ async function* rowsOf(input: AsyncIterable<Uint8Array>, load: Load): AsyncGener
   }
 }
 
-async function insert(input: AsyncIterable<Uint8Array>, load: Load, rowsPerInsert: number): Promise<number> {
+async function insert(data: Spool, load: Load): Promise<number> {
   const { source, plan, memory } = load;
   const account = memory.openAccount();
-  let [count, rows]: [number, LoadedRow[]] = [0, []];
-  const write = async (): Promise<void> => {
-    const planned = { source, columns: undefined, run: () => insertLoadedRows(rows, plan) };
-    if (rows.length > 0) await executeWrite(plan.target.statement, planned, load, load);
-    [count, rows] = [count + rows.length, []];
-    account.close();
-  };
+  const rows: LoadedRow[] = [];
   try {
-    for await (const batch of rowsOf(input, load)) {
+    for await (const batch of rowsOf(data.blocks(), load))
       for (const row of batch) {
         account.add(entryBytes + estimateBytes(row.values));
         rows.push(row);
       }
-      if (rows.length >= rowsPerInsert) await write();
-    }
-    await write();
-    return count;
+    const planned = { source, columns: undefined, run: () => insertLoadedRows(rows, plan) };
+    if (rows.length > 0) await executeWrite(plan.target.statement, planned, load, load);
+    return rows.length;
   } finally {
     account.close();
   }
+}
+
+function addLoad(data: Spool, pending: PendingWrites, load: Load): Promise<number> {
+  const { source, plan, world } = load;
+  return withLockedTable(load, pending, async (lease, ends) => {
+    await using stack = new AsyncDisposableStack();
+    const highest = new Map(pending.loadsOf(source.topic).at(-1)?.highest ?? serialColumnsOf(source));
+    const spool = stack.use(await encodeAll(data, load, lease, highest));
+    await requireUniqueKeys(spool, { ...load, pending });
+    const hasRead = enforcesKey(source) || numberedColumnsOf(plan).length > 0;
+    stack.move();
+    const timestamp = Math.floor(world.clock.nowMs());
+    pending.addLoad({ source, spool, ends: hasRead ? ends : undefined, highest, timestamp });
+    return spool.count;
+  });
+}
+
+async function requireUniqueKeys(
+  records: RecordSpool,
+  load: Load & { readonly pending?: PendingWrites },
+): Promise<void> {
+  const { source } = load;
+  const duplicate = enforcesKey(source) ? await findDuplicateKey(records, source, load) : undefined;
+  if (duplicate !== undefined) throw duplicateKeyError(source, duplicate.key, duplicate.line, duplicate.earlierLine);
 }
 
 async function loadWholeTable(data: Spool, load: Load): Promise<number> {
@@ -137,14 +150,19 @@ async function loadWholeTable(data: Spool, load: Load): Promise<number> {
   return await withWholeTable(load, { readsTable: enforcesKey(source) }, async ({ lease, commit }) => {
     await using numbered = early === undefined ? await encodeAll(data, load, lease) : undefined;
     const records = (early ?? numbered) as RecordSpool;
-    const duplicate = enforcesKey(source) ? await findDuplicateKey(records, source, load) : undefined;
-    if (duplicate !== undefined) throw duplicateKeyError(source, duplicate.key, duplicate.line, duplicate.earlierLine);
+    await requireUniqueKeys(records, load);
     await commit([records]);
     return records.count;
   });
 }
 
-async function encodeAll(data: Spool, load: Load, lease: WriteLease | undefined): Promise<RecordSpool> {
+/** `highest` has the serial columns, whose numbers it raises to those of the rows. */
+async function encodeAll(
+  data: Spool,
+  load: Load,
+  lease: WriteLease | undefined,
+  highest = new Map<string, bigint>(),
+): Promise<RecordSpool> {
   const { source, plan, world, state, session, signal, onNotice } = load;
   await using stack = new AsyncDisposableStack();
   const records = stack.use(new RecordSpool(world, state.stateDirectory));
@@ -153,9 +171,16 @@ async function encodeAll(data: Spool, load: Load, lease: WriteLease | undefined)
     let step = steps.next();
     while (!step.done) {
       const request = step.value;
-      const first =
-        request?.type === "numbers" && (await lease?.reserve(source, request, leaseWaitOf(session, signal)));
+      const numbers = request?.type === "numbers" && {
+        ...request,
+        above: highestNumber([request.above, highest.get(request.column)]),
+      };
+      const first = numbers && (await lease?.reserve(source, numbers, leaseWaitOf(session, signal)));
       step = steps.next(typeof first === "bigint" ? [[first] as Row] : []);
+    }
+    for (const [name, number] of highest) {
+      const index = plan.target.fields.findIndex((field) => field.name === name);
+      highest.set(name, highestNumber([number, ...step.value.map(({ row }) => row[index])]));
     }
     for (const { record } of step.value) for (const loss of record.losses) onNotice(loss);
     await records.add(step.value.map(({ record }, index) => ({ ...record, line: rows[index]?.line ?? 0 })));

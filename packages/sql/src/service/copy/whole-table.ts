@@ -11,11 +11,11 @@ import { conditionError } from "../../parser/sql-state.ts";
 import { waitTimeoutOf } from "../../settings/settings.ts";
 import type { DataSource } from "../../sources/source.ts";
 import { PendingWrites, type TableRecord, tableLockOf } from "../../writes/pending-writes.ts";
-import { needsOwner, OwnerChanged } from "../../writes/table-claims.ts";
-import { keyIdentifier } from "../../writes/table-records.ts";
-import type { LocalLease } from "../../writes/write-lease.ts";
+import { needsOwner } from "../../writes/table-claims.ts";
+import { fetchStableEnds, keyIdentifier } from "../../writes/table-records.ts";
+import type { LocalLease, WriteLease } from "../../writes/write-lease.ts";
 import { stateOfSession } from "../sessions/session-state.ts";
-import { leaseWaitOf, lockWaitOf, type WriteContext, withOwner } from "../sessions/write-owner.ts";
+import { leaseWaitOf, lockWaitOf, type WriteContext, withOwner, withOwnLease } from "../sessions/write-owner.ts";
 
 export interface TableAccess extends WriteContext {
   readonly source: DataSource;
@@ -28,37 +28,47 @@ export interface ClaimedTable {
   commit(spools: readonly RecordSpool[]): Promise<void>;
 }
 
-const triesMax = 5;
-
 /** Calls `work` again if another server takes the table before the commit. */
 export async function withWholeTable<Result>(
   access: TableAccess,
   { readsTable }: { readonly readsTable: boolean },
   work: (table: ClaimedTable) => Promise<Result>,
 ): Promise<Result> {
-  const { source, session, signal, memory } = access;
-  const pending = new PendingWrites(memory.openAccount());
+  const pending = new PendingWrites(access.memory.openAccount());
   try {
-    for (let tries = 1; ; tries++) {
-      if (needsOwner(source))
-        await withOwner(pending, true, access, async (lease) => {
-          await lease.begin(source, leaseWaitOf(session, signal));
-          await lease.lock([tableLockOf(source.topic)], lockWaitOf(session, signal));
-        });
-      const lease = access.writer.localLease(access);
-      try {
-        return await work(await claimTable(lease, access, readsTable));
-      } catch (error) {
-        if (!(error instanceof OwnerChanged)) throw error;
-        if (tries === triesMax)
-          throw conditionError("serialization_failure", "Other servers keep taking over the writes. Try again.");
-      } finally {
-        lease.close();
-      }
-    }
+    return await withOwnLease(access, async (lease) => {
+      await withOwner(pending, needsOwner(access.source), access, (atOwner) => lockTable(atOwner, access));
+      return work(await claimTable(lease, access, readsTable));
+    });
   } finally {
     pending.truncate();
   }
+}
+
+/** Locks the table until the open transaction ends. `work` adds a load to it, and runs again at a new owner. */
+export async function withLockedTable<Result>(
+  access: TableAccess,
+  pending: PendingWrites,
+  work: (lease: WriteLease, ends: readonly number[]) => Promise<Result>,
+): Promise<Result> {
+  const { source, session, kafka, world, signal } = access;
+  try {
+    return await withOwner(pending, needsOwner(source), access, async (lease) => {
+      await lockTable(lease, access);
+      if (!needsOwner(source) || !source.ownsTopic) return work(lease, []);
+      const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
+      return work(lease, (await fetchStableEnds(source.topic, { kafka, signal, deadline })).ends);
+    });
+  } finally {
+    // The session can have ended meanwhile.
+    if (stateOfSession(session).transaction?.pending !== pending) pending.truncate();
+  }
+}
+
+async function lockTable(lease: WriteLease, { source, session, signal }: TableAccess): Promise<void> {
+  if (!needsOwner(source)) return;
+  await lease.begin(source, leaseWaitOf(session, signal));
+  await lease.lock([tableLockOf(source.topic)], lockWaitOf(session, signal));
 }
 
 async function claimTable(lease: LocalLease, access: TableAccess, readsTable: boolean): Promise<ClaimedTable> {
@@ -92,7 +102,7 @@ async function claimTable(lease: LocalLease, access: TableAccess, readsTable: bo
       written.add(source.topic);
       freshSources.clear();
       const sizeBytes = spools.reduce((sum, spool) => sum + spool.sizeBytes, 0);
-      await lease.load({ topic: source.topic, sizeBytes, batches: () => batchesOf(spools) });
+      await lease.load({ topics: [source.topic], sizeBytes, batches: () => batchesOf(spools) });
     },
   };
 }

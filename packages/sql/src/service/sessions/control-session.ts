@@ -132,8 +132,8 @@ export function admitDefinition(session: Session, outcomeOf: () => StatementOutc
   const { transaction } = stateOfSession(session);
   if (transaction === undefined) return;
   const { sources } = transaction.pending;
-  const { deletedTopic, emptyTopic, rekeyedTable } = sources.size > 0 ? outcomeOf() : {};
-  const table = sources.get(deletedTopic ?? emptyTopic ?? rekeyedTable?.topic ?? "");
+  const { deletedTopic, emptyTopic } = sources.size > 0 ? outcomeOf() : {};
+  const table = sources.get(deletedTopic ?? emptyTopic ?? "");
   if (table !== undefined)
     throw conditionError(
       "feature_not_supported",

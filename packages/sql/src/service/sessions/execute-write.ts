@@ -32,6 +32,7 @@ import type { WriteLease } from "../../writes/write-lease.ts";
 import type { WriteRequest, WrittenRow } from "../../writes/write-target.ts";
 import type { StatementRunOptions } from "../engine.ts";
 import type { SelectOptions } from "../selects/start-select.ts";
+import { commitLoads } from "./commit-loads.ts";
 import { awaitOwnWrites, ownRowsOptions, waitDeadlineOf } from "./own-writes.ts";
 import { requireWritableSession, stateOfSession } from "./session-state.ts";
 import { createStatementLog } from "./statement-log.ts";
@@ -93,9 +94,22 @@ export async function commitWrites(pending: PendingWrites, context: WriteContext
 }
 
 async function commitWith(lease: WriteLease, pending: PendingWrites, context: WriteContext): Promise<void> {
-  const { records, sources } = pending;
-  const { session, user, state } = context;
-  if (records.length === 0) return;
+  const { records, loads, sources } = pending;
+  const { session, user } = context;
+  if (pending.isEmpty) return;
+  requireKeptColumns(pending, context);
+  // Several records are sent with the server's credentials.
+  if (user !== undefined && (records.length > 1 || loads.length > 0))
+    await requirePermissions(user, { writes: [...sources.keys()] });
+  const { written, freshSources } = stateOfSession(session);
+  for (const topic of sources.keys()) written.add(topic);
+  freshSources.clear();
+  if (pending.hasChangedOwner) await resumeTransaction(pending, lease, context);
+  if (loads.length === 0) await lease.commit(records);
+  else await commitLoads(pending, lease, context, () => requireKeptColumns(pending, context));
+}
+
+function requireKeptColumns({ sources }: PendingWrites, { state }: WriteContext): void {
   for (const { name, topic, columns } of sources.values()) {
     const now = state.catalogue.sources.get(name);
     const isKept = (old: SourceColumn): boolean =>
@@ -108,13 +122,6 @@ async function commitWith(lease: WriteLease, pending: PendingWrites, context: Wr
         `${defaultSpelling(name)} was dropped or changed during the transaction, so no row was written.`,
       );
   }
-  // Several records are sent with the server's credentials.
-  if (user !== undefined && records.length > 1) await requirePermissions(user, { writes: [...sources.keys()] });
-  const { written, freshSources } = stateOfSession(session);
-  for (const topic of sources.keys()) written.add(topic);
-  freshSources.clear();
-  if (pending.hasChangedOwner) await resumeTransaction(pending, lease, context);
-  await lease.commit(records);
 }
 
 async function addRecords(
@@ -277,7 +284,9 @@ async function* rowsFor(
   };
   if (request.type === "numbers") {
     const highest = hasCurrentCopy(target) ? await readHighestNumber(target, request.column, reading) : undefined;
-    const numbers = { ...request, above: highestNumber([request.above, highest]), isAboveRows: highest !== undefined };
+    const loaded = reading.pending?.loadsOf(target.topic).map((load) => load.highest.get(request.column)) ?? [];
+    const above = highestNumber([request.above, highest, ...loaded]);
+    const numbers = { ...request, above, isAboveRows: highest !== undefined };
     const first = await lease.reserve(target, numbers, leaseWaitOf(session, options.signal));
     reserved.push({ ...request, first });
     yield [first];

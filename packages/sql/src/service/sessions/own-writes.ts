@@ -77,7 +77,7 @@ export function ownRowsOptions(
   const ownTables: OwnTables = {
     has: (source) => source.stored !== undefined && (isWritten(source) || (target && source.ownsTopic) === true),
     open: async (source, lookups, options) =>
-      hasCurrentCopy(source) && keysOf(lookups) === undefined
+      hasCurrentCopy(source) && keysOf(lookups) === undefined && !pending?.loadsOf(source.topic).length
         ? openCurrentStore(source, currentOf(options))
         : undefined,
   };

@@ -1,0 +1,57 @@
+/**
+ * Commits a transaction with large loads, as one Kafka transaction of this server.
+ *
+ * Their records do not pass through another owner. This server claims the tables instead, while the transaction keeps
+ * its locks there. The claims then say nothing about the time before, so the log is searched for conflicts.
+ */
+import { Deadline } from "@samsa/client/internals";
+import { type PendingWrites, pendingBytesOf, type TableRecord } from "../../writes/pending-writes.ts";
+import { needsOwner } from "../../writes/table-claims.ts";
+import { keyIdentifier } from "../../writes/table-records.ts";
+import { requireNoConflict, requireNoWriteSince } from "../../writes/write-conflicts.ts";
+import { LocalLease, type WriteLease } from "../../writes/write-lease.ts";
+import { leaseWaitOf, type WriteContext, withOwnLease } from "./write-owner.ts";
+
+/** `requireValid` throws if a table no longer takes the records. */
+export async function commitLoads(
+  pending: PendingWrites,
+  lease: WriteLease,
+  context: WriteContext,
+  requireValid: () => void,
+): Promise<void> {
+  const { records, loads, sources } = pending;
+  const { kafka, world, writer, session } = context;
+  const { signal } = new AbortController();
+  const wait = leaseWaitOf(session, signal);
+  const readOptions = () => ({ kafka, signal, deadline: new Deadline(world.clock, wait.timeoutMs) });
+  const sizeBytes =
+    loads.reduce((sum, { spool }) => sum + spool.sizeBytes, 0) +
+    records.reduce((sum, record) => sum + pendingBytesOf(record), 0);
+  const commit = async (own: LocalLease): Promise<void> => {
+    const keptPartitions = new Map<string, ReadonlyMap<string, number> | undefined>();
+    for (const { source, ends } of loads)
+      if (ends !== undefined)
+        keptPartitions.set(source.topic, (await writer.tables.current(source, readOptions())).keptPartitions?.items);
+    async function* batches(): AsyncGenerator<readonly TableRecord[]> {
+      for (const [topic, source] of sources) {
+        const [kept, idOf] = [keptPartitions.get(topic), keyIdentifier(source)];
+        const withPartition = (record: TableRecord): TableRecord =>
+          record.key === null ? record : { keptPartition: kept?.get(idOf(record.key)), ...record };
+        for await (const batch of pending.recordsOf(topic)) {
+          yield kept?.size ? batch.map(withPartition) : batch;
+          requireValid();
+        }
+      }
+    }
+    await own.load({ topics: [...sources.keys()], sizeBytes, batches });
+  };
+  if (lease instanceof LocalLease) return commit(lease);
+  await withOwnLease(context, async (own) => {
+    for (const source of sources.values()) if (needsOwner(source)) await own.beginLoad(source, wait);
+    // The owner has given out the serial numbers, and it is still the same.
+    const checked = records.filter(({ basis }) => basis !== "serial");
+    await requireNoConflict(checked, readOptions());
+    await requireNoWriteSince(loads, readOptions());
+    await commit(own);
+  });
+}
