@@ -13,6 +13,8 @@ export interface CompiledExpression {
   readonly evaluate: (row: Row) => SqlValue;
   /** Consists of literals only, which have more implicit conversions. The value does not depend on the row. */
   readonly isLiteral?: true;
+  /** Set for the result of a cast, which a `citext` must not take as a literal of its own type. */
+  readonly isCast?: true;
   /** Set for a double that is a numeric in PostgreSQL. It is NULL where only the double is known. */
   readonly exact?: CompiledExpression | undefined;
   /** Set for a parameter that takes its type from its use. */

@@ -72,6 +72,8 @@ export class ExpressionBinder {
   readonly context: BindContext;
   /** That of the table, until its rows are grouped. */
   order: readonly SortColumn[];
+  /** After GROUP BY, for each grouped `citext` the column with one of its spellings. */
+  readonly spellings: Map<Column, Column> = new Map();
   /** The expressions that the relation has as columns, by `idOf`. */
   readonly #known = new Map<string, Column>();
 
@@ -265,7 +267,10 @@ export class ExpressionBinder {
   }
 
   #columnOf(node: Expression): Column | undefined {
-    if (node.type === "column") return this.fieldOf(node)?.column;
+    if (node.type === "column") {
+      const column = this.fieldOf(node)?.column;
+      return column && (this.spellings.get(column) ?? column);
+    }
     const known = this.#known.size === 0 ? undefined : this.#known.get(this.idOf(node));
     if (known !== undefined && isSubset([known], this.relation.columns)) return known;
     const aggregated = node.type === "call" ? this.context.outerAggregates.get(node.at) : undefined;

@@ -5,7 +5,7 @@ import { visitExpression } from "../../parser/visit.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Aggregate, AggregateCall } from "../relations/relation.ts";
-import { distinctColumns, isSubset } from "../relations/scalar.ts";
+import { type Column, columnScalar, computedScalar, distinctColumns, isSubset } from "../relations/scalar.ts";
 import { bindAggregateCall, bindAggregateCalls, isAggregateCall } from "./aggregate-calls.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 import { aggregateSets, bindGroupingCall, type GroupingSets } from "./grouping-sets.ts";
@@ -39,8 +39,37 @@ export function isGroupingCall({ name }: FunctionCall, { context }: ExpressionBi
   return name.name === "GROUPING" && isPostgresql(context.plan);
 }
 
+/** A `citext` of GROUP BY. The sets have its lower case instead. */
+interface CaselessKey {
+  readonly value: Expression;
+  readonly column: Column;
+}
+
 /** Afterwards the binder's relation has a row for each group. */
-export function bindGroups(sets: GroupingSets, all: readonly FunctionCall[], binder: ExpressionBinder): void {
+export function bindGroups(
+  sets: GroupingSets,
+  calls: readonly FunctionCall[],
+  binder: ExpressionBinder,
+  caseless: readonly CaselessKey[] = [],
+): void {
+  const all = [...calls, ...caseless.map(({ value }) => firstSpellingOf(value))];
+  bindCalls(sets, caseless.length === 0 ? calls : findCalls("aggregate", all, binder), binder);
+  for (const { value, column } of caseless) {
+    const text = columnScalar(binder.column(firstSpellingOf(value)));
+    const shown = binder.add(computedScalar(column.name, column.type, [text], ([own = null]) => own));
+    binder.remember(value, shown);
+    binder.spellings.set(column, shown);
+  }
+}
+
+/** By code points, so that a view does not depend on the order of its input. */
+function firstSpellingOf(value: Expression): FunctionCall {
+  const { at } = value;
+  const text: Expression = { type: "cast", value, to: { type: "postgresql", name: "text", modifiers: [], at }, at };
+  return { type: "call", name: { name: "MIN", written: "min", at }, arguments: [text], at };
+}
+
+function bindCalls(sets: GroupingSets, all: readonly FunctionCall[], binder: ExpressionBinder): void {
   const anyKeys = distinctColumns(...sets);
   const keys = anyKeys.filter((key) => sets.every((set) => set.includes(key)));
   const nodes = all.filter((call) => !isGroupingCall(call, binder));

@@ -5,9 +5,10 @@ import type { SyntaxNode } from "../../parser/tree.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import { StatementError } from "../../statement-error.ts";
 import { defaultColumnName } from "../expressions/column-names.ts";
+import { isCitext } from "../expressions/types.ts";
 import { parameterIndexOf } from "../parser/nodes.ts";
 import type { QueryItem, QuerySelect, SortItem } from "../parser/query-tree.ts";
-import { aggregate, firstRows } from "../relations/build.ts";
+import { firstRows } from "../relations/build.ts";
 import type { SortColumn } from "../relations/relation.ts";
 import {
   type Column,
@@ -19,7 +20,7 @@ import {
   type Scalar,
 } from "../relations/scalar.ts";
 import { filter } from "../rules/push-down-filter.ts";
-import { requireComparable } from "./comparable.ts";
+import { distinctRows, requireComparable, withGroupingKeys } from "./comparable.ts";
 import { ExpressionBinder } from "./expression-binder.ts";
 import { bindFrom } from "./from.ts";
 import type { GroupingSets } from "./grouping-sets.ts";
@@ -67,7 +68,8 @@ export function bindSelect(
   // A grouping set can make even a constant NULL.
   const grouped = new Map<Value, Column>();
   const columnOf = (value: Value): Column => {
-    if (value.type === "field of all") return binder.add(binder.requireOwn(columnScalar(value.column), value));
+    if (value.type === "field of all")
+      return binder.add(binder.requireOwn(columnScalar(binder.spellings.get(value.column) ?? value.column), value));
     expand(value);
     return grouped.get(value) ?? binder.column(value);
   };
@@ -78,13 +80,23 @@ export function bindSelect(
     const values = groupBy.map((value) =>
       value.type === "column" && findField([from.fields], value) ? value : itemValueOf(value, items),
     );
-    const keys = values.map((value) => {
+    const columns = values.map((value) => {
       const column = columnOf(value);
       if (groupingSets !== undefined) grouped.set(value, column);
       return column;
     });
+    const [relation, keys] = groupingSets
+      ? [binder.relation, columns]
+      : withGroupingKeys(select, binder.relation, columns);
+    binder.relation = relation;
     requireComparable(select, keys);
-    bindGroups(setsOf(select, keys) ?? [[...correlationKeys(correlation, select), ...keys]], aggregates, binder);
+    const caseless = values.flatMap((value, index) =>
+      keys[index] === columns[index] || value.type === "field of all"
+        ? []
+        : { value, column: columns[index] as Column },
+    );
+    const sets = setsOf(select, keys) ?? [[...correlationKeys(correlation, select), ...keys]];
+    bindGroups(sets, aggregates, binder, caseless);
     if (groupBy.length === 0 && correlation.keys.length > 0) correlation = { ...correlation, hasEmptyGroup: true };
   }
   for (const condition of binder.conditions(having))
@@ -105,17 +117,18 @@ export function bindSelect(
     ownOrder.map((each, index) => ({ ...each, column: binder.sortKeyOf(orderBy[index] ?? select, each.column) }));
   const order = distinct === "rows" ? ownOrder : ownOrder.length > 0 ? bindOrder() : binder.order;
   const distinctOn = distinctValues.map(resultOf);
-  requireComparable(select, distinct === "rows" ? fields.map(({ column }) => column) : distinctOn);
+  const compared = distinct === "rows" ? fields.map(({ column }) => column) : distinctOn;
+  requireComparable(
+    select,
+    compared.filter(({ type }) => !isCitext(type)),
+  );
   if (distinct === undefined || correlation.hasEmptyGroup)
     return { relation: binder.relation, fields, order, correlation };
   const outerKeys = correlationKeys(correlation, select);
-  if (distinct !== "rows")
-    return {
-      relation: firstRows(binder.relation, [...outerKeys, ...distinctOn], order, 1)[0],
-      fields,
-      order,
-      correlation,
-    };
+  if (distinct !== "rows") {
+    const [relation, keys] = withGroupingKeys(select, binder.relation, distinctOn);
+    return { relation: firstRows(relation, [...outerKeys, ...keys], order, 1)[0], fields, order, correlation };
+  }
   const columns = fields.map(({ column }) => column);
   const hidden = orderBy[order.findIndex(({ column }) => !columns.includes(column))];
   if (hidden !== undefined)
@@ -124,7 +137,7 @@ export function bindSelect(
       "With SELECT DISTINCT, ORDER BY can only have columns of the result.",
       "invalid_column_reference",
     );
-  binder.relation = aggregate(binder.relation, [...outerKeys, ...columns]);
+  binder.relation = distinctRows(select, binder.relation, columns, outerKeys);
   const distinctOrder = bindOrder();
   return { relation: binder.relation, fields, order: distinctOrder, correlation };
 }

@@ -3,6 +3,7 @@
 import { StatementError } from "../../statement-error.ts";
 import { bigintType, booleanType } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
+import { isCitext } from "../expressions/types.ts";
 import { countFold } from "../functions/folds.ts";
 import type { SetOperation, ValuesList } from "../parser/query-tree.ts";
 import { aggregate, singleRow, unionAll } from "../relations/build.ts";
@@ -17,7 +18,7 @@ import {
   tupleType,
   unifyScalars,
 } from "../relations/scalar.ts";
-import { requireComparable } from "./comparable.ts";
+import { distinctRows, requireComparable } from "./comparable.ts";
 import { ExpressionBinder } from "./expression-binder.ts";
 import type { BindContext, BoundTable, Field } from "./scope.ts";
 
@@ -45,8 +46,12 @@ export function bindSetOperation(node: SetOperation, left: BoundTable, right: Bo
     nestedNames,
     column: columns[index] as Column,
   }));
-  if (operator !== "UNION" || !isAll) requireComparable(node, columns);
-  if (operator === "UNION") return { relation: isAll ? union.input : aggregate(union.input, columns), fields };
+  if (operator !== "UNION" || !isAll)
+    requireComparable(
+      node,
+      columns.filter(({ type }) => operator !== "UNION" || !isCitext(type)),
+    );
+  if (operator === "UNION") return { relation: isAll ? union.input : distinctRows(node, union.input, columns), fields };
 
   const calls = union.columns.slice(-2).map((mark) => ({
     column: { name: "count(*)", type: bigintType },

@@ -68,8 +68,9 @@ test("a view follows age(date) with the clock", async () => {
   assert.equal(await select(service, "SELECT years FROM ages"), "26");
 });
 
-test("a citext is compared, joined, sorted and matched without its case, and is not grouped", async () => {
+test("a citext is compared, joined, sorted, grouped and matched without its case", async () => {
   const service = open();
+  const spellings = "(VALUES ('a'::citext, 1), ('A', 2), ('b', 3)) v (email, n)";
   runStatements(service, "UPDATE users SET n = 4 WHERE email = 'BO@X.ORG'");
   for (const [text, expected] of [
     ["SELECT n FROM users WHERE email = 'ann@X.org' OR email IN ('BO@x.org', 'other') ORDER BY n", "1 4"],
@@ -83,7 +84,18 @@ test("a citext is compared, joined, sorted and matched without its case, and is 
     ],
     ["SELECT n FROM users JOIN (VALUES ('ZOE@X.ORG'::citext)) v (email) USING (email)", "3"],
     ["SELECT lower(email), length(email) FROM users WHERE email LIKE 'a%' AND email ~ '^ANN'", "ann@x.org,9"],
-    ["SELECT email FROM users GROUP BY email", "0A000"],
+    ["SELECT n FROM users WHERE email = 'ann@X.org'::text", ""],
+    ["SELECT n FROM users WHERE email = 'ann@X.org'::citext", "1"],
+    ["SELECT n FROM users WHERE email OPERATOR(public.=) 'ann@X.org'::public.citext", "1"],
+    [
+      `SELECT email, count(*) FROM ${spellings} GROUP BY email HAVING email = 'a' OR count(*) = 1 ORDER BY 1`,
+      "A,2 b,1",
+    ],
+    [`SELECT upper(email), min(email::text) FROM ${spellings} GROUP BY email, email ORDER BY email`, "A,A B,b"],
+    [`SELECT DISTINCT email FROM ${spellings} ORDER BY email`, "A b"],
+    [`SELECT DISTINCT ON (email) n FROM ${spellings} ORDER BY email, n DESC`, "2 3"],
+    [`SELECT email FROM ${spellings} UNION SELECT 'B' ORDER BY 1`, "A B"],
+    [`SELECT email FROM ${spellings} GROUP BY ROLLUP (email)`, "0A000"],
     ["SELECT strpos(email, 'a') FROM users", "0A000"],
   ] as const)
     assert.equal(await select(service, text), expected, text);

@@ -33,7 +33,10 @@ function nonNullKeyOf(type: SqlType, use: ComparisonUse): ((value: never) => Sql
   if (use === "order" && type.collation !== undefined) return type.collation;
   if (isCitext(type)) {
     if (use !== "grouping") return lower;
-    throw conditionError("feature_not_supported", "Values of the type citext cannot be grouped. Use lower(…).");
+    throw conditionError(
+      "feature_not_supported",
+      "A citext cannot be grouped in an array, a row, grouping sets, INTERSECT or EXCEPT. Use lower(…).",
+    );
   }
   switch (type.isExact && type.variant) {
     case "opaque":

@@ -228,7 +228,8 @@ class StandardCompiler implements ExpressionCompiler {
     const type = this.#resolveType(node.to);
     if (type === types.numeric || type === numericType) return cast(value, numericTypeOf(value, type.isExact));
     if (!isPostgresql(this.context)) return cast(value, type);
-    return cast(shiftedFor(value, type, this.context.castZone), withZone(exactType(type), zoneOfSession(this.context)));
+    const target = withZone(exactType(type), zoneOfSession(this.context));
+    return { ...cast(shiftedFor(value, type, this.context.castZone), target), isCast: true };
   }
 
   #resolveType(type: DataType): SqlType {

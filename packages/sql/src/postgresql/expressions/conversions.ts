@@ -133,6 +133,11 @@ export function comparedType(values: readonly CompiledExpression[]): SqlType {
   }
   const variants = values.filter((value) => !isUntyped(value)).map((value) => value.type?.variant);
   if (type.variant === "float4" && variants.some((each) => each !== "float4")) return types.double;
+  if (
+    isCitext(type) &&
+    values.some((value) => value.isCast && typeName(value.type) === "text" && !isCitext(value.type))
+  )
+    return types.text;
   if (type.variant === "varchar" && values.some(({ infer }) => infer !== undefined)) return types.text;
   if (!variants.includes("char") || !isCharacterType(type)) return type;
   return withCollationOf(values, variants.includes(undefined) ? types.text : postgresqlTypes.bpchar);
