@@ -8,6 +8,9 @@ import { databaseName, formatType, type SystemObjects, schemaOids } from "./syst
 
 const yesIf = (isSo: boolean | undefined): string => (isSo ? "YES" : "NO");
 const tablesIn = ({ classes }: SystemObjects): Class[] => [...classes.values()].filter(({ kind }) => kind !== "i");
+/** Metabase adds the columns of materialized views from `pg_attribute`, and would have each twice. */
+const hasColumnsIn = ({ kind }: Class, properties: ReadonlyMap<string, string>): boolean =>
+  kind !== "m" || !properties.get("application_name")?.startsWith("Metabase");
 const namesOf = ({ schema, name }: Class) => ({ table_catalog: databaseName, table_schema: schema, table_name: name });
 export const isWritable = ({ source }: Class): boolean => source?.isReadOnly === false && source.envelope === undefined;
 
@@ -38,28 +41,30 @@ export const informationSchema: readonly SystemClass[] = [
     `table_catalog table_schema table_name column_name ordinal_position:int4 column_default is_nullable data_type
     character_maximum_length:int4 numeric_precision:int4 numeric_scale:int4 datetime_precision:int4 collation_name
     udt_catalog udt_schema udt_name is_identity identity_generation is_generated generation_expression is_updatable`,
-    (objects) =>
-      tablesIn(objects).flatMap((table) =>
-        table.attributes.map((column, at) => {
-          const type = objects.typeOf(column.type);
-          return {
-            ...namesOf(table),
-            ...sizesOf(column.type),
-            column_name: column.name,
-            ordinal_position: at + 1,
-            [column.isComputed ? "generation_expression" : "column_default"]: column.expression,
-            is_nullable: yesIf(!column.isNotNull),
-            data_type: type.item ? "ARRAY" : type.labels ? "USER-DEFINED" : formatType(type),
-            udt_catalog: databaseName,
-            udt_schema: type.schema,
-            udt_name: type.name,
-            is_identity: yesIf(column.isIdentity),
-            identity_generation: column.isIdentity ? "BY DEFAULT" : null,
-            is_generated: column.isComputed ? "ALWAYS" : "NEVER",
-            is_updatable: yesIf(isWritable(table)),
-          };
-        }),
-      ),
+    (objects, properties) =>
+      tablesIn(objects)
+        .filter((table) => hasColumnsIn(table, properties))
+        .flatMap((table) =>
+          table.attributes.map((column, at) => {
+            const type = objects.typeOf(column.type);
+            return {
+              ...namesOf(table),
+              ...sizesOf(column.type),
+              column_name: column.name,
+              ordinal_position: at + 1,
+              [column.isComputed ? "generation_expression" : "column_default"]: column.expression,
+              is_nullable: yesIf(!column.isNotNull),
+              data_type: type.item ? "ARRAY" : type.labels ? "USER-DEFINED" : formatType(type),
+              udt_catalog: databaseName,
+              udt_schema: type.schema,
+              udt_name: type.name,
+              is_identity: yesIf(column.isIdentity),
+              identity_generation: column.isIdentity ? "BY DEFAULT" : null,
+              is_generated: column.isComputed ? "ALWAYS" : "NEVER",
+              is_updatable: yesIf(isWritable(table)),
+            };
+          }),
+        ),
   ),
   defineRelation("information_schema.table_constraints", `${keyColumns} constraint_type`, (objects) =>
     primaryKeysIn(objects).map(({ names }) => ({ ...names, constraint_type: "PRIMARY KEY" })),

@@ -28,6 +28,16 @@ test("the columns of a table have PostgreSQL's names and types", async () => {
   );
 });
 
+test("information_schema has the columns of a view, except for Metabase, which adds them itself", async () => {
+  runStatements(service, "CREATE MATERIALIZED VIEW ids AS SELECT id FROM t");
+  const text = "SELECT table_name FROM information_schema.columns WHERE column_name = 'id' ORDER BY 1";
+  assert.equal(await select(text), "Other | ids | t");
+  service.properties.set("application_name", "Metabase v0.56.3");
+  assert.equal(await select(text), "Other | t");
+  service.properties.delete("application_name");
+  runStatements(service, "DROP MATERIALIZED VIEW ids");
+});
+
 test("a regclass shows its name, and converts to its OID and back", async () => {
   assert.equal(
     await select(`SELECT '"Other"'::regclass::oid::regclass, to_regclass('other'), 'int4'::regtype, pg_typeof(1.5)`),
