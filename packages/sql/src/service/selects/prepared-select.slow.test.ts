@@ -53,6 +53,7 @@ test("set_config changes the session in each run, and not when it is prepared", 
   const change = await prepare("SELECT set_config('application_name', 'shop', false)");
   assert.deepEqual([await run(current), await run(change), await run(current)], ["", "shop", "shop"]);
   await assert.rejects(run(await prepare("SELECT current_setting('nothing')")), /nothing/);
+  await assert.rejects(run(await prepare("SELECT set_config('samsa.sql.dialect', 'auto', false)")), /always has/);
 });
 
 test("now() advances from run to run", async (t) => {

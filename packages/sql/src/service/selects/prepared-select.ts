@@ -32,7 +32,7 @@ import type { SqlServiceState } from "../service-state.ts";
 import { ChangedColumnsError, isSameForDrivers } from "../sessions/changed-columns.ts";
 import { awaitOwnWrites, ownRowsOptions, waitDeadlineOf } from "../sessions/own-writes.ts";
 import { admitRepeatableRead } from "../sessions/repeatable-read.ts";
-import { changeSetting } from "../sessions/session-settings.ts";
+import { changeDriverSetting } from "../sessions/session-settings.ts";
 import { requireUsableSession, stateOfSession, transactionClockOf } from "../sessions/session-state.ts";
 import { createStatementLog } from "../sessions/statement-log.ts";
 import type { SelectOptions } from "./start-select.ts";
@@ -245,7 +245,7 @@ async function createPlan(
       principal: user?.principal,
       connection: {
         processId: session.processId,
-        changeSetting: (name, value, isLocal) => changeSetting(name, value, { session, isLocal }),
+        changeSetting: (name, value, isLocal) => changeDriverSetting(name, value, { session, isLocal }),
         delay(ms) {
           delay.ms += ms;
         },

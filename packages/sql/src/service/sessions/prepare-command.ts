@@ -7,7 +7,6 @@ import { QueryParameters } from "../../expressions/parameters.ts";
 import { readTokens } from "../../parser/lexer.ts";
 import { conditionError } from "../../parser/sql-state.ts";
 import { runInSlices, wrapSteps } from "../../parser/work-steps.ts";
-import { isDialectSetting } from "../../settings/settings.ts";
 import { postgresqlVersion } from "../../settings/statement-version.ts";
 import { withSqlErrors } from "../../statement-error.ts";
 import { isTransactionEnd } from "../../statements/postgresql/session-control.ts";
@@ -25,7 +24,7 @@ import { ChangedColumnsError } from "./changed-columns.ts";
 import { controlSession } from "./control-session.ts";
 import { entityTableOf } from "./entity-rows.ts";
 import { executeWrite } from "./execute-write.ts";
-import { changeSetting, showSetting } from "./session-settings.ts";
+import { changeDriverSetting, showSetting } from "./session-settings.ts";
 import { requireUsableSession, stateOfSession, transactionClockOf } from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
 
@@ -152,9 +151,7 @@ function executeSet(
   notify: StatementRunOptions["onNotice"],
 ): string {
   const [name, value] = [propertyNameOf(statement), statement.type === "set" ? statement.value.value : undefined];
-  if (!isDialectSetting(name)) changeSetting(name, value, { session, notify, isLocal: statement.scope === "local" });
-  else if (value !== undefined && value.toLowerCase() !== "postgresql")
-    throw conditionError("cant_change_runtime_param", "The session of a driver always has the dialect postgresql.");
+  changeDriverSetting(name, value, { session, notify, isLocal: statement.scope === "local" });
   return value === undefined ? "RESET" : "SET";
 }
 

@@ -3,7 +3,7 @@
 import { conditionError } from "../../parser/sql-state.ts";
 import { findZone } from "../../postgresql/expressions/times.ts";
 import { findPostgresqlSetting, postgresqlSettingOf, postgresqlSettings } from "../../settings/postgresql-settings.ts";
-import { settingNameError, settingValueError, settingValueOf } from "../../settings/settings.ts";
+import { isDialectSetting, settingNameError, settingValueError, settingValueOf } from "../../settings/settings.ts";
 import type { ShowSetting } from "../../statements/postgresql/session-control.ts";
 import { propertyNameOf } from "../../statements/settings.ts";
 import type { Session, StatementRunOptions } from "../engine.ts";
@@ -16,6 +16,8 @@ interface SettingChange {
 }
 
 const settingsMax = 300;
+/** Of a refused value. */
+const shownLengthMax = 200;
 const isolationSettings = ["transaction_isolation", "default_transaction_isolation"];
 
 /** Undefined resets the setting. Throws if the name or the value is refused. */
@@ -39,6 +41,13 @@ export function changeSetting(
     return;
   } else if (!locals.has(name)) locals.set(name, session.properties.get(name));
   putProperty(session, name, value);
+}
+
+/** For SET and `set_config` of a driver, whose session keeps its dialect. */
+export function changeDriverSetting(name: string, value: string | undefined, change: SettingChange): void {
+  if (!isDialectSetting(name)) changeSetting(name, value, change);
+  else if (value !== undefined && value.toLowerCase() !== "postgresql")
+    throw conditionError("cant_change_runtime_param", "The session of a driver always has the dialect postgresql.");
 }
 
 function changeIsolation(session: Session, isolation: Isolation): void {
@@ -66,7 +75,10 @@ export function checkedSetting(name: string, value: string): string {
     throw conditionError("cant_change_runtime_param", `${setting.name} cannot be changed.`);
   const normalized = setting.normalize(postgresqlSettings.has(name) ? value.trim() : value);
   if (normalized === undefined)
-    throw conditionError("invalid_parameter_value", `${setting.name} supports ${setting.allowed}, not '${value}'.`);
+    throw conditionError(
+      "invalid_parameter_value",
+      `${setting.name} supports ${setting.allowed}, not '${value.slice(0, shownLengthMax)}'.`,
+    );
   if (name === "timezone") findZone(normalized);
   return normalized;
 }
