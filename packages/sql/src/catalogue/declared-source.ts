@@ -67,14 +67,19 @@ export function withDeclaration(source: DataSource, declaration: CreateSource, c
   const columns = source.columns.map((column, index): SourceColumn => {
     const definition = declaration.columns[index];
     if (definition === undefined) return column;
-    const { computed, isNotNull = false, default: initial } = definition;
+    const { computed, isNotNull = false, default: initial, firstNumber } = definition;
     if (computed !== undefined) return computedColumn(column, computed, source, context);
     // A default is computed in the session that writes the row.
     if (typeof initial === "object")
       compileAssignment(initial.expression, column.type, [], { ...context, castZone: undefined });
     if (initial === "identity" && (source.kind === "STREAM" || !["INT", "BIGINT"].includes(column.type.kind)))
       throw new StatementError(definition, "Only an integer column of a table can be serial or an identity.");
-    return { ...column, ...(isNotNull && { isNotNull }), ...(initial && { default: initial }) };
+    return {
+      ...column,
+      ...(isNotNull && { isNotNull }),
+      ...(initial && { default: initial }),
+      ...(firstNumber && { firstNumber }),
+    };
   });
   return { ...source, columns, declaration };
 }

@@ -98,6 +98,8 @@ export interface SourceColumn {
   readonly type: SqlType;
   readonly role: SourceColumnRole;
   readonly isNotNull?: boolean;
+  /** The lowest number that a serial column gives out, unless that is 1. */
+  readonly firstNumber?: number;
   readonly default?: ColumnDefinition["default"];
   /** Set for the role `computed`. The row is laid out as in `ReadStep`. */
   readonly compute?: (row: Row) => SqlValue;

@@ -128,7 +128,7 @@ export function* numberRows(
 ): WriteSteps<void> {
   const missing = inserted.filter((values) => !values.has(column.name));
   if (missing.length === 0) return;
-  const above = highestNumber(inserted.map((values) => values.get(column.name)));
+  const above = highestNumber([(column.firstNumber ?? 1) - 1, ...inserted.map((values) => values.get(column.name))]);
   const [first] = yield { type: "numbers", column: column.name, count: missing.length, above };
   let next = first?.[0] as bigint;
   yield* mapInSteps(missing, (values) =>

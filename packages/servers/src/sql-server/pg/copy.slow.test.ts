@@ -226,6 +226,16 @@ suite("COPY", () => {
     }
   });
 
+  test("an identity begins at its START, which a dump adds later, and continues after the loaded rows", async () => {
+    await run(`CREATE TABLE invoices (id int NOT NULL, body text);
+      ALTER TABLE invoices ALTER COLUMN id ADD GENERATED ALWAYS AS IDENTITY (START WITH 5000 INCREMENT BY 1 NO MINVALUE)`);
+    assert.equal(await load("COPY invoices (body) FROM STDIN", `${"x".repeat(1000)}\n`.repeat(200)), "COPY 200");
+    await run("ALTER TABLE invoices ADD PRIMARY KEY (id); INSERT INTO invoices (body) VALUES ('')");
+    assert.equal(await rowsOf("SELECT min(id), max(id), count(*) FROM invoices"), "5000\t5200\t201\n");
+    const stepped = "CREATE TABLE odd (id int GENERATED ALWAYS AS IDENTITY (INCREMENT BY 2))";
+    assert.match(await client.send(query(stepped)), /^E:/);
+  });
+
   test("a load whose client sends nothing ends at its statement_timeout", async () => {
     const responses = await client.send(query("SET statement_timeout = 200; COPY keyed FROM STDIN"));
     assert.match(responses, /E:57014 Z:I$/);
