@@ -85,7 +85,7 @@ export async function requireTableHistory(
     const loss = describeDeletedOffsets(old.stored.startOffsets, now.offsets[topic]);
     if (loss !== undefined)
       throw new Error(
-        `${name} would lose rows: the topic ${topic} ${loss}, and a new copy is read from it. Set its cleanup.policy to compact, and write the rows again, as with samsa connect snapshot. Then run REFRESH TABLE ${name} WITH (${historyLossProperty} = true), and repeat other changes.`,
+        `${name} would lose rows: the topic ${topic} ${loss}, and a new copy is read from it. Remove its retention with retention.ms=-1, and write the rows again, as with samsa connect snapshot. Then run REFRESH TABLE ${name} WITH (${historyLossProperty} = true), and repeat other changes.`,
       );
   }
   return now;
