@@ -73,6 +73,7 @@ export function defineSource(
     ...(window === undefined ? {} : { window }),
     ...timestampColumnOf(properties),
     ...(ownsTopic && { ownsTopic }),
+    ...(given.omittedColumns && { omittedColumns: given.omittedColumns }),
     ...(kind === "TABLE" &&
       (properties.retentionMs ?? properties.cleanupPolicy) !== undefined && { hasStatedCleanup: true }),
   };

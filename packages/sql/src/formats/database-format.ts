@@ -76,6 +76,7 @@ interface ValueReaderOptions extends ReaderOptions {
   /** The indexes of the value columns that a view reads. The others are NULL, and their changes are no loss. */
   readonly watched?: readonly number[] | undefined;
   readonly formerColumns?: FormerColumns | undefined;
+  readonly omittedColumns?: readonly string[] | undefined;
 }
 
 /** The names that only older records have, each with its current one; undefined for a column that is gone. */
@@ -198,7 +199,7 @@ function withFormerNames(
 function changedRowReader(
   { keys, columns, declared }: Readonly<Record<"keys" | "columns" | "declared", readonly FormatColumn[]>>,
   isWrapped: boolean,
-  { types, notes, isStream, isPostgresql = false, watched, formerColumns }: ValueReaderOptions,
+  { types, notes, isStream, isPostgresql = false, watched, formerColumns, omittedColumns = [] }: ValueReaderOptions,
 ): ChangedRowReader {
   const isRead = (_: unknown, index: number): boolean => watched?.includes(index) !== false;
   const unread = [...keys, ...columns.filter((column, index) => !isRead(column, index))].map(({ name }) => name);
@@ -207,7 +208,7 @@ function changedRowReader(
   const former = isReadAgain ? [...(formerColumns?.keys() ?? [])] : [];
   // Only the order of the records shows whether such a column is gone, which the view's watch finds out.
   if (isReadAgain && isPostgresql && watched !== undefined) former.push(...columns.map(({ name }) => name));
-  const ignored = [operationColumnName, ...unread, ...former].map((name) => name.toUpperCase());
+  const ignored = [operationColumnName, ...unread, ...former, ...omittedColumns].map((name) => name.toUpperCase());
   const failures = new Map<string, string>();
   const guard = guardOf(types, notes, (index, loss) => failures.set(columns[index]?.name ?? "", loss));
   const { losses, firstMeanings } = notes;

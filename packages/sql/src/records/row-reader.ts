@@ -194,6 +194,7 @@ function decodersOf(
         isPostgresql: source.declaration !== undefined,
         watched,
         formerColumns: source.formerColumns,
+        omittedColumns: source.omittedColumns,
       }),
     };
   const report = (loss: string): void => void notes.losses.add(loss);

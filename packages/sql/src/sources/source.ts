@@ -21,6 +21,8 @@ export interface DataSource {
   readonly envelope?: ChangeEnvelopeKind | undefined;
   /** The columns that its database has renamed or dropped. */
   readonly formerColumns?: FormerColumns | undefined;
+  /** Those of OMIT_COLUMNS, in upper case. */
+  readonly omittedColumns?: readonly string[];
   /** The source has an envelope, or is the result of a query over such a source, directly or not. */
   readonly isOfDatabase?: true;
   /** Its declaration has RETENTION_MS or CLEANUP_POLICY, so rows that expire are intended. */

@@ -8,6 +8,7 @@ import {
   type CatalogueStatement,
 } from "../../catalogue/apply-statement.ts";
 import { createFunctionRegistry } from "../../expressions/calls/registry.ts";
+import { SourceChangeDecoder } from "../../records/source-changes.ts";
 import { postgresqlVersion, syntaxOf } from "../../settings/statement-version.ts";
 import { printStatement } from "../../statements/print-statement.ts";
 import { parseStatements } from "../../statements/read-statements.ts";
@@ -132,6 +133,24 @@ test("a secret that is renamed or misspelled is not imported, and one that is dr
   assert.equal(await run(`${importAll} OPTIONS (omit_columns 'users.hash')`), "");
   assert.equal(await run(`${importAll} OPTIONS (omit_columns '')`), "users.hash is no longer left out.");
   assert.equal(await columnsOf("users"), "id integer, n bigint, hash text");
+});
+
+test("a left-out column is not taken for the former name of a new one", async () => {
+  const { service, define, run } = open();
+  define("public.users", { id: "integer", password: "text", note: "text" });
+  await run(`${importAll} OPTIONS (omit_columns 'users.password')`);
+  const lossesOf = (after: object): string[] => {
+    const reasons: string[] = [];
+    const source = service.catalogue.sources.get("USERS") ?? assert.fail();
+    const record = { ...recordOf(JSON.stringify({ op: "c", source: {}, after })), key: Buffer.from('{"id":1}') };
+    new SourceChangeDecoder({ source }, ({ reason }) => reasons.push(reason)).changeOf(record, {
+      partition: 0,
+      offset: 0,
+    });
+    return reasons;
+  };
+  assert.deepEqual(lossesOf({ id: 1, password: "secret" }), []);
+  assert.match(lossesOf({ id: 1, password: "secret", remark: "" }).join(), /no column reads remark\./);
 });
 
 test("the CREATE that a stopped view advises keeps a table's copy, indexes and left-out columns", async () => {

@@ -145,8 +145,8 @@ function migrate(
     return [{ ...column, dataType: next.dataType }];
   });
   if ([...added].some(({ role }) => role !== undefined)) refuse(`The key of ${table} has changed`);
-  const { omittedColumns: secrets = [] } = readSourceProperties(old.declaration?.properties ?? []);
   for (const column of added)
-    if (isOmitted(column, secrets)) notices.push(`${table}.${column.name.written} is no longer left out.`);
+    if (isOmitted(column, old.omittedColumns ?? []))
+      notices.push(`${table}.${column.name.written} is no longer left out.`);
   return { columns: [...kept, ...added], notices };
 }
