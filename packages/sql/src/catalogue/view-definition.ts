@@ -13,7 +13,7 @@ import { versionsOfView } from "./view-versions.ts";
 
 export const historyLossProperty = "ALLOW_HISTORY_LOSS";
 
-export const isHistoryLossProperty = ({ name }: WithClauseProperty): boolean =>
+const isHistoryLossProperty = ({ name }: WithClauseProperty): boolean =>
   name.name.toUpperCase() === historyLossProperty;
 
 export function allowsHistoryLoss(
