@@ -105,6 +105,9 @@ suite("the PostgreSQL port", () => {
     const { port } = await ports.open({ engine });
     using client = await RawPgClient.open(port);
     assert.equal(await client.send(parse("s", "SELECT x"), bind("", "s"), execute(), sync), "1 2 N D:a C:SELECT 1 Z:I");
+    // On a busy machine the connection's turn would end, which sends the responses so far.
+    const nowMs = performance.now();
+    t.mock.method(performance, "now", () => nowMs);
     const { mock } = t.mock.method(Socket.prototype, "write");
     await client.send(...Array.from({ length: 50 }, () => [bind("", "s"), execute()]).flat(), sync);
     assert.equal(mock.calls.filter((call) => (call.this as Socket).localPort === port).length, 1);
