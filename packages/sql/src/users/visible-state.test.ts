@@ -39,6 +39,7 @@ async function stateOfAnn(topics: readonly string[]) {
   const all = {
     catalogue: { sources, queries: new Map() },
     queries: new Map(),
+    tables: { copies: new Map() },
     applyOptions: () => ({ formats: { registry } }),
   };
   return { sources, state: await stateVisibleToUser(all as never, { principal: "User:ann", kafka } as never) };

@@ -1,7 +1,13 @@
 /** The second half of GROUP BY. It adds the partial results of combine.ts to the stored groups. */
 
 import { messageOf } from "@samsa/env";
-import { type Accumulator, type CountedValue, type Fold, foldOf, initialState } from "../../postgresql/functions/accumulator.ts";
+import {
+  type Accumulator,
+  type CountedValue,
+  type Fold,
+  foldOf,
+  initialState,
+} from "../../postgresql/functions/accumulator.ts";
 import { type Change, ChangeSet } from "../../storage/change-set.ts";
 import { ExpiryIndex } from "../../storage/expiry-index.ts";
 import { groupPrefix } from "../../storage/operator-store.ts";
