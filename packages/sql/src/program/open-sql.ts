@@ -9,10 +9,10 @@
 
 import { checkCall } from "@samsa/client/internals";
 import { functions } from "../generated/calls.ts";
-import { createLiveQuery, type LiveQuery } from "../live-client/live-query.ts";
-import { realTimers } from "../live-client/protocol.ts";
-import { SharedQueries } from "../live-client/shared-queries.ts";
-import { type BuiltQuery, type SqlFragment, sqlTextOf } from "../live-client/sql-text.ts";
+import { createLiveQuery, type LiveQuery } from "../live/live-query.ts";
+import { realTimers } from "../live/protocol.ts";
+import { SharedQueries } from "../live/shared-queries.ts";
+import { type BuiltQuery, type SqlFragment, sqlTextOf } from "../live/sql-text.ts";
 import { printTextLiteral } from "../parser/names.ts";
 import type { AppliedChange } from "../service/apply/changes.ts";
 import type { Session } from "../service/engine.ts";

@@ -1,8 +1,8 @@
 /** The interface for servers, prompts and programs: a service that executes statements and runs queries. */
 
 import type { ProblemSource } from "@samsa/health/problems";
-import type { LiveStatement } from "../live/statement-costs.ts";
-import type { LiveSource } from "../live-client/protocol.ts";
+import type { LiveSource } from "../live/protocol.ts";
+import type { LiveStatement } from "../subscriptions/statement-costs.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { ApplyEvent } from "./apply/changes.ts";

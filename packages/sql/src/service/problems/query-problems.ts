@@ -11,7 +11,7 @@ import {
 } from "@samsa/health/problems";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import type { ServiceEpochs } from "../../epochs/service-epochs.ts";
-import type { ViewWarning } from "../../live-client/protocol.ts";
+import type { ViewWarning } from "../../live/protocol.ts";
 import { defaultSpelling } from "../../parser/names.ts";
 import type { ProcessingError } from "../../records/graph-context.ts";
 import type { RunningQuery } from "../../running/running-query.ts";

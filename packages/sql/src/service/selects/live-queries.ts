@@ -5,22 +5,7 @@ import { permittedTopics, type SourceFault } from "@samsa/client/internals";
 import { foregroundSliceMs, messageOf, sleep, TimeSlice } from "@samsa/env";
 import { createPlanContext } from "../../catalogue/apply-statement.ts";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
-import { createRowEncoder } from "../../live/encode-rows.ts";
-import { isLivePlan, type LivePlan, planLiveQuery } from "../../live/live-plan.ts";
-import { parseSelect, type WrittenSelect } from "../../live/parse-select.ts";
-import { CostlyQueryError } from "../../live/refusals.ts";
-import { type RerunPlan, RerunPlans } from "../../live/rerun-plans.ts";
-import { RerunQuery, type ResultListener } from "../../live/rerun-query.ts";
-import {
-  type LiveStatement,
-  type StatementCost,
-  StatementCosts,
-  textWithoutValues,
-} from "../../live/statement-costs.ts";
-import { followView } from "../../live/subscriber.ts";
-import { type FollowOptions, liveRowsMax, runSubscription } from "../../live/subscription.ts";
-import { followChanges } from "../../live/view-changes.ts";
-import { withoutFrontier } from "../../live-client/frontier.ts";
+import { withoutFrontier } from "../../live/frontier.ts";
 import {
   type Failure,
   type FreshEpoch,
@@ -33,7 +18,7 @@ import {
   type SqlText,
   type Update,
   type ViewWarning,
-} from "../../live-client/protocol.ts";
+} from "../../live/protocol.ts";
 import { SqlError } from "../../parser/sql-error.ts";
 import { sqlStateOf } from "../../parser/sql-state.ts";
 import type { PlannedStandardSelect, SelectContext } from "../../reads/select/plan-select.ts";
@@ -44,6 +29,21 @@ import { versionOfSession } from "../../settings/statement-version.ts";
 import { timeZoneOf } from "../../settings/time-zone.ts";
 import type { DataSource } from "../../sources/source.ts";
 import { withSqlErrors } from "../../statement-error.ts";
+import { createRowEncoder } from "../../subscriptions/encode-rows.ts";
+import { isLivePlan, type LivePlan, planLiveQuery } from "../../subscriptions/live-plan.ts";
+import { parseSelect, type WrittenSelect } from "../../subscriptions/parse-select.ts";
+import { CostlyQueryError } from "../../subscriptions/refusals.ts";
+import { type RerunPlan, RerunPlans } from "../../subscriptions/rerun-plans.ts";
+import { RerunQuery, type ResultListener } from "../../subscriptions/rerun-query.ts";
+import {
+  type LiveStatement,
+  type StatementCost,
+  StatementCosts,
+  textWithoutValues,
+} from "../../subscriptions/statement-costs.ts";
+import { followView } from "../../subscriptions/subscriber.ts";
+import { type FollowOptions, liveRowsMax, runSubscription } from "../../subscriptions/subscription.ts";
+import { followChanges } from "../../subscriptions/view-changes.ts";
 import { requirePermissions } from "../../users/require-permissions.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../../users/visible-state.ts";
 import { entryBytes } from "../../values/value-bytes.ts";

@@ -5,7 +5,7 @@ import { isLoaded } from "../epochs/log-tails.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { StepRecords } from "../epochs/step-records.ts";
 import type { TrackedView } from "../epochs/tracked-view.ts";
-import { Frontier } from "../live-client/frontier.ts";
+import { Frontier } from "../live/frontier.ts";
 import { relationOfSource } from "../planning/read-source.ts";
 import { explainWait } from "../reads/views/fresh-reads.ts";
 import { SourceChangeDecoder } from "../records/source-changes.ts";

@@ -6,7 +6,7 @@
 import assert from "node:assert";
 import { allSteps } from "../dataflow/steps.ts";
 import { QueryParameters } from "../expressions/parameters.ts";
-import type { ResultColumn, SqlText } from "../live-client/protocol.ts";
+import type { ResultColumn, SqlText } from "../live/protocol.ts";
 import type { FunctionCall } from "../parser/expression-tree.ts";
 import { SqlError } from "../parser/sql-error.ts";
 import type { SyntaxNode } from "../parser/tree.ts";

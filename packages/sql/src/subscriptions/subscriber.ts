@@ -9,8 +9,8 @@
  */
 import assert from "node:assert";
 import type { ViewProgress } from "@samsa/client/internals";
-import type { EpochRange, ResultEpochs } from "../live-client/frontier.ts";
-import { LiveError, type ResultProgress } from "../live-client/protocol.ts";
+import type { EpochRange, ResultEpochs } from "../live/frontier.ts";
+import { LiveError, type ResultProgress } from "../live/protocol.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
 import { runStandardPull } from "../reads/select/pull.ts";
 import { withScanReader } from "../reads/select/scan-rows.ts";

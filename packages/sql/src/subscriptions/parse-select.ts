@@ -1,5 +1,5 @@
 /** Parses the text of a live query, or of a one-off read of a client. */
-import { LiveError, type QueryText } from "../live-client/protocol.ts";
+import { LiveError, type QueryText } from "../live/protocol.ts";
 import type { Token } from "../parser/lexer.ts";
 import { type Parameter, parseSqlTemplate } from "../statements/template.ts";
 import type { StandardSelect } from "../statements/views.ts";

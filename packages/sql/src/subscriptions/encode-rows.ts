@@ -1,5 +1,5 @@
 /** Rows in JSON, from which a client makes the values that the driver `pg` returns by default. */
-import type { ResultColumn, ValueForm } from "../live-client/protocol.ts";
+import type { ResultColumn, ValueForm } from "../live/protocol.ts";
 import { jsonOf, textOf } from "../postgresql/expressions/texts.ts";
 import { distinctNames } from "../reads/select/distinct-names.ts";
 import { partsOf } from "../values/intervals.ts";

@@ -1,5 +1,5 @@
 /** Why a query cannot be live, and what would help. */
-import { LiveError } from "../live-client/protocol.ts";
+import { LiveError } from "../live/protocol.ts";
 import { defaultSpelling } from "../parser/names.ts";
 import { quoteName } from "../postgresql/parser/words.ts";
 import { adviseIndexes } from "../reads/access/index-advice.ts";
