@@ -274,11 +274,13 @@ scenario("a TRUNCATE takes several transactions, also across a kill, and an inde
   assert.equal(await sql.fresh("SELECT n FROM t WHERE id = 20999"), "20999");
   const [copy] = sql.on("one").tableCopies.values();
   const building = sql.run("CREATE INDEX ON t (n)");
-  await sql.node.until("a part is built", () => copy?.longWork?.indexes[0]?.[1] === 10_000);
+  // A single part can end between two looks.
+  const isPart = (rows = 0): boolean => rows > 0 && rows < 21_000;
+  await sql.node.until("a part is built", () => isPart(copy?.longWork?.indexes[0]?.[1]));
   await building;
   await sql.start("two");
   await Promise.all([change(0, "t"), change(5)]);
-  await sql.node.until("a part is deleted", () => copy?.longWork?.rows === 11_000);
+  await sql.node.until("a part is deleted", () => isPart(copy?.longWork?.rows));
   sql.kill("one");
   assert.equal(await sql.fresh("SELECT id FROM t WHERE n >= 0"), "5");
   assert.equal(await sql.fresh("SELECT id FROM t"), "5");
