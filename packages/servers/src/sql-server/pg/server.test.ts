@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { Socket } from "node:net";
 import { after, before, suite, test } from "node:test";
-import { createRealWorld } from "@samsa/env";
+import { createRealWorld, silentLogger } from "@samsa/env";
 import type { PreparedStatement } from "@samsa/sql";
 import { bind, execute, message, parse, query, RawPgClient, startup, sync } from "../testing/raw-pg-client.ts";
 import { startPgPorts } from "../testing/test-pg-port.ts";
@@ -107,7 +107,7 @@ suite("the PostgreSQL port", () => {
     using client = await RawPgClient.open(port);
     assert.equal(await client.send(parse("s", "SELECT x"), bind("", "s"), execute(), sync), "1 2 N D:a C:SELECT 1 Z:I");
     // On a busy machine the connection's turn would end, which sends the responses so far.
-    const frozenMs = createRealWorld().clock.monotonicMs();
+    const frozenMs = createRealWorld({ logger: silentLogger }).clock.monotonicMs();
     t.mock.method(performance, "now", () => frozenMs);
     const { mock } = t.mock.method(Socket.prototype, "write");
     await client.send(...Array.from({ length: 50 }, () => [bind("", "s"), execute()]).flat(), sync);
