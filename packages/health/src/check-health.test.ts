@@ -4,6 +4,8 @@ import { test } from "node:test";
 import { KafkaError } from "@samsa/client";
 import { checkHealth } from "./check-health.ts";
 import { checkNodeErase, checkNodeStop } from "./checks/node-stop.ts";
+import { createProblem, silentSourceProblem } from "./problems/problem.ts";
+import { ownedBy } from "./problems/problem-source.ts";
 import type { ClusterState, ConfigEntry, PartitionState, QuorumDescription } from "./state/cluster-state.ts";
 
 const nowMs = 1_000_000;
@@ -221,4 +223,26 @@ test("a failed link is a finding unless its target is down", () => {
   };
   assert.deepEqual(codesWith(100), ["node-down", "link-failed"]);
   assert.deepEqual(codesWith(5000), ["node-down"]);
+});
+
+test("the stored tables behind one silent connector share their notices, and each view keeps its own", () => {
+  const problemsOf = (name: string, connector: string) =>
+    ownedBy({ kind: "query", name }, [silentSourceProblem(connector), createProblem("view-stale", "", "It is old.")]);
+  const tables = Array.from({ length: 50 }, (_, at) => problemsOf(`TABLE_T${at}_${at}`, "shop")).flat();
+  const others = [problemsOf("TABLE_X_60", "crm"), problemsOf("CTAS_V_61", "shop")].flat();
+  // Each server reports them.
+  const findings = checkHealth(stateWith({}), { problems: [...tables, ...others, ...tables] });
+  assert.deepEqual(
+    findings.map(({ code, problems = [] }) => `${code} ${problems[0]?.owner.name} ${problems.length}`).sort(),
+    [
+      "source-silent CTAS_V_61 1",
+      "source-silent TABLE_T0_0 50",
+      "source-silent TABLE_X_60 1",
+      "view-stale CTAS_V_61 1",
+      "view-stale TABLE_T0_0 51",
+    ],
+  );
+  const { cause = "", problems = [] } = findings.find((each) => each.problems?.length === 50) ?? {};
+  assert.match(cause, /^The query TABLE_T0_0: .*\n.*connector shop.*\n.* TABLE_T1_1, .* TABLE_T5_5 and 44 more\b.*$/);
+  assert.equal(new Set(problems.map(({ owner }) => owner.name)).size, 50);
 });

@@ -2,7 +2,7 @@
 import { readableDuration } from "@samsa/env";
 import { type ProblemCode, problemKinds } from "../problems/catalogue.ts";
 import { canAcknowledge, mergeProblems } from "../problems/problem.ts";
-import { ownedBy } from "../problems/problem-source.ts";
+import { type OwnedProblem, ownedBy } from "../problems/problem-source.ts";
 import type { ClusterState, ServerWorkloads } from "../state/cluster-state.ts";
 import { createFinding, type HealthFinding } from "./finding.ts";
 import { quoteShellArgument } from "./formatting.ts";
@@ -64,16 +64,32 @@ export function checkConnectorsQueriesAndTables({
 const codesOfStates: readonly ProblemCode[] = ["connector-failed", "query-failed", "table-lagging"];
 const shownDetailsMax = 5;
 
+/** A connector that stands still gives these to each of its stored tables, whose queries are named like TABLE_T_5. */
+const isSharedByTables = ({ owner, code }: OwnedProblem): boolean =>
+  (code === "source-silent" || code === "view-stale") && owner.kind === "query" && /^TABLE_.+_\d+$/s.test(owner.name);
+
+function findingKeyOf(problem: OwnedProblem): string {
+  const { owner, code, subject, service } = problem;
+  return JSON.stringify(isSharedByTables(problem) ? { code, subject, service } : [owner.kind, code, owner.name]);
+}
+
+function describeOtherTables(names: readonly string[]): string[] {
+  const rest = names.length - shownDetailsMax;
+  const more = rest > 0 ? ` and ${rest} more, which samsa health --json lists` : "";
+  return names.length === 0 ? [] : [`This also affects ${names.slice(0, shownDetailsMax).join(", ")}${more}.`];
+}
+
 /** Several servers can report the same problem. */
 export function checkProblems({ problems: all = [] }: ServerWorkloads): HealthFinding[] {
-  const groups = Map.groupBy(all, ({ owner, code }) => `${owner.kind} ${code} ${owner.name}`);
+  const groups = Map.groupBy(all, findingKeyOf);
   return [...groups.values()].flatMap((group) => {
     const [first] = group;
     if (first === undefined || (codesOfStates.includes(first.code) && first.service === undefined)) return [];
     const { owner, code, severity } = first;
     const { text } = problemKinds[code];
     const remedy = problemKinds[code].remedy.replaceAll("NAME", () => quoteShellArgument(owner.name));
-    const problems = ownedBy(owner, mergeProblems(group));
+    const byOwner = Map.groupBy(group, (each) => each.owner.name);
+    const problems = [...byOwner].flatMap(([name, own]) => ownedBy({ ...owner, name }, mergeProblems(own)));
     const details = [...new Set(problems.flatMap((each) => each.details))];
     const more =
       details.length > shownDetailsMax ? [`samsa health --json lists ${details.length - shownDetailsMax} more.`] : [];
@@ -82,6 +98,7 @@ export function checkProblems({ problems: all = [] }: ServerWorkloads): HealthFi
       `The ${owner.kind} ${owner.name}${place}: ${text}`,
       ...details.slice(0, shownDetailsMax),
       ...more,
+      ...describeOtherTables([...byOwner.keys()].slice(1)),
     ].join("\n");
     const command = `samsa health acknowledge ${owner.kind} ${quoteShellArgument(owner.name)} --code ${code}`;
     const fields = canAcknowledge(first)
