@@ -57,7 +57,7 @@ type Goal = () => void;
 /** The streams and tables have all their columns. Throws StatementError if there is no way. */
 export function planChanges(all: readonly InSession[], options: PlanOptions): Step[] {
   const creates = inDependencyOrder(all.filter(isCreate));
-  const [views, indexes] = [withType("create view", creates), withType("create index", all)];
+  const [views, indexes] = [withType("create view", creates), declaredIndexesOf(all)];
   const drops = options.drop ? findDrops(all, options) : [];
   const reachGoals = (plan: Plan, target?: Catalogue): Plan => {
     const outdated = target === undefined ? [] : findOutdatedIndexes(options, target);
@@ -85,6 +85,15 @@ export function planChanges(all: readonly InSession[], options: PlanOptions): St
     new Plan(withoutDeclared(views, creates, indexes, options.catalogue), options),
   );
   return reachGoals(new Plan(options.catalogue, options), target).steps;
+}
+
+/** An import that creates a table again names the indexes that it had. The file's own have precedence. */
+function declaredIndexesOf(all: readonly InSession[]): InSession<CreateIndex>[] {
+  const indexes = withType("create index", all);
+  const isKept = ({ statement }: InSession<CreateIndex>): boolean =>
+    statement.isImported === true && statement.name !== undefined;
+  const names = indexes.flatMap((each) => (isKept(each) ? [] : (each.statement.name?.name ?? [])));
+  return indexes.filter((each) => !isKept(each) || !names.includes(each.statement.name?.name ?? ""));
 }
 
 /** The cheaper ones come first. */

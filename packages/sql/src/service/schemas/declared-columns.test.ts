@@ -16,6 +16,7 @@ import { queryFinalRows } from "../../testing/final-rows.ts";
 import { openTestService } from "../../testing/open-test-service.ts";
 import { rowToJson } from "../../values/json-text.ts";
 import { formatPostgresqlType } from "../../values/postgresql-types.ts";
+import { planChanges } from "../apply/plan-changes.ts";
 import type { ConnectorTable } from "../statements/connect-api.ts";
 import { declareConnectorTables } from "./connector-tables.ts";
 import { findRecordWarnings } from "./record-warnings.ts";
@@ -65,6 +66,17 @@ function open({ createsTopics = false } = {}) {
     },
     write(...values: string[]): void {
       for (const value of values) service.write("s", recordOf(value));
+    },
+    /** Returns the statements that `samsa sql apply` would run. */
+    async planFile(text: string): Promise<string[]> {
+      const { catalogue, properties } = service;
+      const context = { catalogue, applyOptions, sendToConnect, clock, listTopics };
+      const parsed = parseStatements(text, syntaxOf(service));
+      const all = (await Promise.all(parsed.map((each) => declareConnectorTables(each, context)))).flat();
+      return planChanges(
+        all.map((statement) => ({ statement, properties: new Map(properties) })),
+        { catalogue, optionsOf: () => applyOptions, isStopped: () => false, drop: false, principal: undefined },
+      ).map(({ statement }) => printStatement(statement));
     },
     /** Returns the notices. */
     async run(text: string): Promise<string> {
@@ -116,6 +128,27 @@ test("an import with stored takes the plain indexes, and leaves out secrets also
   assert.equal(await columnsOf("users"), "id integer, team integer, Born text");
   await run(`${importAll} OPTIONS (stored 'false')`);
   assert.equal(indexes(), undefined);
+});
+
+test("a stored table that is created again for another key keeps the indexes whose columns remain", async () => {
+  const { service, define, alter, run, columnsOf, planFile } = open();
+  const defineUsers = (columns: Record<string, string>): void => {
+    define("public.users", { team: "integer", Born: "text", ...columns });
+    alter("public.users", { indexes: [[{ name: "team", descending: false, nulls_first: false }]] });
+  };
+  const indexes = () => service.catalogue.sources.get("USERS")?.stored?.indexes.map(({ id: _, ...index }) => index);
+  defineUsers({ id: "integer", old: "text" });
+  await run(`${importAll} OPTIONS (stored 'true'); CREATE INDEX "By birth" ON users ("Born" DESC NULLS LAST, team)`);
+  const before = indexes();
+  await run("CREATE INDEX ON users (old)");
+  defineUsers({ id: "bigint" });
+  const planned = async (more = "") => (await planFile(`${importAll}; ${more}`)).filter((text) => /birth/.test(text));
+  assert.match(String(await planned()), /^CREATE INDEX .*"Born" DESC NULLS LAST, "team"\)$/);
+  const declared = 'CREATE INDEX "By birth" ON users ("Born")';
+  assert.deepEqual(await planned(declared), [declared]);
+  await run(importAll);
+  assert.match(await columnsOf("users"), /id bigint/);
+  assert.deepEqual([indexes(), before?.length], [before, 2]);
 });
 
 test("a secret that is renamed or misspelled is not imported, and one that is dropped delays nothing", async () => {

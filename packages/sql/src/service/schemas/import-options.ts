@@ -1,9 +1,9 @@
 /** What the options of IMPORT FOREIGN SCHEMA add to a table: properties, and the indexes of a stored one. */
 import { indexesMax } from "../../catalogue/indexes.ts";
-import { printAsWritten } from "../../parser/names.ts";
+import { printAsWritten, printIdentifier } from "../../parser/names.ts";
 import type { Identifier, WithClauseProperty } from "../../parser/tree.ts";
 import { isIndexable } from "../../postgresql/binding/condition-bounds.ts";
-import { type DataSource, sortedKeyOf } from "../../sources/source.ts";
+import { type DataSource, sortedKeyOf, type ViewIndex } from "../../sources/source.ts";
 import { readSourceProperties, splitNames, withProperties } from "../../sources/source-properties.ts";
 import { StatementError } from "../../statement-error.ts";
 import type { CreateSource } from "../../statements/create-source.ts";
@@ -62,25 +62,42 @@ export function importedPropertiesOf(
   return withProperties(others, names.length === 0 ? properties : [...properties, own]);
 }
 
-/** They have no names, since those of a database need not be unique here. One that the key's order covers is left out. */
-export function importedIndexesOf(table: DefinedTable, on: Identifier, source: DataSource): CreateIndex[] {
+/**
+ * The database's indexes have no names, since those need not be unique here. One that the key's order covers is left
+ * out. `kept` are those of the table that this one replaces.
+ */
+export function importedIndexesOf(
+  table: DefinedTable,
+  on: Identifier,
+  source: DataSource,
+  kept: readonly ViewIndex[] = [],
+): CreateIndex[] {
   const key = sortedKeyOf(source);
-  const statements = (source.stored ? (table.indexes ?? []) : []).flatMap((index): CreateIndex[] => {
-    const columns = index.flatMap(({ name, descending, nulls_first }) => {
+  const ofDatabase = (table.indexes ?? []).map((index) => ({
+    name: undefined,
+    columns: index.map((each) => ({ name: each.name, isDescending: each.descending, areNullsFirst: each.nulls_first })),
+  }));
+  const lists = new Set<string>();
+  const statements = (source.stored ? [...kept, ...ofDatabase] : []).flatMap((index): CreateIndex[] => {
+    const columns = index.columns.flatMap(({ name, ...order }) => {
       const at = source.columns.findIndex((each) => each.name.toUpperCase() === name.toUpperCase());
       const [column, declared] = [source.columns[at], source.declaration?.columns[at]];
       if (column === undefined || declared === undefined || !isIndexable(column.type)) return [];
-      return { name: declared.name, isDescending: descending, areNullsFirst: nulls_first };
+      return { name: declared.name, ...order };
     });
     const isOfKey = columns.every(({ name, isDescending }, at) => name.name === key[at] && !isDescending);
-    if (columns.length < index.length || isOfKey) return [];
-    const list = columns.map(({ name, isDescending, areNullsFirst }) => {
-      const nulls = areNullsFirst === isDescending ? "" : ` NULLS ${areNullsFirst ? "FIRST" : "LAST"}`;
-      return `${printAsWritten(name)}${isDescending ? " DESC" : ""}${nulls}`;
-    });
-    const text = `CREATE INDEX ON ${printAsWritten(on)} (${list.join(", ")})`;
+    const list = columns
+      .map(({ name, isDescending, areNullsFirst }) => {
+        const nulls = areNullsFirst === isDescending ? "" : ` NULLS ${areNullsFirst ? "FIRST" : "LAST"}`;
+        return `${printAsWritten(name)}${isDescending ? " DESC" : ""}${nulls}`;
+      })
+      .join(", ");
+    if (columns.length < index.columns.length || (index.name === undefined && (isOfKey || lists.has(list)))) return [];
+    lists.add(list);
+    const name = index.name === undefined ? undefined : { name: index.name, at: on.at };
+    const text = `CREATE INDEX ${name ? `IF NOT EXISTS ${printIdentifier(name)} ` : ""}ON ${printAsWritten(on)} (${list})`;
     const flags = { isUnique: false, ifNotExists: true, isPartial: false, isImported: true } as const;
-    return [{ type: "create index", name: undefined, on, ...flags, columns, text, at: on.at }];
+    return [{ type: "create index", name, on, ...flags, columns, text, at: on.at }];
   });
   return statements.slice(0, indexesMax);
 }

@@ -89,9 +89,8 @@ function declare(
   const asNew = withDefinedColumns(create, table, empty);
   // It throws for columns that no table can have.
   const source = findSource(name, applyStatement(asNew, empty, applyOptions).catalogue);
-  const indexes = importedIndexesOf(table, name, source);
   try {
-    return [withDefinedColumns(create, table, catalogue), ...indexes];
+    return [withDefinedColumns(create, table, catalogue), ...importedIndexesOf(table, name, source)];
   } catch (error) {
     if (!(error instanceof StatementError) || old === undefined) throw error;
     if (isUsed(old, catalogue)) throw error;
@@ -99,7 +98,7 @@ function declare(
     return [
       { type: "drop source", kind: "TABLE", isIfExists: true, name, isTopicDeleted: false, at },
       asNew,
-      ...indexes,
+      ...importedIndexesOf(table, name, source, old.stored?.indexes),
     ];
   }
 }

@@ -18,7 +18,7 @@ export interface CreateIndex extends SyntaxNode {
   readonly isPartial: boolean;
   /** Undefined if it has an expression or another method. Tables accept these, and skip them. */
   readonly columns: readonly IndexedColumn[] | undefined;
-  /** It is that of a database's table, so it is expected to exist after the first import. */
+  /** An import creates it, so it is expected to exist after the first one. */
   readonly isImported?: true;
   readonly text: string;
 }
