@@ -14,25 +14,33 @@ import {
   type SourceFeeder,
   unchanged,
 } from "../stages/source-feeder.ts";
+import { outdatedPositionOf } from "./table-rows.ts";
 
 interface DecodedRecord {
   readonly change: RowChange;
   readonly row: Row;
   /** The names of the columns with a bad value. */
   readonly bad: readonly string[];
+  /** Set if the row of a database lacks the field of a column. */
+  readonly lacksColumn?: boolean | undefined;
 }
 
 const none: readonly never[] = [];
 
-/** The step's columns are those of the table, and then the offset. */
-export function createTableFeeder({ step, emit }: ScanInlet, log: ProcessingLog): SourceFeeder {
+/**
+ * The step's columns are those of the table, and then the offset. `defer` gets the errors of a row that lacks a column,
+ * as from before a rename. They count only if no later record replaces such rows.
+ */
+export function createTableFeeder({ step, emit }: ScanInlet, log: ProcessingLog, defer: ProcessingLog): SourceFeeder {
   const { source, columns, key = [] } = step;
   const errors: ProcessingError[] = [];
   const decode = createDecoder(source, (error) => void errors.push(error));
   return (record, origin) => {
     const decoded = decode(record, origin);
+    const isOutdated = errors.length > 0 && decoded?.lacksColumn === true;
     // A bad value is reported by the reads of its column, and only while its row exists.
-    if (errors.length > 0) for (const error of errors.splice(0)) if (!decoded?.bad.length) log(error);
+    if (errors.length > 0)
+      for (const error of errors.splice(0)) if (!decoded?.bad.length) (isOutdated ? defer : log)(error);
     if (decoded === undefined) return;
     const { change, bad } = decoded;
     const [{ partition }, { timestamp }] = [origin, record];
@@ -40,7 +48,7 @@ export function createTableFeeder({ step, emit }: ScanInlet, log: ProcessingLog)
     if (change.key === null) return;
     const row = change.row && pickColumns(change.row, columns);
     const kept = row?.includes(unchanged) ? [...row.keys()].filter((index) => row[index] === unchanged) : none;
-    row?.push(bad.length === 0 ? null : positionsOf(bad, source));
+    row?.push(bad.length > 0 ? positionsOf(bad, source) : isOutdated ? [outdatedPositionOf(source)] : null);
     emit([pickColumns(decoded.row, key), partition, timestamp, row, kept] satisfies TableRecord, 1);
   };
 }
@@ -63,7 +71,8 @@ function createDecoder(
     if (change === undefined) return source.envelope === undefined ? salvage(record, origin) : undefined;
     const { fits, failedColumns, lastRow: row } = decoder;
     if (change === "truncate" || change.row === null) return { change, row, bad: none };
-    if (failedColumns.length === 0 && !fits?.some(({ state }) => state === "unfit")) return { change, row, bad: none };
+    if (failedColumns.length === 0 && !fits?.some(({ state }) => state === "unfit"))
+      return { change, row, bad: none, lacksColumn: fits?.some(({ state, isKey }) => state === "missing" && !isKey) };
     const unfit = fits?.flatMap(({ name, isKey, state }) => (state === "unfit" && !isKey ? name : [])) ?? [];
     return { change, row, bad: [...unfit, ...failedColumns.map((index) => names[index] as string)] };
   };

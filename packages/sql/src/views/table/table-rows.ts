@@ -7,6 +7,7 @@
  */
 
 import type { Version, VersionStore } from "../../dataflow/operators/latest-rows.ts";
+import type { DataSource } from "../../sources/source.ts";
 import type { OperatorStore, StoreEntry } from "../../storage/operator-store.ts";
 import { sortKey } from "../../storage/sort-keys.ts";
 import type { StoreLayout } from "../../storage/store-layout.ts";
@@ -23,6 +24,9 @@ const deletionsPrefix = "\x03";
 const badCountsKey = "\x04";
 
 export const badColumnsOf = (row: Row): readonly number[] | null => row.at(-1) as readonly number[] | null;
+
+/** A row with a deferred error lists this as a bad column, and so is counted. No read has that position. */
+export const outdatedPositionOf = ({ columns }: Pick<DataSource, "columns">): number => columns.length + 1;
 
 /** By the position of the column. */
 export const badCountsIn = (store: Pick<OperatorStore, "get">): readonly number[] =>

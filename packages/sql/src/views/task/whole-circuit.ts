@@ -9,7 +9,7 @@ import { timestampOfRow, type Work } from "../../dataflow/operators/operator.ts"
 import { currentResult } from "../../dataflow/operators/result-rows.ts";
 import { storeNames } from "../../dataflow/steps.ts";
 import { timestampText } from "../../postgresql/expressions/times.ts";
-import type { ProcessingLog } from "../../records/graph-context.ts";
+import type { ProcessingError, ProcessingLog } from "../../records/graph-context.ts";
 import { loadRecordSchemas } from "../../records/row-reader.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
 import type { TransactionBudget } from "../../storage/backlog.ts";
@@ -32,7 +32,7 @@ import {
 import type { ViewHost } from "../stages/stage-operator.ts";
 import { encodeViewRecord, type ViewRecordFormat } from "../stages/view-records.ts";
 import { createTableFeeder } from "../table/table-feeder.ts";
-import { badCountsIn } from "../table/table-rows.ts";
+import { badCountsIn, outdatedPositionOf } from "../table/table-rows.ts";
 import { type BadValues, type Cut, clockSkewMsMax } from "./cuts.ts";
 import { ResultStore } from "./result-store.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
@@ -65,6 +65,8 @@ export const publishing: { readonly rowsMax: number; readonly bytesMax: number }
 /** What one transaction computes of a large step. The rows are those of one operator. */
 const computing = { rowsMax: 250_000, msMax: 5000 };
 
+const deferredErrorsMax = 10;
+
 export class WholeCircuit {
   /** Undefined if the rows never change. They are written to the topic at once then. */
   readonly result: ResultStore | undefined;
@@ -79,6 +81,8 @@ export class WholeCircuit {
   readonly #context: WholeTaskContext;
   readonly #circuit: Circuit;
   readonly #budget: TransactionBudget;
+  /** Those of a stored table's rows in this step, by their reasons. */
+  readonly #deferredErrors = new Map<string, ProcessingError>();
   /** The last reading of the clock, which a backlog does not need for each row. */
   #nowMs = 0;
 
@@ -175,6 +179,7 @@ export class WholeCircuit {
     const { result } = this;
     const bytesMax = this.writtenBytes + publishing.bytesMax;
     let rows = 0;
+    this.#logDeferredErrors();
     if (this.#view.format === undefined && result?.areChangesStored) result.storeUndoLog();
     for (const [key, change] of (this.#view.format && result?.changes(afterKey)) ?? []) {
       const [before, after] = [
@@ -219,6 +224,20 @@ export class WholeCircuit {
     }
   }
 
+  #defer(error: ProcessingError): void {
+    const known = this.#deferredErrors.get(error.reason);
+    if (known !== undefined || this.#deferredErrors.size < deferredErrorsMax)
+      this.#deferredErrors.set(error.reason, { ...error, rows: (known?.rows ?? 0) + 1 });
+  }
+
+  #logDeferredErrors(): void {
+    if (this.#deferredErrors.size === 0 || this.result === undefined) return;
+    const { target, log } = this.#view;
+    if (badCountsIn(this.result)[outdatedPositionOf(target)])
+      for (const error of this.#deferredErrors.values()) log(error);
+    this.#deferredErrors.clear();
+  }
+
   get #rowWatermarkMs(): number {
     const timeMs = Math.max(this.watermarkMs, this.#context.inputs.recordWatermarkMs);
     return timeMs < 0 ? Number.NEGATIVE_INFINITY : timeMs;
@@ -228,7 +247,7 @@ export class WholeCircuit {
     const { plan, log } = this.#view;
     const feeders = sources.map(([source, scans]) =>
       this.#view.target.stored
-        ? createTableFeeder(scans[0] as ScanInlet, log)
+        ? createTableFeeder(scans[0] as ScanInlet, log, (error) => this.#defer(error))
         : createSourceFeeder(source, scans, log, this.#view.guard),
     );
     const [timed, scans = []] = sources.find(([, all]) => all.some(({ step }) => step.isTimed)) ?? [];
