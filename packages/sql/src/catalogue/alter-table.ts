@@ -6,9 +6,9 @@ import type { PlanContext } from "../planning/plan-context.ts";
 import { matchingName } from "../postgresql/binding/scope.ts";
 import { columnsWithRole, type DataSource, isGeneratedKey, readOnlyReason, type ViewIndex } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
-import type { CreateSource } from "../statements/create-source.ts";
+import { type CreateSource, hasStoredProperty } from "../statements/create-source.ts";
 import type { AlterTable, TableChange } from "../statements/postgresql/alter-table.ts";
-import { withPrimaryKey } from "../statements/postgresql/columns.ts";
+import { withKeyOrder, withPrimaryKey } from "../statements/postgresql/columns.ts";
 import type { StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, findSource, queriesUsingSource, tryFindSource, withMapEntry } from "./catalogue.ts";
 import { alterSource } from "./change-source.ts";
@@ -53,7 +53,7 @@ export function alterTable(
   const open = changes.filter(
     (change) => !renameOf(change).some(([from, to]) => isFollowing && !exists(from) && exists(to)),
   );
-  const columns = open.reduce(applyChange, old.declaration.columns);
+  const columns = applyChanges(old.declaration, open);
   if (columns === old.declaration.columns && renames.size === 0) return { catalogue, message };
   const source = withFormerColumns(
     // A constraint could refer to another column afterwards. The next import declares it again.
@@ -130,7 +130,15 @@ export function requireUnused(source: DataSource, catalogue: Catalogue, node: Sy
     );
 }
 
-export function applyChange(columns: readonly ColumnDefinition[], change: TableChange): readonly ColumnDefinition[] {
+export function applyChanges(create: CreateSource, changes: readonly TableChange[]): readonly ColumnDefinition[] {
+  return changes.reduce((before, change) => {
+    const columns = applyChange(before, change);
+    if (change.type !== "key") return columns;
+    return withKeyOrder(columns, hasStoredProperty(create.properties) ? change.columns : []);
+  }, create.columns);
+}
+
+function applyChange(columns: readonly ColumnDefinition[], change: TableChange): readonly ColumnDefinition[] {
   if (change.type === "key")
     return withPrimaryKey(columns, change.columns, (node, reason) => {
       throw new StatementError(node, `${reason}.`);

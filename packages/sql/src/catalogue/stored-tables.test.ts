@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { postgresqlVersion } from "../settings/statement-version.ts";
+import { sortedKeyOf } from "../sources/source.ts";
+import { printSourceDefinition } from "../statements/print-source.ts";
 import { openTestService, runStatements } from "../testing/open-test-service.ts";
 
 function open() {
@@ -60,4 +62,24 @@ test("what cannot be stored or refreshed is refused with its remedy", () => {
   service.version = 3;
   const older = "CREATE TABLE x (id INT PRIMARY KEY, n INT) WITH (KAFKA_TOPIC = 'x', FORMAT = 'JSON', STORED = true);";
   assert.throws(() => run(older), /STORED needs the dialect postgresql/);
+});
+
+test("only a stored table keeps the order of its PRIMARY KEY, and another order needs a new copy", () => {
+  const { service, run, stored } = open();
+  const source = (name: string) => service.catalogue.sources.get(name) ?? assert.fail(name);
+  const columns = "(a int, b int, PRIMARY KEY (b, a))";
+  run(`CREATE TABLE plain ${columns}; CREATE TABLE kept ${columns} WITH (STORED = true)`);
+  assert.equal(
+    printSourceDefinition(source("PLAIN")),
+    "CREATE TABLE plain (a integer PRIMARY KEY, b integer PRIMARY KEY)",
+  );
+  run("ALTER TABLE kept RENAME b TO c");
+  assert.match(printSourceDefinition(source("KEPT")), /\(a integer, c integer, PRIMARY KEY \(c, a\)\)/);
+  assert.deepEqual(sortedKeyOf(source("KEPT")), ["C", "A"]);
+  run("CREATE TABLE late (a int, b int) WITH (STORED = true); ALTER TABLE late ADD PRIMARY KEY (b, a)");
+  assert.deepEqual(sortedKeyOf(source("LATE")), ["B", "A"]);
+  const { id } = stored("LATE") ?? assert.fail();
+  run("CREATE OR REPLACE TABLE late (a int, b int, PRIMARY KEY (a, b)) WITH (STORED = true)");
+  assert.deepEqual([sortedKeyOf(source("LATE")), stored("LATE")?.id === id], [["A", "B"], false]);
+  assert.deepEqual(stored("LATE")?.formers, []);
 });

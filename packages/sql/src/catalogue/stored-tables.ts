@@ -9,6 +9,7 @@ import { isPostgresql, postgresqlVersion } from "../settings/statement-version.t
 import {
   columnsWithRole,
   type DataSource,
+  declaredKeyOf,
   isStoredTable,
   type StoredTable,
   type TableCopy,
@@ -172,6 +173,7 @@ function identityOf(source: DataSource): string {
     source.topic,
     source.envelope,
     columnsWithRole(source, "key").map((key) => [key.name, key.type]),
+    declaredKeyOf(source),
   ]);
 }
 

@@ -12,6 +12,8 @@ export interface ColumnDefinition extends SyntaxNode {
   readonly role?: ColumnRole | undefined;
   /** This and the following only exist in the dialect `postgresql`. */
   readonly isNotNull?: boolean;
+  /** Its position in the PRIMARY KEY (…) of a stored table. The records' keys have the order of the columns. */
+  readonly keyPosition?: number | undefined;
   /** A serial column has `identity`. */
   readonly default?: WrittenExpression | "identity" | undefined;
   /** The START of an identity, unless that is 1. */
@@ -50,6 +52,13 @@ export function takeRole(reader: TokenReader): ColumnRole | undefined {
   if (reader.takeWord("HEADERS")) return "HEADERS";
   if (!reader.takeWord("HEADER")) return undefined;
   return { header: reader.inParentheses(() => reader.takeKind("text") ?? reader.fail()) };
+}
+
+/** The columns of a PRIMARY KEY whose order is declared; undefined if it is not. */
+export function orderedKeyOf(columns: readonly ColumnDefinition[]): ColumnDefinition[] | undefined {
+  const key = columns.filter(({ role }) => role === "PRIMARY KEY");
+  if (key.every(({ keyPosition }) => keyPosition === undefined)) return undefined;
+  return key.sort((one, other) => (one.keyPosition ?? columns.length) - (other.keyPosition ?? columns.length));
 }
 
 /** With a leading space; empty without columns. */

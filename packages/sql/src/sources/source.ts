@@ -2,7 +2,7 @@
 
 import type { FormerColumns } from "../formats/database-format.ts";
 import type { FormatSettings } from "../formats/row-format.ts";
-import type { ColumnDefinition } from "../parser/columns.ts";
+import { type ColumnDefinition, orderedKeyOf } from "../parser/columns.ts";
 import type { CreateSource, SourceKind } from "../statements/create-source.ts";
 import type { StatementAuthor } from "../users/user.ts";
 import type { SqlType } from "../values/sql-type.ts";
@@ -86,7 +86,13 @@ export function indexesOf({ view, stored }: DataSource): readonly ViewIndex[] {
 
 /** The names of the columns by which its stored rows are sorted. */
 export function sortedKeyOf(source: DataSource): readonly string[] {
-  return source.stored ? columnsWithRole(source, "key").map(({ name }) => name) : (source.view?.sortedBy ?? []);
+  return source.stored ? declaredKeyOf(source) : (source.view?.sortedBy ?? []);
+}
+
+/** The names of the key's columns, in the order of a stored table's PRIMARY KEY. Records have them as the columns are. */
+export function declaredKeyOf(source: DataSource): readonly string[] {
+  const ordered = orderedKeyOf(source.declaration?.columns ?? []);
+  return ordered?.map(({ name }) => name.name) ?? columnsWithRole(source, "key").map(({ name }) => name);
 }
 
 /** For messages about something that follows epochs. */

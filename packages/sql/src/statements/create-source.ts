@@ -5,8 +5,8 @@
  */
 
 import { printSelect, readSelect, type SelectStatement } from "../ksqldb/parser/select.ts";
-import { type ColumnDefinition, printColumnDefinition, readColumnDefinition } from "../parser/columns.ts";
-import { printAsWritten, printProperties, readProperties } from "../parser/names.ts";
+import { type ColumnDefinition, orderedKeyOf, printColumnDefinition, readColumnDefinition } from "../parser/columns.ts";
+import { printAsWritten, printIdentifier, printProperties, readProperties } from "../parser/names.ts";
 import type { TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../parser/tree.ts";
 import { refuseUnsupported, takePhrase } from "../postgresql/parser/words.ts";
@@ -16,6 +16,7 @@ import {
   readColumn,
   tryReadDatabaseUnique,
   tryReadTableConstraint,
+  withKeyOrder,
   withPrimaryKey,
 } from "./postgresql/columns.ts";
 import { inOwnDialect, readCatalogueName } from "./postgresql/parts.ts";
@@ -65,7 +66,7 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
   const isIfNotExists = reader.takeWord("IF", "NOT", "EXISTS");
   const name = readCatalogueName(reader);
   const hasElements = reader.isSymbol("(");
-  const elements: ReturnType<typeof readElements> = hasElements
+  const { key = [], ...elements }: ReturnType<typeof readElements> = hasElements
     ? inOwnDialect(reader, (own) => readElements(own, kind))
     : { columns: [] };
   if (reader.isPostgresql) refuseUnsupported(reader, ["PARTITION BY", "PARTITION OF", "INHERITS"]);
@@ -86,12 +87,17 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
     isIfNotExists,
     name,
     ...elements,
+    ...(hasStoredProperty(properties) && { columns: withKeyOrder(elements.columns, key) }),
     ...(notices.length > 0 && { notices: [...(elements.notices ?? []), ...notices] }),
     properties,
     ...query,
   };
   return reader.isPostgresql && !isQuery ? withDefaultTopic(create) : create;
 }
+
+/** Only then does the log have the order of the PRIMARY KEY. Other declarations have the text of 0.10. */
+export const hasStoredProperty = (properties: readonly WithClauseProperty[]): boolean =>
+  properties.some(({ name }) => name.name.toUpperCase() === "STORED");
 
 /** PostgreSQL would copy the rows once. Only EMIT shows that ksqlDB's statement is meant. */
 function requireEmit(reader: TokenReader): void {
@@ -114,7 +120,7 @@ function withDefaultTopic(create: WithoutTextRange<CreateSource>): WithoutTextRa
 function readElements(
   reader: TokenReader,
   kind: SourceKind,
-): Pick<CreateSource, "columns" | "watermark" | "uniqueKeys" | "notices"> {
+): Pick<CreateSource, "columns" | "watermark" | "uniqueKeys" | "notices"> & { readonly key?: readonly Identifier[] } {
   const unenforced: string[] = [];
   const readElement = () =>
     reader.isPostgresql
@@ -126,8 +132,8 @@ function readElements(
     reader.refuse("only a stream can have a WATERMARK", watermark.at.start);
   if (second !== undefined) reader.refuse("a stream can have only one WATERMARK", second.at.start);
   let columns = elements.filter((element) => "dataType" in element);
-  for (const key of elements) {
-    if (!Array.isArray(key) || key.length === 0) continue;
+  const keys = elements.filter((element): element is Identifier[] => Array.isArray(element) && element.length > 0);
+  for (const key of keys) {
     if (columns.some(({ role }) => role === "PRIMARY KEY"))
       reader.refuse("a table can have only one PRIMARY KEY", key[0]?.at.start);
     columns = withPrimaryKey(columns, key, ({ at }, reason) => reader.refuse(reason, at.start));
@@ -135,6 +141,7 @@ function readElements(
   const uniqueKeys = elements.flatMap((element) => ("unique" in element ? [element.unique] : []));
   return {
     columns,
+    key: keys[0] ?? [],
     ...(watermark && { watermark }),
     ...(uniqueKeys.length > 0 && { uniqueKeys }),
     ...(unenforced.length > 0 && { notices: noticesOfUnenforced(unenforced) }),
@@ -142,8 +149,10 @@ function readElements(
 }
 
 export function printCreateSource(create: CreateSource): string {
+  const key = orderedKeyOf(create.columns);
   const elements = [
-    ...create.columns.map(printColumnDefinition),
+    ...create.columns.map((each) => printColumnDefinition(key?.includes(each) ? { ...each, role: undefined } : each)),
+    ...(key ? [`PRIMARY KEY (${key.map(({ name }) => name.token ?? printIdentifier(name)).join(", ")})`] : []),
     ...(create.uniqueKeys ?? []).map(printDatabaseUnique),
   ];
   if (create.watermark !== undefined) elements.push(printWatermark(create.watermark));

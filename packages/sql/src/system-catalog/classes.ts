@@ -6,7 +6,7 @@ import { defaultSpelling } from "../parser/names.ts";
 import { relationOfSource, windowColumnNames } from "../planning/read-source.ts";
 import { spellingOfColumn } from "../postgresql/binding/sources.ts";
 import { notNullColumns } from "../postgresql/relations/not-null.ts";
-import { type DataSource, type IndexColumn, isGeneratedKey } from "../sources/source.ts";
+import { type DataSource, declaredKeyOf, type IndexColumn, isGeneratedKey } from "../sources/source.ts";
 import { bigintType, type SqlType } from "../values/sql-type.ts";
 
 export interface Class {
@@ -102,8 +102,7 @@ function indexesOf(table: Class, source: DataSource): Class[] {
   const index = (name: string, kind: "primary" | "unique" | "plain", attributes: Attribute[]): Class[] =>
     attributes.length === 0 ? [] : [{ schema: "public", name, kind: "i", attributes, source, index: { table, kind } }];
   if (source.kind === "STREAM") return [];
-  const keyNames = source.columns.filter(({ role }) => role === "key").map(({ name }) => name);
-  const key = [...keyNames, ...windowNamesOf(source)].flatMap((name) => attributeOf(name));
+  const key = [...declaredKeyOf(source), ...windowNamesOf(source)].flatMap((name) => attributeOf(name));
   const created = ((source.view ?? source.stored)?.indexes ?? []).flatMap(({ name, columns }) =>
     index(
       defaultSpelling(name),

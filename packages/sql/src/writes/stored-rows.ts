@@ -13,7 +13,7 @@ import type { StoreReader } from "../reads/select/feed-runner.ts";
 import type { OwnStore } from "../reads/views/common-epoch.ts";
 import { createKeyReader } from "../records/key-writer.ts";
 import { sourceKeyFormatAndColumns } from "../records/source-keys.ts";
-import { type DataSource, sortedKeyOf } from "../sources/source.ts";
+import { columnsWithRole, type DataSource, sortedKeyOf } from "../sources/source.ts";
 import { type KeyRange, mergeRanges } from "../storage/key-ranges.ts";
 import { lowerBound } from "../storage/lsm/layer.ts";
 import type { StoreEntry } from "../storage/operator-store.ts";
@@ -38,6 +38,14 @@ import type { TailState } from "./table-tail.ts";
 const keysPerRead = 2000;
 
 const storeKeyOf = (key: Row): string => key.map(sortKey).join("");
+const recordKeyNamesOf = (source: DataSource): string[] => columnsWithRole(source, "key").map(({ name }) => name);
+
+/** The function takes the values of a record's key, which can have another order than the copy. */
+function storeKeyConverter(source: DataSource): (key: Row) => string {
+  const names = recordKeyNamesOf(source);
+  const positions = sortedKeyOf(source).map((name) => names.indexOf(name));
+  return (key) => storeKeyOf(positions.map((at) => key[at] ?? null));
+}
 
 /** `keys` has the values by their ids. The result is undefined if the rows must come from the topic. */
 export function readStoredKeys(
@@ -58,8 +66,9 @@ export function readStoredKeys(
   return withCurrentCopy(source, options, take, async ({ store, taken: { newer, stored, partitions } }) => {
     const rows = await decode(source, newer, partitions, options);
     const keep = partitionKeeper(source, partitions, options);
+    const convert = storeKeyConverter(source);
     for (let first = 0; first < stored.length; first += keysPerRead) {
-      const prefixes = stored.slice(first, first + keysPerRead).map((key) => rowsPrefix + storeKeyOf(key));
+      const prefixes = stored.slice(first, first + keysPerRead).map((key) => rowsPrefix + convert(key));
       const ranges = mergeRanges(prefixes.map((prefix) => [prefix, prefix + afterAllKeys]));
       for await (const entries of entriesOf(store, { ranges }, options))
         for (const entry of entries) rows.push(keep(store.rowOf(entry)));
@@ -188,7 +197,7 @@ function partitionKeeper(
 ): (row: Row) => Row {
   if (keptPartitions === undefined || partitions === 1) return (row) => row;
   const names = namesOf(source);
-  const keyAt = sortedKeyOf(source).map((name) => names.indexOf(name));
+  const keyAt = recordKeyNamesOf(source).map((name) => names.indexOf(name));
   const idOf = keyIdentifier(source);
   return (row) => {
     const values = keyAt.map((at) => row[at] ?? null);
@@ -202,9 +211,10 @@ function partitionKeeper(
 /** The function takes the id of a record's key. One that cannot be read hides no row. */
 function storeKeyReader(source: DataSource): (id: string) => string {
   const read = createKeyReader(sourceKeyFormatAndColumns(source));
+  const convert = storeKeyConverter(source);
   return (id) => {
     try {
-      return storeKeyOf(read(Buffer.from(id, "latin1")));
+      return convert(read(Buffer.from(id, "latin1")));
     } catch {
       return afterAllKeys;
     }

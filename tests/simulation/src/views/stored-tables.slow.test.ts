@@ -130,6 +130,53 @@ for (const [kind, properties, write] of [
     assert.deepEqual(problemsOn("one"), []);
   });
 
+scenario(
+  "a table is sorted in the order of its PRIMARY KEY, which leaves its records' keys as they are",
+  async (sql) => {
+    const create = (key: string) =>
+      `CREATE OR REPLACE TABLE t (a int, b text, n int, PRIMARY KEY (${key})) WITH (STORED = true, PARTITIONS = 3)`;
+    await sql.run(
+      `${create("b, a")}; CREATE INDEX ON t (n); INSERT INTO t VALUES (1, 'y', 0), (2, 'x', 0), (3, 'x', 0)`,
+    );
+    await sql.start("two");
+    const query = "SELECT a, n FROM t WHERE b = 'x' ORDER BY a DESC";
+    assert.match(await sql.run(`EXPLAIN ${query}`, "two"), /USING KEY \(b\) IN REVERSE ORDER/);
+    assert.equal(await sql.fresh(query, "two"), "3,0 2,0");
+    await assert.rejects(sql.run("INSERT INTO t VALUES (2, 'x', 1)"), /duplicate key|already exists/i);
+    await sql.run("UPDATE t SET n = 1 WHERE a = 2 AND b = 'x'; UPDATE t SET n = n + 1 WHERE b = 'x'");
+    await sql.run("DELETE FROM t WHERE n = 1; UPDATE t SET n = n + 1 WHERE b >= 'x'");
+    assert.equal(await sql.fresh("SELECT * FROM t ORDER BY b, a"), "2,x,3 1,y,1");
+    const keys = new Set<string>();
+    for await (const { key } of sql.node.kafka.consumer({ topics: "t", from: "earliest", until: "end" }))
+      keys.add(String(key));
+    assert.deepEqual([...keys].sort(), ['{"a":1,"b":"y"}', '{"a":2,"b":"x"}', '{"a":3,"b":"x"}']);
+    await sql.run(create("a, b"));
+    assert.match(await sql.run("EXPLAIN SELECT n FROM t WHERE a = 2"), /USING KEY \(a\)/);
+    assert.equal(await sql.fresh("SELECT * FROM t WHERE a >= 1 ORDER BY a, b"), "1,y,1 2,x,3");
+  },
+);
+
+scenario(
+  "the records from before a column's rename cause a warning only while the copy has their rows",
+  async (sql) => {
+    const write = (id: number, row: object) =>
+      sql.put("t", { id }, { op: "u", source: {}, before: null, after: { id, ...row } });
+    await sql.node.createTopic("t", 0, { partitions: 2 });
+    for (const id of [1, 2]) await write(id, { name: "old" });
+    await write(1, { title: "new" });
+    await sql.run(
+      `CREATE TABLE t (id int PRIMARY KEY, title text) ${over("t", "STORED = true, ENVELOPE = 'DEBEZIUM'")}`,
+    );
+    const warning = /rows with errors.*may have been renamed/;
+    assert.match(await sql.fresh("SELECT * FROM t"), warning);
+    await write(2, { title: "new" });
+    await sql.run("REFRESH TABLE t");
+    assert.equal(await sql.fresh("SELECT * FROM t"), "1,new 2,new");
+    await write(2, { heading: "newer" });
+    assert.match(await sql.fresh("SELECT *, rowoffset FROM t"), warning);
+  },
+);
+
 scenario("a deleted topic stops only its table, and after it returns REFRESH TABLE ends the doubt", async (sql) => {
   await sql.run(["a", "b"].map((name) => `CREATE TABLE ${name} (id int PRIMARY KEY, n int) ${over(name)};`).join(""));
   await Promise.all([sql.put("a", 1, { n: 1 }), sql.put("b", 1, { n: 1 })]);

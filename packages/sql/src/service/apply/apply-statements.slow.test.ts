@@ -145,3 +145,12 @@ test("a kept key follows joins and expressions, and is refused where padding or 
   await db.run`UPDATE members SET name = 'Al' WHERE id = 1`;
   assert.deepEqual(await fresh.all`SELECT id, more, count::int FROM kept`, [{ id: 1, more: "AL", count: 2 }]);
 });
+
+test("a file that stores a table gives it the order of its PRIMARY KEY, and then changes nothing", async () => {
+  const file = "CREATE TABLE pairs (a int, b int, PRIMARY KEY (b, a))";
+  assert.equal(await apply(file), "create table pairs");
+  assert.equal(await apply(file.replace("b, a", "a, b")), "");
+  assert.equal(await apply(`${file} WITH (STORED = true)`), "replace table pairs");
+  assert.equal(await apply(`${file} WITH (STORED = true)`), "");
+  assert.equal(await apply(`${file.replace("b, a", "a, b")} WITH (STORED = true)`, { dryRun }), "replace table pairs");
+});

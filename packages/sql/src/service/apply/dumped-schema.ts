@@ -1,5 +1,5 @@
 /** Reads a schema as pg_dump writes it. */
-import { applyChange } from "../../catalogue/alter-table.ts";
+import { applyChanges } from "../../catalogue/alter-table.ts";
 import type { CreateSource } from "../../statements/create-source.ts";
 import type { TableChange } from "../../statements/postgresql/alter-table.ts";
 import type { Statement } from "../../statements/statement.ts";
@@ -23,7 +23,7 @@ export function withMergedAlterations(statements: readonly Statement[]): Stateme
       merged.push(statement);
     else {
       const create = merged[position] as CreateSource;
-      merged[position] = { ...create, columns: statement.changes.reduce(applyChange, create.columns) };
+      merged[position] = { ...create, columns: applyChanges(create, statement.changes) };
       merged.push({ ...statement, changes: [] });
     }
   }

@@ -149,3 +149,11 @@ export function withPrimaryKey(
       : column,
   );
 }
+
+/** For a stored table, whose copy is sorted in that order. */
+export function withKeyOrder(columns: readonly ColumnDefinition[], key: readonly Identifier[]): ColumnDefinition[] {
+  return columns.map(({ keyPosition: _, ...column }) => {
+    const keyPosition = key.findIndex(({ name }) => name === column.name.name);
+    return keyPosition < 0 || key.length === 1 ? column : { ...column, keyPosition };
+  });
+}
