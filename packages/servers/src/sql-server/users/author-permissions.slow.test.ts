@@ -275,20 +275,20 @@ test("a live join needs READ on each of its sources, also if another user follow
   await server.execute(
     `CREATE STREAM calls (id INT) WITH (KAFKA_TOPIC='calls', PARTITIONS=1, FORMAT='JSON');
     CREATE MATERIALIZED VIEW shown AS SELECT count(*) AS n FROM calls;
-    CREATE MATERIALIZED VIEW hidden AS SELECT count(*) + 1 AS n FROM calls;`,
+    CREATE MATERIALIZED VIEW closed_count AS SELECT count(*) + 1 AS n FROM calls;`,
     session,
   );
-  await Promise.all([allow("User:dora", "READ", "shown"), allow("User:dora", "WRITE", "hidden")]);
+  await Promise.all([allow("User:dora", "READ", "shown"), allow("User:dora", "WRITE", "closed_count")]);
   const last: string[] = [];
   const become = (...expected: string[]) => t.waitFor(() => assert.deepEqual(last, expected), { timeout: 60_000 });
   for (const [index, { live }] of [server, dora].entries())
-    live.follow({ sql: ["SELECT (SELECT n FROM hidden) FROM shown"], values: [] }, (update) => {
+    live.follow({ sql: ["SELECT (SELECT n FROM closed_count) FROM shown"], values: [] }, (update) => {
       last[index] = "error" in update ? update.error : update.rows.join();
     });
   await become('["1"]', "denied");
-  await allow("User:dora", "READ", "hidden");
+  await allow("User:dora", "READ", "closed_count");
   await become('["1"]', '["1"]');
-  await admin.admin().acls.delete([{ principal: "User:dora", operation: "READ", resourceName: "hidden" }]);
+  await admin.admin().acls.delete([{ principal: "User:dora", operation: "READ", resourceName: "closed_count" }]);
   await become('["1"]', "denied");
 });
 
