@@ -53,7 +53,7 @@ export const leftOutOfCi: Readonly<Record<string, readonly string[]>> = {
 /** CI runs only the tests with these titles. */
 export const titlesInCi: Readonly<Record<string, RegExp>> = {
   [`${simulation}/views/stored-tables.slow.test.ts`]:
-    /share one|any server|a migration|a bad value|a deleted topic|delay no other|starts late|ten times/,
+    /share one|any server|a migration|a bad value|a deleted topic|delay no other|starts late|ten times|rebuilds a copy/,
   [`${simulation}/cluster/cluster.slow.test.ts`]: /^seed [13]:/,
   [`${connect}/connectors/s3/s3-sink.slow.test.ts`]:
     /object names contain|rotates objects|exactly once despite|path segment/,
