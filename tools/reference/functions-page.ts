@@ -28,8 +28,8 @@ export function functionsPage(): string {
   const functions = builtInFunctions({ clock: realClock, random: realRandom }).toSorted((one, other) =>
     one.name.localeCompare(other.name, "en"),
   );
-  return page("SQL functions", [
-    "A single capital letter stands for any type, `...` for any number of arguments, `(T) => R` for a lambda, and `UNIT` for a word such as `DAYS`. Where no result is shown, its type depends on the arguments. See also [the syntax](sql-syntax.md), and [your own functions](../develop/sql-programs.md).",
+  return page("SQL functions of ksqlDB's dialect", [
+    "A single capital letter stands for any type, `...` for any number of arguments, `(T) => R` for a lambda, and `UNIT` for a word such as `DAYS`. Where no result is shown, its type depends on the arguments. See also [the syntax](sql-ksqldb.md), [PostgreSQL's functions](sql-queries.md#functions), and [your own functions](../develop/sql-programs.md).",
     ...Object.entries(sections).flatMap(([kind, heading]) => {
       const byName = Map.groupBy(
         functions.filter((each) => each.kind === kind),

@@ -41,7 +41,7 @@ export const packageSuites: readonly Suite[] = [
     [{ name: "readme", needs: ["ip"], file: "manual", environment: { SAMSA_PAGE: "README" }, core: true }],
   ),
   ...covering(
-    ["docs/start", "docs/develop", "docs/operate", "docs/reference/command-line.md", "docs/reference/sql-syntax.md"],
+    ["docs/start", "docs/develop", "docs/operate", "docs/reference/command-line.md", "docs/reference/sql-ksqldb.md"],
     [
       {
         name: "manual",
@@ -59,7 +59,7 @@ export const packageSuites: readonly Suite[] = [
         ],
         short: {
           needs: ["ip", "kcat", "node-drivers"],
-          environment: { SAMSA_PAGE: "tutorial|sql-syntax|develop/sql\\.md" },
+          environment: { SAMSA_PAGE: "tutorial|sql-ksqldb|develop/sql\\.md" },
         },
       },
     ],
