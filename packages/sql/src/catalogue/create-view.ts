@@ -30,6 +30,7 @@ import { checkSourceFormats } from "./define-source.ts";
 import { createPersistentQuery } from "./new-query.ts";
 import type { PlannedView } from "./persistent-query.ts";
 import { compactionLagProperty, compactionSettingsOf, isCompactionLagProperty } from "./view-compaction.ts";
+import { compressionProperty, declaredCompressionOf, isCompressionProperty } from "./view-compression.ts";
 import { changedDefinitionWarnings, withoutReplacing } from "./view-definition.ts";
 import { declaredTasksOf, isTasksProperty, withDefaultTasks } from "./view-tasks.ts";
 
@@ -41,6 +42,7 @@ const viewProperties = [
   "STORED",
   "TASKS",
   compactionLagProperty,
+  compressionProperty,
 ];
 /** Each has a changelog, and all may be in one task. */
 const storesMax = 100;
@@ -68,11 +70,8 @@ export function createView(
       other,
       `A view does not support ${other.name.name}. Its topic has JSON, and it takes ${viewProperties.join(", ")}.`,
     );
-  const properties = readSourceProperties(
-    create.properties.filter(
-      (property) => !isTasksProperty(property) && !isStoredProperty(property) && !isCompactionLagProperty(property),
-    ),
-  );
+  const onlyOfViews = [isTasksProperty, isStoredProperty, isCompactionLagProperty, isCompressionProperty];
+  const properties = readSourceProperties(create.properties.filter((each) => !onlyOfViews.some((is) => is(each))));
   const topic = properties.topic ?? outputTopicPrefixOf(options.properties) + spelling(name).written;
   if ([...catalogue.sources.values()].some((each) => each.topic === topic))
     throw new StatementError(
@@ -186,6 +185,7 @@ function defineView(create: CreateView, plan: StandardPlan, topic: string): Data
     isAppendOnly: plan.isAppendOnly,
     isStored: storesResult(plan),
     hasEpochs: declaredTasksOf(create) === 1,
+    compression: declaredCompressionOf(create.properties),
     sortedBy: keyNames.slice(0, [...keyNames, ""].indexOf("")),
   };
   const source: DataSource = {

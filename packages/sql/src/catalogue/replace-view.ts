@@ -13,6 +13,7 @@ import { createView, isStoredProperty } from "./create-view.ts";
 import { canHaveIndex } from "./indexes.ts";
 import { hasCorrections, type PersistentQuery, type ViewLineage, type ViewReplacement } from "./persistent-query.ts";
 import { requireNoCycle, requireSameKey } from "./replacement-checks.ts";
+import { isCompressionProperty } from "./view-compression.ts";
 import { allowsHistoryLoss, hasSameQuery, storedDefinitionOf, withoutReplacing } from "./view-definition.ts";
 import { declaredTasksOf, isTasksProperty, withDefaultTasks } from "./view-tasks.ts";
 import { appendOnlyReadersOf, versionsOfView } from "./view-versions.ts";
@@ -168,7 +169,10 @@ function withKeptProperties(create: CreateView, current: PersistentQuery, { topi
       "A replacement runs as one task. Remove TASKS, or DROP the view and create it again.",
     );
   const ofTopic = (view: CreateView): WithClauseProperty[] =>
-    withoutReplacing(view).properties.filter((each) => !isTasksProperty(each) && !isStoredProperty(each));
+    withoutReplacing(view).properties.filter(
+      (each) => !isTasksProperty(each) && !isStoredProperty(each) && !isCompressionProperty(each),
+    );
+  const compressing = create.properties.some(isCompressionProperty) ? create : storedDefinitionOf(current);
   const kept = ofTopic(storedDefinitionOf(current)).map((property) => ({ ...property, at: create.name.at }));
   const values = new Map(kept.map(({ name, value }) => [name.name.toUpperCase(), printLiteral(value)]));
   values.set("KAFKA_TOPIC", printTextLiteral(topic));
@@ -185,6 +189,7 @@ function withKeptProperties(create: CreateView, current: PersistentQuery, { topi
     ifNotExists: false,
     properties: [
       ...kept,
+      ...compressing.properties.filter(isCompressionProperty),
       ...create.properties.filter(isStoredProperty),
       ...withDefaultTasks({ ...create, properties: [] }).properties,
     ],

@@ -3,11 +3,11 @@
  * the application of its set instead.
  */
 
-import type { Kafka, KafkaOptions } from "@samsa/client";
+import type { CompressionName, Kafka, KafkaOptions } from "@samsa/client";
 import { KafkaError } from "@samsa/client";
 import { backoffMs, type Logger, messageOf, sleep, type Timer, type World } from "@samsa/env";
 import { mergeProblems, type Problem, problemIfAny } from "@samsa/health/problems";
-import type { Application, RunOptions, TaskStatus } from "@samsa/streams";
+import type { Application, TaskStatus } from "@samsa/streams";
 import {
   changelogTopicName,
   type InternalRunOptions,
@@ -460,6 +460,11 @@ export class RunningQuery {
     logger.debug(`${this.#query.id} is ${this.state}`);
   }
 
+  /** Undefined for other topics than that of its view. */
+  compressionOf(topic: string): CompressionName | undefined {
+    return topic === this.target.topic ? this.target.view?.compression : undefined;
+  }
+
   get lossListeners(): Pick<InternalRunOptions, "onRecreated" | "onDeleted" | "onCompacted"> {
     return {
       onRecreated: (topic) => {
@@ -504,7 +509,7 @@ export class RunningQuery {
     await this.#start();
   }
 
-  #options(): RunOptions {
+  #options(): InternalRunOptions {
     const { kafka, stateDirectory, viewEndpoint } = this.#environment;
     const endpoint = this.view === undefined ? this.#environment.endpoint : viewEndpoint;
     return {
@@ -513,6 +518,7 @@ export class RunningQuery {
       applicationId: this.applicationId,
       stateDirectory,
       startTimeoutMs,
+      compressionOf: (topic) => this.compressionOf(topic),
       onBadRecord: ({ message }) => {
         this.problems.note({ code: "records-skipped", doing: "processing a record", reason: message });
         return "skip";

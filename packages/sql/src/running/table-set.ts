@@ -133,6 +133,7 @@ export class TableSet {
       stateDirectory,
       startTimeoutMs,
       fetchWaitMsMax: idleFetchWaitMs,
+      compressionOf: (topic) => Array.from(this.#joined.keys(), (each) => each.compressionOf(topic)).find(Boolean),
       // With a handler, a record that the changelog refuses ends the application with RefusedStateError.
       onBadRecord: () => "skip",
       openWholeTask: (context) => this.#openTask(context),

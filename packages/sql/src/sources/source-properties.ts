@@ -138,7 +138,7 @@ function textOf({ name, value }: WithClauseProperty): string {
   throw new StatementError(value, `${name.name} must be a quoted text, not ${printLiteral(value)}.`);
 }
 
-function wordOf<const Word extends string>(property: WithClauseProperty, ...words: readonly Word[]): Word {
+export function wordOf<const Word extends string>(property: WithClauseProperty, ...words: readonly Word[]): Word {
   const text = textOf(property).trim().toUpperCase();
   const word = words.find((each) => each === text);
   if (word !== undefined) return word;

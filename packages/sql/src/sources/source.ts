@@ -1,5 +1,6 @@
 /** A stream or a table: a topic, and how its records are decoded. */
 
+import type { CompressionName } from "@samsa/client";
 import type { FormerColumns } from "../formats/database-format.ts";
 import type { FormatSettings } from "../formats/row-format.ts";
 import { type ColumnDefinition, orderedKeyOf } from "../parser/columns.ts";
@@ -38,6 +39,7 @@ export interface DataSource {
     readonly isAppendOnly: boolean;
     readonly isStored: boolean;
     readonly hasEpochs: boolean;
+    readonly compression?: CompressionName;
     /** The columns by which its stored rows are sorted, as far as it shows them. */
     readonly sortedBy?: readonly string[];
     readonly indexes?: readonly ViewIndex[];

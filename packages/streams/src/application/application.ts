@@ -113,7 +113,7 @@ export class Application implements AsyncDisposable {
   /** @internal */
   constructor(parts: ApplicationDependencies) {
     const { kafka, logger, topology, graph, settings, storage, processId } = parts;
-    const { applicationId, transactionTimeoutMs, rebalanceTimeoutMs } = settings;
+    const { applicationId, transactionTimeoutMs, rebalanceTimeoutMs, compressionOf } = settings;
     this.#parts = parts;
     const failed = (error: unknown): void => this.#fail(error);
     const wake = (): void => this.#instance.wake();
@@ -126,7 +126,7 @@ export class Application implements AsyncDisposable {
     const changelogs = Array.from(topology.stores.keys(), (store) => changelogTopicName(applicationId, store));
     const compressedTopics = settings.openWholeTask ? changelogs : [];
     this.#output = isExactlyOnce
-      ? createExactlyOnceProducer(kafka, { transactionalId, transactionTimeoutMs, compressedTopics })
+      ? createExactlyOnceProducer(kafka, { transactionalId, transactionTimeoutMs, compressedTopics, compressionOf })
       : createAtLeastOnceProducer(
           kafka,
           handlesBadRecords

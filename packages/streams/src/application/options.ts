@@ -1,6 +1,6 @@
 /** The options of `run`. */
 
-import { type DeletedRecords, type Kafka, KafkaError, type KafkaOptions } from "@samsa/client";
+import { type CompressionName, type DeletedRecords, type Kafka, KafkaError, type KafkaOptions } from "@samsa/client";
 import { temporaryNodeFolders } from "@samsa/client/internals";
 import type { OnBadRecord } from "./bad-records.ts";
 import type { WholeTaskOpener } from "./whole/whole-task.ts";
@@ -77,6 +77,8 @@ export interface InternalRunOptions extends RunOptions {
   readonly topicIds?: ReadonlyMap<string, string> | undefined;
   /** Replaces `commitIntervalMs` while more records are waiting. Larger commits merge more updates. */
   readonly backlogCommitIntervalMs?: number | undefined;
+  /** The codec for a topic that an exactly-once application writes. The default is none. */
+  readonly compressionOf?: ((topic: string) => CompressionName | undefined) | undefined;
   /** How long a fetch waits for records. */
   readonly fetchWaitMsMax?: number | undefined;
   /** The offsets in `from` have existed, so the task does not wait for one beyond the end. */

@@ -178,6 +178,7 @@ export function withoutNeedlessReplacement(
   const shapeOf = (source: DataSource | undefined): unknown =>
     source && [
       source.view?.hasEpochs,
+      source.view?.compression,
       source.valueFormat.fieldNames,
       source.columns.map(({ name, type }) => [name, printPostgresqlType(type)]),
     ];

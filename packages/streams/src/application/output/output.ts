@@ -1,5 +1,6 @@
 /** Writes the records of an application and commits the offsets. All tasks of an instance share one producer. */
 import {
+  type CompressionName,
   type Kafka,
   KafkaError,
   type Producer,
@@ -166,7 +167,9 @@ export interface TransactionSettings {
   readonly transactionalId: string;
   readonly transactionTimeoutMs: number;
   /** Their small batches are compressed. */
-  readonly compressedTopics?: readonly string[];
+  readonly compressedTopics?: readonly string[] | undefined;
+  /** The codec for all batches of a topic. */
+  readonly compressionOf?: ((topic: string) => CompressionName | undefined) | undefined;
 }
 
 export function createExactlyOnceProducer(kafka: Kafka, settings: TransactionSettings): StreamsProducer {
@@ -264,9 +267,9 @@ class TransactionalOutput implements StreamsProducer {
   }
 
   #newProducer(): Producer<Bytes, Bytes> {
-    const { compressedTopics, ...settings } = this.#settings;
+    const { compressedTopics, compressionOf, ...settings } = this.#settings;
     const options = { ...settings, ...(this.#isAlone ? { batchBytes: aloneBatchBytes } : {}) };
-    return unlimitedProducer(this.#kafka, options, compressedTopics);
+    return unlimitedProducer(this.#kafka, options, { compressedTopics, compressionOf });
   }
 
   /**
@@ -283,14 +286,14 @@ class TransactionalOutput implements StreamsProducer {
 function unlimitedProducer(
   kafka: Kafka,
   options: ProducerOptions<Bytes, Bytes>,
-  compressedTopics: readonly string[] = [],
+  { compressedTopics = [], compressionOf }: Pick<TransactionSettings, "compressedTopics" | "compressionOf"> = {},
 ): Producer<Bytes, Bytes> {
   const isCompressed = (topic: string, bytes: number): boolean =>
     bytes >= compressedBytes.min && bytes <= compressedBytes.max && compressedTopics.includes(topic);
   const producer = kafka.limitedProducer(options, {
     ...topicSizeLimits,
     // A broker or a server on Node 20 could not read zstd.
-    compressionOf: (topic, bytes) => (isCompressed(topic, bytes) ? "lz4" : "none"),
+    compressionOf: (topic, bytes) => compressionOf?.(topic) ?? (isCompressed(topic, bytes) ? "lz4" : "none"),
   });
   producer.liftWaitingLimit();
   return producer;
