@@ -1,4 +1,4 @@
-/** `npm run bench -- application`: what the views of a shop in PostgreSQL cost, beside 0.9. Progress goes to stderr. */
+/** `npm run bench -- application`: what the views of a shop in PostgreSQL cost, beside 0.10. Progress goes to stderr. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { dirname, join } from "node:path";
@@ -8,11 +8,17 @@ import { run } from "@samsa/interop-tests/processes";
 import { buildCommit } from "../against/earlier-build.ts";
 import { root } from "../brokers.ts";
 import { releaseCommits } from "../sweep/options.ts";
-import { type Figures, measure } from "./meter.ts";
-import { type ApplicationOptions, applicationUsage, type PhaseName, parseApplicationOptions } from "./options.ts";
+import { type Figures, measure, measurePostgresql } from "./meter.ts";
+import {
+  type ApplicationOptions,
+  applicationUsage,
+  type PhaseName,
+  parseApplicationOptions,
+  type ReleaseName,
+} from "./options.ts";
 import { type Measurement, summarize } from "./page.ts";
 import { Pipeline } from "./pipeline.ts";
-import { Shop, shopViews } from "./shop.ts";
+import { Shop, shopViews, type ViewSet } from "./shop.ts";
 
 const transactionsPerSecondMax = 200;
 const bundleMsMax = 600_000;
@@ -26,17 +32,15 @@ export async function runApplicationBench(words: readonly string[]): Promise<voi
     process.exit(2);
   }
   install(["postgres-server"], console.error);
-  const { rounds, viewCounts, releases } = options;
+  const { rounds, viewSets, releases } = options;
   if (releases.includes("samsa"))
     await run(process.execPath, [join(root, "packages/samsa/tools/bundle.ts")], { timeoutMs: bundleMsMax });
   const all: Measurement[] = [];
   for (let round = 1; round <= rounds; round++)
-    for (const views of viewCounts)
+    for (const views of viewSets)
       for (const release of round % 2 === 1 ? releases : releases.toReversed()) {
-        const commit = releaseCommits[release];
-        const entry = commit === undefined ? join(root, "dist/samsa.js") : buildCommit(commit);
-        for await (const [phase, figures] of runPhases(entry, views, options)) {
-          all.push({ round, views, phase, release, figures });
+        for await (const result of runPhases(release, views, options)) {
+          all.push({ round, views, ...result });
           console.error(`round ${round}: ${summarize(all.slice(-1)).table.split("\n").at(-1)}`);
           writeResults(all, options);
         }
@@ -47,15 +51,15 @@ export async function runApplicationBench(words: readonly string[]): Promise<voi
 
 /** Yields a phase only if all views are right after it. */
 async function* runPhases(
-  entry: string,
-  viewCount: number,
+  release: ReleaseName,
+  viewSet: ViewSet,
   { rows, phases, seconds }: ApplicationOptions,
-): AsyncGenerator<[PhaseName, Figures], void, undefined> {
+): AsyncGenerator<Omit<Measurement, "round" | "views">, void, undefined> {
   await using stack = new AsyncDisposableStack();
-  const [shop, views] = [new Shop(rows), shopViews(viewCount)];
+  const [shop, views] = [new Shop(rows), shopViews(viewSet)];
+  const commit = releaseCommits[release];
+  const entry = commit === undefined ? join(root, "dist/samsa.js") : buildCommit(commit);
   const pipeline = await Pipeline.start(stack, entry, shop.schema, rows);
-  const untilCaughtUp = (work: () => Promise<void>): Promise<Figures> =>
-    measure(pipeline, () => work().then(() => pipeline.catchUp()));
 
   async function change(rate: number, durationSeconds: number): Promise<void> {
     const [length, startMs] = [Math.ceil(rate / transactionsPerSecondMax), performance.now()];
@@ -67,23 +71,25 @@ async function* runPhases(
   }
 
   async function runPhase(phase: PhaseName): Promise<Figures> {
-    if (phase === "load") return untilCaughtUp(() => pipeline.createViews(views));
+    if (phase === "load") return measure(pipeline, () => pipeline.createViews(views, release));
     if (phase === "idle") return measure(pipeline, () => sleep(1000 * seconds));
     if (phase === "restart") {
       await pipeline.stopSql();
       await change(20, 1);
-      return untilCaughtUp(() => pipeline.startSql());
+      return measure(pipeline, () => pipeline.startSql());
     }
     // The warm-up lets V8 compile the code of small steps.
     await change(Number(phase), seconds / 2);
     await pipeline.catchUp();
-    return untilCaughtUp(() => change(Number(phase), seconds));
+    return measure(pipeline, () => change(Number(phase), seconds));
   }
 
   for (const phase of phases) {
     const figures = await runPhase(phase);
     if (phase !== "idle") await pipeline.check(views);
-    yield [phase, figures];
+    yield { phase, release, figures };
+    if (phase === "load" && release === "samsa")
+      yield { phase, release: "PostgreSQL", figures: await measurePostgresql(pipeline, views) };
   }
 }
 

@@ -1,22 +1,25 @@
 /** What the node and the SQL server use during a phase. */
-import { globSync, readFileSync, statSync } from "node:fs";
+import { globSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { cpuSecondsOf, memoryMbOf } from "../cpu.ts";
 import type { Pipeline } from "./pipeline.ts";
 
 export const figureTitles = {
   seconds: "s",
+  lagSeconds: "current after, s",
   cpuSeconds: "CPU, s",
   sqlCpuSeconds: "of it SQL",
   cores: "cores",
   sqlMb: "SQL, MB",
   nodeMb: "node, MB",
+  sockets: "sockets",
   syncs: "syncs",
   logMb: "to logs, MB",
   writtenMb: "to the disk, MB",
   storedMb: "on the disk, MB",
+  stateMb: "of it state",
 } as const;
-export type Figures = Readonly<Record<keyof typeof figureTitles, number>>;
+export type Figures = { readonly [Name in keyof typeof figureTitles]?: number };
 
 const sampleIntervalMs = 200;
 
@@ -25,7 +28,7 @@ function readCounters({ nodePid, sqlPid, syncsFile, directory }: Pipeline) {
     Number(/^write_bytes: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, "utf8"))?.[1]);
   const files = globSync(join(directory, "**")).map((path) => {
     const { size = 0, blocks = 0 } = statSync(path, { throwIfNoEntry: false }) ?? {};
-    return { logBytes: path.endsWith(".log") ? size : 0, blocks };
+    return { logBytes: path.endsWith(".log") ? size : 0, blocks, isState: path.startsWith(join(directory, "state")) };
   });
   return {
     nodeCpu: cpuSecondsOf(nodePid),
@@ -34,10 +37,17 @@ function readCounters({ nodePid, sqlPid, syncsFile, directory }: Pipeline) {
     writtenBytes: writtenBy(nodePid) + (sqlPid === undefined ? 0 : writtenBy(sqlPid)),
     logBytes: files.reduce((sum, { logBytes }) => sum + logBytes, 0),
     storedBytes: files.reduce((sum, { blocks }) => sum + 512 * blocks, 0),
+    stateBytes: files.reduce((sum, { blocks, isState }) => sum + (isState ? 512 * blocks : 0), 0),
   };
 }
 
-/** `work` may start the SQL server, but must not stop it. */
+function countSockets(pid: number): number {
+  const isSocket = (name: string): boolean =>
+    statSync(`/proc/${pid}/fd/${name}`, { throwIfNoEntry: false })?.isSocket() === true;
+  return readdirSync(`/proc/${pid}/fd`).filter(isSocket).length;
+}
+
+/** Measures `work`, and the time after it until all views are current. It may start the SQL server, but not stop it. */
 export async function measure(pipeline: Pipeline, work: () => Promise<unknown>): Promise<Figures> {
   const peaks = { sqlMb: 0, nodeMb: 0 };
   const sample = (): void => {
@@ -48,18 +58,38 @@ export async function measure(pipeline: Pipeline, work: () => Promise<unknown>):
   using _sampling = setInterval(sample, sampleIntervalMs);
   const [before, startMs] = [readCounters(pipeline), performance.now()];
   await work();
+  const endMs = performance.now();
+  const sockets = countSockets(pipeline.sqlPid as number);
+  await pipeline.catchUp();
   const [seconds, after] = [(performance.now() - startMs) / 1000, readCounters(pipeline)];
   const used = (name: keyof typeof after): number => after[name] - before[name];
   const cpuSeconds = used("nodeCpu") + used("sqlCpu");
   return {
     seconds,
+    lagSeconds: seconds - (endMs - startMs) / 1000,
     cpuSeconds,
     sqlCpuSeconds: used("sqlCpu"),
     cores: cpuSeconds / seconds,
     ...peaks,
+    sockets,
     syncs: used("syncs"),
     logMb: used("logBytes") / 1e6,
     writtenMb: used("writtenBytes") / 1e6,
     storedMb: after.storedBytes / 1e6,
+    stateMb: after.stateBytes / 1e6,
   };
+}
+
+/** PostgreSQL computes the views once, in one backend. Its size includes the tables. */
+export async function measurePostgresql({ database }: Pipeline, views: ReadonlyMap<string, string>): Promise<Figures> {
+  return database.begin(async (sql) => {
+    await sql.unsafe("SET LOCAL max_parallel_workers_per_gather = 0; ANALYZE");
+    const pid = Number((await sql.unsafe("SELECT pg_backend_pid() AS pid"))[0]?.pid);
+    const [before, startMs] = [cpuSecondsOf(pid), performance.now()];
+    for (const [name, query] of views) await sql.unsafe(`CREATE MATERIALIZED VIEW ${name} AS ${query}`);
+    const [cpuSeconds, seconds] = [cpuSecondsOf(pid) - before, (performance.now() - startMs) / 1000];
+    const [size] = await sql.unsafe("SELECT sum(pg_total_relation_size(relid)) AS bytes FROM pg_stat_user_tables");
+    await sql.unsafe(`DROP MATERIALIZED VIEW ${[...views.keys()]}`);
+    return { seconds, cpuSeconds, storedMb: Number(size?.bytes) / 1e6 };
+  });
 }

@@ -3,16 +3,17 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { choose, parseCount } from "../arguments.ts";
+import type { ViewSet } from "./shop.ts";
 
-const releaseNames = ["samsa", "0.9"] as const;
-const phaseNames = ["load", "20", "2000", "idle", "restart"] as const;
+const releaseNames = ["samsa", "0.10"] as const;
+const phaseNames = ["load", "20", "1000", "idle", "restart"] as const;
 export type ReleaseName = (typeof releaseNames)[number];
 /** A number means that many changes a second. */
 export type PhaseName = (typeof phaseNames)[number];
 
 export interface ApplicationOptions {
   readonly rows: number;
-  readonly viewCounts: readonly number[];
+  readonly viewSets: readonly ViewSet[];
   /** The first one is always the load. */
   readonly phases: readonly PhaseName[];
   readonly releases: readonly ReleaseName[];
@@ -22,7 +23,7 @@ export interface ApplicationOptions {
   readonly out: string;
 }
 
-export const applicationUsage = `application takes: --short, --rows N, --views 3,30, --phases ${phaseNames.join()}, --releases ${releaseNames.join()}, --seconds N, --rounds N, --out PATH`;
+export const applicationUsage = `application takes: --short, --rows N, --views 3,30,different, --phases ${phaseNames.join()}, --releases ${releaseNames.join()}, --seconds N, --rounds N, --out PATH`;
 
 /** Throws if a word is invalid. */
 export function parseApplicationOptions(args: readonly string[]): ApplicationOptions {
@@ -34,7 +35,9 @@ export function parseApplicationOptions(args: readonly string[]): ApplicationOpt
     args.length === 0 ? join(import.meta.dirname, "../../results") : join(homedir(), ".cache", "samsa-bench");
   return {
     rows: parseCount("rows", values.rows ?? (values.short ? "10000" : "1000000"), 1000),
-    viewCounts: (values.views ?? "3,30").split(",").map((count) => parseCount("views", count, 1)),
+    viewSets: (values.views ?? "3,30,different")
+      .split(",")
+      .map((set) => (set === "different" ? set : parseCount("views", set, 1))),
     phases: choose(phaseNames, values.phases && `load,${values.phases}`),
     releases: choose(releaseNames, values.releases),
     seconds: parseCount("seconds", values.seconds ?? (values.short ? "10" : "60"), 1),

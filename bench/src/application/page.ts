@@ -2,26 +2,29 @@
 import { median } from "../report.ts";
 import { type Figures, figureTitles } from "./meter.ts";
 import type { PhaseName, ReleaseName } from "./options.ts";
+import type { ViewSet } from "./shop.ts";
 
 export interface Measurement {
   readonly round: number;
-  readonly views: number;
+  readonly views: ViewSet;
   readonly phase: PhaseName;
-  readonly release: ReleaseName;
+  readonly release: ReleaseName | "PostgreSQL";
   readonly figures: Figures;
 }
 
 type FigureName = keyof Figures;
-type Limits = Partial<Figures>;
 
 const figureNames = Object.keys(figureTitles) as FigureName[];
 const formatFigure = (value: number): string => (Number.isFinite(value) ? String(Number(value.toPrecision(3))) : "");
 
-function limitsOf({ phase, views }: Measurement): { readonly own: Limits; readonly ratio: Limits } {
-  if (phase === "load") return { own: {}, ratio: { cpuSeconds: 0.25, writtenMb: 0.1 } };
-  if (phase === "20" && views === 30) return { own: { cores: 0.5, sqlMb: 400 }, ratio: { syncs: 0.2, logMb: 0.2 } };
-  return { own: {}, ratio: {} };
-}
+/** By the views and the phase. A ratio is relative to 0.10. */
+const limitsByCell: Readonly<Record<string, { readonly own?: Figures; readonly ratio?: Figures }>> = {
+  "30 load": { own: { sqlMb: 700, storedMb: 3500 }, ratio: { cpuSeconds: 0.167 } },
+  "30 20": { own: { sockets: 30 }, ratio: { cpuSeconds: 0.5 } },
+  "30 1000": { own: { lagSeconds: 2 } },
+  "different load": { ratio: { cpuSeconds: 0.6, stateMb: 0.5 } },
+  "3 20": { ratio: { cpuSeconds: 0.6 } },
+};
 
 export function summarize(all: readonly Measurement[]): { readonly table: string; readonly misses: string[] } {
   const rows = [
@@ -32,17 +35,19 @@ export function summarize(all: readonly Measurement[]): { readonly table: string
   for (const cell of Map.groupBy(all, ({ views, phase }) => `${views} ${phase}`).values()) {
     const first = cell[0] as Measurement;
     const phase = first.phase.replace(/\d+/, "$& changes/s");
-    const addRow = (title: string, figureOf: (name: FigureName) => number, limits: Limits): void => {
+    const addRow = (title: string, figureOf: (name: FigureName) => number, limits: Figures = {}): void => {
       rows.push([String(first.views), phase, title, ...figureNames.map((name) => formatFigure(figureOf(name)))]);
       for (const name of figureNames.filter((each) => figureOf(each) > (limits[each] ?? Number.POSITIVE_INFINITY)))
         misses.push(`${first.views} views, ${phase}, ${title}: "${figureTitles[name]}" is above ${limits[name]}.`);
     };
-    const { samsa: own, "0.9": earlier } = Object.groupBy(cell, ({ release }) => release);
+    const { samsa: own, "0.10": earlier, PostgreSQL: postgresql } = Object.groupBy(cell, ({ release }) => release);
     const medianOf = (some: Measurement[], name: FigureName): number =>
-      median(some.map(({ figures }) => figures[name]));
-    if (own) addRow("samsa", (name) => medianOf(own, name), limitsOf(first).own);
-    if (earlier) addRow("0.9", (name) => medianOf(earlier, name), {});
-    if (own && earlier) addRow("ratio", (name) => medianOf(own, name) / medianOf(earlier, name), limitsOf(first).ratio);
+      median(some.map(({ figures }) => figures[name] ?? Number.NaN));
+    const needed = limitsByCell[`${first.views} ${first.phase}`];
+    if (own) addRow("samsa", (name) => medianOf(own, name), needed?.own);
+    if (earlier) addRow("0.10", (name) => medianOf(earlier, name));
+    if (own && earlier) addRow("ratio", (name) => medianOf(own, name) / medianOf(earlier, name), needed?.ratio);
+    if (postgresql) addRow("PostgreSQL", (name) => medianOf(postgresql, name));
   }
   return { table: rows.map((row) => `| ${row.join(" | ")} |`).join("\n"), misses };
 }

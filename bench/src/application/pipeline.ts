@@ -9,12 +9,15 @@ import { freePorts, type NodeSetup, removeSetup, setUpNode } from "@samsa/intero
 import { readRows } from "../nexmark/check.ts";
 import { digestOf } from "../nexmark/digest.ts";
 import { post, retry } from "../requests.ts";
+import type { ReleaseName } from "./options.ts";
 import { tableNames } from "./shop.ts";
 
-/** 0.9 needs hours for the first load of 30 views. */
-const catchUpMsMax = 6 * 3_600_000;
+/** 0.10 needs 20 minutes for the first load of 30 views. */
+const catchUpMsMax = 2 * 3_600_000;
 const processMsMax = 600_000;
 const topicOf = (table: string): string => `shop.public.${table}`;
+const execute = (port: number, ksql: string): Promise<string> =>
+  post(port, "ksql", { ksql, streamsProperties: { "samsa.sql.dialect": "postgresql" } });
 
 interface PipelineParts {
   readonly stack: AsyncDisposableStack;
@@ -33,7 +36,7 @@ export class Pipeline {
   readonly #parts: PipelineParts;
   readonly #kafka: Kafka;
   #sql: Daemon | undefined;
-  #groups: readonly string[] = [];
+  #views: readonly string[] = [];
   #mark = 0;
 
   private constructor(parts: PipelineParts) {
@@ -68,9 +71,7 @@ export class Pipeline {
     await pipeline.catchUp();
     await pipeline.startSql();
     for (const name of tableNames)
-      await retry(() =>
-        post(sqlPort, "ksql", { ksql: `CREATE TABLE ${name} WITH (KAFKA_TOPIC = '${topicOf(name)}');` }),
-      );
+      await retry(() => execute(sqlPort, `CREATE TABLE ${name} WITH (KAFKA_TOPIC = '${topicOf(name)}');`));
     return pipeline;
   }
 
@@ -90,17 +91,17 @@ export class Pipeline {
     this.#sql = undefined;
   }
 
-  async createViews(views: ReadonlyMap<string, string>): Promise<void> {
-    const statements = Array.from(
+  /** 0.10 has neither stored tables nor compression. */
+  async createViews(views: ReadonlyMap<string, string>, release: ReleaseName): Promise<void> {
+    const isCurrent = release === "samsa";
+    const stored = isCurrent ? tableNames.map((name) => `ALTER TABLE ${name} SET (STORED = true);`) : [];
+    const compression = isCurrent ? ", COMPRESSION = 'lz4'" : "";
+    const created = Array.from(
       views,
-      ([name, query]) => `CREATE MATERIALIZED VIEW ${name} WITH (KAFKA_TOPIC = '${name}') AS ${query};`,
+      ([name, query]) => `CREATE MATERIALIZED VIEW ${name} WITH (KAFKA_TOPIC = '${name}'${compression}) AS ${query};`,
     );
-    await post(this.#parts.sqlPort, "ksql", { ksql: statements.join("\n") });
-    await retry(async () => {
-      const groups = await this.#kafka.admin().groups.list({ types: ["streams"], states: ["Stable"] });
-      this.#groups = groups.map(({ groupId }) => groupId).filter((id) => /view\d+_/i.test(id));
-      assert.equal(this.#groups.length, views.size, `Not all views run.\n${this.#sql?.output()}`);
-    }, processMsMax);
+    for (const ksql of [...stored, ...created]) await execute(this.#parts.sqlPort, ksql);
+    this.#views = [...views.keys()];
   }
 
   /** Resolves when the views have all changes so far. */
@@ -110,7 +111,13 @@ export class Pipeline {
       async () => assert.equal((await readRows(this.#kafka, topicOf("marks"))).length, this.#mark + 1),
       processMsMax,
     );
-    for (const group of this.#groups) await this.#kafka.admin().groups.caughtUp(group, { timeoutMs: catchUpMsMax });
+    await Promise.all(this.#views.map((view) => retry(() => this.#readFresh(view), catchUpMsMax)));
+  }
+
+  /** A timeout comes after the status 200, as the last line. */
+  async #readFresh(view: string): Promise<void> {
+    const query = { sql: `SELECT 1 FROM ${view} LIMIT 1;`, properties: { "samsa.fresh": "on" } };
+    assert.doesNotMatch(await post(this.#parts.sqlPort, "query-stream", query), /"message"/);
   }
 
   /** Rejects if the topic of a view has other rows than PostgreSQL's result. */

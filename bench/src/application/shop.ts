@@ -7,8 +7,32 @@ type TableName = (typeof tableNames)[number];
 const stride = 7919;
 const idOf = (table: TableName, number: number | string): string => `md5('${table}' || (${number}))::uuid`;
 
-/** Returns the queries by the name of their view. There are three shapes, and no two views have the same filter. */
-export function shopViews(count: number): Map<string, string> {
+/** A number means that many views of three shapes, which have different filters. */
+export type ViewSet = number | "different";
+
+const differentQueries = [
+  "SELECT o.id, o.status, c.name FROM orders o JOIN customers c ON c.id = o.customer_id",
+  "SELECT order_id, count(*) AS items, sum(cents) AS cents FROM items GROUP BY order_id",
+  `SELECT c.country, sum(i.cents) AS cents FROM items i JOIN orders o ON o.id = i.order_id
+    JOIN customers c ON c.id = o.customer_id GROUP BY c.country`,
+  `SELECT p.id, p.name, count(i.id) AS sold FROM products p LEFT JOIN items i ON i.product_id = p.id GROUP BY p.id, p.name`,
+  "SELECT c.id, c.name FROM customers c WHERE EXISTS (SELECT FROM orders o WHERE o.customer_id = c.id AND o.status = 'paid')",
+  "SELECT o.id, o.shop FROM orders o WHERE NOT EXISTS (SELECT FROM items i WHERE i.order_id = o.id AND i.cents > 500)",
+  "SELECT shop, status, count(DISTINCT customer_id) AS customers FROM orders GROUP BY shop, status",
+  `SELECT i.id, i.cents, p.name, o.status FROM items i JOIN products p ON p.id = i.product_id
+    JOIN orders o ON o.id = i.order_id WHERE p.category < 5`,
+  "SELECT DISTINCT ON (customer_id) customer_id, id, status FROM orders ORDER BY customer_id, created_at DESC, id",
+  `SELECT o.shop, max(i.cents) AS highest, min(i.cents) AS lowest FROM orders o JOIN items i ON i.order_id = o.id
+    WHERE o.status = 'new' GROUP BY o.shop`,
+];
+
+/** Returns the queries by the name of their view. */
+export function shopViews(set: ViewSet): Map<string, string> {
+  const queries = set === "different" ? differentQueries : similarQueries(set);
+  return new Map(queries.map((query, index) => [`view${index}`, query]));
+}
+
+function similarQueries(count: number): string[] {
   const shapes = (variant: number): string[] => [
     `SELECT o.id, o.status, c.name, c.country FROM orders o JOIN customers c ON c.id = o.customer_id WHERE o.shop <> ${variant}`,
     `SELECT o.customer_id, count(*) AS items, sum(i.cents) AS cents FROM items i JOIN orders o ON o.id = i.order_id
@@ -16,8 +40,9 @@ export function shopViews(count: number): Map<string, string> {
     `SELECT p.category, o.status, sum(i.cents) AS cents FROM items i JOIN orders o ON o.id = i.order_id
       JOIN products p ON p.id = i.product_id WHERE o.shop <> ${variant} GROUP BY p.category, o.status`,
   ];
-  const queries = Array.from({ length: count }, (_, variant) => shapes(variant)).flat();
-  return new Map(queries.slice(0, count).map((query, index) => [`view${index}`, query]));
+  return Array.from({ length: count }, (_, variant) => shapes(variant))
+    .flat()
+    .slice(0, count);
 }
 
 export class Shop {
