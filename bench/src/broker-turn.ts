@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { paths } from "@samsa/interop-tests/install";
 import { run } from "@samsa/interop-tests/processes";
 import { type BrokerKind, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
-import { Broker } from "./brokers.ts";
+import { Broker, type BrokerOptions } from "./brokers.ts";
 
 const loadScript = join(import.meta.dirname, "..", "clients", "load.py");
 
@@ -24,10 +24,11 @@ export async function runLoad<T>(verb: string, ...args: readonly (string | numbe
 export async function measureOnOneBroker<T>(
   kind: BrokerKind,
   work: (broker: Broker, startSeconds: number) => Promise<T>,
+  options: BrokerOptions = {},
 ): Promise<T> {
   const setup = await setUpNode({ formatBy: kind });
   const startedMs = performance.now();
-  const broker = new Broker(kind, setup);
+  const broker = new Broker(kind, setup, options);
   try {
     await broker.ready();
     return await work(broker, (performance.now() - startedMs) / 1000);

@@ -13,9 +13,11 @@ import { produceUntilAcknowledged } from "./raw-load.ts";
 export const root: string = join(import.meta.dirname, "..", "..");
 const stopMsMax = 300_000;
 
-interface BrokerOptions {
+export interface BrokerOptions {
   /** Samsa's command, if not that of this checkout. */
   readonly entry?: string | undefined;
+  /** Samsa appends a byte to this file for each sync. */
+  readonly syncsFile?: string;
 }
 
 export class Broker {
@@ -28,7 +30,8 @@ export class Broker {
     const [command, args] = commandOf(kind, setup, options);
     this.kind = kind;
     this.setup = setup;
-    this.#daemon = startDaemon(command, args, { cwd: setup.directory });
+    const env = options.syncsFile === undefined ? {} : { SAMSA_BENCH_SYNCS: options.syncsFile };
+    this.#daemon = startDaemon(command, args, { cwd: setup.directory, env });
     this.pid = this.#daemon.process.pid ?? 0;
   }
 
@@ -84,9 +87,10 @@ type Command = [command: string, args: string[]];
 function commandOf(
   kind: BrokerKind,
   setup: NodeSetup,
-  { entry = join(root, "dist/samsa.js") }: BrokerOptions,
+  { entry = join(root, "dist/samsa.js"), syncsFile }: BrokerOptions,
 ): Command {
-  if (kind === "samsa") return [process.execPath, [entry, "start", setup.configFile]];
+  const preload = syncsFile === undefined ? [] : ["--import", join(import.meta.dirname, "application/count-syncs.mjs")];
+  if (kind === "samsa") return [process.execPath, [...preload, entry, "start", setup.configFile]];
   const options = [
     "-Xmx1G",
     "-Xms1G",

@@ -57,6 +57,12 @@ switch (name) {
     await runClusterBench(words.includes("--short"));
     break;
   }
+  case "transactions": {
+    const { runTransactionsBench } = await import("./transactions.ts");
+    useTemporaryDirectory();
+    await runTransactionsBench(words.includes("--short"));
+    break;
+  }
   case "handlers": {
     const { runHandlersBench } = await import("./handlers.ts");
     useTemporaryDirectory();

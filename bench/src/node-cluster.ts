@@ -9,7 +9,7 @@ import { readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka } from "@samsa/client";
 import { type BrokerKind, freePorts, type NodeSetup, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
-import { Broker } from "./brokers.ts";
+import { Broker, type BrokerOptions } from "./brokers.ts";
 import { produceUntilAcknowledged } from "./raw-load.ts";
 
 export const nodeIds: readonly number[] = [1, 2, 3];
@@ -36,7 +36,11 @@ export class NodeCluster implements AsyncDisposable {
     this.#kafka = new Kafka({ brokers: this.bootstrap });
   }
 
-  static async start(kind: BrokerKind): Promise<NodeCluster> {
+  static async start(
+    kind: BrokerKind,
+    settings: Readonly<Record<string, string>> = {},
+    options: BrokerOptions = {},
+  ): Promise<NodeCluster> {
     const ports = await freePorts(2 * nodeIds.length);
     const addressOf = (at: number) => `127.0.0.1:${ports[at]}`;
     const voters = nodeIds.map((id, at) => `${id}@${addressOf(nodeIds.length + at)}`).join();
@@ -49,12 +53,17 @@ export class NodeCluster implements AsyncDisposable {
           "controller.quorum.voters": voters,
           listeners: `PLAINTEXT://${addressOf(at)},CONTROLLER://${addressOf(nodeIds.length + at)}`,
           "advertised.listeners": `PLAINTEXT://${addressOf(at)}`,
+          ...settings,
         };
         return { ...(await setUpNode({ formatBy: "samsa", properties })), bootstrap: addressOf(at) };
       }),
     );
-    const started = setups.map((setup): Node => ({ setup, broker: new Broker(kind, setup) }));
+    const started = setups.map((setup): Node => ({ setup, broker: new Broker(kind, setup, options) }));
     return new NodeCluster(kind, new Map(started.map((node, at) => [nodeIds[at] ?? 0, node])));
+  }
+
+  get brokers(): Broker[] {
+    return Array.from(this.#nodes.values(), ({ broker }) => broker);
   }
 
   cpuSeconds(): number {
@@ -66,7 +75,7 @@ export class NodeCluster implements AsyncDisposable {
   }
 
   #sumOf(part: (broker: Broker) => number): number {
-    return Array.from(this.#nodes.values(), ({ broker }) => part(broker)).reduce((sum, each) => sum + each, 0);
+    return this.brokers.map(part).reduce((sum, each) => sum + each, 0);
   }
 
   /** Creates a topic with one partition on all nodes, led by `leader`. New nodes may not know each other yet. */
