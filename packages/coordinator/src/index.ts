@@ -63,6 +63,7 @@ export {
   type TopicPartition,
   toPartitionSet,
 } from "./transactions/partition-set.ts";
+export { isWritingMarkers } from "./transactions/transaction.ts";
 export { type TransactionRecord, transactionRecordSerde } from "./transactions/transaction-record.ts";
 export type {
   TransactionMarker,

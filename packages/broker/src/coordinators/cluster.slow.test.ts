@@ -301,3 +301,55 @@ test("a partition leader verifies transactional writes with the coordinator on a
       assert.equal(await young.write("c"), "NOT_ENOUGH_REPLICAS");
     },
   ));
+
+/** Runs `body` with a producer whose partition is not on the broker of its coordinator. */
+function withRemotePartition(
+  version: 1 | 2,
+  body: (cluster: TestCluster, client: TestTransactionalClient, leader: number) => Promise<void>,
+): Promise<void> {
+  return withCluster({ 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] }, async (cluster, kafka) => {
+    await kafka.producer({ transactionalId: testTransactionalId }).transaction(() => {});
+    const coordinator = coordinatorOf(cluster, "__transaction_state", testTransactionalId);
+    const [leader = 0] = brokers.filter((id) => id !== coordinator);
+    await kafka.admin().topics.create([{ name: "t", assignments: [[leader]] }]);
+    await cluster.until(() => brokers.every((id) => leaderOf(cluster, "t", 0, id) === leader));
+    const client = new TestTransactionalClient(
+      await cluster.client(coordinator),
+      version,
+      await cluster.client(leader),
+    );
+    await client.begin();
+    await body(cluster, client, leader);
+  });
+}
+
+test("AddPartitionsToTxn waits for the markers of the previous transaction, so the client needs no retry", () =>
+  withRemotePartition(1, async (cluster, client) => {
+    const { clock } = cluster.simulation.world("client");
+    for (let baseSequence = 0; baseSequence < 5; baseSequence++) {
+      const startMs = clock.monotonicMs();
+      assert.equal(await client.add(), "NONE");
+      // The simulated wait ends with the markers, and not with its timeout.
+      assert.ok(clock.monotonicMs() - startMs < 50);
+      assert.equal(await client.write("a", { baseSequence }), "NONE");
+      assert.equal(await client.end(true), "NONE");
+    }
+  }));
+
+test("a marker that cannot be written delays one AddPartitionsToTxn by 100 ms, and no later one", () =>
+  withRemotePartition(1, async (cluster, client, leader) => {
+    const { clock } = cluster.simulation.world("client");
+    assert.equal(await client.add(), "NONE");
+    assert.equal(await client.write("a"), "NONE");
+    cluster.kill(leader);
+    await cluster.until(() => brokers.every((id) => id === leader || leaderOf(cluster, "t", 0, id) === -1));
+    assert.equal(await client.end(true), "NONE");
+    const waitsMs: number[] = [];
+    for (const _ of ["first", "second"]) {
+      const startMs = clock.monotonicMs();
+      assert.equal(await client.add(), "CONCURRENT_TRANSACTIONS");
+      waitsMs.push(100 * Math.round((clock.monotonicMs() - startMs) / 100));
+    }
+    assert.deepEqual(waitsMs, [100, 0]);
+    await cluster.start([leader]);
+  }));

@@ -23,6 +23,8 @@ export class TransactionCoordinatorState implements CoordinatorState<Transaction
   readonly #transactions = new Map<string, TransactionMetadata>();
   /** When each ongoing transaction began, by the monotonic clock. */
   readonly #begunMs = new Map<string, number>();
+  /** By transactional id. */
+  readonly #changeListeners = new Map<string, Set<() => void>>();
   readonly #markers: TransactionMarkerWriter;
   #heapBytes = 0;
   #loadedBytes = 0;
@@ -49,6 +51,15 @@ export class TransactionCoordinatorState implements CoordinatorState<Transaction
     return begunMs === undefined ? undefined : this.services.monotonicMs() - begunMs;
   }
 
+  /** Calls the listener after each change of the transaction, until the returned function is called. */
+  onChange(transactionalId: string, listener: () => void): () => void {
+    const listeners = this.#changeListeners.get(transactionalId) ?? new Set();
+    this.#changeListeners.set(transactionalId, listeners.add(listener));
+    return () => {
+      if (listeners.delete(listener) && listeners.size === 0) this.#changeListeners.delete(transactionalId);
+    };
+  }
+
   /** The transactional ids, and an estimate of their size. */
   get size(): { readonly entries: number; readonly heapBytes: number; readonly loadedBytes: number } {
     return { entries: this.#transactions.size, heapBytes: this.#heapBytes, loadedBytes: this.#loadedBytes };
@@ -70,7 +81,10 @@ export class TransactionCoordinatorState implements CoordinatorState<Transaction
       isDivisible: true,
       // Restores fields that are not in the log.
       appended: () => {
-        for (const transaction of next) this.#transactions.set(transaction.transactionalId, transaction);
+        for (const transaction of next) {
+          this.#transactions.set(transaction.transactionalId, transaction);
+          for (const listener of this.#changeListeners.get(transaction.transactionalId) ?? []) listener();
+        }
       },
       committed: () => {
         for (const transaction of next) if (isWritingMarkers(transaction)) this.#markers.write(transaction);

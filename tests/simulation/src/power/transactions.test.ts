@@ -45,6 +45,11 @@ test("a transaction's syncs do not grow with its sends and offsets", async () =>
   await assertGrowth(4, (sends) => costsOfTransaction(sends, 2), { fileSyncs: "constant" });
 });
 
+test("a transaction with one record and an offset costs six syncs", async () => {
+  const { fileSyncs } = await costsOfTransaction(1, 1);
+  assert.equal(fileSyncs, 6);
+});
+
 test("each further partition of a transaction costs one sync before the commit, and one for its marker", async () => {
   const [few, many] = [await costsOfTransaction(8, 2), await costsOfTransaction(8, 8)];
   assert.equal(many.fileSyncs - few.fileSyncs, 2 * 6);

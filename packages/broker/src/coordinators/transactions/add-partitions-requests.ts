@@ -5,7 +5,6 @@
  * Errors are converted as Kafka's brokers do it.
  */
 import {
-  addPartitionsToTransaction,
   type PartitionSet,
   type PartitionVerificationResult,
   type TransactionPartitions,
@@ -35,8 +34,8 @@ export interface AddPartitionsToTxnOptions {
   readonly brokers: InterBrokerClient;
   /** The broker that coordinates the transactional id; undefined or negative if there is none now. */
   readonly coordinatorOf: (transactionalId: string) => number | undefined;
-  /** Runs an operation at a coordinator on this broker. */
-  readonly run: TransactionCoordinator["run"];
+  /** The coordinators on this broker. */
+  readonly local: Pick<TransactionCoordinator, "addPartitions" | "run">;
 }
 
 type PartitionsRequest = Omit<TransactionPartitions, "version">;
@@ -67,8 +66,7 @@ export class AddPartitionsToTxnClient {
   async add(requested: TransactionPartitions): Promise<number> {
     const { transactionalId } = requested;
     const coordinator = this.#options.coordinatorOf(transactionalId);
-    if (coordinator === this.#options.nodeId)
-      return this.#options.run(transactionalId, addPartitionsToTransaction, requested, itself);
+    if (coordinator === this.#options.nodeId) return this.#options.local.addPartitions(requested, itself);
     const { errorCode: error } = await this.#request(coordinator, requested, { verifyOnly: false });
     return error;
   }
@@ -77,7 +75,7 @@ export class AddPartitionsToTxnClient {
     const { transactionalId } = requested;
     const coordinator = this.#options.coordinatorOf(transactionalId);
     if (coordinator === this.#options.nodeId)
-      return this.#options.run(transactionalId, verifyPartitionsInTransaction, requested, itself);
+      return this.#options.local.run(transactionalId, verifyPartitionsInTransaction, requested, itself);
     return this.#request(coordinator, requested, { verifyOnly: true });
   }
 

@@ -3,12 +3,14 @@
  * partition's coordinator, and delivers markers to partitions.
  */
 import {
+  addPartitionsToTransaction,
   type CoordinatorOperation,
   CoordinatorRuntime,
   endTransaction,
   initTransactionalProducerId,
   type RequestContext,
   TransactionCoordinatorState,
+  type TransactionPartitions,
   type TransactionRecord,
   type TransactionServices,
   type TransactionSettings,
@@ -31,6 +33,7 @@ import { AddPartitionsToTxnClient } from "./add-partitions-requests.ts";
 import { isOnlyHere, syncBeforeCommit } from "./commit-syncs.ts";
 import { TransactionMarkerAppender } from "./marker-appender.ts";
 import { TransactionMarkerSender } from "./marker-sender.ts";
+import { waitForMarkers } from "./marker-wait.ts";
 import type { ProducerIdAllocator } from "./producer-ids.ts";
 import { TransactionLookup } from "./transaction-lookup.ts";
 import { TransactionVerifier } from "./transaction-verifier.ts";
@@ -116,7 +119,7 @@ export class TransactionCoordinator {
     const coordinator = new AddPartitionsToTxnClient({
       ...together,
       coordinatorOf: (transactionalId) => this.topic.leaderOf(transactionalId),
-      run: (transactionalId, operation, request, context) => this.run(transactionalId, operation, request, context),
+      local: this,
     });
     this.lookup = new TransactionLookup({ ...together, startedMs: clock.nowMs(), image, local: this, coordinator });
     this.admission = new TransactionVerifier({
@@ -165,6 +168,17 @@ export class TransactionCoordinator {
     if (isNew && !this.limit.admit(context))
       return initTransactionalProducerId.refuse(request, errorCode.COORDINATOR_NOT_AVAILABLE, context);
     return this.run(transactionalId, initTransactionalProducerId, request, context);
+  }
+
+  /** Resolves with an error code. The producer's previous transaction may still be ending, and is waited for. */
+  async addPartitions(request: TransactionPartitions, context: RequestContext): Promise<number> {
+    const { transactionalId } = request;
+    const { world, configuration } = this.#options;
+    const state = this.#runtime.stateOf(this.topic.partitionOf(transactionalId));
+    const waitMsMax = configuration.current.number("add.partitions.to.txn.retry.backoff.max.ms");
+    const waiting = state && waitForMarkers(world.clock, state, transactionalId, waitMsMax);
+    if (waiting !== undefined) await waiting;
+    return this.run(transactionalId, addPartitionsToTransaction, request, context);
   }
 
   /** Whether the transaction's records in this partition may be acknowledged without a sync. */

@@ -4,7 +4,7 @@
  *
  * 2: PRODUCER_FENCED; 3: flexible; 4: TRANSACTION_ABORTABLE. Clients of transaction version 2 do not need it.
  */
-import { addPartitionsToTransaction, fencedErrorForVersion, toPartitionSet } from "@samsa/coordinator";
+import { fencedErrorForVersion, toPartitionSet } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
 import { addOffsetsToTxnRequest } from "@samsa/protocol/messages/add-offsets-to-txn-request";
 import { addOffsetsToTxnResponse } from "@samsa/protocol/messages/add-offsets-to-txn-response";
@@ -33,12 +33,7 @@ export const addOffsetsToTxnHandler = defineHandler({
     }
     const partitions = toPartitionSet([{ name: groups.topic.name, partitions: [partition] }]);
     const request = { transactionalId, producerId: Number(producerId), producerEpoch, partitions, version: 0 };
-    const error = await transactions.run(
-      transactionalId,
-      addPartitionsToTransaction,
-      request,
-      coordinatorRequestContext(exchange),
-    );
+    const error = await transactions.addPartitions(request, coordinatorRequestContext(exchange));
     exchange.respond({
       errorCode: fencedErrorForVersion(error, { knowsFenced: exchange.version >= knowsFencedVersion }),
     });

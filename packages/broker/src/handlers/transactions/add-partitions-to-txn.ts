@@ -6,7 +6,6 @@
  * flexible; 5: TRANSACTION_ABORTABLE.
  */
 import {
-  addPartitionsToTransaction,
   fencedErrorForVersion,
   iteratePartitions,
   type PartitionSet,
@@ -122,7 +121,7 @@ async function send(
     return (topic, partition) => (absent.get(topic)?.has(partition) ? errorCode.TRANSACTION_ABORTABLE : error);
   }
   const version = exchange.version >= ofBrokersVersion ? raisedEpochVersion : 0;
-  const error = await transactions.run(transactionalId, addPartitionsToTransaction, { ...requested, version }, context);
+  const error = await transactions.addPartitions({ ...requested, version }, context);
   return () => fencedErrorForVersion(error, { knowsFenced: exchange.version >= knowsFencedVersion });
 }
 
