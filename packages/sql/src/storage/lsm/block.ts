@@ -9,24 +9,38 @@
 import assert from "node:assert";
 import { ByteWriter } from "../../formats/byte-writer.ts";
 import { rowBytesVersion } from "../../formats/row-bytes-form.ts";
-import { Entry, EntryBytes } from "./entry.ts";
+import { Entry, EntryBytes, type EntryStarts, searchEntries } from "./entry.ts";
 
 /** With its headers, a full block takes two pages of LMDB. A larger entry has its own block. */
 export const blockBytesMax = 8100;
 
+/** They are read where they are, because a search needs few of them. */
+class BlockStarts implements EntryStarts {
+  readonly length: number;
+  /** The end of the last entry. */
+  readonly position: number;
+  readonly #view: DataView;
+
+  constructor(view: DataView) {
+    this.length = view.getUint16(view.byteLength - 2, true);
+    this.position = view.byteLength - 4 - 2 * this.length;
+    this.#view = view;
+  }
+
+  at(index: number): number {
+    return this.#view.getUint16(this.position + 2 * index, true);
+  }
+}
+
 export class Block {
   readonly source: EntryBytes;
-  readonly starts: number[] = [];
   readonly deletions: number;
-  readonly #end: number;
+  readonly #starts: BlockStarts;
 
   constructor(bytes: Buffer) {
     this.source = new EntryBytes(bytes);
-    const { view } = this.source;
-    const countsAt = bytes.length - 4;
-    this.deletions = view.getUint16(countsAt, true);
-    this.#end = countsAt - 2 * view.getUint16(countsAt + 2, true);
-    for (let at = this.#end; at < countsAt; at += 2) this.starts.push(view.getUint16(at, true));
+    this.deletions = this.source.view.getUint16(bytes.length - 4, true);
+    this.#starts = new BlockStarts(this.source.view);
   }
 
   get bytes(): Buffer {
@@ -34,7 +48,7 @@ export class Block {
   }
 
   get count(): number {
-    return this.starts.length;
+    return this.#starts.length;
   }
 
   get lastEntry(): Entry {
@@ -42,9 +56,14 @@ export class Block {
   }
 
   entryAt(index: number, reused: Entry): Entry {
-    const { starts } = this;
-    const end = index + 1 < starts.length ? (starts[index + 1] as number) : this.#end;
-    return reused.pointTo(this.source, starts[index] as number, end);
+    const starts = this.#starts;
+    const end = index + 1 < starts.length ? starts.at(index + 1) : starts.position;
+    return reused.pointTo(this.source, starts.at(index), end);
+  }
+
+  /** Returns the index of the first entry from this key on. */
+  search(key: Entry, hint: number | undefined): number {
+    return searchEntries(this.source, this.#starts, key, hint);
   }
 }
 

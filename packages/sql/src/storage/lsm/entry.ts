@@ -43,6 +43,10 @@ export class Entry {
     return this.source.bytes.latin1Slice(this.keyStart, this.keyEnd);
   }
 
+  get keyLength(): number {
+    return this.keyEnd - this.keyStart;
+  }
+
   get isDeletion(): boolean {
     return this.keyEnd === this.end;
   }
@@ -77,6 +81,15 @@ export class Entry {
   /** Returns a negative number if its key comes first. */
   compare(other: Entry): number {
     return compareEntryAt(this.source.view, this.start, other);
+  }
+
+  beginsWith({ source, keyStart, keyLength }: Entry): boolean {
+    if (keyLength > this.keyLength) return false;
+    const { bytes } = this.source;
+    // Neighbouring keys differ at the end.
+    for (let at = keyLength - 1; at >= 0; at--)
+      if (bytes[this.keyStart + at] !== source.bytes[keyStart + at]) return false;
+    return true;
   }
 
   /** Whether its key comes after that of the entry at `start`. */
@@ -119,15 +132,19 @@ function compareEntryAt(view: DataView, start: number, { source, keyStart, keyEn
   return length - (keyEnd - keyStart);
 }
 
+/** Where the entries begin, in the order of their keys. */
+export type EntryStarts = Pick<readonly number[], "length" | "at">;
+
 /**
  * Returns the index of the first entry from this key on. Operators take their keys in order, so the search goes out from
- * `hint` in growing steps.
+ * `hint` in growing steps. Without a hint it is a binary search.
  */
-export function searchEntries({ view }: EntryBytes, starts: readonly number[], key: Entry, hint: number): number {
+export function searchEntries({ view }: EntryBytes, starts: EntryStarts, key: Entry, hint?: number): number {
   let low = 0;
   let high = starts.length;
-  for (let middle = Math.min(hint, high - 1), reach = 0; low < high; reach = Math.min(4 * reach + 2, high)) {
-    const sign = compareEntryAt(view, starts[middle] as number, key);
+  let middle = Math.min(hint ?? high >>> 1, high - 1);
+  for (let reach = hint === undefined ? high : 0; low < high; reach = Math.min(4 * reach + 2, high)) {
+    const sign = compareEntryAt(view, starts.at(middle) as number, key);
     if (sign === 0) return middle;
     if (sign < 0) low = middle + 1;
     else high = middle;

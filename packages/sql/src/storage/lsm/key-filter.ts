@@ -20,9 +20,12 @@ function groupEndOf({ source, keyStart }: Entry): number {
 }
 
 export function filterHashOf(entry: Entry): number {
-  const { bytes } = entry.source;
+  return prefixHashOf(entry, Math.min(entry.keyEnd, groupEndOf(entry)) - entry.keyStart);
+}
+
+export function prefixHashOf({ source: { bytes }, keyStart, keyEnd }: Entry, length: number): number {
   let hash = 0;
-  for (let at = entry.keyStart, end = Math.min(entry.keyEnd, groupEndOf(entry)); at < end; at++)
+  for (let at = keyStart, end = Math.min(keyEnd, keyStart + length); at < end; at++)
     hash = Math.imul(hash ^ (bytes[at] as number), 0x01000193);
   return hash;
 }
@@ -36,16 +39,20 @@ export function areInOneGroup(one: Entry, other: Entry): boolean {
   return true;
 }
 
-/** It is a latin1 string, which takes less memory than a small buffer. */
-export function buildFilter(blocks: readonly Block[], entries: number): string {
-  const [filter, entry] = [Buffer.alloc(entries), new Entry()];
+export function buildFilter(blocks: readonly Block[]): string {
+  const [hashes, entry] = [[] as number[], new Entry()];
   for (const block of blocks)
-    for (let index = 0; index < block.count; index++) {
-      const hash = filterHashOf(block.entryAt(index, entry));
-      for (let probe = 0; probe < probes; probe++) {
-        const bit = bitOf(hash, probe, entries);
-        (filter[bit >>> 3] as number) |= 1 << (bit & 7);
-      }
+    for (let index = 0; index < block.count; index++) hashes.push(filterHashOf(block.entryAt(index, entry)));
+  return filterOfHashes(hashes);
+}
+
+/** It is a latin1 string, which takes less memory than a small buffer. */
+export function filterOfHashes(hashes: readonly number[]): string {
+  const filter = Buffer.alloc(hashes.length);
+  for (const hash of hashes)
+    for (let probe = 0; probe < probes; probe++) {
+      const bit = bitOf(hash, probe, filter.length);
+      (filter[bit >>> 3] as number) |= 1 << (bit & 7);
     }
   return filter.toString("latin1");
 }

@@ -26,6 +26,7 @@ const idBytes = 6;
 const cacheBytesMax = 512 * 1024;
 /** Cached blocks of all stores reuse these buffers. A new one for each read would cause a full collection every few seconds. */
 const spares = { buffers: [] as Buffer[], bytes: 8192, countMax: 256 };
+const peeked = Buffer.allocUnsafeSlow(spares.bytes);
 
 export class LsmRows {
   timestamp = 0;
@@ -66,6 +67,11 @@ export class LsmRows {
     const row = this.#storage.rows.get(keyOf(rowKinds.block, id), spare);
     if (row === undefined) throw new LostStateError();
     return new Block(row.value);
+  }
+
+  /** It is valid until the next call, and leaves the cache as it is. */
+  peekBlock(id: number): Block {
+    return this.readBlock(id, peeked);
   }
 
   /** Returns the id. */

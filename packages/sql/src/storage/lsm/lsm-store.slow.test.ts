@@ -136,6 +136,33 @@ test("a lookup and the scan of a group read about one block, also after many sma
   assert(mock.callCount() < 2 * 200, `${mock.callCount()} blocks`);
 });
 
+test("frequent lookups in an index skip the runs that lack their value, and still find all entries", (t) => {
+  const storage = createStorage();
+  const store = new LsmStore(storage);
+  const prefixOf = (value: number): string => `\x01${sortKey(1)}${sortKey(value)}`;
+  const expected = Array.from({ length: 8000 }, (): number[] => []);
+  const add = (id: number): void => {
+    const value = random.integer(expected.length);
+    expected[value]?.push(id);
+    store.put(prefixOf(value) + sortKey(id), [id, "x".repeat(80)]);
+  };
+  const lookUp = (value: number): void => {
+    const isBackward = value % 2 === 0;
+    const { entries } = store.take([prefixOf(value), `${prefixOf(value)}\xff`], isBackward, 100);
+    assert.equal((isBackward ? entries.reverse() : entries).map(([, [id]]) => id).join(), expected[value]?.join());
+    store.save();
+  };
+  for (let id = 0; id < 8000; id++) {
+    add(id);
+    if (id >= 5000 && id % 400 === 399) store.save();
+    if (id >= 5000 && id % 400 === 0) for (let count = 0; count < 100; count++) lookUp(random.integer(expected.length));
+  }
+  for (const value of expected.keys()) lookUp(value);
+  const { mock } = t.mock.method(storage.rows, "get");
+  for (let value = 0; value < expected.length; value += 41) lookUp(value);
+  assert(mock.callCount() < 1.5 * 200, `${mock.callCount()} blocks`);
+});
+
 test("values with bytes stay the same when the buffers of their blocks are reused", () => {
   const store = new LsmStore(createStorage());
   const rows = Array.from({ length: 2000 }, (_, id) => [Buffer.alloc(1000, id)]);

@@ -83,7 +83,7 @@ export function* mergeRuns({ blocks, runs, isWhole, bound }: Merge, rows: LsmRow
   }
   builder.finish();
   const entries = results[0]?.entries ?? 0;
-  const filter = isWhole || entries > filteredEntriesMax ? "" : buildFilter(added, entries);
+  const filter = isWhole || entries > filteredEntriesMax ? "" : buildFilter(added);
   const written = results.map((content, at) =>
     Run.write(rows, at === results.length - 1 ? { ...content, bound, filter } : content),
   );

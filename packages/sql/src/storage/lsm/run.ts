@@ -4,10 +4,11 @@ import assert from "node:assert";
 import { decodeRowBytes } from "../../formats/read-row.ts";
 import { encodeRowBytes } from "../../formats/write-row.ts";
 import type { Block } from "./block.ts";
-import { Entry, searchEntries } from "./entry.ts";
+import { Entry } from "./entry.ts";
 import { passesFilter } from "./key-filter.ts";
 import { type Direction, type Layer, lowerBound } from "./layer.ts";
 import { LostStateError, type LsmRows, rowKinds } from "./lsm-rows.ts";
+import { PrefixFilters } from "./prefix-filters.ts";
 
 export interface RunContent {
   /** The highest key that the run's shard takes. */
@@ -38,6 +39,7 @@ export class Run implements Layer {
   readonly content: Readonly<RunContent>;
   readonly rowIds: readonly number[];
   readonly #rows: LsmRows;
+  #prefixFilters: PrefixFilters | undefined;
   #reused: Entry | undefined;
   #block: Block | undefined;
   #blockIndex = 0;
@@ -82,12 +84,27 @@ export class Run implements Layer {
     else this.entry = undefined;
   }
 
+  /** Moves to one end of a range whose keys all have this prefix. It may have no entry if the run lacks them. */
+  seekWithin(prefix: Entry, key: Entry, text: string, direction: Direction): void {
+    if (this.#prefixFilters?.passes(prefix) === false) {
+      this.entry = undefined;
+      return;
+    }
+    const before = this.#block;
+    this.seek(key, text);
+    if (direction < 0) this.step(-1);
+    if (this.#block === before || (this.entry?.beginsWith(prefix) ?? true)) return;
+    this.#prefixFilters ??= new PrefixFilters();
+    this.#prefixFilters.countMiss(prefix.keyLength, this.content.blockIds, (id) => this.#rows.peekBlock(id));
+  }
+
   seek(key: Entry, text: string): void {
-    if (this.#search(key) && (this.#index > 0 || this.#blockIndex === 0)) return;
+    if (this.#search(key, this.#index) && (this.#index > 0 || this.#blockIndex === 0)) return;
     const blockIndex = lowerBound(this.content.lastKeys, text, Math.max(0, this.#blockIndex));
     if (blockIndex === this.#blockIndex && this.#block !== undefined) return;
+    const hint = blockIndex === this.#blockIndex + 1 ? 0 : undefined;
     this.#load(blockIndex, 1);
-    this.#search(key);
+    this.#search(key, hint);
   }
 
   step(direction: Direction): void {
@@ -99,9 +116,9 @@ export class Run implements Layer {
     this.entry = this.#reused = this.#block = undefined;
   }
 
-  #search(key: Entry): boolean {
+  #search(key: Entry, hint: number | undefined): boolean {
     const block = this.#block;
-    return block !== undefined && this.#moveTo(searchEntries(block.source, block.starts, key, this.#index));
+    return block !== undefined && this.#moveTo(block.search(key, hint));
   }
 
   #load(blockIndex: number, direction: Direction): void {

@@ -155,13 +155,17 @@ export class TreeCursor {
 
   #seekShard(index: number): void {
     const runs = this.#enterShard(index);
-    const isFiltered = runs.length > 1 && this.#direction > 0 && areInOneGroup(this.#key, this.#limit);
-    const hash = isFiltered ? filterHashOf(this.#key) : undefined;
-    for (const run of runs) {
-      if (hash === undefined) run.seek(this.#key, this.#text);
-      else run.seekGroup(this.#key, this.#text, hash);
-      if (this.#direction < 0) run.step(-1);
-    }
+    const [key, direction] = [this.#key, this.#direction];
+    const [first, end] = direction > 0 ? [key, this.#limit] : [this.#limit, key];
+    const hash = runs.length > 1 && direction > 0 && areInOneGroup(first, end) ? filterHashOf(key) : undefined;
+    const isPrefix = runs.length > 1 && end.beginsWith(first);
+    for (const run of runs)
+      if (hash !== undefined) run.seekGroup(key, this.#text, hash);
+      else if (isPrefix) run.seekWithin(first, key, this.#text, direction);
+      else {
+        run.seek(key, this.#text);
+        if (direction < 0) run.step(-1);
+      }
   }
 
   /** Moves beyond the current entry, and the older ones that it hides. */
