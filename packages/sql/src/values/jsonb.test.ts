@@ -10,7 +10,8 @@ test("isPlainJsonb accepts PostgreSQL's spelling, and after any edit only what j
     for (const added of ["", ...'"\\/,:{}[]01-.e abcé\n\ud800'])
       for (const cut of [0, 1, 2]) {
         const text = plain.slice(0, at) + added + plain.slice(at + cut);
-        if (isPlainJsonb(text)) assert.equal(jsonbOf(checkedJson(text)), text);
+        // The space keeps `jsonbOf` from asking `isPlainJsonb`.
+        if (isPlainJsonb(text)) assert.equal(jsonbOf(`[ ${checkedJson(text)}]`), `[${text}]`);
       }
   assert.ok(!isPlainJsonb("[".repeat(jsonDepthMax + 2) + "]".repeat(jsonDepthMax + 2)));
 });

@@ -9,6 +9,14 @@ export function objectText(entries: readonly (readonly [string, string])[], colo
   return `{${entries.map(([key, json]) => JSON.stringify(key) + colon + json).join(comma)}}`;
 }
 
+/** It sorts the entries as jsonb does. Those with equal keys keep their order. */
+export function jsonbObjectText(entries: (readonly [string, string])[]): string {
+  entries.sort(
+    ([one], [other]) => Buffer.byteLength(one) - Buffer.byteLength(other) || (one < other ? -1 : Number(one > other)),
+  );
+  return objectText(entries, ": ", ", ");
+}
+
 export function checkedJson(text: string): string {
   const json = trimIfValidJson(text);
   if (json === undefined)
@@ -24,6 +32,7 @@ const nextToken = /[\s,:]*("[^"\\]*(?:\\.[^"\\]*)*"|[^\s,:[\]{}]+|[[\]{}])/y;
 
 /** The one spelling that jsonb has for valid JSON. Shorter keys come first. */
 export function jsonbOf(json: string): string {
+  if (isPlainJsonb(json)) return json;
   let at = 0;
   const next = (): string => {
     nextToken.lastIndex = at;
@@ -44,10 +53,7 @@ export function jsonbOf(json: string): string {
     const fields = new Map<string, string>();
     for (let token = next(); token !== "}"; token = next())
       fields.set(token.includes("\\") ? JSON.parse(token) : token.slice(1, -1), spell(next(), depth + 1));
-    const sorted = [...fields].sort(
-      ([one], [other]) => Buffer.byteLength(one) - Buffer.byteLength(other) || (one < other ? -1 : 1),
-    );
-    return objectText(sorted, ": ", ", ");
+    return jsonbObjectText([...fields]);
   };
   return json.startsWith("[") || json.startsWith("{") ? spell(next(), 0) : scalarOf(json);
 }

@@ -75,7 +75,8 @@ export function itemsOfText(text: string): (string | null)[] {
 }
 
 export function jsonOf(value: SqlValue, type: SqlType): string {
-  if (value === null || type.kind === "BOOLEAN" || typeName(type) === "json") return String(value);
+  if (value === null || type.kind === "BOOLEAN" || type.kind === "INT" || typeName(type) === "json")
+    return String(value);
   if (type.kind === "ARRAY") return `[${(value as Row).map((item) => jsonOf(item, type.items)).join(",")}]`;
   if (type.kind === "MAP")
     return objectText(

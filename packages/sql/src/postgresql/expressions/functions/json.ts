@@ -3,7 +3,7 @@
 import { type CompiledExpression, compiledLiteral } from "../../../expressions/compiled.ts";
 import { conditionError, type SqlCondition } from "../../../parser/sql-state.ts";
 import { splitJsonArray, splitJsonObject } from "../../../values/json-parts.ts";
-import { jsonbOf, jsonDepthMax, objectText } from "../../../values/jsonb.ts";
+import { jsonbObjectText, jsonbOf, jsonDepthMax, objectText } from "../../../values/jsonb.ts";
 import { checkValueSize } from "../../../values/limits.ts";
 import { findEqualMapKey } from "../../../values/maps.ts";
 import type { Row, SqlValue } from "../../../values/sql-value.ts";
@@ -138,7 +138,7 @@ function builders(name: "json" | "jsonb"): Overload[] {
           ({ type }, index) =>
             [textOf(row[2 * index] ?? fail("A key cannot be NULL."), type), jsons[2 * index + 1] ?? ""] as const,
         );
-        return finish(objectText(entries, " : ", ", "));
+        return name === "jsonb" ? jsonbOf(jsonbObjectText(entries)) : objectText(entries, " : ", ", ");
       });
     }),
   ];
