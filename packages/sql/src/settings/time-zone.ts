@@ -17,7 +17,8 @@ export function normalizeTimeZone(value: string): string {
 
 /** The zone of a session, in a form that 0.10 reads alike. Undefined for UTC. */
 export function timeZoneOf(properties: ReadonlyMap<string, string>): string | undefined {
-  return unlessUtc(normalizeTimeZone(properties.get("timezone") ?? ""), properties);
+  const given = properties.get("timezone");
+  return given === undefined || given === "UTC" ? undefined : unlessUtc(normalizeTimeZone(given), properties);
 }
 
 /** The zone of a stored statement. Those of 0.10 can have a number, which is west of Greenwich. */

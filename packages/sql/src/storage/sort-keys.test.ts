@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SqlValue } from "../values/sql-value.ts";
-import { afterAllKeys, ascending, descending, orderedKey, sortKey } from "./sort-keys.ts";
+import { afterAllKeys, ascending, compareSortValues, descending, orderedKey, sortKey } from "./sort-keys.ts";
 
 const [big, huge] = [2n ** 62n, 10n ** 400n];
 const ascendingValues: readonly (readonly SqlValue[])[] = [
@@ -36,6 +36,15 @@ test("sort keys have the order of their values in both directions, whatever foll
       assert.ok(orderedKey(value, ascending) + afterAllKeys < orderedKey(next, ascending), `${value} before ${next}`);
       assert.ok(orderedKey(next, descending) + afterAllKeys < orderedKey(value, descending), `${next} before ${value}`);
     }
+});
+
+test("values compare as their sort keys do", () => {
+  for (const values of ascendingValues)
+    for (const one of values)
+      for (const other of values) {
+        const expected = Number(sortKey(one) > sortKey(other)) - Number(sortKey(one) < sortKey(other));
+        assert.equal(Math.sign(compareSortValues(one, other)) + 0, expected, `${one} and ${other}`);
+      }
 });
 
 test("equal values have equal sort keys, however they are represented", () => {

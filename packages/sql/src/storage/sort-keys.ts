@@ -91,8 +91,32 @@ export function compareKeys(one: string, other: string): number {
 
 /** Has the order of their keys. */
 export function compareSortValues(one: SqlValue, other: SqlValue): number {
+  if (typeof one === "string" && typeof other === "string") return compareTexts(one, other);
   const difference = typeof one === "number" && typeof other === "number" ? one - other : Number.NaN;
   return Number.isNaN(difference) ? compareKeys(sortKey(one), sortKey(other)) : difference;
+}
+
+/** Has the order of `orderedKeyOfColumns`. */
+export function compareRows(one: Row, other: Row, order: readonly SortIndex[]): number {
+  for (const { index, isDescending, areNullsFirst } of order) {
+    const own = one[index] ?? null;
+    const given = other[index] ?? null;
+    if (own === given) continue;
+    if (own === null || given === null) return (own === null) === areNullsFirst ? -1 : 1;
+    const sign = compareSortValues(own, given);
+    if (sign !== 0) return isDescending ? -sign : sign;
+  }
+  return 0;
+}
+
+/** Below the surrogates, UTF-16 has the order of UTF-8. */
+function compareTexts(one: string, other: string): number {
+  for (let at = 0, end = Math.min(one.length, other.length); at < end; at++) {
+    const [own, given] = [one.charCodeAt(at), other.charCodeAt(at)];
+    if (own >= 0xd800 || given >= 0xd800) return compareKeys(sortKey(one), sortKey(other));
+    if (own !== given) return own - given;
+  }
+  return one.length - other.length;
 }
 
 /** Ids, counts and times have short keys: their whole part, and a last bit that is set if a fraction follows. */

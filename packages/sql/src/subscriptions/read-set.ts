@@ -19,6 +19,8 @@ export interface ReadSet {
   readonly indexes: readonly number[];
 }
 
+type Batches = ReturnType<StoreReader["read"]>;
+
 interface RecordedRead {
   readonly request: RangeRequest;
   /** The key up to which it was read; undefined if all of it counts. */
@@ -95,20 +97,16 @@ export class ReadRecorder {
     };
   }
 
-  async *#record(
-    own: SourceReads,
-    request: RangeRequest,
-    batches: ReturnType<StoreReader["read"]>,
-  ): AsyncGenerator<readonly StoreEntry[], void, undefined> {
+  #record(own: SourceReads, request: RangeRequest, batches: Batches): Batches {
     const read: RecordedRead = { request, lastKey: undefined };
     own.reads.push(read);
     this.#count(own, request.ranges.length);
-    for await (const entries of batches) {
+    const note = (entries: readonly StoreEntry[]): readonly StoreEntry[] => {
       this.#count(own, entries.length);
       read.lastKey = entries.at(-1)?.[0] ?? read.lastKey;
-      yield entries;
-    }
-    read.lastKey = undefined;
+      return entries;
+    };
+    return Symbol.iterator in batches ? recordLocal(batches, note, read) : recordRemote(batches, note, read);
   }
 
   async *#recordAll(own: SourceReads, batches: ReturnType<ScanReader>): ReturnType<ScanReader> {
@@ -125,6 +123,16 @@ export class ReadRecorder {
     this.#meter.add("read", count);
     if (this.count > liveReadsMax) throw new ReadLimitExceeded(this.sources);
   }
+}
+
+function* recordLocal<Batch>(batches: Iterable<Batch>, note: (batch: Batch) => Batch, read: RecordedRead) {
+  for (const batch of batches) yield note(batch);
+  read.lastKey = undefined;
+}
+
+async function* recordRemote<Batch>(batches: AsyncIterable<Batch>, note: (batch: Batch) => Batch, read: RecordedRead) {
+  for await (const batch of batches) yield note(batch);
+  read.lastKey = undefined;
 }
 
 function rangesOf({ request: { ranges, isBackward }, lastKey }: RecordedRead): readonly KeyRange[] {

@@ -2,7 +2,7 @@
 
 import { ChangeSet } from "../../storage/change-set.ts";
 import { RowMap } from "../../storage/row-map.ts";
-import { compareSortValues, type SortIndex } from "../../storage/sort-keys.ts";
+import { compareRows } from "../../storage/sort-keys.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
 import { bufferedInput } from "./buffered-input.ts";
@@ -82,17 +82,4 @@ export function firstRowOperator(
 
 function bytesOf(row: Row): number {
   return entryBytes + estimateBytes(row);
-}
-
-/** Has the order of `orderedKeyOfColumns`. */
-function compareRows(one: Row, other: Row, order: readonly SortIndex[]): number {
-  for (const { index, isDescending, areNullsFirst } of order) {
-    const own = one[index] ?? null;
-    const given = other[index] ?? null;
-    if (own === given) continue;
-    if (own === null || given === null) return (own === null) === areNullsFirst ? -1 : 1;
-    const sign = compareSortValues(own, given);
-    if (sign !== 0) return isDescending ? -sign : sign;
-  }
-  return 0;
 }

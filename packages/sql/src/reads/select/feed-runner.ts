@@ -1,8 +1,7 @@
 /** Reads the rows that the feeds of a pull query name, and passes them to its operators. */
 
-import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { indexIn } from "../../dataflow/flow.ts";
-import { type Emit, pickColumns, type Work } from "../../dataflow/operators/operator.ts";
+import { type Emit, pickColumns } from "../../dataflow/operators/operator.ts";
 import type { DataflowStep, ScanStep } from "../../dataflow/steps.ts";
 import type { Relation } from "../../postgresql/relations/relation.ts";
 import type { DataSource, ViewIndex } from "../../sources/source.ts";
@@ -14,6 +13,7 @@ import type { Feed, LimitFeed, LookupFeed, RangeFeed } from "../access/feeds.ts"
 import { LocalCircuit, type LocalQueryContext } from "./local-circuit.ts";
 import type { FeedFlow, PlannedReads } from "./plan-reads.ts";
 import { RangeReader } from "./range-reader.ts";
+import { isWait, type Wait } from "./waits.ts";
 
 /** The store of a view at one step, on this server or another one. */
 export interface StoreReader {
@@ -27,7 +27,7 @@ export interface StoreReader {
 }
 
 /** Yields true when all rows so far come before all others in the needed order, and have met their matches. */
-type Feeding = AsyncGenerator<boolean, void, undefined>;
+type Feeding = Generator<boolean | Wait, void, undefined>;
 
 interface Lookup {
   /** `undecided` until the outer input has many rows, or the first keys are looked up. */
@@ -48,7 +48,6 @@ export class FeedRunner {
   readonly #reads: PlannedReads;
   readonly #storeOf: (source: DataSource) => StoreReader | undefined;
   readonly #context: LocalQueryContext;
-  readonly #slice: TimeSlice;
   readonly #readers = new Map<Feed, RangeReader>();
   readonly #lookups = new Map<Feed, Lookup>();
   /** The rows that have reached the input of each limit. */
@@ -69,7 +68,6 @@ export class FeedRunner {
     this.#reads = reads;
     this.#storeOf = storeOf;
     this.#context = context;
-    this.#slice = new TimeSlice(context.clock, foregroundSliceMs);
   }
 
   /** `count` is set if the caller will probably stop after so many rows. */
@@ -86,40 +84,40 @@ export class FeedRunner {
     }
   }
 
-  async *emit(scans: readonly ScanStep[], rows: readonly Row[]): Feeding {
+  *emit(scans: readonly ScanStep[], rows: readonly Row[]): Generator<Wait, void, undefined> {
     const { local } = this;
     for (const step of scans) {
       const emit = local.circuit.inlets.get(step) as Emit;
       for (const row of rows) emit(pickColumns(row, step.columns), 1);
     }
     local.account();
-    if (local.circuit.isFull) yield* this.#work(local.circuit.flush());
-    if (this.#slice.isOver) await this.#slice.pause();
+    if (local.circuit.isFull) yield* local.run(local.circuit.flush());
+    if (local.slice.isOver) yield local.slice.pause();
   }
 
   /**
    * Brings the relation of a feed up to date, or else the result. The operators above it wait, so that a join does not
    * pad the rows whose matches are read next.
    */
-  flush(feed?: Feed): Feeding {
-    return this.#work(this.local.circuit.advance(feed && this.#flowOf(feed).steps));
+  flush(feed?: Feed): Generator<Wait, void, undefined> {
+    return this.local.run(this.local.circuit.advance(feed && this.#flowOf(feed).steps));
   }
 
-  async *#work(work: Work): Feeding {
-    for await (const _ of this.local.run(work)) yield false;
-  }
-
-  async *#sequence(feeds: readonly Feed[], keys: readonly Row[], count: number | undefined): Feeding {
+  *#sequence(feeds: readonly Feed[], keys: readonly Row[], count: number | undefined): Feeding {
     for (const feed of feeds) yield* this.run(feed, keys, feed === feeds.at(-1) ? count : undefined);
   }
 
-  async *#range(feed: RangeFeed, keys: readonly Row[], count: number | undefined): Feeding {
+  *#range(feed: RangeFeed, keys: readonly Row[], count: number | undefined): Feeding {
     const scans = [this.#flowOf(feed).firstStep as ScanStep];
     const { batches, isOrdered } = this.#readerOf(feed).read(keys, count);
     const holdsTies = isOrdered && count !== undefined && feed.order === "first columns";
     let [passed, due] = [0, (isOrdered ? count : undefined) ?? Number.POSITIVE_INFINITY];
     let lastTie: string | undefined;
-    for await (let rows of batches) {
+    for (let rows of batches) {
+      if (isWait(rows)) {
+        yield rows;
+        continue;
+      }
       if (holdsTies && rows.length > 0) {
         const ties = [lastTie, ...rows.map((row) => orderedKeyOfColumns(row, feed.orderedBy))];
         lastTie = ties.at(-1);
@@ -139,17 +137,18 @@ export class FeedRunner {
     }
   }
 
-  async *#lookup(feed: LookupFeed, keys: readonly Row[], count: number | undefined): Feeding {
+  *#lookup(feed: LookupFeed, keys: readonly Row[], count: number | undefined): Feeding {
     const lookup = this.#lookups.get(feed) as Lookup;
     if (keys === allKeys && lookup.state === "by keys" && lookup.outerRows === 0) lookup.state = "undecided";
-    for await (const isComplete of this.run(feed.outer, keys, feed.isInnerOrdered ? undefined : count)) {
-      if (isComplete || lookup.state === "scan is due") yield* this.#readInner(feed, lookup, undefined);
+    for (const isComplete of this.run(feed.outer, keys, feed.isInnerOrdered ? undefined : count)) {
+      if (!isWait(isComplete) && (isComplete || lookup.state === "scan is due"))
+        yield* this.#readInner(feed, lookup, undefined);
       yield isComplete;
     }
     yield* this.#readInner(feed, lookup, feed.isInnerOrdered ? count : undefined);
   }
 
-  async *#readInner(feed: LookupFeed, lookup: Lookup, count: number | undefined): Feeding {
+  *#readInner(feed: LookupFeed, lookup: Lookup, count: number | undefined): Feeding {
     if (lookup.state === "scanned") return;
     if (this.#flowOf(feed).isBuffered) yield* this.flush(feed);
     const keys = lookup.state === "scan is due" ? allKeys : [...lookup.newKeys.values()];
@@ -158,20 +157,20 @@ export class FeedRunner {
     yield* this.run(feed.inner, keys, keys === allKeys ? undefined : count);
   }
 
-  async *#limit(feed: LimitFeed, given: readonly Row[]): Feeding {
+  *#limit(feed: LimitFeed, given: readonly Row[]): Feeding {
     if (feed.isPerKey && given === allKeys) return yield* this.run(feed.input, allKeys);
     const keys = feed.isPerKey ? given : [[]];
     const { isBuffered } = this.#flowOf(feed);
     const keysPerPrefetch = Math.ceil(prefetchedEntries / (feed.count + 1));
     for (const [at, key] of keys.entries()) {
       if (keys.length > 1 && at % keysPerPrefetch === 0)
-        await this.#prefetch(feed.input, keys.slice(at, at + keysPerPrefetch), feed.count);
+        yield this.#prefetch(feed.input, keys.slice(at, at + keysPerPrefetch), feed.count);
       if (isBuffered) yield* this.flush(feed);
       const enough = this.#countOf(feed) + feed.count;
-      for await (const isComplete of this.run(feed.input, [key], feed.count)) {
-        if (isComplete && isBuffered) yield* this.flush(feed);
-        if (isComplete && this.#countOf(feed) >= enough) break;
-        yield false;
+      for (const isComplete of this.run(feed.input, [key], feed.count)) {
+        if (isComplete === true && isBuffered) yield* this.flush(feed);
+        if (isComplete === true && this.#countOf(feed) >= enough) break;
+        yield isWait(isComplete) ? isComplete : false;
       }
     }
   }

@@ -13,6 +13,7 @@ import { rowText } from "../../storage/sort-keys.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
 import type { MemoryAccount } from "../query-memory.ts";
+import type { Wait } from "./waits.ts";
 
 export interface LocalQueryContext {
   readonly log: ProcessingLog;
@@ -26,13 +27,17 @@ export interface LocalQueryContext {
 const bufferBytesMin = 4 * 1024 * 1024;
 /** Steps of work between two checks of the clock and the memory. */
 const stepsPerCheck = 16;
+/** Up to this many insertions, equal results are not merged. */
+const unmergedMax = 1000;
 
 export class LocalCircuit {
   readonly circuit: Circuit;
+  readonly slice: TimeSlice;
+  readonly #isAppendOnly: boolean;
   readonly #context: LocalQueryContext;
   readonly #stores: InMemoryStoreRows[] = [];
-  /** By their rows if they can cancel out, and otherwise by number. */
-  readonly #results = new Map<string | number, Change>();
+  /** By their rows once they can cancel out. */
+  #results: Change[] | Map<string, Change> = [];
   #resultBytes = 0;
   #accountedBytes = 0;
 
@@ -43,6 +48,8 @@ export class LocalCircuit {
     observers?: CircuitHost["observers"],
   ) {
     this.#context = context;
+    this.#isAppendOnly = isAppendOnly;
+    this.slice = new TimeSlice(context.clock, foregroundSliceMs);
     this.circuit = new Circuit({
       isWhole: true,
       observers,
@@ -56,38 +63,36 @@ export class LocalCircuit {
         return new PagedStore({ rows, writeChange: () => {} });
       },
     });
-    this.circuit.add(root, (row, weight) =>
-      this.#addResult(isAppendOnly ? this.#results.size : rowText(row), row, weight),
-    );
+    this.circuit.add(root, (row, weight) => this.#addResult(row, weight));
   }
 
-  /** Yields whenever it has let the event loop run. Throws if the query needs too much memory. */
-  flush(): AsyncGenerator<void, void, undefined> {
-    return this.run(this.circuit.flush());
+  /** Yields whenever it has let the event loop run. It ends early if the query is cancelled. */
+  async *flush(): AsyncGenerator<void, void, undefined> {
+    this.slice.begin();
+    for (const wait of this.run(this.circuit.flush())) {
+      yield void (await wait);
+      if (this.#context.signal.aborted) return;
+    }
   }
 
-  /** Like `flush`, for other work. It ends early if the query is cancelled. */
-  async *run(work: Work): AsyncGenerator<void, void, undefined> {
-    const { clock, signal } = this.#context;
-    const slice = new TimeSlice(clock, foregroundSliceMs);
+  /** Throws if the query needs too much memory. */
+  *run(work: Work): Generator<Wait, void, undefined> {
     let steps = 0;
     for (const _ of work) {
       if (++steps % stepsPerCheck > 0) continue;
       this.account();
       this.#context.onWork?.(stepsPerCheck);
-      if (!slice.isOver) continue;
-      yield await slice.pause();
-      if (signal.aborted) return;
+      if (this.slice.isOver) yield this.slice.pause();
     }
     this.account();
   }
 
   takeResults(): Change[] {
     for (const errors of this.circuit.takeErrors()) this.#context.log(errors);
-    const results = [...this.#results.values()];
-    this.#results.clear();
+    const results = this.#results;
+    this.#results = [];
     this.#resultBytes = 0;
-    return results;
+    return Array.isArray(results) ? results : [...results.values()];
   }
 
   /** Throws if the query needs too much memory. */
@@ -100,12 +105,27 @@ export class LocalCircuit {
     this.#context.memory.add(this.#accountedBytes - before);
   }
 
-  #addResult(key: string | number, row: Row, weight: number): void {
-    const change = this.#results.get(key) ?? { row, weight: 0 };
-    const bytes = 2 * (entryBytes + estimateBytes(row));
-    if (change.weight === 0) this.#resultBytes += bytes;
+  #addResult(row: Row, weight: number): void {
+    const results = this.#results;
+    if (!Array.isArray(results)) this.#merge(results, row, weight);
+    else if (this.#isAppendOnly || (weight > 0 && results.length < unmergedMax)) {
+      results.push({ row, weight });
+      this.#resultBytes += bytesOf(row);
+    } else {
+      this.#results = new Map();
+      this.#resultBytes = 0;
+      for (const each of [...results, { row, weight }]) this.#merge(this.#results, each.row, each.weight);
+    }
+  }
+
+  #merge(results: Map<string, Change>, row: Row, weight: number): void {
+    const key = rowText(row);
+    const change = results.get(key) ?? { row, weight: 0 };
+    if (change.weight === 0) this.#resultBytes += bytesOf(row);
     change.weight += weight;
-    if (change.weight !== 0) this.#results.set(key, change);
-    else if (this.#results.delete(key)) this.#resultBytes -= bytes;
+    if (change.weight !== 0) results.set(key, change);
+    else if (results.delete(key)) this.#resultBytes -= bytesOf(row);
   }
 }
+
+const bytesOf = (row: Row): number => 2 * (entryBytes + estimateBytes(row));

@@ -1,17 +1,17 @@
 /** Runs a pull query in standard SQL: the operators of a view, over the current rows. */
 
-import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import type { Work } from "../../dataflow/operators/operator.ts";
 import type { ScanStep } from "../../dataflow/steps.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { Change } from "../../storage/change-set.ts";
 import { sortInSteps } from "../../storage/sort-in-steps.ts";
-import { orderedKeyOfColumns } from "../../storage/sort-keys.ts";
+import { compareRows, orderedKeyOfColumns } from "../../storage/sort-keys.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { FeedRunner, type StoreReader } from "./feed-runner.ts";
 import type { LocalQueryContext } from "./local-circuit.ts";
-import { planReads } from "./plan-reads.ts";
+import { type PlannedReads, planReads } from "./plan-reads.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
+import { isWait, type Wait } from "./waits.ts";
 
 export interface ScanReader {
   /** Returns the rows that the scans of one source need, laid out as in `ReadStep`. */
@@ -21,6 +21,8 @@ export interface ScanReader {
 }
 
 const batchLengthMax = 1000;
+/** More results are sorted by keys, and in steps. */
+const comparedMax = 200;
 
 export async function* runStandardPull(...query: Parameters<typeof pullBatches>): AsyncGenerator<Row, void, undefined> {
   for await (const rows of pullBatches(...query)) yield* rows;
@@ -33,51 +35,75 @@ export async function* pullBatches(
   context: LocalQueryContext,
 ): AsyncGenerator<Row[], void, undefined> {
   const { offset, limit = Number.POSITIVE_INFINITY, fields } = plan;
-  let [position, rows] = [0, [] as Row[]];
   if (limit === 0) return;
-  const slice = new TimeSlice(context.clock, foregroundSliceMs);
-  for await (const changes of resultsOf(plan, read, context)) {
-    if (context.signal.aborted) return;
-    for (const { row, weight } of changes)
-      for (let copy = 0; copy < weight; copy++) {
-        if (++position > offset) rows.push(row.length === fields.length ? row : row.slice(0, fields.length));
-        if (position === offset + limit) return yield rows;
-        if (position % batchLengthMax > 0) continue;
-        if (rows.length > 0) yield rows.splice(0);
-        if (slice.isOver) await slice.pause();
+  const storeOf = (source: DataSource): StoreReader | undefined => read.storeOf?.(source);
+  const reads = planReads(plan, (source) => storeOf(source)?.indexes);
+  const runner = new FeedRunner(reads, storeOf, context);
+  const { slice } = runner.local;
+  const count = reads.isStreamed && plan.limit !== undefined ? limit + offset : undefined;
+  const scans = reads.wholeScans.length === 0 ? undefined : scanWhole(reads, runner, read);
+  let position = 0;
+  try {
+    for (let isLast = false; !isLast; ) {
+      const scanned = scans && (await scans.next()).value;
+      if (context.signal.aborted) return;
+      isLast = scanned === undefined;
+      for (const changes of scanned ?? readFeeds(reads, runner, count)) {
+        if (isWait(changes)) await changes;
         if (context.signal.aborted) return;
+        if (isWait(changes)) continue;
+        const rows: Row[] = [];
+        for (const { row, weight } of changes)
+          for (let copy = 0; copy < weight; copy++) {
+            if (++position > offset) rows.push(row.length === fields.length ? row : row.slice(0, fields.length));
+            if (position === offset + limit) return yield rows;
+            if (position % batchLengthMax > 0) continue;
+            if (rows.length > 0) yield rows.splice(0);
+            if (slice.isOver) await slice.pause();
+            if (context.signal.aborted) return;
+          }
+        if (rows.length > 0) yield rows;
       }
-    if (rows.length > 0) yield rows;
-    rows = [];
+    }
+  } finally {
+    if (scans !== undefined) await scans.return();
   }
 }
 
-async function* resultsOf(
-  plan: PlannedStandardSelect,
+type Results = Generator<readonly Change[] | Wait, void, undefined>;
+
+/** Yields the work for each batch of the sources that have no feed. */
+async function* scanWhole(
+  reads: PlannedReads,
+  runner: FeedRunner,
   read: ScanReader,
-  context: LocalQueryContext,
-): AsyncGenerator<readonly Change[], void, undefined> {
-  const storeOf = (source: DataSource): StoreReader | undefined => read.storeOf?.(source);
-  const reads = planReads(plan, (source) => storeOf(source)?.indexes);
-  const { isStreamed, isBuffered, order } = reads;
-  const runner = new FeedRunner(reads, storeOf, context);
-  const early = (): Change[] => (isStreamed ? runner.local.takeResults() : []);
+): AsyncGenerator<Results, void, undefined> {
   for (const scans of reads.wholeScans)
-    for await (const rows of read(scans)) {
-      for await (const _ of runner.emit(scans, rows)) yield early();
-      yield early();
-    }
-  const count = isStreamed && plan.limit !== undefined ? plan.limit + plan.offset : undefined;
-  for await (const isComplete of runner.run(reads.feed, undefined, count)) {
-    if (isComplete && isBuffered) for await (const _ of runner.flush()) yield early();
-    yield early();
+    for await (const rows of read(scans)) yield withEarlyResults(runner.emit(scans, rows), reads, runner);
+}
+
+function* readFeeds(reads: PlannedReads, runner: FeedRunner, count: number | undefined): Results {
+  const { isStreamed, isBuffered, order } = reads;
+  const { local } = runner;
+  for (const isComplete of runner.run(reads.feed, undefined, count)) {
+    if (isWait(isComplete)) yield isComplete;
+    else if (isComplete && isBuffered) yield* withEarlyResults(runner.flush(), reads, runner);
+    if (isStreamed) yield local.takeResults();
   }
-  if (isBuffered) for await (const _ of runner.flush()) yield early();
-  if (context.signal.aborted) return;
-  let results = runner.local.takeResults();
+  if (isBuffered) yield* withEarlyResults(runner.flush(), reads, runner);
+  let results = local.takeResults();
   function* sort(): Work {
     results = yield* sortInSteps(results, ({ row, weight }) => ({ row, weight, key: orderedKeyOfColumns(row, order) }));
   }
-  if (order.length > 0) for await (const _ of runner.local.run(sort()));
-  if (results.length > 0) yield results;
+  if (order.length > 0 && results.length > comparedMax) yield* local.run(sort());
+  else if (order.length > 0) results.sort((one, other) => compareRows(one.row, other.row, order));
+  yield results;
+}
+
+function* withEarlyResults(work: Iterable<Wait>, { isStreamed }: PlannedReads, { local }: FeedRunner): Results {
+  for (const wait of work) {
+    yield wait;
+    if (isStreamed) yield local.takeResults();
+  }
+  if (isStreamed) yield local.takeResults();
 }

@@ -1,7 +1,7 @@
 /** Reads the rows of one range feed: one range after the other, or merged in the feed's order. */
 
 import type { KeyRange } from "../../storage/key-ranges.ts";
-import { keyOfColumns, orderedKeyOfColumns } from "../../storage/sort-keys.ts";
+import { compareRows, keyOfColumns } from "../../storage/sort-keys.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { entryBytes } from "../../values/value-bytes.ts";
 import type { RangeRequest } from "../../views/task/result-snapshot.ts";
@@ -10,15 +10,15 @@ import type { RangeFeed } from "../access/feeds.ts";
 import { orderedRangesOf, rangesOf } from "../access/path-ranges.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import type { StoreReader } from "./feed-runner.ts";
+import { isWait, type Wait, withWaits } from "./waits.ts";
 
-type RowBatches = AsyncGenerator<Row[], void, undefined>;
+type RowBatches = Generator<Row[] | Wait, void, undefined>;
 
 /** A range of a merge, and its next row. */
 interface Cursor {
   readonly batches: RowBatches;
   rows: Row[];
   next: number;
-  key: string;
 }
 
 /** More ranges are read whole. */
@@ -87,13 +87,15 @@ export class RangeReader {
     return of(path, alternatives, keys);
   }
 
-  async *#inTurn(requests: readonly RangeRequest[], skipsRead: boolean): RowBatches {
+  *#inTurn(requests: readonly RangeRequest[], skipsRead: boolean): RowBatches {
     for (const request of requests)
       if (request.ranges.length > 0)
-        for await (const entries of this.#store.read(request)) {
-          const rows = entries.map(this.#store.rowOf);
-          yield skipsRead ? rows.filter((row) => this.#isNew(row)) : rows;
-        }
+        for (const entries of withWaits(this.#store.read(request)))
+          if (isWait(entries)) yield entries;
+          else {
+            const rows = entries.map(this.#store.rowOf);
+            yield skipsRead ? rows.filter((row) => this.#isNew(row)) : rows;
+          }
   }
 
   #isNew(row: Row): boolean {
@@ -105,7 +107,7 @@ export class RangeReader {
     return true;
   }
 
-  async *#merged(ranges: readonly (readonly KeyRange[])[], count: number): RowBatches {
+  *#merged(ranges: readonly (readonly KeyRange[])[], count: number): RowBatches {
     /** The one with the first row comes last. */
     const cursors: Cursor[] = [];
     const total = ranges.flat().length;
@@ -114,11 +116,11 @@ export class RangeReader {
       for (const [at, path] of this.#feed.paths.entries())
         for (let first = 0, own = ranges[at] ?? []; first < own.length; first += batchLengthMax) {
           const part = own.slice(first, first + batchLengthMax);
-          if (total > fewRanges) await this.#store.prefetch?.(requestOf(path, part, countOfEach));
+          if (total > fewRanges && this.#store.prefetch) yield this.#store.prefetch(requestOf(path, part, countOfEach));
           for (const range of part) {
             const batches = this.#inTurn([requestOf(path, [range], countOfEach)], false);
-            const cursor = { batches, rows: [], next: 0, key: "" };
-            if (await refill(cursor)) this.#insert(cursor, cursors);
+            const cursor = { batches, rows: [], next: 0 };
+            if (yield* refill(cursor)) this.#insert(cursor, cursors);
           }
         }
       let [batch, length] = [[] as Row[], Math.min(count, batchLengthMax)];
@@ -129,33 +131,38 @@ export class RangeReader {
           [batch, length] = [[], Math.min(2 * length, batchLengthMax)];
         }
         cursors.pop();
-        if (cursor.next < cursor.rows.length || (await refill(cursor))) this.#insert(cursor, cursors);
+        if (cursor.next < cursor.rows.length || (yield* refill(cursor))) this.#insert(cursor, cursors);
       }
       yield batch;
     } finally {
-      for (const { batches } of cursors) await batches.return();
+      for (const { batches } of cursors) batches.return();
     }
   }
 
   #insert(cursor: Cursor, cursors: Cursor[]): void {
-    cursor.key = orderedKeyOfColumns(cursor.rows[cursor.next] as Row, this.#feed.orderedBy);
+    const row = nextRowOf(cursor);
     let low = 0;
     for (let high = cursors.length; low < high; ) {
       const middle = (low + high) >>> 1;
-      if ((cursors[middle] as Cursor).key >= cursor.key) low = middle + 1;
+      if (compareRows(nextRowOf(cursors[middle] as Cursor), row, this.#feed.orderedBy) >= 0) low = middle + 1;
       else high = middle;
     }
     cursors.splice(low, 0, cursor);
   }
 }
 
+const nextRowOf = ({ rows, next }: Cursor): Row => rows[next] as Row;
+
 /** Returns false at the end of its range. */
-async function refill(cursor: Cursor): Promise<boolean> {
+function* refill(cursor: Cursor): Generator<Wait, boolean, undefined> {
   for (;;) {
-    const { done, value } = await cursor.batches.next();
+    const { done, value } = cursor.batches.next();
     if (done) return false;
-    [cursor.rows, cursor.next] = [value, 0];
-    if (value.length > 0) return true;
+    if (isWait(value)) yield value;
+    else if (value.length > 0) {
+      [cursor.rows, cursor.next] = [value, 0];
+      return true;
+    }
   }
 }
 

@@ -1,0 +1,27 @@
+/**
+ * A SELECT is a chain of synchronous generators, because each item of an asynchronous one costs several promises. One
+ * that must wait yields a promise instead of an item. Each caller passes it on, and the outermost one awaits it.
+ */
+
+export type Wait = Promise<unknown>;
+
+export const isWait = (item: unknown): item is Wait => item instanceof Promise;
+
+export function withWaits<Item>(items: Iterable<Item> | AsyncIterable<Item>): Iterable<Item | Wait> {
+  return Symbol.iterator in items ? items : eachWithWait(items[Symbol.asyncIterator]());
+}
+
+function* eachWithWait<Item>(iterator: AsyncIterator<Item>): Generator<Item | Wait, void, undefined> {
+  const arrived: IteratorResult<Item>[] = [];
+  try {
+    for (;;) {
+      yield iterator.next().then((result) => arrived.push(result));
+      const { done, value } = arrived.pop() as IteratorResult<Item>;
+      if (done) return;
+      yield value;
+    }
+  } finally {
+    // Nobody needs the rest, or its errors.
+    iterator.return?.().catch(() => {});
+  }
+}
