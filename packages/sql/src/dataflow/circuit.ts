@@ -3,12 +3,15 @@
 import { Backlog, type TransactionBudget } from "../storage/backlog.ts";
 import type { OperatorStore } from "../storage/operator-store.ts";
 import type { ChangeOperator, Emit, RowOrigin, Work } from "./operators/operator.ts";
+import { SmallStateOperator } from "./operators/small-state.ts";
 import type { DataflowStep, OperatorStep, RepartitionStep, ScanStep, StepContext } from "./steps.ts";
 
 export interface CircuitHost extends Pick<StepContext, "isFinal" | "reportLate" | "partitionCount"> {
   readonly openStore: (step: OperatorStep) => OperatorStore;
   /** Whether the inputs of a repartition are in this circuit too. */
   readonly isWhole: boolean;
+  /** Set for a query that runs once and sorts its results. */
+  readonly startsSmall?: boolean | undefined;
   /** They also get what a step emits. */
   readonly observers?: ReadonlyMap<DataflowStep, readonly Emit[]> | undefined;
   /** The buffered bytes above which a flush is due. */
@@ -72,7 +75,7 @@ export class Circuit {
       const store = step.state && openStore(step);
       if (store !== undefined) this.stores.push(store);
       let backlog: Backlog | undefined;
-      const operator = step.create({
+      const context: StepContext = {
         emit,
         origin: this.origin,
         store: store as OperatorStore,
@@ -87,7 +90,9 @@ export class Circuit {
           if (backlog !== undefined) this.#backlogs.push(backlog);
           return backlog;
         },
-      });
+      };
+      const small = this.#host.startsSmall ? step.createSmall?.(context) : undefined;
+      const operator = small === undefined ? step.create(context) : new SmallStateOperator(step, small, context);
       for (const [index, input] of step.inputs.entries()) this.add(input, operator.inputs[index] as Emit);
       if (operator.flush !== undefined) this.#operators.push({ step, operator, store, backlog });
     } else if (step.type === "repartition" && isWhole) for (const input of step.inputs) this.add(input, emit);
@@ -163,6 +168,7 @@ export class Circuit {
 
   /** Returns the errors since the last call, one for each expression. */
   takeErrors(): RowErrors[] {
+    if (this.#errors.size === 0) return [];
     const errors = [...this.#errors.values()].filter(({ rows }) => rows !== 0);
     this.#errors.clear();
     return errors;

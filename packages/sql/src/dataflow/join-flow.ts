@@ -20,8 +20,9 @@ import {
   narrow,
   repartition,
 } from "./flow.ts";
-import { type JoinBound, type JoinInput, JoinOperator, type ReleaseUnit } from "./operators/join.ts";
-import type { OperatorStep, Signature } from "./steps.ts";
+import { type JoinBound, type JoinInput, JoinOperator, type JoinOptions, type ReleaseUnit } from "./operators/join.ts";
+import { smallJoin } from "./operators/small-state.ts";
+import type { OperatorStep, Signature, StepContext } from "./steps.ts";
 
 type Pair<Item> = readonly [Item, Item];
 
@@ -48,6 +49,11 @@ export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow
     joinInput(side, flows[index], releases[index], kind === "inner" ? shown : columns),
   );
   const texts = [...comparisons.map(columnComparison), ...join.conditions].map(labelOf);
+  const optionsOf = (own: StepContext): JoinOptions => ({
+    kind,
+    sides: withSharedWindow(inputs),
+    conditions: conditions.map((each) => evaluator(each, joined, own)),
+  });
   const step: OperatorStep = {
     type: "operator",
     text: `${kindNames[kind]} ON ${texts.join(" AND ") || "TRUE"}`,
@@ -58,11 +64,10 @@ export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow
       withSharedWindow(inputs).map(inputSignature),
       conditions.map((each) => scalarSignature(each, indexIn(joined))),
     ],
-    create: (own) =>
-      new JoinOperator(
-        { kind, sides: withSharedWindow(inputs), conditions: conditions.map((each) => evaluator(each, joined, own)) },
-        own,
-      ),
+    create: (own) => new JoinOperator(optionsOf(own), own),
+    // Only the stored rows are sorted for an inequality.
+    createSmall:
+      kind !== "full" && comparisons.every(isEquality) ? (own) => smallJoin(optionsOf(own), own.emit) : undefined,
   };
   return {
     branches: [step],

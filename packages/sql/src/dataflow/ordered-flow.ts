@@ -19,6 +19,7 @@ import {
 } from "./flow.ts";
 import { candidatesOperator, firstRowOperator } from "./operators/first-rows.ts";
 import { OrderedOperator, type OrderedOptions } from "./operators/ordered.ts";
+import { smallTop } from "./operators/small-state.ts";
 
 /** A row is compared with up to this many candidates. A larger top-N gets all rows. */
 const candidatesMax = 100;
@@ -76,6 +77,10 @@ export function orderedFlow(node: Ordered & RelationFacts, demand: Demand, conte
       timeSignature(options.closing),
     ],
     create: (own) => (isFirstRow ? firstRowOperator(options, own) : new OrderedOperator(options, own)),
+    createSmall:
+      limit !== undefined && ranking === "unique" && calls.length === 1 && partitionBy.length === 0 && !isFirstRow
+        ? ({ emit }) => smallTop(options.order, limit, options.calls[0]?.isEmitted === true, emit)
+        : undefined,
   });
 }
 

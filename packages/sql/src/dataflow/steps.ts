@@ -5,6 +5,7 @@
 import type { DataSource } from "../sources/source.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import type { ChangeContext, ChangeOperator } from "./operators/operator.ts";
+import type { SmallOperator } from "./operators/small-state.ts";
 
 export type DataflowStep = ScanStep | RepartitionStep | OperatorStep;
 
@@ -44,6 +45,8 @@ export interface OperatorStep extends Described {
   /** Undefined without a store. */
   readonly state?: { readonly kind: string; readonly keeps: string };
   readonly create: (context: StepContext) => ChangeOperator;
+  /** Has the same results in another order, and needs no store while its input is small. */
+  readonly createSmall?: ((context: StepContext) => SmallOperator) | undefined;
 }
 
 export interface StepContext extends ChangeContext {

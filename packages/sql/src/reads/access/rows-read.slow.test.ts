@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seedsOf } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
+import { PagedStore } from "../../storage/paged-store.ts";
 import { MemoryStores } from "../../testing/views/memory-stores.ts";
 import { randomRead } from "../../testing/views/random-reads.ts";
 import { openTracker, trackerQueries } from "../../testing/views/tracker-queries.ts";
@@ -23,6 +24,21 @@ test("a large table without a condition is joined by one scan, and has each matc
     "SELECT count(*), count(i.id) FROM comments c LEFT JOIN issues i ON i.id = c.id - 6000",
   );
   assert.deepEqual([rows, rowsRead], [[[7500, 1500]], 7500 + 2500]);
+});
+
+test("a sorted join of a few rows needs no store, and one that outgrows its memory keeps its rows", async (t) => {
+  const textOf = (limit: number): string =>
+    `SELECT c.id, i.id FROM (SELECT * FROM comments ORDER BY id LIMIT ${limit}) c
+    LEFT JOIN issues i ON i.id = c.id - 50 ORDER BY 1`;
+  const { mock } = t.mock.method(PagedStore.prototype, "write");
+  assert.equal((await large.select(textOf(100))).rows.length, 100);
+  assert.equal(mock.callCount(), 0);
+  mock.restore();
+  // Few rows pass the condition, so the join is flushed many times.
+  const rare = `SELECT c.id, i.id FROM comments c LEFT JOIN issues i ON i.id = c.id / 3
+    WHERE (c.id + coalesce(i.id, 0)) % 500 = 1 ORDER BY c.id LIMIT 14`;
+  for (const text of [textOf(7000), rare])
+    assert.deepEqual((await large.select(text)).rows, (await large.select(text, false)).rows);
 });
 
 test("a list that is too long for one step is expanded whole", async () => {

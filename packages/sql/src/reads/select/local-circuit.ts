@@ -45,14 +45,15 @@ export class LocalCircuit {
     root: RepartitionStep,
     isAppendOnly: boolean,
     context: LocalQueryContext,
-    observers?: CircuitHost["observers"],
+    options?: Pick<CircuitHost, "observers" | "startsSmall">,
   ) {
     this.#context = context;
     this.#isAppendOnly = isAppendOnly;
     this.slice = new TimeSlice(context.clock, foregroundSliceMs);
     this.circuit = new Circuit({
       isWhole: true,
-      observers,
+      observers: options?.observers,
+      startsSmall: options?.startsSmall,
       isFinal: () => false,
       reportLate: () => {},
       // A flush can change all stored rows. With a growing buffer, all flushes together take linear time.

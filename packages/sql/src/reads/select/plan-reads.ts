@@ -35,6 +35,8 @@ export interface PlannedReads {
   /** Each result is final and in its place when it arrives. */
   readonly isStreamed: boolean;
   readonly isBuffered: boolean;
+  /** Nothing depends on the order in which its operators emit, and they can compute a result again. */
+  readonly startsSmall: boolean;
 }
 
 /** That of a feed's relation. */
@@ -67,9 +69,7 @@ function chooseReads(plan: PlannedStandardSelect, count: number, indexesOf: Inde
   const relation = joinSingleValues(plan.relation);
   const isLimited = Number.isFinite(count);
   // A top-N can retract a row, and `random()` above it would not return its value again.
-  const isRandom = allNodes(plan.statement.query).some(
-    (node) => node.type === "call" && isVolatile(node) && !isClockCall(node),
-  );
+  const isRandom = callsVolatile(plan);
   const rewrite = (node: Relation): Relation => (isRandom ? node : postponeSubqueries(node));
   const fed = planFeeds(rewrite(relation), { keys: [], order, isLimited }, indexesOf);
   const isMerged = fed.feed.type === "range" && fed.feed.paths.some(({ merge }) => merge !== undefined);
@@ -119,7 +119,12 @@ function buildReads(
     order: order.map((each, at) => ({ ...each, index: plan.fields.length + at })),
     isAppendOnly: relation.isAppendOnly,
     isBuffered: isBuffered(relation),
+    startsSmall: plan.order.length > 0 && whole.length === 0 && !callsVolatile(plan),
   };
+}
+
+function callsVolatile({ statement }: PlannedStandardSelect): boolean {
+  return allNodes(statement.query).some((node) => node.type === "call" && isVolatile(node) && !isClockCall(node));
 }
 
 /** Besides the operators with state, an expansion keeps a long list for the flush. */
