@@ -90,17 +90,20 @@ function withReaders(problem: Problem, queryId: string, { catalogue: { queries }
   return readers === "" ? problem : { ...problem, details: [...problem.details, `This also affects ${readers}.`] };
 }
 
+type QueryBehind<Running = QueryStatus> = (Running & { readonly query: PersistentQuery }) | RunningQuery;
+
 /**
  * The queries of these views and stored tables, and of the views that they are computed from. The user's catalogue can
  * lack some of them.
  */
-function* queriesBehind<Running extends QueryStatus>(
+function queriesBehind<Running extends QueryStatus>(
   sources: readonly DataSource[],
   { queries, tables }: { readonly queries: ReadonlyMap<string, Running>; readonly tables?: StoredTables | undefined },
-): Generator<(Running & { readonly query: PersistentQuery }) | RunningQuery> {
+): QueryBehind<Running>[] {
+  const found: QueryBehind<Running>[] = [];
   for (const source of sources) {
     const copy = tables?.copyOf(source);
-    if (copy !== undefined) yield copy;
+    if (copy !== undefined) found.push(copy);
   }
   const names = new Set(sources.map(({ name }) => name));
   // The loop also visits the names that it adds.
@@ -109,29 +112,29 @@ function* queriesBehind<Running extends QueryStatus>(
       const { query } = running;
       if (query?.into !== name || query.replacement?.stage === "building") continue;
       for (const read of query.reads) names.add(read);
-      yield running as Running & { readonly query: PersistentQuery };
+      found.push(running as QueryBehind<Running>);
     }
-}
-
-/** Their doubts and stops. */
-function* viewProblemsOf(
-  sources: readonly DataSource[],
-  state: IntrospectionContext["state"],
-): Generator<{ readonly name: string; readonly queryId: string; readonly problem: Problem }> {
-  for (const { query, viewProblems = [] } of queriesBehind(sources, state))
-    for (const problem of viewProblems) yield { name: query.into, queryId: query.id, problem };
+  return found;
 }
 
 /** Why these views, or those that they are computed from, may be wrong or are stopped. */
 export function findViewDoubts(sources: readonly DataSource[], state: IntrospectionContext["state"]): string[] {
-  const doubts = Array.from(viewProblemsOf(sources, state), ({ name, queryId, problem: { code, details } }) => {
-    const source = state.catalogue.sources.get(name);
-    const subject = source ? `The ${kindInWords(source)} ${defaultSpelling(name)}` : "An input";
-    const effect = code === "view-stopped" ? "is stopped at its last good state" : "may be wrong";
-    return `${subject} ${effect}. ${state.mayReadInputOf?.(queryId) === false ? hiddenDoubt : details.join(" ")}`;
-  });
-  const readers = Array.from(queriesBehind(sources, state), ({ query }) => query);
-  return [...doubts, ...describePausedInputs(readers, state)];
+  return doubtsOf(queriesBehind(sources, state), state);
+}
+
+function doubtsOf(behind: readonly QueryBehind[], state: IntrospectionContext["state"]): string[] {
+  const doubts: string[] = [];
+  for (const { query, viewProblems = [] } of behind)
+    for (const { code, details } of viewProblems) {
+      const source = state.catalogue.sources.get(query.into);
+      const subject = source ? `The ${kindInWords(source)} ${defaultSpelling(query.into)}` : "An input";
+      const effect = code === "view-stopped" ? "is stopped at its last good state" : "may be wrong";
+      const reason = state.mayReadInputOf?.(query.id) === false ? hiddenDoubt : details.join(" ");
+      doubts.push(`${subject} ${effect}. ${reason}`);
+    }
+  // Only an input that is a view can be paused.
+  const readers = behind.map(({ query }) => query).filter(({ plan }) => "relation" in plan && plan.sources.some(({ view }) => view));
+  return readers.length === 0 ? doubts : [...doubts, ...describePausedInputs(readers, state)];
 }
 
 /** It has no names and no reason, so a page may see it. `faults`: those that a fresh read has found. */
@@ -140,7 +143,7 @@ export function findViewWarning(
   state: IntrospectionContext["state"] & { readonly epochs: ServiceEpochs },
   faults?: readonly SourceFault[],
 ): ViewWarning | undefined {
-  const codes = Array.from(viewProblemsOf(sources, state), ({ problem }) => problem.code);
+  const codes = queriesBehind(sources, state).flatMap(({ viewProblems = [] }) => viewProblems.map(({ code }) => code));
   if (codes.length > 0) return codes.includes("view-stopped") ? "view-stopped" : "view-in-doubt";
   return (faults ?? findStaleness(sources, state.epochs)).length > 0 ? "view-stale" : undefined;
 }
@@ -171,12 +174,10 @@ export function findViewErrors(
   state: CatalogueAndQueries,
   { withRows = true } = {},
 ): ProcessingError[] {
-  const errors: ProcessingError[] = findViewDoubts(sources, state).map((reason) => ({
-    doing: "reading a view",
-    reason,
-  }));
+  const behind = queriesBehind(sources, state);
+  const errors: ProcessingError[] = doubtsOf(behind, state).map((reason) => ({ doing: "reading a view", reason }));
   if (!withRows) return errors;
-  for (const { query, problems } of queriesBehind(sources, state)) {
+  for (const { query, problems } of behind) {
     const problem = problems.unacknowledged.find(({ code }) => code === "row-errors" || code === "records-skipped");
     if (problem === undefined || !("relation" in query.plan)) continue;
     const source = state.catalogue.sources.get(query.into);
