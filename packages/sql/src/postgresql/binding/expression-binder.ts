@@ -364,6 +364,12 @@ export class ExpressionBinder {
     if (node.type === "in" && isRow(node.value)) return undefined;
     const equal = node.type === "infix" && node.operator === "=" ? [node.left, node.right] : [];
     if (node.type === "in" && node.list.some((item) => this.#isKnownParameter(item))) return undefined;
+    const integers = node.type === "in" && node.list.length > 1 ? smallIntegersOf(node.list) : undefined;
+    if (node.type === "in" && integers !== undefined) {
+      // They have one type, so the first one stands for all.
+      const { column } = this.#restrictionOf({ ...node, list: node.list.slice(0, 1) }) ?? {};
+      if (column?.type.kind === "INT" || column?.type.kind === "BIGINT") return { column, values: [...new Set(integers)] };
+    }
     const operands =
       node.type === "in"
         ? [this.#bind(node.value), ...node.list.map((item) => this.#bindItem(item))]
@@ -461,4 +467,14 @@ function strictColumnsOf(node: Expression, columns: ReadonlyMap<Expression, Colu
   if (node.type === "cast") return strictColumnsOf(node.value, columns);
   if (node.type !== "infix" || ["AND", "OR", "||"].includes(node.operator)) return [];
   return [...strictColumnsOf(node.left, columns), ...strictColumnsOf(node.right, columns)];
+}
+
+/** Returns undefined unless all are literals of the type `integer`. */
+function smallIntegersOf(nodes: readonly Expression[]): number[] | undefined {
+  const integers: number[] = [];
+  for (const node of nodes) {
+    if (node.type !== "number" || !/^\d{1,9}$/.test(node.digits)) return undefined;
+    integers.push(Number(node.digits));
+  }
+  return integers;
 }
