@@ -51,7 +51,10 @@ export class SmallStateOperator implements ChangeOperator {
   }
 
   #add(input: number, row: Row, weight: number): void {
-    if (this.#general !== undefined) return (this.#general.inputs[input] as Emit)(row, weight);
+    if (this.#general !== undefined) {
+      (this.#general.inputs[input] as Emit)(row, weight);
+      return;
+    }
     const bytes = estimateBytes(row);
     this.#waiting[input]?.push({ row, weight });
     this.#hasOnlyInsertions &&= weight === 1;

@@ -368,7 +368,8 @@ export class ExpressionBinder {
     if (node.type === "in" && integers !== undefined) {
       // They have one type, so the first one stands for all.
       const { column } = this.#restrictionOf({ ...node, list: node.list.slice(0, 1) }) ?? {};
-      if (column?.type.kind === "INT" || column?.type.kind === "BIGINT") return { column, values: [...new Set(integers)] };
+      if (column?.type.kind === "INT" || column?.type.kind === "BIGINT")
+        return { column, values: [...new Set(integers)] };
     }
     const operands =
       node.type === "in"

@@ -64,7 +64,10 @@ export class FeedRunner {
       const observe = feed.type === "lookup" ? this.#keyObserver(feed, flow) : this.#counter(feed.relation);
       for (const step of flow.branches) observers.set(step, [...(observers.get(step) ?? []), observe]);
     }
-    this.local = new LocalCircuit(reads.root, reads.isAppendOnly, context, { observers, startsSmall: reads.startsSmall });
+    this.local = new LocalCircuit(reads.root, reads.isAppendOnly, context, {
+      observers,
+      startsSmall: reads.startsSmall,
+    });
     this.#reads = reads;
     this.#storeOf = storeOf;
     this.#context = context;

@@ -69,25 +69,32 @@ function chooseReads(plan: PlannedStandardSelect, count: number, indexesOf: Inde
   const relation = joinSingleValues(plan.relation);
   const isLimited = Number.isFinite(count);
   // A top-N can retract a row, and `random()` above it would not return its value again.
-  const isRandom = callsVolatile(plan);
+  const isRandom = allNodes(plan.statement.query).some(
+    (node) => node.type === "call" && isVolatile(node) && !isClockCall(node),
+  );
   const rewrite = (node: Relation): Relation => (isRandom ? node : postponeSubqueries(node));
   const fed = planFeeds(rewrite(relation), { keys: [], order, isLimited }, indexesOf);
   const isMerged = fed.feed.type === "range" && fed.feed.paths.some(({ merge }) => merge !== undefined);
   const takesAny = order.length === 0 && !plan.statement.query.offset;
   if ((fed.order === "whole" && isRowByRow(relation) && !isMerged) || (takesAny && relation.isAppendOnly))
-    return buildReads(plan, fed, true);
+    return buildReads(plan, fed, { isStreamed: true, isRandom });
   if (takesAny ? !isLimited || fed.order === "none" : !isLimited && order.length > 0 && plan.offset === 0)
-    return buildReads(plan, fed, false);
+    return buildReads(plan, fed, { isStreamed: false, isRandom });
   const [first, number] = firstRows(relation, [], order, isLimited ? count : undefined);
   // With an offset, all pages must break ties in the same way.
   const sortedBy = plan.offset === 0 ? order : [{ column: number, ...ascending }];
-  return buildReads(plan, planFeeds(rewrite(first), { keys: [] }, indexesOf), false, sortedBy);
+  return buildReads(
+    plan,
+    planFeeds(rewrite(first), { keys: [] }, indexesOf),
+    { isStreamed: false, isRandom },
+    sortedBy,
+  );
 }
 
 function buildReads(
   plan: PlannedStandardSelect,
   { relation, feed }: FedRelation,
-  isStreamed: boolean,
+  { isStreamed, isRandom }: { readonly isStreamed: boolean; readonly isRandom: boolean },
   order = isStreamed ? [] : plan.order,
 ): PlannedReads {
   const byRelation = new Map<Relation, Flow>();
@@ -119,12 +126,8 @@ function buildReads(
     order: order.map((each, at) => ({ ...each, index: plan.fields.length + at })),
     isAppendOnly: relation.isAppendOnly,
     isBuffered: isBuffered(relation),
-    startsSmall: plan.order.length > 0 && whole.length === 0 && !callsVolatile(plan),
+    startsSmall: plan.order.length > 0 && whole.length === 0 && !isRandom,
   };
-}
-
-function callsVolatile({ statement }: PlannedStandardSelect): boolean {
-  return allNodes(statement.query).some((node) => node.type === "call" && isVolatile(node) && !isClockCall(node));
 }
 
 /** Besides the operators with state, an expansion keeps a long list for the flush. */

@@ -133,7 +133,9 @@ function doubtsOf(behind: readonly QueryBehind[], state: IntrospectionContext["s
       doubts.push(`${subject} ${effect}. ${reason}`);
     }
   // Only an input that is a view can be paused.
-  const readers = behind.map(({ query }) => query).filter(({ plan }) => "relation" in plan && plan.sources.some(({ view }) => view));
+  const readers = behind
+    .map(({ query }) => query)
+    .filter(({ plan }) => "relation" in plan && plan.sources.some(({ view }) => view));
   return readers.length === 0 ? doubts : [...doubts, ...describePausedInputs(readers, state)];
 }
 
