@@ -1,4 +1,4 @@
-/** `samsa sql schema`: writes the imported tables as ordinary ones, so that a test of views needs no database. */
+/** `samsa sql schema`: writes the imported tables as ordinary ones, so that a test of queries needs no database. */
 import type { SourceDescription } from "@samsa/sql/entities";
 import { printStandInTable } from "@samsa/sql/stand-in-table";
 import type { Command } from "commander";

@@ -1,6 +1,7 @@
 /** The table that takes the place of a database's table in a test. */
 import { printColumnDefinition } from "../../parser/columns.ts";
 import { printAsWritten } from "../../parser/names.ts";
+import { readSourceProperties } from "../../sources/source-properties.ts";
 import { parseStatements } from "../read-statements.ts";
 
 /**
@@ -13,5 +14,7 @@ export function printStandInTable(statement: string): string | undefined {
   const [create] = parseStatements(statement, { dialect: "postgresql" });
   if (create?.type !== "create source") return undefined;
   const columns = create.columns.map((column) => `  ${printColumnDefinition({ ...column, isNotNull: false })}`);
-  return `CREATE TABLE ${printAsWritten(create.name)} (\n${columns.join(",\n")}\n);\n`;
+  // A live query refuses a table that is not stored.
+  const properties = readSourceProperties(create.properties).isStored ? " WITH (STORED = true)" : "";
+  return `CREATE TABLE ${printAsWritten(create.name)} (\n${columns.join(",\n")}\n)${properties};\n`;
 }
