@@ -158,11 +158,10 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
       notify(true);
       throw error;
     });
+    if (done.number === -1 && "isImported" in statement && done.warnings === undefined)
+      return succeeded("statement/skip", "Index unchanged");
     if (done.number === -1 && statement.type.endsWith(" index"))
-      return {
-        ...succeeded("statement/skip", "Skipped."),
-        losses: done.warnings ?? ("isImported" in statement ? [] : [done.message]),
-      };
+      return { ...succeeded("statement/skip", "Skipped."), losses: done.warnings ?? [done.message] };
     if (done.number === -1) return { "@type": "warning_entity", message: done.message, losses: done.warnings ?? [] };
     notify(false);
     const ofQuery =
