@@ -159,7 +159,7 @@ function describe(node: DataFlowNode, edges: readonly DataFlowEdge[], byId: Read
         recordsPerSecond === null
           ? ""
           : `, ${mayIncludeMarkers ? "up to " : ""}${formatRate(recordsPerSecond)} records a second`;
-      return `To ${kind} ${name}${rate}${lag === null ? "" : `, lag ${formatCount(lag)}`}`;
+      return `To ${kind === "stored" ? "stored table" : kind} ${name}${rate}${lag === null ? "" : `, lag ${formatCount(lag)}`}`;
     });
   const complete = node.completeAgoMs === undefined ? [] : [`Complete up to ${formatDuration(node.completeAgoMs)} ago`];
   return [node.name, ...(node.problem === null ? [] : [node.problem.reason]), ...arrows, ...complete].join("\n");
