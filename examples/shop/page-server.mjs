@@ -17,8 +17,12 @@ export async function servePage(cleanups, sqlUrl) {
   const live = createLiveHandler({
     authenticate: (request) => sessions.get(request.headers.get("authorization")),
     queries: {
-      orders: (customer) =>
-        db.live`SELECT * FROM customer_orders WHERE customer = ${customer} ORDER BY id DESC LIMIT 5`,
+      // The total and the items come from two tables. They always agree, because transactions arrive whole.
+      orders: (customer) => db.live`
+        SELECT o.id, o.customer, o.city, o.price AS total,
+          (SELECT json_agg(json_build_object('product', i.product, 'price', i.price::text) ORDER BY i.id)
+           FROM items i WHERE i.order_id = o.id) AS items
+        FROM orders o WHERE o.customer = ${customer} ORDER BY o.id DESC LIMIT 5`,
       totals: () => db.live`SELECT * FROM totals ORDER BY city`,
     },
   });

@@ -1,5 +1,5 @@
 /**
- * A shop: orders in PostgreSQL, materialized views, a live page for each customer, a cache in Redis, and tables for
+ * A shop: orders in PostgreSQL, a live page for each customer, a view that fills a cache in Redis, and tables for
  * DuckDB. Each `samsa` command is printed before it runs, so you can type the same yourself. See README.md.
  */
 import { mkdtempSync, rmSync } from "node:fs";
@@ -48,6 +48,8 @@ async function runShop(cleanups, signal) {
       order_id bigint NOT NULL REFERENCES public.orders ON DELETE CASCADE,
       product text NOT NULL,
       price numeric(10,2) NOT NULL);
+    CREATE INDEX ON public.orders (customer, id DESC);
+    CREATE INDEX ON public.items (order_id);
     INSERT INTO public.orders (customer, city, price) VALUES ('Ann', 'Oslo', 9), ('Ann', 'Oslo', 100), ('Bo', 'Prague', 12.30);
     INSERT INTO public.items (order_id, product, price) VALUES (1, 'tea', 9), (2, 'kettle', 88), (2, 'mug', 12), (3, 'honey', 12.30)`);
   cleanups.defer(async () => void (await postgres.query("DROP TABLE public.items, public.orders")));
@@ -67,7 +69,7 @@ The shop is open. An order is added, changed or deleted every second. Ctrl-C sto
 
   Ann's page  ${logIn("Ann")}
   Bo's page   ${logIn("Bo")}
-  console     ${addresses.console}/views/customer_orders
+  console     ${addresses.console}/flow
   PostgreSQL  psql ${postgres.shownUrl} -c 'SELECT * FROM orders'
   Redis       redis-cli -u ${redis.shownUrl} GET totals:Oslo
   DuckDB      duckdb -c "ATTACH 'samsa' AS samsa (TYPE iceberg, ENDPOINT '${addresses.tables}', AUTHORIZATION_TYPE 'none');

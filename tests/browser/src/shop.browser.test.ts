@@ -95,6 +95,13 @@ if (brokerUnderTest !== "samsa")
 else {
   const { browser, pageOf, kafka, registryUrl, sqlUrl, openPage, psql, stopRedis } = await openShop();
 
+  async function execute(statements: string): Promise<void> {
+    const body = JSON.stringify({ ksql: `SET 'samsa.sql.dialect' = 'postgresql'; ${statements}` });
+    const headers = { "content-type": "application/json" };
+    const response = await fetch(`${sqlUrl}/ksql`, { method: "POST", headers, body });
+    assert(response.ok, await response.text());
+  }
+
   test("the data flow graph shows the shop example's path from PostgreSQL to Redis, and the overview lists its servers", async () => {
     const page = await openPage("/flow");
     const picture = page.getByRole("region", { name: "The data flow" });
@@ -115,11 +122,12 @@ else {
         .sort(),
       [
         "To connector cache / totals",
-        "To table shop.public.items / To view customer_orders / shop.public.items",
-        "To table shop.public.orders / To view customer_orders / To view totals / shop.public.orders",
+        "To stored table items / To table shop.public.items / shop.public.items",
+        "To stored table orders / To table shop.public.orders / To view totals / shop.public.orders",
         "To topic shop.public.items / To topic shop.public.orders / shop",
         "cache",
-        "customer_orders",
+        "items",
+        "orders",
         "shop.public.items",
         "shop.public.orders",
       ],
@@ -296,14 +304,15 @@ else {
   test("a view's page has its live rows, columns, indexes, readers and plan, and follows a replacement", async () => {
     const page = await openPage("/flow");
     const part = (name: string) => page.getByRole("region", { name, exact: true });
-    await page.getByRole("link", { name: "View customer_orders" }).click();
-    await page.getByRole("heading", { name: "customer_orders", exact: true }).waitFor();
-    await part("Rows")
-      .getByRole("row", { name: /^3 Bo Prague 12.30 .*honey/ })
+    await execute("CREATE INDEX by_total ON totals (total DESC);");
+    await page.getByRole("link", { name: "View totals" }).click();
+    await page.getByRole("heading", { name: "totals", exact: true }).waitFor();
+    await part("Rows").getByRole("row", { name: "Prague 1 12.30" }).waitFor();
+    await part("Columns").getByRole("row", { name: "orders bigint" }).waitFor();
+    await part("Indexes").getByText("by_total (total DESC)").waitFor();
+    await part("Plan")
+      .getByText(/TABLE ORDERS/)
       .waitFor();
-    await part("Columns").getByRole("row", { name: "total numeric(10,2)" }).waitFor();
-    await part("Indexes").getByText("newest_orders (customer, id DESC)").waitFor();
-    await part("Plan").getByText("TABLE ITEMS 4 rows").waitFor();
     await page.locator("dl").getByText("Now", { exact: true }).waitFor();
     await psql("UPDATE orders SET city = '<b>Brno' WHERE id = 3");
     await part("Rows").getByRole("cell", { name: "<b>Brno" }).waitFor();
@@ -314,22 +323,13 @@ else {
     await link(page, "totals").click();
     await part("Readers").getByRole("link", { name: "connector cache" }).waitFor();
     await part("Readers").getByText("1 live query").waitFor();
-    const ksql = `SET 'samsa.sql.dialect' = 'postgresql'; CREATE OR REPLACE MATERIALIZED VIEW totals AS
-      SELECT city, count(*) AS orders, sum(price) AS total, min(id) AS "firstOrder" FROM orders GROUP BY city;`;
-    const headers = { "content-type": "application/json" };
-    const response = await fetch(`${sqlUrl}/ksql`, { method: "POST", headers, body: JSON.stringify({ ksql }) });
-    assert(response.ok, await response.text());
+    await execute(`CREATE OR REPLACE MATERIALIZED VIEW totals AS
+      SELECT city, count(*) AS orders, sum(price) AS total, min(id) AS "firstOrder" FROM orders GROUP BY city;`);
     await part("Rows").getByRole("row", { name: "<b>Brno 1 12.30 3" }).waitFor();
     await page.close();
   });
 
   test("a stored table is listed with the views, and its page has its live rows, indexes, state and progress", async () => {
-    async function execute(statements: string): Promise<void> {
-      const body = JSON.stringify({ ksql: `SET 'samsa.sql.dialect' = 'postgresql'; ${statements}` });
-      const headers = { "content-type": "application/json" };
-      const response = await fetch(`${sqlUrl}/ksql`, { method: "POST", headers, body });
-      assert(response.ok, await response.text());
-    }
     await execute(`CREATE TABLE "teamMembers" (person text PRIMARY KEY, team int) WITH (STORED = true);
       CREATE INDEX by_team ON "teamMembers" (team); INSERT INTO "teamMembers" VALUES ('Ann', 1);`);
     const page = await openPage("/views");
@@ -381,7 +381,7 @@ else {
         body: JSON.stringify({ read, fresh: false }),
       });
     assert.match(await readAsAnn({ name: "orders", input: "Bo" }), /Ann-fork/);
-    assert.match(await readAsAnn({ sql: ["SELECT * FROM customer_orders"], values: [] }), /takes no SQL/);
+    assert.match(await readAsAnn({ sql: ["SELECT * FROM orders"], values: [] }), /takes no SQL/);
     await stranger.getByText("You are not logged in.").waitFor();
 
     // Only whole values count, because the id of a view could contain a name by chance.
@@ -414,9 +414,9 @@ else {
   });
 
   test("the console says why a view is stopped after its column was dropped in the database", async () => {
-    const page = await openPage("/views/customer_orders");
-    await psql("ALTER TABLE items DROP COLUMN product; INSERT INTO items (order_id, price) VALUES (2, 0)");
-    await page.getByText(/^The view is stopped\. .*product/i).waitFor();
+    const page = await openPage("/views/totals");
+    await psql("ALTER TABLE orders DROP COLUMN city; INSERT INTO orders (price) VALUES (0)");
+    await page.getByText(/^The view is stopped\. .*city/i).waitFor();
     await page.getByText("Stopped", { exact: true }).waitFor();
     await page.close();
   });
