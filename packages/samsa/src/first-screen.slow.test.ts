@@ -1,29 +1,26 @@
-/** The test file on README's first screen runs in a clone that has not been built. */
+/** The README's producer and consumer run in a clone that has not been built. */
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { promisify } from "node:util";
 import { forwardToSources } from "../tools/forward-to-sources.mjs";
+import { startNode } from "./start/start-node.ts";
 
-test("the README's first example test runs with its own embedded broker", (context) => {
+test("in a clone, the README's consumer prints what its producer has sent", async (context) => {
   const root = join(import.meta.dirname, "../../..");
   const clone = mkdtempSync(join(tmpdir(), "samsa-first-screen-"));
   context.after(() => rmSync(clone, { recursive: true, force: true }));
   cpSync(join(root, "package.json"), join(clone, "package.json"));
   forwardToSources(join(clone, "dist"));
 
-  const [, name = "", code = ""] =
-    /`(\S+\.mjs)`[^`]*```js\n(.*?)```/s.exec(readFileSync(join(root, "README.md"), "utf8")) ?? [];
-  writeFileSync(join(clone, name), code);
-  // Without this variable the inner run reports for itself.
-  const { NODE_TEST_CONTEXT: _, ...env } = process.env;
-  const { status, stdout, stderr } = spawnSync(process.execPath, ["--test", name], {
-    cwd: clone,
-    env,
-    encoding: "utf8",
-  });
-  assert.equal(status, 0, stdout + stderr);
-  assert.match(stdout, /pass 1\b/);
+  await using node = await startNode();
+  const readme = readFileSync(join(root, "README.md"), "utf8").replaceAll("127.0.0.1:9092", node.bootstrapServers);
+  for (const [, name = "", code = ""] of readme.matchAll(/<!-- file (\S+) -->\n```js\n(.*?)```/gs))
+    writeFileSync(join(clone, name), code);
+  const run = (...args: string[]) => promisify(execFile)(process.execPath, args, { cwd: clone });
+  await run("produce.mjs", "1", "book");
+  assert.equal((await run("consume.mjs")).stdout, "1 { item: 'book' }\n");
 });

@@ -1,6 +1,5 @@
-/** A node with default settings takes the load of librdkafka and franz-go, and runs the README's view on it. */
+/** A node with default settings takes the load of librdkafka and franz-go, and runs a view on it. */
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { producers, readers } from "../clients/clients.ts";
 import type { WireRecord } from "../clients/records.ts";
@@ -9,7 +8,9 @@ import { run, startDaemon } from "../processes.ts";
 import { freePorts } from "../targets.ts";
 import { newExternalDirectory } from "./packed-package.ts";
 
-const readme = readFileSync(join(import.meta.dirname, "../../../../README.md"), "utf8");
+const statements = `CREATE STREAM orders (item text, cents int);
+  CREATE MATERIALIZED VIEW bestsellers AS
+    SELECT item, sum(cents) AS cents FROM orders GROUP BY item ORDER BY 2 DESC LIMIT 10;`;
 const clients = ["confluent-kafka", "franz-go"];
 const ordersOfClient = 20_000;
 
@@ -50,7 +51,7 @@ export async function checkFirstUse(cwd: string, program: string, start: readonl
         orders.map((order, offset) => ({ ...order, offset })),
       );
       // The first client's orders are the view's backlog, and the second's arrive while it runs.
-      if (partition === 0) await sql(/```sql\n([^`]+)/.exec(readme)?.[1] ?? assert.fail("the README has no SQL"));
+      if (partition === 0) await sql(statements);
     }
     const rows = async () =>
       (await sql("SELECT * FROM bestsellers;"))
