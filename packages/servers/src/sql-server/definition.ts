@@ -30,7 +30,7 @@ export const sqlServer = defineServer<SqlSettings>({
   folder: "sql-server",
   processTitle: "samsa sql server",
   defaultPort: 8088,
-  flag: "also start a SQL server for clients of ksqlDB",
+  flag: "also start a SQL server for tables, views and live queries",
   secondPort: { name: "pg", defaultPort: defaultPgPort, protocol: "PostgreSQL's protocol" },
   options: [
     {
