@@ -73,12 +73,14 @@ export function createView(
   const onlyOfViews = [isTasksProperty, isStoredProperty, isCompactionLagProperty, isCompressionProperty];
   const properties = readSourceProperties(create.properties.filter((each) => !onlyOfViews.some((is) => is(each))));
   const topic = properties.topic ?? outputTopicPrefixOf(options.properties) + spelling(name).written;
-  if ([...catalogue.sources.values()].some((each) => each.topic === topic))
+  const former = options.formerSources?.get(name.name);
+  const hasTopicAlready = former?.view !== undefined && former.topic === topic;
+  if (!hasTopicAlready && [...catalogue.sources.values()].some((each) => each.topic === topic))
     throw new StatementError(
       name,
       `The topic ${topic} is in use, but a view needs its own. Add WITH (KAFKA_TOPIC = '…').`,
     );
-  const plan = planWithKeyOf(options.formerSources?.get(name.name), create, {
+  const plan = planWithKeyOf(former, create, {
     ...context,
     keepsFunctions: options.keepsFunctions,
   });

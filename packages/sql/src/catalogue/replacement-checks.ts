@@ -28,11 +28,18 @@ export function requireSameKey(old: DataSource, target: DataSource, node: Syntax
   );
 }
 
-export function requireNoCycle({ into, reads }: PersistentQuery, { queries }: Catalogue, node: SyntaxNode): void {
+export function requireNoCycle(
+  { into, reads }: PersistentQuery,
+  { queries, sources }: Catalogue,
+  node: SyntaxNode,
+): void {
   const upstream = new Set(reads);
   for (const name of upstream)
     for (const query of queries.values()) if (query.into === name) for (const read of query.reads) upstream.add(read);
-  if (upstream.has(into)) throw new StatementError(node, `${into} cannot read itself, also not through other views.`);
+  // A stream or a table can be declared over the view's topic.
+  const topic = sources.get(into)?.topic;
+  if ([...upstream].some((name) => sources.get(name)?.topic === topic))
+    throw new StatementError(node, `${into} cannot read itself, also not through other views.`);
 }
 
 /** It holds after each statement, because a view can get a reader while its next version is built. */

@@ -76,6 +76,15 @@ scenario("a replacement that would break a reader is refused", async ({ run }) =
   await run(view("v AS SELECT id, a FROM t"));
 });
 
+scenario("a view with a stream over its topic can be replaced, but cannot read that stream", async ({ run, rows }) => {
+  await run(view("v AS SELECT id FROM t"));
+  await run("CREATE STREAM changes (id int) WITH (KAFKA_TOPIC = 'v', VALUE_FORMAT = 'JSON')");
+  await assert.rejects(run(view("v AS SELECT id FROM t WHERE id IN (SELECT id FROM changes)")), /cannot read itself/);
+  await assert.rejects(run(view("w WITH (KAFKA_TOPIC = 'v') AS SELECT id FROM t")), /is in use/);
+  await run(view("v AS SELECT id, a FROM t WHERE id = 1"));
+  assert.equal(await rows("v"), "[1,10]");
+});
+
 scenario(
   "the readers of a view that only inserts lose the rows that its replacement removes",
   async ({ run, rows }) => {
