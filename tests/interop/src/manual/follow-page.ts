@@ -71,7 +71,9 @@ async function start(line: string): Promise<string> {
 }
 
 async function execute(code: string): Promise<string> {
-  const script = [". ./exports", "exec 2>&1", code.replace(startLine, ""), "{ export -p; declare -f; } > exports"].join("\n");
+  const script = [". ./exports", "exec 2>&1", code.replace(startLine, ""), "{ export -p; declare -f; } > exports"].join(
+    "\n",
+  );
   // With a socket as its input, bash can read the user's .bashrc, which may change PATH.
   const { stdout } = await run("bash", ["--norc", "-eo", "pipefail", "-c", script], { env, timeoutMs: 90_000 });
   const line = startLine.exec(code)?.[0];
