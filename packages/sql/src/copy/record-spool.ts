@@ -1,4 +1,6 @@
 /** The records of a large load, until their commit. */
+import type { World } from "@samsa/env";
+import { hashOfKey, KeyIndex } from "./key-index.ts";
 import type { RecordToInsert } from "../writes/insert-values.ts";
 import { Spool } from "./spool.ts";
 
@@ -11,9 +13,18 @@ export interface SpooledRecord<Bytes extends Uint8Array = Buffer> extends Pick<R
 
 /** The line and the timestamp as doubles, and the lengths of the key and the value. -1 stands for none. */
 const headBytes = 24;
+const noKey = Buffer.alloc(0);
 
 export class RecordSpool extends Spool {
   count = 0;
+  readonly #indexFile: Spool;
+  /** Built at its first use, after which no record may be added. */
+  #index: Promise<KeyIndex> | undefined;
+
+  constructor(world: World, directory: string) {
+    super(world, directory);
+    this.#indexFile = new Spool(world, directory);
+  }
 
   async add(records: readonly SpooledRecord<Uint8Array>[]): Promise<void> {
     const sizes = records.map(({ key, value }) => headBytes + (key?.length ?? 0) + (value?.length ?? 0));
@@ -31,8 +42,33 @@ export class RecordSpool extends Spool {
     await this.append(bytes);
   }
 
-  async *batches(): AsyncGenerator<SpooledRecord[], void, undefined> {
-    for await (const block of this.blocks()) {
+  /** Yields the records with these keys in their order, and reads only their blocks. The ids are in Latin-1. */
+  async *find(ids: ReadonlyMap<string, unknown>): AsyncGenerator<SpooledRecord[], void, undefined> {
+    const hashes = new Set(Array.from(ids.keys(), (id) => hashOfKey(Buffer.from(id, "latin1"))));
+    for await (const batch of this.withHashes(hashes)) yield batch.filter(({ key }) => ids.has(key?.toString("latin1") ?? ""));
+  }
+
+  async *withHashes(hashes: ReadonlySet<number>): AsyncGenerator<SpooledRecord[], void, undefined> {
+    for await (const batch of this.batches(await (await this.index()).blocksWith(hashes)))
+      yield batch.filter(({ key }) => hashes.has(hashOfKey(key ?? noKey)));
+  }
+
+  index(): Promise<KeyIndex> {
+    this.#index ??= new KeyIndex(this.#indexFile).build(this.#keys(), this.count);
+    return this.#index;
+  }
+
+  override async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all([super[Symbol.asyncDispose](), this.#indexFile[Symbol.asyncDispose]()]);
+  }
+
+  async *#keys(): AsyncGenerator<Buffer[], void, undefined> {
+    for await (const batch of this.batches()) yield batch.map(({ key }) => key ?? noKey);
+  }
+
+  /** One for each block. */
+  async *batches(only?: ReadonlySet<number>): AsyncGenerator<SpooledRecord[], void, undefined> {
+    for await (const block of this.blocks(only)) {
       const records: SpooledRecord[] = [];
       let at = 0;
       const readPart = (): Buffer | null => {

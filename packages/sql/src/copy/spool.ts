@@ -43,18 +43,25 @@ export class Spool implements AsyncDisposable {
     this.#unwritten = [];
   }
 
-  async *blocks(): AsyncGenerator<Buffer, void, undefined> {
+  /** `only` selects blocks by their numbers. */
+  async *blocks(only?: ReadonlySet<number>): AsyncGenerator<Buffer, void, undefined> {
     let position = 0;
-    for (const size of this.#blockSizes) {
-      const block = Buffer.allocUnsafe(size);
-      const read = await new Promise<number>((resolve, reject) =>
-        this.#file?.read(block, position, (error, count) => (error === undefined ? resolve(count) : reject(error))),
-      );
-      if (read !== size) throw new Error(`A temporary file in ${this.#directory} has lost bytes.`);
+    for (const [number, size] of [...this.#blockSizes, this.memoryBytes].entries()) {
+      if (only?.has(number) !== false) yield await this.read(position, size);
       position += size;
-      yield block;
     }
-    yield Buffer.concat(this.#unwritten);
+  }
+
+  /** The bytes must be in one block. */
+  async read(position: number, size: number): Promise<Buffer> {
+    const start = position - this.#writtenBytes;
+    if (start >= 0) return Buffer.concat(this.#unwritten).subarray(start, start + size);
+    const bytes = Buffer.allocUnsafe(size);
+    const read = await new Promise<number>((resolve, reject) =>
+      this.#file?.read(bytes, position, (error, count) => (error === undefined ? resolve(count) : reject(error))),
+    );
+    if (read !== size) throw new Error(`A temporary file in ${this.#directory} has lost bytes.`);
+    return bytes;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -12,7 +12,7 @@ import { readTopicRecords } from "../topics/topic-records.ts";
 import type { Row } from "../values/sql-value.ts";
 import { type CurrentRowsOptions, hasCurrentCopy } from "./current-copy.ts";
 import { encodeKey } from "./insert-values.ts";
-import { rowNameOf } from "./pending-writes.ts";
+import { type PendingWrites, rowNameOf } from "./pending-writes.ts";
 import { readStoredKeys } from "./stored-rows.ts";
 import { keyIdentifier } from "./table-records.ts";
 
@@ -32,8 +32,11 @@ export async function* readCurrentRows(
     });
     await runInSlices(encoding, clock);
   }
-  // The rows of a large load have no index.
-  const isLookup = keys !== undefined && !pending?.loadsOf(source.topic).length;
+  const isLookup = keys !== undefined;
+  // The loads of an own table cannot have the key of an existing row, so their rows need no memory.
+  const readsLoadsApart = source.kind === "TABLE" && !hasIrreproducibleKeyBytes(source) && (isLookup || source.ownsTopic);
+  if (readsLoadsApart && pending?.loadsOf(source.topic).length)
+    yield* readLoads(source, pending, isLookup ? ids : undefined, options);
   const stored = isLookup && hasCurrentCopy(source) ? await readStoredKeys(source, ids, options) : undefined;
   if (stored !== undefined) return yield* flatMapInBatches(stored, (row) => [row]);
   const cached = source.kind === "TABLE" ? (await tables.current(source, options)).latest?.items : undefined;
@@ -49,10 +52,32 @@ export async function* readCurrentRows(
   async function* records(): AsyncGenerator<readonly StoredRecord[]> {
     if (cached !== undefined) yield* flatMapInBatches([...cached.values()], (packed) => [unpackRecord(packed)]);
     else yield* readTopicRecords(kafka, new Map([[source.topic, "earliest"]]), { ...options, endsWithLast: true });
-    if (pending !== undefined) yield* pending.recordsOf(source.topic);
+    if (pending === undefined) return;
+    if (readsLoadsApart) yield pending.records.filter((record) => record.source.topic === source.topic);
+    else yield* pending.recordsOf(source.topic);
   }
   yield* decodeRecordsToRows(step, withEventLoopYields(records(), clock), {
     ...options,
-    keys: keys?.map((values) => ({ values, condition: "" })),
+    keys: (readsLoadsApart && isLookup ? [...ids.values()] : keys)?.map((values) => ({ values, condition: "" })),
   });
+}
+
+/** Removes the keys that it has found from `ids`. */
+async function* readLoads(
+  source: DataSource,
+  pending: PendingWrites,
+  ids: Map<string, Row> | undefined,
+  options: CurrentRowsOptions,
+): RowBatches {
+  const found: string[] = [];
+  async function* records(): AsyncGenerator<readonly StoredRecord[]> {
+    for await (const batch of pending.loadedRecordsOf(source, ids)) {
+      options.signal.throwIfAborted();
+      for (const { key } of ids ? batch : []) found.push(key?.toString("latin1") ?? "");
+      yield batch;
+    }
+  }
+  // The rows of a stream are not collected by their keys.
+  yield* decodeRecordsToRows({ type: "read", source: ids ? source : { ...source, kind: "STREAM" } }, records(), options);
+  for (const id of found) ids?.delete(id);
 }

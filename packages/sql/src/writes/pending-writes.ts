@@ -25,15 +25,21 @@ export interface PendingRecord extends TableRecord, StoredRecord {
   readonly basis: WriteBasis;
 }
 
+type LoadedBatches = AsyncIterable<
+  readonly (Pick<TableRecord, "key" | "value"> & { readonly timestamp: number | undefined })[]
+>;
+type KeyIds = ReadonlyMap<string, unknown>;
+type OwnBatches = AsyncGenerator<readonly (TableRecord & StoredRecord)[]>;
+
 /** The records of a large COPY. The transaction has the lock of their whole table. */
 export interface PendingLoad {
   readonly source: DataSource;
   readonly spool: AsyncDisposable & {
     readonly sizeBytes: number;
     readonly memoryBytes: number;
-    batches(): AsyncIterable<
-      readonly (Pick<TableRecord, "key" | "value"> & { readonly timestamp: number | undefined })[]
-    >;
+    batches(): LoadedBatches;
+    /** Reads only the records of these keys, by their ids. */
+    find(ids: KeyIds): LoadedBatches;
   };
   /** The end offsets of the table when its keys were checked or its serial numbers taken. Undefined if it has neither. */
   readonly ends: readonly number[] | undefined;
@@ -62,7 +68,18 @@ export const pendingBytesOf = ({ key, value }: TableRecord): number =>
 /** Each can have an open file. */
 const loadsMax = 1000;
 
+async function* recordsOfLoad(
+  { source, spool, position, timestamp: loadedMs }: PendingWrites["loads"][number],
+  ids: KeyIds | undefined,
+): OwnBatches {
+  for await (const batch of ids === undefined ? spool.batches() : spool.find(ids))
+    yield batch.map(({ key, value, timestamp = loadedMs }) => {
+      return { source, key, value, timestamp, headers: undefined, partition: -1, offset: position };
+    });
+}
+
 export class PendingWrites {
+  /** The `offset` of each is its position here. */
   readonly records: PendingRecord[] = [];
   /** `position` is the number of `records` that precede the load. */
   readonly loads: (PendingLoad & { position: number })[] = [];
@@ -92,21 +109,27 @@ export class PendingWrites {
     return this.loads.filter(({ source }) => source.topic === topic);
   }
 
-  /** The records and the loads of a topic, in the order of their statements. */
-  async *recordsOf(topic: string): AsyncGenerator<readonly (TableRecord & StoredRecord)[]> {
+  /** The records and the loads of a topic, in the order of their statements. `ids` selects among the loads' keys. */
+  async *recordsOf(topic: string, ids?: KeyIds): OwnBatches {
     const between = (start: number, end?: number): PendingRecord[] =>
       this.records.slice(start, end).filter(({ source }) => source.topic === topic);
     let start = 0;
-    for (const { source, spool, position, timestamp: loadedMs } of this.loads) {
-      if (source.topic !== topic) continue;
-      yield between(start, position);
-      start = position;
-      for await (const batch of spool.batches())
-        yield batch.map(({ key, value, timestamp = loadedMs }) => {
-          return { source, key, value, timestamp, headers: undefined, partition: -1, offset: position };
-        });
+    for (const load of this.loads) {
+      if (load.source.topic !== topic) continue;
+      yield between(start, load.position);
+      start = load.position;
+      yield* recordsOfLoad(load, ids);
     }
     yield between(start);
+  }
+
+  /** The loaded records of a table, without those that a later statement has updated or deleted. */
+  async *loadedRecordsOf({ topic }: DataSource, ids?: KeyIds): OwnBatches {
+    for (const load of this.loads) {
+      const isKept = ({ key }: TableRecord): boolean =>
+        (this.latest.get(rowNameOf(load.source, key?.toString("latin1") ?? ""))?.offset ?? -1) < load.position;
+      if (load.source.topic === topic) for await (const batch of recordsOfLoad(load, ids)) yield batch.filter(isKept);
+    }
   }
 
   /** The spool is closed when the load is forgotten. */
@@ -126,7 +149,7 @@ export class PendingWrites {
       if (isKept(each)) this.loads.push(each);
       else this.#close(each);
     for (const record of this.records.splice(0))
-      if (isKept(record)) this.records.push(record);
+      if (isKept(record)) this.records.push({ ...record, offset: this.records.length });
       else this.#memory.add(-pendingBytesOf(record));
     this.#indexAll();
     this.addLoad(load);

@@ -175,6 +175,7 @@ suite("COPY", () => {
     const rows = range(0, 2500).map(rowOf).join("");
     for (const id of [1, 2]) assert.match(await load("COPY long FROM STDIN", rows, rowOf(id)), /23505 Line 2501/);
     assert.equal(await load("BEGIN; COPY long FROM STDIN", rows), "COPY 2500");
+    assert.equal(await rowsOf("SELECT count(*) FROM long"), "2500\n", "the loaded rows need no memory");
     await run("ROLLBACK");
     assert.equal(await load("COPY long FROM STDIN", rows), "COPY 2500");
   });
