@@ -29,7 +29,7 @@ const ownStatement = /^(?:SET|UNSET|RESET|DEFINE|UNDEFINE|RUN|SPOOL)\b/i;
 const writeAfterWith = /^WITH\b.*\)\s*(?:INSERT|UPDATE|DELETE)\s/is;
 /** A dump has these calls. Each is a statement that the server does not take as a query. */
 const setConfigCall = /^SELECT pg_catalog\.set_config\('(\w+)', ('[^']*'), false\);?$/;
-const setvalCall = /^SELECT\s+(?:pg_catalog\.)?(?=setval\s*\()/i;
+const setvalCall = /^SELECT\s+(?:pg_catalog\.)?setval\s*\(/i;
 /** Matches a pull query with a WHERE clause, and the name of its source. */
 const lookUp = /\bFROM\s+(`[^`]+`|"[^"]+"|\w+)(?:\s+(?:AS\s+)?\w+)?\s+WHERE\b/i;
 
@@ -98,7 +98,7 @@ export class SqlSession {
       } else if (this.isPostgresql && setConfigCall.test(text))
         await this.#runOwn(margin + text.replace(setConfigCall, "SET $1 = $2"), signal);
       else if (this.isPostgresql && setvalCall.test(text))
-        await this.#execute(margin + text.replace(setvalCall, "SELECT pg_catalog."), signal);
+        await this.#execute(margin + text, signal);
       else if (this.isPostgresql && text.startsWith("\\")) await this.#runBackslashCommand(text, signal);
       else if (ownStatement.test(text)) await this.#runOwn(margin + text, signal);
       else if (this.isPostgresql && writeAfterWith.test(text.replaceAll(/'[^']*'|--.*/g, "")))

@@ -151,6 +151,8 @@ ALTER TABLE public.guests OWNER TO postgres;
 CREATE SEQUENCE public.guests_id_seq AS integer START WITH 1;
 ALTER TABLE public.guests_id_seq OWNER TO postgres;
 CREATE TABLE public.visits (guest integer NOT NULL, day date NOT NULL);
+CREATE VIEW public.emails AS SELECT email FROM public.guests;
+ALTER VIEW public.emails OWNER TO postgres;
 CREATE MATERIALIZED VIEW public.outside AS
  SELECT g.email, count(*) AS n
    FROM (public.guests g JOIN public.visits v ON ((v.guest = g.id)))
@@ -166,7 +168,7 @@ COPY public.visits (guest, day) FROM stdin;
 1\t2026-01-01
 2\t2026-01-01
 \\.
-SELECT pg_catalog.setval('public.guests_id_seq', 2, true);
+SELECT pg_catalog.setval('public.guests_id_seq', 40, true);
 ALTER TABLE ONLY public.guests
     ADD CONSTRAINT guests_pkey PRIMARY KEY (id);
 ALTER TABLE ONLY public.visits
@@ -181,14 +183,14 @@ test("a dump loads with its keys and views, and names each reason for no effect 
   const lastLine = dump.split("\n").length;
   await assert.rejects(psql("-f", path), new RegExp(`Line ${lastLine}, column 8`));
   await assert.rejects(psql("-c", "INSERT INTO guests VALUES (1, 'x')"), /Duplicate key id = 1/);
-  await psql("-c", "INSERT INTO guests (email) VALUES ('c@b')", "-c", "INSERT INTO visits VALUES (3, '2026-01-02')");
+  await psql("-c", "INSERT INTO guests (email) VALUES ('c@b')", "-c", "INSERT INTO visits VALUES (41, '2026-01-02')");
   await psql("-c", "UPDATE guests SET email = 'd@b' WHERE id = 2", "-c", "DELETE FROM visits WHERE guest = 1");
   const read = ["--json", "-c", "SET samsa.fresh = on", "-c", "SELECT * FROM outside ORDER BY 1"];
   const rows = '{"email":"c@b","n":1}\n{"email":"d@b","n":1}\n';
   assert.equal(await psql(...read), rows, "the view from before the keys follows the tables");
   await psql("-c", "REFRESH MATERIALIZED VIEW outside");
   assert.equal(await psql(...read), rows, "a new view skips the records with generated keys");
-  writeFileSync(path, dump.replaceAll(/guests|visits/g, "$&2").replace(/CREATE MATERIALIZED.*?;/s, ""));
+  writeFileSync(path, dump.replaceAll(/guests|visits|emails/g, "$&2").replace(/CREATE MATERIALIZED.*?;/s, ""));
   const output = await psql("-f", path);
   assert.deepEqual(output.match(/no owner|serial column/g), ["no owner", "serial column"]);
 });

@@ -1,5 +1,6 @@
 /** CREATE STREAM and CREATE TABLE, over a topic or from a query, with OR REPLACE. */
 
+import { withKeptRestarts } from "./sequences.ts";
 import type { SelectStatement } from "../ksqldb/parser/select.ts";
 import { planSelect } from "../ksqldb/plan/plan-select.ts";
 import { spelledLike } from "../parser/names.ts";
@@ -51,7 +52,7 @@ export function createSource(
     const sources = withMapEntry(catalogue.sources, old.name, { ...old, declaration: { ...earlier, connector } });
     return { catalogue: { ...catalogue, sources }, message };
   }
-  const { source, properties } = defineSource(create, context, options.formats);
+  const { source, properties } = defineSource(withKeptRestarts(create, old), context, options.formats);
   if (source.ownsTopic && [...catalogue.sources.values()].some((each) => each !== old && each.topic === source.topic))
     throw new StatementError(
       name,

@@ -67,7 +67,8 @@ export function withDeclaration(source: DataSource, declaration: CreateSource, c
   const columns = source.columns.map((column, index): SourceColumn => {
     const definition = declaration.columns[index];
     if (definition === undefined) return column;
-    const { computed, isNotNull = false, default: initial, firstNumber } = definition;
+    const { computed, isNotNull = false, default: initial } = definition;
+    const firstNumber = definition.restartNumber ?? definition.firstNumber;
     if (computed !== undefined) return computedColumn(column, computed, source, context);
     // A default is computed in the session that writes the row.
     if (typeof initial === "object")

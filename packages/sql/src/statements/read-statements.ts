@@ -23,7 +23,7 @@ import { readImportSchema } from "./postgresql/import-schema.ts";
 import { tryReadIndexStatement } from "./postgresql/indexes.ts";
 import { inOwnDialect, readCatalogueName } from "./postgresql/parts.ts";
 import { tryReadSessionControl } from "./postgresql/session-control.ts";
-import { reasonOfDumped, tryReadWithoutEffect } from "./postgresql/without-effect.ts";
+import { tryReadWithoutEffect } from "./postgresql/without-effect.ts";
 import { readWrite, startsWriteRows } from "./postgresql/write-rows.ts";
 import { readPrintStatement } from "./print-topic.ts";
 import { readQueryControl } from "./running-queries.ts";
@@ -120,7 +120,7 @@ function readStatement(reader: TokenReader): Statement {
   const { kind, value, start } = reader.next;
   reader.expecting("a statement", firstWords);
   if (reader.isPostgresql && startsWriteRows(reader)) return readWrite(reader);
-  if (startsQuery(reader) && !(reader.isPostgresql && reasonOfDumped(reader))) return readTopLevelQuery(reader);
+  if (startsQuery(reader)) return readTopLevelQuery(reader);
   const own = reader.isPostgresql ? tryReadPostgresqlStatement(reader) : undefined;
   if (own !== undefined) return { ...own, at: reader.since(start) };
   if (reader.wordAhead(0) === "IMPORT") reader.refuse("IMPORT FOREIGN SCHEMA needs the dialect postgresql");

@@ -1,5 +1,8 @@
 /** The functions that describe the session and the objects of `pg_catalog`. */
 
+import { sequenceOf } from "../catalogue/sequences.ts";
+import { defaultSpelling } from "../parser/names.ts";
+import { type SequenceRestart, sequenceNameOf } from "../statements/postgresql/sequences.ts";
 import { conditionError } from "../parser/sql-state.ts";
 import { cast } from "../postgresql/expressions/conversions.ts";
 import { lenient, strict } from "../postgresql/expressions/evaluation.ts";
@@ -38,6 +41,8 @@ export interface SystemConnection {
   readonly changeSetting: (name: string, value: string | undefined, isLocal: boolean) => void;
   /** Expressions cannot wait, so this delays the next rows of the result. */
   readonly delay: (ms: number) => void;
+  /** It takes effect before the next rows of the result. */
+  readonly restartSequence?: ((restart: SequenceRestart) => void) | undefined;
 }
 
 type Definition = readonly [names: string, overloadOf: (session: SystemSession) => Overload];
@@ -81,6 +86,21 @@ function viewDefinitionOf({ objects }: SystemSession, view: string | number): st
   const query = objects.classes.get(oid ?? 0)?.query;
   const [create] = query === undefined ? [] : parseStatements(query.statement, syntaxOf(query));
   return create?.type === "create view" ? ` ${create.queryText};` : undefined;
+}
+
+function serialSequenceOf({ objects }: SystemSession, table: string, name: string): string | undefined {
+  const { source } = objects.classes.get(objectNamesOf("REGCLASS", objects).type.objectName?.oidOf?.(table) ?? 0) ?? {};
+  const column = source?.declaration?.columns.find((each) => defaultSpelling(each.name.name) === name);
+  const sequence = source && column && sequenceOf(source, column);
+  return sequence && `public.${quoteName(sequence)}`;
+}
+
+function setval({ connection }: SystemSession, name: string, value: bigint | null, isUsed: boolean | null = true): bigint | null {
+  if (connection?.restartSequence === undefined)
+    throw conditionError("feature_not_supported", "setval is not supported in a query that only reads. Run it as a statement.");
+  if (value === null || isUsed === null) return null;
+  connection.restartSequence({ sequence: sequenceNameOf(name), restartNumber: Number(value) + Number(isUsed) });
+  return value;
 }
 
 function formatSize(bytes: number): string {
@@ -191,6 +211,8 @@ const definitions: readonly Definition[] = [
   }),
   define("pg_get_userbyid", "oid", "text", ({ objects }, oid: number) => objects.roles.get(oid)),
   define("pg_get_expr", "text oid boolean?", "text", (_, expression: string) => expression),
+  define("pg_get_serial_sequence", "text text", "text", serialSequenceOf),
+  define("setval", "text bigint boolean?", "int8", setval),
   define("pg_get_viewdef", "any boolean?", "text", viewDefinitionOf),
   define("pg_get_indexdef", "oid integer? boolean?", "text", ({ objects }, oid: number, column: number) => {
     const index = objects.classes.get(oid);
@@ -202,14 +224,13 @@ const definitions: readonly Definition[] = [
     return key?.index?.kind === "primary" ? `PRIMARY KEY ${indexedColumnsOf(key)}` : null;
   }),
 
-  // A service has no comments, collations, sequences, statistics, publications, partitioned tables or advisory locks.
+  // A service has no comments, collations, statistics, publications, partitioned tables or advisory locks.
   define(
     "obj_description,col_description,shobj_description,pg_get_partkeydef,pg_get_statisticsobjdef_columns",
     "oid any?",
     "text",
     () => null,
   ),
-  define("pg_get_serial_sequence", "text text", "text", () => null),
   define("pg_table_size,pg_relation_size,pg_total_relation_size", "oid", "int8", () => null),
   define("pg_collation_is_visible", "oid", "bool", () => null),
   define("pg_relation_is_publishable", "oid", "bool", () => false),

@@ -237,6 +237,30 @@ suite("COPY", () => {
     assert.match(await client.send(query(stepped)), /^E:/);
   });
 
+  test("a serial column continues above setval and RESTART, also on another server", async () => {
+    await run(`CREATE TABLE tickets (id int NOT NULL, body text);
+      ALTER TABLE tickets ALTER id SET DEFAULT nextval('public."Old_seq"'::regclass)`);
+    assert.equal(await load("BEGIN; COPY tickets FROM STDIN", paddedRows(range(1, 3000))), "COPY 3000");
+    const setval = "SELECT setval(pg_get_serial_sequence('tickets', 'id'), max(id) + 10) FROM tickets";
+    assert.match(await run(setval), /D:3010 C/);
+    await run("ALTER TABLE tickets ADD PRIMARY KEY (id); COMMIT");
+    const insert = "INSERT INTO tickets (body) VALUES ('') RETURNING id";
+    for (const [statement, id] of [
+      ["SELECT setval('unused_seq', 9000)", 3011],
+      [`SELECT pg_catalog.setval('public."Old_seq"', 4000, false)`, 4000],
+      ['ALTER SEQUENCE IF EXISTS "Old_seq" RESTART WITH 5000', 5000],
+      ["ALTER TABLE tickets ALTER id RESTART WITH 6000", 6000],
+      [`SELECT setval('"Old_seq"', 1)`, 6001],
+      [`SELECT setval('"Old_seq"', 6999); CREATE OR REPLACE TABLE tickets (id serial PRIMARY KEY, body text)`, 7000],
+    ] as const)
+      assert.match(await run(`${statement}; ${insert}`), new RegExp(`D:${id} C:INSERT`), statement);
+    assert.match(await client.send(query("ALTER TABLE tickets ALTER body RESTART")), /E:55000/);
+    assert.match(await client.send(query(`BEGIN READ ONLY; ${setval}`)), /E:25006/);
+    await run(`ROLLBACK; ${setval}`);
+    using other = await RawPgClient.open((await ports.open()).port);
+    assert.match(await other.send(query(insert)), /D:7011 C/);
+  });
+
   test("a load whose client sends nothing ends at its statement_timeout", async () => {
     const responses = await client.send(query("SET statement_timeout = 200; COPY keyed FROM STDIN"));
     assert.match(responses, /E:57014 Z:I$/);

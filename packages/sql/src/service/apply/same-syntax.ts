@@ -11,6 +11,8 @@ const spellingKeys = new Set([
   "notices",
   "isReplacing",
   "isIfNotExists",
+  "restartNumber",
+  "sequence",
 ]);
 
 function canonicalText(tree: unknown): string {

@@ -1,5 +1,7 @@
 /** A SELECT that is planned once and runs many times. It is planned again after a change of the catalogue. */
 
+import { restartSequence } from "../statements/restart-sequence.ts";
+import type { SequenceRestart } from "../../statements/postgresql/sequences.ts";
 import type { Kafka } from "@samsa/client";
 import type { SourceFault } from "@samsa/client/internals";
 import { foregroundSliceMs, sleep, TimeSlice } from "@samsa/env";
@@ -50,6 +52,7 @@ export interface PreparedSelectContext {
   readonly text: string;
   /** A table that does not fit in memory is read several times, instead of being refused. */
   readonly readsTablesInPasses?: boolean;
+  readonly allowsSetval?: boolean;
 }
 
 interface Plan {
@@ -61,6 +64,8 @@ interface Plan {
   readonly visible: CatalogueAndQueries;
   /** What `pg_sleep` has requested since the last rows. */
   readonly delay: { ms: number };
+  /** What `setval` has requested since the last rows, by the names of the sequences. */
+  readonly restarts: Map<string, SequenceRestart>;
   /** When the user's permissions were checked, by the monotonic clock. */
   checkedMs: number;
   /** Set if the plan can have the rows of `pg_catalog` that a user may see, which change with the ACLs. */
@@ -139,11 +144,12 @@ export class PreparedSelect implements PreparedStatement {
     requireUsableSession(this.#context.session);
     const { clock } = kafka.cluster.world;
     const plan = this.#takeIdlePlan(values) ?? (await this.#planAgain(values));
-    const { select, visible, delay } = plan;
+    const { select, visible, delay, restarts } = plan;
     const { transaction } = stateOfSession(this.#context.session);
     if (transaction !== undefined) transaction.hasStarted = true;
     plan.parameters.transactionClock = transactionClockOf(this.#context.session);
     delay.ms = 0;
+    restarts.clear();
     const memory = this.#context.memory.openAccount();
     const log = createStatementLog(onNotice);
     const options: SelectOptions = {
@@ -181,16 +187,20 @@ export class PreparedSelect implements PreparedStatement {
         log(error);
       let count = 0;
       const wait = async (): Promise<void> => {
+        for (const restart of restarts.values())
+          if (!(await restartSequence(restart, { ...this.#context, state: visible })))
+            onNotice?.(`setval of ${restart.sequence} has no effect: no serial column has the sequence, or the number is not from 1 to 2^53.`);
+        restarts.clear();
         await sleep(clock, Math.min(delay.ms, delayMsMax), { signal });
         signal.throwIfAborted();
         delay.ms = 0;
       };
       for await (const rows of withScanReader(select, reading, pullBatches)) {
-        if (delay.ms > 0) await wait();
+        if (delay.ms > 0 || restarts.size > 0) await wait();
         count += rows.length;
         yield rows;
       }
-      if (delay.ms > 0) await wait();
+      if (delay.ms > 0 || restarts.size > 0) await wait();
       signal.throwIfAborted();
       return `SELECT ${count}`;
     } finally {
@@ -219,7 +229,7 @@ export class PreparedSelect implements PreparedStatement {
 async function createPlan(
   statement: StandardSelect,
   parameters: QueryParameters,
-  { state, user, functions, text, session, session: { properties } }: PreparedSelectContext,
+  { state, user, functions, text, allowsSetval, session, session: { properties } }: PreparedSelectContext,
   earlier?: Plan,
 ): Promise<Plan> {
   const { catalogue } = earlier ?? state;
@@ -231,6 +241,7 @@ async function createPlan(
     isPendingColumn: pendingColumnsOf(state.epochs, properties),
   };
   const delay = { ms: 0 };
+  const restarts: Plan["restarts"] = new Map();
   const select = withSqlErrors(text, () => {
     if (statement.emit !== undefined)
       throw new StatementError(
@@ -246,6 +257,7 @@ async function createPlan(
       connection: {
         processId: session.processId,
         changeSetting: (name, value, isLocal) => changeDriverSetting(name, value, { session, isLocal }),
+        restartSequence: allowsSetval ? (restart) => void restarts.set(restart.sequence, restart) : undefined,
         delay(ms) {
           delay.ms += ms;
         },
@@ -262,6 +274,7 @@ async function createPlan(
   return {
     expiresMs: isInterim ? Number.NEGATIVE_INFINITY : expiresMs,
     delay,
+    restarts,
     select,
     parameters,
     catalogue,

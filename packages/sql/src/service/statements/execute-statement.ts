@@ -1,5 +1,9 @@
 /** Executes statements in order, and returns their results. */
 
+import { restartSequence } from "./restart-sequence.ts";
+import { PreparedSelect } from "../selects/prepared-select.ts";
+import { allNodes } from "../../postgresql/parser/nodes.ts";
+import type { StandardSelect } from "../../statements/views.ts";
 import { Deadline } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import {
@@ -96,9 +100,21 @@ export function* validateStatements(
         "COPY is not supported here. Use PostgreSQL's protocol, or samsa psql.",
         "feature_not_supported",
       );
-    else if (isQueryStatement(statement))
+    else if (isQueryStatement(statement) && !callsSetval(statement))
       throw new StatementError(statement, "SELECT and PRINT are queries; send them to /query or /query-stream.");
   }
+}
+
+/** Such a SELECT is a statement too, whose rows are dropped. */
+const callsSetval = (statement: Statement): boolean =>
+  statement.type === "standard select" &&
+  allNodes(statement.query).some((node) => node.type === "call" && node.name.name === "SETVAL");
+
+async function runSetval(statement: StandardSelect, { writing, written: text, signal = new AbortController().signal }: StatementContext): Promise<Body> {
+  const losses: string[] = [];
+  const select = await PreparedSelect.create(statement, [], { ...writing, text, allowsSetval: true });
+  for await (const _ of select.run([], { signal, onNotice: (notice) => losses.push(notice) }));
+  return { ...succeeded("sequence/execute", "Done."), losses };
 }
 
 function checkInsert(statement: InsertValues, catalogue: Catalogue, functions: FunctionRegistry): void {
@@ -115,9 +131,9 @@ export async function executeStatement(given: Statement, context: StatementConte
   const statementText = `${printStatement(statement)};`;
   try {
     const before = context.state.catalogue;
-    const { losses = [], ...body } = await bodyOf(statement, context);
+    const { losses = [], notices = "notices" in statement ? (statement.notices ?? []) : [], ...body } = await bodyOf(statement, context);
     const found = await findStatementWarnings(statement, context, before);
-    const warnings = [...("notices" in statement ? (statement.notices ?? []) : []), ...losses, ...found].map(
+    const warnings = [...notices, ...losses, ...found].map(
       (message) => ({
         message,
       }),
@@ -134,8 +150,8 @@ export async function executeStatement(given: Statement, context: StatementConte
   }
 }
 
-/** `losses` are the inserted values that the formats do not keep, or what a replaced query does not update. */
-type Body = KsqlEntityBody & { readonly losses?: readonly string[] };
+/** `losses` are the inserted values that the formats do not keep, or what a replaced query does not update. `notices` replace the statement's. */
+type Body = KsqlEntityBody & { readonly notices?: readonly string[]; readonly losses?: readonly string[] };
 
 async function bodyOf(statement: Statement, context: StatementContext): Promise<Body> {
   const { state, session, shown } = context;
@@ -181,7 +197,11 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
       return insertValues(statement, context);
     case "write rows":
       return writeRows(statement, context);
+    case "standard select":
+      return runSetval(statement, context);
     case "without effect":
+      if (statement.restart !== undefined && (await restartSequence(statement.restart, context)))
+        return { ...succeeded("sequence/execute", "ALTER SEQUENCE"), notices: [] };
       if (statement.failure !== undefined) throw new StatementError(statement, statement.failure);
       return succeeded("statement/skip", "Skipped.");
     case "session control": {

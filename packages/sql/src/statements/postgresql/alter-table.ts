@@ -10,6 +10,7 @@
  *     REFRESH TABLE name [WITH (ALLOW_HISTORY_LOSS = true)]
  */
 
+import { isSerialNumber, readRestartNumber } from "./sequences.ts";
 import type { ColumnDefinition } from "../../parser/columns.ts";
 import { readProperties, readPropertyList } from "../../parser/names.ts";
 import { readPostgresqlType } from "../../parser/postgresql-types.ts";
@@ -112,6 +113,10 @@ function readAddition(reader: TokenReader, notices: string[]): TableChange | und
 }
 
 function readColumnChange(reader: TokenReader): Partial<ColumnDefinition> {
+  if (takePhrase(reader, "RESTART")) {
+    const restartNumber = readRestartNumber(reader);
+    return isSerialNumber(restartNumber ?? 1) ? { restartNumber } : reader.refuse("RESTART needs a number from 1 to 2^53");
+  }
   if (takePhrase(reader, "DROP DEFAULT")) return { default: undefined };
   if (reader.takeWord("DROP", "NOT", "NULL")) return { isNotNull: false };
   if (takePhrase(reader, "SET DATA TYPE") || reader.takeWord("TYPE")) {

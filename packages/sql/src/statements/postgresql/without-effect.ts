@@ -1,4 +1,5 @@
 /** The statements of migrations that have no effect here. Each gives a notice, so that a schema can be run as it is. */
+import { readRestartNumber, readSequenceName, type SequenceRestart, sequenceReason } from "./sequences.ts";
 import type { TokenReader } from "../../parser/token-reader.ts";
 import type { SyntaxNode } from "../../parser/tree.ts";
 import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
@@ -10,9 +11,10 @@ export interface StatementWithoutEffect extends SyntaxNode {
   readonly notices: readonly string[];
   /** It fails with this message when its turn comes. An import ends so, after it has changed the tables that it can. */
   readonly failure?: string;
+  /** That of ALTER SEQUENCE. It has an effect if a serial column has the sequence. */
+  readonly restart?: SequenceRestart;
 }
 
-const sequenceReason = "a serial column continues after its highest value";
 export const storageReason = "the rows are in a topic";
 
 /** The first words of statements, and why these have no effect. */
@@ -29,7 +31,9 @@ const reasons = Object.entries({
 
 const unsupported = [
   ..."LISTEN,NOTIFY,LOCK,DECLARE,REVOKE,MERGE,CALL,PREPARE,CREATE TEMP,CREATE TEMPORARY".split(","),
-  ...["FUNCTION", "PROCEDURE", "TRIGGER", "POLICY", "DOMAIN", "ROLE", "DATABASE"].flatMap((kind) => [
+  ..."VIEW,FUNCTION,PROCEDURE,AGGREGATE,DOMAIN,DATABASE".split(",").map((kind) => `ALTER ${kind}`),
+  "DROP DATABASE",
+  ...["RECURSIVE VIEW", "AGGREGATE", "RULE", "FUNCTION", "PROCEDURE", "TRIGGER", "POLICY", "DOMAIN", "ROLE", "DATABASE"].flatMap((kind) => [
     `CREATE ${kind}`,
     `CREATE OR REPLACE ${kind}`,
   ]),
@@ -47,12 +51,14 @@ const statementWords: ReadonlySet<string> = new Set([
 
 export function tryReadWithoutEffect(reader: TokenReader): StatementWithoutEffect | undefined {
   const { start } = reader.next;
+  let restart: SequenceRestart | undefined;
   const [reason, text] = reader.withText(() => {
     const dumped = reasonOfDumped(reader);
     const match = dumped === undefined ? reasons.find(({ phrase }) => takePhrase(reader, phrase)) : undefined;
     // These have words such as SELECT in them.
     if (dumped !== undefined || /GRANT|PRIVILEGES/.test(match?.phrase ?? ""))
       while (!isAtStatementEnd(reader)) reader.advance();
+    else if (match?.phrase === "ALTER SEQUENCE") restart = readAlterSequence(reader);
     else if (match) skipStatement(reader);
     return dumped ?? match?.reason;
   });
@@ -61,13 +67,22 @@ export function tryReadWithoutEffect(reader: TokenReader): StatementWithoutEffec
     return undefined;
   }
   const notice = `${text.replaceAll(/\s+/g, " ")} has no effect: ${reason}.`;
-  return { type: "without effect", text, notices: [notice], at: reader.since(start) };
+  return { type: "without effect", text, notices: [notice], ...(restart && { restart }), at: reader.since(start) };
+}
+
+function readAlterSequence(reader: TokenReader): SequenceRestart | undefined {
+  takePhrase(reader, "IF EXISTS");
+  const sequence = readSequenceName(reader);
+  skipStatement(reader, "RESTART");
+  const isRestart = reader.peek(1).value !== "." && takePhrase(reader, "RESTART");
+  const restart = isRestart ? { sequence, restartNumber: readRestartNumber(reader) } : undefined;
+  skipStatement(reader);
+  return restart;
 }
 
 /** Statements of a dump that their first words do not tell. In the patterns, `x` is a quoted name or a text. */
-const alteration = String.raw`^ALTER (?:TABLE|MATERIALIZED VIEW|TYPE|SCHEMA) (?:ONLY )?(?:\S+ \. )?\S+`;
+const alteration = String.raw`^ALTER (?:TABLE|(?:MATERIALIZED )?VIEW|TYPE|SCHEMA) (?:ONLY )?(?:\S+ \. )?\S+`;
 const dumpedForms: readonly (readonly [RegExp, string])[] = [
-  [/^SELECT (?:PG_CATALOG \. )?SETVAL \(/, sequenceReason],
   [new RegExp(String.raw`${alteration} OWNER TO \S+ ;`), "objects have no owner"],
   [
     new RegExp(
@@ -78,9 +93,8 @@ const dumpedForms: readonly (readonly [RegExp, string])[] = [
 ];
 const dumpedTokensMax = 16;
 
-export function reasonOfDumped(reader: TokenReader): string | undefined {
-  if (reader.wordAhead(0) !== "ALTER" && ![1, 3].some((ahead) => reader.wordAhead(ahead) === "SETVAL"))
-    return undefined;
+function reasonOfDumped(reader: TokenReader): string | undefined {
+  if (reader.wordAhead(0) !== "ALTER") return undefined;
   const words = Array.from({ length: dumpedTokensMax }, (_, ahead) => {
     const { kind, value } = reader.peek(ahead);
     return kind === "end" ? ";" : kind === "word" || kind === "symbol" ? value : "x";
@@ -89,6 +103,6 @@ export function reasonOfDumped(reader: TokenReader): string | undefined {
 }
 
 /** After a forgotten semicolon, the next statement must not be skipped too. */
-export function skipStatement(reader: TokenReader): void {
-  while (!isAtStatementEnd(reader) && !statementWords.has(reader.wordAhead(0))) reader.advance();
+export function skipStatement(reader: TokenReader, untilWord?: string): void {
+  while (!isAtStatementEnd(reader) && reader.wordAhead(0) !== untilWord && !statementWords.has(reader.wordAhead(0))) reader.advance();
 }
