@@ -3,10 +3,11 @@
  * that apply the same statements in the same order have the same catalogue.
  */
 
+import { createPlainView, dropWithViews, withValidPlainViews } from "./plain-views.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { spelling } from "../postgresql/binding/scope.ts";
-import { defaultSqlSemanticsVersion, isPostgresql, type SqlSemanticsVersion } from "../settings/statement-version.ts";
+import { defaultSqlSemanticsVersion, isPostgresql, postgresqlVersion, type SqlSemanticsVersion } from "../settings/statement-version.ts";
 import { storedTimeZoneOf } from "../settings/time-zone.ts";
 import type { DataSource } from "../sources/source.ts";
 import type { SourceProperties } from "../sources/source-properties.ts";
@@ -20,13 +21,13 @@ import type { CreateIndex, DropIndex } from "../statements/postgresql/indexes.ts
 import { printStatement } from "../statements/print-statement.ts";
 import type { QueryControlStatement } from "../statements/running-queries.ts";
 import type { Statement } from "../statements/statement.ts";
-import type { CreateView, RefreshView } from "../statements/views.ts";
+import type { CreatePlainView, CreateView, RefreshView } from "../statements/views.ts";
 import { resolveType } from "../values/resolve-type.ts";
 import { formatSqlType } from "../values/sql-type.ts";
 import { alterTable } from "./alter-table.ts";
 import { alterType, sourcesDeclaredWith } from "./alter-type.ts";
 import { type Catalogue, findColumnEnum, findSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
-import { alterSource, dropSource } from "./change-source.ts";
+import { alterSource } from "./change-source.ts";
 import { applyQueryControl } from "./control-query.ts";
 import { createSource } from "./create-source.ts";
 import { createView } from "./create-view.ts";
@@ -43,6 +44,7 @@ import { requireStorable, withTableCopies } from "./stored-tables.ts";
 export type CatalogueStatement =
   | CreateSource
   | CreateView
+  | CreatePlainView
   | RefreshView
   | AlterSource
   | AlterTable
@@ -118,6 +120,7 @@ export interface SourceTopic {
 const types: ReadonlySet<string> = new Set<CatalogueStatement["type"]>([
   "create source",
   "create view",
+  "create plain view",
   "refresh view",
   "alter source",
   "alter table",
@@ -144,6 +147,7 @@ export function createPlanContext(
     functions,
     version,
     source: (name) => findSource(name, catalogue),
+    findPlainView: ({ name }) => (isPostgresql({ version }) ? catalogue.plainViews?.get(name) : undefined),
     resolveType: (type) => resolveType(type, catalogue.types),
     findColumnEnum: (name) => (isPostgresql({ version }) ? findColumnEnum(name, catalogue) : undefined),
   };
@@ -156,10 +160,15 @@ export function applyStatement(
   options: ApplyStatementOptions,
 ): StatementOutcome {
   if (statement.type === "create source") requireStorable(statement, options);
+  if ((statement.type === "create source" || statement.type === "create view") && catalogue.plainViews?.has(statement.name.name))
+    throw new StatementError(statement.name, `The view ${spelling(statement.name).written} already exists.`, "duplicate_table");
   const outcome = withTableCopies(applyByType(statement, catalogue, options), catalogue, statement, options);
   requireReadColumns(outcome.catalogue, statement);
-  return outcome;
+  return withValidPlainViews(outcome, catalogue, statement, (each) => contextOfPlainViews(each, options));
 }
+
+const contextOfPlainViews = (catalogue: Catalogue, { functions }: ApplyStatementOptions): PlanContext =>
+  createPlanContext(catalogue, functions, postgresqlVersion);
 
 function contextOfStatement(
   catalogue: Catalogue,
@@ -185,6 +194,8 @@ function applyByType(
       return statement.isReplacing && catalogue.sources.has(statement.name.name)
         ? replaceView(statement, catalogue, options, contextOfStatement)
         : createView(statement, catalogue, context, options);
+    case "create plain view":
+      return createPlainView(statement, catalogue, (each) => contextOfPlainViews(each, options));
     case "refresh view":
       return replaceView(statement, catalogue, options, contextOfStatement);
     case "alter source":
@@ -198,7 +209,7 @@ function applyByType(
     case "alter type":
       return alterType(statement, catalogue, context, options.formats);
     case "drop source":
-      return dropSource(statement, catalogue, context);
+      return dropWithViews(statement, catalogue, context);
     case "insert select":
       return insertSelect(statement, catalogue, context, options);
     case "create type":

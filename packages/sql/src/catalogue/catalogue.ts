@@ -3,7 +3,8 @@
  * statement that fails halfway has changed nothing.
  */
 
-import { defaultSpelling } from "../parser/names.ts";
+import type { PlainView } from "../planning/plan-context.ts";
+import { defaultSpelling, spelledLike } from "../parser/names.ts";
 import { findClosestName } from "../parser/nearest-name.ts";
 import type { Identifier } from "../parser/tree.ts";
 import type { DataSource } from "../sources/source.ts";
@@ -13,6 +14,8 @@ import type { PersistentQuery } from "./persistent-query.ts";
 
 export interface Catalogue {
   readonly sources: ReadonlyMap<string, DataSource>;
+  /** No source has one of their names. */
+  readonly plainViews?: ReadonlyMap<string, PlainView>;
   readonly types: ReadonlyMap<string, SqlType>;
   /** The principal that has created each type; undefined without logins. */
   readonly typeAuthors?: ReadonlyMap<string, string | undefined>;
@@ -40,9 +43,15 @@ export function tryFindSource(
 }
 
 /** Throws StatementError that suggests the closest name if there is no such source. */
-export function findSource(name: Identifier, { sources }: Catalogue): DataSource {
+export function findSource(name: Identifier, { sources, plainViews }: Catalogue): DataSource {
   const source = tryFindSource(name, { sources });
   if (source !== undefined) return source;
+  if (plainViews?.has(name.name))
+    throw new StatementError(
+      name,
+      `${spelledLike(name)} is a plain view, which only supports SELECT in the dialect postgresql, CREATE OR REPLACE VIEW and DROP VIEW.`,
+      "wrong_object_type",
+    );
   let nearest = findClosestName(name.name, sources.keys());
   if (name.token !== undefined) {
     const meant = [...sources.keys()].find((each) => each.toUpperCase() === name.name.toUpperCase()) ?? nearest;

@@ -1,5 +1,6 @@
 /** What the planner needs besides the statement, and how it compiles expressions. */
 
+import type { CreatePlainView } from "../statements/views.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { compileExpression } from "../expressions/compile.ts";
 import type { CompiledExpression } from "../expressions/compiled.ts";
@@ -18,12 +19,23 @@ import type { SqlType, StructField } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { PlannedExpression } from "./steps.ts";
 
+/** A named query, which is bound like a WITH query in each use. */
+export interface PlainView {
+  /** It is one object until the view is replaced. */
+  readonly create: CreatePlainView;
+  /** The names that it has in FROM, with their columns at its creation. Later columns do not exist for it. */
+  readonly reads: Map<string, ReadonlySet<string>>;
+  readonly columns: readonly StructField[];
+  readonly principal?: string | undefined;
+}
+
 export interface PlanContext
   extends Pick<CompilerContext, "timeZone" | "castZone" | "keepsFunctions" | "onCorrection" | "observer"> {
   /** Such a column is no part of `*`. */
   readonly isPendingColumn?: ((source: DataSource, name: string) => boolean) | undefined;
   /** Throws StatementError if there is no such stream or table. */
   readonly source: (name: Identifier) => DataSource;
+  readonly findPlainView?: (name: Identifier) => PlainView | undefined;
   readonly functions: FunctionRegistry;
   readonly resolveType: (type: DataType) => SqlType;
   /** Finds an enum that only the columns of a database's tables have. */

@@ -1,7 +1,9 @@
 /** Plans a query in standard SQL: its relation, the columns of its result, and their key. */
 
+import type { FunctionCall } from "../parser/expression-tree.ts";
+import { allNodes } from "./parser/nodes.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
-import type { PlanContext } from "../planning/plan-context.ts";
+import type { PlainView, PlanContext } from "../planning/plan-context.ts";
 import { isPostgresql } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
@@ -10,7 +12,7 @@ import { plainConversion } from "../values/plain-types.ts";
 import { exactType, isJsonType, withZone } from "../values/postgresql-types.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import { bindQuery } from "./binding/query.ts";
-import type { Field, QueryKind } from "./binding/scope.ts";
+import type { BindContext, Field, QueryKind } from "./binding/scope.ts";
 import { possibleRowNames } from "./binding/whole-rows.ts";
 import { asResult } from "./expressions/conversions.ts";
 import type { Query } from "./parser/query-tree.ts";
@@ -48,6 +50,8 @@ export interface StandardPlan extends SyntaxNode {
   readonly isOneTask?: boolean;
   readonly twins: Twins;
   readonly sources: readonly DataSource[];
+  /** Those that it reads, also through each other. */
+  readonly plainViews: readonly PlainView[];
 }
 
 export interface QueryToPlan {
@@ -64,15 +68,16 @@ const hashedTextLengthMax = 120;
 const shownTextLengthMax = 120;
 
 export function planStandardQuery(
-  { query, queryText, emit }: QueryToPlan,
+  given: QueryToPlan,
   plan: PlanContext,
   kind: QueryKind,
 ): StandardPlan {
+  const { query, emit } = given;
   const sources = new Set<DataSource>();
+  const plainViews = new Set<PlainView>();
   const twins = new Twins();
   let tables = 0;
-  const writtenAs = ({ at }: SyntaxNode): string => queryText.slice(at.start - query.at.start, at.end - query.at.start);
-  const bound = bindQuery(query, {
+  const context: BindContext = {
     plan,
     kind,
     bindQuery,
@@ -80,10 +85,13 @@ export function planStandardQuery(
     commonTables: [],
     outer: [],
     outerAggregates: new Map(),
-    rowNames: isPostgresql(plan) ? possibleRowNames(query) : new Set(),
-    textOf: (node) => shortened(writtenAs(node), hashedTextLengthMax).replace(/\s+/g, " "),
-    // Indentation does not count. The first cut bounds the work for the parts of a long expression.
-    labelOf: (node) => shortened(shortened(writtenAs(node), 1000).replace(/\s+/g, " "), shownTextLengthMax),
+    ...contextOfText(given, plan),
+    enterView(view) {
+      plainViews.add(view);
+      // The observer expects positions in the query's own text.
+      const { observer: _, ...unobserved } = plan;
+      return { ...context, ...contextOfText(view.create, plan), plan: unobserved, view };
+    },
     countTable(node, source) {
       if (++tables > tablesMax)
         throw new StatementError(
@@ -93,7 +101,8 @@ export function planStandardQuery(
         );
       if (source !== undefined) sources.add(source);
     },
-  });
+  };
+  const bound = bindQuery(query, context);
   if (kind !== "pull" && sources.size === 0)
     throw new StatementError(
       query,
@@ -136,7 +145,25 @@ export function planStandardQuery(
     isAppendOnly,
     twins,
     sources: [...sources],
+    plainViews: [...plainViews],
   };
+}
+
+/** What depends on the text of a query. */
+function contextOfText({ query, queryText }: QueryToPlan, plan: PlanContext): Pick<BindContext, "rowNames" | "textOf" | "labelOf"> {
+  const writtenAs = ({ at }: SyntaxNode): string => queryText.slice(at.start - query.at.start, at.end - query.at.start);
+  return {
+    rowNames: isPostgresql(plan) ? possibleRowNames(query) : new Set(),
+    textOf: (node) => shortened(writtenAs(node), hashedTextLengthMax).replace(/\s+/g, " "),
+    // Indentation does not count. The first cut bounds the work for the parts of a long expression.
+    labelOf: (node) => shortened(shortened(writtenAs(node), 1000).replace(/\s+/g, " "), shownTextLengthMax),
+  };
+}
+
+/** The calls in a query and in its plain views. */
+export function callsOfPlan(query: Query, { plainViews }: StandardPlan): FunctionCall[] {
+  const queries = [query, ...plainViews.map(({ create }) => create.query)];
+  return queries.flatMap(allNodes).filter((node) => node.type === "call");
 }
 
 function shortened(text: string, lengthMax: number): string {

@@ -3,6 +3,7 @@
  * is written to the log first.
  */
 
+import type { PlainView } from "../planning/plan-context.ts";
 import type { Kafka } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { type Logger, toError } from "@samsa/env";
@@ -93,6 +94,7 @@ export class SqlServiceState {
     PersistentQuery["plan"],
     { readonly names: string; readonly areNew: boolean }
   >();
+  readonly #plainViewEnds = new Map<PlainView["create"], AbortController>();
   #catalogue: Catalogue = emptyCatalogue;
   #isReplayed = false;
 
@@ -179,6 +181,22 @@ export class SqlServiceState {
 
   get lastStatement(): number {
     return this.#log.last;
+  }
+
+  /** It aborts when the view is replaced or dropped. */
+  endOf({ create }: PlainView): AbortSignal {
+    const ending = this.#plainViewEnds.get(create) ?? new AbortController();
+    this.#plainViewEnds.set(create, ending);
+    this.#endPlainViews();
+    return ending.signal;
+  }
+
+  #endPlainViews(): void {
+    for (const [create, ending] of this.#plainViewEnds)
+      if (this.#catalogue.plainViews?.get(create.name.name)?.create !== create) {
+        this.#plainViewEnds.delete(create);
+        ending.abort(new Error(`The view ${create.name.written} was replaced or dropped.`));
+      }
   }
 
   caughtUp(number: number): Promise<void> {
@@ -334,6 +352,7 @@ export class SqlServiceState {
       for (const id of idsOfApplications(this.#catalogue)) if (!kept.has(id)) this.#endedBefore.add(id);
     }
     this.#catalogue = catalogue;
+    this.#endPlainViews();
     if (this.#isReplayed) this.#follow();
     this.replacements.notify(cancelReason);
   }

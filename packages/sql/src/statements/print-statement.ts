@@ -18,7 +18,7 @@ import { printQueryControl } from "./running-queries.ts";
 import { printDefineVariable, printSetProperty } from "./settings.ts";
 import { printShowStatement } from "./show.ts";
 import type { ExplainStatement, Statement } from "./statement.ts";
-import { printCreateView, printRefreshView, printStandardSelect } from "./views.ts";
+import { printCreatePlainView, printCreateView, printRefreshView, printStandardSelect } from "./views.ts";
 
 type Printers = {
   readonly [Type in Statement["type"]]: (statement: Extract<Statement, { readonly type: Type }>) => string;
@@ -28,6 +28,7 @@ const printers: Printers = {
   select: printSelect,
   "standard select": printStandardSelect,
   "create view": printCreateView,
+  "create plain view": printCreatePlainView,
   "refresh view": printRefreshView,
   "create source": printCreateSource,
   "alter source": printAlterSource,

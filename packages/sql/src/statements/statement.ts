@@ -22,12 +22,13 @@ import type { PrintStatement } from "./print-topic.ts";
 import type { QueryControlStatement } from "./running-queries.ts";
 import type { DefineVariable, SetProperty, UndefineVariable, UnsetProperty } from "./settings.ts";
 import type { ShowStatement } from "./show.ts";
-import type { CreateView, RefreshView, StandardSelect } from "./views.ts";
+import type { CreatePlainView, CreateView, RefreshView, StandardSelect } from "./views.ts";
 
 export type Statement =
   | SelectStatement
   | StandardSelect
   | CreateView
+  | CreatePlainView
   | RefreshView
   | CreateSource
   | AlterSource

@@ -3,6 +3,7 @@
  *
  *     CREATE [OR REPLACE] MATERIALIZED VIEW [IF NOT EXISTS] name [(columns)] [WITH (…)]
  *       AS query [EMIT FINAL | CHANGES] [WITH DATA]
+ *     CREATE [OR REPLACE] VIEW name [(columns)] [WITH (…)] AS query
  *     REFRESH MATERIALIZED VIEW [CONCURRENTLY] name [WITH DATA | WITH (…)]
  *     query [EMIT CHANGES | FINAL [LIMIT number]]
  */
@@ -18,7 +19,7 @@ import { readColumnNames } from "../postgresql/parser/from.ts";
 import { readQuery } from "../postgresql/parser/query.ts";
 import type { Query } from "../postgresql/parser/query-tree.ts";
 import { refuseUnsupported, takePhrase, takeSchema } from "../postgresql/parser/words.ts";
-import { readCatalogueName } from "./postgresql/parts.ts";
+import { readCatalogueName, skipParentheses } from "./postgresql/parts.ts";
 
 interface EmittedQuery {
   readonly query: Query;
@@ -37,6 +38,14 @@ export interface CreateView extends SyntaxNode, EmittedQuery {
   readonly properties: readonly WithClauseProperty[];
 }
 
+export interface CreatePlainView extends SyntaxNode, Omit<EmittedQuery, "emit"> {
+  readonly type: "create plain view";
+  readonly name: Identifier;
+  readonly columns: readonly Identifier[];
+  readonly isReplacing: boolean;
+  readonly notices?: readonly string[];
+}
+
 export interface RefreshView extends SyntaxNode {
   readonly type: "refresh view";
   readonly name: Identifier;
@@ -50,7 +59,9 @@ export interface StandardSelect extends SyntaxNode, EmittedQuery {
 }
 
 /** Parses what follows CREATE, if that is a view. */
-export function tryReadCreateView(reader: TokenReader): WithoutTextRange<CreateView> | undefined {
+export function tryReadCreateView(reader: TokenReader): WithoutTextRange<CreateView | CreatePlainView> | undefined {
+  if (reader.isPostgresql && takePhrase(reader, "VIEW")) return readPlainView(reader, false);
+  if (reader.isPostgresql && takePhrase(reader, "OR REPLACE VIEW")) return readPlainView(reader, true);
   refuseUnsupported(reader, ["VIEW", "OR REPLACE VIEW"], " without MATERIALIZED");
   const { start } = reader.next;
   const isReplacing = takePhrase(reader, "OR REPLACE MATERIALIZED VIEW");
@@ -78,6 +89,23 @@ export function tryReadCreateView(reader: TokenReader): WithoutTextRange<CreateV
     ...query,
     ...(notices && { notices }),
   };
+}
+
+function readPlainView(reader: TokenReader, isReplacing: boolean): WithoutTextRange<CreatePlainView> {
+  const name = readCatalogueName(reader);
+  const columns = reader.firstOf({ dialect: standardDialect, read: readColumnNames });
+  const hasOptions = reader.takeWord("WITH");
+  if (hasOptions) skipParentheses(reader);
+  reader.expectWord("AS");
+  const [query, queryText] = reader.firstOf({ dialect: standardDialect, read: (own) => own.withText(() => readQuery(own)) });
+  const hasCheck = ["", "LOCAL ", "CASCADED "].some((level) => takePhrase(reader, `WITH ${level}CHECK OPTION`));
+  const notices = ["A view's option has no effect: it is read-only, and its readers need the permissions for its tables."];
+  return { type: "create plain view", name, columns, isReplacing, query, queryText, ...((hasOptions || hasCheck) && { notices }) };
+}
+
+export function printCreatePlainView({ name, columns, isReplacing, queryText }: CreatePlainView): string {
+  const names = columns.length === 0 ? "" : ` (${columns.map(printAsWritten).join(", ")})`;
+  return `CREATE ${isReplacing ? "OR REPLACE " : ""}VIEW ${printAsWritten(name)}${names} AS ${queryText}`;
 }
 
 /** Parses what follows REFRESH. */

@@ -14,7 +14,7 @@ import { type SortIndex, sortKey } from "../storage/sort-keys.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 
 /** Its results have the fields, the values of ORDER BY, and the view's key. */
-export interface LivePlan {
+export interface LivePlan extends Pick<StandardPlan, "plainViews"> {
   readonly source: DataSource;
   readonly fields: readonly Pick<ResultField, "written" | "type">[];
   readonly order: readonly SortIndex[];
@@ -52,6 +52,7 @@ export function planLiveQuery(statement: StandardSelect, context: SelectContext,
   const { fields, order } = plan;
   return {
     source: first.source,
+    plainViews: plan.plainViews,
     fields: fields.map(({ written, type }) => ({ written, type })),
     order: order.map(({ column: _, ...direction }, index) => ({ ...direction, index: fields.length + index })),
     key: first.keys[0].map((_, index) => fields.length + order.length + index),

@@ -3,6 +3,8 @@
  * their values share theirs, and only the recently used ones are kept.
  */
 
+import { callsOfPlan } from "../postgresql/plan-query.ts";
+import type { PlainView } from "../planning/plan-context.ts";
 import assert from "node:assert";
 import { allSteps } from "../dataflow/steps.ts";
 import { QueryParameters } from "../expressions/parameters.ts";
@@ -14,7 +16,7 @@ import { findStandardCast } from "../postgresql/expressions/casts.ts";
 import { withoutModifiers } from "../postgresql/expressions/conversions.ts";
 import { zoneOfSession } from "../postgresql/expressions/times.ts";
 import { isClockCall, isVolatile } from "../postgresql/expressions/volatile.ts";
-import { allNodes, parameterIndexOf } from "../postgresql/parser/nodes.ts";
+import { parameterIndexOf } from "../postgresql/parser/nodes.ts";
 import { type PlannedStandardSelect, planStandardSelect, type SelectContext } from "../reads/select/plan-select.ts";
 import type { DataSource } from "../sources/source.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
@@ -36,6 +38,7 @@ interface Description {
   readonly sources: readonly DataSource[];
   /** Those that it reads, in the order of their names. */
   readonly scanned: readonly DataSource[];
+  readonly plainViews: readonly PlainView[];
   readonly usesClock: boolean;
   readonly columns: readonly ResultColumn[];
   readonly encode: (row: Row) => string;
@@ -118,8 +121,8 @@ function plan(query: SqlText, parameters: QueryParameters, context: PlanningCont
   return { select: withSqlErrors(text, () => planStandardSelect(statement, own)), parameters };
 }
 
-function callsOf({ statement }: PlannedStandardSelect): FunctionCall[] {
-  return allNodes(statement.query).filter((node) => node.type === "call");
+function callsOf(select: PlannedStandardSelect): FunctionCall[] {
+  return callsOfPlan(select.statement.query, select);
 }
 
 function requireLive({ select }: BoundPlan): void {
@@ -130,7 +133,7 @@ function requireLive({ select }: BoundPlan): void {
     const name = call.name.name.toLowerCase();
     if (parameterIndexOf(call) !== undefined) refuse(`There is no parameter ${name}.`, call);
     if (isVolatile(call) && !isClockCall(call))
-      refuse(`A live query cannot call ${name}(), because its value differs in each run. Pass a value instead.`, call);
+      refuse(`A live query cannot call ${name}(), because its value differs in each run. Pass a value instead.`, select.plainViews.length > 0 ? undefined : call);
   }
   for (const reason of select.sources.map(refusalOfSource)) if (reason !== undefined) refuse(reason);
   if (!allSteps(select.root).some(({ type }) => type === "scan")) refuse("A live query must read a table or a view.");
@@ -141,6 +144,7 @@ function describe(select: PlannedStandardSelect): Description {
   return {
     sources: select.sources,
     scanned: [...scanned].sort((one, other) => compareKeys(one.name, other.name)),
+    plainViews: select.plainViews,
     usesClock: callsOf(select).some(isClockCall),
     ...createRowEncoder(select.fields),
   };

@@ -1,5 +1,6 @@
 /** The streams, tables, views and indexes of a catalogue, as the classes of `pg_class`. */
 
+import type { PlainView } from "../planning/plan-context.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { defaultSpelling } from "../parser/names.ts";
@@ -12,10 +13,11 @@ import { bigintType, type SqlType } from "../values/sql-type.ts";
 export interface Class {
   readonly schema: string;
   readonly name: string;
-  /** A table or stream, a materialized view, an index, or a view of the system. */
+  /** A table or stream, a materialized view, an index, or a plain view. */
   readonly kind: "r" | "m" | "i" | "v";
   readonly attributes: readonly Attribute[];
   readonly source?: DataSource;
+  readonly plainView?: PlainView;
   readonly query?: PersistentQuery | undefined;
   readonly index?: { readonly table: Class; readonly kind: "primary" | "unique" | "plain" };
 }
@@ -32,7 +34,7 @@ export interface Attribute {
   readonly order?: string;
 }
 
-export function classesOf({ sources, queries }: Catalogue): Class[] {
+export function classesOf({ sources, queries, plainViews }: Catalogue): Class[] {
   const writers = new Map(
     [...queries.values()].filter(({ replacement }) => !replacement).map((query) => [query.into, query]),
   );
@@ -43,7 +45,10 @@ export function classesOf({ sources, queries }: Catalogue): Class[] {
     known.set(name, names);
     return names;
   };
-  return [...sources.values()].flatMap((source) => {
+  const views = Array.from(plainViews ?? [], ([name, plainView]): Class => {
+    return { schema: "public", name: defaultSpelling(name), kind: "v", attributes: plainView.columns, plainView };
+  });
+  const tables = [...sources.values()].flatMap((source) => {
     const table: Class = {
       schema: "public",
       name: defaultSpelling(source.name),
@@ -54,6 +59,7 @@ export function classesOf({ sources, queries }: Catalogue): Class[] {
     };
     return [table, ...indexesOf(table, source)];
   });
+  return [...tables, ...views];
 }
 
 function findNotNullNames(

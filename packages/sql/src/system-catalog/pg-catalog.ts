@@ -1,5 +1,7 @@
 /** The relations of `pg_catalog`, with the columns that psql, drivers and tools read. */
 
+import type { Class } from "./classes.ts";
+import { authorOf } from "./system-objects.ts";
 import { postgresqlSettingOf, postgresqlSettings } from "../settings/postgresql-settings.ts";
 import { modifierOfType } from "../values/type-oids.ts";
 import type { Attribute } from "./classes.ts";
@@ -31,10 +33,10 @@ const listOf = (noun: string, kind: string): SystemClass =>
   defineRelation(`pg_${noun}s`, `schemaname ${noun}name ${noun}owner`, ({ classes }) =>
     [...classes.values()]
       .filter((each) => each.kind === kind)
-      .map(({ schema, name, source }) => ({
-        schemaname: schema,
-        [`${noun}name`]: name,
-        [`${noun}owner`]: roleOf(source?.author?.principal),
+      .map((each) => ({
+        schemaname: each.schema,
+        [`${noun}name`]: each.name,
+        [`${noun}owner`]: roleOf(authorOf(each)),
       })),
   );
 
@@ -50,11 +52,11 @@ export const pgCatalog: readonly SystemClass[] = [
     reltype:oid relpages:int4 reltuples:float4 relnatts:int2 relhassubclass:bool relispopulated:bool relacl:text[]`,
     (objects) => {
       const indexed = new Set(indexesIn(objects).map(({ tableOid }) => tableOid));
-      return [...objects.classes].map(([oid, { schema, name, kind, source, index, attributes }]) => ({
+      return [...objects.classes].map(([oid, { schema, name, kind, index, attributes }]) => ({
         oid,
         relname: name,
         relnamespace: schemaOids.get(schema),
-        relowner: ownerOid(objects, source?.author?.principal),
+        relowner: ownerOid(objects, authorOf(objects.classes.get(oid) as Class)),
         relam: index && btreeOid,
         relhasindex: indexed.has(oid),
         relpersistence: "p",

@@ -83,7 +83,8 @@ function lookup(kind: NameKind): Definition {
 
 function viewDefinitionOf({ objects }: SystemSession, view: string | number): string | undefined {
   const oid = Number(view) || objectNamesOf("REGCLASS", objects).find(String(view))?.oid;
-  const query = objects.classes.get(oid ?? 0)?.query;
+  const { query, plainView } = objects.classes.get(oid ?? 0) ?? {};
+  if (plainView !== undefined) return ` ${plainView.create.queryText};`;
   const [create] = query === undefined ? [] : parseStatements(query.statement, syntaxOf(query));
   return create?.type === "create view" ? ` ${create.queryText};` : undefined;
 }

@@ -19,6 +19,8 @@ export const databaseName = "samsa";
 /** Without logins everything belongs to one role. */
 export const roleOf = (principal: string | undefined): string => principal?.replace(/^User:/, "") ?? databaseName;
 
+export const authorOf = ({ source, plainView }: Class): string | undefined => source?.author?.principal ?? plainView?.principal;
+
 export interface SystemType {
   readonly schema: string;
   readonly name: string;
@@ -43,7 +45,7 @@ export class SystemObjects {
   constructor(catalogue: Catalogue, systemClasses: readonly Class[], principal: string | undefined) {
     for (const each of [...classesOf(catalogue), ...systemClasses]) this.classes.set(this.oidOfClass(each), each);
     const sources = [...catalogue.sources.values()];
-    for (const role of [undefined, principal, ...sources.map(({ author }) => author?.principal)].map(roleOf))
+    for (const role of [undefined, principal, ...Array.from(this.classes.values(), authorOf)].map(roleOf))
       this.roles.set(this.oidOf("role", role), role);
     for (const type of driverTypes) this.#addType({ ...type, schema: "pg_catalog" });
     const used = sources.flatMap(({ columns }) => columns.map(({ type }) => (isDriverArray(type) ? type.items : type)));

@@ -20,6 +20,9 @@ export function withStatementAuthor(
     ]),
   );
   if (author === undefined) return { ...after, typeAuthors };
+  const plainViews = new Map(after.plainViews);
+  for (const [name, view] of plainViews)
+    if (!before.plainViews?.has(name)) plainViews.set(name, { ...view, principal: author.principal });
   const sources = new Map(after.sources);
   for (const [name, source] of after.sources) {
     const old = before.sources.get(name);
@@ -29,12 +32,12 @@ export function withStatementAuthor(
   const queries = new Map(after.queries);
   for (const [id, query] of after.queries)
     if (before.queries.get(id)?.plan !== query.plan) queries.set(id, { ...query, author });
-  return { ...after, sources, queries, typeAuthors };
+  return { ...after, sources, queries, typeAuthors, plainViews };
 }
 
 /**
  * The topics of everything that a statement changes or terminates and that another principal has created. The topic of
- * a type is that of the statements.
+ * a type or a plain view is that of the statements.
  */
 export function topicsOfOtherAuthors(
   before: Catalogue,
@@ -54,6 +57,8 @@ export function topicsOfOtherAuthors(
   for (const name of before.types.keys())
     if (after.types.get(name) !== before.types.get(name) && before.typeAuthors?.get(name) !== principal)
       topics.add(statementTopic);
+  for (const [name, view] of before.plainViews ?? [])
+    if (after.plainViews?.get(name)?.create !== view.create && view.principal !== principal) topics.add(statementTopic);
   return [...topics];
 }
 

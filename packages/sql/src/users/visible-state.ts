@@ -72,5 +72,10 @@ function visibleCatalogue(all: Catalogue, visible: ReadonlySet<string>, principa
   const queries = [...all.queries].filter(
     ([, query]) => isOwn(query) || [query.into, ...query.reads].every((name) => sources.has(name)),
   );
-  return { ...all, sources, queries: new Map(queries) };
+  const plainViews = new Map(all.plainViews);
+  const hidden = new Set([...all.sources.keys()].filter((name) => !sources.has(name)));
+  for (const each of hidden)
+    for (const [name, view] of plainViews)
+      if (view.reads.has(each) && view.principal !== principal && hidden.add(name)) plainViews.delete(name);
+  return { ...all, sources, plainViews, queries: new Map(queries) };
 }

@@ -1,5 +1,6 @@
 /** The tables in FROM, and their joins. */
 
+import { tryBindPlainView, withKnownColumns } from "./plain-views.ts";
 import type { ColumnReference } from "../../parser/expression-tree.ts";
 import type { Identifier } from "../../parser/tree.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
@@ -74,7 +75,7 @@ function bindNamed(node: NamedTable, context: BindContext): BoundTable {
   const { name, schema } = node;
   const [common] = matchingName(context.commonTables, name);
   if (common === undefined || schema !== undefined)
-    return tryBindSystemRelation(node, context) ?? bindSource(name, context);
+    return tryBindPlainView(node, context) ?? tryBindSystemRelation(node, context) ?? withKnownColumns(bindSource(name, context), context);
   context.countTable(name);
   // Each reference gets its own relations, so that its conditions can move into them.
   const bound = requireUncorrelated(context.bindQuery(common.query, common.context), common, "WITH");

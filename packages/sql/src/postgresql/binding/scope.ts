@@ -2,7 +2,7 @@
 import type { ColumnReference } from "../../parser/expression-tree.ts";
 import { findClosestName } from "../../parser/nearest-name.ts";
 import type { Identifier, SyntaxNode } from "../../parser/tree.ts";
-import type { PlanContext } from "../../planning/plan-context.ts";
+import type { PlainView, PlanContext } from "../../planning/plan-context.ts";
 import type { DataSource } from "../../sources/source.ts";
 import { StatementError } from "../../statement-error.ts";
 import type { CommonTable, Query, TableAlias } from "../parser/query-tree.ts";
@@ -62,6 +62,10 @@ export interface BindContext {
   readonly labelOf: (node: SyntaxNode) => string;
   /** Is called for each table in FROM, with its source if it is one. */
   readonly countTable: (node: SyntaxNode, source?: DataSource) => void;
+  /** Returns the context of the view's query. */
+  readonly enterView: (view: PlainView) => BindContext;
+  /** The innermost view that is being bound. */
+  readonly view?: PlainView | undefined;
   readonly bindQuery: (query: Query, context: BindContext) => BoundQuery;
   readonly twins: Twins;
   /** See `possibleRowNames`. */

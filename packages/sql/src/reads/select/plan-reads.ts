@@ -10,7 +10,7 @@ import {
   type ScanStep,
 } from "../../dataflow/steps.ts";
 import { isClockCall, isVolatile } from "../../postgresql/expressions/volatile.ts";
-import { allNodes } from "../../postgresql/parser/nodes.ts";
+import { callsOfPlan } from "../../postgresql/plan-query.ts";
 import { firstRows } from "../../postgresql/relations/build.ts";
 import type { Relation } from "../../postgresql/relations/relation.ts";
 import { inputsOf } from "../../postgresql/relations/traverse.ts";
@@ -69,8 +69,8 @@ function chooseReads(plan: PlannedStandardSelect, count: number, indexesOf: Inde
   const relation = joinSingleValues(plan.relation);
   const isLimited = Number.isFinite(count);
   // A top-N can retract a row, and `random()` above it would not return its value again.
-  const isRandom = allNodes(plan.statement.query).some(
-    (node) => node.type === "call" && isVolatile(node) && !isClockCall(node),
+  const isRandom = callsOfPlan(plan.statement.query, plan).some(
+    (node) => isVolatile(node) && !isClockCall(node),
   );
   const rewrite = (node: Relation): Relation => (isRandom ? node : postponeSubqueries(node));
   const fed = planFeeds(rewrite(relation), { keys: [], order, isLimited }, indexesOf);

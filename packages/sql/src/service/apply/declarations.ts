@@ -16,7 +16,7 @@ export interface InSession<Own extends Statement = Statement> {
 }
 
 /** An index is apart, because it may lack a name. */
-export type Create = Extract<Statement, { type: `create ${"connector" | "type" | "source" | "view"}` }>;
+export type Create = Extract<Statement, { type: `create ${"connector" | "type" | "source" | "view" | "plain view"}` }>;
 
 export const isCreate = (each: InSession): each is InSession<Create> => /^create (?!index)/.test(each.statement.type);
 
@@ -58,14 +58,14 @@ export function readDeclarations(
 }
 
 export function changeOf(action: AppliedChange["action"], create: Create): AppliedChange {
-  const kind = create.type === "create source" ? create.kind.toLowerCase() : create.type.replace("create ", "");
+  const kind = create.type === "create source" ? create.kind.toLowerCase() : create.type.replace(/create (?:plain )?/, "");
   const { name } = create.name;
   return { action, kind: kind as AppliedChange["kind"], name: kind === "connector" ? name : defaultSpelling(name) };
 }
 
 /** Streams, tables and views share their names. */
 export const keyOf = ({ type, name }: Create): string =>
-  `${type === "create view" ? "source" : type.replace("create ", "")} ${name.name}`;
+  `${type.endsWith(" view") ? "source" : type.replace("create ", "")} ${name.name}`;
 
 /** Throws StatementError if a name is declared twice. The planner finds a cycle, which a WITH query can feign here. */
 export function inDependencyOrder<Own extends InSession<Create>>(all: readonly Own[]): Own[] {
@@ -85,7 +85,7 @@ export function inDependencyOrder<Own extends InSession<Create>>(all: readonly O
 }
 
 function namesReadBy(create: Create): string[] {
-  if (create.type === "create view")
+  if (create.type === "create view" || create.type === "create plain view")
     return allNodes(create.query).flatMap((node) => (node.type === "named" ? node.name.name : []));
   if (create.type !== "create source" || create.query === undefined) return [];
   return [create.query.from, ...create.query.joins.map(({ source }) => source)].map(({ name }) => name.name);

@@ -6,6 +6,7 @@
  * and the errors of the file itself.
  */
 
+import { plainViewsTextOf } from "../../catalogue/plain-views.ts";
 import {
   type ApplyStatementOptions,
   applyStatement,
@@ -74,7 +75,12 @@ export function planChanges(all: readonly InSession[], options: PlanOptions): St
       ...indexes.map((each) => () => declareIndex(each, plan)),
       ...drops.map((step) => () => addDrop(step, plan)),
     ];
-    const detours = declared === undefined ? [] : detoursOf(plan, declared);
+    // A plain view that waits for its inputs can keep them from changing. Its goal creates it again.
+    const removals = withType("create plain view", creates).map(({ statement }) => () => {
+      if (target === undefined || isFinalPlainView(statement.name.name, plan.catalogue, target)) throw tooEarlyError(statement);
+      plan.add(dropStep("view", statement.name.name));
+    });
+    const detours = declared === undefined ? [] : [...detoursOf(plan, declared), ...removals];
     while (goals.length > 0) {
       const refusal = reachFirst(goals);
       if (refusal !== undefined && (detours.length === 0 || reachFirst(detours) !== undefined)) throw refusal;
@@ -160,7 +166,9 @@ function withoutDeclared(
     ...indexes.flatMap(({ statement }) => statement.name ?? []),
     ...ofTables.map(({ name }) => ({ name, at: nowhere })),
   ];
-  return dropIndex({ type: "drop index", names: named, text: "", at: nowhere }, { ...catalogue, sources, queries })
+  const plainViews = new Map(catalogue.plainViews);
+  for (const { statement } of withType("create plain view", creates)) plainViews.delete(statement.name.name);
+  return dropIndex({ type: "drop index", names: named, text: "", at: nowhere }, { ...catalogue, sources, queries, plainViews })
     .catalogue;
 }
 
@@ -175,11 +183,19 @@ function declare({ statement, properties }: InSession<Create>, plan: Plan, decla
   } else if (statement.type === "create source") {
     if (old === undefined || !isSourceUnchanged(statement, old, catalogue))
       plan.add({ change, properties, statement: { ...statement, isReplacing: exists, isIfNotExists: false } });
+  } else if (statement.type === "create plain view") {
+    const { name } = statement.name;
+    const isReplacing = catalogue.plainViews?.has(name) === true;
+    const step = { change: changeOf(isReplacing ? "replace" : "create", statement), properties, statement: { ...statement, isReplacing } };
+    const after = plan.after(step);
+    if (declared && !isFinalPlainView(name, after, declared.target)) throw tooEarlyError(statement);
+    plan.add(step, after);
   } else if (statement.type === "create view") {
     const { name } = statement;
     const isFinal = (each: Catalogue): boolean =>
       declared === undefined ||
       (haveSameColumns(findSource(name, each), findSource(name, declared.target)) &&
+        plainViewsTextOf(versionsOfView(name.name, each).current) === plainViewsTextOf(versionsOfView(name.name, declared.target).current) &&
         readsFinalTypes(name.name, each, declared) &&
         !blocksSource(name.name, each, declared) &&
         !stopsAtMigration(name.name, each, declared));
@@ -191,7 +207,18 @@ function declare({ statement, properties }: InSession<Create>, plan: Plan, decla
   }
 }
 
-const tooEarlyError = ({ name }: CreateView): StatementError =>
+/** Whether it and the plain views below it are as they will be at the end. */
+function isFinalPlainView(name: string, catalogue: Catalogue, target: Catalogue): boolean {
+  const [own, final] = [catalogue, target].map(({ plainViews }) => plainViews?.get(name));
+  if (final === undefined) return true;
+  return (
+    own?.create.queryText === final.create.queryText &&
+    isSameSyntax(own.columns, final.columns) &&
+    final.reads.keys().every((read) => isFinalPlainView(read, catalogue, target))
+  );
+}
+
+const tooEarlyError = ({ name }: Create): StatementError =>
   new StatementError(name, `The sources of ${defaultSpelling(name.name)} must change first.`);
 
 function addInterimVersion(
@@ -244,7 +271,9 @@ function findDrops(all: readonly InSession[], { catalogue, principal }: PlanOpti
   const types = [...catalogue.types.keys()].filter(
     (name) => !declared.has(`type ${name}`) && catalogue.typeAuthors?.get(name) === principal,
   );
+  const plainViews = [...(catalogue.plainViews?.keys() ?? [])].filter((name) => !declared.has(`source ${name}`));
   return [
+    ...plainViews.map((name) => dropStep("view", name)),
     ...sources
       .reverse()
       .map(({ name, kind, view }) => dropStep(view ? "view" : kind === "TABLE" ? "table" : "stream", name)),

@@ -23,7 +23,11 @@ export async function showSources(
     isWindowed: source.window !== undefined,
     ...(source.stored && { stored: { name: defaultSpelling(source.name), set: source.stored.set.name.toLowerCase() } }),
   }));
-  return { "@type": "tables", tables };
+  // They have no topic.
+  const plain = Array.from((kind === "VIEW" && context.state.catalogue.plainViews?.keys()) || [], (name) => {
+    return { type: "TABLE", name, topic: "", keyFormat: "", valueFormat: "", isWindowed: false } as const;
+  });
+  return { "@type": "tables", tables: [...tables, ...plain] };
 }
 
 /** In alphabetical order. */

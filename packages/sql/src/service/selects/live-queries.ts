@@ -219,7 +219,9 @@ export class LiveQueries implements LiveSource {
       try {
         const planned = await this.#planInTurn(query, options);
         let last: LiveResult | undefined;
-        await this.#follow(query, planned, options, {
+        const ends = planned.plan.plainViews.map((view) => this.#parts.state.endOf(view));
+        const own = ends.length === 0 ? options : { ...options, signal: AbortSignal.any([signal, ...ends]) };
+        await this.#follow(query, planned, own, {
           publish: (result) => {
             failures = 0;
             last = { ...result, warning: this.#warningOf(planned.sources) ?? result.warning };

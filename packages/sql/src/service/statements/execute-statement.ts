@@ -349,6 +349,7 @@ function commandIdOf(statement: CatalogueStatement): string {
     case "create source":
       return `${statement.kind.toLowerCase()}/${statement.name.name}/create`;
     case "create view":
+    case "create plain view":
       return `table/${statement.name.name}/create`;
     case "refresh view":
       return `table/${statement.name.name}/execute`;

@@ -1,5 +1,6 @@
 /** Writes the transitions of replaced views to the log of statements, and lets statements wait for their end. */
 
+import { plainViewsTextOf } from "../../catalogue/plain-views.ts";
 import { type Kafka, KafkaError } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { backoffMs, type Clock, type Logger, messageOf, sleep } from "@samsa/env";
@@ -188,6 +189,7 @@ export function withoutNeedlessReplacement(
       shapeOf(targetOfQuery(each, catalogue)),
       viewFingerprintOf({ catalogue, queryId: each.id }),
       viewSettingsOf(each.properties),
+      plainViewsTextOf(each),
     ]);
   if (signatureOf(newest, before) !== signatureOf(query, outcome.catalogue)) return outcome;
   const message = `${spelledLike(statement.name, query.into)} has this definition already. REFRESH MATERIALIZED VIEW computes it again.`;

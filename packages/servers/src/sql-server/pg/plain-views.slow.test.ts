@@ -1,0 +1,51 @@
+/** Plain views through the port. */
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { query, RawPgClient } from "../testing/raw-pg-client.ts";
+import { startPgPorts } from "../testing/test-pg-port.ts";
+
+const ports = await startPgPorts();
+const client = await RawPgClient.open((await ports.open()).port);
+after(async () => {
+  client[Symbol.dispose]();
+  await ports.close();
+});
+
+async function run(text: string): Promise<string> {
+  const responses = await client.send(query(text));
+  assert.doesNotMatch(responses, /E:/, client.reports.join());
+  return responses.match(/(?<=D:)\S+/g)?.join(" ") ?? "";
+}
+
+test("a plain view keeps its columns, and a materialized view keeps its query until REFRESH", async () => {
+  await run(`CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 5), (2, 7);
+    CREATE VIEW large AS SELECT * FROM t WHERE n > 6; CREATE VIEW total (n) AS SELECT sum(n) FROM public.large;
+    CREATE MATERIALIZED VIEW kept AS SELECT * FROM total; ALTER TABLE t ADD later int; SET samsa.fresh = on`);
+  assert.equal(await run("WITH t AS (SELECT 1) SELECT to_jsonb(large) ? 'later' FROM large"), "f");
+  const listed = "SELECT column_name FROM information_schema.columns WHERE table_name = 'large' ORDER BY 1";
+  assert.equal(await run(listed), "id n");
+  await run("CREATE OR REPLACE VIEW large AS SELECT id, n FROM t WHERE n > 4");
+  assert.equal(await run("SELECT n FROM total; SELECT n FROM kept"), "12 7");
+  assert.equal(await run("REFRESH MATERIALIZED VIEW kept; SELECT n FROM kept"), "12");
+});
+
+test("a plain view refuses writes, and whatever would break it", async () => {
+  await run("CREATE TABLE u (a int, b int); CREATE VIEW v AS SELECT a FROM u; CREATE VIEW w AS SELECT * FROM v");
+  await run("CREATE MATERIALIZED VIEW m AS SELECT count(*) FROM w");
+  for (const [text, code] of [
+    ["INSERT INTO v VALUES (1)", "42809"],
+    ["DROP TABLE v", "42809"],
+    ["CREATE TABLE v (a int)", "42P07"],
+    ["CREATE VIEW u AS SELECT 1", "42P07"],
+    ["CREATE VIEW x AS SELECT a, a FROM u", "42701"],
+    ["CREATE VIEW x AS SELECT c FROM u", "42703"],
+    ["CREATE OR REPLACE VIEW v AS SELECT * FROM w", "42000"],
+    ["CREATE OR REPLACE VIEW v AS SELECT b FROM u", "2BP01"],
+    ["DROP VIEW v", "2BP01"],
+    ["DROP VIEW w", "2BP01"],
+  ] as const)
+    assert.equal(await client.send(query(text)), `E:${code} Z:I`, text);
+  await run("DROP VIEW v CASCADE");
+  assert.equal(await run("SELECT relname FROM pg_class WHERE relname IN ('u', 'v', 'w', 'm')"), "u");
+});
