@@ -97,8 +97,7 @@ export class SqlSession {
         await this.#copy(statement, { signal, openInput, isInScript: readData !== undefined });
       } else if (this.isPostgresql && setConfigCall.test(text))
         await this.#runOwn(margin + text.replace(setConfigCall, "SET $1 = $2"), signal);
-      else if (this.isPostgresql && setvalCall.test(text))
-        await this.#execute(margin + text, signal);
+      else if (this.isPostgresql && setvalCall.test(text)) await this.#execute(margin + text, signal);
       else if (this.isPostgresql && text.startsWith("\\")) await this.#runBackslashCommand(text, signal);
       else if (ownStatement.test(text)) await this.#runOwn(margin + text, signal);
       else if (this.isPostgresql && writeAfterWith.test(text.replaceAll(/'[^']*'|--.*/g, "")))

@@ -151,7 +151,12 @@ function applyChange(columns: readonly ColumnDefinition[], change: TableChange):
   const index = columns.findIndex((column) => column.name === match);
   const old = columns[index];
   if (change.type === "add") return old && change.isIfNotExists ? columns : [...columns, change.column];
-  if (old && change.type === "change" && "restartNumber" in change.to && (change.to.default ?? old.default) !== "identity")
+  if (
+    old &&
+    change.type === "change" &&
+    "restartNumber" in change.to &&
+    (change.to.default ?? old.default) !== "identity"
+  )
     throw new StatementError(name, `${name.token} is no identity column.`, "object_not_in_prerequisite_state");
   if (old !== undefined)
     return change.type === "drop" ? columns.toSpliced(index, 1) : columns.with(index, { ...old, ...change.to });

@@ -3,11 +3,15 @@
  * that apply the same statements in the same order have the same catalogue.
  */
 
-import { createPlainView, dropWithViews, withValidPlainViews } from "./plain-views.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { spelling } from "../postgresql/binding/scope.ts";
-import { defaultSqlSemanticsVersion, isPostgresql, postgresqlVersion, type SqlSemanticsVersion } from "../settings/statement-version.ts";
+import {
+  defaultSqlSemanticsVersion,
+  isPostgresql,
+  postgresqlVersion,
+  type SqlSemanticsVersion,
+} from "../settings/statement-version.ts";
 import { storedTimeZoneOf } from "../settings/time-zone.ts";
 import type { DataSource } from "../sources/source.ts";
 import type { SourceProperties } from "../sources/source-properties.ts";
@@ -36,6 +40,7 @@ import { planInsert } from "./derive-source.ts";
 import { createIndex, dropIndex } from "./indexes.ts";
 import { createPersistentQuery } from "./new-query.ts";
 import type { HistoryStart, StartOffsets } from "./persistent-query.ts";
+import { createPlainView, dropWithViews, withValidPlainViews } from "./plain-views.ts";
 import { replaceView } from "./replace-view.ts";
 import { requireReadColumns } from "./replacement-checks.ts";
 import { requireStorable, withTableCopies } from "./stored-tables.ts";
@@ -160,8 +165,15 @@ export function applyStatement(
   options: ApplyStatementOptions,
 ): StatementOutcome {
   if (statement.type === "create source") requireStorable(statement, options);
-  if ((statement.type === "create source" || statement.type === "create view") && catalogue.plainViews?.has(statement.name.name))
-    throw new StatementError(statement.name, `The view ${spelling(statement.name).written} already exists.`, "duplicate_table");
+  if (
+    (statement.type === "create source" || statement.type === "create view") &&
+    catalogue.plainViews?.has(statement.name.name)
+  )
+    throw new StatementError(
+      statement.name,
+      `The view ${spelling(statement.name).written} already exists.`,
+      "duplicate_table",
+    );
   const outcome = withTableCopies(applyByType(statement, catalogue, options), catalogue, statement, options);
   requireReadColumns(outcome.catalogue, statement);
   return withValidPlainViews(outcome, catalogue, statement, (each) => contextOfPlainViews(each, options));

@@ -3,10 +3,10 @@
  * statement that fails halfway has changed nothing.
  */
 
-import type { PlainView } from "../planning/plan-context.ts";
 import { defaultSpelling, spelledLike } from "../parser/names.ts";
 import { findClosestName } from "../parser/nearest-name.ts";
 import type { Identifier } from "../parser/tree.ts";
+import type { PlainView } from "../planning/plan-context.ts";
 import type { DataSource } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import type { SqlType } from "../values/sql-type.ts";

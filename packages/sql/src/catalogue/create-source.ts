@@ -1,6 +1,5 @@
 /** CREATE STREAM and CREATE TABLE, over a topic or from a query, with OR REPLACE. */
 
-import { withKeptRestarts } from "./sequences.ts";
 import type { SelectStatement } from "../ksqldb/parser/select.ts";
 import { planSelect } from "../ksqldb/plan/plan-select.ts";
 import { spelledLike } from "../parser/names.ts";
@@ -21,6 +20,7 @@ import { defineSource } from "./define-source.ts";
 import { deriveSource } from "./derive-source.ts";
 import { createPersistentQuery, sourcesReadByPlan } from "./new-query.ts";
 import { checkReplacedQuery, checkReplacedSource, replacedQueryWarnings } from "./replace.ts";
+import { withKeptRestarts } from "./sequences.ts";
 import { missingGraceWarnings, withWindowRetention } from "./window-results.ts";
 
 export function createSource(

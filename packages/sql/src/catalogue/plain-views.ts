@@ -21,11 +21,15 @@ export function plainViewsOf(query: PersistentQuery | undefined): readonly Plain
 
 /** Equal for queries that were planned with the same definitions. */
 export function plainViewsTextOf(query: PersistentQuery | undefined): string {
-  return JSON.stringify(plainViewsOf(query).map(({ create, columns }) => [create.queryText, columns.map(({ name }) => name)]));
+  return JSON.stringify(
+    plainViewsOf(query).map(({ create, columns }) => [create.queryText, columns.map(({ name }) => name)]),
+  );
 }
 
 function materializedReadersOf(name: string, { queries }: Catalogue): string[] {
-  const readers = [...queries.values()].filter((query) => plainViewsOf(query).some(({ create }) => create.name.name === name));
+  const readers = [...queries.values()].filter((query) =>
+    plainViewsOf(query).some(({ create }) => create.name.name === name),
+  );
   return [...new Set(readers.map(({ into }) => into))];
 }
 
@@ -44,7 +48,8 @@ export function createPlainView(create: CreatePlainView, catalogue: Catalogue, c
     catalogue: { ...catalogue, plainViews: withMapEntry(plainViews, name.name, view) },
     message: old ? "View replaced" : "View created",
     warnings: materializedReadersOf(name.name, catalogue).map(
-      (reader) => `${defaultSpelling(reader)} keeps the earlier query of ${name.written} until REFRESH MATERIALIZED VIEW.`,
+      (reader) =>
+        `${defaultSpelling(reader)} keeps the earlier query of ${name.written} until REFRESH MATERIALIZED VIEW.`,
     ),
   };
 }
@@ -63,7 +68,11 @@ function columnsOf(view: PlainView, context: PlanContext): PlainView["columns"] 
   const { fields } = planStandardQuery({ query, queryText: "" }, { ...context, findPlainView }, "pull");
   const twice = fields.find((field, index) => fields.findIndex((each) => each.name === field.name) < index);
   if (twice !== undefined)
-    throw new StatementError(name, `The view has the column ${twice.written} twice. Rename one with AS.`, "duplicate_column");
+    throw new StatementError(
+      name,
+      `The view has the column ${twice.written} twice. Rename one with AS.`,
+      "duplicate_column",
+    );
   return fields.map(({ written, type }) => ({ name: written, type }));
 }
 
@@ -104,10 +113,13 @@ function withoutPlainView(name: string, catalogue: Catalogue): Catalogue {
 
 /** Returns a view that reads something which only `before` has. */
 function findOrphan(catalogue: Catalogue, before: Catalogue): string | undefined {
-  const has = ({ sources, plainViews }: Catalogue, name: string): boolean => sources.has(name) || !!plainViews?.has(name);
+  const has = ({ sources, plainViews }: Catalogue, name: string): boolean =>
+    sources.has(name) || !!plainViews?.has(name);
   const isGone = (name: string): boolean => has(before, name) && !has(catalogue, name);
-  for (const [name, { reads }] of catalogue.plainViews ?? []) if (reads.keys().some(isGone)) return name;
-  return [...(before.plainViews?.keys() ?? [])].filter(isGone).flatMap((name) => materializedReadersOf(name, catalogue))[0];
+  for (const [name, { reads }] of catalogue.plainViews ?? []) if ([...reads.keys()].some(isGone)) return name;
+  return [...(before.plainViews?.keys() ?? [])]
+    .filter(isGone)
+    .flatMap((name) => materializedReadersOf(name, catalogue))[0];
 }
 
 /**
@@ -157,6 +169,7 @@ function tryFindColumns(view: PlainView, context: PlanContext): PlainView["colum
 
 function withNextVersions(catalogue: Catalogue): Catalogue {
   const sources = new Map(catalogue.sources);
-  for (const { into, replacement } of catalogue.queries.values()) if (replacement) sources.set(into, replacement.target);
+  for (const { into, replacement } of catalogue.queries.values())
+    if (replacement) sources.set(into, replacement.target);
   return { ...catalogue, sources };
 }

@@ -15,7 +15,10 @@ export function sequenceOf({ name }: DataSource, column: ColumnDefinition): stri
 }
 
 /** Returns a statement for each column of the sequence. 0.10 can replay this form, and ignores its options. */
-export function restartStatementsOf({ sequence, restartNumber }: SequenceRestart, { sources }: Catalogue): AlterTable[] {
+export function restartStatementsOf(
+  { sequence, restartNumber }: SequenceRestart,
+  { sources }: Catalogue,
+): AlterTable[] {
   if (!isSerialNumber(restartNumber ?? 1)) return [];
   const restart = restartNumber === undefined ? "RESTART" : `RESTART WITH ${restartNumber}`;
   return [...sources.values()].flatMap((source) =>
@@ -30,7 +33,8 @@ export function restartStatementsOf({ sequence, restartNumber }: SequenceRestart
 /** A table that is declared again continues its numbers. */
 export function withKeptRestarts(create: CreateSource, old: DataSource | undefined): CreateSource {
   const columns = create.columns.map((column) => {
-    const { restartNumber, sequence } = old?.declaration?.columns.find(({ name }) => name.name === column.name.name) ?? {};
+    const { restartNumber, sequence } =
+      old?.declaration?.columns.find(({ name }) => name.name === column.name.name) ?? {};
     return { ...(restartNumber && { restartNumber }), ...(sequence && { sequence }), ...column };
   });
   return { ...create, columns };

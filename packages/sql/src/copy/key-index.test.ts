@@ -30,5 +30,7 @@ test("the index of a load finds the block of a key in a small part of its bytes,
   assert.deepEqual(await blocksOf([7, 4999, 5000]), [0, 9, 10]);
   assert(readBytes < bytes.length / 50);
   assert.deepEqual(await blocksOf(Array.from({ length: 1500 }, (_, at) => 1000 + at)), [2, 3, 4]);
-  assert.deepEqual(await Array.fromAsync(index.repeatedHashes()), [new Set([hashOfKey(keyOf(7))])]);
+  const repeated: number[] = [];
+  for await (const hashes of index.repeatedHashes()) repeated.push(...hashes);
+  assert.deepEqual(repeated, [hashOfKey(keyOf(7))]);
 });

@@ -1,7 +1,7 @@
 /** The records of a large load, until their commit. */
 import type { World } from "@samsa/env";
-import { hashOfKey, KeyIndex } from "./key-index.ts";
 import type { RecordToInsert } from "../writes/insert-values.ts";
+import { hashOfKey, KeyIndex } from "./key-index.ts";
 import { Spool } from "./spool.ts";
 
 export interface SpooledRecord<Bytes extends Uint8Array = Buffer> extends Pick<RecordToInsert, "timestamp"> {
@@ -45,7 +45,8 @@ export class RecordSpool extends Spool {
   /** Yields the records with these keys in their order, and reads only their blocks. The ids are in Latin-1. */
   async *find(ids: ReadonlyMap<string, unknown>): AsyncGenerator<SpooledRecord[], void, undefined> {
     const hashes = new Set(Array.from(ids.keys(), (id) => hashOfKey(Buffer.from(id, "latin1"))));
-    for await (const batch of this.withHashes(hashes)) yield batch.filter(({ key }) => ids.has(key?.toString("latin1") ?? ""));
+    for await (const batch of this.withHashes(hashes))
+      yield batch.filter(({ key }) => ids.has(key?.toString("latin1") ?? ""));
   }
 
   async *withHashes(hashes: ReadonlySet<number>): AsyncGenerator<SpooledRecord[], void, undefined> {

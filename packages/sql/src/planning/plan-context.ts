@@ -1,6 +1,5 @@
 /** What the planner needs besides the statement, and how it compiles expressions. */
 
-import type { CreatePlainView } from "../statements/views.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { compileExpression } from "../expressions/compile.ts";
 import type { CompiledExpression } from "../expressions/compiled.ts";
@@ -15,6 +14,7 @@ import type { Overload } from "../postgresql/expressions/overloads.ts";
 import type { SqlSemanticsVersion } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
+import type { CreatePlainView } from "../statements/views.ts";
 import type { SqlType, StructField } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { PlannedExpression } from "./steps.ts";

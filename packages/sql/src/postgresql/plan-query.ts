@@ -1,7 +1,6 @@
 /** Plans a query in standard SQL: its relation, the columns of its result, and their key. */
 
 import type { FunctionCall } from "../parser/expression-tree.ts";
-import { allNodes } from "./parser/nodes.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
 import type { PlainView, PlanContext } from "../planning/plan-context.ts";
 import { isPostgresql } from "../settings/statement-version.ts";
@@ -15,6 +14,7 @@ import { bindQuery } from "./binding/query.ts";
 import type { BindContext, Field, QueryKind } from "./binding/scope.ts";
 import { possibleRowNames } from "./binding/whole-rows.ts";
 import { asResult } from "./expressions/conversions.ts";
+import { allNodes } from "./parser/nodes.ts";
 import type { Query } from "./parser/query-tree.ts";
 import { withColumns } from "./relations/build.ts";
 import { isUniqueKey } from "./relations/dependencies.ts";
@@ -67,11 +67,7 @@ const tablesMax = 200;
 const hashedTextLengthMax = 120;
 const shownTextLengthMax = 120;
 
-export function planStandardQuery(
-  given: QueryToPlan,
-  plan: PlanContext,
-  kind: QueryKind,
-): StandardPlan {
+export function planStandardQuery(given: QueryToPlan, plan: PlanContext, kind: QueryKind): StandardPlan {
   const { query, emit } = given;
   const sources = new Set<DataSource>();
   const plainViews = new Set<PlainView>();
@@ -150,7 +146,10 @@ export function planStandardQuery(
 }
 
 /** What depends on the text of a query. */
-function contextOfText({ query, queryText }: QueryToPlan, plan: PlanContext): Pick<BindContext, "rowNames" | "textOf" | "labelOf"> {
+function contextOfText(
+  { query, queryText }: QueryToPlan,
+  plan: PlanContext,
+): Pick<BindContext, "rowNames" | "textOf" | "labelOf"> {
   const writtenAs = ({ at }: SyntaxNode): string => queryText.slice(at.start - query.at.start, at.end - query.at.start);
   return {
     rowNames: isPostgresql(plan) ? possibleRowNames(query) : new Set(),

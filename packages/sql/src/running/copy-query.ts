@@ -13,6 +13,7 @@ export function queryOfCopy(source: StoredTable): PersistentQuery {
     relation: { type: "scan", source, columns: [], keys: [[]], constraints: [], isAppendOnly: false, times: new Map() },
     fields: [],
     order: [],
+    plainViews: [],
     key: [],
     final: undefined,
     isAppendOnly: false,

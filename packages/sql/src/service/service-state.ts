@@ -3,7 +3,6 @@
  * is written to the log first.
  */
 
-import type { PlainView } from "../planning/plan-context.ts";
 import type { Kafka } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { type Logger, toError } from "@samsa/env";
@@ -26,6 +25,7 @@ import { declaredTasksOf, withDefaultTasks } from "../catalogue/view-tasks.ts";
 import { applyTransition, targetOfQuery, type ViewTransition, versionsOfView } from "../catalogue/view-versions.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
+import type { PlainView } from "../planning/plan-context.ts";
 import { PermissionWatcher } from "../running/permission-watcher.ts";
 import { QueryCleanup } from "../running/query-cleanup.ts";
 import { type QueryEnvironment, RunningQuery } from "../running/running-query.ts";

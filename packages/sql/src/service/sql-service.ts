@@ -213,7 +213,8 @@ export class SqlService implements SqlEngine {
       throw new SqlError(text, 0, "exactly one statement can be prepared");
     if (!isTransactionEnd(statement)) requireUsableSession(session);
     const context = { ...this.#parts, session, text };
-    if (statement.type === "standard select") return PreparedSelect.create(statement, parameterTypes, { ...context, allowsSetval: true });
+    if (statement.type === "standard select")
+      return PreparedSelect.create(statement, parameterTypes, { ...context, allowsSetval: true });
     if (statement.type === "copy")
       return statement.rows.direction === "out"
         ? prepareExport(statement, statement.rows.query, context)

@@ -97,10 +97,23 @@ function readPlainView(reader: TokenReader, isReplacing: boolean): WithoutTextRa
   const hasOptions = reader.takeWord("WITH");
   if (hasOptions) skipParentheses(reader);
   reader.expectWord("AS");
-  const [query, queryText] = reader.firstOf({ dialect: standardDialect, read: (own) => own.withText(() => readQuery(own)) });
+  const [query, queryText] = reader.firstOf({
+    dialect: standardDialect,
+    read: (own) => own.withText(() => readQuery(own)),
+  });
   const hasCheck = ["", "LOCAL ", "CASCADED "].some((level) => takePhrase(reader, `WITH ${level}CHECK OPTION`));
-  const notices = ["A view's option has no effect: it is read-only, and its readers need the permissions for its tables."];
-  return { type: "create plain view", name, columns, isReplacing, query, queryText, ...((hasOptions || hasCheck) && { notices }) };
+  const notices = [
+    "A view's option has no effect: it is read-only, and its readers need the permissions for its tables.",
+  ];
+  return {
+    type: "create plain view",
+    name,
+    columns,
+    isReplacing,
+    query,
+    queryText,
+    ...((hasOptions || hasCheck) && { notices }),
+  };
 }
 
 export function printCreatePlainView({ name, columns, isReplacing, queryText }: CreatePlainView): string {

@@ -3,8 +3,6 @@
  * their values share theirs, and only the recently used ones are kept.
  */
 
-import { callsOfPlan } from "../postgresql/plan-query.ts";
-import type { PlainView } from "../planning/plan-context.ts";
 import assert from "node:assert";
 import { allSteps } from "../dataflow/steps.ts";
 import { QueryParameters } from "../expressions/parameters.ts";
@@ -12,11 +10,13 @@ import type { ResultColumn, SqlText } from "../live/protocol.ts";
 import type { FunctionCall } from "../parser/expression-tree.ts";
 import { SqlError } from "../parser/sql-error.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
+import type { PlainView } from "../planning/plan-context.ts";
 import { findStandardCast } from "../postgresql/expressions/casts.ts";
 import { withoutModifiers } from "../postgresql/expressions/conversions.ts";
 import { zoneOfSession } from "../postgresql/expressions/times.ts";
 import { isClockCall, isVolatile } from "../postgresql/expressions/volatile.ts";
 import { parameterIndexOf } from "../postgresql/parser/nodes.ts";
+import { callsOfPlan } from "../postgresql/plan-query.ts";
 import { type PlannedStandardSelect, planStandardSelect, type SelectContext } from "../reads/select/plan-select.ts";
 import type { DataSource } from "../sources/source.ts";
 import { StatementError, withSqlErrors } from "../statement-error.ts";
@@ -133,7 +133,10 @@ function requireLive({ select }: BoundPlan): void {
     const name = call.name.name.toLowerCase();
     if (parameterIndexOf(call) !== undefined) refuse(`There is no parameter ${name}.`, call);
     if (isVolatile(call) && !isClockCall(call))
-      refuse(`A live query cannot call ${name}(), because its value differs in each run. Pass a value instead.`, select.plainViews.length > 0 ? undefined : call);
+      refuse(
+        `A live query cannot call ${name}(), because its value differs in each run. Pass a value instead.`,
+        select.plainViews.length > 0 ? undefined : call,
+      );
   }
   for (const reason of select.sources.map(refusalOfSource)) if (reason !== undefined) refuse(reason);
   if (!allSteps(select.root).some(({ type }) => type === "scan")) refuse("A live query must read a table or a view.");

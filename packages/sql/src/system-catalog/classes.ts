@@ -1,9 +1,9 @@
 /** The streams, tables, views and indexes of a catalogue, as the classes of `pg_class`. */
 
-import type { PlainView } from "../planning/plan-context.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { defaultSpelling } from "../parser/names.ts";
+import type { PlainView } from "../planning/plan-context.ts";
 import { relationOfSource, windowColumnNames } from "../planning/read-source.ts";
 import { spellingOfColumn } from "../postgresql/binding/sources.ts";
 import { notNullColumns } from "../postgresql/relations/not-null.ts";

@@ -1,12 +1,10 @@
 /** The relations of `pg_catalog`, with the columns that psql, drivers and tools read. */
 
-import type { Class } from "./classes.ts";
-import { authorOf } from "./system-objects.ts";
 import { postgresqlSettingOf, postgresqlSettings } from "../settings/postgresql-settings.ts";
 import { modifierOfType } from "../values/type-oids.ts";
-import type { Attribute } from "./classes.ts";
+import type { Attribute, Class } from "./classes.ts";
 import { defineRelation, type SystemClass } from "./define-relation.ts";
-import { databaseName, indexDefinitionOf, roleOf, type SystemObjects, schemaOids } from "./system-objects.ts";
+import { authorOf, databaseName, indexDefinitionOf, roleOf, type SystemObjects, schemaOids } from "./system-objects.ts";
 
 const btreeOid = 403;
 export const utf8Encoding = 6;

@@ -2,7 +2,6 @@
 
 import { sequenceOf } from "../catalogue/sequences.ts";
 import { defaultSpelling } from "../parser/names.ts";
-import { type SequenceRestart, sequenceNameOf } from "../statements/postgresql/sequences.ts";
 import { conditionError } from "../parser/sql-state.ts";
 import { cast } from "../postgresql/expressions/conversions.ts";
 import { lenient, strict } from "../postgresql/expressions/evaluation.ts";
@@ -11,6 +10,7 @@ import { quoteName, standardReservedWords } from "../postgresql/parser/words.ts"
 import { postgresqlSettingOf } from "../settings/postgresql-settings.ts";
 import { settingNameError, settingValueOf } from "../settings/settings.ts";
 import { syntaxOf } from "../settings/statement-version.ts";
+import { type SequenceRestart, sequenceNameOf } from "../statements/postgresql/sequences.ts";
 import { parseStatements } from "../statements/read-statements.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
@@ -96,9 +96,17 @@ function serialSequenceOf({ objects }: SystemSession, table: string, name: strin
   return sequence && `public.${quoteName(sequence)}`;
 }
 
-function setval({ connection }: SystemSession, name: string, value: bigint | null, isUsed: boolean | null = true): bigint | null {
+function setval(
+  { connection }: SystemSession,
+  name: string,
+  value: bigint | null,
+  isUsed: boolean | null = true,
+): bigint | null {
   if (connection?.restartSequence === undefined)
-    throw conditionError("feature_not_supported", "setval is not supported in a query that only reads. Run it as a statement.");
+    throw conditionError(
+      "feature_not_supported",
+      "setval is not supported in a query that only reads. Run it as a statement.",
+    );
   if (value === null || isUsed === null) return null;
   connection.restartSequence({ sequence: sequenceNameOf(name), restartNumber: Number(value) + Number(isUsed) });
   return value;

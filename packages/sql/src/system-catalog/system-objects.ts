@@ -19,7 +19,8 @@ export const databaseName = "samsa";
 /** Without logins everything belongs to one role. */
 export const roleOf = (principal: string | undefined): string => principal?.replace(/^User:/, "") ?? databaseName;
 
-export const authorOf = ({ source, plainView }: Class): string | undefined => source?.author?.principal ?? plainView?.principal;
+export const authorOf = ({ source, plainView }: Class): string | undefined =>
+  source?.author?.principal ?? plainView?.principal;
 
 export interface SystemType {
   readonly schema: string;

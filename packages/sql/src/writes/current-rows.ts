@@ -34,7 +34,8 @@ export async function* readCurrentRows(
   }
   const isLookup = keys !== undefined;
   // The loads of an own table cannot have the key of an existing row, so their rows need no memory.
-  const readsLoadsApart = source.kind === "TABLE" && !hasIrreproducibleKeyBytes(source) && (isLookup || source.ownsTopic);
+  const readsLoadsApart =
+    source.kind === "TABLE" && !hasIrreproducibleKeyBytes(source) && (isLookup || source.ownsTopic);
   if (readsLoadsApart && pending?.loadsOf(source.topic).length)
     yield* readLoads(source, pending, isLookup ? ids : undefined, options);
   const stored = isLookup && hasCurrentCopy(source) ? await readStoredKeys(source, ids, options) : undefined;
@@ -78,6 +79,10 @@ async function* readLoads(
     }
   }
   // The rows of a stream are not collected by their keys.
-  yield* decodeRecordsToRows({ type: "read", source: ids ? source : { ...source, kind: "STREAM" } }, records(), options);
+  yield* decodeRecordsToRows(
+    { type: "read", source: ids ? source : { ...source, kind: "STREAM" } },
+    records(),
+    options,
+  );
   for (const id of found) ids?.delete(id);
 }

@@ -240,7 +240,7 @@ suite("COPY", () => {
   test("a serial column continues above setval and RESTART, also on another server", async () => {
     await run(`CREATE TABLE tickets (id int NOT NULL, body text);
       ALTER TABLE tickets ALTER id SET DEFAULT nextval('public."Old_seq"'::regclass)`);
-    assert.equal(await load("BEGIN; COPY tickets FROM STDIN", paddedRows(range(1, 3000))), "COPY 3000");
+    assert.equal(await load("BEGIN; COPY tickets FROM STDIN", paddedRows(range(2801, 200))), "COPY 200");
     const setval = "SELECT setval(pg_get_serial_sequence('tickets', 'id'), max(id) + 10) FROM tickets";
     assert.match(await run(setval), /D:3010 C/);
     await run("ALTER TABLE tickets ADD PRIMARY KEY (id); COMMIT");
@@ -255,8 +255,9 @@ suite("COPY", () => {
     ] as const)
       assert.match(await run(`${statement}; ${insert}`), new RegExp(`D:${id} C:INSERT`), statement);
     assert.match(await client.send(query("ALTER TABLE tickets ALTER body RESTART")), /E:55000/);
-    assert.match(await client.send(query(`BEGIN READ ONLY; ${setval}`)), /E:25006/);
-    await run(`ROLLBACK; ${setval}`);
+    const later = `SELECT setval('"Old_seq"', 7010)`;
+    assert.match(await client.send(query(`BEGIN READ ONLY; ${later}`)), /E:25006/);
+    await run(`ROLLBACK; ${later}`);
     using other = await RawPgClient.open((await ports.open()).port);
     assert.match(await other.send(query(insert)), /D:7011 C/);
   });

@@ -1,6 +1,5 @@
 /** The tables in FROM, and their joins. */
 
-import { tryBindPlainView, withKnownColumns } from "./plain-views.ts";
 import type { ColumnReference } from "../../parser/expression-tree.ts";
 import type { Identifier } from "../../parser/tree.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
@@ -22,6 +21,7 @@ import { filter } from "../rules/push-down-filter.ts";
 import { unnestLateralJoin } from "../rules/unnest-lateral-join.ts";
 import { comparedScalars } from "./comparable.ts";
 import { ExpressionBinder, hasSubquery } from "./expression-binder.ts";
+import { tryBindPlainView, withKnownColumns } from "./plain-views.ts";
 import {
   type BindContext,
   type BoundTable,
@@ -75,7 +75,11 @@ function bindNamed(node: NamedTable, context: BindContext): BoundTable {
   const { name, schema } = node;
   const [common] = matchingName(context.commonTables, name);
   if (common === undefined || schema !== undefined)
-    return tryBindPlainView(node, context) ?? tryBindSystemRelation(node, context) ?? withKnownColumns(bindSource(name, context), context);
+    return (
+      tryBindPlainView(node, context) ??
+      tryBindSystemRelation(node, context) ??
+      withKnownColumns(bindSource(name, context), context)
+    );
   context.countTable(name);
   // Each reference gets its own relations, so that its conditions can move into them.
   const bound = requireUncorrelated(context.bindQuery(common.query, common.context), common, "WITH");

@@ -5,7 +5,10 @@ import { StatementError } from "../../statement-error.ts";
 import type { NamedTable } from "../parser/query-tree.ts";
 import { type BindContext, type BoundTable, withAlias } from "./scope.ts";
 
-export function tryBindPlainView({ name, schema = "public" }: NamedTable, context: BindContext): BoundTable | undefined {
+export function tryBindPlainView(
+  { name, schema = "public" }: NamedTable,
+  context: BindContext,
+): BoundTable | undefined {
   const view = schema === "public" ? context.plan.findPlainView?.(name) : undefined;
   if (view === undefined) return undefined;
   context.countTable(name);

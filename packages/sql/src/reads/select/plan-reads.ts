@@ -69,9 +69,7 @@ function chooseReads(plan: PlannedStandardSelect, count: number, indexesOf: Inde
   const relation = joinSingleValues(plan.relation);
   const isLimited = Number.isFinite(count);
   // A top-N can retract a row, and `random()` above it would not return its value again.
-  const isRandom = callsOfPlan(plan.statement.query, plan).some(
-    (node) => isVolatile(node) && !isClockCall(node),
-  );
+  const isRandom = callsOfPlan(plan.statement.query, plan).some((node) => isVolatile(node) && !isClockCall(node));
   const rewrite = (node: Relation): Relation => (isRandom ? node : postponeSubqueries(node));
   const fed = planFeeds(rewrite(relation), { keys: [], order, isLimited }, indexesOf);
   const isMerged = fed.feed.type === "range" && fed.feed.paths.some(({ merge }) => merge !== undefined);

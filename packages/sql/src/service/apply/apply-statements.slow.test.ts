@@ -154,3 +154,31 @@ test("a file that stores a table gives it the order of its PRIMARY KEY, and then
   assert.equal(await apply(`${file} WITH (STORED = true)`), "");
   assert.equal(await apply(`${file.replace("b, a", "a, b")} WITH (STORED = true)`, { dryRun }), "replace table pairs");
 });
+
+test("plain views are applied, and their live queries and materialized views follow a replacement", async (t) => {
+  const file = `CREATE MATERIALIZED VIEW pm AS SELECT id FROM pv; CREATE VIEW pw AS SELECT * FROM pv;
+    CREATE VIEW pv AS SELECT id, n FROM pt WHERE n > 1; CREATE TABLE pt (id int PRIMARY KEY, n int) WITH (STORED = true);`;
+  assert.equal(await apply(file), "create table pt, create view pv, create view pm, create view pw");
+  assert.equal(await apply(file), "");
+  const queries = [
+    db.live`SELECT id FROM pw`,
+    db.live`SELECT pt.id FROM pw JOIN pt USING (id)`,
+    db.live`SELECT id FROM pm`,
+  ];
+  const stops = queries.map((query) => query.subscribe(() => {}));
+  const allHave = (id: number): Promise<void> =>
+    t.waitFor(
+      () =>
+        assert.deepEqual(
+          queries.map((query) => query.getSnapshot().rows),
+          queries.map(() => [{ id }]),
+        ),
+      { timeout: 60_000 },
+    );
+  await db.run`INSERT INTO pt VALUES (1, 1), (2, 2)`;
+  await allHave(2);
+  assert.equal(await apply(file.replace("n > 1", "n = 1")), "replace view pv, replace view pm");
+  await allHave(1);
+  assert.match(await apply(file.replace("id, n FROM", "id FROM"), { dryRun }), /drop view pw.* create view pw/);
+  for (const stop of stops) stop();
+});

@@ -58,7 +58,8 @@ export function readDeclarations(
 }
 
 export function changeOf(action: AppliedChange["action"], create: Create): AppliedChange {
-  const kind = create.type === "create source" ? create.kind.toLowerCase() : create.type.replace(/create (?:plain )?/, "");
+  const kind =
+    create.type === "create source" ? create.kind.toLowerCase() : create.type.replace(/create (?:plain )?/, "");
   const { name } = create.name;
   return { action, kind: kind as AppliedChange["kind"], name: kind === "connector" ? name : defaultSpelling(name) };
 }

@@ -6,7 +6,6 @@
  * and the errors of the file itself.
  */
 
-import { plainViewsTextOf } from "../../catalogue/plain-views.ts";
 import {
   type ApplyStatementOptions,
   applyStatement,
@@ -14,6 +13,7 @@ import {
 } from "../../catalogue/apply-statement.ts";
 import { type Catalogue, findSource } from "../../catalogue/catalogue.ts";
 import { dropIndex } from "../../catalogue/indexes.ts";
+import { plainViewsTextOf } from "../../catalogue/plain-views.ts";
 import { withDefaultTasks } from "../../catalogue/view-tasks.ts";
 import { versionsOfView, withCompletedReplacements } from "../../catalogue/view-versions.ts";
 import { defaultSpelling, printIdentifier } from "../../parser/names.ts";
@@ -77,7 +77,8 @@ export function planChanges(all: readonly InSession[], options: PlanOptions): St
     ];
     // A plain view that waits for its inputs can keep them from changing. Its goal creates it again.
     const removals = withType("create plain view", creates).map(({ statement }) => () => {
-      if (target === undefined || isFinalPlainView(statement.name.name, plan.catalogue, target)) throw tooEarlyError(statement);
+      if (target === undefined || isFinalPlainView(statement.name.name, plan.catalogue, target))
+        throw tooEarlyError(statement);
       plan.add(dropStep("view", statement.name.name));
     });
     const detours = declared === undefined ? [] : [...detoursOf(plan, declared), ...removals];
@@ -168,8 +169,10 @@ function withoutDeclared(
   ];
   const plainViews = new Map(catalogue.plainViews);
   for (const { statement } of withType("create plain view", creates)) plainViews.delete(statement.name.name);
-  return dropIndex({ type: "drop index", names: named, text: "", at: nowhere }, { ...catalogue, sources, queries, plainViews })
-    .catalogue;
+  return dropIndex(
+    { type: "drop index", names: named, text: "", at: nowhere },
+    { ...catalogue, sources, queries, plainViews },
+  ).catalogue;
 }
 
 function declare({ statement, properties }: InSession<Create>, plan: Plan, declared: DeclaredViews | undefined): void {
@@ -186,7 +189,11 @@ function declare({ statement, properties }: InSession<Create>, plan: Plan, decla
   } else if (statement.type === "create plain view") {
     const { name } = statement.name;
     const isReplacing = catalogue.plainViews?.has(name) === true;
-    const step = { change: changeOf(isReplacing ? "replace" : "create", statement), properties, statement: { ...statement, isReplacing } };
+    const step = {
+      change: changeOf(isReplacing ? "replace" : "create", statement),
+      properties,
+      statement: { ...statement, isReplacing },
+    };
     const after = plan.after(step);
     if (declared && !isFinalPlainView(name, after, declared.target)) throw tooEarlyError(statement);
     plan.add(step, after);
@@ -195,7 +202,8 @@ function declare({ statement, properties }: InSession<Create>, plan: Plan, decla
     const isFinal = (each: Catalogue): boolean =>
       declared === undefined ||
       (haveSameColumns(findSource(name, each), findSource(name, declared.target)) &&
-        plainViewsTextOf(versionsOfView(name.name, each).current) === plainViewsTextOf(versionsOfView(name.name, declared.target).current) &&
+        plainViewsTextOf(versionsOfView(name.name, each).current) ===
+          plainViewsTextOf(versionsOfView(name.name, declared.target).current) &&
         readsFinalTypes(name.name, each, declared) &&
         !blocksSource(name.name, each, declared) &&
         !stopsAtMigration(name.name, each, declared));
@@ -214,7 +222,7 @@ function isFinalPlainView(name: string, catalogue: Catalogue, target: Catalogue)
   return (
     own?.create.queryText === final.create.queryText &&
     isSameSyntax(own.columns, final.columns) &&
-    final.reads.keys().every((read) => isFinalPlainView(read, catalogue, target))
+    [...final.reads.keys()].every((read) => isFinalPlainView(read, catalogue, target))
   );
 }
 

@@ -1,7 +1,5 @@
 /** A SELECT that is planned once and runs many times. It is planned again after a change of the catalogue. */
 
-import { restartSequence } from "../statements/restart-sequence.ts";
-import type { SequenceRestart } from "../../statements/postgresql/sequences.ts";
 import type { Kafka } from "@samsa/client";
 import type { SourceFault } from "@samsa/client/internals";
 import { foregroundSliceMs, sleep, TimeSlice } from "@samsa/env";
@@ -21,6 +19,7 @@ import { isFreshRead } from "../../settings/settings.ts";
 import { postgresqlVersion } from "../../settings/statement-version.ts";
 import { timeZoneOf } from "../../settings/time-zone.ts";
 import { StatementError, withSqlErrors } from "../../statement-error.ts";
+import type { SequenceRestart } from "../../statements/postgresql/sequences.ts";
 import type { StandardSelect } from "../../statements/views.ts";
 import { requirePermissions } from "../../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../../users/user.ts";
@@ -37,6 +36,7 @@ import { admitRepeatableRead } from "../sessions/repeatable-read.ts";
 import { changeDriverSetting } from "../sessions/session-settings.ts";
 import { requireUsableSession, stateOfSession, transactionClockOf } from "../sessions/session-state.ts";
 import { createStatementLog } from "../sessions/statement-log.ts";
+import { restartSequence } from "../statements/restart-sequence.ts";
 import type { SelectOptions } from "./start-select.ts";
 
 export interface PreparedSelectContext {
@@ -189,7 +189,9 @@ export class PreparedSelect implements PreparedStatement {
       const wait = async (): Promise<void> => {
         for (const restart of restarts.values())
           if (!(await restartSequence(restart, { ...this.#context, state: visible })))
-            onNotice?.(`setval of ${restart.sequence} has no effect: no serial column has the sequence, or the number is not from 1 to 2^53.`);
+            onNotice?.(
+              `setval of ${restart.sequence} has no effect: no serial column has the sequence, or the number is not from 1 to 2^53.`,
+            );
         restarts.clear();
         await sleep(clock, Math.min(delay.ms, delayMsMax), { signal });
         signal.throwIfAborted();

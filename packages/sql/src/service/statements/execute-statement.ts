@@ -1,9 +1,5 @@
 /** Executes statements in order, and returns their results. */
 
-import { restartSequence } from "./restart-sequence.ts";
-import { PreparedSelect } from "../selects/prepared-select.ts";
-import { allNodes } from "../../postgresql/parser/nodes.ts";
-import type { StandardSelect } from "../../statements/views.ts";
 import { Deadline } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import {
@@ -20,6 +16,7 @@ import type { FunctionRegistry } from "../../expressions/calls/registry.ts";
 import { SchemaNotReady } from "../../formats/registry/subject.ts";
 import { runInSlices, type WorkSteps } from "../../parser/work-steps.ts";
 import { refusingAt } from "../../postgresql/expressions/evaluation.ts";
+import { allNodes } from "../../postgresql/parser/nodes.ts";
 import type { QueryForwarder } from "../../reads/pull/forward-query.ts";
 import type { SelectContext } from "../../reads/select/plan-select.ts";
 import { dialectOf, isSettingEffective, settingValueError, waitTimeoutOf } from "../../settings/settings.ts";
@@ -31,6 +28,7 @@ import type { WriteRows } from "../../statements/postgresql/write-rows.ts";
 import { printStatement } from "../../statements/print-statement.ts";
 import { applySetting, propertyNameOf } from "../../statements/settings.ts";
 import { isQueryStatement, type Statement } from "../../statements/statement.ts";
+import type { StandardSelect } from "../../statements/views.ts";
 import { expiredRowNotices } from "../../status/expired-starts.ts";
 import type { RecordProducer } from "../../users/user-producer.ts";
 import type { CatalogueAndQueries } from "../../users/visible-state.ts";
@@ -43,6 +41,7 @@ import { executeIntrospection, isIntrospectionStatement } from "../introspection
 import type { IntrospectionContext } from "../introspection/introspection-context.ts";
 import { findNewQueryWarnings, findStatementWarnings } from "../problems/warnings.ts";
 import { assertSchema } from "../schemas/assert-schema.ts";
+import { PreparedSelect } from "../selects/prepared-select.ts";
 import type { TransientQueries } from "../selects/transient-queries.ts";
 import type { ExecutedStatement } from "../service-state.ts";
 import { admitDefinition, controlSession } from "../sessions/control-session.ts";
@@ -54,6 +53,7 @@ import { findDroppedViewReaders } from "../views/view-readers.ts";
 import { assertTopic } from "./assert-topic.ts";
 import { awaitIndex } from "./await-index.ts";
 import { createConnector, dropConnector } from "./change-connectors.ts";
+import { restartSequence } from "./restart-sequence.ts";
 
 export interface StatementContext extends IntrospectionContext {
   readonly producer: RecordProducer;
@@ -110,7 +110,10 @@ const callsSetval = (statement: Statement): boolean =>
   statement.type === "standard select" &&
   allNodes(statement.query).some((node) => node.type === "call" && node.name.name === "SETVAL");
 
-async function runSetval(statement: StandardSelect, { writing, written: text, signal = new AbortController().signal }: StatementContext): Promise<Body> {
+async function runSetval(
+  statement: StandardSelect,
+  { writing, written: text, signal = new AbortController().signal }: StatementContext,
+): Promise<Body> {
   const losses: string[] = [];
   const select = await PreparedSelect.create(statement, [], { ...writing, text, allowsSetval: true });
   for await (const _ of select.run([], { signal, onNotice: (notice) => losses.push(notice) }));
@@ -131,13 +134,15 @@ export async function executeStatement(given: Statement, context: StatementConte
   const statementText = `${printStatement(statement)};`;
   try {
     const before = context.state.catalogue;
-    const { losses = [], notices = "notices" in statement ? (statement.notices ?? []) : [], ...body } = await bodyOf(statement, context);
+    const {
+      losses = [],
+      notices = "notices" in statement ? (statement.notices ?? []) : [],
+      ...body
+    } = await bodyOf(statement, context);
     const found = await findStatementWarnings(statement, context, before);
-    const warnings = [...notices, ...losses, ...found].map(
-      (message) => ({
-        message,
-      }),
-    );
+    const warnings = [...notices, ...losses, ...found].map((message) => ({
+      message,
+    }));
     return { ...body, statementText, warnings };
   } catch (error) {
     // With a position, if it has one.

@@ -1,12 +1,12 @@
 /** Writes the transitions of replaced views to the log of statements, and lets statements wait for their end. */
 
-import { plainViewsTextOf } from "../../catalogue/plain-views.ts";
 import { type Kafka, KafkaError } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { backoffMs, type Clock, type Logger, messageOf, sleep } from "@samsa/env";
 import type { CatalogueStatement, StatementOutcome } from "../../catalogue/apply-statement.ts";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
+import { plainViewsTextOf } from "../../catalogue/plain-views.ts";
 import { readsEarlierType } from "../../catalogue/replacement-checks.ts";
 import { viewFingerprintOf } from "../../catalogue/stored-plan.ts";
 import { hasSameQuery } from "../../catalogue/view-definition.ts";

@@ -10,7 +10,6 @@
  *     REFRESH TABLE name [WITH (ALLOW_HISTORY_LOSS = true)]
  */
 
-import { isSerialNumber, readRestartNumber } from "./sequences.ts";
 import type { ColumnDefinition } from "../../parser/columns.ts";
 import { readProperties, readPropertyList } from "../../parser/names.ts";
 import { readPostgresqlType } from "../../parser/postgresql-types.ts";
@@ -20,6 +19,7 @@ import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts"
 import { readSourceKind, type SourceKind } from "../create-source.ts";
 import { noticesOfUnenforced, readColumn, takeColumnOption, tryReadTableConstraint } from "./columns.ts";
 import { readCatalogueName, readWrittenExpression } from "./parts.ts";
+import { isSerialNumber, readRestartNumber } from "./sequences.ts";
 
 export interface AlterTable extends SyntaxNode {
   readonly type: "alter table";
@@ -115,7 +115,9 @@ function readAddition(reader: TokenReader, notices: string[]): TableChange | und
 function readColumnChange(reader: TokenReader): Partial<ColumnDefinition> {
   if (takePhrase(reader, "RESTART")) {
     const restartNumber = readRestartNumber(reader);
-    return isSerialNumber(restartNumber ?? 1) ? { restartNumber } : reader.refuse("RESTART needs a number from 1 to 2^53");
+    return isSerialNumber(restartNumber ?? 1)
+      ? { restartNumber }
+      : reader.refuse("RESTART needs a number from 1 to 2^53");
   }
   if (takePhrase(reader, "DROP DEFAULT")) return { default: undefined };
   if (reader.takeWord("DROP", "NOT", "NULL")) return { isNotNull: false };

@@ -7,7 +7,7 @@
  *
  * The text of a constraint that is not enforced is added to `unenforced`.
  */
-import { readSequenceOptions, sequenceNameOf } from "./sequences.ts";
+
 import { type ColumnDefinition, takeRole } from "../../parser/columns.ts";
 import type { DataType } from "../../parser/data-types.ts";
 import { printIdentifier } from "../../parser/names.ts";
@@ -17,6 +17,7 @@ import type { Identifier } from "../../parser/tree.ts";
 import { precedences } from "../../postgresql/parser/expressions.ts";
 import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
 import { readWrittenExpression, skipParentheses } from "./parts.ts";
+import { readSequenceOptions, sequenceNameOf } from "./sequences.ts";
 
 const serialTypes = new Map([
   ["SMALLSERIAL", "smallint"],

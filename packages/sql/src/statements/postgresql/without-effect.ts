@@ -1,9 +1,10 @@
 /** The statements of migrations that have no effect here. Each gives a notice, so that a schema can be run as it is. */
-import { readRestartNumber, readSequenceName, type SequenceRestart, sequenceReason } from "./sequences.ts";
+
 import type { TokenReader } from "../../parser/token-reader.ts";
 import type { SyntaxNode } from "../../parser/tree.ts";
 import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
 import { isAtStatementEnd } from "./parts.ts";
+import { readRestartNumber, readSequenceName, type SequenceRestart, sequenceReason } from "./sequences.ts";
 
 export interface StatementWithoutEffect extends SyntaxNode {
   readonly type: "without effect";
@@ -33,10 +34,18 @@ const unsupported = [
   ..."LISTEN,NOTIFY,LOCK,DECLARE,REVOKE,MERGE,CALL,PREPARE,CREATE TEMP,CREATE TEMPORARY".split(","),
   ..."VIEW,FUNCTION,PROCEDURE,AGGREGATE,DOMAIN,DATABASE".split(",").map((kind) => `ALTER ${kind}`),
   "DROP DATABASE",
-  ...["RECURSIVE VIEW", "AGGREGATE", "RULE", "FUNCTION", "PROCEDURE", "TRIGGER", "POLICY", "DOMAIN", "ROLE", "DATABASE"].flatMap((kind) => [
-    `CREATE ${kind}`,
-    `CREATE OR REPLACE ${kind}`,
-  ]),
+  ...[
+    "RECURSIVE VIEW",
+    "AGGREGATE",
+    "RULE",
+    "FUNCTION",
+    "PROCEDURE",
+    "TRIGGER",
+    "POLICY",
+    "DOMAIN",
+    "ROLE",
+    "DATABASE",
+  ].flatMap((kind) => [`CREATE ${kind}`, `CREATE OR REPLACE ${kind}`]),
 ];
 
 const statementWords: ReadonlySet<string> = new Set([
@@ -104,5 +113,6 @@ function reasonOfDumped(reader: TokenReader): string | undefined {
 
 /** After a forgotten semicolon, the next statement must not be skipped too. */
 export function skipStatement(reader: TokenReader, untilWord?: string): void {
-  while (!isAtStatementEnd(reader) && reader.wordAhead(0) !== untilWord && !statementWords.has(reader.wordAhead(0))) reader.advance();
+  while (!isAtStatementEnd(reader) && reader.wordAhead(0) !== untilWord && !statementWords.has(reader.wordAhead(0)))
+    reader.advance();
 }
