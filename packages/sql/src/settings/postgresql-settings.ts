@@ -68,6 +68,7 @@ export const postgresqlSettings: ReadonlyMap<string, PostgresqlSetting> = new Ma
     default_tablespace: anyText(""),
     default_text_search_config: only("pg_catalog.english", /^(?:pg_catalog\.)?english$/i),
     default_toast_compression: anyText("pglz"),
+    default_with_oids: only("off", /^(?:off|false)$/i),
     default_transaction_isolation: isolation,
     default_transaction_read_only: flag("off"),
     extra_float_digits: matching("1", "1, 2 or 3", /^[123]$/),

@@ -1,17 +1,20 @@
 /** Named types: `CREATE TYPE [IF NOT EXISTS] name AS type` and `DROP TYPE [IF EXISTS] name`. */
+
 import { type DataType, printDataType, readDataType } from "../parser/data-types.ts";
 import { printAsWritten, printIdentifier, readTextLiteral } from "../parser/names.ts";
 import { readPostgresqlType } from "../parser/postgresql-types.ts";
 import type { TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, TextLiteral, WithoutTextRange } from "../parser/tree.ts";
-import { refuseUnsupported } from "../postgresql/parser/words.ts";
-import { readCatalogueName } from "./postgresql/parts.ts";
+import { refuseUnsupported, takePhrase } from "../postgresql/parser/words.ts";
+import { noticesOfUnenforced } from "./postgresql/columns.ts";
+import { isAtStatementEnd, readCatalogueName, skipParentheses } from "./postgresql/parts.ts";
 
 export interface CreateType extends SyntaxNode {
   readonly type: "create type";
   readonly isIfNotExists: boolean;
   readonly name: Identifier;
   readonly dataType: DataType;
+  readonly notices?: readonly string[];
 }
 
 export interface DropType extends SyntaxNode {
@@ -33,6 +36,23 @@ export function readCreateType(reader: TokenReader): WithoutTextRange<CreateType
     name,
     dataType: reader.isPostgresql ? readPostgresqlType(reader) : readDataType(reader),
   };
+}
+
+/** Parses what follows CREATE DOMAIN. A domain is another name for its type. */
+export function readCreateDomain(reader: TokenReader): WithoutTextRange<CreateType> {
+  const name = readCatalogueName(reader);
+  reader.takeWord("AS");
+  const dataType = readPostgresqlType(reader);
+  const [, text] = reader.withText(() => {
+    while (!isAtStatementEnd(reader)) {
+      refuseUnsupported(reader, ["DEFAULT", "COLLATE"], " of a domain");
+      if (takePhrase(reader, "CONSTRAINT")) reader.readLabel();
+      if (reader.takeWord("CHECK")) skipParentheses(reader);
+      else if (!reader.takeWord("NOT", "NULL")) reader.expectWord("NULL");
+    }
+  });
+  const notices = noticesOfUnenforced(text === "" ? [] : [`${name.token} ${text}`]);
+  return { type: "create type", isIfNotExists: false, name, dataType, notices };
 }
 
 export function printCreateType({ isIfNotExists, name, dataType }: CreateType): string {

@@ -13,7 +13,7 @@ import { readAssertTopicOrSchema } from "./assert-existence.ts";
 import { readAlterSource, readDropSource } from "./change-source.ts";
 import { readCreateConnector, readDropConnector } from "./connectors.ts";
 import { readCreateSource } from "./create-source.ts";
-import { readAlterType, readCreateType, readDropType } from "./custom-types.ts";
+import { readAlterType, readCreateDomain, readCreateType, readDropType } from "./custom-types.ts";
 import { readDescribe } from "./describe.ts";
 import { readRunScript, readSpool } from "./files.ts";
 import { readInsert } from "./insert.ts";
@@ -135,6 +135,8 @@ function tryReadPostgresqlStatement(reader: TokenReader): WithoutTextRange<State
   if (control !== undefined) return control;
   if (reader.wordAhead(0) === "IMPORT") return inOwnDialect(reader, readImportSchema);
   if (reader.wordAhead(0) === "COPY") return readCopy(reader);
+  if (takePhrase(reader, "CREATE DOMAIN")) return inOwnDialect(reader, readCreateDomain);
+  if (takePhrase(reader, "DROP DOMAIN")) return readDropType(reader);
   if (takePhrase(reader, "DO")) return readGuardedStatement(reader.readBlock());
   if (takePhrase(reader, "REFRESH TABLE")) return readRefreshTable(reader);
   if (takePhrase(reader, "RESET")) return { type: "unset", name: readSettingName(reader) };

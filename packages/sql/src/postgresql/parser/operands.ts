@@ -23,6 +23,7 @@ export function readStandardOperand(reader: TokenReader): Expression {
   if (reader.symbolAhead(0) === "(" && !isAtLambda(reader)) return readParenthesised(reader);
   if (reader.symbolAhead(0)?.startsWith("$")) return readParameter(reader);
   if (word === "E" && reader.peek(1).kind === "text" && reader.peek(1).start === end) return readEscapedText(reader);
+  if (word === "N" && reader.peek(1).kind === "text" && reader.peek(1).start === end) return readNationalText(reader);
   if (!reader.isName("a value") && word !== "LEFT" && word !== "RIGHT") return readOperand(reader);
   if (reader.symbolAhead(1) === "(" && word !== "MAP" && word !== "STRUCT") return readCall(reader);
   if (callsWithoutParentheses.includes(word) || (reader.isPostgresql && sessionCalls.includes(word)))
@@ -46,6 +47,15 @@ function readParameter(reader: TokenReader): Expression {
   if (number < 1 || number > parametersMax) reader.refuse(`a parameter has a number from 1 to ${parametersMax}`);
   reader.advance();
   return operatorCall(`$${number}`, [], { start, end });
+}
+
+/** `N'…'` is a `char` in PostgreSQL, whose spaces at the end do not count. */
+function readNationalText(reader: TokenReader): Expression {
+  const { start } = reader.next;
+  reader.advance();
+  const { value } = reader.next;
+  reader.advance();
+  return { type: "text", value: value.replace(/(?<! ) +$/, ""), at: reader.since(start) };
 }
 
 function readParenthesised(reader: TokenReader): Expression {

@@ -37,7 +37,17 @@ test("expressions are valid as PostgreSQL prints them in a view", async () => {
     "'ab' OPERATOR(pg_catalog.~~) 'a_'",
     "'01:30:00'::interval minute = interval '90' minute",
     `json_extract_path_text('{"a": [7]}'::json, VARIADIC ARRAY['a'::text, '0'::text]) = '7'`,
+    "N'it''s ' = 'it''s'",
     "concat('a', NULL::unknown) = 'a'",
   ])
     assert.deepEqual((await queryFinalRows(service, `SELECT ${condition};`)).rows, [[true]], condition);
+});
+
+test("a domain is another name for its type, and names the constraints that are not enforced", async () => {
+  const text = "CREATE DOMAIN public.year AS integer CONSTRAINT recent CHECK (VALUE > 1900); CREATE DOMAIN n bigint;";
+  const notices = parseStatements(text, { dialect: "postgresql" }).map((each) => "notices" in each && each.notices);
+  assert.deepEqual(notices, [["Not enforced: year CONSTRAINT recent CHECK (VALUE > 1900)."], []]);
+  const service = openTestService();
+  runStatements(service, `SET 'samsa.sql.dialect' = 'postgresql'; ${text} ALTER DOMAIN n OWNER TO postgres;`);
+  assert.deepEqual((await queryFinalRows(service, "SELECT '2006'::public.year + 1;")).rows, [[2007]]);
 });

@@ -76,7 +76,7 @@ export function readRefreshTable(reader: TokenReader): WithoutTextRange<AlterTab
 
 /** Returns undefined for a change without an effect. */
 function readChange(reader: TokenReader, notices: string[]): TableChange | undefined {
-  refuseUnsupported(reader, ["RENAME TO", "ENABLE ROW LEVEL SECURITY", "SET SCHEMA"]);
+  refuseUnsupported(reader, ["RENAME TO", "ENABLE ROW LEVEL SECURITY", "SET SCHEMA", "ATTACH PARTITION"]);
   if (reader.takeWord("ADD")) return readAddition(reader, notices);
   const idle = ["DROP CONSTRAINT", "RENAME CONSTRAINT", "OWNER TO", "DISABLE ROW LEVEL SECURITY"].find((phrase) =>
     takePhrase(reader, phrase),

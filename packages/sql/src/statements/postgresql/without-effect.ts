@@ -34,18 +34,9 @@ const unsupported = [
   ..."LISTEN,NOTIFY,LOCK,DECLARE,REVOKE,MERGE,CALL,PREPARE,CREATE TEMP,CREATE TEMPORARY".split(","),
   ..."VIEW,FUNCTION,PROCEDURE,AGGREGATE,DOMAIN,DATABASE".split(",").map((kind) => `ALTER ${kind}`),
   "DROP DATABASE",
-  ...[
-    "RECURSIVE VIEW",
-    "AGGREGATE",
-    "RULE",
-    "FUNCTION",
-    "PROCEDURE",
-    "TRIGGER",
-    "POLICY",
-    "DOMAIN",
-    "ROLE",
-    "DATABASE",
-  ].flatMap((kind) => [`CREATE ${kind}`, `CREATE OR REPLACE ${kind}`]),
+  ...["RECURSIVE VIEW", "AGGREGATE", "RULE", "FUNCTION", "PROCEDURE", "TRIGGER", "POLICY", "ROLE", "DATABASE"].flatMap(
+    (kind) => [`CREATE ${kind}`, `CREATE OR REPLACE ${kind}`],
+  ),
 ];
 
 const statementWords: ReadonlySet<string> = new Set([
@@ -90,7 +81,7 @@ function readAlterSequence(reader: TokenReader): SequenceRestart | undefined {
 }
 
 /** Statements of a dump that their first words do not tell. In the patterns, `x` is a quoted name or a text. */
-const alteration = String.raw`^ALTER (?:TABLE|(?:MATERIALIZED )?VIEW|TYPE|SCHEMA) (?:ONLY )?(?:\S+ \. )?\S+`;
+const alteration = String.raw`^ALTER (?:TABLE|(?:MATERIALIZED )?VIEW|TYPE|DOMAIN|SCHEMA) (?:ONLY )?(?:\S+ \. )?\S+`;
 const dumpedForms: readonly (readonly [RegExp, string])[] = [
   [new RegExp(String.raw`${alteration} OWNER TO \S+ ;`), "objects have no owner"],
   [
