@@ -14,13 +14,13 @@ export function sequenceOf({ name }: DataSource, column: ColumnDefinition): stri
   return column.sequence ?? `${defaultSpelling(name)}_${defaultSpelling(column.name.name)}_seq`;
 }
 
-/** Returns a statement for each column of the sequence. 0.10 can replay this form, and ignores its options. */
+/** Returns a statement for each column of the sequence. 0.10 can replay it, but would refuse RESTART WITH. */
 export function restartStatementsOf(
   { sequence, restartNumber }: SequenceRestart,
   { sources }: Catalogue,
 ): AlterTable[] {
   if (!isSerialNumber(restartNumber ?? 1)) return [];
-  const restart = restartNumber === undefined ? "RESTART" : `RESTART WITH ${restartNumber}`;
+  const restart = restartNumber === undefined ? "RESTART" : `RESTART ${restartNumber}`;
   return [...sources.values()].flatMap((source) =>
     (source.declaration?.columns ?? []).flatMap((column) => {
       if (sequenceOf(source, column) !== sequence) return [];

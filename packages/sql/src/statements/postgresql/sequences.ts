@@ -34,6 +34,7 @@ export function readRestartNumber(reader: TokenReader): number | undefined {
 }
 
 function readNumber(reader: TokenReader): number {
+  reader.takeSymbol("+");
   const sign = reader.takeSymbol("-") ? -1 : 1;
   if (reader.next.kind !== "number") reader.fail("a number");
   const { value } = reader.next;
