@@ -43,6 +43,8 @@ export interface GroupMember extends PacedRun<GroupCut> {
 interface Reads {
   readonly steps: readonly ViewProgress[];
   readonly nodes: readonly (readonly RangeNode<GroupMember>[])[];
+  /** Those of a view are removed when a step touches any of its ranges. */
+  readonly lookups: (string | undefined)[];
 }
 
 const groups = new WeakMap<TrackedView, Set<QueryGroup>>();
@@ -112,12 +114,21 @@ export class QueryGroup {
       for (const id of set.indexes) indexes.add(id);
       return ranges.replace(member, before?.[at] ?? [], set.ranges);
     });
-    this.#members.set(member, { steps, nodes });
-    for (let next = start.next; next !== undefined; next = next.cut.next) {
-      const { changes, cut } = next;
-      if (changes.some((each, at) => isBefore(steps, cut.steps, at) && touches(each, sets[at] as ReadSet))) return true;
-    }
-    return false;
+    const areTouched = sets.map((set, at) => {
+      for (let next = start.next; next !== undefined; next = next.cut.next)
+        if (isBefore(steps, next.cut.steps, at) && touches(next.changes[at] as ViewChanges, set)) return true;
+      return false;
+    });
+    const lookups = sets.map((set, at) => (areTouched[at] ? undefined : set.lookups));
+    this.#members.set(member, { steps, nodes, lookups });
+    return areTouched.includes(true);
+  }
+
+  /** Returns what a member's last run has looked up in a view, if that is known to be the same at these steps. */
+  lookupsOf(member: GroupMember, steps: readonly ViewProgress[], at: number): string | undefined {
+    const [reads, { cut }] = [this.#members.get(member), this];
+    if (reads === undefined || cut === undefined) return undefined;
+    return isAtOrAfter(steps, reads.steps) && !isBefore(cut.steps, steps, at) ? reads.lookups[at] : undefined;
   }
 
   /** No step of a view goes back from one epoch to the next, so their sum orders the states on all servers. */
@@ -180,16 +191,20 @@ export class QueryGroup {
     const touched = new Set<GroupMember>();
     for (const [at, { ranges, indexes }] of this.#read.entries()) {
       const own = changes[at] as ViewChanges;
+      const touch = (member: GroupMember, reads: Reads): void => {
+        reads.lookups[at] = undefined;
+        touched.add(member);
+      };
       const collect = (member: GroupMember): void => {
         const reads = this.#members.get(member);
-        if (reads !== undefined && isBefore(reads.steps, steps, at)) touched.add(member);
+        if (reads !== undefined && isBefore(reads.steps, steps, at)) touch(member, reads);
       };
       if (own === "none") continue;
       // A dropped index has no changed keys.
       const lost = own === "unknown" ? [] : [...indexes].filter((id) => !own.indexes.includes(id));
       if (own !== "unknown" && lost.length === 0) ranges.visit(own.keys, collect);
       else if (own === "unknown") for (const member of this.#members.keys()) collect(member);
-      else for (const [member, reads] of this.#members) if (reads !== undefined) touched.add(member);
+      else for (const [member, reads] of this.#members) if (reads !== undefined) touch(member, reads);
       for (const id of lost) indexes.delete(id);
     }
     for (const member of touched) member.touch();

@@ -9,6 +9,7 @@ import { type KeyRange, mergeRanges } from "../storage/key-ranges.ts";
 import type { StoreEntry } from "../storage/operator-store.ts";
 import { afterAllKeys } from "../storage/sort-keys.ts";
 import type { RangeRequest } from "../views/task/result-snapshot.ts";
+import { isLookup, KeptLookups } from "./kept-lookups.ts";
 import type { RunMeter } from "./run-meter.ts";
 
 /** What a run has read of one view or table. */
@@ -17,6 +18,8 @@ export interface ReadSet {
   readonly ranges: readonly KeyRange[];
   /** The ids of the indexes among them. */
   readonly indexes: readonly number[];
+  /** The entries of some of the ranges, as `KeptLookups` encodes them. */
+  readonly lookups?: string | undefined;
 }
 
 type Batches = ReturnType<StoreReader["read"]>;
@@ -32,6 +35,7 @@ export interface SourceReads {
   /** Undefined if its rows came from its topic. */
   readonly store: StoreReader | undefined;
   readonly reads: RecordedRead[];
+  lookups?: KeptLookups;
   count: number;
 }
 
@@ -64,9 +68,12 @@ export class ReadRecorder {
   readonly sources: Map<string, SourceReads> = new Map();
   readonly reader: ScanReader;
   readonly #meter: RunMeter;
+  readonly #earlierLookupsOf: (source: DataSource) => string | undefined;
 
-  constructor(read: ScanReader, meter: RunMeter) {
+  /** `earlierLookupsOf` returns those of the last run, if they are still valid at the steps of this one. */
+  constructor(read: ScanReader, meter: RunMeter, earlierLookupsOf: (source: DataSource) => string | undefined) {
     this.#meter = meter;
+    this.#earlierLookupsOf = earlierLookupsOf;
     const readsOf = (source: DataSource): SourceReads => {
       const own = this.sources.get(source.name) ?? { source, store: read.storeOf?.(source), reads: [], count: 0 };
       this.sources.set(source.name, own);
@@ -82,7 +89,7 @@ export class ReadRecorder {
             indexes: store.indexes,
             prefetch: store.prefetch,
             rowOf: store.rowOf,
-            read: (request) => this.#record(own, request, store.read(request)),
+            read: (request) => this.#record(own, request, this.#read(own, store, request)),
           }
         );
       },
@@ -90,11 +97,19 @@ export class ReadRecorder {
   }
 
   readSetOf(name: string): ReadSet {
-    const reads = this.sources.get(name)?.reads ?? [];
+    const { reads = [], lookups } = this.sources.get(name) ?? {};
     return {
+      lookups: lookups?.encode(),
       ranges: mergeRanges(reads.flatMap(rangesOf)),
       indexes: [...new Set(reads.flatMap(({ request }) => request.index ?? []))],
     };
+  }
+
+  /** Another server gets all ranges in one request, and only a store on this one is synchronous. */
+  #read(own: SourceReads, store: StoreReader, request: RangeRequest): Batches {
+    if (store.prefetch !== undefined || !isLookup(request)) return store.read(request);
+    own.lookups ??= new KeptLookups(this.#earlierLookupsOf(own.source));
+    return own.lookups.read(request, (part) => store.read(part) as Iterable<readonly StoreEntry[]>);
   }
 
   #record(own: SourceReads, request: RangeRequest, batches: Batches): Batches {

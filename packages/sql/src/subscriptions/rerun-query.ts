@@ -172,7 +172,13 @@ export class RerunQuery implements GroupMember {
     this.#running = running;
     try {
       const batches = withScanReader(select, options, (plan, read) => {
-        run.recorder = new ReadRecorder(read, meter);
+        run.recorder = new ReadRecorder(read, meter, ({ name }) =>
+          this.#group.lookupsOf(
+            this,
+            run.steps,
+            this.#plan.scanned.findIndex((each) => each.name === name),
+          ),
+        );
         return pullBatches(plan, run.recorder.reader, options);
       });
       for await (const batch of batches) {
@@ -214,9 +220,8 @@ export class RerunQuery implements GroupMember {
     const rows = before && haveSameItems(before.result.rows, found) ? before.result.rows : found;
     this.#memory?.close();
     this.#memory = this.#options.queryMemory.openAccount();
-    this.#memory.add(
-      rows.reduce((sum, row) => sum + bytesOfRow(row), rangeBytes * sets.flatMap(({ ranges }) => ranges).length),
-    );
+    this.#memory.add(rows.reduce((sum, row) => sum + bytesOfRow(row), 0));
+    for (const { ranges, lookups = "" } of sets) this.#memory.add(rangeBytes * ranges.length + lookups.length);
     const isTouched = group.watch(this, sets, steps, cut);
     const progress = group.progressAt(steps);
     // A step can arrive before its epoch does.

@@ -1,5 +1,6 @@
 /** For suites that compare SQL with other programs: statements without a broker. */
 
+export { LsmStore } from "../storage/lsm/lsm-store.ts";
 export { valueToJson } from "../values/json-text.ts";
 export { formatSqlValue } from "../values/value-text.ts";
 export { evaluateStandard, sampleColumns } from "./evaluate-standard.ts";

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { LsmStore } from "@samsa/sql/testing";
 import { StreamsNode } from "../streams/streams-node.ts";
 import { TableServers } from "./table-servers.ts";
 
@@ -100,6 +101,29 @@ for (const [count, host] of [
           rows,
         );
     }));
+
+test("a run looks up only the new keys of a join, unless a step has touched that table", (t) =>
+  Tracker.play(async (tracker) => {
+    await tracker.change(`CREATE TABLE comments (id int PRIMARY KEY, issue int) WITH (STORED = true);
+      CREATE INDEX ON comments (issue);
+      INSERT INTO issues SELECT n, 1, n FROM generate_series(1, 40) n;
+      INSERT INTO comments SELECT n, 2 * n FROM generate_series(1, 20) n;`);
+    const states = tracker.follow([
+      `SELECT sum((SELECT count(*) FROM comments c WHERE c.issue = i.id))::int
+      FROM (SELECT * FROM issues WHERE project = 1 ORDER BY modified DESC LIMIT 30) i`,
+    ]);
+    await tracker.until(states, "[15]");
+    const { mock } = t.mock.method(LsmStore.prototype, "take");
+    await tracker.change("UPDATE issues SET modified = 100 WHERE id = 2;");
+    await tracker.until(states, "[16]");
+    assert(mock.callCount() < 15, `${mock.callCount()} ranges`);
+    await tracker.change("INSERT INTO comments VALUES (100, 31); UPDATE issues SET modified = 101 WHERE id = 35;");
+    await tracker.until(states, "[17]");
+    // The query does not watch the comments of an issue that has left.
+    await tracker.change("INSERT INTO comments VALUES (101, 11), (102, 11);");
+    await tracker.change("UPDATE issues SET modified = 102 WHERE id = 11;");
+    await tracker.until(states, "[18]");
+  }));
 
 test("once a membership is deleted, its user gets no row of a later transaction, also while the members' view is paused", () =>
   Tracker.play(async (tracker) => {
