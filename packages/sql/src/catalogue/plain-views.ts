@@ -15,7 +15,7 @@ import type { PersistentQuery } from "./persistent-query.ts";
 
 type ContextOf = (catalogue: Catalogue) => PlanContext;
 
-export function plainViewsOf(query: PersistentQuery | undefined): readonly PlainView[] {
+function plainViewsOf(query: PersistentQuery | undefined): readonly PlainView[] {
   return query !== undefined && "relation" in query.plan ? query.plan.plainViews : [];
 }
 
