@@ -1,5 +1,6 @@
 /** Runs INSERT, UPDATE or DELETE over rows in memory, without waiting. */
 
+import { createSimulation } from "@samsa/env/simulated";
 import { pickColumns } from "../dataflow/operators/operator.ts";
 import { fieldsOfRow } from "../postgresql/binding/row-expressions.ts";
 import { QueryMemory } from "../reads/query-memory.ts";
@@ -28,8 +29,9 @@ export function runWrite({ source, run }: PlannedWrite, rowsOf: RowsOf): Written
 }
 
 function selectRows({ root, isAppendOnly, fields, order }: PlannedStandardSelect, rowsOf: RowsOf): Row[] {
-  const context = { log: createStatementLog(undefined), memory: new QueryMemory().openAccount() };
-  // Only its own flush needs a clock and a signal.
+  const { clock } = createSimulation({ seed: 1 }).world("sql");
+  const context = { clock, log: createStatementLog(undefined), memory: new QueryMemory().openAccount() };
+  // Only its own flush needs a signal.
   const local = new LocalCircuit(root, isAppendOnly, context as LocalQueryContext);
   for (const [step, emit] of local.circuit.inlets)
     if (step.type === "scan") for (const row of rowsOf(step.source)) emit(pickColumns(row, step.columns), 1);
