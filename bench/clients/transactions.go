@@ -30,6 +30,9 @@ var (
 	background = context.Background()
 )
 
+// That of the Java client. With its defaults, franz-go can pause for five seconds after a refused record.
+const backoff = 100 * time.Millisecond
+
 func check(err error) {
 	if err != nil {
 		log.Fatal(err)
@@ -76,7 +79,7 @@ func (p *producer) commitOffset() {
 			check(err)
 			return
 		}
-		time.Sleep(100 * time.Millisecond)
+		time.Sleep(backoff)
 	}
 }
 
@@ -89,7 +92,8 @@ func main() {
 		done.Go(func() {
 			name := fmt.Sprint("producer-", index)
 			client, err := kgo.NewClient(kgo.SeedBrokers(strings.Split(*bootstrap, ",")...), kgo.TransactionalID(name),
-				kgo.ProducerLinger(0), kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.MaxVersions(versions()))
+				kgo.ProducerLinger(0), kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.MaxVersions(versions()),
+				kgo.MetadataMinAge(backoff), kgo.RetryBackoffFn(func(int) time.Duration { return backoff }))
 			check(err)
 			defer client.Close()
 			p := producer{client: client, name: name, topics: strings.Split(*topics, ",")}
