@@ -63,7 +63,7 @@ test("a migration in UTF-16 creates a compacted topic, and files and commands ru
     ),
     /"value":"compact"/,
   );
-  await assert.rejects(psql("-c", 'ALTER TABLE "Item" DROP COLUMN note'), /has records/);
+  await assert.rejects(psql("-c", 'ALTER TABLE "Item" ALTER COLUMN note TYPE int'), /a value may not fit/);
   await assert.rejects(psql("-c", "SET samsa.sql.dialect = postgres"), /not 'postgres'/);
   await kafka.producer().send("taken", { value: "1" });
   await assert.rejects(psql("-c", "CREATE TABLE taken (id int)"), /topic taken exists/);

@@ -4,24 +4,34 @@ import type { ColumnDefinition } from "../parser/columns.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { matchingName } from "../postgresql/binding/scope.ts";
-import { columnsWithRole, type DataSource, isGeneratedKey, readOnlyReason, type ViewIndex } from "../sources/source.ts";
+import {
+  columnsWithRole,
+  type DataSource,
+  isGeneratedKey,
+  readOnlyReason,
+  type SourceColumn,
+  type ViewIndex,
+} from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import { type CreateSource, hasStoredProperty } from "../statements/create-source.ts";
 import type { AlterTable, TableChange } from "../statements/postgresql/alter-table.ts";
 import { withKeyOrder, withPrimaryKey } from "../statements/postgresql/columns.ts";
-import type { StatementOutcome } from "./apply-statement.ts";
+import type { ApplyStatementOptions, StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, findSource, queriesUsingSource, tryFindSource, withMapEntry } from "./catalogue.ts";
 import { alterSource } from "./change-source.ts";
 import { followsDatabase, withFormerColumns } from "./database-columns.ts";
 import { type DefaultFormats, defineSource } from "./define-source.ts";
+import { migrateTable } from "./migrate-table.ts";
 import { refreshTable, withStorageProperties } from "./stored-tables.ts";
+import { isWiderKey } from "./wider-types.ts";
 
 export function alterTable(
   statement: AlterTable,
   catalogue: Catalogue,
   context: PlanContext,
-  formats: DefaultFormats,
+  options: Pick<ApplyStatementOptions, "formats" | "hasRecords">,
 ): StatementOutcome {
+  const { formats } = options;
   const { name, kind, changes } = statement;
   if (statement.isIfExists && !tryFindSource(name, catalogue))
     return { catalogue, message: `${name.token} does not exist.` };
@@ -30,7 +40,7 @@ export function alterTable(
   if (statement.isRefresh) return refreshTable(old, statement, catalogue);
   if (statement.properties !== undefined) {
     const { properties, ...others } = statement;
-    return alterTable(others, withStorageProperties(old, properties, name, catalogue), context, formats);
+    return alterTable(others, withStorageProperties(old, properties, name, catalogue), context, options);
   }
   if (changes.length === 0) return { catalogue, message };
   if (old.isReadOnly)
@@ -66,9 +76,20 @@ export function alterTable(
     return { catalogue: { ...catalogue, sources }, message, rekeyedTable: old };
   }
   const changesRecords = changes.some(changesMeaningOfRecords);
-  const keyOf = (each: DataSource): string =>
-    JSON.stringify(columnsWithRole(each, "key").map((key) => [key.name, key.type]));
-  if (changesRecords && !(isFollowing && keyOf(source) === keyOf(old))) requireUnused(old, catalogue, name);
+  const warnings = changes.flatMap(noticesOfChange);
+  const { readers, writers } = queriesUsingSource(old, catalogue);
+  const hasOnlyViews = writers.length === 0 && readers.every(({ plan }) => "relation" in plan);
+  if (
+    changesRecords &&
+    old.ownsTopic &&
+    hasJsonFields(old) &&
+    hasOnlyViews &&
+    (options.hasRecords || readers.length > 0)
+  ) {
+    const outcome = migrateTable(statement, old, source, catalogue, context);
+    if (outcome !== undefined) return { ...outcome, warnings: [...warnings, ...(outcome.warnings ?? [])] };
+  }
+  if (changesRecords && !(isFollowing && keepsKey(source, old))) requireUnused(old, catalogue, name);
   const stored = old.stored && { ...old.stored, indexes: withRenamedColumns(old.stored.indexes, changes) };
   return {
     catalogue: {
@@ -76,17 +97,26 @@ export function alterTable(
       sources: withMapEntry(catalogue.sources, old.name, { ...source, ...(stored && { stored }) }),
     },
     message,
-    warnings: changes.flatMap(noticesOfChange),
+    warnings,
     ...(changesRecords && old.ownsTopic && { emptyTopic: old.topic }),
   };
 }
 
+function keepsKey(source: DataSource, old: DataSource): boolean {
+  const [next, before] = [columnsWithRole(source, "key"), columnsWithRole(old, "key")];
+  const keeps = ({ name, type }: SourceColumn, other: SourceColumn | undefined): boolean =>
+    other?.name === name &&
+    (JSON.stringify(other.type) === JSON.stringify(type) || (old.kind === "TABLE" && isWiderKey(other.type, type)));
+  return next.length === before.length && before.every((column, at) => keeps(column, next[at]));
+}
+
+const hasJsonFields = ({ keyFormat, valueFormat }: DataSource): boolean =>
+  keyFormat.name === "JSON" && valueFormat.name === "JSON" && valueFormat.isWrapped !== false;
+
 /** Only in JSON do the records with the new key also fit the old definition. */
 function addsFirstKey(changes: readonly TableChange[], old: DataSource): boolean {
-  const isJson =
-    old.keyFormat.name === "JSON" && old.valueFormat.name === "JSON" && old.valueFormat.isWrapped !== false;
   const lacksKey = old.columns.some(({ name }) => isGeneratedKey(old, name));
-  return isJson && lacksKey && changes.length === 1 && changes[0]?.type === "key";
+  return hasJsonFields(old) && lacksKey && changes.length === 1 && changes[0]?.type === "key";
 }
 
 /** Errors get the position of `node`, because the declaration is from an earlier text. */

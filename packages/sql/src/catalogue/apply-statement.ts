@@ -38,6 +38,7 @@ import { createView } from "./create-view.ts";
 import type { DefaultFormats } from "./define-source.ts";
 import { planInsert } from "./derive-source.ts";
 import { createIndex, dropIndex } from "./indexes.ts";
+import { withKeptFields } from "./migrate-table.ts";
 import { createPersistentQuery } from "./new-query.ts";
 import type { HistoryStart, StartOffsets } from "./persistent-query.ts";
 import { createPlainView, dropWithViews, withValidPlainViews } from "./plain-views.ts";
@@ -81,6 +82,8 @@ export interface ApplyStatementOptions {
   readonly keepsStages?: boolean | undefined;
   /** A view has the functions of 0.10. Computed columns always do, because views read them. */
   readonly keepsFunctions?: boolean | undefined;
+  /** The topic of an altered table has records, which must keep their meaning. */
+  readonly hasRecords?: boolean | undefined;
   /** A view keeps the key that it has among these, if that is still unique. */
   readonly formerSources?: Catalogue["sources"];
 }
@@ -97,6 +100,8 @@ export interface StatementOutcome {
   readonly newTopic?: string;
   /** The change would give the records of this topic another meaning, so it must have none. */
   readonly emptyTopic?: string;
+  /** The columns of this topic's table change, and its records stay valid. */
+  readonly migratedTopic?: string;
   /** The new copy of a table may lack rows that the former one has. */
   readonly allowsRowLoss?: boolean;
   /** The table before it got its PRIMARY KEY. Its records need that key before the statement is logged. */
@@ -174,7 +179,8 @@ export function applyStatement(
       `The view ${spelling(statement.name).written} already exists.`,
       "duplicate_table",
     );
-  const outcome = withTableCopies(applyByType(statement, catalogue, options), catalogue, statement, options);
+  const changed = withKeptFields(applyByType(statement, catalogue, options), catalogue);
+  const outcome = withTableCopies(changed, catalogue, statement, options);
   requireReadColumns(outcome.catalogue, statement);
   return withValidPlainViews(outcome, catalogue, statement, (each) => contextOfPlainViews(each, options));
 }
@@ -213,7 +219,7 @@ function applyByType(
     case "alter source":
       return alterSource(statement, catalogue, context);
     case "alter table":
-      return alterTable(statement, catalogue, context, options.formats);
+      return alterTable(statement, catalogue, context, options);
     case "create index":
       return createIndex(statement, catalogue, options.number);
     case "drop index":

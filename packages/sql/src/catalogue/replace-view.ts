@@ -12,7 +12,7 @@ import { type Catalogue, findSource, withMapEntry, withoutMapEntry } from "./cat
 import { createView, isStoredProperty } from "./create-view.ts";
 import { canHaveIndex } from "./indexes.ts";
 import { hasCorrections, type PersistentQuery, type ViewLineage, type ViewReplacement } from "./persistent-query.ts";
-import { requireNoCycle, requireSameKey } from "./replacement-checks.ts";
+import { findReusedName, requireNoCycle, requireSameKey } from "./replacement-checks.ts";
 import { isCompressionProperty } from "./view-compression.ts";
 import { allowsHistoryLoss, hasSameQuery, storedDefinitionOf, withoutReplacing } from "./view-definition.ts";
 import { declaredTasksOf, isTasksProperty, withDefaultTasks } from "./view-tasks.ts";
@@ -89,6 +89,12 @@ function addSameVersion(name: string, catalogue: Catalogue, replacing: Replacing
   const { version, properties } = next;
   const create = storedDefinitionOf(next);
   const shown = spelledLike(replacing.node, name);
+  const reused = findReusedName(next, [...catalogue.sources.values()]);
+  if (reused !== undefined)
+    throw new StatementError(
+      replacing.node,
+      `${shown} cannot be refreshed, because ${reused} is another column by now. Use CREATE OR REPLACE.`,
+    );
   try {
     const outcome = addVersion(
       { ...create, properties: create.properties.filter((property) => !isTasksProperty(property)) },

@@ -4,9 +4,9 @@ import type { SyntaxNode } from "../parser/tree.ts";
 import type { PlanStep } from "../planning/steps.ts";
 import { columnsWithRole, type DataSource } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
-import { isUndetermined } from "../values/postgresql-types.ts";
-import { isSameType, type SqlType } from "../values/sql-type.ts";
+import { isSameType } from "../values/sql-type.ts";
 import { sourcesReadByStep } from "./new-query.ts";
+import { hasAllValuesOf, isWiderKey } from "./wider-types.ts";
 
 /** `mayWiden`: no query writes the topic, so its producer may have wider values by now. */
 export function checkReplacedSource(
@@ -33,7 +33,8 @@ export function checkReplacedSource(
     for (const [index, column] of before.entries()) {
       const other = columns[index];
       const fits = mayWiden && part === "value" ? hasAllValuesOf : isSameType;
-      if (other === undefined || other.name !== column.name || !fits(other.type, column.type))
+      const widensKey = followsDatabase && old.kind === "TABLE" && isWiderKey(other?.type ?? column.type, column.type);
+      if (other === undefined || other.name !== column.name || !(widensKey || fits(other.type, column.type)))
         throw new StatementError(
           node,
           `Column ${column.name} of ${old.name} cannot be changed or moved. Add new columns at the end.`,
@@ -42,18 +43,6 @@ export function checkReplacedSource(
     if (part === "key" && columns.length > before.length)
       throw new StatementError(node, `The key of ${old.name} cannot be changed.`);
   }
-}
-
-const integerDigits: Partial<Record<SqlType["kind"], number>> = { INT: 10, BIGINT: 19 };
-
-export function hasAllValuesOf(next: SqlType, old: SqlType): boolean {
-  if (isUndetermined(old)) return true;
-  if (next.kind === "ARRAY" && old.kind === "ARRAY") return hasAllValuesOf(next.items, old.items);
-  if (next.kind !== "DECIMAL")
-    return isSameType(next, old) || (old.kind === "INT" && ["BIGINT", "DOUBLE"].includes(next.kind));
-  const { precision = Infinity, scale } =
-    old.kind === "DECIMAL" ? old : { precision: integerDigits[old.kind], scale: 0 };
-  return next.scale >= scale && next.precision - next.scale >= precision - scale;
 }
 
 /** Throws StatementError if the new query cannot use the state of the old one. */

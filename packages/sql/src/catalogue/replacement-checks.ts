@@ -2,6 +2,7 @@
 
 import { buildViewDataflow } from "../dataflow/build-dataflow.ts";
 import { allSteps } from "../dataflow/steps.ts";
+import { fieldNameOf } from "../formats/row-format.ts";
 import { defaultSpelling } from "../parser/names.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
 import { relationOfSource } from "../planning/read-source.ts";
@@ -62,7 +63,7 @@ export function requireReadColumns(catalogue: Catalogue, node: SyntaxNode): void
   }
 }
 
-type ReadColumn = Pick<SourceColumn, "name" | "type">;
+type ReadColumn = Pick<SourceColumn, "name" | "type" | "field">;
 
 /** The columns that the query reads, and that this version of its source lacks or keeps with another type. */
 export function changedColumnsOf(
@@ -81,6 +82,7 @@ export function changedColumnsOf(
  * keeps the earlier type, because its next version could lose history.
  */
 export function readsEarlierType(old: PersistentQuery, next: PersistentQuery): boolean {
+  if (findReusedName(old, sourcesReadByPlan(next.plan)) !== undefined) return true;
   if (sourcesReadByPlan(old.plan).some(({ kind }) => kind === "STREAM")) return false;
   return old.reads.some((source) => {
     const types = new Map(columnsReadBy(next, source).map(({ name, type }) => [name, type]));
@@ -90,10 +92,23 @@ export function readsEarlierType(old: PersistentQuery, next: PersistentQuery): b
   });
 }
 
-/** Returns the results of the queries that read the column. */
+/** Finds a column that the query reads, and whose name another column has by now. */
+export function findReusedName(query: PersistentQuery, sources: readonly DataSource[]): string | undefined {
+  for (const source of sources.filter(({ droppedFields }) => droppedFields !== undefined))
+    for (const read of columnsReadBy(query, source.name))
+      if (source.columns.some((each) => each.name === read.name && fieldNameOf(each) !== fieldNameOf(read)))
+        return `${defaultSpelling(source.name)}.${defaultSpelling(read.name)}`;
+  return undefined;
+}
+
+export const earlierTypeNotice = (column: string, from: string, to: string, readers: readonly string[]): string =>
+  `${column} is ${to} now. These read it as ${from} until they are refreshed or replaced: ${readers.join(", ")}.`;
+
+/** Returns the results of the queries that read the column, also under an earlier name. */
 export function readersOfColumn(source: DataSource, column: string, catalogue: Catalogue): string[] {
+  const field = fieldNameOf(source.columns.find(({ name }) => name === column) ?? { name: column });
   return queriesUsingSource(source, catalogue)
-    .readers.filter((reader) => columnsReadBy(reader, source.name).some(({ name }) => name === column))
+    .readers.filter((reader) => columnsReadBy(reader, source.name).some((each) => fieldNameOf(each) === field))
     .map(({ into }) => into);
 }
 
@@ -103,6 +118,8 @@ function columnsReadBy({ plan }: PersistentQuery, name: string): readonly ReadCo
   return allSteps(buildViewDataflow(plan, 1).root).flatMap((step) => {
     if (step.type !== "scan" || step.source.name !== name) return [];
     const read = [...step.columns, ...(step.key ?? [])];
-    return relationOfSource(step.source, name).columns.filter((_, index) => read.includes(index));
+    return relationOfSource(step.source, name)
+      .columns.filter((_, index) => read.includes(index))
+      .map((column) => step.source.columns.find((each) => each.name === column.name) ?? column);
   });
 }

@@ -3,6 +3,7 @@
  * columns, so a table gets a new one when its records are decoded in another way.
  */
 
+import { fieldNameOf } from "../formats/row-format.ts";
 import { defaultSpelling, spelledLike } from "../parser/names.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty } from "../parser/tree.ts";
 import { isPostgresql, postgresqlVersion } from "../settings/statement-version.ts";
@@ -22,6 +23,7 @@ import type { ApplyStatementOptions, CatalogueStatement, StatementOutcome } from
 import { type Catalogue, withMapEntry } from "./catalogue.ts";
 import { canHaveIndex } from "./indexes.ts";
 import { allowsHistoryLoss } from "./view-definition.ts";
+import { isInteger, isText } from "./wider-types.ts";
 
 const storageProperties = ["STORED", "STORED_SET"];
 const defaultSet = "DEFAULT";
@@ -172,14 +174,24 @@ function identityOf(source: DataSource): string {
   return JSON.stringify([
     source.topic,
     source.envelope,
-    columnsWithRole(source, "key").map((key) => [key.name, key.type]),
-    declaredKeyOf(source),
+    // A wider key has the same values in the same order.
+    columnsWithRole(source, "key").map((key) => [
+      fieldNameOf(key),
+      isInteger(key.type) ? "integer" : isText(key.type) ? "text" : key.type,
+    ]),
+    declaredKeyOf(source).map((name) => columnsWithRole(source, "key").findIndex((key) => key.name === name)),
   ]);
 }
 
 function decodingOf({ columns, declaration, keyFormat, valueFormat, formerColumns = new Map() }: DataSource): string {
   return JSON.stringify([
-    columns.map(({ name, type, role }, index) => [name, type, role, declaration?.columns[index]?.computed?.text]),
+    columns.map(({ name, type, role, field }, index) => [
+      name,
+      type,
+      role,
+      field,
+      declaration?.columns[index]?.computed?.text,
+    ]),
     [keyFormat, valueFormat].map(({ name, delimiter, isWrapped, nullable }) => [name, delimiter, isWrapped, nullable]),
     [...formerColumns],
   ]);

@@ -38,6 +38,8 @@ export class ServiceEpochs {
   readonly boundaries: SourceBoundaries;
   /** By topic, the connectors from which the catalogue's tables were imported. */
   importedFrom: ReadonlyMap<string, string> = new Map();
+  /** Those of the catalogue. A running query has them as they were when it was planned. */
+  sources: ReadonlyMap<string, DataSource> = new Map();
   /** A commit of SQL's writes takes a turn, so that no sample of this server falls between its markers. */
   readonly sampling: Turns = new Turns();
   readonly pacing: EpochPacing;

@@ -265,6 +265,7 @@ export class TrackedView implements CutSource {
         ...this.graph.view,
         format: format && { ...format, rowBytesMax },
         cuts: this,
+        currentTable: () => this.#epochs.sources.get(this.running.target.name),
         readTurns: this.#epochs.readTurns,
         // A table keeps its bad values by column, and must not abort the transaction of its set when it closes.
         ...(!this.#isTable && { guard: this.running.watch?.migrations, closing: this.running.closing }),

@@ -34,7 +34,11 @@ export function createRowFormat(
   const wraps = hasWrappedColumns(settings, columns, part);
   switch (settings.name) {
     case "JSON":
-      return jsonFormatWithTypeChanges(columns, wraps, options);
+      return jsonFormatWithTypeChanges(
+        columns.map((column) => (column.field ? { name: column.field.name, type: column.type } : column)),
+        wraps,
+        options,
+      );
     case "DELIMITED":
       return delimitedFormat(columns, settings.delimiter, options);
     case "KAFKA":

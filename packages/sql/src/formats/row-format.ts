@@ -11,7 +11,11 @@ import type { FieldMismatchOptions } from "./typed/unread-fields.ts";
 export interface FormatColumn {
   readonly name: string;
   readonly type: SqlType;
+  /** Set if its field in JSON has another name, as after RENAME COLUMN. */
+  readonly field?: { readonly name: string; readonly written: string } | undefined;
 }
+
+export const fieldNameOf = ({ name, field }: Pick<FormatColumn, "name" | "field">): string => field?.name ?? name;
 
 export interface RowFormat {
   /**

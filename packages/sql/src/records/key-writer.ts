@@ -1,7 +1,7 @@
 /** Serializes keys, and converts them between formats. */
 import { toBufferView } from "@samsa/values";
 import { createRowFormat, formatHasSchema } from "../formats/create-format.ts";
-import type { FormatReadOptions, FormatSettings } from "../formats/row-format.ts";
+import { type FormatReadOptions, type FormatSettings, fieldNameOf } from "../formats/row-format.ts";
 import { identityConversion } from "../values/casts.ts";
 import { lossyInsertWarnings } from "../values/insert-losses.ts";
 import { haveSameJson } from "../values/postgresql-types.ts";
@@ -30,8 +30,9 @@ export function createKeyReader(
   options?: FormatReadOptions,
 ): (key: Uint8Array) => SqlValue[] {
   // CEIL and ROUND can exceed their precision. Readers of the result report that.
-  const wide = columns.map(({ name, type }) => ({
+  const wide = columns.map(({ name, type, field }) => ({
     name,
+    field,
     type: type.kind === "DECIMAL" && !formatHasSchema(format.name) ? { ...type, precision: type.precision + 1 } : type,
   }));
   const reader = createRowFormat(format, wide, "key", options);
@@ -75,7 +76,7 @@ function areSameBytes(one: KeyFormatAndColumns, other: KeyFormatAndColumns): boo
   if (!isSameFormat(one.format, other.format)) return false;
   if (!one.columns.every(({ type }, index) => isSameType(type, other.columns[index]?.type ?? type))) return false;
   if (!one.columns.every(({ type }, index) => haveSameJson(type, other.columns[index]?.type ?? type))) return false;
-  return one.columns.length === 1 || one.columns.every(({ name }, index) => name === other.columns[index]?.name);
+  return one.columns.length === 1 || String(one.columns.map(fieldNameOf)) === String(other.columns.map(fieldNameOf));
 }
 
 export function isSameFormat(one: FormatSettings, other: FormatSettings): boolean {

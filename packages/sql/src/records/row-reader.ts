@@ -13,7 +13,8 @@ import {
 } from "@samsa/values";
 import { createRowFormat, formatHasSchema, hasWrappedColumns, type RecordPart } from "../formats/create-format.ts";
 import { type ChangeEventMetadata, changeEventKeyReader, changeEventValueReader } from "../formats/database-format.ts";
-import type { FormatReadOptions, FormatSettings, RowFormat } from "../formats/row-format.ts";
+import type { FormatColumn, FormatReadOptions, FormatSettings, RowFormat } from "../formats/row-format.ts";
+import { fieldNamesOf } from "../sources/record-fields.ts";
 import {
   columnsWithRole,
   type DataSource,
@@ -207,7 +208,12 @@ function decodersOf(
     firstMeanings,
     check: formatHasSchema(keyFormat.name) ? { part: source.kind === "TABLE" ? "primaryKey" : "key" } : undefined,
   };
-  const ignored = keys.map(({ name }) => name.toUpperCase());
+  const unused = used && new Set([...values.keys()].filter((index) => !used.includes(index)));
+  // A later version of the table can have dropped a column that is not read, and added another.
+  const unchecked = values.filter((column, index) => column.formerFields || (source.ownsTopic && unused?.has(index)));
+  const ignored = [...[...keys, ...unchecked].flatMap(fieldNamesOf), ...(source.droppedFields ?? [])].map((name) =>
+    name.toUpperCase(),
+  );
   const valueOptions: FormatReadOptions = {
     written: ofValue,
     report,
@@ -215,11 +221,30 @@ function decodersOf(
     // A view's topic also has the rows of its other versions, and a replacement keeps the columns that are read.
     check: source.view === undefined ? { part: "value", ignored } : undefined,
     readsEmptyAsNull: source.declaration !== undefined,
-    unused: used && new Set([...values.keys()].filter((index) => !used.includes(index))),
+    unused,
   };
   return {
     key: keys.length === 0 ? undefined : namingTextKeys(createRowFormat(keyFormat, keys, "key", keyOptions), source),
-    value: createRowFormat(valueFormat, values, "value", valueOptions).decode,
+    value: withFormerFields(values, (fields) => createRowFormat(valueFormat, fields, "value", valueOptions).decode),
+  };
+}
+
+/** A record has at most one of a column's fields. */
+function withFormerFields(
+  columns: readonly SourceColumn[],
+  decoderOf: (fields: readonly FormatColumn[]) => RowFormat["decode"],
+): RowFormat["decode"] {
+  const formers = columns.flatMap(({ formerFields = [] }, at) => formerFields.map((former) => ({ ...former, at })));
+  const decode = decoderOf([...columns, ...formers]);
+  if (formers.length === 0) return decode;
+  return (bytes, row, from, origin) => {
+    const all = newRow(columns.length + formers.length);
+    decode(bytes, all, 0, origin);
+    for (const [index, { at, convert }] of formers.entries()) {
+      const value = all[columns.length + index] ?? null;
+      if (value !== null) all[at] ??= convert(value);
+    }
+    for (let at = 0; at < columns.length; at++) row[from + at] = all[at] ?? null;
   };
 }
 

@@ -16,6 +16,7 @@ import type { LoggedStep } from "../epochs/set-progress.ts";
 import type { ViewVersionLog } from "../epochs/succession.ts";
 import type { TrackedView } from "../epochs/tracked-view.ts";
 import { defaultSpelling } from "../parser/names.ts";
+import { indexesIn } from "../sources/record-fields.ts";
 import { type DataSource, isStoredTable, type StoredTable } from "../sources/source.ts";
 import { queryOfCopy } from "./copy-query.ts";
 import { type QueryEnvironment, RunningQuery } from "./running-query.ts";
@@ -105,7 +106,8 @@ export class StoredTables {
     const view = read.view as TrackedView;
     for (const running of this.#copies.values())
       if (running.target.name !== table.name) continue;
-      else if (running === newest || running === read) running.view?.setIndexes(table.stored.indexes);
+      else if (running === newest || running === read)
+        running.view?.setIndexes(indexesIn(running.target, table.stored.indexes, table));
       else if (!this.#draining.has(running)) void this.#drain(running);
     if (published === undefined && table.stored.isConverted) this.#converting.add(table.name);
     else if (this.#converting.has(table.name) && hasCaughtUp(view)) {

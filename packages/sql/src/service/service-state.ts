@@ -14,7 +14,7 @@ import {
   isCatalogueStatement,
   type StatementOutcome,
 } from "../catalogue/apply-statement.ts";
-import { type Catalogue, emptyCatalogue } from "../catalogue/catalogue.ts";
+import { type Catalogue, emptyCatalogue, findSource } from "../catalogue/catalogue.ts";
 import { withDefaultGuarantee } from "../catalogue/default-guarantee.ts";
 import { requireOneTask } from "../catalogue/indexes.ts";
 import { UnavailableSources } from "../catalogue/outdated-sources.ts";
@@ -34,8 +34,10 @@ import { balanceViews } from "../running/view-balancer.ts";
 import { defaultFormats, isCustomSetting, viewTasksProperty } from "../settings/settings.ts";
 import { type SqlSemanticsVersion, syntaxOf, versionOfSession } from "../settings/statement-version.ts";
 import { withStoredTimeZone } from "../settings/time-zone.ts";
+import { isStoredTable } from "../sources/source.ts";
 import { printStatement } from "../statements/print-statement.ts";
 import { parseStatements } from "../statements/read-statements.ts";
+import { hasRecords as topicHasRecords } from "../topics/topic-records.ts";
 import { withStatementAuthor } from "../users/authorship.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import { type LoggedStatement, StatementLog } from "./log/statement-log.ts";
@@ -45,6 +47,7 @@ import { prepareStatement } from "./statements/prepare-statement.ts";
 import { stopCompactionForStreams } from "./topics/streamed-tables.ts";
 import { terminatedViewTopics } from "./views/paused-inputs.ts";
 import { checkViewAccess } from "./views/view-access.ts";
+import { requireTableHistory } from "./views/view-history.ts";
 import {
   requireAdvancingSources,
   requireKeptStages,
@@ -226,10 +229,13 @@ export class SqlServiceState {
     let checked: StatementOutcome = { catalogue: this.#catalogue, message: "" };
     const done = await this.#log.write(async () => {
       before = this.#catalogue;
-      const apply = (own: CatalogueStatement) =>
-        functions.recordOverloads(() => applyStatement(own, before, this.applyOptions(properties)));
+      const apply = (own: CatalogueStatement, hasRecords = false) =>
+        functions.recordOverloads(() => applyStatement(own, before, { ...this.applyOptions(properties), hasRecords }));
       let statement = given.type === "create view" && !this.#options.keepsStages ? withDefaultTasks(given) : given;
       let { result, overloads } = apply(statement);
+      const hasRecords =
+        result.emptyTopic !== undefined && (await topicHasRecords(user?.kafka ?? kafka, result.emptyTopic));
+      if (hasRecords) ({ result, overloads } = apply(statement, true));
       const access = await checkViewAccess(given, result, before, environment);
       warnings = access.warnings;
       if (access.needsStages) {
@@ -241,6 +247,10 @@ export class SqlServiceState {
       this.#outdated.check(statement);
       if (this.#options.keepsStages) requireKeptStages(statement, checked);
       requireAdvancingSources(statement, checked, this.epochs);
+      if (statement.type === "drop source" && statement.isImported) {
+        const copied = [findSource(statement.name, before)].filter(isStoredTable);
+        if (copied.length > 0) await requireTableHistory(kafka, copied, before, false);
+      }
       if (statement.type === "create index") requireOneTask(statement, before);
       const { viewPartitions, ...prepared } = await prepareStatement(checked, {
         kafka,
@@ -267,6 +277,7 @@ export class SqlServiceState {
         },
         ...(overloads.length > 0 && { overloads }),
         ...prepared,
+        ...(hasRecords && { hasRecords }),
         connector: statement.type === "create source" ? statement.connector : undefined,
         fingerprint: viewFingerprintOf(checked, viewTasks),
         ...(hasCorrections(checked.catalogue.queries.get(checked.queryId ?? "")) && { hasCorrections: true }),
@@ -312,6 +323,7 @@ export class SqlServiceState {
       starts,
       topicIds,
       historyStart,
+      hasRecords,
       author,
       fingerprint,
       hasCorrections: isCorrected,
@@ -325,6 +337,7 @@ export class SqlServiceState {
       starts: starts === undefined ? undefined : new Map(Object.entries(starts)),
       topicIds: topicIds === undefined ? undefined : new Map(Object.entries(topicIds)),
       historyStart,
+      hasRecords,
       version,
       keepsFunctions: !isCorrected,
     });
@@ -394,6 +407,7 @@ export class SqlServiceState {
         declaration?.connector ? [[topic, declaration.connector]] : [],
       ),
     );
+    this.epochs.sources = sources;
     this.epochs.terminatedTopics = terminatedViewTopics(this.#catalogue);
     for (const [id, running] of this.#running) {
       const query = queries.get(id);

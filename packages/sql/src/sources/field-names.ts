@@ -4,6 +4,7 @@
  */
 import { isPlainObject } from "@samsa/values";
 import { hasWrappedColumns, type RecordPart } from "../formats/create-format.ts";
+import type { FormatColumn } from "../formats/row-format.ts";
 import type { SqlType, StructField } from "../values/sql-type.ts";
 import { columnsWithRole, type DataSource } from "./source.ts";
 
@@ -27,12 +28,16 @@ export function findFieldNames(json: unknown, type: SqlType, prefix = ""): strin
 export function columnsAsWritten(
   source: DataSource,
   part: RecordPart,
-  columns: StructField[] = columnsWithRole(source, part),
+  columns: FormatColumn[] = columnsWithRole(source, part),
 ): StructField[] {
   const format = part === "key" ? source.keyFormat : source.valueFormat;
   if (format.fieldNames === undefined) return columns;
   const paths = new Map(format.fieldNames.map((path) => [path.toUpperCase(), path]));
-  if (hasWrappedColumns(format, columns, part)) return renameFields(columns, paths, "");
+  if (hasWrappedColumns(format, columns, part))
+    return renameFields(columns, paths, "").map((each, at) => ({
+      ...each,
+      name: columns[at]?.field?.written ?? each.name,
+    }));
   return columns.map(({ name, type }) => ({ name, type: renameNestedFields(type, paths, "") }));
 }
 

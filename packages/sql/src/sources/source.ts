@@ -2,11 +2,10 @@
 
 import type { CompressionName } from "@samsa/client";
 import type { FormerColumns } from "../formats/database-format.ts";
-import type { FormatSettings } from "../formats/row-format.ts";
+import type { FormatColumn, FormatSettings } from "../formats/row-format.ts";
 import { type ColumnDefinition, orderedKeyOf } from "../parser/columns.ts";
 import type { CreateSource, SourceKind } from "../statements/create-source.ts";
 import type { StatementAuthor } from "../users/user.ts";
-import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 
 export interface DataSource {
@@ -50,6 +49,8 @@ export interface DataSource {
   readonly declaration?: CreateSource;
   /** The table was declared without a topic. INSERT enforces its key, and DROP deletes its rows. */
   readonly ownsTopic?: true;
+  /** Set once ALTER TABLE has migrated its rows: the fields of its dropped columns. See `record-fields.ts`. */
+  readonly droppedFields?: readonly string[];
   /** It got its PRIMARY KEY later, so its topic can still have deleted rows with generated keys. */
   readonly hadGeneratedKey?: true;
   /** Undefined if it was created without authentication. */
@@ -103,9 +104,7 @@ export const kindInWords = ({ stored }: DataSource): "table" | "view" => (stored
 /** DEBEZIUM: the row is in `before` and `after`. UNWRAPPED: the value is the row. Keys are structs in both. */
 export type ChangeEnvelopeKind = "DEBEZIUM" | "UNWRAPPED";
 
-export interface SourceColumn {
-  readonly name: string;
-  readonly type: SqlType;
+export interface SourceColumn extends FormatColumn {
   readonly role: SourceColumnRole;
   readonly isNotNull?: boolean;
   /** The lowest number that a serial column gives out, unless that is 1. */
@@ -113,6 +112,13 @@ export interface SourceColumn {
   readonly default?: ColumnDefinition["default"];
   /** Set for the role `computed`. The row is laid out as in `ReadStep`. */
   readonly compute?: (row: Row) => SqlValue;
+  /** The fields of its earlier types, which older records have instead of its own. */
+  readonly formerFields?: readonly FormerField[] | undefined;
+}
+
+export interface FormerField extends FormatColumn {
+  /** Gives a value the column's current type. */
+  readonly convert: (value: SqlValue) => SqlValue;
 }
 
 /** `headers` has all of them; an object the last header with that name. */

@@ -30,6 +30,8 @@ export interface DropSource extends SyntaxNode {
   /** The views that read it are dropped too. */
   readonly isCascading?: true;
   readonly isTopicDeleted: boolean;
+  /** An import declares it again, with another key. */
+  readonly isImported?: true;
 }
 
 /** Parses what follows ALTER. */

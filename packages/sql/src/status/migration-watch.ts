@@ -11,11 +11,19 @@ import { coversEnds, Deadline, type SourceBoundary, type TopicEnds } from "@sams
 import { sleep } from "@samsa/env";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import type { ColumnFit } from "../formats/column-fits.ts";
+import type { RetypedColumn } from "../records/wider-types.ts";
 import { isPostgresql } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";
+import { formatPostgresqlType } from "../values/postgresql-types.ts";
 import type { MigrationGuard, RecordPlace } from "../views/stages/source-feeder.ts";
 import type { WatchOptions } from "./input-watch.ts";
-import { columnNameOf, migrationRemedyOf, missingColumnCause, statementNameOf } from "./remedies.ts";
+import {
+  columnNameOf,
+  migrationRemedyOf,
+  missingColumnCause,
+  refreshStatementOf,
+  statementNameOf,
+} from "./remedies.ts";
 import { ReturnedColumns } from "./returned-columns.ts";
 
 interface WatchedColumn {
@@ -78,6 +86,22 @@ export class MigrationWatch implements MigrationGuard {
       if (fit.state === "unfit" || followsColumn(fault, column) || isCurrent(fault, column))
         this.#report(column, fault);
     }
+  }
+
+  currentOf({ name }: DataSource): DataSource | undefined {
+    return this.#epochs.sources.get(name);
+  }
+
+  stopAtWiderValue(source: DataSource, { column, type }: RetypedColumn, place: RecordPlace): void {
+    // A database's key can also have been wider before the view began.
+    if (source.envelope !== undefined && this.#isHistory(source, place)) return;
+    const { status, running } = this.#options;
+    const name = columnNameOf({ source, name: column.name });
+    const cause = `is ${formatPostgresqlType(column.type)} in the view, but ${formatPostgresqlType(type)} in the table, and a value does not fit`;
+    const remedy = source.envelope
+      ? migrationRemedyOf(source, running.target)
+      : `Run ${refreshStatementOf(running.target)}`;
+    status.raise(isPostgresql(running.query) ? "stop" : `doubt:${name}`, `The column ${name} ${cause}. ${remedy}`);
   }
 
   /** Call it for each sample of a consistent view's sources. */

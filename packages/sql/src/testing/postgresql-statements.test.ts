@@ -139,7 +139,7 @@ test("an invalid statement is refused with its cause, and writes none of its row
     ["UPDATE stock SET id = id + 5", /Changing the PRIMARY KEY/],
     ["WITH d AS (DELETE FROM stock RETURNING id) SELECT 1", /DELETE inside a query is not supported/],
     ["DELETE FROM total", /materialized view/],
-    ["ALTER TABLE stock DROP COLUMN n", /TOTAL use the columns/],
+    ["ALTER TABLE stock DROP COLUMN n", /these views read it: TOTAL/],
     ["CREATE TABLE t (a int DEFAULT 'x')", /x/],
     ["CREATE TABLE t (a int, PRIMARY KEY (b))", /b of the PRIMARY KEY/],
     ["CREATE TABLE t AS SELECT * FROM stock", /Use CREATE MATERIALIZED VIEW/],

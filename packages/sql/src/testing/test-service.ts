@@ -215,7 +215,9 @@ export class TestService {
       properties: withStoredTimeZone(this.properties),
       version: this.version,
     };
-    const applied = applyStatement(statement, this.catalogue, options);
+    let applied = applyStatement(statement, this.catalogue, options);
+    if (applied.emptyTopic !== undefined && this.records(applied.emptyTopic).length > 0)
+      applied = applyStatement(statement, this.catalogue, { ...options, hasRecords: true });
     if (applied.catalogue.queries.get(applied.queryId ?? "")?.replacement !== undefined)
       throw new StatementError(statement, "A test cannot replace or refresh a view. DROP it and create it again.");
     const { plan } = applied.catalogue.queries.get(applied.queryId ?? "") ?? {};

@@ -6,6 +6,7 @@
 
 import { Deadline } from "@samsa/client/internals";
 import type { Timer, World } from "@samsa/env";
+import { fieldNameOf } from "../formats/row-format.ts";
 import { conditionError, conditionNamed } from "../parser/sql-state.ts";
 import { errorOfResponse, type QueryForwarder } from "../reads/pull/forward-query.ts";
 import type { DataSource } from "../sources/source.ts";
@@ -60,11 +61,12 @@ export class RemoteLease implements WriteLease {
     await this.#request({ type: "begin", source: name, timeoutMs: finite(timeoutMs) }, signal);
   }
 
-  async reserve({ name }: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint> {
+  async reserve({ name, columns }: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint> {
     const { column, count, above, isAboveRows } = request;
     const fields = {
       source: name,
-      column,
+      // The owner can have another name for it.
+      column: fieldNameOf(columns.find((each) => each.name === column) ?? { name: column }),
       count,
       above: String(above),
       isAboveRows,

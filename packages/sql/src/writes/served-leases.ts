@@ -4,6 +4,7 @@ import type { Kafka } from "@samsa/client";
 import { Deadline, reachesAnyBroker } from "@samsa/client/internals";
 import { type Clock, messageOf, type Timer } from "@samsa/env";
 import type { Catalogue } from "../catalogue/catalogue.ts";
+import { fieldNameOf } from "../formats/row-format.ts";
 import { defaultSpelling } from "../parser/names.ts";
 import { conditionError, conditionOf } from "../parser/sql-state.ts";
 import type { MemoryAccount, QueryMemory } from "../reads/query-memory.ts";
@@ -140,10 +141,16 @@ async function execute(
     case "reserve": {
       const source = writableSource(request.source, context);
       requireBegun(source.topic, served);
-      if (!source.columns.some((column) => column.name === request.column && column.default === "identity"))
-        throw changedError(source.name);
+      const serial = source.columns.find((each) => fieldNameOf(each) === request.column && each.default === "identity");
+      if (serial === undefined) throw changedError(source.name);
       if (user !== undefined) await requirePermissions(user, { reads: [source.topic] });
-      return String(await lease.reserve(source, { ...request, above: BigInt(request.above) }, { ...request, signal }));
+      return String(
+        await lease.reserve(
+          source,
+          { ...request, column: serial.name, above: BigInt(request.above) },
+          { ...request, signal },
+        ),
+      );
     }
     case "lock":
       for (const row of request.rows) {

@@ -2,12 +2,15 @@
 
 import { KafkaError } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
+import { isText } from "../../catalogue/wider-types.ts";
 import { type ServiceEpochs, viewReplacedError } from "../../epochs/service-epochs.ts";
+import { fieldNameOf } from "../../formats/row-format.ts";
 import { defaultSpelling } from "../../parser/names.ts";
 import { conditionError } from "../../parser/sql-state.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
 import { relationOfSource } from "../../planning/read-source.ts";
 import { isFreshRead, waitTimeoutOf } from "../../settings/settings.ts";
+import { columnNameIn, fieldNamesOf, indexesIn } from "../../sources/record-fields.ts";
 import { type DataSource, sortedKeyOf, type ViewIndex } from "../../sources/source.ts";
 import { columnNameOf, missingColumnCause } from "../../status/remedies.ts";
 import type { StoreEntry } from "../../storage/operator-store.ts";
@@ -40,11 +43,15 @@ export class TableColumns {
     return this.#last.rowOf;
   }
 
-  /** An index has a bad value as NULL, so a condition on that column would miss its row in silence. */
-  canUse({ columns }: ViewIndex, step: StepProgress | undefined): boolean {
-    // The index can be newer than the plan.
-    if (!columns.every(({ name }) => this.source.columns.some((each) => each.name === name))) return false;
-    return !step?.badValues?.some(([bad]) => this.#names.has(bad) && columns.some(({ name }) => name === bad));
+  /**
+   * Gives the indexes of the copy the names of the plan, which can lack their columns. An index has a bad value as NULL,
+   * so a condition on that column would miss its row in silence.
+   */
+  usableIndexes(indexes: readonly ViewIndex[], copy: DataSource, step: StepProgress | undefined): ViewIndex[] {
+    const bad = step?.badValues?.map(([name]) => columnNameIn(this.source, name, copy));
+    return indexesIn(this.source, indexes, copy).filter(
+      ({ columns }) => !columns.some(({ name }) => this.#names.has(name) && bad?.includes(name)),
+    );
   }
 
   /** The older rows of the copy still have such a column, and the newer ones have NULL. */
@@ -64,10 +71,12 @@ export class TableColumns {
     const layout = relationOfSource(this.source, this.source.name).columns;
     const positions = layout.map(({ name, type }) => {
       if (name === "ROWOFFSET") return copy.columns.length;
-      const index = copy.columns.findIndex((each) => each.name === name && canReadAs(each.type, type));
-      return definitionOf(copy, name) === definitionOf(this.source, name) ? index : -1;
+      const own = columnNameIn(copy, name, this.source) ?? "";
+      const index = copy.columns.findIndex((each) => each.name === own && canReadAs(each.type, type));
+      return definitionOf(copy, own) === definitionOf(this.source, name) ? index : -1;
     });
-    if (String(sortedKeyOf(copy)) !== String(sortedKeyOf(this.source))) return undefined;
+    const key = sortedKeyOf(this.source).map((name) => columnNameIn(copy, name, this.source));
+    if (String(sortedKeyOf(copy)) !== String(key)) return undefined;
     const isRead = (at: number): boolean => this.#names.has(layout[at]?.name ?? "");
     if (layout.some(({ isPseudo }, at) => !isPseudo && isRead(at) && positions[at] === -1)) return undefined;
     const read = positions.filter((_, at) => isRead(at));
@@ -91,7 +100,12 @@ export class TableColumns {
 /** A greater length or more labels change no stored value. */
 function canReadAs(stored: SqlType, declared: SqlType): boolean {
   const [from, to] = [stored, declared].map((type) => formatPostgresqlType(type).replaceAll(/\(.*?\)/g, ""));
-  return (from === to && isSameType(stored, declared)) || (stored.kind === "INT" && declared.kind === "BIGINT");
+  return (
+    (from === to && isSameType(stored, declared)) ||
+    (isText(stored) && isText(declared)) ||
+    (stored.kind === "INT" && declared.kind === "INT") ||
+    (stored.kind === "INT" && declared.kind === "BIGINT")
+  );
 }
 
 function definitionOf({ declaration }: DataSource, name: string): string | undefined {
@@ -118,7 +132,8 @@ export function pendingColumnsOf(
   if (isFreshRead(properties)) return undefined;
   return (source, name) => {
     const copy = source.stored && epochs.viewOf(source)?.running.target;
-    return copy !== undefined && !copy.columns.some((each) => each.name === name);
+    const fields = source.columns.filter((each) => each.name === name).flatMap(fieldNamesOf);
+    return copy !== undefined && !copy.columns.some((each) => fields.includes(fieldNameOf(each)));
   };
 }
 

@@ -141,10 +141,9 @@ export class ViewRead {
 
   #readerOf(source: Pick<StoreReader, "read" | "prefetch">, readyIndexes: readonly number[]): StoreReader {
     const { table } = this.#needs;
+    const ready = this.view.indexes.filter(({ id }) => readyIndexes.includes(id));
     return {
-      indexes: this.view.indexes.filter(
-        (index) => readyIndexes.includes(index.id) && (table?.canUse(index, this.#step) ?? true),
-      ),
+      indexes: table?.usableIndexes(ready, this.view.running.target, this.#step) ?? ready,
       read: (request) => source.read(request),
       prefetch: source.prefetch,
       rowOf: this.#rowOf as StoreReader["rowOf"],

@@ -22,6 +22,7 @@ import { ConnectApi } from "../statements/connect-api.ts";
 import { executeStatement, type StatementContext } from "../statements/execute-statement.ts";
 import type { ApplyEvent } from "./changes.ts";
 import { changeOf, type InSession, isCreate, readDeclarations, withType } from "./declarations.ts";
+import { openMigrationsOf } from "./declared-migrations.ts";
 import { listsValues, withEarlierParts } from "./declared-sources.ts";
 import { planChanges, type Step } from "./plan-changes.ts";
 import { reportProgress } from "./progress.ts";
@@ -58,7 +59,7 @@ async function* applyAll(statements: readonly Statement[], context: ApplyContext
   const completed: InSession[] = [];
   try {
     for (const each of all)
-      for (const statement of await complete(each, context)) completed.push({ ...each, statement });
+      for (const statement of await complete(each, all, context)) completed.push({ ...each, statement });
     // A table that the import has left out can explain an error of the plan.
     for (const { statement } of completed)
       if ("notices" in statement) yield* (statement.notices ?? []).map((warning) => ({ warning }));
@@ -92,7 +93,11 @@ async function* applyAll(statements: readonly Statement[], context: ApplyContext
 }
 
 /** Records are only sampled again with OR REPLACE, since they would change what an unchanged statement means. */
-async function complete({ statement, properties }: InSession, context: ApplyContext): Promise<Statement[]> {
+async function complete(
+  { statement, properties }: InSession,
+  all: readonly InSession[],
+  context: ApplyContext,
+): Promise<Statement[]> {
   const {
     state: { catalogue },
     sendToConnect,
@@ -101,6 +106,8 @@ async function complete({ statement, properties }: InSession, context: ApplyCont
     infer,
   } = context;
   if (statement.type === "import schema") return [statement, ...(await infer({ statement, properties }))];
+  // The CREATE of its table adds the changes that are still open.
+  if (statement.type === "alter table") return [{ ...statement, changes: [] }];
   if (statement.type !== "create source") return [statement];
   const old = catalogue.sources.get(statement.name.name);
   if (old === undefined) return infer({ statement, properties });
@@ -116,7 +123,15 @@ async function complete({ statement, properties }: InSession, context: ApplyCont
           listTopics,
           sendToConnect: old.declaration && sendToConnect,
         });
-  return found.map((each) => (each.type === "create source" ? withEarlierParts(each, old) : each));
+  const stated = withType("alter table", all).flatMap(({ statement: { name, changes } }) =>
+    name.name === old.name ? changes : [],
+  );
+  const { alterations, renamed } = openMigrationsOf(statement, stated, old);
+  const dropped = stated.flatMap((change) => (change.type === "drop" ? change.name.name : []));
+  return [
+    ...found.map((each) => (each.type === "create source" ? withEarlierParts(each, renamed, dropped) : each)),
+    ...alterations,
+  ];
 }
 
 async function* runSteps(steps: readonly Step[], context: ApplyContext): AsyncGenerator<ApplyEvent> {

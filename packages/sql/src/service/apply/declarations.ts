@@ -1,6 +1,7 @@
 /** The statements of a file as declarations, each after those that it needs. */
 
 import { defaultSpelling } from "../../parser/names.ts";
+import type { Identifier } from "../../parser/tree.ts";
 import { refusingAt } from "../../postgresql/expressions/evaluation.ts";
 import { allNodes } from "../../postgresql/parser/nodes.ts";
 import { StatementError } from "../../statement-error.ts";
@@ -8,6 +9,7 @@ import { applySetting, propertyNameOf } from "../../statements/settings.ts";
 import type { Statement } from "../../statements/statement.ts";
 import { checkedSetting } from "../sessions/session-settings.ts";
 import type { AppliedChange } from "./changes.ts";
+import { isRenameOrDrop } from "./declared-migrations.ts";
 
 /** A statement with the settings at its place in the file. */
 export interface InSession<Own extends Statement = Statement> {
@@ -34,6 +36,8 @@ export function readDeclarations(
   defaultDialect: string | undefined,
 ): InSession[] {
   const properties = new Map(given);
+  const isDeclared = ({ name }: Identifier): boolean =>
+    statements.some((each) => each.type === "create source" && each.name.name === name && each.columns.length > 0);
   const all = statements.flatMap((statement) => {
     if (statement.type === "set")
       refusingAt(statement, () => checkedSetting(propertyNameOf(statement), statement.value.value));
@@ -42,12 +46,15 @@ export function readDeclarations(
     const own = { statement, properties: new Map(properties) };
     const isIdle =
       statement.type === "alter table"
-        ? statement.changes.length === 0 && !statement.properties && !statement.isRefresh
+        ? statement.changes.every(isRenameOrDrop) &&
+          (statement.changes.length === 0 || isDeclared(statement.name)) &&
+          !statement.properties &&
+          !statement.isRefresh
         : statement.type === "without effect";
     if (isCreate(own) || isIdle || statement.type === "import schema" || statement.type === "create index") return own;
     throw new StatementError(
       statement,
-      "Only CREATE, IMPORT FOREIGN SCHEMA and SET can be applied. Change the CREATE instead, or run this with samsa psql.",
+      "Only CREATE, IMPORT FOREIGN SCHEMA, SET, and RENAME or DROP COLUMN of a declared table can be applied. Change the CREATE instead, or run this with samsa psql.",
     );
   });
   inDependencyOrder(all.filter(isCreate));

@@ -28,7 +28,11 @@ const isKey = ({ role }: ColumnDefinition): boolean => role === "KEY" || role ==
 export const listsValues = ({ columns }: CreateSource): boolean => columns.some(({ role }) => role === undefined);
 
 /** Adds what was inferred before. Existing columns keep their positions, and stay if the statement lacks them. */
-export function withEarlierParts(create: CreateSource, { declaration: old, ownsTopic }: DataSource): CreateSource {
+export function withEarlierParts(
+  create: CreateSource,
+  { declaration: old, ownsTopic }: DataSource,
+  dropped: readonly string[] = [],
+): CreateSource {
   if (old === undefined || create.query !== undefined || create.isFromDefinition) return create;
   const added = new Map(create.columns.map((column) => [column.name.name, column]));
   const notices = [...(create.notices ?? [])];
@@ -36,7 +40,7 @@ export function withEarlierParts(create: CreateSource, { declaration: old, ownsT
     const next = added.get(column.name.name);
     added.delete(column.name.name);
     if (next !== undefined || column.role === "COMPUTED") return next ?? [];
-    if (isKey(column) || !(ownsTopic || listsValues(create))) return column;
+    if (isKey(column) || dropped.includes(column.name.name) || !(ownsTopic || listsValues(create))) return column;
     const [table, name] = [create, column].map((each) => defaultSpelling(each.name.name));
     notices.push(`${table}.${name} is no longer declared. It stays until ALTER drops it.`);
     return { ...column, isNotNull: false };

@@ -21,11 +21,13 @@ import { SqlError } from "../../parser/sql-error.ts";
 import { dialectOf, dialectSetting } from "../../settings/settings.ts";
 import { indexesOf } from "../../sources/source.ts";
 import { StatementError } from "../../statement-error.ts";
+import type { AlterTable } from "../../statements/postgresql/alter-table.ts";
 import type { CreateIndex } from "../../statements/postgresql/indexes.ts";
 import { parseStatements } from "../../statements/read-statements.ts";
 import { type CreateView, printCreateView } from "../../statements/views.ts";
 import type { AppliedChange } from "./changes.ts";
 import { type Create, changeOf, type InSession, inDependencyOrder, isCreate, keyOf, withType } from "./declarations.ts";
+import { typeAlterationOf } from "./declared-migrations.ts";
 import { alterationsOfType, isSourceUnchanged } from "./declared-sources.ts";
 import { hasDefinition, haveSameColumns, narrowedQuery, widenedQuery } from "./declared-views.ts";
 import { isSameSyntax } from "./same-syntax.ts";
@@ -58,19 +60,27 @@ type Goal = () => void;
 /** The streams and tables have all their columns. Throws StatementError if there is no way. */
 export function planChanges(all: readonly InSession[], options: PlanOptions): Step[] {
   const creates = inDependencyOrder(all.filter(isCreate));
-  const [views, indexes] = [withType("create view", creates), declaredIndexesOf(all)];
+  const [views, indexes] = [withType("create view", creates), declaredIndexesOf(all, options)];
+  const alterations = withType("alter table", all).filter(({ statement }) => statement.changes.length > 0);
   const drops = options.drop ? findDrops(all, options) : [];
   const reachGoals = (plan: Plan, target?: Catalogue): Plan => {
     const outdated = target === undefined ? [] : findOutdatedIndexes(options, target);
     const declared = target && { views, target, isStopped: options.isStopped };
+    const alter =
+      (each: InSession<AlterTable>): Goal =>
+      () =>
+        plan.add({ ...each, change: changeOfTable(each.statement) });
     const goals = [
       // An import drops an unused table whose key has changed, and declares it again.
       ...withType("drop source", all).map(
         ({ statement }) =>
           () =>
-            plan.add(dropStep("table", statement.name.name)),
+            plan.add({ ...dropStep("table", statement.name.name), statement }),
       ),
+      ...alterations.filter((each) => !dropsColumn(each)).map(alter),
       ...creates.map((each) => () => declare(each, plan, declared)),
+      // A view may need a new column instead of the dropped one.
+      ...alterations.filter(dropsColumn).map(alter),
       ...outdated.map((step) => () => plan.add(step)),
       ...indexes.map((each) => () => declareIndex(each, plan)),
       ...drops.map((step) => () => addDrop(step, plan)),
@@ -94,13 +104,21 @@ export function planChanges(all: readonly InSession[], options: PlanOptions): St
   return reachGoals(new Plan(options.catalogue, options), target).steps;
 }
 
+const dropsColumn = ({ statement }: InSession<AlterTable>): boolean => statement.changes[0]?.type === "drop";
+
+const changeOfTable = ({ name }: AlterTable): AppliedChange => ({
+  action: "replace",
+  kind: "table",
+  name: defaultSpelling(name.name),
+});
+
 /** An import that creates a table again names the indexes that it had. The file's own have precedence. */
-function declaredIndexesOf(all: readonly InSession[]): InSession<CreateIndex>[] {
+function declaredIndexesOf(all: readonly InSession[], { drop }: PlanOptions): InSession<CreateIndex>[] {
   const indexes = withType("create index", all);
   const isKept = ({ statement }: InSession<CreateIndex>): boolean =>
     statement.isImported === true && statement.name !== undefined;
   const names = indexes.flatMap((each) => (isKept(each) ? [] : (each.statement.name?.name ?? [])));
-  return indexes.filter((each) => !isKept(each) || !names.includes(each.statement.name?.name ?? ""));
+  return indexes.filter((each) => !isKept(each) || !(drop || names.includes(each.statement.name?.name ?? "")));
 }
 
 /** The cheaper ones come first. */
@@ -184,7 +202,10 @@ function declare({ statement, properties }: InSession<Create>, plan: Plan, decla
     for (const each of exists ? alterationsOfType(statement, catalogue) : [statement])
       plan.add({ change, properties, statement: each });
   } else if (statement.type === "create source") {
-    if (old === undefined || !isSourceUnchanged(statement, old, catalogue))
+    const retyping = old && typeAlterationOf(statement, old, catalogue);
+    if (retyping) plan.add({ change, properties, statement: retyping });
+    const retyped = plan.catalogue.sources.get(statement.name.name);
+    if (retyped === undefined || !isSourceUnchanged(statement, retyped, plan.catalogue))
       plan.add({ change, properties, statement: { ...statement, isReplacing: exists, isIfNotExists: false } });
   } else if (statement.type === "create plain view") {
     const { name } = statement.name;

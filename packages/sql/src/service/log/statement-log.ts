@@ -38,6 +38,8 @@ export interface StatementToLog {
   readonly fingerprint?: string | undefined;
   /** For a new view that calls a function whose result has been corrected since 0.10. */
   readonly hasCorrections?: true;
+  /** For ALTER TABLE: the table's topic had records. */
+  readonly hasRecords?: true;
   /** For a new view, or its next version. */
   readonly historyStart?: HistoryStart | undefined;
   /** For a stream or table with the columns of a database's table: its connector. */

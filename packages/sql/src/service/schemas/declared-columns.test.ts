@@ -141,13 +141,13 @@ test("a stored table that is created again for another key keeps the indexes who
   await run(`${importAll} OPTIONS (stored 'true'); CREATE INDEX "By birth" ON users ("Born" DESC NULLS LAST, team)`);
   const before = indexes();
   await run("CREATE INDEX ON users (old)");
-  defineUsers({ id: "bigint" });
+  defineUsers({ id: "text" });
   const planned = async (more = "") => (await planFile(`${importAll}; ${more}`)).filter((text) => /birth/.test(text));
   assert.match(String(await planned()), /^CREATE INDEX .*"Born" DESC NULLS LAST, "team"\)$/);
   const declared = 'CREATE INDEX "By birth" ON users ("Born")';
   assert.deepEqual(await planned(declared), [declared]);
   await run(importAll);
-  assert.match(await columnsOf("users"), /id bigint/);
+  assert.match(await columnsOf("users"), /id text/);
   assert.deepEqual([indexes(), before?.length], [before, 2]);
 });
 
@@ -216,6 +216,8 @@ for (const deploy of [importAll, "CREATE OR REPLACE TABLE orders WITH (KAFKA_TOP
     await assert.rejects(run(deploy), /orders.id is integer here, but text in the database/i);
     define("public.orders", { id: "integer", n: "bigint" }, ["id", "n"]);
     await assert.rejects(run(deploy), /The key of orders has changed/);
+    define("public.orders", { id: "bigint", n: "text" });
+    assert.match(await run(deploy), /orders.id is bigint now.*: V\./i);
   });
 
 test("an imported column is NOT NULL until the database drops that constraint", async () => {

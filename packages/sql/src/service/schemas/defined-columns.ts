@@ -3,8 +3,8 @@
 import { type Field, parseType, withSqlType } from "@samsa/values";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import { followsDatabase } from "../../catalogue/database-columns.ts";
-import { hasAllValuesOf } from "../../catalogue/replace.ts";
-import { readersOfColumn } from "../../catalogue/replacement-checks.ts";
+import { earlierTypeNotice, readersOfColumn } from "../../catalogue/replacement-checks.ts";
+import { hasAllValuesOf, isWiderKey } from "../../catalogue/wider-types.ts";
 import type { FormatName } from "../../formats/row-format.ts";
 import { columnsOfFields } from "../../formats/typed/sql-types.ts";
 import type { ColumnDefinition } from "../../parser/columns.ts";
@@ -135,13 +135,11 @@ function migrate(
     const [from, to] = [postgresqlDataType(type, at), next.dataType].map((each) => printDataType(each));
     if (from === to) return [column];
     const fits = role === "key" ? isSameType : hasAllValuesOf;
-    if ((role === "key" || !isFollowing) && !fits(resolveType(next.dataType, catalogue.types), type))
-      refuse(`${subject} is ${from} here, but ${to}`);
+    const nextType = resolveType(next.dataType, catalogue.types);
+    const mayChange = isFollowing && (role !== "key" || (old.kind === "TABLE" && isWiderKey(nextType, type)));
+    if (!mayChange && !fits(nextType, type)) refuse(`${subject} is ${from} here, but ${to}`);
     const readers = readersOfColumn(old, name, catalogue);
-    if (readers.length > 0)
-      notices.push(
-        `${subject} is ${to} now. These read it as ${from} until they are refreshed or replaced: ${readers.join(", ")}.`,
-      );
+    if (readers.length > 0) notices.push(earlierTypeNotice(subject, String(from), String(to), readers));
     return [{ ...column, dataType: next.dataType }];
   });
   if ([...added].some(({ role }) => role !== undefined)) refuse(`The key of ${table} has changed`);

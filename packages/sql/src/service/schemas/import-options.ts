@@ -93,7 +93,8 @@ export function importedIndexesOf(
       })
       .join(", ");
     if (columns.length < index.columns.length || (index.name === undefined && (isOfKey || lists.has(list)))) return [];
-    lists.add(list);
+    // `apply --drop` leaves out the kept ones, and then needs those of the database.
+    if (index.name === undefined) lists.add(list);
     const name = index.name === undefined ? undefined : { name: index.name, at: on.at };
     const text = `CREATE INDEX ${name ? `IF NOT EXISTS ${printIdentifier(name)} ` : ""}ON ${printAsWritten(on)} (${list})`;
     const flags = { isUnique: false, ifNotExists: true, isPartial: false, isImported: true } as const;

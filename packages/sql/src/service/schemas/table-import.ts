@@ -96,7 +96,7 @@ function declare(
     if (isUsed(old, catalogue)) throw error;
     // Nothing depends on its earlier key, and its topic stays.
     return [
-      { type: "drop source", kind: "TABLE", isIfExists: true, name, isTopicDeleted: false, at },
+      { type: "drop source", kind: "TABLE", isIfExists: true, name, isTopicDeleted: false, isImported: true, at },
       asNew,
       ...importedIndexesOf(table, name, source, old.stored?.indexes),
     ];

@@ -132,8 +132,8 @@ export function admitDefinition(session: Session, outcomeOf: () => StatementOutc
   const { transaction } = stateOfSession(session);
   if (transaction === undefined) return;
   const { sources } = transaction.pending;
-  const { deletedTopic, emptyTopic } = sources.size > 0 ? outcomeOf() : {};
-  const table = sources.get(deletedTopic ?? emptyTopic ?? "");
+  const { deletedTopic, emptyTopic, migratedTopic } = sources.size > 0 ? outcomeOf() : {};
+  const table = sources.get(deletedTopic ?? emptyTopic ?? migratedTopic ?? "");
   if (table !== undefined)
     throw conditionError(
       "feature_not_supported",

@@ -2,6 +2,8 @@
 
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { toBufferView } from "@samsa/values";
+import { isWiderKey } from "../../catalogue/wider-types.ts";
+import { fieldNameOf } from "../../formats/row-format.ts";
 import { defaultSpelling } from "../../parser/names.ts";
 import { conditionError } from "../../parser/sql-state.ts";
 import { mapInSteps, runInSlices } from "../../parser/work-steps.ts";
@@ -10,6 +12,7 @@ import { runStandardPull } from "../../reads/select/pull.ts";
 import { withScanReader } from "../../reads/select/scan-rows.ts";
 import { awaitFresh } from "../../reads/views/fresh-reads.ts";
 import { isFreshRead } from "../../settings/settings.ts";
+import { fieldNamesOf, sameColumnIn } from "../../sources/record-fields.ts";
 import { columnsWithRole, type DataSource, type SourceColumn } from "../../sources/source.ts";
 import { fetchWriterSchemas } from "../../sources/writer-schemas.ts";
 import type { WriteRows } from "../../statements/postgresql/write-rows.ts";
@@ -41,6 +44,8 @@ import { leaseWaitOf, lockWaitOf, resumeTransaction, type WriteContext, withOwne
 interface WriteOptions {
   readonly signal: AbortSignal;
   readonly onNotice?: StatementRunOptions["onNotice"];
+  /** With the newest catalogue. A statement that changes no existing row needs none. */
+  readonly planAgain?: () => Promise<PlannedWrite>;
 }
 
 /** What one run of a statement has read of its table. */
@@ -58,11 +63,12 @@ interface TargetReads {
 /** Returns the rows of RETURNING, and PostgreSQL's command tag. */
 export async function executeWrite(
   { action: { command } }: WriteRows,
-  plan: PlannedWrite,
+  given: PlannedWrite,
   context: WriteContext,
   options: WriteOptions,
 ): Promise<{ readonly rows: readonly Row[]; readonly tag: string }> {
   const { session, user, memory } = context;
+  let plan = given;
   requireWritableSession(session);
   const state = stateOfSession(session);
   const pending = state.transaction?.pending ?? new PendingWrites(memory.openAccount());
@@ -73,7 +79,11 @@ export async function executeWrite(
     const written = await withOwner(pending, needsOwner(plan.source), context, async (lease) => {
       // A statement that is its own transaction simply runs again at a new owner.
       if (isImplicit) pending.dropRecords(0);
-      const rows = await addRecords(plan, pending, lease, context, options);
+      let rows = await addRecords(plan, pending, lease, context, options);
+      while (rows === undefined) {
+        plan = (await options.planAgain?.()) ?? plan;
+        rows = await addRecords(plan, pending, lease, context, options);
+      }
       options.signal.throwIfAborted();
       if (isImplicit) await commitWith(lease, pending, context);
       return rows;
@@ -112,10 +122,13 @@ async function commitWith(lease: WriteLease, pending: PendingWrites, context: Wr
 function requireKeptColumns({ sources }: PendingWrites, { state }: WriteContext): void {
   for (const { name, topic, columns } of sources.values()) {
     const now = state.catalogue.sources.get(name);
-    const isKept = (old: SourceColumn): boolean =>
-      now?.columns.some(
-        (each) => each.name === old.name && each.role === old.role && isSameType(each.type, old.type),
-      ) === true;
+    const isKept = (old: SourceColumn): boolean => {
+      // A migrated table reads the records of all its earlier versions.
+      const migrated = now?.droppedFields && [...now.droppedFields, ...now.columns.flatMap(fieldNamesOf)];
+      if (migrated) return migrated.includes(fieldNameOf(old));
+      const same = now && sameColumnIn(now, old);
+      return same?.role === old.role && (isSameType(same.type, old.type) || isWiderKey(same.type, old.type));
+    };
     if (now?.topic !== topic || !columns.every(isKept))
       throw conditionError(
         "serialization_failure",
@@ -124,13 +137,14 @@ function requireKeptColumns({ sources }: PendingWrites, { state }: WriteContext)
   }
 }
 
+/** Returns undefined if the statement must be planned again. */
 async function addRecords(
   plan: PlannedWrite,
   pending: PendingWrites,
   lease: WriteLease,
   context: WriteContext,
   options: WriteOptions,
-): Promise<readonly WrittenRow[]> {
+): Promise<readonly WrittenRow[] | undefined> {
   const { source } = plan;
   const { session, world } = context;
   const idOf = keyIdentifier(source);
@@ -155,6 +169,15 @@ async function addRecords(
     const rows = (await runInSlices(sorting, world.clock)).map(({ key }) => key);
     if (await lease.lock(rows, lockWaitOf(session, options.signal))) break;
   }
+  // A row that it has waited for can have a field that the plan would not write back.
+  const now = context.state.catalogue.sources.get(source.name) ?? source;
+  if (
+    options.planAgain &&
+    now !== source &&
+    now.topic === source.topic &&
+    now.columns.some((each) => !sameColumnIn(source, each))
+  )
+    return undefined;
   const basis = basisOf(source, reads);
   const adding = mapInSteps(written, ({ record }, index) => {
     const { key, value, timestamp = Math.floor(world.clock.nowMs()) } = record;

@@ -106,7 +106,8 @@ async function prepareWrite(statement: WriteRows, types: GivenTypes, context: Co
     parameterTypes,
     columns,
     revalidate: (values) => (columns === undefined || state.catalogue === preparedAt ? undefined : planAgain(values)),
-    execute: async (options, values) => executeWrite(statement, await planAgain(values), context, options),
+    execute: async (options, values) =>
+      executeWrite(statement, await planAgain(values), context, { ...options, planAgain: () => planAgain(values) }),
   };
 }
 

@@ -31,7 +31,7 @@ import { isQueryStatement, type Statement } from "../../statements/statement.ts"
 import type { StandardSelect } from "../../statements/views.ts";
 import { expiredRowNotices } from "../../status/expired-starts.ts";
 import type { RecordProducer } from "../../users/user-producer.ts";
-import type { CatalogueAndQueries } from "../../users/visible-state.ts";
+import { type CatalogueAndQueries, stateVisibleToUser } from "../../users/visible-state.ts";
 import { insertStatementToRecord } from "../../writes/insert-values.ts";
 import { type PlannedWrite, planWrite, resolveInsert } from "../../writes/plan-write.ts";
 import { addPrimaryKey } from "../copy/add-primary-key.ts";
@@ -312,16 +312,18 @@ async function writeRows(
   statement: WriteRows,
   { written, state, session, functions, writing }: StatementContext,
 ): Promise<Body> {
-  const planning = planWithoutRows(
-    statement,
-    { text: written, catalogue: state.catalogue, properties: session.properties },
-    functions,
-  );
-  const plan = await runInSlices(planning, writing.world.clock);
+  const planWith = ({ catalogue }: CatalogueAndQueries): Promise<PlannedWrite> =>
+    runInSlices(
+      planWithoutRows(statement, { text: written, catalogue, properties: session.properties }, functions),
+      writing.world.clock,
+    );
+  const plan = await planWith(state);
+  const { user, state: newest } = writing;
   const losses: string[] = [];
   const { tag } = await executeWrite(statement, plan, writing, {
     signal: new AbortController().signal,
     onNotice: (notice) => losses.push(notice),
+    planAgain: async () => planWith(user === undefined ? newest : await stateVisibleToUser(newest, user)),
   });
   return { ...succeeded(`${statement.action.command.toLowerCase()}/${plan.source.name}/execute`, tag), losses };
 }

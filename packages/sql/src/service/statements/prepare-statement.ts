@@ -69,7 +69,7 @@ export async function prepareStatement(
   if (newTopic !== undefined) await requireUnusedTopic(kafka, newTopic, "a new table");
   if (emptyTopic !== undefined && (await hasRecords(kafka, emptyTopic)))
     throw new Error(
-      `The topic ${emptyTopic} has records, so the key and the existing columns of its table cannot change.`,
+      `The topic ${emptyTopic} has records, so its table cannot get another key, and only in JSON can its columns change. Create another table, and fill it with INSERT … SELECT.`,
     );
   const isView = target?.view !== undefined;
   const topic = givenTopic && isView ? await planViewTopic(kafka, givenTopic) : givenTopic;

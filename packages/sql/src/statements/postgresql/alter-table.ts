@@ -4,13 +4,13 @@
  *     ALTER TABLE | STREAM [IF EXISTS] [ONLY] name change, …
  *
  *     ADD [COLUMN] [IF NOT EXISTS] column | ADD constraint | DROP [COLUMN | CONSTRAINT] [IF EXISTS] name
- *     ALTER [COLUMN] name SET | DROP DEFAULT | NOT NULL | ALTER [COLUMN] name TYPE type | RENAME [COLUMN] name TO name
- *     SET (property = value, …)
+ *     ALTER [COLUMN] name SET | DROP DEFAULT | NOT NULL | ALTER [COLUMN] name TYPE type [USING value]
+ *     RENAME [COLUMN] name TO name | SET (property = value, …)
  *
  *     REFRESH TABLE name [WITH (ALLOW_HISTORY_LOSS = true)]
  */
 
-import type { ColumnDefinition } from "../../parser/columns.ts";
+import type { ColumnDefinition, WrittenExpression } from "../../parser/columns.ts";
 import { readProperties, readPropertyList } from "../../parser/names.ts";
 import { readPostgresqlType } from "../../parser/postgresql-types.ts";
 import type { TokenReader } from "../../parser/token-reader.ts";
@@ -37,8 +37,13 @@ export interface AlterTable extends SyntaxNode {
 export type TableChange =
   | { readonly type: "add"; readonly column: ColumnDefinition; readonly isIfNotExists: boolean }
   | { readonly type: "drop"; readonly name: Identifier; readonly isIfExists: boolean }
-  | { readonly type: "change"; readonly name: Identifier; readonly to: Partial<ColumnDefinition> }
+  | ({ readonly type: "change"; readonly name: Identifier } & ColumnChange)
   | { readonly type: "key"; readonly columns: readonly Identifier[] };
+
+interface ColumnChange {
+  readonly to: Partial<ColumnDefinition>;
+  readonly using?: WrittenExpression;
+}
 
 /** Parses what follows ALTER. */
 export function readAlterTable(reader: TokenReader): WithoutTextRange<AlterTable> {
@@ -93,7 +98,7 @@ function readChange(reader: TokenReader, notices: string[]): TableChange | undef
   takePhrase(reader, "COLUMN");
   const isIfExists = action === "DROP" && takePhrase(reader, "IF EXISTS");
   const name = reader.readLabel();
-  if (action === "ALTER") return { type: "change", name, to: readColumnChange(reader) };
+  if (action === "ALTER") return { type: "change", name, ...readColumnChange(reader) };
   if (action === "DROP") {
     takePhrase(reader, "CASCADE");
     return { type: "drop", name, isIfExists };
@@ -112,23 +117,20 @@ function readAddition(reader: TokenReader, notices: string[]): TableChange | und
   return columns?.length === 0 ? undefined : change;
 }
 
-function readColumnChange(reader: TokenReader): Partial<ColumnDefinition> {
+function readColumnChange(reader: TokenReader): ColumnChange {
   if (takePhrase(reader, "RESTART")) {
     const restartNumber = readRestartNumber(reader);
     return isSerialNumber(restartNumber ?? 1)
-      ? { restartNumber }
+      ? { to: { restartNumber } }
       : reader.refuse("RESTART needs a number from 1 to 2^53");
   }
-  if (takePhrase(reader, "DROP DEFAULT")) return { default: undefined };
-  if (reader.takeWord("DROP", "NOT", "NULL")) return { isNotNull: false };
+  if (takePhrase(reader, "DROP DEFAULT")) return { to: { default: undefined } };
+  if (reader.takeWord("DROP", "NOT", "NULL")) return { to: { isNotNull: false } };
   if (takePhrase(reader, "SET DATA TYPE") || reader.takeWord("TYPE")) {
-    const dataType = readPostgresqlType(reader);
-    // Only an empty table can change a type, so there is nothing to convert.
-    if (reader.takeWord("USING")) readWrittenExpression(reader);
-    return { dataType };
+    const to = { dataType: readPostgresqlType(reader) };
+    return reader.takeWord("USING") ? { to, using: readWrittenExpression(reader) } : { to };
   }
   if (!takePhrase(reader, "ADD")) reader.expectWord("SET");
-  return (
-    (["DEFAULT", "NOT", "GENERATED"].some((word) => reader.isWord(word)) && takeColumnOption(reader)) || reader.fail()
-  );
+  const isOption = ["DEFAULT", "NOT", "GENERATED"].some((word) => reader.isWord(word));
+  return { to: (isOption && takeColumnOption(reader)) || reader.fail() };
 }

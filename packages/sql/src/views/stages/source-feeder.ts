@@ -11,6 +11,7 @@ import type { PlannedExpression } from "../../planning/steps.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import { serializedKeyType } from "../../records/row-reader.ts";
 import { SourceChangeDecoder, type SourceRecord, timeColumnsOf } from "../../records/source-changes.ts";
+import { keepsValue, type RetypedColumn, retypedColumnsOf, withTypes } from "../../records/wider-types.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 
@@ -41,6 +42,9 @@ export type RecordPlace = Readonly<Record<"partition" | "offset" | "timestamp", 
 export interface MigrationGuard {
   readonly isStopped: boolean;
   observe(source: DataSource, fits: readonly ColumnFit[], place: RecordPlace): void;
+  /** The table as the catalogue has it now. */
+  currentOf(source: DataSource): DataSource | undefined;
+  stopAtWiderValue(source: DataSource, retyped: RetypedColumn, place: RecordPlace): void;
 }
 
 export interface ScanInlet {
@@ -103,12 +107,9 @@ export function createSourceFeeder(
   log: ProcessingLog,
   guard?: MigrationGuard,
 ): SourceFeeder {
-  const decoder = decoderOf(
-    source,
-    scans.map(({ step }) => step),
-    log,
-    guard !== undefined,
-  );
+  const steps = scans.map(({ step }) => step);
+  const planned = decoderOf(source, steps, log, guard !== undefined);
+  const wideningNow = followWidening(source, steps, log, guard);
   const stopsAt = (fits: DecodedRecord["fits"], { partition, offset }: FedOrigin, timestamp: number): boolean => {
     if (fits === undefined || guard === undefined) return false;
     guard.observe(source, fits, { partition, offset, timestamp });
@@ -124,7 +125,11 @@ export function createSourceFeeder(
       log({ code: "records-skipped", doing: `reading a record of ${source.topic}`, reason: messageOf(error) });
       return;
     }
+    const widening = wideningNow();
+    const decoder = widening?.decoder ?? planned;
     const change = decoder.changeOf(record, origin, previous);
+    widening?.check(record, origin, change && decoder.lastRow);
+    if (guard?.isStopped) return;
     if (stopsAt(decoder.fits, origin, record.timestamp) || change === undefined) return;
     const { partition } = origin;
     for (const scan of scans) {
@@ -145,8 +150,47 @@ export function createSourceFeeder(
     if (origin.decoded?.source !== source) return decodeAndFeed(record, origin);
     const { row, fits, timestamp } = origin.decoded;
     if (stopsAt(fits, origin, timestamp) || row === null) return;
-    decoder.complete(row, record, origin);
+    planned.complete(row, record, origin);
     for (const scan of scans) emitAt(scan, pickColumns(row, scan.step.columns), record.timestamp);
+  };
+}
+
+interface Widening {
+  /** It has the new types of the columns that the view does not read, so that these cost no row. */
+  readonly decoder: SourceChangeDecoder | undefined;
+  /** Stops the view if only the wider type has a value that it reads. `row` is undefined for a skipped record. */
+  check(record: SourceRecord, origin: FedOrigin, row: Row | undefined): void;
+}
+
+/** The function returns undefined while the table has the types of the plan. */
+function followWidening(
+  source: DataSource,
+  scans: readonly ScanStep[],
+  log: ProcessingLog,
+  guard: MigrationGuard | undefined,
+): () => Widening | undefined {
+  if (guard === undefined || source.kind !== "TABLE" || !(source.ownsTopic || source.envelope)) return () => undefined;
+  const positions = scans.flatMap(({ columns, key = [] }) => [...columns, ...key]);
+  const wideningTo = (current: DataSource | undefined): Widening | undefined => {
+    const all = retypedColumnsOf(source, current);
+    if (all.length === 0) return undefined;
+    const read = all.filter(({ at }) => positions.includes(at));
+    const unread = all.filter((each) => !read.includes(each));
+    const wide = decoderOf(withTypes(source, all), scans, () => {}, false);
+    return {
+      decoder: unread.length === 0 ? undefined : decoderOf(withTypes(source, unread), scans, log),
+      check(record, origin, row) {
+        if (read.length === 0 || (source.envelope && row) || wide.changeOf(record, origin) === undefined) return;
+        const unfit = read.find((each) => row === undefined || !keepsValue(each, row, wide.lastRow));
+        if (unfit) guard.stopAtWiderValue(source, unfit, { ...origin, timestamp: record.timestamp });
+      },
+    };
+  };
+  let last: { readonly current: DataSource | undefined; readonly widening: Widening | undefined } | undefined;
+  return () => {
+    const current = guard.currentOf(source);
+    if (last === undefined || last.current !== current) last = { current, widening: wideningTo(current) };
+    return last.widening;
   };
 }
 

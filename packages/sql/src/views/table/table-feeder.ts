@@ -5,6 +5,8 @@ import type { TableRecord } from "../../dataflow/operators/latest-rows.ts";
 import { pickColumns } from "../../dataflow/operators/operator.ts";
 import type { ProcessingError, ProcessingLog } from "../../records/graph-context.ts";
 import { type RowChange, SourceChangeDecoder } from "../../records/source-changes.ts";
+import { retypedColumnsOf, withTypes } from "../../records/wider-types.ts";
+import { sameColumnIn } from "../../sources/record-fields.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
 import {
@@ -31,10 +33,15 @@ const none: readonly never[] = [];
  * The step's columns are those of the table, and then the offset. `defer` gets the errors of a row that lacks a column,
  * as from before a rename. They count only if no later record replaces such rows.
  */
-export function createTableFeeder({ step, emit }: ScanInlet, log: ProcessingLog, defer: ProcessingLog): SourceFeeder {
+export function createTableFeeder(
+  { step, emit }: ScanInlet,
+  log: ProcessingLog,
+  defer: ProcessingLog,
+  currentTable: () => DataSource | undefined = () => undefined,
+): SourceFeeder {
   const { source, columns, key = [] } = step;
   const errors: ProcessingError[] = [];
-  const decode = createDecoder(source, (error) => void errors.push(error));
+  const decode = createDecoder(source, currentTable, (error) => void errors.push(error));
   return (record, origin) => {
     const decoded = decode(record, origin);
     const isOutdated = errors.length > 0 && decoded?.lacksColumn === true;
@@ -60,13 +67,26 @@ function positionsOf(bad: readonly string[], { columns }: DataSource): number[] 
 
 function createDecoder(
   source: DataSource,
+  currentTable: () => DataSource | undefined,
   log: ProcessingLog,
 ): (record: FedRecord, origin: FedOrigin) => DecodedRecord | undefined {
-  const decoder = new SourceChangeDecoder({ source, isWatched: true, ignoresKeyBytes: true }, log);
+  const decoderOf = (table: DataSource | undefined): SourceChangeDecoder => {
+    // This copy is read until the next one is built, so it must take the wider integers that are written meanwhile.
+    const wider = retypedColumnsOf(source, table).filter(
+      ({ column, type }) => type.kind === "BIGINT" && sameColumnIn(table ?? source, column)?.type.kind === "BIGINT",
+    );
+    return new SourceChangeDecoder({ source: withTypes(source, wider), isWatched: true, ignoresKeyBytes: true }, log);
+  };
+  let table = currentTable();
+  let decoder = decoderOf(table);
   const names = columnsWithRole(source, "value").map(({ name }) => name);
   const previous = (): Row => source.columns.map(() => unchanged);
   const salvage = createSalvage(source, names);
   return (record, origin) => {
+    if (table?.columns !== currentTable()?.columns) {
+      table = currentTable();
+      decoder = decoderOf(table);
+    }
     const change = decoder.changeOf(record, origin, previous);
     if (change === undefined) return source.envelope === undefined ? salvage(record, origin) : undefined;
     const { fits, failedColumns, lastRow: row } = decoder;
@@ -92,7 +112,9 @@ function createSalvage(
     let decoder = decoders.get(id);
     if (decoder === undefined) {
       const columns = source.columns.map((each, index) =>
-        bad.includes(each.name) ? { ...each, name: `__SAMSA_UNREAD_${index}` } : each,
+        bad.includes(each.name)
+          ? { ...each, name: `__SAMSA_UNREAD_${index}`, field: undefined, formerFields: undefined }
+          : each,
       );
       decoder = new SourceChangeDecoder({ source: { ...source, columns }, ignoresKeyBytes: true }, () => {});
       decoders.set(id, decoder);

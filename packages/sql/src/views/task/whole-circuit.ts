@@ -45,6 +45,8 @@ export interface ViewDefinition extends Pick<ViewHost, "closing"> {
   readonly format: ViewRecordFormat | undefined;
   readonly log: ProcessingLog;
   readonly guard?: MigrationGuard | undefined;
+  /** For a copy: its table as the catalogue has it now. */
+  readonly currentTable?: () => DataSource | undefined;
 }
 
 export interface CircuitStart {
@@ -247,7 +249,7 @@ export class WholeCircuit {
     const { plan, log } = this.#view;
     const feeders = sources.map(([source, scans]) =>
       this.#view.target.stored
-        ? createTableFeeder(scans[0] as ScanInlet, log, (error) => this.#defer(error))
+        ? createTableFeeder(scans[0] as ScanInlet, log, (error) => this.#defer(error), this.#view.currentTable)
         : createSourceFeeder(source, scans, log, this.#view.guard),
     );
     const [timed, scans = []] = sources.find(([, all]) => all.some(({ step }) => step.isTimed)) ?? [];
