@@ -68,14 +68,14 @@ function open({ createsTopics = false } = {}) {
       for (const value of values) service.write("s", recordOf(value));
     },
     /** Returns the statements that `samsa sql apply` would run. */
-    async planFile(text: string): Promise<string[]> {
+    async planFile(text: string, drop = false): Promise<string[]> {
       const { catalogue, properties } = service;
       const context = { catalogue, applyOptions, sendToConnect, clock, listTopics };
       const parsed = parseStatements(text, syntaxOf(service));
       const all = (await Promise.all(parsed.map((each) => declareConnectorTables(each, context)))).flat();
       return planChanges(
         all.map((statement) => ({ statement, properties: new Map(properties) })),
-        { catalogue, optionsOf: () => applyOptions, isStopped: () => false, drop: false, principal: undefined },
+        { catalogue, optionsOf: () => applyOptions, isStopped: () => false, drop, principal: undefined },
       ).map(({ statement }) => printStatement(statement));
     },
     /** Returns the notices. */
@@ -146,6 +146,8 @@ test("a stored table that is created again for another key keeps the indexes who
   assert.match(String(await planned()), /^CREATE INDEX .*"Born" DESC NULLS LAST, "team"\)$/);
   const declared = 'CREATE INDEX "By birth" ON users ("Born")';
   assert.deepEqual(await planned(declared), [declared]);
+  const withDrop = (await planFile(importAll, true)).filter((text) => /INDEX/.test(text));
+  assert.deepEqual(withDrop, ['CREATE INDEX ON "users" ("team")']);
   await run(importAll);
   assert.match(await columnsOf("users"), /id text/);
   assert.deepEqual([indexes(), before?.length], [before, 2]);
