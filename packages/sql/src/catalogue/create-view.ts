@@ -32,6 +32,7 @@ import type { PlannedView } from "./persistent-query.ts";
 import { compactionLagProperty, compactionSettingsOf, isCompactionLagProperty } from "./view-compaction.ts";
 import { compressionProperty, declaredCompressionOf, isCompressionProperty } from "./view-compression.ts";
 import { changedDefinitionWarnings, withoutReplacing } from "./view-definition.ts";
+import { isSharedProperty, sharesTask } from "./view-sharing.ts";
 import { declaredTasksOf, isTasksProperty, withDefaultTasks } from "./view-tasks.ts";
 
 const viewProperties = [
@@ -39,6 +40,7 @@ const viewProperties = [
   "PARTITIONS",
   "REPLICAS",
   "RETENTION_MS",
+  "SHARED",
   "STORED",
   "TASKS",
   compactionLagProperty,
@@ -70,7 +72,13 @@ export function createView(
       other,
       `A view does not support ${other.name.name}. Its topic has JSON, and it takes ${viewProperties.join(", ")}.`,
     );
-  const onlyOfViews = [isTasksProperty, isStoredProperty, isCompactionLagProperty, isCompressionProperty];
+  const onlyOfViews = [
+    isTasksProperty,
+    isStoredProperty,
+    isSharedProperty,
+    isCompactionLagProperty,
+    isCompressionProperty,
+  ];
   const properties = readSourceProperties(create.properties.filter((each) => !onlyOfViews.some((is) => is(each))));
   const topic = properties.topic ?? outputTopicPrefixOf(options.properties) + spelling(name).written;
   const former = options.formerSources?.get(name.name);
@@ -85,7 +93,7 @@ export function createView(
     keepsFunctions: options.keepsFunctions,
   });
   // The limits count each use of a shared step.
-  const { root } = buildViewDataflow({ ...plan, isOneTask: false }, viewTasksOf(options.properties));
+  const { root } = buildViewDataflow({ ...plan, isOneTask: false, isShared: false }, viewTasksOf(options.properties));
   if (hasClock(root) && declaredTasksOf(options.keepsStages ? create : withDefaultTasks(create)) !== 1)
     throw new StatementError(
       name,
@@ -166,6 +174,7 @@ function planView(create: CreateView, context: PlanContext): PlannedView {
     hasCorrections,
     isStored: isDeclaredStored(create),
     isOneTask: declaredTasksOf(create) === 1,
+    isShared: sharesTask(create, plan.sources, context),
     eventTimes: new Map(eventTimes),
   };
 }

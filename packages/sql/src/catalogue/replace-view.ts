@@ -15,6 +15,7 @@ import { hasCorrections, type PersistentQuery, type ViewLineage, type ViewReplac
 import { findReusedName, requireNoCycle, requireSameKey } from "./replacement-checks.ts";
 import { isCompressionProperty } from "./view-compression.ts";
 import { allowsHistoryLoss, hasSameQuery, storedDefinitionOf, withoutReplacing } from "./view-definition.ts";
+import { isSharedProperty } from "./view-sharing.ts";
 import { declaredTasksOf, isTasksProperty, withDefaultTasks } from "./view-tasks.ts";
 import { appendOnlyReadersOf, versionsOfView } from "./view-versions.ts";
 
@@ -176,9 +177,11 @@ function withKeptProperties(create: CreateView, current: PersistentQuery, { topi
     );
   const ofTopic = (view: CreateView): WithClauseProperty[] =>
     withoutReplacing(view).properties.filter(
-      (each) => !isTasksProperty(each) && !isStoredProperty(each) && !isCompressionProperty(each),
+      (each) =>
+        !isTasksProperty(each) && !isStoredProperty(each) && !isSharedProperty(each) && !isCompressionProperty(each),
     );
-  const compressing = create.properties.some(isCompressionProperty) ? create : storedDefinitionOf(current);
+  const givenOrKept = (is: (property: WithClauseProperty) => boolean): WithClauseProperty[] =>
+    (create.properties.some(is) ? create : storedDefinitionOf(current)).properties.filter(is);
   const kept = ofTopic(storedDefinitionOf(current)).map((property) => ({ ...property, at: create.name.at }));
   const values = new Map(kept.map(({ name, value }) => [name.name.toUpperCase(), printLiteral(value)]));
   values.set("KAFKA_TOPIC", printTextLiteral(topic));
@@ -195,7 +198,8 @@ function withKeptProperties(create: CreateView, current: PersistentQuery, { topi
     ifNotExists: false,
     properties: [
       ...kept,
-      ...compressing.properties.filter(isCompressionProperty),
+      ...givenOrKept(isCompressionProperty),
+      ...givenOrKept(isSharedProperty),
       ...create.properties.filter(isStoredProperty),
       ...withDefaultTasks({ ...create, properties: [] }).properties,
     ],

@@ -23,6 +23,7 @@ import type { ApplyStatementOptions, CatalogueStatement, StatementOutcome } from
 import { type Catalogue, withMapEntry } from "./catalogue.ts";
 import { canHaveIndex } from "./indexes.ts";
 import { allowsHistoryLoss } from "./view-definition.ts";
+import { formerCopyWarnings } from "./view-sharing.ts";
 import { isInteger, isText } from "./wider-types.ts";
 
 const storageProperties = ["STORED", "STORED_SET"];
@@ -124,11 +125,9 @@ export function withTableCopies(
     sources = withMapEntry(sources, name, { ...source, stored });
   }
   if (sources === outcome.catalogue.sources) return outcome;
-  return {
-    ...outcome,
-    catalogue: { ...outcome.catalogue, sources },
-    warnings: [...(outcome.warnings ?? []), ...warnings],
-  };
+  const catalogue = { ...outcome.catalogue, sources };
+  warnings.push(...formerCopyWarnings(before, catalogue));
+  return { ...outcome, catalogue, warnings: [...(outcome.warnings ?? []), ...warnings] };
 }
 
 /** The tables whose copy in `after` is new. */

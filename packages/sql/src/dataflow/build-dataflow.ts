@@ -21,6 +21,7 @@ import {
   withoutLateRows,
 } from "./flow.ts";
 import { joinFlow } from "./join-flow.ts";
+import { withLookups } from "./lookup-plan.ts";
 import { finalRowsOperator } from "./operators/final-rows.ts";
 import { type ResultKey, resultRowsOperator } from "./operators/result-rows.ts";
 import { orderedFlow } from "./ordered-flow.ts";
@@ -86,7 +87,8 @@ export function buildViewDataflow(plan: StandardPlan, partitions: number): ViewD
       create: (own) => resultRowsOperator(resultKey, own, { reportsDuplicates: plan.keyNeedsConstraint }),
     });
   }
-  return { root: resultStep(flow), key: key.map(indexOf), storedBy };
+  const root = resultStep(flow);
+  return { root: plan.isShared ? withLookups(root) : root, key: key.map(indexOf), storedBy };
 }
 
 function resultStep({ branches }: Flow): RepartitionStep {

@@ -4,7 +4,7 @@ import { Backlog, type TransactionBudget } from "../storage/backlog.ts";
 import type { OperatorStore } from "../storage/operator-store.ts";
 import type { ChangeOperator, Emit, RowOrigin, Work } from "./operators/operator.ts";
 import { SmallStateOperator } from "./operators/small-state.ts";
-import type { DataflowStep, OperatorStep, RepartitionStep, ScanStep, StepContext } from "./steps.ts";
+import type { DataflowStep, OperatorStep, StepContext } from "./steps.ts";
 
 export interface CircuitHost extends Pick<StepContext, "isFinal" | "reportLate" | "partitionCount"> {
   readonly openStore: (step: OperatorStep) => OperatorStore;
@@ -37,7 +37,7 @@ interface FlushedOperator {
 
 export class Circuit {
   /** Where changes enter. */
-  readonly inlets: Map<ScanStep | RepartitionStep, Emit> = new Map();
+  readonly inlets: Map<Exclude<DataflowStep, OperatorStep>, Emit> = new Map();
   readonly stores: OperatorStore[] = [];
   readonly origin: RowOrigin = { timestamp: -1 };
   /** Since the last flush began. */
@@ -79,7 +79,7 @@ export class Circuit {
         emit,
         origin: this.origin,
         store: store as OperatorStore,
-        report: this.#report,
+        report: this.report,
         isFinal,
         reportLate,
         partitionCount,
@@ -174,7 +174,7 @@ export class Circuit {
     return errors;
   }
 
-  readonly #report: StepContext["report"] = (doing, reason, weight, cause) => {
+  readonly report: StepContext["report"] = (doing, reason, weight, cause) => {
     const errors = this.#errors.get(doing) ?? { doing, reason, rows: 0 };
     errors.rows += weight;
     if (weight > 0) errors.reason = reason;

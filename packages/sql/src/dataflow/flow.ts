@@ -96,7 +96,7 @@ export function withOperator(flow: Flow, layout: readonly Column[], step: Omit<O
 export function withRowStep(
   flow: Flow,
   layout: readonly Column[],
-  description: Pick<OperatorStep, "text" | "signature">,
+  description: Pick<OperatorStep, "text" | "signature" | "origins">,
   create: (context: StepContext) => Emit,
 ): Flow {
   return withOperator(flow, layout, { ...description, create: (context) => ({ inputs: [create(context)] }) });
@@ -108,7 +108,7 @@ export function project(flow: Flow, layout: readonly Column[]): Flow {
   return withRowStep(
     flow,
     layout,
-    { text: "", signature: indexes },
+    { text: "", signature: indexes, origins: indexes },
     ({ emit }) =>
       (row, weight) =>
         emit(pickColumns(row, indexes), weight),

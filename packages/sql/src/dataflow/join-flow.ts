@@ -49,10 +49,11 @@ export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow
     joinInput(side, flows[index], releases[index], kind === "inner" ? shown : columns),
   );
   const texts = [...comparisons.map(columnComparison), ...join.conditions].map(labelOf);
+  const conditionsFor = (own: Pick<StepContext, "report">) => conditions.map((each) => evaluator(each, joined, own));
   const optionsOf = (own: StepContext): JoinOptions => ({
     kind,
     sides: withSharedWindow(inputs),
-    conditions: conditions.map((each) => evaluator(each, joined, own)),
+    conditions: conditionsFor(own),
   });
   const step: OperatorStep = {
     type: "operator",
@@ -64,6 +65,7 @@ export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow
       withSharedWindow(inputs).map(inputSignature),
       conditions.map((each) => scalarSignature(each, indexIn(joined))),
     ],
+    join: { kind, sides: inputs, conditionsFor },
     create: (own) => new JoinOperator(optionsOf(own), own),
     // Only the stored rows are sorted for an inequality.
     createSmall:

@@ -79,7 +79,8 @@ export function extendFlow({ input, column, definition }: Extend, demand: Demand
   if (!demand.columns.includes(column)) return flowOf(input, { ...demand, times });
   const flow = flowOf(input, { columns: [...demand.columns, ...definition.inputs], times });
   const signature = scalarSignature(definition, indexIn(flow));
-  return withRowStep(flow, [...flow.layout, column], { text: "", signature }, (context) => {
+  const origins = [...flow.layout.keys(), -1];
+  return withRowStep(flow, [...flow.layout, column], { text: "", signature, origins }, (context) => {
     const evaluate = evaluator(definition, flow, context);
     return (row, weight) => {
       const extended = concatRows(row, oneColumn);
@@ -106,6 +107,7 @@ export function filterFlow({ input, conditions }: Filter, { columns, times }: De
     {
       text: `FILTER ${[...new Set(conditions.map(labelOf))].join(" AND ")}`,
       signature: conditions.map((condition) => scalarSignature(condition, indexIn(flow))),
+      origins: [...flow.layout.keys()],
     },
     (own) => {
       const evaluators = conditions.map((condition) => evaluator(condition, flow, own));

@@ -2,12 +2,15 @@
  * A plan as it runs: operators, with a repartition wherever rows must meet. Columns are positions here. It is a tree,
  * except that in a consistent view a step can be the input of several.
  */
+
 import type { DataSource } from "../sources/source.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
+import type { LookupNode } from "./lookup-nodes.ts";
+import type { JoinOptions } from "./operators/join.ts";
 import type { ChangeContext, ChangeOperator } from "./operators/operator.ts";
 import type { SmallOperator } from "./operators/small-state.ts";
 
-export type DataflowStep = ScanStep | RepartitionStep | OperatorStep;
+export type DataflowStep = ScanStep | RepartitionStep | OperatorStep | LookupStep;
 
 export type Signature = string | number | boolean | undefined | readonly Signature[];
 
@@ -40,10 +43,21 @@ export interface RepartitionStep extends Described {
   readonly groupOf: (row: Row) => string | undefined;
 }
 
+/** Its changes come from the stored tables in the view's task. */
+export interface LookupStep extends Described {
+  readonly type: "lookup";
+  readonly root: LookupNode;
+}
+
 export interface OperatorStep extends Described {
   readonly type: "operator";
   /** Undefined without a store. */
   readonly state?: { readonly kind: string; readonly keeps: string };
+  /** Set if it emits one row at most, which depends only on its input row: the position of each column there, or -1. */
+  readonly origins?: readonly number[];
+  readonly join?: Omit<JoinOptions, "conditions"> & {
+    readonly conditionsFor: (context: Pick<ChangeContext, "report">) => JoinOptions["conditions"];
+  };
   readonly create: (context: StepContext) => ChangeOperator;
   /** Has the same results in another order, and needs no store while its input is small. */
   readonly createSmall?: ((context: StepContext) => SmallOperator) | undefined;

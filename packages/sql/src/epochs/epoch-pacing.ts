@@ -35,11 +35,12 @@ export class EpochPacing {
     return this.#clock.monotonicMs() < this.pauseEndMs;
   }
 
-  /** Those of the urgent views, and of the views that these read. */
+  /** Those of the urgent views, and of the views and tables that these read. */
   get urgentTopics(): string[] {
     const urgent = new Set(this.#readers.keys());
     for (const view of urgent) for (const input of view.inputViews) urgent.add(input);
-    return Array.from(urgent, ({ topic }) => topic);
+    const copies = [...urgent].flatMap((each) => each.copies.flatMap(({ view }) => view ?? []));
+    return Array.from(new Set([...urgent, ...copies]), ({ topic }) => topic);
   }
 
   /** The views are urgent until the returned function is called. */

@@ -7,7 +7,7 @@ import { decodeViewProgress, type RawRecord } from "@samsa/client/internals";
 import { tablesPerSetMax } from "../catalogue/stored-tables.ts";
 import type { BadValues, StepProgress } from "../views/task/cuts.ts";
 import { smallSegments } from "../views/task/shared-store.ts";
-import { workKeyPrefix } from "../views/task/shared-task.ts";
+import { leftKeyPrefix, workKeyPrefix } from "../views/task/shared-task.ts";
 import type { LongWork } from "../views/task/view-task.ts";
 import { ensureInternalTopic } from "./epoch-log.ts";
 import { isLoaded, type LogTail } from "./log-tails.ts";
@@ -42,6 +42,7 @@ export class SetProgress {
   readonly #listener: SetProgressListener;
   readonly #last = new Map<string, LoggedStep & { readonly value: string }>();
   readonly #work = new Map<string, LongWork | undefined>();
+  readonly #left = new Set<string>();
   #topicIds: ReadonlyMap<string, string> = new Map();
   /** The offset from which the next marker is due. */
   #markerDueAt = offsetsPerMarker;
@@ -69,6 +70,10 @@ export class SetProgress {
   /** As of the copy's last commit. */
   longWorkOf(id: string): LongWork | undefined {
     return this.#work.get(id);
+  }
+
+  hasLeft(id: string): boolean {
+    return this.#left.has(id);
   }
 
   /** Returns the marker and the last steps of these copies, if that is due. `written` can be newer than the tail. */
@@ -101,6 +106,7 @@ export class SetProgress {
       this.#markerDueAt = Math.max(this.#markerDueAt, offset + offsetsPerMarker);
       return true;
     }
+    if (id.startsWith(leftKeyPrefix)) this.#left.add(id.slice(leftKeyPrefix.length));
     if (id.startsWith(workKeyPrefix)) this.#work.set(id.slice(workKeyPrefix.length), longWorkOf(value));
     const last = this.#last.get(id);
     const decoded = last?.value === value || offset < (last?.offset ?? 0) ? undefined : decodeViewProgress(value);

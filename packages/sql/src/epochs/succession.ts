@@ -2,6 +2,7 @@
  * Passes a view's topic from one query to the next. The old one can no longer write if it is sealed, or if its group is
  * empty: a task reads the log of statements to its end before it works.
  */
+
 import {
   coversEnds,
   Deadline,
@@ -13,11 +14,11 @@ import { backoffMs } from "@samsa/env";
 import { describeStreamsGroup, type WholeTaskContext, type WholeTaskProcessor } from "@samsa/streams/internals";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import { sharedTablesOf } from "../catalogue/view-sharing.ts";
 import type { ViewTransition } from "../catalogue/view-versions.ts";
 import type { RunningQuery } from "../running/running-query.ts";
 import { partitionRangesOf } from "../topics/topic-records.ts";
 import type { Inheritance, Succession } from "../views/task/handover.ts";
-import type { ViewTask } from "../views/task/view-task.ts";
 import type { ServiceEpochs } from "./service-epochs.ts";
 import { StepRecords } from "./step-records.ts";
 import type { TrackedView } from "./tracked-view.ts";
@@ -44,7 +45,10 @@ export function createSuccession(view: TrackedView, epochs: ServiceEpochs, log: 
 
   async function tryInherit(deadline: Deadline): Promise<Inheritance | undefined> {
     for (const id of running.query.lineage?.predecessorIds ?? []) {
-      if (log.catalogue.queries.get(id)?.retirement === "sealed") continue;
+      const predecessor = log.catalogue.queries.get(id);
+      if (predecessor?.retirement === "sealed") continue;
+      // The group of its set never empties.
+      if (predecessor && sharedTablesOf(predecessor).length > 0) return undefined;
       if ((await describeStreamsGroup(kafka, running.applicationIdOf(id), deadline))?.members.length) return undefined;
     }
     const topics = [topic, view.tail.topic];
@@ -95,7 +99,7 @@ export function createSuccession(view: TrackedView, epochs: ServiceEpochs, log: 
 
 /** Stops the task when its query retires. One more commit proves that it was the owner then, and so it seals the query. */
 export function withRetirement(
-  task: ViewTask,
+  task: WholeTaskProcessor,
   { requestCommit }: WholeTaskContext,
   running: RunningQuery,
   log: ViewVersionLog,

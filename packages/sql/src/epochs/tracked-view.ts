@@ -8,14 +8,17 @@ import {
   type TopicEnds,
   type ViewProgress,
 } from "@samsa/client/internals";
-import type { InternalRunOptions, WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
+import type { InternalRunOptions, WholeTaskContext } from "@samsa/streams/internals";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import { sharedTablesOf } from "../catalogue/view-sharing.ts";
+import { tableLookupsOf } from "../dataflow/lookup-plan.ts";
 import { allSteps, hasClock } from "../dataflow/steps.ts";
 import type { RunningQuery } from "../running/running-query.ts";
 import { settingValueOf, watermarkOptionsOf } from "../settings/settings.ts";
 import { isPostgresql } from "../settings/statement-version.ts";
 import type { DataSource, ViewIndex } from "../sources/source.ts";
 import { fetchRowBytesMax } from "../topics/topic-settings.ts";
+import type { SharedTables } from "../views/table/table-reader.ts";
 import { buildTableTopology } from "../views/table/table-topology.ts";
 import {
   type Cut,
@@ -29,6 +32,7 @@ import {
   type StepProgress,
 } from "../views/task/cuts.ts";
 import { smallSegments } from "../views/task/shared-store.ts";
+import type { MemberProcessor } from "../views/task/shared-task.ts";
 import { type CutSource, ViewTask } from "../views/task/view-task.ts";
 import { buildWholeTopology } from "../views/task/whole-topology.ts";
 import { ensureInternalTopic } from "./epoch-log.ts";
@@ -75,6 +79,10 @@ export class TrackedView implements CutSource {
   readonly #hasClock: boolean;
   readonly #readsOwnColumns: ReturnType<typeof createColumnTest>;
   readonly #isTable: boolean;
+  /** The ids of the copies whose task it shares. */
+  readonly #copyIds: readonly string[];
+  /** The views that share the task of this copy. */
+  #readers: readonly TrackedView[] = [];
   #topicId: string | undefined;
   /** Reads wait for a step with these ends of a table's topic. */
   #floor: readonly number[] | "unknown" | undefined;
@@ -95,6 +103,7 @@ export class TrackedView implements CutSource {
       running.applicationIdOf(query.lineage?.progressOwnerId ?? query.id) + progressTopicSuffix(target.topic);
     this.running = running;
     this.#isTable = shared !== undefined;
+    this.#copyIds = sharedTablesOf(query).map(({ stored }) => stored.id);
     this.topic = viewKeyOf(target);
     this.graph = (shared ? buildTableTopology : buildWholeTopology)(query, target, progressTopic, problems.note);
     this.#versions = versions;
@@ -213,6 +222,11 @@ export class TrackedView implements CutSource {
     return this.#viewTopics.flatMap((topic) => this.#epochs.views.get(topic) ?? []);
   }
 
+  /** Those whose task it shares. */
+  get copies(): RunningQuery[] {
+    return this.#copyIds.flatMap((id) => this.running.set?.copyOf(id) ?? []);
+  }
+
   /** Those at a migration that it waits for, which can include itself. */
   get stoppedViews(): TrackedView[] {
     const upstream = this.inputViews.flatMap((view) => view.stoppedViews);
@@ -247,7 +261,7 @@ export class TrackedView implements CutSource {
     };
   }
 
-  readonly openTask = async (context: WholeTaskContext): Promise<WholeTaskProcessor> => {
+  readonly openTask = async (context: WholeTaskContext, tables?: SharedTables): Promise<MemberProcessor> => {
     const deadline = new Deadline(context.kafka.cluster.world.clock, openTimeoutMs, context.signal);
     const { format } = this.graph.view;
     await this.running.watch?.sources.confirmStop(deadline);
@@ -267,8 +281,10 @@ export class TrackedView implements CutSource {
         cuts: this,
         currentTable: () => this.#epochs.sources.get(this.running.target.name),
         readTurns: this.#epochs.readTurns,
-        // A table keeps its bad values by column, and must not abort the transaction of its set when it closes.
-        ...(!this.#isTable && { guard: this.running.watch?.migrations, closing: this.running.closing }),
+        // A table keeps its bad values by column. No member may abort the transaction of its set when it closes.
+        ...(!this.#isTable && { guard: this.running.watch?.migrations }),
+        ...(tables === undefined && { closing: this.running.closing }),
+        ...(tables && !this.#isTable && { shared: { ...tables, id: this.running.query.id } }),
         watermarks,
         stepIntervalMs,
         firstEpoch,
@@ -276,14 +292,31 @@ export class TrackedView implements CutSource {
       },
       context,
     );
-    this.task.setIndexes(this.indexes);
+    this.#configureTask();
     this.ownerWait.reset();
-    return withRetirement(this.task, context, this.running, this.#versions);
+    return this.#isTable ? this.task : withRetirement(this.task, context, this.running, this.#versions);
   };
 
   setIndexes(indexes: readonly ViewIndex[]): void {
     this.indexes = indexes;
-    this.task?.setIndexes(indexes);
+    this.#configureTask();
+  }
+
+  /** A copy keeps its history and their indexes for these views. */
+  setReaders(readers: readonly TrackedView[]): void {
+    this.#readers = readers;
+    this.#configureTask();
+  }
+
+  #configureTask(): void {
+    const { task } = this;
+    if (task === undefined) return;
+    const ofReaders = this.#readers
+      .flatMap(({ graph }) => allSteps(graph.view.dataflow.root))
+      .flatMap((step) => (step.type === "lookup" ? tableLookupsOf(step.root) : []))
+      .flatMap(({ use, index }) => (index && use.scan.source.stored?.id === this.running.query.id ? index : []));
+    task.setIndexes([...this.indexes, ...ofReaders]);
+    task.history?.setReaders(this.#readers.map(({ running }) => running.query.id));
   }
 
   cutsFrom(first: number): Cut[] {
@@ -309,7 +342,7 @@ export class TrackedView implements CutSource {
 
   isNewest({ sources }: Cut): boolean {
     const newest = this.#epochs.log.recent.at(-1);
-    return this.#isTable && newest !== undefined && isPartOf(sources, newest.ends);
+    return this.running.set !== undefined && !this.#hasClock && newest !== undefined && isPartOf(sources, newest.ends);
   }
 
   pausesAfter({ epoch }: Cut): boolean {

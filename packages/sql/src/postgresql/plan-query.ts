@@ -48,6 +48,8 @@ export interface StandardPlan extends SyntaxNode {
   readonly isStored?: boolean;
   /** The view is consistent, so its twins can share their steps. */
   readonly isOneTask?: boolean;
+  /** The view runs in the task of its stored tables. */
+  readonly isShared?: boolean;
   readonly twins: Twins;
   readonly sources: readonly DataSource[];
   /** Those that it reads, also through each other. */

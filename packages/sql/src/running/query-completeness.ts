@@ -31,7 +31,15 @@ export class QueryCompleteness {
         completeness.completeMs(completenessWaitMs.single),
       );
       const [{ completeMs }, ...others] = await Promise.all([this.#fetch(this.#inputs), ...ofWriters]);
-      return { groupId: running.applicationId, completeMs: Math.min(completeMs, ...others.map((each) => each ?? 0)) };
+      const { set, view } = running;
+      // The group of a set has no offsets of its members.
+      const isRead = (): true | undefined => (view?.completeMs ?? 0) >= completeMs || undefined;
+      if (set && !(await epochs.until(isRead, new Deadline(epochs.kafka.cluster.world.clock, staleMsMin, signal))))
+        throw new Error(`${running.query.id} has not caught up.`);
+      return {
+        groupId: (set ?? running).applicationId,
+        completeMs: Math.min(completeMs, ...others.map((each) => each ?? 0)),
+      };
     });
     epochs.queries.add(running);
     signal.addEventListener("abort", () => epochs.queries.delete(running));

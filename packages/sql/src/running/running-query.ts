@@ -1,10 +1,11 @@
 /**
  * A running persistent query: a streams application that is restarted after a failure. The copy of a stored table joins
- * the application of its set instead.
+ * the application of its set instead, and so does a view that shares its task.
  */
 
 import type { CompressionName, Kafka, KafkaOptions } from "@samsa/client";
 import { KafkaError } from "@samsa/client";
+import { missingTopicOperations } from "@samsa/client/internals";
 import { backoffMs, type Logger, messageOf, sleep, type Timer, type World } from "@samsa/env";
 import { mergeProblems, type Problem, problemIfAny } from "@samsa/health/problems";
 import type { Application, TaskStatus } from "@samsa/streams";
@@ -108,6 +109,7 @@ export class RunningQuery {
   readonly view: TrackedView | undefined;
   /** Set for any view. */
   readonly watch: ViewWatch | undefined;
+  readonly set: TableSet | undefined;
   readonly problems: QueryErrorLog;
   readonly completeness: QueryCompleteness;
   /** True if the query is not new, so that its group should have offsets. */
@@ -116,7 +118,6 @@ export class RunningQuery {
   duty: "writing" | "serving" | "left" = "writing";
   readonly #environment: QueryEnvironment;
   readonly #versions: ViewVersionLog;
-  readonly #set: TableSet | undefined;
   readonly #problemFile: ProblemFile;
   readonly #progress = new ProgressCheck();
   #sampling: Timer | undefined;
@@ -136,7 +137,7 @@ export class RunningQuery {
     versions: ViewVersionLog,
     set?: TableSet,
   ) {
-    this.#set = set;
+    this.set = set;
     this.#versions = versions;
     this.#query = query;
     this.target = target;
@@ -145,7 +146,7 @@ export class RunningQuery {
     this.watch = watchView(this, environment, this.#closing.signal);
     this.view =
       target.view?.hasEpochs || set
-        ? new TrackedView(this, query, environment.epochs, versions, set?.progress)
+        ? new TrackedView(this, query, environment.epochs, versions, target.stored && set?.progress)
         : undefined;
     this.graph =
       this.view?.graph ??
@@ -168,7 +169,7 @@ export class RunningQuery {
   }
 
   get application(): Application | undefined {
-    return this.#set?.application ?? this.#application;
+    return this.set?.application ?? this.#application;
   }
 
   /** Aborts when the query is terminated, or this server stops. */
@@ -186,7 +187,8 @@ export class RunningQuery {
 
   get state(): QueryState {
     if (this.failure !== undefined) return "ERROR";
-    if (this.#set !== undefined && this.tasks.length > 0 && this.view?.task === undefined) return "STARTING";
+    if (this.set !== undefined && this.#query.isPaused) return "PAUSED";
+    if (this.set !== undefined && this.tasks.length > 0 && this.view?.task === undefined) return "STARTING";
     const state = this.application?.state;
     if (state === undefined || state === "starting") return "STARTING";
     return state === "paused" ? "PAUSED" : "RUNNING";
@@ -200,7 +202,7 @@ export class RunningQuery {
 
   /** Why the query is not running. */
   get failure(): QueryFailure | undefined {
-    return this.#failure ?? this.#set?.failure;
+    return this.#failure ?? this.set?.failure;
   }
 
   /** Why a view keeps its last state until it is replaced, or until a table is read again. */
@@ -210,7 +212,17 @@ export class RunningQuery {
 
   /** Why a view is stopped or may be wrong. */
   get viewProblems(): Problem[] {
-    return this.watch === undefined ? [] : [...this.watch.status.problems, ...this.watch.sources.problems];
+    return this.watch === undefined
+      ? []
+      : [...this.watch.status.problems, ...this.#doubtsOfCopies, ...this.watch.sources.problems];
+  }
+
+  get #doubtsOfCopies(): Problem[] {
+    const doubts = this.view?.copies.flatMap(({ watch }) => watch?.status.problems ?? []) ?? [];
+    return doubts.map((doubt) => ({
+      ...doubt,
+      details: doubt.details.map((detail) => `${detail} Then run ${refreshStatementOf(this.target)}`),
+    }));
   }
 
   /** Those on this server, the worst first. */
@@ -228,9 +240,9 @@ export class RunningQuery {
     return this.#query;
   }
 
-  /** That of a stored table, on whichever server it runs. */
+  /** That of a member of a set, on whichever server it runs. */
   get longWork(): LongWork | undefined {
-    return this.#set?.progress.longWorkOf(this.#query.id);
+    return this.set?.progress.longWorkOf(this.#query.id);
   }
 
   describeView(): Promise<ViewStatistics> {
@@ -247,13 +259,19 @@ export class RunningQuery {
     else if (before.isPaused) this.#application?.resume();
     if (query.retirement && !before.retirement) void this.#retire();
     this.view?.follow();
+    this.set?.follow();
   }
 
   async #retire(): Promise<void> {
-    if (this.#application !== undefined)
+    if (this.#application !== undefined || this.set?.has(this))
       await sleep(this.#environment.world.clock, retirementGraceMs, { signal: this.#closing.signal });
     this.duty = "serving";
     this.view?.task?.notify();
+    if (this.set !== undefined) {
+      this.#restart?.cancel();
+      this.#work = this.#work.then(() => this.#start());
+      return;
+    }
     if (this.view !== undefined && !this.#query.isPaused && this.#failure === undefined)
       await sleep(this.#environment.world.clock, sealWaitMs, { signal: this.#closing.signal });
     if (this.#isClosed || this.#query.retirement === "sealed") return;
@@ -269,6 +287,7 @@ export class RunningQuery {
   checkAccess(authorize: TopicAccessAuthorizer): void {
     const application = this.#application;
     const refusal = this.#refusalBy(authorize);
+    if (refusal !== undefined && !this.#query.retirement) this.set?.fail(this, new Error(refusal));
     if (application === undefined || refusal === undefined || this.#isClosed) return;
     this.#work = this.#end(application);
     this.#failed(new Error(refusal));
@@ -293,7 +312,7 @@ export class RunningQuery {
   async close(): Promise<void> {
     this.#closing.abort();
     this.view?.close();
-    this.#set?.leave(this);
+    this.set?.leave(this);
     this.#restart?.cancel();
     this.#sampling?.cancel();
     await this.#work;
@@ -406,14 +425,16 @@ export class RunningQuery {
 
   async #start(): Promise<void> {
     if (this.#isClosed || this.duty === "left") return;
+    if (this.set && this.#query.retirement) return this.#enter(this.set);
     const { logger, world } = this.#environment;
     try {
       await this.#requirePermissions();
       if (this.#query.outdatedBecause !== undefined) throw new Error(this.#query.outdatedBecause);
       for (const source of sourcesReadByPlan(this.#query.plan)) requireRegistry(source, this.#query);
-      await (this.#set?.started ?? this.view?.createProgressTopic());
+      await this.set?.started;
+      if (!this.target.stored) await this.view?.createProgressTopic();
       await this.watch?.input.start();
-      if (this.#set !== undefined) return await this.#join(this.#set);
+      if (this.set !== undefined) return await this.#join(this.set);
       await this.#readySchema();
       await this.#fetchPartitionCounts();
       const options = this.#options();
@@ -482,11 +503,19 @@ export class RunningQuery {
 
   /** Each server looks for the topic, so that all report if it is missing. */
   async #join(set: TableSet): Promise<void> {
-    const { admin, world } = this.#environment;
+    const { admin } = this.#environment;
     const options = { timeoutMs: startTimeoutMs, signal: this.closing };
     const [topic] = await admin.admin().topics.describe([this.target.topic], options);
     if (topic?.error !== undefined) throw topic.error;
-    if (this.#isClosed) return;
+    // A refused record would fail the transaction of the whole set.
+    if (!this.target.stored && (await missingTopicOperations(admin, [this.target.topic], ["WRITE"])).size > 0)
+      throw new Error(`The server's own user lacks WRITE on the topic ${this.target.topic}.`);
+    if (!this.#isClosed) this.#enter(set);
+  }
+
+  #enter(set: TableSet): void {
+    if (set.has(this)) return;
+    const { world } = this.#environment;
     this.#failure = undefined;
     const joinedMs = world.clock.monotonicMs();
     set.join(this, (error) => {

@@ -5,11 +5,14 @@
  *     new table         reads wait           ─▶ its copy has a step
  *     converted table   its topic is read    ─▶ its copy has caught up with the topic
  *     changed table     a former copy is read ─▶ its copy has caught up with that one, which is then removed
+ *
+ * A copy also runs while a view shares its task, even if its table has another one or none.
  */
 
 import { coversEnds, Deadline } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
 import type { Catalogue } from "../catalogue/catalogue.ts";
+import { sharedTablesOf } from "../catalogue/view-sharing.ts";
 import { isLoaded } from "../epochs/log-tails.ts";
 import { viewKeyOf } from "../epochs/service-epochs.ts";
 import type { LoggedStep } from "../epochs/set-progress.ts";
@@ -45,6 +48,9 @@ export class StoredTables {
   readonly #wasRead = new Set<string>();
   readonly #endings = new Set<Promise<void>>();
   #tables: ReadonlyMap<string, StoredTable> = new Map();
+  /** The copies that views read, by their ids. */
+  #shared: ReadonlyMap<string, StoredTable> = new Map();
+  #queries: Catalogue["queries"] = new Map();
 
   constructor(options: StoredTablesOptions) {
     this.#options = options;
@@ -76,16 +82,28 @@ export class StoredTables {
     return `The copy of ${defaultSpelling(name)} is still being built. ${failure() ?? "DESCRIBE shows its progress."}`;
   }
 
-  follow({ sources }: Catalogue): void {
+  /** `views` are those of the catalogue's queries. */
+  follow({ sources, queries }: Catalogue, views: readonly RunningQuery[]): void {
     const tables = [...sources.values()].filter(isStoredTable);
     const before = this.#tables;
+    const shared = new Map([...queries.values()].flatMap(sharedTablesOf).map((table) => [table.stored.id, table]));
+    const released = [...this.#shared].flatMap(([id, { name }]) => (shared.has(id) ? [] : name));
+    [this.#shared, this.#queries] = [shared, queries];
     this.#tables = new Map(tables.map((table) => [table.name, table]));
     for (const [id, running] of this.#copies)
-      if (!hasCopy(this.#tables.get(running.target.name), id)) this.#end(running);
+      if (!shared.has(id) && !hasCopy(this.#tables.get(running.target.name), id)) this.#end(running);
+    for (const table of before.values())
+      if (!this.#tables.has(table.name)) this.#options.environment.epochs.views.delete(viewKeyOf(table));
     for (const name of this.#converting) if (!this.#tables.has(name)) this.#converting.delete(name);
-    for (const table of tables) if (table !== before.get(table.name)) this.#followTable(table);
+    for (const table of tables)
+      if (table !== before.get(table.name) || released.includes(table.name)) this.#followTable(table);
+    for (const table of shared.values()) this.#run(table, this.setOf(table));
+    for (const [id, { view }] of this.#copies)
+      view?.setReaders(
+        views.flatMap((each) => (sharedTablesOf(each.query).some(({ stored }) => stored.id === id) && each.view) || []),
+      );
     for (const [id, set] of this.#sets)
-      if (tables.some(({ stored }) => stored.set.id === id)) set.follow();
+      if ([...tables, ...shared.values()].some(({ stored }) => stored.set.id === id)) set.follow();
       else {
         this.#sets.delete(id);
         this.#track(id, set.close());
@@ -99,7 +117,7 @@ export class StoredTables {
 
   #followTable(table: StoredTable): void {
     const { epochs } = this.#options.environment;
-    const set = this.#setOf(table);
+    const set = this.setOf(table);
     const newest = this.#run(table, set);
     const published = isLoaded(set.progress.tail) ? this.#publishedVersionOf(table, set) : table;
     const read = published === undefined ? newest : this.#run(published, set);
@@ -108,6 +126,7 @@ export class StoredTables {
       if (running.target.name !== table.name) continue;
       else if (running === newest || running === read)
         running.view?.setIndexes(indexesIn(running.target, table.stored.indexes, table));
+      else if (this.#shared.has(running.query.id)) running.view?.setIndexes([]);
       else if (!this.#draining.has(running)) void this.#drain(running);
     if (published === undefined && table.stored.isConverted) this.#converting.add(table.name);
     else if (this.#converting.has(table.name) && hasCaughtUp(view)) {
@@ -132,17 +151,19 @@ export class StoredTables {
     return found?.version;
   }
 
-  #setOf({ stored: { set } }: StoredTable): TableSet {
-    const { environment, lastStatement } = this.#options;
+  setOf({ stored: { set } }: StoredTable): TableSet {
+    const { environment, lastStatement, versions } = this.#options;
     const tables = (): StoredTable[] => [...this.#tables.values()].filter(({ stored }) => stored.set.id === set.id);
     const copies = (): RunningQuery[] =>
       [...this.#copies.values()].filter(({ target }) => target.stored?.set.id === set.id);
     const found: TableSet =
       this.#sets.get(set.id) ??
       new TableSet(set.id, environment, {
-        topics: () => tables().map(({ topic }) => topic),
+        topics: () => copies().map(({ target }) => target.topic),
+        versions,
+        copyOf: (id) => this.#copies.get(id),
         copyIds: () => copies().map(({ query }) => query.id),
-        isObsolete: (id, number) => number <= lastStatement() && !this.#copies.has(id),
+        isObsolete: (id, number) => number <= lastStatement() && !this.#copies.has(id) && !this.#queries.has(id),
         loaded: () => {
           for (const running of copies()) loadLastStep(running, found);
           for (const table of tables()) this.#followTable(table);
@@ -182,7 +203,7 @@ export class StoredTables {
     while (!deadline.hasEnded && view?.reads.size);
     this.#draining.delete(running);
     // A step that was on its way can have made it the one that is read.
-    if (!signal.aborted && epochs.viewOf(target) !== view) this.#end(running);
+    if (!signal.aborted && epochs.viewOf(target) !== view && !this.#shared.has(running.query.id)) this.#end(running);
   }
 
   #end(running: RunningQuery): void {

@@ -1,5 +1,6 @@
-/** The streams application of a set of stored tables, whose one task has their copies as its members. */
+/** The streams application of a set of stored tables, whose one task has their copies and their views as its members. */
 
+import { Deadline } from "@samsa/client/internals";
 import { backoffMs, messageOf, sleep } from "@samsa/env";
 import type { Application } from "@samsa/streams";
 import {
@@ -8,15 +9,17 @@ import {
   RefusedStateError,
   runWithStateStorage,
   type WholeTaskContext,
+  type WholeTaskProcessor,
 } from "@samsa/streams/internals";
 import { isLoaded } from "../epochs/log-tails.ts";
 import { SetProgress, type SetProgressListener } from "../epochs/set-progress.ts";
+import type { ViewVersionLog } from "../epochs/succession.ts";
+import { withRetirement } from "../epochs/succession.ts";
 import { idleFetchWaitMs, type TrackedView } from "../epochs/tracked-view.ts";
-import type { TableCopy } from "../sources/source.ts";
 import { createViewChangelog, raiseTopicLimits } from "../topics/topic-settings.ts";
 import { buildSetTopology } from "../views/table/table-topology.ts";
 import { sharedStoreName } from "../views/task/shared-store.ts";
-import { SharedTask, type SharedTaskOptions, type TaskMember } from "../views/task/shared-task.ts";
+import { MemberLeftError, SharedTask, type SharedTaskOptions, type TaskMember } from "../views/task/shared-task.ts";
 import { applicationIdOf, skipInitialRebalanceDelay } from "./application-id.ts";
 import { viewRunOptions } from "./run-settings.ts";
 import {
@@ -30,7 +33,21 @@ import {
 export interface TableSetOptions extends SetProgressListener, Pick<SharedTaskOptions, "isObsolete"> {
   /** Those of the copies that are read or built. */
   readonly copyIds: () => Iterable<string>;
+  readonly copyOf: (id: string) => RunningQuery | undefined;
+  readonly versions: ViewVersionLog;
 }
+
+/** A view that cannot run must still be sealed, so that its next version can write. */
+const noWork: WholeTaskProcessor = {
+  hasWork: false,
+  process: () => false,
+  prepareCommit: async () => {},
+  committed: () => {},
+  close: () => {},
+};
+
+/** No record tells that a view has left which has never committed. */
+const leavingMsMax = 3000;
 
 export class TableSet {
   readonly progress: SetProgress;
@@ -38,7 +55,7 @@ export class TableSet {
   readonly started: Promise<void>;
   application: Application | undefined;
   failure: QueryFailure | undefined;
-  readonly #applicationId: string;
+  readonly applicationId: string;
   readonly #environment: QueryEnvironment;
   readonly #options: TableSetOptions;
   readonly #joined = new Map<RunningQuery, TaskMember>();
@@ -48,26 +65,41 @@ export class TableSet {
   #task: SharedTask | undefined;
 
   constructor(id: string, environment: QueryEnvironment, options: TableSetOptions) {
-    this.#applicationId = applicationIdOf(environment.prefix, id);
+    this.applicationId = applicationIdOf(environment.prefix, id);
     this.#environment = environment;
     this.#options = options;
-    this.progress = new SetProgress(`${this.#applicationId}-progress`, environment.epochs, options);
+    this.progress = new SetProgress(`${this.applicationId}-progress`, environment.epochs, options);
     this.started = this.progress.createTopic().catch(() => {});
     this.#running = this.started.then(() => this.#keepRunning());
   }
 
-  /** The copy has left when `failed` is called. */
+  copyOf(id: string): RunningQuery | undefined {
+    return this.#options.copyOf(id);
+  }
+
+  has(running: RunningQuery): boolean {
+    return this.#joined.has(running);
+  }
+
+  /** Lets a member leave as after a failure of its own. */
+  fail(running: RunningQuery, error: unknown): void {
+    this.#joined.get(running)?.failed(error);
+  }
+
+  /** The copy or view has left when `failed` is called. */
   join(running: RunningQuery, failed: (error: unknown) => void): void {
     const { topic, stored } = running.target;
-    const { id, number } = stored as TableCopy;
+    const [{ id }, view] = [running.query, running.view as TrackedView];
     const member: TaskMember = {
       id,
-      number,
-      topics: [topic],
-      async open(context) {
+      number: Number(id.slice(id.lastIndexOf("_") + 1)),
+      topics: stored ? [topic] : [],
+      outputs: stored ? undefined : { rows: topic, progress: view.tail.topic },
+      open: async (context, tables) => {
+        if (running.query.retirement) return withRetirement(noWork, context, running, this.#options.versions);
         // Its topic can have been recreated while no server read it.
         await running.watch?.input.start();
-        return (running.view as TrackedView).openTask(context);
+        return view.openTask(context, tables);
       },
       describeWork: () => JSON.stringify(running.view?.task?.longWork ?? null),
       failed: (error) => {
@@ -85,6 +117,13 @@ export class TableSet {
     this.#members.delete(this.#joined.get(running) as TaskMember);
     this.#joined.delete(running);
     this.follow();
+  }
+
+  /** Resolves when the owner of the task, which can be another server, no longer writes for this former member. */
+  async awaitLeft(id: string): Promise<void> {
+    const { epochs, world } = this.#environment;
+    const deadline = new Deadline(world.clock, leavingMsMax, this.#closing.signal);
+    await epochs.until(() => this.progress.hasLeft(id) || undefined, deadline);
   }
 
   /** Called when the results of `isObsolete` may have changed. */
@@ -107,10 +146,13 @@ export class TableSet {
         await this.#run();
       } catch (error) {
         if (signal.aborted) return;
+        const refused = this.#viewsNamedBy(messageOf(error));
+        for (const running of refused) this.fail(running, error);
+        if (refused.length > 0 || error instanceof MemberLeftError) continue;
         if (clock.monotonicMs() - startedMs > restartMs.max) restarts = 0;
         const delayMs = backoffMs(restartMs, restarts++);
         this.failure = { reason: messageOf(error), timeMs: clock.nowMs() };
-        logger.error(`${this.#applicationId} failed and restarts in ${delayMs / 1000} s: ${messageOf(error)}`);
+        logger.error(`${this.applicationId} failed and restarts in ${delayMs / 1000} s: ${messageOf(error)}`);
         if (error instanceof RefusedStateError)
           await raiseTopicLimits(admin, error.topic, { timeoutMs: startTimeoutMs, signal }).catch(() => {});
         await sleep(clock, delayMs, { signal });
@@ -121,7 +163,7 @@ export class TableSet {
   /** Resolves after `close`, and rejects after a failure. */
   async #run(): Promise<void> {
     const { admin, kafka, stateDirectory, viewEndpoint, openStorage } = this.#environment;
-    const applicationId = this.#applicationId;
+    const applicationId = this.applicationId;
     await this.progress.createTopic();
     await createViewChangelog(admin, changelogTopicName(applicationId, sharedStoreName), { timeoutMs: startTimeoutMs });
     await skipInitialRebalanceDelay(this.#environment, applicationId);
@@ -135,7 +177,11 @@ export class TableSet {
       fetchWaitMsMax: idleFetchWaitMs,
       compressionOf: (topic) => Array.from(this.#joined.keys(), (each) => each.compressionOf(topic)).find(Boolean),
       // With a handler, a record that the changelog refuses ends the application with RefusedStateError.
-      onBadRecord: () => "skip",
+      onBadRecord: ({ message }) => {
+        for (const { problems } of this.#viewsNamedBy(message))
+          problems.note({ code: "records-skipped", doing: "processing a record", reason: message });
+        return "skip";
+      },
       openWholeTask: (context) => this.#openTask(context),
       onRecreated: (topic) => this.#forCopiesOf(topic, ({ onRecreated }) => onRecreated?.(topic)),
       onDeleted: (records) => this.#forCopiesOf(records.topic, ({ onDeleted }) => onDeleted?.(records)),
@@ -171,6 +217,15 @@ export class TableSet {
       context,
     );
     return this.#task;
+  }
+
+  /** A topic that refuses a record fails the whole transaction. Only the message tells which one it was. */
+  #viewsNamedBy(message: string): RunningQuery[] {
+    const names = new Set(Array.from(message.matchAll(/(?:topic|for|of|to) "?([\w.-]*\w)/g), ([, name = ""]) => name));
+    const isNamed = (topic = ""): boolean => names.has(topic) || names.has(`${topic}-0`);
+    return [...this.#joined.keys()].filter(
+      ({ target, view }) => !target.stored && [target.topic, view?.tail.topic].some(isNamed),
+    );
   }
 
   #forCopiesOf(topic: string, notify: (listeners: RunningQuery["lossListeners"]) => void): void {

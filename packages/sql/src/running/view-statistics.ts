@@ -38,6 +38,7 @@ export async function viewStatistics(running: RunningQuery, kafka: Kafka): Promi
 
 export async function progressLines(running: RunningQuery, kafka: Kafka): Promise<string[]> {
   if (running.target.stored) return tableProgressLines(running, kafka);
+  if (running.set !== undefined) return sharedProgressLines(running, kafka);
   const { query, applicationId, graph } = running;
   const committed = await kafka.admin().groups.offsets(applicationId);
   const sources = sourcesReadByPlan(query.plan);
@@ -73,6 +74,16 @@ function readLine(name: string, all: number, left: number): string {
   return `read of ${name}: ${left === 0 ? 100 : Math.floor((100 * (all - left)) / all)} % (${all - left} of ${all} offsets)`;
 }
 
+/** A view has nothing to read before its tables have their rows and its indexes. */
+async function sharedProgressLines({ view, longWork }: RunningQuery, kafka: Kafka): Promise<string[]> {
+  const { copies = [], steps = [] } = view ?? {};
+  const lines = (await Promise.all(copies.map((copy) => tableProgressLines(copy, kafka)))).flat();
+  const { position = 0, rows = 0 } = longWork ?? {};
+  const share = Math.min(99, Math.floor((100 * position) / Math.max(1, rows)));
+  if (steps.length === 0) lines.push(`load from its stored tables: ${share} % (${position} of ${rows} rows)`);
+  return lines;
+}
+
 /** The group of a set has no offsets of its tables. */
 async function tableProgressLines({ target, view, longWork }: RunningQuery, kafka: Kafka): Promise<string[]> {
   const ranges = await partitionRangesOf(kafka, new Map([[target.topic, "earliest"]]));
@@ -82,10 +93,10 @@ async function tableProgressLines({ target, view, longWork }: RunningQuery, kafk
   // Only the marker of a transaction follows the newest epoch.
   const position =
     last && view?.isNewest(last) ? end : Math.max(start, longWork?.position ?? 0, sumOf(last?.ends ?? []));
-  const ofIndexes = (view?.indexes ?? []).flatMap(({ id, name }) => {
-    const [, built] = longWork?.indexes.find(([own]) => own === id) ?? [];
-    const share = Math.min(99, Math.floor((100 * (built ?? 0)) / Math.max(1, longWork?.rows ?? 0)));
-    return built === undefined ? [] : `index ${defaultSpelling(name)}: ${share} % built`;
+  const ofIndexes = (longWork?.indexes ?? []).map(([id, built]) => {
+    const name = view?.indexes.find((index) => index.id === id)?.name;
+    const share = Math.min(99, Math.floor((100 * built) / Math.max(1, longWork?.rows ?? 0)));
+    return `index ${name === undefined ? "for a view" : defaultSpelling(name)}: ${share} % built`;
   });
   return [readLine(defaultSpelling(target.name), end - start, Math.max(0, end - position)), ...ofIndexes];
 }

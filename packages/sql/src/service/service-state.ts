@@ -21,6 +21,7 @@ import { UnavailableSources } from "../catalogue/outdated-sources.ts";
 import { hasCorrections, type PersistentQuery } from "../catalogue/persistent-query.ts";
 import { checkStoredPlan, viewFingerprintOf } from "../catalogue/stored-plan.ts";
 import { withoutReplacing } from "../catalogue/view-definition.ts";
+import { sharedTablesOf } from "../catalogue/view-sharing.ts";
 import { declaredTasksOf, withDefaultTasks } from "../catalogue/view-tasks.ts";
 import { applyTransition, targetOfQuery, type ViewTransition, versionsOfView } from "../catalogue/view-versions.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
@@ -418,7 +419,7 @@ export class SqlServiceState {
         const ending = this.#end(running, isReplaced ? this.replacements.drain(running) : undefined);
         for (const owner of new Set([id, lineage?.progressOwnerId ?? id]))
           if (owner === id || versionsOfView(into, this.#catalogue).current === undefined)
-            this.#ended.remove(owner, ending);
+            this.#ended.remove(owner, running.set ? ending.then(() => running.set?.awaitLeft(id)) : ending);
       } else if (query.plan === running.query.plan)
         running.follow(query, targetOfQuery(query, this.#catalogue) ?? running.target);
     }
@@ -428,14 +429,16 @@ export class SqlServiceState {
       if (running?.query.plan === query.plan || target === undefined) continue;
       // The new query continues from where the old one has stopped.
       const before = running === undefined ? Promise.resolve() : this.#end(running);
-      const started = new RunningQuery(query, target, this.#options.environment, before, this.replacements);
+      const [table] = sharedTablesOf(query);
+      const set = table && this.tables.setOf(table);
+      const started = new RunningQuery(query, target, this.#options.environment, before, this.replacements, set);
       started.expectsOffsets = running?.expectsOffsets ?? false;
       this.#running.set(id, started);
       this.#reportUnloggedOverloads(started);
     }
     for (const { view, target } of this.#running.values())
       view?.setIndexes(sources.get(target.name)?.view?.indexes ?? []);
-    this.tables.follow(this.#catalogue);
+    this.tables.follow(this.#catalogue, [...this.#running.values()]);
   }
 
   #reportUnloggedOverloads({ query, problems }: RunningQuery): void {
@@ -470,7 +473,7 @@ export class SqlServiceState {
 /** Those that can leave a group, topics or a directory behind. */
 function idsOfApplications({ queries, sources }: Catalogue): Set<string> {
   const ids = new Set(queries.keys());
-  for (const { stored } of sources.values())
+  for (const { stored } of [...sources.values(), ...[...queries.values()].flatMap(sharedTablesOf)])
     for (const copy of stored ? [stored, ...stored.formers.map((former) => former.stored)] : [])
       ids.add(copy.id).add(copy.set.id);
   return ids;

@@ -11,15 +11,17 @@ const confirmMsMax = 3000;
 
 export class SourceWatch {
   readonly #boundaries: ServiceEpochs["boundaries"];
+  readonly #epochs: ServiceEpochs;
   readonly #running: WatchOptions["running"];
   readonly #topics: readonly string[];
   /** A stream is a history, which stays true. Other views than consistent ones of `postgresql` continue in doubt. */
   readonly #stopping: readonly string[];
 
-  constructor({ running, sources }: WatchOptions, { boundaries }: ServiceEpochs) {
+  constructor({ running, sources }: WatchOptions, epochs: ServiceEpochs) {
     const stored = sources.filter(({ view }) => view === undefined);
     const canStop = isPostgresql(running.query) && running.target.view?.hasEpochs === true;
-    this.#boundaries = boundaries;
+    this.#boundaries = epochs.boundaries;
+    this.#epochs = epochs;
     this.#running = running;
     this.#topics = [...new Set(stored.map(({ topic }) => topic))];
     this.#stopping = stored.flatMap(({ kind, topic }) => (canStop && kind === "TABLE" ? topic : []));
@@ -47,6 +49,12 @@ export class SourceWatch {
       if (lost !== undefined)
         return `The column ${columnNameOf(lost)} ${missingColumnCause}. ${migrationRemedyOf(lost.source, target)}`;
     }
+    for (const { target: table, view: copy } of view?.copies ?? []) {
+      const names = copy?.steps.at(-1)?.badValues?.map(([name]) => name) ?? [];
+      const bad = view?.readColumns.find((column) => isAmong(column, table.topic, names));
+      if (bad !== undefined)
+        return `The column ${columnNameOf(bad)} has values that do not fit its type. ${migrationRemedyOf(bad.source, target)}`;
+    }
     return undefined;
   }
 
@@ -68,7 +76,8 @@ export class SourceWatch {
   /** Those of a stored table. They are not among `problems`, which also the readers of other columns get. */
   get columnProblems(): Problem[] {
     const { target: source, view } = this.#running;
-    if (source.stored === undefined) return [];
+    // A copy that only views read has the columns of an earlier declaration.
+    if (source.stored === undefined || this.#epochs.viewOf(source) !== view) return [];
     const dropped = source.envelope ? this.#boundaries.droppedColumnsOf(source.topic) : [];
     const lost = source.columns.filter(({ name }) => dropped.some((each) => each.toUpperCase() === name.toUpperCase()));
     const bad = view?.steps.at(-1)?.badValues ?? [];

@@ -113,12 +113,10 @@ async function repair(view: View, shop: ChangingShop): Promise<void> {
       hasSnapshot = true;
     } else if (advice.includes("samsa health acknowledge"))
       await request("DELETE", `${connectUrl}/samsa/problems/${shop.name}`);
-    else if (advice.includes("REFRESH"))
-      await samsa.unsafe(
-        view.isTable
-          ? `REFRESH TABLE ${view.name}`
-          : `REFRESH MATERIALIZED VIEW ${view.name} WITH (ALLOW_HISTORY_LOSS = true)`,
-      );
+    else if (advice.includes("REFRESH")) {
+      for (const statement of new Set(advice.match(/REFRESH TABLE \w+/g))) await samsa.unsafe(statement);
+      if (!view.isTable) await samsa.unsafe(`REFRESH MATERIALIZED VIEW ${view.name} WITH (ALLOW_HISTORY_LOSS = true)`);
+    }
     assert.deepEqual(doubts, [], view.name);
   });
   assert.deepEqual(rows, view.history.at(-1)?.rows, view.name);
@@ -170,7 +168,10 @@ for (const seed of seedsOf(2))
     await eventually(() =>
       samsa.unsafe(`IMPORT FOREIGN SCHEMA public FROM SERVER ${name} OPTIONS (prefix '${name}_', stored 'true')`),
     );
-    for (const view of views) await samsa.unsafe(`CREATE MATERIALIZED VIEW ${view.name} AS ${view.query(`${name}_`)}`);
+    for (const [at, view] of views.entries())
+      await samsa.unsafe(
+        `CREATE MATERIALIZED VIEW ${view.name} WITH (SHARED = ${(seed + at) % 2 === 0}) AS ${view.query(`${name}_`)}`,
+      );
     for (const view of all) await repair(view, shop);
 
     const unused = Object.entries(changesOfShop);

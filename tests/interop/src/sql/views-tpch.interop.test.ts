@@ -14,6 +14,7 @@ import {
   SimulatedView,
   valueToJson,
 } from "@samsa/sql/testing";
+import { tableScenario } from "../../../simulation/src/views/table-servers.ts";
 import { paths } from "../install.ts";
 import { run } from "../processes.ts";
 import { Postgres } from "./postgres.ts";
@@ -122,3 +123,39 @@ for (const [index, query] of queries.entries()) {
     assert.deepEqual(view.problems, []);
   });
 }
+
+tableScenario(
+  "all queries as views over stored tables have PostgreSQL's rows, also after deletions, kills and a replacement",
+  async (sql) => {
+    const producer = sql.node.kafka.producer();
+    const write = (all: readonly { topic: string; key: string; value: string | null }[]) =>
+      Promise.all(all.map(({ topic, key, value }) => producer.send(topic, { key, value })));
+    const compare = async (expected: readonly string[][]): Promise<void> => {
+      for (const index of queries.keys()) {
+        const rows = await sql.select("one", `SELECT to_json(q)::text FROM (SELECT * FROM v${index}) q`, "on");
+        const actual = rows.map((row) => comparable(JSON.parse(row)[0])).sort();
+        assert.deepEqual(actual, expected[index]?.toSorted(), `query ${index + 1}`);
+      }
+    };
+    const restart = async (): Promise<void> => {
+      await sql.node.sleep(200);
+      sql.kill("one");
+      await sql.start("one");
+    };
+    for (const { name } of tables) await sql.node.createTopic(name, 0, { partitions: 1 });
+    await write(records);
+    for (const table of tables)
+      await sql.run(
+        declarationOf(table).replace(";", ` WITH (KAFKA_TOPIC = '${table.name}', FORMAT = 'JSON', STORED = true)`),
+      );
+    for (const [index, query] of queries.entries())
+      await sql.run(`CREATE MATERIALIZED VIEW v${index} WITH (SHARED = true) AS ${query}`);
+    await restart();
+    await compare(before);
+    await write(deletions.map((record) => ({ ...record, value: null })));
+    await restart();
+    await sql.run("REFRESH MATERIALIZED VIEW v2");
+    await compare(afterDeletions);
+  },
+  "disk",
+);

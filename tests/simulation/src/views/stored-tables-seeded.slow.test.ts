@@ -82,6 +82,7 @@ for (const seed of seedsOf(1))
           await node.sleep(40);
         });
       }
+      await sql.run("REFRESH MATERIALIZED VIEW v");
       await node.sleep(20_000);
       for (const host of hosts) {
         const sum = sums[committed];

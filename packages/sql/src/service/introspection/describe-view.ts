@@ -1,6 +1,9 @@
 /** What DESCRIBE adds for a materialized view or a stored table: as fields for programs such as the console, and as text. */
+
 import type { Problem } from "@samsa/health/problems";
+import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
+import { sharedTablesOf } from "../../catalogue/view-sharing.ts";
 import { guaranteeOf } from "../../catalogue/view-tasks.ts";
 import { versionsOfView } from "../../catalogue/view-versions.ts";
 import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
@@ -31,6 +34,7 @@ export async function describeView(
   const { sizes, ...progress } = statistics;
   const view: DescribedView = {
     ...progress,
+    progress: [...sharingLines(current, catalogue), ...progress.progress],
     queryId: current.id,
     guarantee: guaranteeOf(source, catalogue),
     hasLiveQueries: source.view.hasEpochs,
@@ -87,6 +91,15 @@ async function describeStoredTable(
     view.replacement,
   ];
   return { view, text: lines.join("\n") };
+}
+
+function sharingLines(query: PersistentQuery, { sources }: Catalogue): string[] {
+  const tables = sharedTablesOf(query);
+  const former = tables.filter(({ name, stored }) => sources.get(name)?.stored?.id !== stored.id);
+  return [
+    ...tables.slice(0, 1).map(({ stored }) => `It shares the task of the set ${stored.set.name.toLowerCase()}.`),
+    ...former.map(({ name }) => `It keeps a former copy of ${defaultSpelling(name)} until it is refreshed.`),
+  ];
 }
 
 function printIndex({ name, columns }: ViewIndex, source: DataSource): string {

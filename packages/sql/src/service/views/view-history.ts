@@ -5,6 +5,7 @@ import type { Catalogue } from "../../catalogue/catalogue.ts";
 import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
 import type { HistoryStart, PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { historyLossProperty } from "../../catalogue/view-definition.ts";
+import { sharedTablesOf } from "../../catalogue/view-sharing.ts";
 import { versionsOfView } from "../../catalogue/view-versions.ts";
 import { type DataSource, isStoredTable, type StoredTable } from "../../sources/source.ts";
 import { statementNameOf } from "../../status/remedies.ts";
@@ -32,7 +33,7 @@ export async function requireHistory(kafka: Kafka, next: PersistentQuery, catalo
     const reader = [...counting].find(({ plan }) =>
       sourcesReadByPlan(plan).some(({ topic }) => topic === source.topic),
     );
-    const loss = reader && (await findLoss(kafka, source, reader));
+    const loss = reader && (await findLoss(kafka, source, reader, next));
     if (loss !== undefined)
       throw new Error(
         `${next.into} would lose history: the topic ${source.topic} ${loss}. To compute the view from the remaining records, add WITH (${historyLossProperty} = true) after the name in the statement.`,
@@ -43,8 +44,15 @@ export async function requireHistory(kafka: Kafka, next: PersistentQuery, catalo
 async function findLoss(
   kafka: Kafka,
   { topic, kind }: DataSource,
-  { historyStart, topicIds }: PersistentQuery,
+  reader: PersistentQuery,
+  next: PersistentQuery,
 ): Promise<string | undefined> {
+  const { historyStart, topicIds } = reader;
+  // A view that shares its task has the history of the table's copy.
+  const [before, after] = [reader, next].map(
+    (query) => sharedTablesOf(query).find((table) => table.topic === topic)?.stored,
+  );
+  if (before !== undefined && before.id === after?.id) return undefined;
   const [now, ids, [described]] = await Promise.all([
     fetchHistoryStart(kafka, [topic]),
     fetchTopicIds(kafka, [topic]),
@@ -56,7 +64,10 @@ async function findLoss(
     return "was deleted and created again";
   const policy = described?.configs?.[0]?.value ?? "delete";
   if (kind === "TABLE" && policy === "compact") return undefined;
-  const deleted = describeDeletedOffsets(historyStart?.offsets[topic], now.offsets[topic]);
+  const deleted = describeDeletedOffsets(
+    before?.startOffsets ?? historyStart?.offsets[topic],
+    after?.startOffsets ?? now.offsets[topic],
+  );
   if (deleted !== undefined) return deleted;
   const mayBeCompacted = kind === "STREAM" && policy.includes("compact") && (await countTopicOffsets(kafka, topic)) > 0;
   return mayBeCompacted ? "is compacted, so it may have only the last event of each key" : undefined;

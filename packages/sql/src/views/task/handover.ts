@@ -14,7 +14,7 @@ import type { OperatorStore } from "../../storage/operator-store.ts";
 import { encodeViewRecord } from "../stages/view-records.ts";
 import { type ComparedRecord, RowDifference } from "./row-difference.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
-import { publishing, type ViewDefinition, type WholeCircuit } from "./whole-circuit.ts";
+import type { ViewDefinition, WholeCircuit } from "./whole-circuit.ts";
 
 /** What the old versions have left. */
 export interface Inheritance {
@@ -132,6 +132,7 @@ export class Handover {
 
   /** Like that of the circuit. It needs no key to continue, because it removes what it has sent. */
   *publish(): Generator<void, string | undefined, undefined> {
+    const { publishing } = this.#circuit;
     let [rows, bytes] = [0, 0];
     for (const record of this.#difference.take(this.#circuit.timestamp)) {
       if (record !== undefined) this.#context.send({ ...record, topic: this.#topic, partition: undefined });
@@ -169,6 +170,7 @@ export class Handover {
     const timeout = new AbortController();
     const timer = clock.setTimer(readTimeoutMs, () => timeout.abort());
     let [rows, bytes] = [0, 0];
+    const { publishing } = this.#circuit;
     const isOver = (): boolean => rows >= publishing.rowsMax || bytes > publishing.bytesMax || timeout.signal.aborted;
     try {
       for await (const records of this.#succession.readPublished([...positions], inheritance?.ends, timeout.signal)) {

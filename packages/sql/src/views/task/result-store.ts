@@ -41,6 +41,8 @@ interface FrozenStep extends Pick<SnapshotSource, "layers"> {
 export class ResultStore extends LsmStore {
   /** Whether another view is not yet beyond the epoch of that step. */
   hasSlowerView: (step: number) => boolean = () => false;
+  /** Called before a step after the first changes a row or an index entry. */
+  onChange: ((key: string, before: Row | undefined, step: number) => void) | undefined;
   readonly indexes: ResultIndexes;
   /** Its values have one item, which is null for a new row. */
   readonly #undo: LsmStore;
@@ -86,6 +88,7 @@ export class ResultStore extends LsmStore {
 
   #remember(key: string, entry: Row | undefined, current: Row | undefined): void {
     this.#changedKeys.add(key);
+    this.onChange?.(key, current, this.#step + 1);
     if (this.#undoStep === this.#step + 1) {
       this.#storeUndo(key, current);
       return;

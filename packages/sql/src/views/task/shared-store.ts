@@ -6,7 +6,7 @@ import type { PageStorage } from "../../storage/operator-store.ts";
 export const sharedStoreName = "state";
 
 /** The operators follow in the order of `storeNames`. */
-export const sections = { positions: 0, undo: 1, handover: 6, backlogs: 12, firstOperator: 16 } as const;
+export const sections = { positions: 0, undo: 1, handover: 6, history: 8, backlogs: 12, firstOperator: 16 } as const;
 
 /** Only closed segments are compacted. Some hosted clusters refuse smaller ones. */
 export const smallSegments: Readonly<Record<string, string>> = { "segment.bytes": "52428800" };
@@ -20,7 +20,7 @@ export const sharedStoreDefinition: StoreDefinition = {
   open: (context) => context,
 };
 
-/** In the store of several tables, the keys of each begin with these bytes of a hash of its id. */
+/** In the store of several tables and views, the keys of each begin with these bytes of a hash of its id. */
 export const memberPrefixBytes = 8;
 
 export const memberStoreDefinition: StoreDefinition = { ...sharedStoreDefinition, groupBytes: () => memberPrefixBytes };

@@ -16,6 +16,7 @@ import type { WatermarkOptions } from "@samsa/streams";
 import type { StoreContext, StoredInput, WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
 import type { ViewIndex } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
+import type { TableHistory } from "../table/table-history.ts";
 import { type Cut, endsOf, isSameCut } from "./cuts.ts";
 import { Handover, type Succession } from "./handover.ts";
 import { assertFollows, type Phase } from "./phases.ts";
@@ -71,7 +72,7 @@ export interface ViewTaskOptions extends ViewDefinition {
 type StoredPhase = readonly [step: number, watermarkMs: number, name: Phase["name"], cut: string, afterKey: string];
 
 export interface LongWork {
-  /** The sum of its offsets in all partitions. */
+  /** The sum of its offsets in all partitions. A view that shares its task has the rows that it has read of `rows`. */
   readonly position: number;
   readonly rows: number;
   /** See `ResultIndexes.builtRows`. */
@@ -130,9 +131,14 @@ export class ViewTask implements WholeTaskProcessor {
   static async open(options: ViewTaskOptions, context: WholeTaskContext): Promise<ViewTask> {
     const task = new ViewTask(options, context);
     const load = (name: string): StoredInput | undefined => task.#positions.get(name) as StoredInput | undefined;
-    await context.inputs.open({ sources: task.circuit.createSources(), watermarks: options.watermarks, load });
+    if (options.shared === undefined)
+      await context.inputs.open({ sources: task.circuit.createSources(), watermarks: options.watermarks, load });
     if (task.#positions.get(phaseKey) === undefined) await options.succession?.begin();
     return task;
+  }
+
+  get history(): TableHistory | undefined {
+    return this.circuit.history;
   }
 
   get isInFirstStep(): boolean {
@@ -151,10 +157,11 @@ export class ViewTask implements WholeTaskProcessor {
 
   /** Undefined unless a step or an index takes several transactions. */
   get longWork(): LongWork | undefined {
-    const { result } = this.circuit;
+    const { result, tables } = this.circuit;
     const indexes = result?.indexes.builtRows ?? [];
     if (this.#phase.name === "published" && indexes.length === 0) return undefined;
-    return { position: this.#context.inputs.position, rows: result?.size ?? 0, indexes };
+    const [position, rows] = tables?.loadedRows ?? [this.#context.inputs.position, result?.size ?? 0];
+    return { position, rows, indexes };
   }
 
   /** The group's offsets can show a step before this server has the response to its commit. */
@@ -164,6 +171,8 @@ export class ViewTask implements WholeTaskProcessor {
 
   get hasWork(): boolean {
     if (this.#options.guard?.isStopped || this.#handover?.isWaiting) return false;
+    const { tables } = this.circuit;
+    if (tables !== undefined && (this.#options.cuts.isPaused || !tables.areTablesOpen)) return false;
     const { inputs } = this.#context;
     if (inputs.endsSum !== this.#endsSum) this.#options.cuts.requestEpoch();
     this.#endsSum = inputs.endsSum;
@@ -197,7 +206,7 @@ export class ViewTask implements WholeTaskProcessor {
     this.#options.readTurns.committing(this);
     await this.#options.cuts.doubtsStored();
     // The step stays unfinished, so readers keep the last one.
-    if (this.#options.guard?.isStopped) return;
+    if (this.#options.guard?.isStopped || this.circuit.tables?.areTablesOpen === false) return;
     const { circuit } = this;
     const { inputs, announce } = this.#context;
     // An index of an empty view is complete at once.
@@ -205,7 +214,9 @@ export class ViewTask implements WholeTaskProcessor {
     if (circuit.result?.needsClearing) await circuit.run(circuit.clearUndoLog());
     if (this.#phase.name === "reading") {
       const { cut } = this.#phase;
-      const isComplete = cut !== undefined && inputs.isAtEnd && inputs.isWithin(endsOf(cut));
+      if (circuit.tables !== undefined) await circuit.readTables(cut);
+      const isComplete =
+        cut !== undefined && inputs.isAtEnd && inputs.isWithin(endsOf(cut)) && circuit.tables?.isAt(cut) !== false;
       const isAccepted = isComplete && (!this.isInFirstStep || this.#options.cuts.acceptsFirstStep(cut));
       if (isAccepted) this.#enter({ name: "publishing", cut, afterKey: "" });
       await circuit.flush(cut?.clock?.[0]);
@@ -293,7 +304,7 @@ export class ViewTask implements WholeTaskProcessor {
     const phase = this.#phase;
     const nowMs = kafka.cluster.world.clock.monotonicMs();
     if (phase.name === "reading") {
-      if (phase.cut && cuts.isReachable(phase.cut) && (!inputs.isAtEnd || inputs.isWithin(endsOf(phase.cut)))) return;
+      if (phase.cut && this.#isReachable(phase.cut) && (!inputs.isAtEnd || inputs.isWithin(endsOf(phase.cut)))) return;
       this.#enter({ name: "reading", cut: this.#possibleCuts().at(-1) });
     } else if (!this.#needsCommit && nowMs >= this.#nextStepMs) {
       const cut = this.#nextCut();
@@ -313,7 +324,11 @@ export class ViewTask implements WholeTaskProcessor {
     const { cuts } = this.#options;
     return cuts
       .cutsFrom(Math.max(this.#epoch, this.#handover?.firstEpoch ?? 0))
-      .filter((cut) => cuts.isReachable(cut) && this.#context.inputs.isWithin(endsOf(cut)));
+      .filter((cut) => this.#isReachable(cut) && this.#context.inputs.isWithin(endsOf(cut)));
+  }
+
+  #isReachable(cut: Cut): boolean {
+    return this.circuit.tables?.canReach(cut) !== false && this.#options.cuts.isReachable(cut);
   }
 
   #nextCut(): Cut | undefined {
@@ -356,6 +371,7 @@ export class ViewTask implements WholeTaskProcessor {
       hasPausedInput,
       badValues: this.circuit.badValues,
     };
+    this.history?.stepEnded({ ...progress, timeMs: this.#context.inputs.streamTimeMs });
     const offset = await this.#context.announce(progressKeys.step, encodeViewProgress(progress), true);
     this.#last = { progress, writtenBytes };
     if (offset !== undefined) this.#committing = { offset, ended: Promise.withResolvers() };

@@ -32,10 +32,13 @@ import {
 import type { ViewHost } from "../stages/stage-operator.ts";
 import { encodeViewRecord, type ViewRecordFormat } from "../stages/view-records.ts";
 import { createTableFeeder } from "../table/table-feeder.ts";
+import { TableHistory } from "../table/table-history.ts";
+import { type SharedTables, TableReader } from "../table/table-reader.ts";
 import { badCountsIn, outdatedPositionOf } from "../table/table-rows.ts";
 import { type BadValues, type Cut, clockSkewMsMax } from "./cuts.ts";
 import { ResultStore } from "./result-store.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
+import { StoredPositions } from "./stored-positions.ts";
 
 export interface ViewDefinition extends Pick<ViewHost, "closing"> {
   readonly plan: PlannedView;
@@ -47,6 +50,8 @@ export interface ViewDefinition extends Pick<ViewHost, "closing"> {
   readonly guard?: MigrationGuard | undefined;
   /** For a copy: its table as the catalogue has it now. */
   readonly currentTable?: () => DataSource | undefined;
+  /** Set if it runs in the task of its stored tables. The id is that of its query. */
+  readonly shared?: (SharedTables & { readonly id: string }) | undefined;
 }
 
 export interface CircuitStart {
@@ -57,8 +62,8 @@ export interface CircuitStart {
 
 /** A task that has buffered this much commits. */
 const bufferBytesMax = 16 * 1024 * 1024;
-/** The other tables of a set wait for that commit. */
-const tableBufferBytesMax = 4 * 1024 * 1024;
+/** The other members of a set wait for that commit. */
+const memberBufferBytesMax = 4 * 1024 * 1024;
 /** What one transaction publishes of a large step. */
 export const publishing: { readonly rowsMax: number; readonly bytesMax: number } = {
   rowsMax: 50_000,
@@ -67,11 +72,19 @@ export const publishing: { readonly rowsMax: number; readonly bytesMax: number }
 /** What one transaction computes of a large step. The rows are those of one operator. */
 const computing = { rowsMax: 250_000, msMax: 5000 };
 
+/** The same for a view that shares its task. `work` is that of `TableReader`. Tests shorten them. */
+export const slice = { work: 200_000, rowsMax: 10_000, bytesMax: 4 * 1024 * 1024, msMax: 150 };
 const deferredErrorsMax = 10;
 
 export class WholeCircuit {
   /** Undefined if the rows never change. They are written to the topic at once then. */
   readonly result: ResultStore | undefined;
+  /** Set for a stored table. */
+  readonly history: TableHistory | undefined;
+  /** Set for a view that shares the task of its stored tables. */
+  readonly tables: TableReader | undefined;
+  /** What one transaction publishes. */
+  readonly publishing: typeof publishing;
   readonly stores: Map<string, OperatorStore> = new Map();
   /** That of the last flush. */
   watermarkMs: number;
@@ -102,11 +115,12 @@ export class WholeCircuit {
       this.stores.set(name, this.result ?? new LsmStore(section));
     }
     const store = new PagedStore(openSection(shared, sections.backlogs));
-    this.#budget = { store, rowsMax: computing.rowsMax, isSpent: false };
+    this.#budget = { store, rowsMax: (view.shared ? slice : computing).rowsMax, isSpent: false };
+    this.publishing = view.shared ? slice : publishing;
     this.#circuit = new Circuit({
       budget: this.#budget,
       isWhole: true,
-      bufferBytesMax: () => (view.target.stored ? tableBufferBytesMax : bufferBytesMax),
+      bufferBytesMax: () => (view.target.stored || view.shared ? memberBufferBytesMax : bufferBytesMax),
       partitionCount: () => context.inputs.partitionCount,
       openStore: (operator) => this.stores.get(names.get(operator) as string) as OperatorStore,
       isFinal: (finalAfterMs) => finalAfterMs < this.#rowWatermarkMs,
@@ -122,13 +136,22 @@ export class WholeCircuit {
       if (this.divert === undefined) this.#write(row, weight, timestamp);
       else this.divert(row, weight, timestamp);
     });
+    const positions = new StoredPositions(openSection(shared, sections.positions));
+    if (view.shared) this.tables = new TableReader(view.shared.id, this.#circuit, view.shared, positions, view.log);
+    if (view.target.stored && this.result)
+      this.history = new TableHistory(
+        this.result,
+        openSection(shared, sections.history),
+        positions,
+        step + Number(isInStep),
+      );
   }
 
   readonly isFull = (): boolean => this.#circuit.isFull;
 
   /** Whether the last flush has left work to the next one. */
   get hasBacklog(): boolean {
-    return this.#circuit.hasBacklog;
+    return this.#circuit.hasBacklog || this.tables?.isInPassage === true;
   }
 
   /** By column, how many rows of a stored table have a bad value; undefined if none has. */
@@ -141,10 +164,8 @@ export class WholeCircuit {
 
   /** That of the newest input. Brokers refuse one that is far ahead of their clock. */
   get timestamp(): number {
-    const {
-      inputs: { streamTimeMs },
-      kafka,
-    } = this.#context;
+    const { inputs, kafka } = this.#context;
+    const streamTimeMs = this.tables?.timeMs ?? inputs.streamTimeMs;
     if (streamTimeMs < 0 || streamTimeMs > this.#nowMs) this.#nowMs = Math.floor(kafka.cluster.world.clock.nowMs());
     return streamTimeMs < 0 ? this.#nowMs : Math.min(streamTimeMs, this.#nowMs);
   }
@@ -166,6 +187,16 @@ export class WholeCircuit {
     return [clock[0], Math.min(clock[1], untilMs)];
   }
 
+  /** Takes the changes of its stored tables up to the cut, as far as one transaction allows. A flush must follow. */
+  async readTables(cut: Cut | undefined): Promise<void> {
+    const { tables } = this;
+    if (tables === undefined || this.#circuit.hasBacklog) return;
+    const { clock } = this.#context.kafka.cluster.world;
+    const [workMax, endMs] = [tables.work + slice.work, clock.monotonicMs() + slice.msMax];
+    await this.run(tables.read(cut, () => this.isFull() || tables.work > workMax || clock.monotonicMs() > endMs));
+    tables.save(this.timestamp);
+  }
+
   /** `nowMs` is the value of `now()`, by default that of the last flush. */
   async flush(nowMs: number = this.#circuit.nowMs): Promise<void> {
     this.#circuit.nowMs = nowMs;
@@ -179,7 +210,7 @@ export class WholeCircuit {
   /** Sends changed rows. Returns the key after which the next transaction continues; undefined if all are sent. */
   *publish(afterKey: string): Generator<void, string | undefined, undefined> {
     const { result } = this;
-    const bytesMax = this.writtenBytes + publishing.bytesMax;
+    const bytesMax = this.writtenBytes + this.publishing.bytesMax;
     let rows = 0;
     this.#logDeferredErrors();
     if (this.#view.format === undefined && result?.areChangesStored) result.storeUndoLog();
@@ -191,7 +222,7 @@ export class WholeCircuit {
       if (after === undefined) {
         if (before !== undefined) this.#write(before.value, -1, this.timestamp);
       } else if (!isIdentical(before?.value ?? null, after.value)) this.#write(after.value, 1, after.timestamp);
-      if ((++rows >= publishing.rowsMax || this.writtenBytes > bytesMax) && result?.areChangesStored) return key;
+      if ((++rows >= this.publishing.rowsMax || this.writtenBytes > bytesMax) && result?.areChangesStored) return key;
       yield;
     }
     result?.endStep();
@@ -208,7 +239,7 @@ export class WholeCircuit {
   *clearUndoLog(): Work {
     if (this.result === undefined) return;
     this.result.timestamp = this.timestamp;
-    yield* this.result.clearUndoLog(publishing.rowsMax);
+    yield* this.result.clearUndoLog(this.publishing.rowsMax);
   }
 
   /** Lets the event loop run in between, and waits for room in the output. */
@@ -222,7 +253,7 @@ export class WholeCircuit {
       const pause = pacing.afterStep();
       if (pause === undefined) continue;
       await pause;
-      if (pacing.elapsedMs > computing.msMax) this.#budget.isSpent = true;
+      if (pacing.elapsedMs > (this.tables ? slice : computing).msMax) this.#budget.isSpent = true;
     }
   }
 

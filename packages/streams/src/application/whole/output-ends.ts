@@ -1,4 +1,4 @@
-/** The end offsets of the topic that a whole task writes. After a few records, their acknowledgements spare two requests. */
+/** The end offsets of the topics that a whole task writes. After a few records, their acknowledgements spare two requests. */
 import type { SentRecord } from "@samsa/client";
 import { type Cluster, Deadline, fetchHighWatermarks } from "@samsa/client/internals";
 
@@ -13,28 +13,28 @@ const timeoutMs = 30_000;
 
 export class OutputEnds {
   readonly #cluster: Cluster;
-  /** The last result, with the records since then; undefined if they are too many. */
-  #last: (TopicEndsWithId & { readonly topic: string; readonly records: Promise<SentRecord>[] }) | undefined;
+  /** The last result for each topic, with the records since then, unless they are too many. */
+  readonly #last = new Map<string, TopicEndsWithId & { readonly records: Promise<SentRecord>[] }>();
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
   }
 
   readonly sent = (topic: string, record: Promise<SentRecord>): void => {
-    if (topic === this.#last?.topic && this.#last.records.push(record) > recordsMax) this.#last = undefined;
+    if ((this.#last.get(topic)?.records.push(record) ?? 0) > recordsMax) this.#last.delete(topic);
   };
 
   /** The records must be flushed. */
   async of(topic: string): Promise<TopicEndsWithId> {
     const found = (await this.#acknowledged(topic)) ?? (await this.#fetch(topic));
-    this.#last = { ...found, topic, records: [] };
+    this.#last.set(topic, { ...found, records: [] });
     return found;
   }
 
   /** Returns undefined if a record is lost, or the topic has changed in another way. */
   async #acknowledged(topic: string): Promise<TopicEndsWithId | undefined> {
-    const [last, current] = [this.#last, this.#cluster.metadata.topics.get(topic)];
-    if (last?.topic !== topic || current?.id !== last.topicId || current.partitions.length !== last.ends.length)
+    const [last, current] = [this.#last.get(topic), this.#cluster.metadata.topics.get(topic)];
+    if (last === undefined || current?.id !== last.topicId || current.partitions.length !== last.ends.length)
       return undefined;
     const records = await Promise.all(last.records).catch(() => undefined);
     const ends = [...last.ends];

@@ -29,9 +29,9 @@ export interface WholeTaskContext extends Pick<TaskOpenerOptions, "kafka" | "wak
   readonly endsOf: (topic: string) => Promise<TopicEndsWithId>;
   /**
    * Appends a record to the anchor topic, and returns its offset; undefined if it is lost. The group has a lag until a
-   * record `isFinal`.
+   * record `isFinal`. With another topic, the record goes to its first partition.
    */
-  readonly announce: (key: string, value: string, isFinal: boolean) => Promise<number | undefined>;
+  readonly announce: (key: string, value: string, isFinal: boolean, topic?: string) => Promise<number | undefined>;
 }
 
 export interface WholeTaskProcessor {
@@ -92,7 +92,8 @@ export class WholeTask extends ActiveTask {
         send: (record) => parts.output.send(record, `the topic ${record.topic}`, undefined),
         outputRoom: parts.output.room,
         endsOf: (topic) => output.flush().then(() => ends.of(topic)),
-        announce: (key, value, isFinal) => task.#announce(key, value, isFinal, kafka.cluster.world.clock.nowMs()),
+        announce: (key, value, isFinal, topic) =>
+          task.#announce(key, value, isFinal, kafka.cluster.world.clock.nowMs(), topic),
       });
       return task;
     } catch (error) {
@@ -159,14 +160,21 @@ export class WholeTask extends ActiveTask {
     return offset === given.offset && metadata === given.metadata && topicId === given.topicId;
   }
 
-  async #announce(key: string, value: string, isFinal: boolean, nowMs: number): Promise<number | undefined> {
+  async #announce(
+    key: string,
+    value: string,
+    isFinal: boolean,
+    nowMs: number,
+    topic = this.#anchor.topic,
+  ): Promise<number | undefined> {
     const record = { key: Buffer.from(key), value: Buffer.from(value), timestamp: Math.floor(nowMs), headers: [] };
-    const sending = this.#producer.send({ topic: this.#anchor.topic, partition: 0, ...record });
+    const sending = this.#producer.send({ topic, partition: 0, ...record });
     this.#collector.sendChanges();
     await this.#producer.flush();
     const sent = await sending.catch(() => undefined);
     // The transaction's marker has the next offset.
-    if (sent !== undefined && isFinal) this.#anchor = { ...this.#anchor, offset: sent.offset + 2 };
+    if (sent !== undefined && isFinal && topic === this.#anchor.topic)
+      this.#anchor = { ...this.#anchor, offset: sent.offset + 2 };
     return sent?.offset;
   }
 }

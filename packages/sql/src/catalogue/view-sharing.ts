@@ -1,0 +1,59 @@
+/** SHARED decides whether a view runs in the task of its stored tables. It then keeps the copies that it was planned with. */
+
+import { defaultSpelling, printLiteral } from "../parser/names.ts";
+import type { WithClauseProperty } from "../parser/tree.ts";
+import type { PlanContext } from "../planning/plan-context.ts";
+import { isPostgresql } from "../settings/statement-version.ts";
+import { type DataSource, isStoredTable, type StoredTable } from "../sources/source.ts";
+import { StatementError } from "../statement-error.ts";
+import type { CreateView } from "../statements/views.ts";
+import type { Catalogue } from "./catalogue.ts";
+import type { PersistentQuery } from "./persistent-query.ts";
+import { declaredTasksOf, withDefaultTasks } from "./view-tasks.ts";
+
+export const isSharedProperty = ({ name }: WithClauseProperty): boolean => name.name.toUpperCase() === "SHARED";
+
+export function sharesTask(create: CreateView, sources: readonly DataSource[], context: PlanContext): boolean {
+  const property = create.properties.findLast(isSharedProperty);
+  const obstacle = obstacleOf(create, sources, context);
+  // A statement gets its default TASKS only when it is logged.
+  const isOneTask = declaredTasksOf(create) === 1;
+  if (property === undefined) return isOneTask && obstacle === undefined;
+  const value = printLiteral(property.value).replaceAll("'", "").toLowerCase();
+  if (value !== "true" && value !== "false") throw new StatementError(property, "SHARED must be true or false.");
+  if (value === "true" && obstacle !== undefined)
+    throw new StatementError(property, `The view cannot share the task of its tables, because ${obstacle}.`);
+  return isOneTask && value === "true";
+}
+
+/** Returns none unless the query is a view that shares their task. */
+export function sharedTablesOf({ plan }: PersistentQuery): StoredTable[] {
+  return "relation" in plan && plan.isShared ? plan.sources.filter(isStoredTable) : [];
+}
+
+/** The notices for the views whose copy of a table a statement has replaced or removed. */
+export function formerCopyWarnings(before: Catalogue, after: Catalogue): string[] {
+  const isCurrent = ({ name, stored }: StoredTable, { sources }: Catalogue): boolean =>
+    sources.get(name)?.stored?.id === stored.id;
+  const left = [...after.queries.values()].flatMap((query) =>
+    sharedTablesOf(query)
+      .filter((table) => isCurrent(table, before) && !isCurrent(table, after))
+      .map(({ name }) => ({ name, view: defaultSpelling(query.into) })),
+  );
+  return Array.from(
+    Map.groupBy(left, ({ name }) => name),
+    ([name, views]) =>
+      `The former copy of ${defaultSpelling(name)} stays for ${[...new Set(views.map(({ view }) => view))].join(", ")}. REFRESH MATERIALIZED VIEW releases it.`,
+  );
+}
+
+function obstacleOf(create: CreateView, sources: readonly DataSource[], context: PlanContext): string | undefined {
+  if (!isPostgresql(context)) return "that needs the dialect postgresql";
+  if (declaredTasksOf(withDefaultTasks(create)) !== 1) return "it runs in stages";
+  for (const { name, stored, watermark } of sources) {
+    if (stored === undefined) return `${defaultSpelling(name)} is no stored table`;
+    if (watermark !== undefined) return `${defaultSpelling(name)} has a WATERMARK`;
+  }
+  const setCount = new Set(sources.map(({ stored }) => stored?.set.id)).size;
+  return setCount === 1 ? undefined : setCount === 0 ? "it reads none" : "they are in different sets";
+}

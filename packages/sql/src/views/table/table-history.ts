@@ -1,0 +1,257 @@
+/**
+ * The earlier steps of a stored table, for the views that share its task. It has the old entry of each changed row and
+ * index entry, under its key and the step that has replaced it. So a table never waits for a view.
+ *
+ * Each view pins the steps that it reads. Usually all take a step in the table's own transaction, and then nothing is
+ * stored. A view that stays behind keeps one old entry of each key for each pin.
+ */
+
+import { areSameEnds } from "@samsa/client/internals";
+import { LsmStore } from "../../storage/lsm/lsm-store.ts";
+import type { PageStorage, StoreEntry } from "../../storage/operator-store.ts";
+import { afterAllKeys, sortKey } from "../../storage/sort-keys.ts";
+import type { Row } from "../../values/sql-value.ts";
+import { estimateBytes } from "../../values/value-bytes.ts";
+import type { BadValues } from "../task/cuts.ts";
+import { rowsPrefix } from "../task/result-indexes.ts";
+import type { ResultStore } from "../task/result-store.ts";
+import type { StoredPositions } from "../task/stored-positions.ts";
+
+export interface TableStep {
+  readonly step: number;
+  readonly ends: readonly number[];
+  readonly badValues: BadValues | undefined;
+  /** That of its newest record. */
+  readonly timeMs: number;
+}
+
+/** The beginning of a range. `next` is where the rest begins, if there can be one. */
+export interface Part<Item> {
+  readonly items: readonly Item[];
+  readonly next: string | undefined;
+}
+
+export type RowChange = readonly [key: string, before: Row | undefined, after: Row | undefined];
+type OldEntry = readonly [step: number, entry: Row | null];
+
+/** A view can go to one of these, so they cover a long step of another table. */
+const stepsMax = 600;
+/** Beyond that, a view finds the changed rows by a scan of the history. */
+const changedKeysMax = 32_768;
+const cacheBytesMax = 24 * 1024 * 1024;
+const partBytesMax = 2 * 1024 * 1024;
+const cachedItemBytes = 120;
+/** The entries that a commit examines beside twice those that it has added. */
+const sweptMin = 16;
+const pinsKey = "pins";
+
+export class TableHistory {
+  readonly rows: ResultStore;
+  readonly #old: LsmStore;
+  readonly #positions: StoredPositions;
+  readonly #pins: Map<string, readonly number[]>;
+  /** What the views of one commit have read. */
+  readonly #cache = new Map<string, Part<unknown>>();
+  #cacheBytes = 0;
+  #wasRead = false;
+  #readers: readonly string[] = [];
+  /** Those that can still be read. The oldest comes first. */
+  #steps: TableStep[] = [];
+  /** No later step has changed anything. */
+  #changedStep: number;
+  /** The rows that the steps after `#keysAfter` have changed. */
+  #keys: (readonly [step: number, key: string])[] = [];
+  #keysAfter: number;
+  #addedCount = 0;
+  #sweptKey = "";
+
+  /** `step` is the newest one that can have changed rows. */
+  constructor(rows: ResultStore, storage: PageStorage, positions: StoredPositions, step: number) {
+    this.rows = rows;
+    this.#old = new LsmStore(storage);
+    this.#positions = positions;
+    this.#pins = new Map((positions.get(pinsKey) ?? []) as [string, number[]][]);
+    this.#changedStep = this.#keysAfter = step;
+    rows.onChange = this.#remember;
+  }
+
+  /** Must be called before the first change. */
+  setReaders(ids: readonly string[]): void {
+    this.#readers = ids;
+  }
+
+  pin(reader: string, steps: readonly number[]): void {
+    this.#pins.set(reader, steps);
+  }
+
+  /** Called in the last transaction of a step. */
+  stepEnded(step: TableStep): void {
+    if (this.#steps.push(step) > stepsMax) this.#steps.shift();
+  }
+
+  get hasSteps(): boolean {
+    return this.#steps.length > 0;
+  }
+
+  stepAt(ends: readonly number[] | undefined): TableStep | undefined {
+    return this.#steps.findLast((step) => areSameEnds(step.ends, ends));
+  }
+
+  get(key: string, step: number): Part<StoreEntry> {
+    return this.#cached(`${step}=${key}`, () => {
+      const entry = this.#entryAt(key, step);
+      return { items: entry === undefined ? [] : [[key, entry] as const], next: undefined };
+    });
+  }
+
+  /** A part can be empty and still have a rest. */
+  take(first: string, end: string, step: number, countMax: number): Part<StoreEntry> {
+    return this.#cached(`${step} ${countMax} ${first.length} ${first}${end}`, () => {
+      const { entries, isAll } = this.rows.take([first, end], false, countMax);
+      let next = isAll ? undefined : entries.at(-1)?.[0] + afterAllKeys;
+      if (step >= this.#changedStep) return { items: entries, next };
+      const changed = this.#oldKeys(first, next ?? end, countMax);
+      if (changed.items.length === 0) return { items: entries, next };
+      next = changed.next ?? next;
+      const all = new Map<string, Row | undefined>(entries.filter(([key]) => next === undefined || key < next));
+      for (const key of changed.items) {
+        const old = this.#oldEntry(key, step);
+        if (old !== undefined) all.set(key, old[1] ?? undefined);
+      }
+      const items = [...all.keys()].sort().map((key) => [key, all.get(key)] as const);
+      return { items: items.filter((item): item is StoreEntry => item[1] !== undefined), next };
+    });
+  }
+
+  /** The rows from this key on that can differ between the steps. */
+  changes(first: string, from: number, to: number, countMax: number): Part<RowChange> {
+    return this.#cached(`${from}-${to} ${countMax} ${first}`, () => {
+      const keys =
+        from < this.#keysAfter
+          ? this.#oldKeys(first, rowsPrefix + afterAllKeys, countMax)
+          : this.#recentKeys(first, from, to, countMax);
+      const items: RowChange[] = [];
+      let bytes = 0;
+      for (const key of keys.items) {
+        if (bytes > partBytesMax) return { items, next: key };
+        const old = this.#oldEntry(key, from);
+        if (old === undefined || old[0] > to) continue;
+        const change = [key, old[1] ?? undefined, this.#entryAt(key, to)] as const;
+        items.push(change);
+        bytes += estimateBytes(change[1] ?? null) + estimateBytes(change[2] ?? null);
+      }
+      return { items, next: keys.next };
+    });
+  }
+
+  /** Must be called before each commit of the task, after its views have pinned their steps. */
+  save(timestamp: number): void {
+    if (this.#readers.length + this.#pins.size + this.#old.size === 0) return;
+    for (const id of this.#pins.keys()) if (!this.#readers.includes(id)) this.#pins.delete(id);
+    this.#positions.set(pinsKey, [...this.#pins], timestamp);
+    this.#old.timestamp = timestamp;
+    const pins = [...this.#pins.values()].flat();
+    const isNeeded = this.#pins.size < this.#readers.length || pins.some((step) => step < this.#changedStep);
+    if (!isNeeded || !this.#wasRead) this.#clearCache();
+    if (!isNeeded) this.#forgetBefore(this.#changedStep);
+    if (!isNeeded && this.#old.size > 0) this.#old.truncate();
+    else if (this.#addedCount > 0) {
+      this.#sweep(pins);
+      this.#old.save();
+    }
+    [this.#addedCount, this.#wasRead] = [0, false];
+  }
+
+  readonly #remember = (key: string, before: Row | undefined, step: number): void => {
+    this.#changedStep = step;
+    if (this.#readers.length === 0) {
+      this.#forgetBefore(step);
+      return;
+    }
+    const own = key + sortKey(step);
+    if (this.#old.has(own)) return;
+    this.#old.timestamp = this.rows.timestamp;
+    this.#old.put(own, [step, before ?? null] satisfies OldEntry);
+    this.#addedCount++;
+    if (!key.startsWith(rowsPrefix) || this.#keys.push([step, key]) <= changedKeysMax) return;
+    this.#keysAfter = this.#keys.splice(0, changedKeysMax / 2).at(-1)?.[0] ?? step;
+  };
+
+  #forgetBefore(step: number): void {
+    if ((this.#steps[0]?.step ?? step) < step) this.#steps = this.#steps.filter((each) => each.step >= step);
+    this.#keys.length = 0;
+    this.#keysAfter = step;
+  }
+
+  /** An entry shows the steps from the one that has written it to the one before its own. */
+  #sweep(pins: readonly number[]): void {
+    const oldest = this.#steps[0]?.step ?? this.#changedStep - 1;
+    let [left, lastKey, lastStep] = [sweptMin + 2 * this.#addedCount, "", 0];
+    for (const entry of this.#old.scan(this.#sweptKey, "")) {
+      const [key, step] = [keyOfOld(entry), entry[1][0] as number];
+      if (key !== lastKey) {
+        this.#sweptKey = key;
+        if (left <= 0) return;
+        [lastKey, lastStep] = [key, 0];
+      }
+      left--;
+      if (step > oldest || pins.some((pin) => pin >= lastStep && pin < step)) lastStep = step;
+      else this.#old.put(entry[0], undefined);
+    }
+    this.#sweptKey = "";
+  }
+
+  #entryAt(key: string, step: number): Row | undefined {
+    const old = this.#oldEntry(key, step);
+    return old === undefined ? this.rows.get(key) : (old[1] ?? undefined);
+  }
+
+  /** Returns undefined if no later step has changed the key. */
+  #oldEntry(key: string, step: number): OldEntry | undefined {
+    if (step >= this.#changedStep) return undefined;
+    return this.#old.take([key + sortKey(step + 1), key + afterAllKeys], false, 1).entries[0]?.[1] as OldEntry;
+  }
+
+  #oldKeys(first: string, end: string, countMax: number): Part<string> {
+    const items: string[] = [];
+    for (let next = first; ; next = items.at(-1) + afterAllKeys) {
+      if (items.length >= countMax) return { items, next };
+      const [entry] = this.#old.take([next, end], false, 1).entries;
+      if (entry === undefined) return { items, next: undefined };
+      items.push(keyOfOld(entry));
+    }
+  }
+
+  #recentKeys(first: string, from: number, to: number, countMax: number): Part<string> {
+    const keys = new Set<string>();
+    for (let at = this.#keys.length - 1; at >= 0; at--) {
+      const [step, key] = this.#keys[at] as readonly [number, string];
+      if (step <= from) break;
+      if (step <= to && key >= first) keys.add(key);
+    }
+    const sorted = [...keys].sort();
+    return { items: sorted.slice(0, countMax), next: sorted[countMax] };
+  }
+
+  #cached<Item extends StoreEntry | RowChange>(id: string, read: () => Part<Item>): Part<Item> {
+    this.#wasRead = true;
+    const known = this.#cache.get(id);
+    if (known !== undefined) return known as Part<Item>;
+    const part = read();
+    if (this.#cacheBytes > cacheBytesMax) this.#clearCache();
+    this.#cacheBytes += cachedItemBytes + id.length;
+    for (const [, entry, after] of part.items)
+      this.#cacheBytes += cachedItemBytes + estimateBytes(entry ?? null) + estimateBytes(after ?? null);
+    this.#cache.set(id, part);
+    return part;
+  }
+
+  #clearCache(): void {
+    this.#cache.clear();
+    this.#cacheBytes = 0;
+  }
+}
+
+function keyOfOld([key, [step]]: StoreEntry): string {
+  return key.slice(0, -sortKey(step ?? null).length);
+}

@@ -1,0 +1,346 @@
+/**
+ * Feeds a view from the stored tables in its task. A *passage* takes it from one step of each table to a later one, and
+ * can span any number of transactions. The uses of the tables move one after the other, each in the order of its keys:
+ *
+ *     earlier uses: `to`        the current use: `to` before the cursor, and `from` after it        later uses: `from`
+ *
+ * The first passage is the load. All uses are at `to` then, and only the leftmost table of each tree is scanned.
+ */
+
+import assert from "node:assert";
+import { areSameEnds } from "@samsa/client/internals";
+import type { Circuit } from "../../dataflow/circuit.ts";
+import type { LookupNode, TableLookup, TableUse } from "../../dataflow/lookup-nodes.ts";
+import { columnNamesOf, tableLookupsOf, tableUsesOf } from "../../dataflow/lookup-plan.ts";
+import { LookupJoins, type Moment, mapRows } from "../../dataflow/operators/lookup-joins.ts";
+import type { Emit, Work } from "../../dataflow/operators/operator.ts";
+import { defaultSpelling } from "../../parser/names.ts";
+import type { ProcessingLog } from "../../records/graph-context.ts";
+import type { StoredTable } from "../../sources/source.ts";
+import type { Change } from "../../storage/change-set.ts";
+import type { StoreEntry } from "../../storage/operator-store.ts";
+import { isIdentical } from "../../storage/row-map.ts";
+import { afterAllKeys, orderedKeyOfColumns } from "../../storage/sort-keys.ts";
+import { newRow } from "../../values/new-row.ts";
+import type { Row } from "../../values/sql-value.ts";
+import type { Cut } from "../task/cuts.ts";
+import { indexPrefix, rowsPrefix } from "../task/result-indexes.ts";
+import type { StoredPositions } from "../task/stored-positions.ts";
+import type { Part, RowChange, TableHistory, TableStep } from "./table-history.ts";
+import { badColumnsOf, type TableEntry } from "./table-rows.ts";
+
+/** What a view gets from the task that it shares. */
+export interface SharedTables {
+  /** Returns undefined unless that copy is open. */
+  readonly historyOf: (id: string) => TableHistory | undefined;
+  /** The action is dropped if the view fails while it prepares this commit. */
+  readonly whenPrepared: (action: () => void) => void;
+}
+
+interface Use {
+  readonly node: TableUse;
+  readonly root: LookupNode;
+  readonly emit: Emit;
+  readonly number: number;
+  /** Its position in `#tables`. */
+  readonly table: number;
+  /** The keys that a load scans, in the order of its first join; undefined unless it is the leftmost use. */
+  readonly loadPrefix: string | undefined;
+  /** Returns undefined if a column has a bad value. */
+  readonly rowOf: (entry: Row) => Row | undefined;
+}
+
+/** While the results of the changes before `chunkEnd` are emitted, `emitted` counts them. */
+interface Passage {
+  from: readonly number[] | null;
+  to: readonly (readonly [step: number, ends: readonly number[]])[];
+  timeMs: number;
+  use: number;
+  cursor: string;
+  chunkEnd: string | null;
+  emitted: number;
+  readRows: number;
+}
+
+type TimedChange = Change & { readonly timestamp?: number };
+
+/** The changes that pass the joins together, and the rows of one key that are read at once. Tests shorten them. */
+export const tableReading = { chunkRows: 4096, lookupRows: 256 };
+const partsPerChunkMax = 16;
+const passageKey = "tables";
+
+export class TableReader {
+  readonly #id: string;
+  readonly #circuit: Circuit;
+  readonly #shared: SharedTables;
+  readonly #positions: StoredPositions;
+  readonly #log: ProcessingLog;
+  readonly #joins: LookupJoins;
+  readonly #tables: StoredTable[] = [];
+  readonly #uses = new Map<TableUse, Use>();
+  readonly #lookups: TableLookup[] = [];
+  #passage: Passage | undefined;
+  #histories: readonly TableHistory[] = [];
+  #running: Work | undefined;
+
+  constructor(id: string, circuit: Circuit, shared: SharedTables, positions: StoredPositions, log: ProcessingLog) {
+    this.#id = id;
+    this.#circuit = circuit;
+    this.#shared = shared;
+    this.#positions = positions;
+    this.#log = log;
+    const isLoading = (): boolean => this.#passage?.from === null;
+    this.#joins = new LookupJoins({ find: this.#find, report: circuit.report, isLoading });
+    for (const [step, emit] of circuit.inlets) if (step.type === "lookup") this.#addTree(step.root, emit);
+    const stored = positions.get(passageKey)?.[0];
+    this.#passage = stored === undefined ? undefined : JSON.parse(stored as string);
+  }
+
+  /** That of the newest record of its tables; -1 if there is none. */
+  get timeMs(): number {
+    return this.#passage?.timeMs ?? -1;
+  }
+
+  /** Counts the rows that were read, looked up and joined. */
+  get work(): number {
+    return this.#joins.work;
+  }
+
+  get isInPassage(): boolean {
+    return this.#passage !== undefined && this.#passage.use < this.#uses.size;
+  }
+
+  get areTablesOpen(): boolean {
+    return this.#tables.every(({ stored }) => this.#shared.historyOf(stored.id)?.hasSteps);
+  }
+
+  /** The rows that the load has read, and about how many it must. */
+  get loadedRows(): readonly [read: number, all: number] {
+    const scanned = [...this.#uses.values()].filter(({ loadPrefix }) => loadPrefix !== undefined);
+    const all = scanned.reduce((sum, { table }) => sum + (this.#histories[table]?.rows.size ?? 0), 0);
+    return [this.#passage?.readRows ?? 0, all];
+  }
+
+  /** Whether it has read its tables up to the cut. */
+  isAt({ sources }: Cut): boolean {
+    const fits = ({ topic }: StoredTable, at: number): boolean =>
+      this.#passage !== undefined && areSameEnds(this.#passage.to[at]?.[1] ?? [], sources.get(topic));
+    return !this.isInPassage && this.#tables.every(fits);
+  }
+
+  canReach(cut: Cut): boolean {
+    return this.#stepsAt(cut) !== undefined;
+  }
+
+  /** Emits changes towards the cut until `isOver`. A passage that has begun is finished first. */
+  *read(cut: Cut | undefined, isOver: () => boolean): Work {
+    this.#histories = this.#tables.map(({ stored }) => this.#shared.historyOf(stored.id) as TableHistory);
+    do {
+      if (this.#running === undefined && !this.isInPassage && !(cut && this.#begin(cut))) break;
+      this.#running ??= this.#pass(this.#passage as Passage);
+      if (this.#running.next().done) this.#running = undefined;
+      yield;
+    } while (!isOver());
+  }
+
+  /** Must be called after `read`. */
+  save(timestamp: number): void {
+    const passage = this.#passage;
+    if (passage === undefined) return;
+    this.#positions.set(passageKey, [JSON.stringify(passage)], timestamp);
+    const from = this.isInPassage ? passage.from : null;
+    this.#shared.whenPrepared(() => {
+      for (const [at, [to]] of passage.to.entries()) this.#histories[at]?.pin(this.#id, [from?.[at] ?? to, to]);
+    });
+  }
+
+  #addTree(root: LookupNode, emit: Emit): void {
+    const lookups = tableLookupsOf(root);
+    this.#lookups.push(...lookups);
+    for (const [position, node] of tableUsesOf(root).entries()) {
+      const source = node.scan.source as StoredTable;
+      const known = this.#tables.findIndex(({ stored }) => stored.id === source.stored.id);
+      const table = known < 0 ? this.#tables.push(source) - 1 : known;
+      const loadPrefix = position === 0 ? prefixOf(lookups.find(({ use }) => use === node)) : undefined;
+      this.#uses.set(node, { node, root, emit, number: this.#uses.size, table, loadPrefix, rowOf: readerOf(node) });
+    }
+  }
+
+  #stepsAt({ sources }: Cut): Pick<TableStep, "step" | "ends" | "timeMs">[] | undefined {
+    const steps: Pick<TableStep, "step" | "ends" | "timeMs">[] = [];
+    for (const [at, table] of this.#tables.entries()) {
+      const history = this.#shared.historyOf(table.stored.id);
+      const [step = 0, ends] = this.#passage?.to[at] ?? [];
+      const found = history?.stepAt(sources.get(table.topic));
+      if (history && found && found.step >= step && this.#canRead(table, history, found)) steps.push(found);
+      else if (ends && areSameEnds(ends, sources.get(table.topic))) steps.push({ step, ends, timeMs: -1 });
+      else return undefined;
+    }
+    return steps;
+  }
+
+  /** A database's bad value is a migration, which stops the view. */
+  #canRead(table: StoredTable, { rows }: TableHistory, { step, badValues }: TableStep): boolean {
+    const isOwn = ({ scan }: TableUse): boolean => scan.source.stored?.id === table.stored.id;
+    if (badValues !== undefined && table.envelope === "DEBEZIUM") {
+      const read = [...this.#uses.keys()].filter(isOwn).flatMap(({ scan }) => columnNamesOf(scan));
+      if (badValues.some(([name]) => read.includes(name))) return false;
+    }
+    if (this.#passage !== undefined) return true;
+    const ready = rows.indexes.readyAt(step);
+    return this.#lookups.every(({ use, index }) => index === undefined || !isOwn(use) || ready.includes(index.id));
+  }
+
+  /** Returns false if there is nothing to read. */
+  #begin(cut: Cut): boolean {
+    const steps = this.#stepsAt(cut);
+    const from = this.#passage?.to.map(([step]) => step) ?? null;
+    if (steps === undefined || steps.every(({ step }, at) => step === from?.[at])) return false;
+    const to = steps.map(({ step, ends }) => [step, ends] as const);
+    const timeMs = Math.max(this.timeMs, ...steps.map((step) => step.timeMs));
+    this.#passage = { from, to, timeMs, use: 0, cursor: "", chunkEnd: null, emitted: 0, readRows: 0 };
+    return true;
+  }
+
+  *#pass(passage: Passage): Work {
+    for (const use of [...this.#uses.values()].slice(passage.use)) {
+      const { from, to } = passage;
+      const isChanged = from?.[use.table] !== to[use.table]?.[0];
+      const prefix = from === null ? use.loadPrefix : isChanged ? rowsPrefix : undefined;
+      passage.cursor ||= prefix ?? "";
+      while (prefix !== undefined && passage.cursor < prefix + afterAllKeys) {
+        const changes = this.#readChunk(use, passage, prefix + afterAllKeys);
+        yield* this.#emitResults(use, passage, changes);
+        Object.assign(passage, { cursor: passage.chunkEnd, chunkEnd: null, emitted: 0 });
+        passage.readRows += changes.length;
+        if (passage.cursor < prefix + afterAllKeys) yield;
+      }
+      Object.assign(passage, { use: use.number + 1, cursor: "" });
+    }
+  }
+
+  /** After a restart it reads the same changes again. */
+  #readChunk(use: Use, passage: Passage, end: string): TimedChange[] {
+    const history = this.#histories[use.table] as TableHistory;
+    const [from, [to]] = [passage.from?.[use.table], passage.to[use.table] as Passage["to"][number]];
+    const { chunkRows } = tableReading;
+    const changes: TimedChange[] = [];
+    let [next, rows] = [passage.cursor, 0];
+    for (let parts = 0; next < (passage.chunkEnd ?? end); parts++) {
+      if (passage.chunkEnd === null && (rows >= chunkRows || parts >= partsPerChunkMax)) break;
+      const part: Part<StoreEntry | RowChange> =
+        from === undefined ? history.take(next, end, to, chunkRows) : history.changes(next, from, to, chunkRows);
+      for (const [key, first, second] of part.items)
+        if (key >= (passage.chunkEnd ?? end)) break;
+        else if (from === undefined) this.#addChange(use, undefined, first, changes);
+        else this.#addChange(use, first, second, changes);
+      rows += part.items.length;
+      next = part.next ?? end;
+      this.#joins.work += part.next === undefined ? part.items.length : chunkRows;
+    }
+    passage.chunkEnd ??= next;
+    return changes;
+  }
+
+  #addChange({ node, rowOf }: Use, before: Row | undefined, after: Row | undefined, changes: TimedChange[]): void {
+    const [old, row] = [before && rowOf(before), after && rowOf(after)];
+    if (after !== undefined && row === undefined)
+      this.#log({
+        code: "records-skipped",
+        doing: `reading ${defaultSpelling(node.scan.source.name)}`,
+        reason: "A row is left out, because a value does not fit its column. Write that row again.",
+      });
+    if (old !== undefined && row !== undefined && isIdentical(old, row)) return;
+    if (old !== undefined) changes.push({ row: old, weight: -1 });
+    if (row !== undefined) changes.push({ row, weight: 1, timestamp: (after as TableEntry)[0] });
+  }
+
+  *#emitResults({ root, node, emit }: Use, passage: Passage, changes: readonly Change[]): Work {
+    const { origin } = this.#circuit;
+    let [count, isFirst] = [0, true];
+    for (const batch of this.#joins.changesOf(root, node, changes) ?? []) {
+      if (!isFirst) yield;
+      isFirst = false;
+      for (const { row, weight, timestamp = -1 } of batch as readonly TimedChange[]) {
+        if (++count <= passage.emitted) continue;
+        origin.timestamp = timestamp;
+        emit(row, weight);
+      }
+      origin.timestamp = -1;
+      passage.emitted = Math.max(passage.emitted, count);
+    }
+    assert(count === passage.emitted, "The view's joins have other results than before its restart. REFRESH the view.");
+  }
+
+  readonly #find = (lookup: TableLookup, key: Row, moment: Moment | undefined): Iterable<readonly Row[]> => {
+    const { number, table, rowOf } = this.#uses.get(lookup.use) as Use;
+    const passage = this.#passage as Passage;
+    const first = prefixOf(lookup) + orderedKeyOfColumns(key, lookup.order);
+    const end = first + afterAllKeys;
+    const [to] = passage.to[table] as Passage["to"][number];
+    const from = passage.from?.[table] ?? to;
+    const map = ([, entry]: StoreEntry): Row | undefined => rowOf(entry);
+    if (moment === undefined) {
+      const step = number < passage.use ? to : from;
+      const history = this.#histories[table] as TableHistory;
+      const part = lookup.isUnique ? history.get(first, step) : history.take(first, end, step, tableReading.lookupRows);
+      return mapRows(part.next === undefined ? [part.items] : this.#scan(table, [[first, end, step]]), map);
+    }
+    const cursor = moment === "before" ? passage.cursor : (passage.chunkEnd as string);
+    const split = lookup.index === undefined ? cursor : first + cursor.slice(rowsPrefix.length);
+    const ranges = [
+      [first, split < end ? split : end, to],
+      [split > first ? split : first, end, from],
+    ] as const;
+    // The first range of each order is the one that a bulk INSERT or DELETE has left rows in.
+    return mapRows(this.#scan(table, moment === "before" ? ranges : ranges.toReversed()), map);
+  };
+
+  *#scan(
+    table: number,
+    ranges: readonly (readonly [first: string, end: string, step: number])[],
+  ): Generator<readonly StoreEntry[]> {
+    for (const [first, end, step] of ranges)
+      for (let next: string | undefined = first; next !== undefined && next < end; ) {
+        // The table can have been opened again since the last part.
+        const part: Part<StoreEntry> = (this.#histories[table] as TableHistory).take(
+          next,
+          end,
+          step,
+          tableReading.lookupRows,
+        );
+        next = part.next;
+        if (next !== undefined) this.#joins.work += tableReading.lookupRows;
+        yield part.items;
+      }
+  }
+}
+
+const prefixOf = (lookup: TableLookup | undefined): string =>
+  lookup?.index ? indexPrefix(lookup.index.id) : rowsPrefix;
+
+function readerOf({ scan }: TableUse): Use["rowOf"] {
+  const stored = [...scan.source.columns.map(({ name }) => name), "ROWOFFSET"];
+  const names = columnNamesOf(scan);
+  const positions = names.map((name) => stored.indexOf(name));
+  const ofEntry = names.map((name) => ["ROWTIME", "ROWPARTITION"].indexOf(name));
+  const integers = names.flatMap((_, at) =>
+    scan.source.columns[positions[at] as number]?.type.kind === "INT" ? at : [],
+  );
+  return (entry) => {
+    const values = (entry as TableEntry)[3];
+    if (badColumnsOf(values)?.some((index) => positions.includes(index))) return undefined;
+    const row = newRow(positions.length);
+    for (let at = 0; at < positions.length; at++) {
+      const position = positions[at] as number;
+      row[at] = (position < 0 ? entry[ofEntry[at] as number] : values[position]) ?? null;
+    }
+    // A former copy takes the values of a column that has become bigint.
+    for (const at of integers)
+      if (Number(row[at]) !== (Number(row[at]) | 0))
+        throw new Error(
+          `The column ${defaultSpelling(scan.source.name)}.${defaultSpelling(names[at] as string)} is integer in the view, but bigint in the table, and a value does not fit. REFRESH the view.`,
+        );
+    return row;
+  };
+}
