@@ -9,6 +9,7 @@ import { StatementError } from "../statement-error.ts";
 import { decimalOfText, findCast, findScalarCast, identityConversion, type ValueConversion } from "../values/casts.ts";
 import { parseDecimal, rescaleDecimal, toDecimalReportingRounding, typeOfDecimal } from "../values/decimals.ts";
 import { bigintType, formatSqlType, intType, type SqlType } from "../values/sql-type.ts";
+import type { SqlValue } from "../values/sql-value.ts";
 import { reportValueLoss, takeValueLosses } from "../values/value-losses.ts";
 import { isNumericType, wideningConversion, widerType } from "../values/widening.ts";
 import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
@@ -41,16 +42,17 @@ function noConversion(from: SqlType, to: SqlType, node: SyntaxNode): StatementEr
   return new StatementError(node, `Expected ${formatSqlType(to)}, but this is ${formatSqlType(from)}. Try CAST.`);
 }
 
-function coerceLiteral(
-  { evaluate }: CompiledExpression,
-  from: SqlType,
-  to: SqlType,
-  node: SyntaxNode,
-): CompiledExpression {
+function coerceLiteral(literal: CompiledExpression, from: SqlType, to: SqlType, node: SyntaxNode): CompiledExpression {
   const convert = findCast(from, to, castOfLiteral);
   if (convert === undefined) throw noConversion(from, to, node);
   takeValueLosses();
-  const value = evaluate([]);
+  let value: SqlValue;
+  try {
+    value = literal.evaluate([]);
+  } catch {
+    // A constant such as -(1 % 0) fails for each row, as it does without a conversion.
+    return withConversion(literal, to, convert);
+  }
   try {
     const converted = value === null ? null : convert(value);
     const losses = takeValueLosses();
