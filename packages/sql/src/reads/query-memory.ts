@@ -32,6 +32,11 @@ export class QueryMemory {
     return this.#bytesMax / 2;
   }
 
+  /** A cache must ask, because small accounts are never refused, and many of them would crowd out other queries. */
+  get hasRoomForCaches(): boolean {
+    return this.#bytes < this.#bytesMax / 4;
+  }
+
   openAccount(): MemoryAccount {
     let own = 0;
     return {

@@ -12,7 +12,7 @@ import type { RangeRequest } from "../views/task/result-snapshot.ts";
 type Lookup = readonly [first: string, end: string, entries: readonly StoreEntry[]];
 type Read = (request: RangeRequest) => Iterable<readonly StoreEntry[]>;
 
-/** As objects. Between two runs they are a text with about a fifth of that. */
+/** As objects. Between two runs they are a text, which for narrow rows has about a fifth of that. */
 const keptBytesMax = 64 * 1024;
 const batchLength = 500;
 

@@ -96,10 +96,10 @@ export class ReadRecorder {
     });
   }
 
-  readSetOf(name: string): ReadSet {
+  readSetOf(name: string, { withLookups = false } = {}): ReadSet {
     const { reads = [], lookups } = this.sources.get(name) ?? {};
     return {
-      lookups: lookups?.encode(),
+      lookups: withLookups ? lookups?.encode() : undefined,
       ranges: mergeRanges(reads.flatMap(rangesOf)),
       indexes: [...new Set(reads.flatMap(({ request }) => request.index ?? []))],
     };

@@ -216,10 +216,13 @@ export class RerunQuery implements GroupMember {
     group.requireCurrent();
     if (!isAtOrAfter(steps, before?.steps ?? steps) || !isAtOrAfter(steps, cut.steps))
       throw new Error("A view has lost its newest steps.");
-    const sets = this.#plan.scanned.map(({ name }): ReadSet => (recorder as ReadRecorder).readSetOf(name));
     const rows = before && haveSameItems(before.result.rows, found) ? before.result.rows : found;
+    const { queryMemory } = this.#options;
     this.#memory?.close();
-    this.#memory = this.#options.queryMemory.openAccount();
+    const sets = this.#plan.scanned.map(
+      ({ name }): ReadSet => (recorder as ReadRecorder).readSetOf(name, { withLookups: queryMemory.hasRoomForCaches }),
+    );
+    this.#memory = queryMemory.openAccount();
     this.#memory.add(rows.reduce((sum, row) => sum + bytesOfRow(row), 0));
     for (const { ranges, lookups = "" } of sets) this.#memory.add(rangeBytes * ranges.length + lookups.length);
     const isTouched = group.watch(this, sets, steps, cut);

@@ -25,10 +25,13 @@ class Tracker {
     this.servers = new TableServers(node, "memory");
   }
 
-  static play(work: (tracker: Tracker) => Promise<void>): Promise<void> {
+  static play(
+    work: (tracker: Tracker) => Promise<void>,
+    options?: Parameters<TableServers["start"]>[1],
+  ): Promise<void> {
     return StreamsNode.with({}, async (node) => {
       const tracker = new Tracker(node);
-      await tracker.servers.start("one");
+      await tracker.servers.start("one", options);
       await tracker.run(schema);
       await work(tracker);
       for (const host of [...tracker.servers.running.keys()]) await tracker.servers.stop(host);
@@ -124,6 +127,21 @@ test("a run looks up only the new keys of a join, unless a step has touched that
     await tracker.change("UPDATE issues SET modified = 102 WHERE id = 11;");
     await tracker.until(states, "[18]");
   }));
+
+test("the lookups that live queries keep leave most of the query memory to SELECTs", () =>
+  Tracker.play(
+    async (tracker) => {
+      await tracker.change(`CREATE TABLE comments (id int PRIMARY KEY, body text) WITH (STORED = true);
+        INSERT INTO issues SELECT n, 1, n FROM generate_series(1, 4) n;
+        INSERT INTO comments SELECT n, repeat('x', 15000) FROM generate_series(1, 4) n;`);
+      const sql = ["SELECT count(c.body) FROM issues i LEFT JOIN comments c ON c.id = i.id WHERE i.modified < ", ""];
+      const all = Array.from({ length: 60 }, (_, at) => tracker.follow(sql, [10 + at]));
+      for (const states of all) await tracker.until(states, /4/);
+      const large = "SELECT count(DISTINCT body || n) FROM comments, generate_series(1, 40) n WHERE id = 1";
+      assert.equal(await tracker.servers.read(large), "40");
+    },
+    { queryBytesMax: 4 * 2 ** 20 },
+  ));
 
 test("once a membership is deleted, its user gets no row of a later transaction, also while the members' view is paused", () =>
   Tracker.play(async (tracker) => {
