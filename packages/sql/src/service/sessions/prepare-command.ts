@@ -106,8 +106,12 @@ async function prepareWrite(statement: WriteRows, types: GivenTypes, context: Co
     parameterTypes,
     columns,
     revalidate: (values) => (columns === undefined || state.catalogue === preparedAt ? undefined : planAgain(values)),
-    execute: async (options, values) =>
-      executeWrite(statement, await planAgain(values), context, { ...options, planAgain: () => planAgain(values) }),
+    execute: async ({ signal, onNotice }, values) =>
+      executeWrite(statement, await planAgain(values), context, {
+        signal,
+        onNotice,
+        planAgain: () => planAgain(values),
+      }),
   };
 }
 
