@@ -155,6 +155,16 @@ test("a file that stores a table gives it the order of its PRIMARY KEY, and then
   assert.equal(await apply(`${file.replace("b, a", "a, b")} WITH (STORED = true)`, { dryRun }), "replace table pairs");
 });
 
+test("a column is dropped under views of both kinds that select *", async () => {
+  const views = "CREATE VIEW star AS SELECT * FROM noted; CREATE MATERIALIZED VIEW kept_star AS SELECT * FROM noted;";
+  await apply(`CREATE TABLE noted (id int PRIMARY KEY, n int, note text); ${views}`);
+  await db.run`INSERT INTO noted VALUES (1, 2, 'x')`;
+  const file = `CREATE TABLE noted (id int PRIMARY KEY, n int); ALTER TABLE noted DROP COLUMN note; ${views}`;
+  await apply(file);
+  assert.equal(await apply(file), "");
+  assert.deepEqual(await db.all`SELECT * FROM star UNION SELECT * FROM kept_star`, [{ id: 1, n: 2 }]);
+});
+
 test("plain views are applied, and their live queries and materialized views follow a replacement", async (t) => {
   const file = `CREATE MATERIALIZED VIEW pm AS SELECT id FROM pv; CREATE VIEW pw AS SELECT * FROM pv;
     CREATE VIEW pv AS SELECT id, n FROM pt WHERE n > 1; CREATE TABLE pt (id int PRIMARY KEY, n int) WITH (STORED = true);`;

@@ -70,6 +70,9 @@ export function planChanges(all: readonly InSession[], options: PlanOptions): St
       (each: InSession<AlterTable>): Goal =>
       () =>
         plan.add({ ...each, change: changeOfTable(each.statement) });
+    // In the target, `*` must lack the dropped columns.
+    const isLate = ({ statement }: InSession<Create>): boolean =>
+      target === undefined && statement.type.endsWith(" view");
     const goals = [
       // An import drops an unused table whose key has changed, and declares it again.
       ...withType("drop source", all).map(
@@ -78,9 +81,10 @@ export function planChanges(all: readonly InSession[], options: PlanOptions): St
             plan.add({ ...dropStep("table", statement.name.name), statement }),
       ),
       ...alterations.filter((each) => !dropsColumn(each)).map(alter),
-      ...creates.map((each) => () => declare(each, plan, declared)),
+      ...creates.filter((each) => !isLate(each)).map((each) => () => declare(each, plan, declared)),
       // A view may need a new column instead of the dropped one.
       ...alterations.filter(dropsColumn).map(alter),
+      ...creates.filter(isLate).map((each) => () => declare(each, plan, declared)),
       ...outdated.map((step) => () => plan.add(step)),
       ...indexes.map((each) => () => declareIndex(each, plan)),
       ...drops.map((step) => () => addDrop(step, plan)),
