@@ -57,6 +57,8 @@ export interface StandardPlan extends SyntaxNode {
 }
 
 export interface QueryToPlan {
+  /** Set if the query is that of a plain view. */
+  readonly view?: PlainView | undefined;
   readonly query: Query;
   /** It begins where the query does. */
   readonly queryText: string;
@@ -83,6 +85,7 @@ export function planStandardQuery(given: QueryToPlan, plan: PlanContext, kind: Q
     commonTables: [],
     outer: [],
     outerAggregates: new Map(),
+    view: given.view,
     ...contextOfText(given, plan),
     enterView(view) {
       plainViews.add(view);

@@ -4,7 +4,7 @@ import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { Expression } from "../../parser/expression-tree.ts";
 import { printTextLiteral } from "../../parser/names.ts";
 import type { SyntaxNode } from "../../parser/tree.ts";
-import type { PlanContext } from "../../planning/plan-context.ts";
+import type { PlainView, PlanContext } from "../../planning/plan-context.ts";
 import { isUntyped } from "../../postgresql/expressions/conversions.ts";
 import { constantOf } from "../../postgresql/expressions/evaluation.ts";
 import { unitName } from "../../postgresql/expressions/functions/time-fields.ts";
@@ -13,7 +13,7 @@ import { isLocal, typeName } from "../../postgresql/expressions/types.ts";
 import { isClockCall } from "../../postgresql/expressions/volatile.ts";
 import { allNodes } from "../../postgresql/parser/nodes.ts";
 import { planStandardQuery } from "../../postgresql/plan-query.ts";
-import type { CreateView } from "../../statements/views.ts";
+import type { CreatePlainView, CreateView } from "../../statements/views.ts";
 import { isInstant } from "../../values/postgresql-types.ts";
 import type { SqlType } from "../../values/sql-type.ts";
 
@@ -39,7 +39,13 @@ const orderingNames = /^(?:[<>]=?|between|MIN|MAX|GREATEST|LEAST)$/;
 const isText = (type: SqlType | null | undefined): boolean =>
   typeName(type ?? null) === "text" && type?.variant !== "uuid";
 
-export function findLocaleUses(create: CreateView, context: PlanContext): LocaleUses {
+/** Includes those in the plain views that it reads. */
+export function findLocaleUses(create: CreateView, views: readonly PlainView[], context: PlanContext): LocaleUses {
+  const all = [usesIn(create, context), ...views.map((view) => usesIn(view.create, context, view))];
+  return { zone: all.flatMap(({ zone }) => zone), order: all.flatMap(({ order }) => order) };
+}
+
+function usesIn(create: CreateView | CreatePlainView, context: PlanContext, view?: PlainView): LocaleUses {
   const { query, queryText } = create;
   const slice = (start: number, end?: number): string =>
     queryText.slice(start - query.at.start, end && end - query.at.start);
@@ -82,7 +88,7 @@ export function findLocaleUses(create: CreateView, context: PlanContext): Locale
       if (isText(type) && (isTopSorted || !query.orderBy.some((item) => item.at === node.at))) noteOrder(node);
     },
   };
-  planStandardQuery(create, { ...context, observer }, "view");
+  planStandardQuery({ ...create, view }, { ...context, observer }, view ? "pull" : "view");
   for (const node of allNodes(query)) {
     if (node.type !== "call") continue;
     const sorted = [...(node.orderBy ?? []), ...(node.withinGroup ?? [])].map(({ value }) => value);

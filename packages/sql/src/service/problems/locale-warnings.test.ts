@@ -75,3 +75,15 @@ test("CREATE does not warn of a query that depends on neither, of an equal datab
   for (const locale of [{ time_zone: "Etc/UTC", collation: null }, new Error("The worker is down.")])
     assert.deepEqual(await warningsOf("SELECT at::date, max(name) FROM orders GROUP BY 1", locale), []);
 });
+
+test("CREATE warns of the zone and the order inside the plain views that it reads", async () => {
+  runStatements(
+    service,
+    `CREATE VIEW days AS SELECT id, at::date AS day, name FROM orders;
+    CREATE VIEW early AS SELECT * FROM days WHERE name < 'm' ORDER BY name`,
+  );
+  const [zone = "", order = "", ...others] = await warningsOf("SELECT id, day FROM early");
+  assert.match(zone, /computes at::date in UTC/);
+  assert.match(order, /by code points in name < 'm', so/);
+  assert.deepEqual(others, []);
+});

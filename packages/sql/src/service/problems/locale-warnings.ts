@@ -29,7 +29,7 @@ export async function findLocaleWarnings(
   if (topics.size === 0) return [];
   const create = storedDefinitionOf(query);
   if (create.type !== "create view") return [];
-  const uses = findLocaleUses(create, createPlanContext(catalogue, functions, query.version));
+  const uses = findLocaleUses(create, query.plan.plainViews, createPlanContext(catalogue, functions, query.version));
   if (uses.zone.length + uses.order.length === 0) return [];
   const api = new ConnectApi(create, sendToConnect);
   const warnings: string[] = [];
