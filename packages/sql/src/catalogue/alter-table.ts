@@ -1,12 +1,13 @@
 /** ALTER TABLE and ALTER STREAM in the dialect `postgresql`: changes the declaration, and defines the source again. */
 
 import type { ColumnDefinition } from "../parser/columns.ts";
-import type { SyntaxNode } from "../parser/tree.ts";
+import type { Identifier, SyntaxNode } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { matchingName } from "../postgresql/binding/scope.ts";
 import {
   columnsWithRole,
   type DataSource,
+  declaredKeyOf,
   isGeneratedKey,
   readOnlyReason,
   type SourceColumn,
@@ -22,6 +23,7 @@ import { alterSource } from "./change-source.ts";
 import { followsDatabase, withFormerColumns } from "./database-columns.ts";
 import { type DefaultFormats, defineSource } from "./define-source.ts";
 import { migrateTable } from "./migrate-table.ts";
+import { sequenceOf } from "./sequences.ts";
 import { refreshTable, withStorageProperties } from "./stored-tables.ts";
 import { isWiderKey } from "./wider-types.ts";
 
@@ -42,6 +44,10 @@ export function alterTable(
     const { properties, ...others } = statement;
     return alterTable(others, withStorageProperties(old, properties, name, catalogue), context, options);
   }
+  // Prisma drops and adds the same key around each change of its type.
+  const others = changes.filter((change) => !isPresentKey(change, old));
+  if (others.length > 0 && others.length < changes.length && others.every((each) => keepsKeyNames(each, old)))
+    return alterTable({ ...statement, changes: others }, catalogue, context, options);
   if (changes.length === 0) return { catalogue, message };
   if (old.isReadOnly)
     throw new StatementError(name, `${name.token} is read-only, because ${readOnlyReason(old)}.`, "wrong_object_type");
@@ -100,6 +106,15 @@ export function alterTable(
     warnings,
     ...(changesRecords && old.ownsTopic && { emptyTopic: old.topic }),
   };
+}
+
+const isPresentKey = (change: TableChange, table: DataSource): boolean =>
+  change.type === "key" && String(change.columns.map(({ name }) => name)) === String(declaredKeyOf(table));
+
+function keepsKeyNames(change: TableChange, table: DataSource): boolean {
+  if (change.type === "key" || change.type === "add") return change.type === "add";
+  const keepsName = change.type === "change" && change.to.name === undefined;
+  return keepsName || matchingName(columnsWithRole(table, "key"), change.name).length === 0;
 }
 
 function keepsKey(source: DataSource, old: DataSource): boolean {
@@ -162,13 +177,17 @@ export function requireUnused(source: DataSource, catalogue: Catalogue, node: Sy
 
 export function applyChanges(create: CreateSource, changes: readonly TableChange[]): readonly ColumnDefinition[] {
   return changes.reduce((before, change) => {
-    const columns = applyChange(before, change);
+    const columns = applyChange(before, change, create.name);
     if (change.type !== "key") return columns;
     return withKeyOrder(columns, hasStoredProperty(create.properties) ? change.columns : []);
   }, create.columns);
 }
 
-function applyChange(columns: readonly ColumnDefinition[], change: TableChange): readonly ColumnDefinition[] {
+function applyChange(
+  columns: readonly ColumnDefinition[],
+  change: TableChange,
+  table: Identifier,
+): readonly ColumnDefinition[] {
   if (change.type === "key")
     return withPrimaryKey(columns, change.columns, (node, reason) => {
       throw new StatementError(node, `${reason}.`);
@@ -188,8 +207,12 @@ function applyChange(columns: readonly ColumnDefinition[], change: TableChange):
     (change.to.default ?? old.default) !== "identity"
   )
     throw new StatementError(name, `${name.token} is no identity column.`, "object_not_in_prerequisite_state");
-  if (old !== undefined)
-    return change.type === "drop" ? columns.toSpliced(index, 1) : columns.with(index, { ...old, ...change.to });
+  if (old !== undefined && change.type === "drop") return columns.toSpliced(index, 1);
+  if (old !== undefined && change.type === "change") {
+    // As in PostgreSQL, the sequence of a renamed column keeps its name.
+    const sequence = change.to.name && sequenceOf(table, old);
+    return columns.with(index, { ...old, ...(sequence && { sequence }), ...change.to });
+  }
   if (change.type === "drop" && change.isIfExists) return columns;
   throw new StatementError(name, `The column ${name.token} does not exist.`, "undefined_column");
 }

@@ -44,6 +44,7 @@ import type { HistoryStart, StartOffsets } from "./persistent-query.ts";
 import { createPlainView, dropWithViews, withValidPlainViews } from "./plain-views.ts";
 import { replaceView } from "./replace-view.ts";
 import { requireReadColumns } from "./replacement-checks.ts";
+import { withCounters } from "./sequences.ts";
 import { requireStorable, withTableCopies } from "./stored-tables.ts";
 
 /** Statements that change the catalogue. All others only read it, or change the session. */
@@ -180,7 +181,12 @@ export function applyStatement(
       "duplicate_table",
     );
   const changed = withKeptFields(applyByType(statement, catalogue, options), catalogue);
-  const outcome = withTableCopies(changed, catalogue, statement, options);
+  const outcome = withTableCopies(
+    withCounters(changed, catalogue, statement, options.number),
+    catalogue,
+    statement,
+    options,
+  );
   requireReadColumns(outcome.catalogue, statement);
   return withValidPlainViews(outcome, catalogue, statement, (each) => contextOfPlainViews(each, options));
 }

@@ -49,7 +49,7 @@ export function findSource(name: Identifier, { sources, plainViews }: Catalogue)
   if (plainViews?.has(name.name))
     throw new StatementError(
       name,
-      `${spelledLike(name)} is a plain view, which only supports SELECT in the dialect postgresql, CREATE OR REPLACE VIEW and DROP VIEW.`,
+      `${spelledLike(name)} is a plain view, which only supports SELECT in the dialect postgresql, DESCRIBE, CREATE OR REPLACE VIEW and DROP VIEW.`,
       "wrong_object_type",
     );
   let nearest = findClosestName(name.name, sources.keys());

@@ -56,13 +56,6 @@ export function migrateTable(
   };
   for (const column of dropped) requireUnread(column, "dropped");
   requireKeptOperands(changed, old, node);
-  // A plain view is planned from its text for each use.
-  const reused = changed.find(({ name, old: own }) => old.columns.some((each) => each.name === name && each !== own));
-  for (const [view, { reads }] of catalogue.plainViews ?? [])
-    if (reused !== undefined && reads.has(old.name)) {
-      const message = `${defaultSpelling(reused.name)} would be another column for the view ${defaultSpelling(view)}. DROP that view first.`;
-      throw new StatementError(node, message, "dependent_objects_still_exist");
-    }
   const warnings: string[] = [];
   const origins = next.columns.map((column, at): ColumnOrigin => {
     const { old: before, using } = changed[at] as ChangedColumn;

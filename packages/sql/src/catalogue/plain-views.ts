@@ -1,14 +1,15 @@
 /** CREATE VIEW, and what keeps the plain views valid when the rest of the catalogue changes. */
 
 import { defaultSpelling } from "../parser/names.ts";
-import type { SyntaxNode } from "../parser/tree.ts";
-import type { PlainView, PlanContext } from "../planning/plan-context.ts";
+import type { KnownColumn, PlainView, PlanContext } from "../planning/plan-context.ts";
+import { matchingName } from "../postgresql/binding/scope.ts";
 import type { Query } from "../postgresql/parser/query-tree.ts";
 import { planStandardQuery } from "../postgresql/plan-query.ts";
 import { StatementError } from "../statement-error.ts";
 import type { DropSource } from "../statements/change-source.ts";
+import type { TableChange } from "../statements/postgresql/alter-table.ts";
 import type { CreatePlainView } from "../statements/views.ts";
-import type { StatementOutcome } from "./apply-statement.ts";
+import type { CatalogueStatement, StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, findSource, tryFindSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
 import { dropSource } from "./change-source.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
@@ -41,7 +42,8 @@ export function createPlainView(create: CreatePlainView, catalogue: Catalogue, c
     throw new StatementError(name, `${name.written} already exists.`, "duplicate_table");
   const draft: PlainView = { create, reads: new Map(), columns: [], principal: old?.principal };
   const view = { ...draft, columns: columnsOf(draft, contextOf(catalogue)) };
-  const textOf = (each: PlainView): string => JSON.stringify([each.create.queryText, each.columns]);
+  const textOf = ({ create: { queryText }, columns, reads }: PlainView): string =>
+    JSON.stringify([queryText, columns, [...reads.values()].flat().filter((each) => each.name !== each.inView.name)]);
   if (old !== undefined && textOf(old) === textOf(view))
     return { catalogue, message: `${name.written} has this definition already.` };
   return {
@@ -129,15 +131,15 @@ function findOrphan(catalogue: Catalogue, before: Catalogue): string | undefined
 export function withValidPlainViews(
   outcome: StatementOutcome,
   before: Catalogue,
-  node: SyntaxNode,
+  statement: CatalogueStatement,
   contextOf: ContextOf,
 ): StatementOutcome {
   if (!outcome.catalogue.plainViews?.size) return outcome;
-  const [old, next] = [withNextVersions(before), withNextVersions(outcome.catalogue)];
-  const plainViews = new Map(outcome.catalogue.plainViews);
+  const plainViews = withChangedColumns(outcome.catalogue, statement);
+  const [old, next] = [withNextVersions(before), withNextVersions({ ...outcome.catalogue, plainViews })];
   const changed = new Set<string>();
   for (const [name, source] of old.sources) if (next.sources.get(name) !== source) changed.add(name);
-  for (const [name, view] of old.plainViews ?? []) if (plainViews.get(name) !== view) changed.add(name);
+  for (const [name, view] of old.plainViews ?? []) if (plainViews.get(name)?.create !== view.create) changed.add(name);
   const follows = [...changed].some((name) => old.sources.get(name)?.envelope !== undefined);
   const readers = new Set(old.types === next.types ? [] : plainViews.keys());
   for (const each of changed)
@@ -146,14 +148,45 @@ export function withValidPlainViews(
     const view = plainViews.get(name) as PlainView;
     const columns = tryFindColumns(view, contextOf(next));
     if (columns !== undefined) plainViews.set(name, { ...view, columns });
-    else if (!follows && tryFindColumns(view, contextOf(old)) !== undefined)
+    else if (!follows && tryFindColumns(old.plainViews?.get(name) ?? view, contextOf(old)) !== undefined)
       throw new StatementError(
-        node,
+        statement,
         `The view ${defaultSpelling(name)} uses what this statement changes. Replace or DROP it first.`,
         "dependent_objects_still_exist",
       );
   }
   return readers.size === 0 ? outcome : { ...outcome, catalogue: { ...outcome.catalogue, plainViews } };
+}
+
+/** The views follow a renamed column, and never take a new column for a dropped one. */
+function withChangedColumns(catalogue: Catalogue, statement: CatalogueStatement): Map<string, PlainView> {
+  const plainViews = new Map(catalogue.plainViews);
+  if (statement.type !== "alter table") return plainViews;
+  const table = tryFindSource(statement.name, catalogue)?.name ?? "";
+  for (const [name, view] of plainViews) {
+    const known = view.reads.get(table);
+    if (known !== undefined)
+      plainViews.set(name, {
+        ...view,
+        reads: withMapEntry(view.reads, table, statement.changes.reduce(afterChange, known)),
+      });
+  }
+  return plainViews;
+}
+
+function afterChange(known: readonly KnownColumn[], change: TableChange): readonly KnownColumn[] {
+  if (change.type !== "drop" && change.type !== "change") return known;
+  const [column] = matchingName(known, change.name);
+  if (change.type === "drop") return known.filter((each) => each !== column);
+  return known.map((each) => (each === column ? { ...each, name: change.to.name?.name ?? each.name } : each));
+}
+
+/** The topics that the views read which a statement has created or replaced, also through other plain views. */
+export function topicsOfNewPlainViews(before: Catalogue, { plainViews, sources }: Catalogue): string[] {
+  const added = [...(plainViews ?? [])].filter(([name, { create }]) => before.plainViews?.get(name)?.create !== create);
+  const names = new Set(added.map(([name]) => name));
+  for (const name of names) for (const read of plainViews?.get(name)?.reads.keys() ?? []) names.add(read);
+  return [...names].flatMap((name) => sources.get(name)?.topic ?? []);
 }
 
 /** Undefined if the view is invalid, or has lost a column. */

@@ -1,15 +1,18 @@
 /** A sequence is only the name of a serial column's numbers. Its position is a part of the table's declaration. */
+import { fieldNameOf } from "../formats/row-format.ts";
 import type { ColumnDefinition } from "../parser/columns.ts";
 import { defaultSpelling, printAsWritten, printIdentifier } from "../parser/names.ts";
-import type { DataSource } from "../sources/source.ts";
+import { matchingName } from "../postgresql/binding/scope.ts";
+import type { DataSource, SerialCounter } from "../sources/source.ts";
 import type { CreateSource } from "../statements/create-source.ts";
 import type { AlterTable } from "../statements/postgresql/alter-table.ts";
 import { isSerialNumber, type SequenceRestart } from "../statements/postgresql/sequences.ts";
 import { parseStatements } from "../statements/read-statements.ts";
-import type { Catalogue } from "./catalogue.ts";
+import type { CatalogueStatement, StatementOutcome } from "./apply-statement.ts";
+import { type Catalogue, withMapEntry } from "./catalogue.ts";
 
 /** Undefined unless the column is serial. */
-export function sequenceOf({ name }: DataSource, column: ColumnDefinition): string | undefined {
+export function sequenceOf({ name }: Pick<DataSource, "name">, column: ColumnDefinition): string | undefined {
   if (column.default !== "identity") return undefined;
   return column.sequence ?? `${defaultSpelling(name)}_${defaultSpelling(column.name.name)}_seq`;
 }
@@ -38,4 +41,30 @@ export function withKeptRestarts(create: CreateSource, old: DataSource | undefin
     return { ...(restartNumber && { restartNumber }), ...(sequence && { sequence }), ...column };
   });
   return { ...create, columns };
+}
+
+/** A serial column keeps its counter in each new version of its table, unless the statement restarts it at its START. */
+export function withCounters(
+  outcome: StatementOutcome,
+  before: Catalogue,
+  statement: CatalogueStatement,
+  number: number,
+): StatementOutcome {
+  const changes = statement.type === "alter table" ? statement.changes : [];
+  const restarted = changes.flatMap((each) => (each.type === "change" && "restartNumber" in each.to ? each.name : []));
+  let { sources } = outcome.catalogue;
+  for (const [name, source] of outcome.catalogue.sources) {
+    const old = before.sources.get(name);
+    if (source === old) continue;
+    const counters = new Map<string, SerialCounter>();
+    for (const [at, column] of source.columns.entries()) {
+      if (column.default !== "identity") continue;
+      const { firstNumber = 1, restartNumber = firstNumber } = source.declaration?.columns[at] ?? {};
+      const isReset = restartNumber <= firstNumber && restarted.some((each) => matchingName([column], each).length > 0);
+      const kept = isReset ? undefined : old?.counters?.get(fieldNameOf(column));
+      counters.set(fieldNameOf(column), kept ?? { since: number, isReset });
+    }
+    if (counters.size > 0) sources = withMapEntry(sources, name, { ...source, counters });
+  }
+  return sources === outcome.catalogue.sources ? outcome : { ...outcome, catalogue: { ...outcome.catalogue, sources } };
 }

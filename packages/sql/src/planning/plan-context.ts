@@ -19,12 +19,19 @@ import type { SqlType, StructField } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
 import type { PlannedExpression } from "./steps.ts";
 
+export interface KnownColumn {
+  /** The name that it has in its table now. */
+  readonly name: string;
+  /** The name that the view's query has for it. */
+  readonly inView: { readonly name: string; readonly written: string };
+}
+
 /** A named query, which is bound like a WITH query in each use. */
 export interface PlainView {
   /** It is one object until the view is replaced. */
   readonly create: CreatePlainView;
   /** The names that it has in FROM, with their columns at its creation. Later columns do not exist for it. */
-  readonly reads: Map<string, ReadonlySet<string>>;
+  readonly reads: Map<string, readonly KnownColumn[]>;
   readonly columns: readonly StructField[];
   readonly principal?: string | undefined;
 }

@@ -8,7 +8,17 @@ import type { CreateSource, SourceKind } from "../statements/create-source.ts";
 import type { StatementAuthor } from "../users/user.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 
+/** The numbers that a serial column gives out, through all versions of its table. */
+export interface SerialCounter {
+  /** The number of the statement that has begun it. */
+  readonly since: number;
+  /** That statement was a restart, so an empty table forgets the numbers of its deleted rows. */
+  readonly isReset: boolean;
+}
+
 export interface DataSource {
+  /** By the fields of the serial columns. */
+  readonly counters?: ReadonlyMap<string, SerialCounter>;
   readonly name: string;
   readonly kind: SourceKind;
   /** CREATE SOURCE STREAM or TABLE: SQL cannot write to it. */

@@ -7,7 +7,9 @@ import type { PlainView } from "../planning/plan-context.ts";
 import { relationOfSource, windowColumnNames } from "../planning/read-source.ts";
 import { spellingOfColumn } from "../postgresql/binding/sources.ts";
 import { notNullColumns } from "../postgresql/relations/not-null.ts";
+import { syntaxOf } from "../settings/statement-version.ts";
 import { type DataSource, declaredKeyOf, type IndexColumn, isGeneratedKey } from "../sources/source.ts";
+import { parseStatements } from "../statements/read-statements.ts";
 import { bigintType, type SqlType } from "../values/sql-type.ts";
 
 export interface Class {
@@ -32,6 +34,13 @@ export interface Attribute {
   readonly expression?: string | undefined;
   /** In an index, such as ` DESC`. */
   readonly order?: string;
+}
+
+/** The query of a view of either kind. */
+export function definitionOf({ query, plainView }: Partial<Class> = {}): string | undefined {
+  if (plainView !== undefined) return ` ${plainView.create.queryText};`;
+  const [create] = query === undefined ? [] : parseStatements(query.statement, syntaxOf(query));
+  return create?.type === "create view" ? ` ${create.queryText};` : undefined;
 }
 
 export function classesOf({ sources, queries, plainViews }: Catalogue): Class[] {

@@ -2,7 +2,7 @@
 
 import type { SqlType } from "../values/sql-type.ts";
 import { driverTypeOf, modifierOfType } from "../values/type-oids.ts";
-import type { Class } from "./classes.ts";
+import { type Class, definitionOf } from "./classes.ts";
 import { defineRelation, type SystemClass } from "./define-relation.ts";
 import { databaseName, formatType, type SystemObjects, schemaOids } from "./system-objects.ts";
 
@@ -65,6 +65,20 @@ export const informationSchema: readonly SystemClass[] = [
             };
           }),
         ),
+  ),
+  defineRelation(
+    "information_schema.views",
+    "table_catalog table_schema table_name view_definition check_option is_updatable is_insertable_into",
+    (objects) =>
+      tablesIn(objects)
+        .filter(({ kind }) => kind !== "r")
+        .map((view) => ({
+          ...namesOf(view),
+          view_definition: definitionOf(view),
+          check_option: "NONE",
+          is_updatable: "NO",
+          is_insertable_into: "NO",
+        })),
   ),
   defineRelation("information_schema.table_constraints", `${keyColumns} constraint_type`, (objects) =>
     primaryKeysIn(objects).map(({ names }) => ({ ...names, constraint_type: "PRIMARY KEY" })),

@@ -3,6 +3,7 @@
 import { postgresqlSettingOf, postgresqlSettings } from "../settings/postgresql-settings.ts";
 import { modifierOfType } from "../values/type-oids.ts";
 import type { Attribute, Class } from "./classes.ts";
+import { definitionOf } from "./classes.ts";
 import { defineRelation, type SystemClass } from "./define-relation.ts";
 import { authorOf, databaseName, indexDefinitionOf, roleOf, type SystemObjects, schemaOids } from "./system-objects.ts";
 
@@ -28,14 +29,18 @@ const optionOf = ({ order = "" }: Attribute): number =>
 
 /** `pg_tables`, `pg_views` and `pg_matviews`. */
 const listOf = (noun: string, kind: string): SystemClass =>
-  defineRelation(`pg_${noun}s`, `schemaname ${noun}name ${noun}owner`, ({ classes }) =>
-    [...classes.values()]
-      .filter((each) => each.kind === kind)
-      .map((each) => ({
-        schemaname: each.schema,
-        [`${noun}name`]: each.name,
-        [`${noun}owner`]: roleOf(authorOf(each)),
-      })),
+  defineRelation(
+    `pg_${noun}s`,
+    `schemaname ${noun}name ${noun}owner${kind === "r" ? "" : " definition"}`,
+    ({ classes }) =>
+      [...classes.values()]
+        .filter((each) => each.kind === kind)
+        .map((each) => ({
+          schemaname: each.schema,
+          [`${noun}name`]: each.name,
+          [`${noun}owner`]: roleOf(authorOf(each)),
+          ...(kind !== "r" && { definition: definitionOf(each) }),
+        })),
   );
 
 export const pgCatalog: readonly SystemClass[] = [

@@ -9,11 +9,10 @@ import { type Overload, prepared } from "../postgresql/expressions/overloads.ts"
 import { quoteName, standardReservedWords } from "../postgresql/parser/words.ts";
 import { postgresqlSettingOf } from "../settings/postgresql-settings.ts";
 import { settingNameError, settingValueOf } from "../settings/settings.ts";
-import { syntaxOf } from "../settings/statement-version.ts";
 import { type SequenceRestart, sequenceNameOf } from "../statements/postgresql/sequences.ts";
-import { parseStatements } from "../statements/read-statements.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
+import { definitionOf } from "./classes.ts";
 import { typeNamed } from "./define-relation.ts";
 import { isWritable } from "./information-schema.ts";
 import { type NameKind, objectNamesOf, splitQualifiedName } from "./object-names.ts";
@@ -83,10 +82,7 @@ function lookup(kind: NameKind): Definition {
 
 function viewDefinitionOf({ objects }: SystemSession, view: string | number): string | undefined {
   const oid = Number(view) || objectNamesOf("REGCLASS", objects).find(String(view))?.oid;
-  const { query, plainView } = objects.classes.get(oid ?? 0) ?? {};
-  if (plainView !== undefined) return ` ${plainView.create.queryText};`;
-  const [create] = query === undefined ? [] : parseStatements(query.statement, syntaxOf(query));
-  return create?.type === "create view" ? ` ${create.queryText};` : undefined;
+  return definitionOf(objects.classes.get(oid ?? 0));
 }
 
 function serialSequenceOf({ objects }: SystemSession, table: string, name: string): string | undefined {

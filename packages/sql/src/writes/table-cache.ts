@@ -6,6 +6,7 @@
 
 import { partitionByKey, type ViewProgress } from "@samsa/client/internals";
 import type { Timer } from "@samsa/env";
+import { fieldNameOf } from "../formats/row-format.ts";
 import {
   LatestByKey,
   type PackedRecord,
@@ -44,6 +45,8 @@ interface Entry {
 
 export class TableCache {
   readonly #tables = new Map<DataSource, Entry>();
+  /** The last reserved numbers, by topic and field. Open transactions have some of them, also after an ALTER TABLE. */
+  readonly #counters = new Map<string, { readonly since: number; readonly last: bigint }>();
   readonly #memory = new QueryMemory(cacheShare * defaultQueryBytesMax());
 
   /** Resolves when the table has everything that was committed before the call. */
@@ -70,7 +73,16 @@ export class TableCache {
   /** Returns the first of the numbers. */
   async reserve(source: DataSource, request: SerialRequest, options: TableReadOptions): Promise<bigint> {
     const table = request.isAboveRows ? this.#entryOf(source, options).table : await this.current(source, options);
-    return table.reserve(request.column, request.count, request.above);
+    const { column, count, above } = request;
+    const field = fieldNameOf(source.columns.find(({ name }) => name === column) ?? { name: column });
+    const { since = 0, isReset = false } = source.counters?.get(field) ?? {};
+    const key = `${source.topic} ${field}`;
+    const known = this.#counters.get(key);
+    const counter = known !== undefined && known.since >= since ? known : { since, last: 0n };
+    if (counter !== known && isReset && table.latest?.items.size === 0) table.highest.set(column, 0n);
+    const last = highestNumber([counter.last, table.highest.get(column), above]);
+    this.#counters.set(key, { ...counter, last: last + BigInt(count) });
+    return last + 1n;
   }
 
   /** Spares the next statement a fetch. */
@@ -108,12 +120,12 @@ class CachedTable {
    * added since, or its producer has another partitioner. It outlasts `latest` if the memory is short.
    */
   keptPartitions: LatestByKey<number> | undefined;
+  /** By the names of the serial columns. */
+  readonly highest: Map<string, bigint>;
   readonly #source: DataSource;
   readonly #memory: MemoryAccount;
   readonly #partitionsMemory: MemoryAccount;
   readonly #turns = new Turns();
-  /** By the names of the serial columns. It includes the reserved values. */
-  readonly #highest: Map<string, bigint>;
   /** By partition. */
   #nextOffsets: number[] = [];
   /** It changes if the topic loses records, or is created again. */
@@ -124,19 +136,12 @@ class CachedTable {
     this.#source = source;
     this.#memory = memory.openAccount();
     this.#partitionsMemory = memory.openAccount();
-    this.#highest = serialColumnsOf(source);
+    this.highest = serialColumnsOf(source);
   }
 
   /** By partition, the offsets before which it has all records. */
   get ends(): readonly number[] {
     return Array.from(this.#nextOffsets, (offset) => offset ?? 0);
-  }
-
-  /** Returns the first of the numbers. */
-  reserve(column: string, count: number, above: bigint): bigint {
-    const last = highestNumber([this.#highest.get(column), above]);
-    this.#highest.set(column, last + BigInt(count));
-    return last + 1n;
   }
 
   async catchUp(options: TableReadOptions): Promise<void> {
@@ -151,7 +156,7 @@ class CachedTable {
       );
       if ([...ranges.values()].every(({ start, end }) => start >= end)) return;
       const positions = new Map([[topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
-      if (this.latest !== undefined || this.#highest.size > 0 || this.keptPartitions?.items.size)
+      if (this.latest !== undefined || this.highest.size > 0 || this.keptPartitions?.items.size)
         for await (const records of readTopicRecords(kafka, positions, { endsWithLast: true, signal }))
           await this.#apply(records);
       signal.throwIfAborted();
@@ -196,7 +201,7 @@ class CachedTable {
   }
 
   async #apply(records: readonly StoredRecord[]): Promise<void> {
-    await raiseNumbers(this.#highest, this.#source, records, this.#memory);
+    await raiseNumbers(this.highest, this.#source, records, this.#memory);
     const idOf = keyIdentifier(this.#source);
     for (const record of records) {
       const { key, value, headers, partition, offset } = record;

@@ -49,3 +49,25 @@ test("a plain view refuses writes, and whatever would break it", async () => {
   await run("DROP VIEW v CASCADE");
   assert.equal(await run("SELECT relname FROM pg_class WHERE relname IN ('u', 'v', 'w', 'm')"), "u");
 });
+
+test("a plain view follows renamed columns under their first names", async () => {
+  await run(`CREATE TABLE people (id int PRIMARY KEY, first text, last text, note text);
+    INSERT INTO people VALUES (1, 'ann', 'lee'); CREATE VIEW named AS SELECT id, first FROM people WHERE last > ''`);
+  await run("ALTER TABLE people RENAME first TO x, RENAME last TO first; ALTER TABLE people RENAME x TO last");
+  await run("ALTER TABLE people DROP note; ALTER TABLE people RENAME id TO note");
+  assert.equal(await run("SELECT id || first FROM named"), "1ann");
+  assert.equal(await client.send(query("ALTER TABLE people DROP first")), "E:2BP01 Z:I");
+  await run(
+    "ALTER TABLE people RENAME note TO id; CREATE OR REPLACE VIEW named AS SELECT id, first FROM people WHERE last > ''",
+  );
+  assert.equal(await run("SELECT first FROM named"), "lee");
+});
+
+test("DESCRIBE and the system catalogue describe a plain view, which cannot hide that catalogue", async () => {
+  await run("CREATE VIEW pg_views AS SELECT 7 AS seven");
+  assert.equal(await run("DESCRIBE pg_views"), "seven");
+  const described = `SELECT definition = view_definition AND definition LIKE '%7 AS seven;'
+    FROM pg_views JOIN information_schema.views ON table_name = viewname AND table_schema = schemaname
+    WHERE viewname = 'pg_views' AND schemaname = 'public'`;
+  assert.equal(await run(`${described}; SELECT * FROM public.pg_views`), "t 7");
+});

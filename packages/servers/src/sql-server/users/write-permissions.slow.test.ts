@@ -156,3 +156,13 @@ test("a server forwards no login to an endpoint that only the status topic names
   assert.deepEqual(endpoints, []);
   assert.match(warnings.join(), /takes over the writes from stranger:1: It is not known as a server/);
 });
+
+test("a plain view needs READ on its tables, both of its author and of its reader", async () => {
+  await allow("ben", "salaries", "WRITE");
+  await run(owner, "CREATE TABLE salaries (id int PRIMARY KEY)");
+  await run(owner, "CREATE VIEW paid AS SELECT id FROM salaries");
+  const ben = logIn(owner, "ben");
+  await run(ben, "CREATE VIEW bens AS SELECT id FROM orders");
+  for (const text of ["SELECT * FROM paid", "CREATE OR REPLACE VIEW bens AS SELECT id FROM paid"])
+    await assert.rejects(run(ben, text), /User:ben has no permission to READ the topic salaries/);
+});

@@ -76,8 +76,8 @@ function bindNamed(node: NamedTable, context: BindContext): BoundTable {
   const [common] = matchingName(context.commonTables, name);
   if (common === undefined || schema !== undefined)
     return (
-      tryBindPlainView(node, context) ??
       tryBindSystemRelation(node, context) ??
+      tryBindPlainView(node, context) ??
       withKnownColumns(bindSource(name, context), context)
     );
   context.countTable(name);

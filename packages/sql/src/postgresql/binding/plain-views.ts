@@ -23,11 +23,13 @@ export function tryBindPlainView(
   }
 }
 
-/** As in PostgreSQL, a column that a table gains changes neither `*` nor the names in a view. The first use notes them. */
+/** As in PostgreSQL, a column that a table gains or renames changes neither `*` nor the names in a view. The first use notes them. */
 export function withKnownColumns(bound: BoundTable, { view }: BindContext): BoundTable {
   const table = bound.fields[0]?.table;
   if (view === undefined || table === undefined) return bound;
-  const known = view.reads.get(table) ?? new Set(bound.fields.map(({ name }) => name));
+  const known = view.reads.get(table) ?? bound.fields.map(({ name, written }) => ({ name, inView: { name, written } }));
   view.reads.set(table, known);
-  return { ...bound, fields: bound.fields.filter(({ name }) => known.has(name)) };
+  const namesInView = new Map(known.map(({ name, inView }) => [name, inView]));
+  const fields = bound.fields.filter(({ name }) => namesInView.has(name));
+  return { ...bound, fields: fields.map((field) => ({ ...field, ...namesInView.get(field.name) })) };
 }

@@ -3,10 +3,12 @@
 import { type Catalogue, queriesUsingSource } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { defaultSpelling } from "../../parser/names.ts";
+import type { PlainView } from "../../planning/plan-context.ts";
 import { spellingOfColumn } from "../../postgresql/binding/sources.ts";
 import { dialectOf } from "../../settings/settings.ts";
 import { type DataSource, isGeneratedKey } from "../../sources/source.ts";
 import { printSourceDefinition } from "../../statements/print-source.ts";
+import { printCreatePlainView } from "../../statements/views.ts";
 import { formatPostgresqlType } from "../../values/postgresql-types.ts";
 import { formatTimestamp } from "../../values/time-text.ts";
 import type { SourceDescription } from "../entities.ts";
@@ -67,6 +69,34 @@ function describePlain(source: DataSource, context: IntrospectionContext): Sourc
     partitions: 0,
     replication: 0,
     statement: `${statementOf(source, context.state.catalogue)};`,
+  };
+}
+
+/** It has no topic and no queries. */
+export function describePlainView({ create, columns }: PlainView): SourceDescription {
+  const { name } = create.name;
+  return {
+    name,
+    postgresql: {
+      kind: "VIEW",
+      name: defaultSpelling(name),
+      columns: columns.map((each) => ({ name: each.name, type: formatPostgresqlType(each.type), details: "" })),
+    },
+    windowType: null,
+    readQueries: [],
+    writeQueries: [],
+    fields: toFieldInfos(columns.map((each) => ({ ...each, role: "value" }))),
+    type: "TABLE",
+    timestamp: "",
+    statistics: "",
+    errorStats: "",
+    extended: false,
+    keyFormat: "",
+    valueFormat: "",
+    topic: "",
+    partitions: 0,
+    replication: 0,
+    statement: `${printCreatePlainView(create)};`,
   };
 }
 

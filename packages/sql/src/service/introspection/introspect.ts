@@ -6,7 +6,7 @@ import type { DescribeFunctionOrConnector, DescribeStatement } from "../../state
 import type { ShowStatement } from "../../statements/show.ts";
 import type { ExplainStatement, Statement } from "../../statements/statement.ts";
 import type { KsqlEntityBody, SourceDescriptions } from "../entities.ts";
-import { describeSources } from "./describe-sources.ts";
+import { describePlainView, describeSources } from "./describe-sources.ts";
 import { explainStatement } from "./explain.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
 import { describeConnector, showConnectorPlugins, showConnectors } from "./show-connectors.ts";
@@ -95,6 +95,8 @@ async function describe(statement: DescribeStatement, context: IntrospectionCont
       sourceDescriptions: await describeSources(sources, statement, context),
     };
   }
+  const view = context.state.catalogue.plainViews?.get(what.name);
+  if (view !== undefined) return { "@type": "sourceDescription", sourceDescription: describePlainView(view) };
   const [sourceDescription] = await describeSources([findSource(what, context.state.catalogue)], statement, context);
   return { "@type": "sourceDescription", ...(sourceDescription === undefined ? {} : { sourceDescription }) };
 }

@@ -6,6 +6,7 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import type { StatementOutcome } from "../../catalogue/apply-statement.ts";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
+import { topicsOfNewPlainViews } from "../../catalogue/plain-views.ts";
 import { tablesWithNewCopies } from "../../catalogue/stored-tables.ts";
 import { targetOfQuery } from "../../catalogue/view-versions.ts";
 import { conditionError } from "../../parser/sql-state.ts";
@@ -51,6 +52,8 @@ export async function prepareStatement(
   const writes = user === undefined ? [] : topicsOfOtherAuthors(before, catalogue, user.principal, statementTopic);
   if (user !== undefined)
     await requirePermissions(user, { writes, deletes: [deletedTopic ?? [], cascadedTopics].flat() });
+  // The next REFRESH by another user would copy what the view reads into a topic that its author may read.
+  if (user !== undefined) await requirePermissions(user, { reads: topicsOfNewPlainViews(before, catalogue) });
   // A replacement can refresh other views with it.
   const added = [...catalogue.queries.values()].filter(({ id, plan }) => before.queries.get(id)?.plan !== plan);
   const [query] = added;
