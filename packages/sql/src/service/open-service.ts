@@ -82,6 +82,7 @@ export async function openSqlService(
         epochs: state.epochs,
         endpoint: endpoint ?? viewEndpoint,
         lastStatement: () => state.lastStatement,
+        caughtUp: (number) => state.caughtUp(number),
       }),
       expiringTables: new ExpiringTables(kafka),
       memory: new QueryMemory(queryBytesMax),

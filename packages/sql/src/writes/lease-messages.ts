@@ -45,7 +45,8 @@ export type LeaseResult = string | boolean | undefined;
 
 /** With `changed` and `unavailable`, the request has had no effect. */
 export type LeaseReply =
-  | { readonly status: "done"; readonly result: LeaseResult; readonly lockCount: number }
+  /** `after` is the owner's last statement. */
+  | { readonly status: "done"; readonly result: LeaseResult; readonly lockCount: number; readonly after: number }
   | { readonly status: "failed"; readonly message: string; readonly condition: string | undefined }
   | { readonly status: "changed" | "unavailable" };
 

@@ -36,6 +36,7 @@ interface RemoteLeaseOptions {
   readonly world: World;
   readonly forwardQuery: QueryForwarder;
   readonly lastStatement: () => number;
+  readonly caughtUp: (number: number) => Promise<void>;
   readonly onUnreachable: (error: unknown) => void;
 }
 
@@ -51,6 +52,7 @@ export class RemoteLease implements WriteLease {
   readonly #turns = new Turns();
   #state: "new" | "open" | "ended" = "new";
   #renewal: Timer | undefined;
+  #ownersStatement = 0;
 
   constructor(options: RemoteLeaseOptions) {
     this.#options = options;
@@ -83,6 +85,13 @@ export class RemoteLease implements WriteLease {
       if (!(await this.#request({ type: "lock", rows, hasMore, timeoutMs: finite(timeoutMs) }, signal)))
         isCurrent = false;
     }
+    // The rows can have a column that this server does not know yet, and would not write back.
+    const { world, lastStatement, caughtUp } = this.#options;
+    if (lastStatement() < this.#ownersStatement)
+      await new Deadline(world.clock, timeoutMs, signal).within(
+        caughtUp(this.#ownersStatement),
+        "this server has not read the latest statements",
+      );
     return isCurrent;
   }
 
@@ -134,6 +143,7 @@ export class RemoteLease implements WriteLease {
     this.#scheduleRenewal();
     if (reply.status === "failed") throw conditionError(conditionNamed(reply.condition), reply.message);
     this.lockCount = reply.lockCount;
+    this.#ownersStatement = reply.after;
     return reply.result;
   }
 

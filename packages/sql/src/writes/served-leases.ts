@@ -28,7 +28,11 @@ import { LocalLease, type OwnerState } from "./write-lease.ts";
 
 export interface LeaseContext extends WriteCredentials {
   readonly memory: QueryMemory;
-  readonly state: { readonly catalogue: Catalogue; caughtUp(number: number): Promise<void> };
+  readonly state: {
+    readonly catalogue: Catalogue;
+    readonly lastStatement: number;
+    caughtUp(number: number): Promise<void>;
+  };
 }
 
 interface ServedLease {
@@ -101,7 +105,7 @@ export class ServedLeases {
       let isOver = request.type === "commit" || request.type === "close";
       try {
         const result = await execute(request, served, context, signal);
-        return { status: "done", result, lockCount: served.lease.lockCount };
+        return { status: "done", result, lockCount: served.lease.lockCount, after: context.state.lastStatement };
       } catch (error) {
         if (!(error instanceof OwnerChanged))
           return { status: "failed", message: messageOf(error), condition: conditionOf(error) };

@@ -29,6 +29,7 @@ interface TableWriterOptions {
   readonly statusTopic: StatusTopic;
   readonly endpoint: string | undefined;
   readonly lastStatement: () => number;
+  readonly caughtUp: (number: number) => Promise<void>;
 }
 
 interface LeaseCredentials extends WriteCredentials {
@@ -73,7 +74,7 @@ export class TableWriter {
   /** Returns a lease at the owner. `failed` is the transaction's last one, which is closed or used again. */
   async openLease(credentials: LeaseCredentials, failed?: WriteLease): Promise<WriteLease> {
     const { forwardQuery, user } = credentials;
-    const { kafka, endpoint, statusTopic, lastStatement } = this.#options;
+    const { kafka, endpoint, statusTopic, lastStatement, caughtUp } = this.#options;
     const { world } = kafka.cluster;
     if (endpoint !== undefined || forwardQuery !== undefined) {
       this.#loading ??= new Deadline(world.clock, statusWaitMs).wait(statusTopic.load().catch(() => {}));
@@ -88,7 +89,7 @@ export class TableWriter {
       const doubt = user && (await this.#proofs.findDoubt(owner.endpoint));
       if (doubt === undefined) {
         failed?.close();
-        return new RemoteLease({ owner, world, forwardQuery, lastStatement, onUnreachable });
+        return new RemoteLease({ owner, world, forwardQuery, lastStatement, caughtUp, onUnreachable });
       }
       onUnreachable(doubt);
     }
