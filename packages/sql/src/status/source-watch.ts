@@ -4,10 +4,15 @@ import { createProblem, type Problem, problemIfAny } from "@samsa/health/problem
 import { isAmong } from "../epochs/read-columns.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { isPostgresql } from "../settings/statement-version.ts";
+import type { DataSource } from "../sources/source.ts";
 import type { WatchOptions } from "./input-watch.ts";
 import { columnNameOf, migrationRemedyOf, missingColumnCause } from "./remedies.ts";
 
 const confirmMsMax = 3000;
+
+/** A copy counts both in the same way. */
+const badValuesCauseOf = ({ envelope }: DataSource): string =>
+  `${envelope === undefined ? "" : `${missingColumnCause}, or `}has values that do not fit its type`;
 
 export class SourceWatch {
   readonly #boundaries: ServiceEpochs["boundaries"];
@@ -53,7 +58,7 @@ export class SourceWatch {
       const names = copy?.steps.at(-1)?.badValues?.map(([name]) => name) ?? [];
       const bad = view?.readColumns.find((column) => isAmong(column, table.topic, names));
       if (bad !== undefined)
-        return `The column ${columnNameOf(bad)} has values that do not fit its type. ${migrationRemedyOf(bad.source, target)}`;
+        return `The column ${columnNameOf(bad)} ${badValuesCauseOf(table)}. ${migrationRemedyOf(bad.source, target)}`;
     }
     return undefined;
   }
@@ -80,10 +85,10 @@ export class SourceWatch {
     if (source.stored === undefined || this.#epochs.viewOf(source) !== view) return [];
     const dropped = source.envelope ? this.#boundaries.droppedColumnsOf(source.topic) : [];
     const lost = source.columns.filter(({ name }) => dropped.some((each) => each.toUpperCase() === name.toUpperCase()));
-    const bad = view?.steps.at(-1)?.badValues ?? [];
+    const bad = view?.steps.at(-1)?.badValues?.filter(([name]) => !lost.some((each) => each.name === name)) ?? [];
     return problemIfAny("column-unreadable", "", [
       ...lost.map(({ name }) => `The column ${columnNameOf({ source, name })} ${missingColumnCause}.`),
-      ...bad.map(([name]) => `The column ${columnNameOf({ source, name })} has values that do not fit its type.`),
+      ...bad.map(([name]) => `The column ${columnNameOf({ source, name })} ${badValuesCauseOf(source)}.`),
     ]);
   }
 

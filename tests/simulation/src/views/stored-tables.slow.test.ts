@@ -173,7 +173,7 @@ scenario(
     await sql.run("REFRESH TABLE t");
     assert.equal(await sql.fresh("SELECT * FROM t"), "1,new 2,new");
     await write(2, { heading: "newer" });
-    assert.match(await sql.fresh("SELECT *, rowoffset FROM t"), warning);
+    await assert.rejects(sql.fresh("SELECT *, rowoffset FROM t"), /t\.title was renamed or dropped in the database/);
   },
 );
 

@@ -19,7 +19,7 @@ import { formatPostgresqlType } from "../../values/postgresql-types.ts";
 import { isSameType, type SqlType } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { formatSqlValue } from "../../values/value-text.ts";
-import { badColumnsOf, type TableEntry } from "../../views/table/table-rows.ts";
+import { badColumnsOf, outdatedPositionOf, type TableEntry } from "../../views/table/table-rows.ts";
 import type { StepProgress } from "../../views/task/cuts.ts";
 import { type EpochReadOptions, firstReadTimeoutMs } from "./common-epoch.ts";
 import type { ViewNeeds } from "./view-read.ts";
@@ -59,11 +59,7 @@ export class TableColumns {
     const { source } = this;
     for (const dropped of source.envelope ? boundaries.droppedColumnsOf(source.topic) : []) {
       const name = [...this.#names].find((each) => each.toUpperCase() === dropped.toUpperCase());
-      if (name !== undefined)
-        throw conditionError(
-          "undefined_column",
-          `The column ${columnNameOf({ source, name })} ${missingColumnCause}. Import the table again.`,
-        );
+      if (name !== undefined) throw lostColumnError(source, name);
     }
   }
 
@@ -112,8 +108,14 @@ function definitionOf({ declaration }: DataSource, name: string): string | undef
   return declaration?.columns.find((each) => each.name.name === name)?.computed?.text;
 }
 
+function lostColumnError(source: DataSource, name: string): Error {
+  const message = `The column ${columnNameOf({ source, name })} ${missingColumnCause}. Import the table again.`;
+  return conditionError("undefined_column", message);
+}
+
 function badValueError(source: DataSource, index: number, row: Row): Error {
   const { name, type } = source.columns[index] as DataSource["columns"][number];
+  if (badColumnsOf(row)?.includes(outdatedPositionOf(source))) return lostColumnError(source, name);
   const key = source.columns.flatMap((each, at) =>
     each.role === "key" ? `${defaultSpelling(each.name)} = ${formatSqlValue(row[at] ?? null, each.type)}` : [],
   );

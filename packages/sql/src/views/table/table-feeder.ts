@@ -1,4 +1,4 @@
-/** Decodes the records of a stored table. A value that does not fit is NULL, and its row remembers the column. */
+/** Decodes the records of a stored table. A value that does not fit or is lost is NULL, and its row remembers the column. */
 
 import { BoundedMap } from "@samsa/env";
 import type { TableRecord } from "../../dataflow/operators/latest-rows.ts";
@@ -16,12 +16,13 @@ import {
   type SourceFeeder,
   unchanged,
 } from "../stages/source-feeder.ts";
+import type { SeenColumns } from "./seen-columns.ts";
 import { outdatedPositionOf } from "./table-rows.ts";
 
 interface DecodedRecord {
   readonly change: RowChange;
   readonly row: Row;
-  /** The names of the columns with a bad value. */
+  /** The names of the columns with a bad value, and of those that the database has lost. */
   readonly bad: readonly string[];
   /** Set if the row of a database lacks the field of a column. */
   readonly lacksColumn?: boolean | undefined;
@@ -37,14 +38,15 @@ export function createTableFeeder(
   { step, emit }: ScanInlet,
   log: ProcessingLog,
   defer: ProcessingLog,
+  seen: SeenColumns,
   currentTable: () => DataSource | undefined = () => undefined,
 ): SourceFeeder {
   const { source, columns, key = [] } = step;
   const errors: ProcessingError[] = [];
-  const decode = createDecoder(source, currentTable, (error) => void errors.push(error));
+  const decode = createDecoder(source, seen, currentTable, (error) => void errors.push(error));
   return (record, origin) => {
     const decoded = decode(record, origin);
-    const isOutdated = errors.length > 0 && decoded?.lacksColumn === true;
+    const isOutdated = decoded?.lacksColumn === true && errors.length + decoded.bad.length > 0;
     // A bad value is reported by the reads of its column, and only while its row exists.
     if (errors.length > 0)
       for (const error of errors.splice(0)) if (!decoded?.bad.length) (isOutdated ? defer : log)(error);
@@ -55,7 +57,8 @@ export function createTableFeeder(
     if (change.key === null) return;
     const row = change.row && pickColumns(change.row, columns);
     const kept = row?.includes(unchanged) ? [...row.keys()].filter((index) => row[index] === unchanged) : none;
-    row?.push(bad.length > 0 ? positionsOf(bad, source) : isOutdated ? [outdatedPositionOf(source)] : null);
+    const marks = bad.length > 0 ? positionsOf(bad, source) : none;
+    row?.push(isOutdated ? [...marks, outdatedPositionOf(source)] : marks.length > 0 ? marks : null);
     emit([pickColumns(decoded.row, key), partition, timestamp, row, kept] satisfies TableRecord, 1);
   };
 }
@@ -67,6 +70,7 @@ function positionsOf(bad: readonly string[], { columns }: DataSource): number[] 
 
 function createDecoder(
   source: DataSource,
+  seen: SeenColumns,
   currentTable: () => DataSource | undefined,
   log: ProcessingLog,
 ): (record: FedRecord, origin: FedOrigin) => DecodedRecord | undefined {
@@ -91,10 +95,11 @@ function createDecoder(
     if (change === undefined) return source.envelope === undefined ? salvage(record, origin) : undefined;
     const { fits, failedColumns, lastRow: row } = decoder;
     if (change === "truncate" || change.row === null) return { change, row, bad: none };
+    const lost = fits === undefined ? none : seen.lostIn(fits, origin.partition);
     if (failedColumns.length === 0 && !fits?.some(({ state }) => state === "unfit"))
-      return { change, row, bad: none, lacksColumn: fits?.some(({ state, isKey }) => state === "missing" && !isKey) };
+      return { change, row, bad: lost, lacksColumn: fits?.some(({ state, isKey }) => state === "missing" && !isKey) };
     const unfit = fits?.flatMap(({ name, isKey, state }) => (state === "unfit" && !isKey ? name : [])) ?? [];
-    return { change, row, bad: [...unfit, ...failedColumns.map((index) => names[index] as string)] };
+    return { change, row, bad: [...lost, ...unfit, ...failedColumns.map((index) => names[index] as string)] };
   };
 }
 

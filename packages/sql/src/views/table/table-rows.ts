@@ -25,7 +25,7 @@ const badCountsKey = "\x04";
 
 export const badColumnsOf = (row: Row): readonly number[] | null => row.at(-1) as readonly number[] | null;
 
-/** A row with a deferred error lists this as a bad column, and so is counted. No read has that position. */
+/** A row that lacks a column, and has an error for that, lists this as a bad column, and so is counted. No read has that position. */
 export const outdatedPositionOf = ({ columns }: Pick<DataSource, "columns">): number => columns.length + 1;
 
 /** By the position of the column. */

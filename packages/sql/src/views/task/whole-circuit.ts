@@ -31,6 +31,7 @@ import {
 } from "../stages/source-feeder.ts";
 import type { ViewHost } from "../stages/stage-operator.ts";
 import { encodeViewRecord, type ViewRecordFormat } from "../stages/view-records.ts";
+import { SeenColumns } from "../table/seen-columns.ts";
 import { createTableFeeder } from "../table/table-feeder.ts";
 import { TableHistory } from "../table/table-history.ts";
 import { type SharedTables, TableReader } from "../table/table-reader.ts";
@@ -98,6 +99,8 @@ export class WholeCircuit {
   readonly #budget: TransactionBudget;
   /** Those of a stored table's rows in this step, by their reasons. */
   readonly #deferredErrors = new Map<string, ProcessingError>();
+  /** Set for a stored table. */
+  readonly #seenColumns: SeenColumns | undefined;
   /** The last reading of the clock, which a backlog does not need for each row. */
   #nowMs = 0;
 
@@ -138,6 +141,7 @@ export class WholeCircuit {
     });
     const positions = new StoredPositions(openSection(shared, sections.positions));
     if (view.shared) this.tables = new TableReader(view.shared.id, this.#circuit, view.shared, positions, view.log);
+    if (view.target.stored) this.#seenColumns = new SeenColumns(positions);
     if (view.target.stored && this.result)
       this.history = new TableHistory(
         this.result,
@@ -202,6 +206,7 @@ export class WholeCircuit {
     this.#circuit.nowMs = nowMs;
     const watermarkMs = Math.max(this.watermarkMs, this.#context.inputs.watermarkMs);
     for (const store of [...this.stores.values(), this.#budget.store]) store.timestamp = this.timestamp;
+    this.#seenColumns?.save(this.timestamp);
     await this.run(this.#circuit.flush(watermarkMs < 0 ? undefined : watermarkMs));
     if (!this.hasBacklog) this.watermarkMs = watermarkMs;
     for (const errors of this.#circuit.takeErrors()) this.#view.log(errors);
@@ -277,10 +282,10 @@ export class WholeCircuit {
   }
 
   #createSource(topic: string, sources: readonly (readonly [DataSource, ScanInlet[]])[]): WholeSource {
-    const { plan, log } = this.#view;
+    const { plan, log, currentTable } = this.#view;
     const feeders = sources.map(([source, scans]) =>
-      this.#view.target.stored
-        ? createTableFeeder(scans[0] as ScanInlet, log, (error) => this.#defer(error), this.#view.currentTable)
+      this.#seenColumns
+        ? createTableFeeder(scans[0] as ScanInlet, log, (error) => this.#defer(error), this.#seenColumns, currentTable)
         : createSourceFeeder(source, scans, log, this.#view.guard),
     );
     const [timed, scans = []] = sources.find(([, all]) => all.some(({ step }) => step.isTimed)) ?? [];
