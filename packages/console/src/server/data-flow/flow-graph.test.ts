@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DataFlowRateTracker } from "./edge-rates.ts";
 import { type DataFlowGraph, selectLineageSubgraph } from "./flow-graph.ts";
+import { buildDataFlowProcessors } from "./processors.ts";
 
 /** Each pair of letters is an edge. */
 function graphOf(pairs: string): DataFlowGraph {
@@ -43,5 +44,16 @@ test("in the data flow graph, an edge's rate covers the last minute, and is unkn
   assert.deepEqual(
     [rateAt(0, 100), rateAt(10, 200), rateAt(20, 200), rateAt(70, 200), rateAt(75, 0), rateAt(80, 10), rateAt(500, 20)],
     [undefined, 10, 5, 0, undefined, 2, undefined],
+  );
+});
+
+test("the group of a set of stored tables is no application in the data flow", () => {
+  const group = { isShared: false, isStreamsGroup: true, hasMembers: true, topics: new Map() };
+  const groups = ["shop", "_samsa-sql-default_query_TABLES_DEFAULT_0"].map((groupId) => ({ ...group, groupId }));
+  const others = { connectors: [], queries: [], storedTables: [], tables: [] };
+  const processors = buildDataFlowProcessors({ ...others, groups, queues: new Set(), applicationIds: new Set() });
+  assert.deepEqual(
+    processors.map(({ id }) => id),
+    ["application:shop"],
   );
 });

@@ -25,6 +25,8 @@ export interface ClusterWorkloads {
 }
 
 const unknown: GroupTopicProgress = { position: null, lag: null };
+/** It runs stored tables and their views, which have their own nodes. */
+const groupOfSet = /^_samsa-sql-.*query_TABLES_/;
 /** Reasons may be stack traces. The node's own page has all of it. */
 const reasonLengthMax = 500;
 
@@ -107,7 +109,7 @@ export function buildDataFlowProcessors({
       outputs: [],
     })),
     ...groups
-      .filter(({ groupId }) => !owned.has(groupId))
+      .filter(({ groupId }) => !owned.has(groupId) && !groupOfSet.test(groupId))
       .map((group) => {
         const isApplication = group.isStreamsGroup || applicationIds.has(group.groupId);
         const node = nodeOf(isApplication ? "application" : "group", group.groupId, groupProblem(group));
