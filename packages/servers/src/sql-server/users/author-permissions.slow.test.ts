@@ -73,6 +73,33 @@ async function untilState(user: SqlService, topic: string, requested: RegExp): P
   while (!requested.test((await queriesOf(user)).get(topic) ?? "")) await new Promise((next) => setTimeout(next, 20));
 }
 
+test("a view over a stored table stops alone while its author may not read the table", async () => {
+  const [dora, server] = [authenticate("dora"), authenticate("server")];
+  const postgresql: Session = { properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() };
+  const view = (name: string) => `CREATE MATERIALIZED VIEW ${name} WITH (SHARED = true) AS SELECT sum(n) FROM pay;`;
+  const sumOf = async (name: string, fresh: string): Promise<unknown> => {
+    const properties = new Map([...postgresql.properties, ["samsa.fresh", fresh]]);
+    const result = await server.query(`SELECT * FROM ${name}`, { ...postgresql, properties }, new AbortController());
+    assert(result.type === "rows");
+    const rows: unknown[] = [];
+    for await (const { columns } of result.rows) rows.push(columns);
+    return rows.join();
+  };
+  await allow("User:dora", "ALL", "her_pay");
+  await allow("User:dora", "READ", "pay");
+  await server.execute("CREATE TABLE pay (id int PRIMARY KEY, n int) WITH (STORED = true);", postgresql);
+  await server.execute(`INSERT INTO pay VALUES (1, 1); ${view("all_pay")}`, postgresql);
+  await dora.execute(view("her_pay"), postgresql);
+  assert.equal(await sumOf("her_pay", "on"), "1");
+
+  await admin.admin().acls.delete([{ principal: "User:dora", resourceName: "pay" }]);
+  await untilState(dora, "her_pay", /^User:dora has no permission to READ the topic pay\.$/);
+  await server.execute("INSERT INTO pay VALUES (2, 2);", postgresql);
+  assert.equal(await sumOf("all_pay", "on"), "3");
+  assert.equal(await sumOf("her_pay", "off"), "1");
+  await server.execute("DROP TABLE pay CASCADE;", postgresql);
+});
+
 test("ACLs control what SQL users see and do, and a query stops only when its author loses access", async () => {
   const [anna, ben, server] = [authenticate("anna"), authenticate("ben"), authenticate("server")];
   const over = (name: string) =>
