@@ -207,6 +207,16 @@ export class TrackedView implements CutSource {
     return this.running.query.isPaused;
   }
 
+  /** The offsets of its sources between its last step and the newest epoch. */
+  get lag(): number {
+    const [newest, read] = [this.#epochs.log.recent.at(-1)?.ends, this.steps.at(-1)?.sources];
+    let lag = 0;
+    for (const topic of new Set(this.sourceTopics))
+      for (const [partition, end] of newest?.get(topic)?.entries() ?? [])
+        lag += Math.max(0, end - (read?.get(topic)?.[partition] ?? 0));
+    return lag;
+  }
+
   get isUrgent(): boolean {
     return this.#epochs.pacing.urgentTopics.includes(this.topic);
   }

@@ -197,7 +197,9 @@ export class RunningQuery {
   /** The tasks on this server. */
   get tasks(): readonly TaskStatus[] {
     // The tasks of a consistent view's sources do nothing.
-    return this.application?.tasks.filter(({ name }) => this.view === undefined || name === "0_0") ?? [];
+    const tasks = this.application?.tasks.filter(({ name }) => this.view === undefined || name === "0_0") ?? [];
+    // The task of a set has the lag of all its tables.
+    return this.set === undefined ? tasks : tasks.map(({ name }) => ({ name, lag: this.view?.lag ?? 0 }));
   }
 
   /** Why the query is not running. */
@@ -218,11 +220,11 @@ export class RunningQuery {
   }
 
   get #doubtsOfCopies(): Problem[] {
-    const doubts = this.view?.copies.flatMap(({ watch }) => watch?.status.problems ?? []) ?? [];
-    return doubts.map((doubt) => ({
-      ...doubt,
-      details: doubt.details.map((detail) => `${detail} Then run ${refreshStatementOf(this.target)}`),
-    }));
+    return (this.view?.copies ?? []).flatMap(({ watch, query }) => {
+      const remedy = `Then run ${refreshStatementOf(this.target)} Or acknowledge it for the query ${query.id}.`;
+      const doubts = watch?.status.problems ?? [];
+      return doubts.map((doubt) => ({ ...doubt, details: doubt.details.map((detail) => `${detail} ${remedy}`) }));
+    });
   }
 
   /** Those on this server, the worst first. */

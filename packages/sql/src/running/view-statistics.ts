@@ -7,6 +7,7 @@ import { sourcesReadByPlan } from "../catalogue/new-query.ts";
 import { storeNames } from "../dataflow/steps.ts";
 import { defaultSpelling } from "../parser/names.ts";
 import { isPostgresql } from "../settings/statement-version.ts";
+import type { DataSource } from "../sources/source.ts";
 import { expiredStartNotices } from "../status/expired-starts.ts";
 import { partitionRangesOf } from "../topics/topic-records.ts";
 import { formatTimestamp } from "../values/time-text.ts";
@@ -77,28 +78,39 @@ function readLine(name: string, all: number, left: number): string {
 /** A view has nothing to read before its tables have their rows and its indexes. */
 async function sharedProgressLines({ view, longWork }: RunningQuery, kafka: Kafka): Promise<string[]> {
   const { copies = [], steps = [] } = view ?? {};
+  const last = steps.at(-1);
+  if (last !== undefined) {
+    const isNewest = view?.isNewest(last) === true;
+    return Promise.all(
+      copies.map(({ target }) => topicLine(target, isNewest ? "end" : sumOf(last.sources.get(target.topic)), kafka)),
+    );
+  }
   const lines = (await Promise.all(copies.map((copy) => tableProgressLines(copy, kafka)))).flat();
   const { position = 0, rows = 0 } = longWork ?? {};
   const share = Math.min(99, Math.floor((100 * position) / Math.max(1, rows)));
-  if (steps.length === 0) lines.push(`load from its stored tables: ${share} % (${position} of ${rows} rows)`);
-  return lines;
+  return [...lines, `load from its stored tables: ${share} % (${position} of ${rows} rows)`];
+}
+
+const sumOf = (offsets: readonly number[] = []): number => offsets.reduce((sum, offset) => sum + offset, 0);
+
+/** `position` is the sum of the offsets in all partitions. Only the marker of a transaction follows the newest epoch. */
+async function topicLine({ name, topic }: DataSource, position: number | "end", kafka: Kafka): Promise<string> {
+  const ranges = await partitionRangesOf(kafka, new Map([[topic, "earliest"]]));
+  const [start, end] = [sumOf(ranges.map((each) => each.startOffset)), sumOf(ranges.map((each) => each.endOffset))];
+  const left = position === "end" ? 0 : Math.max(0, end - Math.max(start, position));
+  return readLine(defaultSpelling(name), end - start, left);
 }
 
 /** The group of a set has no offsets of its tables. */
 async function tableProgressLines({ target, view, longWork }: RunningQuery, kafka: Kafka): Promise<string[]> {
-  const ranges = await partitionRangesOf(kafka, new Map([[target.topic, "earliest"]]));
-  const sumOf = (offsets: readonly number[]): number => offsets.reduce((sum, offset) => sum + offset, 0);
-  const [start, end] = [sumOf(ranges.map((each) => each.startOffset)), sumOf(ranges.map((each) => each.endOffset))];
   const last = view?.steps.at(-1);
-  // Only the marker of a transaction follows the newest epoch.
-  const position =
-    last && view?.isNewest(last) ? end : Math.max(start, longWork?.position ?? 0, sumOf(last?.ends ?? []));
+  const position = last && view?.isNewest(last) ? "end" : Math.max(longWork?.position ?? 0, sumOf(last?.ends));
   const ofIndexes = (longWork?.indexes ?? []).map(([id, built]) => {
     const name = view?.indexes.find((index) => index.id === id)?.name;
     const share = Math.min(99, Math.floor((100 * built) / Math.max(1, longWork?.rows ?? 0)));
     return `index ${name === undefined ? "for a view" : defaultSpelling(name)}: ${share} % built`;
   });
-  return [readLine(defaultSpelling(target.name), end - start, Math.max(0, end - position)), ...ofIndexes];
+  return [await topicLine(target, position, kafka), ...ofIndexes];
 }
 
 async function storeSizes({ application, graph, view }: RunningQuery): Promise<Map<string, string>> {

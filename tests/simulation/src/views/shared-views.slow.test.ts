@@ -217,3 +217,74 @@ tableScenario("a view over a table that a query writes has a completeness time",
   await sql.node.until("it is complete", () => runningOf(sql, "V").completeness.lastCompleteMs > sinceMs + 1000);
   assert.match(await sql.read("SELECT * FROM v"), /^100/);
 });
+
+const ofDatabase = "WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', ENVELOPE = 'DEBEZIUM', STORED = true)";
+const change = (sql: TableServers, id: number, row: object, partition = 0) =>
+  sql.put("t", { id }, { op: "u", source: {}, before: null, after: { id, ...row } }, partition);
+
+tableScenario("a view stops while a database's records lack a column that it reads, also after a kill", async (sql) => {
+  await sql.node.createTopic("t", 0, { partitions: 2 });
+  await change(sql, 1, { m: 1 });
+  await change(sql, 2, { m: 2, n: 2 });
+  await change(sql, 3, { m: 3 }, 1);
+  await sql.run(`CREATE TABLE t (id int PRIMARY KEY, m int, n int) ${ofDatabase};
+    CREATE MATERIALIZED VIEW v AS SELECT sum(n) FROM t; CREATE MATERIALIZED VIEW w AS SELECT sum(m) FROM t`);
+  assert.equal(await sql.fresh("SELECT * FROM v, w"), "2,6", "the records from before a new column are valid");
+  sql.kill("one");
+  await sql.start("one");
+  await change(sql, 4, { m: 4 });
+  assert.equal(await sql.fresh("SELECT * FROM w"), "10");
+  for (const query of ["SELECT * FROM v", "SELECT sum(n) FROM t"])
+    await assert.rejects(sql.fresh(query), /t\.n was renamed or dropped in the database/);
+  assert.match(await sql.read("SELECT * FROM v"), /^2 .*is stopped at its last good state/);
+  await change(sql, 4, { m: 4, n: 4 });
+  await sql.node.until("it continues", () => runningOf(sql, "V").stopReason === undefined);
+  assert.equal(await sql.fresh("SELECT * FROM v"), "6");
+});
+
+tableScenario(
+  "a view warns of the records that its table has skipped, and of bad values that it loads",
+  async (sql) => {
+    await declare(sql, 20);
+    await sql.put("u", 0, { n: "bad" });
+    await sql.run(`CREATE MATERIALIZED VIEW v AS ${join}; CREATE MATERIALIZED VIEW w AS SELECT count(*) FROM t`);
+    assert.match(await sql.fresh("SELECT count(*) FROM v"), /^18 .*A row is left out/);
+    assert.equal(await sql.fresh("SELECT * FROM w"), "20");
+    await sql.put("t", "no number", { n: 1 });
+    assert.match(await sql.fresh("SELECT * FROM w"), /^20 .*reading the table t: It has rows with errors/);
+  },
+);
+
+tableScenario("DESCRIBE shows how far a paused view is, and what its table keeps for views", async (sql) => {
+  await declare(sql, 50);
+  await sql.run("CREATE MATERIALIZED VIEW v AS SELECT sum(n) FROM t");
+  await sql.fresh("SELECT * FROM v");
+  await sql.run(`PAUSE ${runningOf(sql, "V").query.id}`);
+  await sql.fill("t", 50, () => ({ n: 100 }), 1);
+  await sql.fresh("SELECT count(*) FROM t");
+  assert.match(await sql.run("DESCRIBE v"), /read of t: 50 %/);
+  assert.match(await sql.run("SHOW QUERIES EXTENDED"), /"lag":50/);
+  assert.match(await sql.run("DESCRIBE t"), /old rows and index entries for views that are behind: 50/);
+  await sql.run("CREATE MATERIALIZED VIEW w AS SELECT max(n) FROM t; DROP MATERIALIZED VIEW v");
+  await sql.fresh("SELECT * FROM w");
+  assert.doesNotMatch(await sql.run("DESCRIBE t"), /old rows|former copy/);
+  await sql.run("ALTER TABLE t ADD COLUMN c text");
+  assert.match(await sql.run("DESCRIBE t"), /A former copy stays for w\./);
+});
+
+tableScenario("a view over a doubtful copy stays in doubt after REFRESH TABLE, until it is refreshed", async (sql) => {
+  await declare(sql, 20);
+  await sql.run("CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM t");
+  await sql.fresh("SELECT * FROM v");
+  await sql.node.kafka.admin().topics.delete(["t"]);
+  await sql.node.createTopic("t", 0, { partitions: 1 });
+  await sql.put("t", 0, { n: 0 });
+  await sql.node.until("the view is in doubt", () => runningOf(sql, "V").viewProblems.length > 0);
+  await sql.run("REFRESH TABLE t");
+  await sql.stop("one");
+  await sql.start("one");
+  assert.equal(await sql.fresh("SELECT count(*) FROM t"), "1");
+  assert.match(await sql.fresh("SELECT * FROM v"), /may be wrong.*REFRESH MATERIALIZED VIEW v;.*the query TABLE_T_/);
+  await sql.run("REFRESH MATERIALIZED VIEW v WITH (ALLOW_HISTORY_LOSS = true)");
+  assert.equal(await sql.fresh("SELECT * FROM v"), "1");
+});

@@ -58,7 +58,7 @@ export async function describeView(
 
 async function describeStoredTable(
   source: StoredTable,
-  { tables, mayReadInputOf }: IntrospectionContext["state"],
+  { catalogue, tables, mayReadInputOf }: IntrospectionContext["state"],
 ): Promise<{ readonly view: DescribedView; readonly text: string } | undefined> {
   const { id, set, indexes } = source.stored;
   const running = tables?.copyOf(source);
@@ -70,10 +70,12 @@ async function describeStoredTable(
   const bad = (running.view.steps.at(-1)?.badValues ?? []).map(
     ([column, rows]) => `bad values in ${spellingOfColumn(source, column)}: ${rows}`,
   );
+  const oldCount = running.view.task?.history?.size ?? 0;
+  const history = oldCount > 0 ? [`old rows and index entries for views that are behind: ${oldCount}`] : [];
   const failure = [running, next].flatMap((each) => (each?.failure ? `failed: ${each.failure.reason}` : []));
   const view: DescribedView = {
     ...statistics,
-    progress: [...statistics.progress, ...bad, ...failure],
+    progress: [...statistics.progress, ...bad, ...failure, ...history, ...formerCopyLines(source, catalogue)],
     queryId: running.query.id,
     guarantee: `It is stored in the set ${set.name.toLowerCase()}, and is read at one epoch with other stored tables and consistent views.`,
     hasLiveQueries: true,
@@ -91,6 +93,19 @@ async function describeStoredTable(
     view.replacement,
   ];
   return { view, text: lines.join("\n") };
+}
+
+function formerCopyLines({ name, stored }: StoredTable, { queries }: Catalogue): string[] {
+  const uses = [...queries.values()].flatMap((query) =>
+    sharedTablesOf(query)
+      .filter((table) => table.name === name && table.stored.id !== stored.id)
+      .map((table) => ({ copyId: table.stored.id, view: defaultSpelling(query.into) })),
+  );
+  return Array.from(
+    Map.groupBy(uses, ({ copyId }) => copyId).values(),
+    (views) =>
+      `A former copy stays for ${views.map(({ view }) => view).join(", ")}. REFRESH MATERIALIZED VIEW releases it.`,
+  );
 }
 
 function sharingLines(query: PersistentQuery, { sources }: Catalogue): string[] {

@@ -179,7 +179,9 @@ export function findViewErrors(
   const behind = queriesBehind(sources, state);
   const errors: ProcessingError[] = doubtsOf(behind, state).map((reason) => ({ doing: "reading a view", reason }));
   if (!withRows) return errors;
-  for (const { query, problems } of behind) {
+  // A view that shares their task has the rows of these copies.
+  const copies = behind.flatMap(({ view }) => view?.copies ?? []);
+  for (const { query, problems } of new Set([...behind, ...copies])) {
     const problem = problems.unacknowledged.find(({ code }) => code === "row-errors" || code === "records-skipped");
     if (problem === undefined || !("relation" in query.plan)) continue;
     const source = state.catalogue.sources.get(query.into);

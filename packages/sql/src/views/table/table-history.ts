@@ -89,6 +89,11 @@ export class TableHistory {
     if (this.#steps.push(step) > stepsMax) this.#steps.shift();
   }
 
+  /** The number of old entries. */
+  get size(): number {
+    return this.#old.size;
+  }
+
   get hasSteps(): boolean {
     return this.#steps.length > 0;
   }

@@ -16,14 +16,14 @@ import { LookupJoins, type Moment, mapRows } from "../../dataflow/operators/look
 import type { Emit, Work } from "../../dataflow/operators/operator.ts";
 import { defaultSpelling } from "../../parser/names.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
-import type { StoredTable } from "../../sources/source.ts";
+import type { DataSource, StoredTable } from "../../sources/source.ts";
 import type { Change } from "../../storage/change-set.ts";
 import type { StoreEntry } from "../../storage/operator-store.ts";
 import { isIdentical } from "../../storage/row-map.ts";
 import { afterAllKeys, orderedKeyOfColumns } from "../../storage/sort-keys.ts";
 import { newRow } from "../../values/new-row.ts";
 import type { Row } from "../../values/sql-value.ts";
-import type { Cut } from "../task/cuts.ts";
+import type { BadValues, Cut } from "../task/cuts.ts";
 import { indexPrefix, rowsPrefix } from "../task/result-indexes.ts";
 import type { StoredPositions } from "../task/stored-positions.ts";
 import type { Part, RowChange, TableHistory, TableStep } from "./table-history.ts";
@@ -166,14 +166,15 @@ export class TableReader {
     }
   }
 
-  #stepsAt({ sources }: Cut): Pick<TableStep, "step" | "ends" | "timeMs">[] | undefined {
-    const steps: Pick<TableStep, "step" | "ends" | "timeMs">[] = [];
+  #stepsAt({ sources }: Cut): TableStep[] | undefined {
+    const steps: TableStep[] = [];
     for (const [at, table] of this.#tables.entries()) {
       const history = this.#shared.historyOf(table.stored.id);
       const [step = 0, ends] = this.#passage?.to[at] ?? [];
       const found = history?.stepAt(sources.get(table.topic));
       if (history && found && found.step >= step && this.#canRead(table, history, found)) steps.push(found);
-      else if (ends && areSameEnds(ends, sources.get(table.topic))) steps.push({ step, ends, timeMs: -1 });
+      else if (ends && areSameEnds(ends, sources.get(table.topic)))
+        steps.push({ step, ends, badValues: undefined, timeMs: -1 });
       else return undefined;
     }
     return steps;
@@ -182,13 +183,26 @@ export class TableReader {
   /** A database's bad value is a migration, which stops the view. */
   #canRead(table: StoredTable, { rows }: TableHistory, { step, badValues }: TableStep): boolean {
     const isOwn = ({ scan }: TableUse): boolean => scan.source.stored?.id === table.stored.id;
-    if (badValues !== undefined && table.envelope === "DEBEZIUM") {
-      const read = [...this.#uses.keys()].filter(isOwn).flatMap(({ scan }) => columnNamesOf(scan));
-      if (badValues.some(([name]) => read.includes(name))) return false;
-    }
+    if (table.envelope === "DEBEZIUM" && this.#readsAny(table, badValues)) return false;
     if (this.#passage !== undefined) return true;
     const ready = rows.indexes.readyAt(step);
     return this.#lookups.every(({ use, index }) => index === undefined || !isOwn(use) || ready.includes(index.id));
+  }
+
+  #readsAny({ stored }: StoredTable, badValues: BadValues | undefined): boolean {
+    if (badValues === undefined) return false;
+    const scans = Array.from(this.#uses.keys(), ({ scan }) => scan).filter(
+      ({ source }) => source.stored?.id === stored.id,
+    );
+    return badValues.some(([name]) => scans.some((scan) => columnNamesOf(scan).includes(name)));
+  }
+
+  #reportBadRow({ name }: DataSource): void {
+    this.#log({
+      code: "records-skipped",
+      doing: `reading ${defaultSpelling(name)}`,
+      reason: "A row is left out, because a value does not fit its column. Write that row again.",
+    });
   }
 
   /** Returns false if there is nothing to read. */
@@ -196,6 +210,9 @@ export class TableReader {
     const steps = this.#stepsAt(cut);
     const from = this.#passage?.to.map(([step]) => step) ?? null;
     if (steps === undefined || steps.every(({ step }, at) => step === from?.[at])) return false;
+    // A load scans only the leftmost tables.
+    for (const [at, table] of from === null ? this.#tables.entries() : [])
+      if (this.#readsAny(table, steps[at]?.badValues)) this.#reportBadRow(table);
     const to = steps.map(({ step, ends }) => [step, ends] as const);
     const timeMs = Math.max(this.timeMs, ...steps.map((step) => step.timeMs));
     this.#passage = { from, to, timeMs, use: 0, cursor: "", chunkEnd: null, emitted: 0, readRows: 0 };
@@ -244,12 +261,7 @@ export class TableReader {
 
   #addChange({ node, rowOf }: Use, before: Row | undefined, after: Row | undefined, changes: TimedChange[]): void {
     const [old, row] = [before && rowOf(before), after && rowOf(after)];
-    if (after !== undefined && row === undefined)
-      this.#log({
-        code: "records-skipped",
-        doing: `reading ${defaultSpelling(node.scan.source.name)}`,
-        reason: "A row is left out, because a value does not fit its column. Write that row again.",
-      });
+    if (after !== undefined && row === undefined && this.#passage?.from !== null) this.#reportBadRow(node.scan.source);
     if (old !== undefined && row !== undefined && isIdentical(old, row)) return;
     if (old !== undefined) changes.push({ row: old, weight: -1 });
     if (row !== undefined) changes.push({ row, weight: 1, timestamp: (after as TableEntry)[0] });
