@@ -284,17 +284,18 @@ export class TrackedView implements CutSource {
     const succession = this.running.query.lineage && createSuccession(this, this.#epochs, this.#versions);
     const watermarks = watermarkOptionsOf(this.running.query.properties);
     const stepIntervalMs = this.intervalMs > epochIntervalMs ? this.intervalMs : 0;
+    const currentOf = ({ name }: DataSource): DataSource | undefined => this.#epochs.sources.get(name);
     this.task = await ViewTask.open(
       {
         ...this.graph.view,
         format: format && { ...format, rowBytesMax },
         cuts: this,
-        currentTable: () => this.#epochs.sources.get(this.running.target.name),
+        currentTable: () => currentOf(this.running.target),
         readTurns: this.#epochs.readTurns,
         // A table keeps its bad values by column. No member may abort the transaction of its set when it closes.
         ...(!this.#isTable && { guard: this.running.watch?.migrations }),
         ...(tables === undefined && { closing: this.running.closing }),
-        ...(tables && !this.#isTable && { shared: { ...tables, id: this.running.query.id } }),
+        ...(tables && !this.#isTable && { shared: { ...tables, id: this.running.query.id, currentOf } }),
         watermarks,
         stepIntervalMs,
         firstEpoch,

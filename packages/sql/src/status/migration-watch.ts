@@ -14,15 +14,14 @@ import type { ColumnFit } from "../formats/column-fits.ts";
 import type { RetypedColumn } from "../records/wider-types.ts";
 import { isPostgresql } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";
-import { formatPostgresqlType } from "../values/postgresql-types.ts";
 import type { MigrationGuard, RecordPlace } from "../views/stages/source-feeder.ts";
 import type { WatchOptions } from "./input-watch.ts";
 import {
   columnNameOf,
   migrationRemedyOf,
   missingColumnCause,
-  refreshStatementOf,
   statementNameOf,
+  widerValueReasonOf,
 } from "./remedies.ts";
 import { ReturnedColumns } from "./returned-columns.ts";
 
@@ -92,16 +91,13 @@ export class MigrationWatch implements MigrationGuard {
     return this.#epochs.sources.get(name);
   }
 
-  stopAtWiderValue(source: DataSource, { column, type }: RetypedColumn, place: RecordPlace): void {
+  stopAtWiderValue(source: DataSource, retyped: RetypedColumn, place: RecordPlace): void {
     // A database's key can also have been wider before the view began.
     if (source.envelope !== undefined && this.#isHistory(source, place)) return;
     const { status, running } = this.#options;
-    const name = columnNameOf({ source, name: column.name });
-    const cause = `is ${formatPostgresqlType(column.type)} in the view, but ${formatPostgresqlType(type)} in the table, and a value does not fit`;
-    const remedy = source.envelope
-      ? migrationRemedyOf(source, running.target)
-      : `Run ${refreshStatementOf(running.target)}`;
-    status.raise(isPostgresql(running.query) ? "stop" : `doubt:${name}`, `The column ${name} ${cause}. ${remedy}`);
+    const name = columnNameOf({ source, name: retyped.column.name });
+    const reason = widerValueReasonOf(source, retyped, running.target);
+    status.raise(isPostgresql(running.query) ? "stop" : `doubt:${name}`, reason);
   }
 
   /** Call it for each sample of a consistent view's sources. */

@@ -1,6 +1,8 @@
 /** The statements that make a view right again. */
 import { defaultSpelling } from "../parser/names.ts";
+import type { RetypedColumn } from "../records/wider-types.ts";
 import type { DataSource } from "../sources/source.ts";
+import { formatPostgresqlType } from "../values/postgresql-types.ts";
 
 /** Backticks keep the case in all dialects. */
 export function statementNameOf({ name }: Pick<DataSource, "name">): string {
@@ -18,4 +20,10 @@ export const refreshStatementOf = (view: DataSource): string =>
 export function migrationRemedyOf(source: DataSource, view: DataSource): string {
   const declare = `CREATE OR REPLACE ${source.kind} ${statementNameOf(source)} WITH (KAFKA_TOPIC = '${source.topic}');`;
   return `Run ${declare} and then CREATE OR REPLACE MATERIALIZED VIEW ${statementNameOf(view)} with the new columns, or, if its query still fits, ${refreshStatementOf(view)}`;
+}
+
+export function widerValueReasonOf(source: DataSource, { column, type }: RetypedColumn, view: DataSource): string {
+  const cause = `is ${formatPostgresqlType(column.type)} in the view, but ${formatPostgresqlType(type)} in the table, and a value does not fit`;
+  const remedy = source.envelope ? migrationRemedyOf(source, view) : `Run ${refreshStatementOf(view)}`;
+  return `The column ${columnNameOf({ source, name: column.name })} ${cause}. ${remedy}`;
 }

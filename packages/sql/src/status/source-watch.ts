@@ -1,12 +1,14 @@
 /** What the connectors know of a view's tables. Nothing is stored, so the view continues when a table or a column is back. */
 import { type Deadline, isUnread } from "@samsa/client/internals";
 import { createProblem, type Problem, problemIfAny } from "@samsa/health/problems";
+import { allSteps } from "../dataflow/steps.ts";
 import { isAmong } from "../epochs/read-columns.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { isPostgresql } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";
+import { badColumnsReadBy, findMigratedColumn } from "../views/table/migrated-columns.ts";
 import type { WatchOptions } from "./input-watch.ts";
-import { columnNameOf, migrationRemedyOf, missingColumnCause } from "./remedies.ts";
+import { columnNameOf, migrationRemedyOf, missingColumnCause, widerValueReasonOf } from "./remedies.ts";
 
 const confirmMsMax = 3000;
 
@@ -55,10 +57,14 @@ export class SourceWatch {
         return `The column ${columnNameOf(lost)} ${missingColumnCause}. ${migrationRemedyOf(lost.source, target)}`;
     }
     for (const { target: table, view: copy } of view?.copies ?? []) {
-      const names = copy?.steps.at(-1)?.badValues?.map(([name]) => name) ?? [];
-      const bad = view?.readColumns.find((column) => isAmong(column, table.topic, names));
-      if (bad !== undefined)
-        return `The column ${columnNameOf(bad)} ${badValuesCauseOf(table)}. ${migrationRemedyOf(bad.source, target)}`;
+      const badValues = copy?.steps.at(-1)?.badValues;
+      if (badValues === undefined || view === undefined) continue;
+      const scans = allSteps(view.graph.view.dataflow.root).filter((step) => step.type === "scan");
+      const bad = badColumnsReadBy(scans, table, badValues);
+      const { name, retyped } = findMigratedColumn(bad, table, this.#epochs.sources.get(table.name)) ?? {};
+      if (retyped !== undefined) return widerValueReasonOf(table, retyped, target);
+      if (name !== undefined)
+        return `The column ${columnNameOf({ source: table, name })} ${badValuesCauseOf(table)}. ${migrationRemedyOf(table, target)}`;
     }
     return undefined;
   }

@@ -288,3 +288,22 @@ tableScenario("a view over a doubtful copy stays in doubt after REFRESH TABLE, u
   await sql.run("REFRESH MATERIALIZED VIEW v WITH (ALLOW_HISTORY_LOSS = true)");
   assert.equal(await sql.fresh("SELECT * FROM v"), "1");
 });
+
+tableScenario("a view stops at a value that only the wider type of a column that it reads can have", async (sql) => {
+  for (const [type, value] of [
+    ["numeric", "0.5"],
+    ["text", "'007'"],
+    ["text", "'x'"],
+  ]) {
+    await sql.run(`CREATE TABLE t (id int PRIMARY KEY, n int) WITH (STORED = true); INSERT INTO t VALUES (1, 1);
+      CREATE MATERIALIZED VIEW v AS SELECT id, n::text FROM t; CREATE MATERIALIZED VIEW w AS SELECT count(*) FROM t`);
+    await sql.run(`ALTER TABLE t ALTER n TYPE ${type}; INSERT INTO t VALUES (2, '2')`);
+    assert.equal(await sql.fresh("SELECT n FROM v ORDER BY id"), "1 2");
+    await sql.run(`INSERT INTO t VALUES (3, ${value})`);
+    assert.equal(await sql.fresh("SELECT * FROM w"), "3");
+    await assert.rejects(sql.fresh("SELECT * FROM v"), /t\.n is integer in the view.*REFRESH MATERIALIZED VIEW v;/);
+    await sql.run("REFRESH MATERIALIZED VIEW v");
+    assert.equal(await sql.fresh("SELECT n FROM v WHERE id = 3"), value?.replaceAll("'", ""));
+    await sql.run("DROP TABLE t CASCADE");
+  }
+});

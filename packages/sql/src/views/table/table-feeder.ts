@@ -5,7 +5,7 @@ import type { TableRecord } from "../../dataflow/operators/latest-rows.ts";
 import { pickColumns } from "../../dataflow/operators/operator.ts";
 import type { ProcessingError, ProcessingLog } from "../../records/graph-context.ts";
 import { type RowChange, SourceChangeDecoder } from "../../records/source-changes.ts";
-import { retypedColumnsOf, withTypes } from "../../records/wider-types.ts";
+import { keepsValue, type RetypedColumn, retypedColumnsOf, withTypes } from "../../records/wider-types.ts";
 import { sameColumnIn } from "../../sources/record-fields.ts";
 import { columnsWithRole, type DataSource } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
@@ -74,23 +74,28 @@ function createDecoder(
   currentTable: () => DataSource | undefined,
   log: ProcessingLog,
 ): (record: FedRecord, origin: FedOrigin) => DecodedRecord | undefined {
-  const decoderOf = (table: DataSource | undefined): SourceChangeDecoder => {
+  const decoderOf = (wider: readonly RetypedColumn[], own: ProcessingLog): SourceChangeDecoder =>
+    new SourceChangeDecoder({ source: withTypes(source, wider), isWatched: true, ignoresKeyBytes: true }, own);
+  const decodersOf = (table: DataSource | undefined) => {
+    const all = retypedColumnsOf(source, table);
     // This copy is read until the next one is built, so it must take the wider integers that are written meanwhile.
-    const wider = retypedColumnsOf(source, table).filter(
+    const taken = all.filter(
       ({ column, type }) => type.kind === "BIGINT" && sameColumnIn(table ?? source, column)?.type.kind === "BIGINT",
     );
-    return new SourceChangeDecoder({ source: withTypes(source, wider), isWatched: true, ignoresKeyBytes: true }, log);
+    const checked = all.filter((each) => each.column.role === "value" && !taken.includes(each));
+    return {
+      table,
+      own: decoderOf(taken, log),
+      checked,
+      wide: checked.length > 0 ? decoderOf(all, () => {}) : undefined,
+    };
   };
-  let table = currentTable();
-  let decoder = decoderOf(table);
+  let decoders = decodersOf(currentTable());
   const names = columnsWithRole(source, "value").map(({ name }) => name);
   const previous = (): Row => source.columns.map(() => unchanged);
   const salvage = createSalvage(source, names);
-  return (record, origin) => {
-    if (table?.columns !== currentTable()?.columns) {
-      table = currentTable();
-      decoder = decoderOf(table);
-    }
+  const decode = (record: FedRecord, origin: FedOrigin): DecodedRecord | undefined => {
+    const decoder = decoders.own;
     const change = decoder.changeOf(record, origin, previous);
     if (change === undefined) return source.envelope === undefined ? salvage(record, origin) : undefined;
     const { fits, failedColumns, lastRow: row } = decoder;
@@ -100,6 +105,14 @@ function createDecoder(
       return { change, row, bad: lost, lacksColumn: fits?.some(({ state, isKey }) => state === "missing" && !isKey) };
     const unfit = fits?.flatMap(({ name, isKey, state }) => (state === "unfit" && !isKey ? name : [])) ?? [];
     return { change, row, bad: [...lost, ...unfit, ...failedColumns.map((index) => names[index] as string)] };
+  };
+  return (record, origin) => {
+    if (decoders.table?.columns !== currentTable()?.columns) decoders = decodersOf(currentTable());
+    const [decoded, { checked, wide }] = [decode(record, origin), decoders];
+    if (decoded === undefined || wide?.changeOf(record, origin) === undefined) return decoded;
+    // The earlier type would change a value of the wider one, as 0.5 to 0.
+    const changed = checked.filter((each) => !keepsValue(each, decoded.row, wide.lastRow));
+    return { ...decoded, bad: [...decoded.bad, ...changed.map(({ column }) => column.name)] };
   };
 }
 

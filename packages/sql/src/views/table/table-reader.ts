@@ -26,6 +26,7 @@ import type { Row } from "../../values/sql-value.ts";
 import type { BadValues, Cut } from "../task/cuts.ts";
 import { indexPrefix, rowsPrefix } from "../task/result-indexes.ts";
 import type { StoredPositions } from "../task/stored-positions.ts";
+import { badColumnsReadBy, findMigratedColumn } from "./migrated-columns.ts";
 import type { Part, RowChange, TableHistory, TableStep } from "./table-history.ts";
 import { badColumnsOf, type TableEntry } from "./table-rows.ts";
 
@@ -35,6 +36,13 @@ export interface SharedTables {
   readonly historyOf: (id: string) => TableHistory | undefined;
   /** The action is dropped if the view fails while it prepares this commit. */
   readonly whenPrepared: (action: () => void) => void;
+}
+
+export interface SharingView extends SharedTables {
+  /** That of its query. */
+  readonly id: string;
+  /** The table as the catalogue has it now. */
+  readonly currentOf: (table: DataSource) => DataSource | undefined;
 }
 
 interface Use {
@@ -70,9 +78,8 @@ const partsPerChunkMax = 16;
 const passageKey = "tables";
 
 export class TableReader {
-  readonly #id: string;
   readonly #circuit: Circuit;
-  readonly #shared: SharedTables;
+  readonly #shared: SharingView;
   readonly #positions: StoredPositions;
   readonly #log: ProcessingLog;
   readonly #joins: LookupJoins;
@@ -83,8 +90,7 @@ export class TableReader {
   #histories: readonly TableHistory[] = [];
   #running: Work | undefined;
 
-  constructor(id: string, circuit: Circuit, shared: SharedTables, positions: StoredPositions, log: ProcessingLog) {
-    this.#id = id;
+  constructor(circuit: Circuit, shared: SharingView, positions: StoredPositions, log: ProcessingLog) {
     this.#circuit = circuit;
     this.#shared = shared;
     this.#positions = positions;
@@ -150,7 +156,7 @@ export class TableReader {
     this.#positions.set(passageKey, [JSON.stringify(passage)], timestamp);
     const from = this.isInPassage ? passage.from : null;
     this.#shared.whenPrepared(() => {
-      for (const [at, [to]] of passage.to.entries()) this.#histories[at]?.pin(this.#id, [from?.[at] ?? to, to]);
+      for (const [at, [to]] of passage.to.entries()) this.#histories[at]?.pin(this.#shared.id, [from?.[at] ?? to, to]);
     });
   }
 
@@ -180,21 +186,18 @@ export class TableReader {
     return steps;
   }
 
-  /** A database's bad value is a migration, which stops the view. */
   #canRead(table: StoredTable, { rows }: TableHistory, { step, badValues }: TableStep): boolean {
     const isOwn = ({ scan }: TableUse): boolean => scan.source.stored?.id === table.stored.id;
-    if (table.envelope === "DEBEZIUM" && this.#readsAny(table, badValues)) return false;
+    if (findMigratedColumn(this.#badColumnsOf(table, badValues), table, this.#shared.currentOf(table))) return false;
     if (this.#passage !== undefined) return true;
     const ready = rows.indexes.readyAt(step);
     return this.#lookups.every(({ use, index }) => index === undefined || !isOwn(use) || ready.includes(index.id));
   }
 
-  #readsAny({ stored }: StoredTable, badValues: BadValues | undefined): boolean {
-    if (badValues === undefined) return false;
-    const scans = Array.from(this.#uses.keys(), ({ scan }) => scan).filter(
-      ({ source }) => source.stored?.id === stored.id,
-    );
-    return badValues.some(([name]) => scans.some((scan) => columnNamesOf(scan).includes(name)));
+  #badColumnsOf(table: StoredTable, badValues: BadValues | undefined): string[] {
+    if (badValues === undefined) return [];
+    const scans = Array.from(this.#uses.keys(), ({ scan }) => scan);
+    return badColumnsReadBy(scans, table, badValues);
   }
 
   #reportBadRow({ name }: DataSource): void {
@@ -212,7 +215,7 @@ export class TableReader {
     if (steps === undefined || steps.every(({ step }, at) => step === from?.[at])) return false;
     // A load scans only the leftmost tables.
     for (const [at, table] of from === null ? this.#tables.entries() : [])
-      if (this.#readsAny(table, steps[at]?.badValues)) this.#reportBadRow(table);
+      if (this.#badColumnsOf(table, steps[at]?.badValues).length > 0) this.#reportBadRow(table);
     const to = steps.map(({ step, ends }) => [step, ends] as const);
     const timeMs = Math.max(this.timeMs, ...steps.map((step) => step.timeMs));
     this.#passage = { from, to, timeMs, use: 0, cursor: "", chunkEnd: null, emitted: 0, readRows: 0 };

@@ -34,7 +34,7 @@ import { encodeViewRecord, type ViewRecordFormat } from "../stages/view-records.
 import { SeenColumns } from "../table/seen-columns.ts";
 import { createTableFeeder } from "../table/table-feeder.ts";
 import { TableHistory } from "../table/table-history.ts";
-import { type SharedTables, TableReader } from "../table/table-reader.ts";
+import { type SharingView, TableReader } from "../table/table-reader.ts";
 import { badCountsIn, outdatedPositionOf } from "../table/table-rows.ts";
 import { type BadValues, type Cut, clockSkewMsMax } from "./cuts.ts";
 import { ResultStore } from "./result-store.ts";
@@ -51,8 +51,8 @@ export interface ViewDefinition extends Pick<ViewHost, "closing"> {
   readonly guard?: MigrationGuard | undefined;
   /** For a copy: its table as the catalogue has it now. */
   readonly currentTable?: () => DataSource | undefined;
-  /** Set if it runs in the task of its stored tables. The id is that of its query. */
-  readonly shared?: (SharedTables & { readonly id: string }) | undefined;
+  /** Set if it runs in the task of its stored tables. */
+  readonly shared?: SharingView | undefined;
 }
 
 export interface CircuitStart {
@@ -140,7 +140,7 @@ export class WholeCircuit {
       else this.divert(row, weight, timestamp);
     });
     const positions = new StoredPositions(openSection(shared, sections.positions));
-    if (view.shared) this.tables = new TableReader(view.shared.id, this.#circuit, view.shared, positions, view.log);
+    if (view.shared) this.tables = new TableReader(this.#circuit, view.shared, positions, view.log);
     if (view.target.stored) this.#seenColumns = new SeenColumns(positions);
     if (view.target.stored && this.result)
       this.history = new TableHistory(
