@@ -31,6 +31,11 @@ export function sharedTablesOf({ plan }: PersistentQuery): StoredTable[] {
   return "relation" in plan && plan.isShared ? plan.sources.filter(isStoredTable) : [];
 }
 
+/** Those of its tables that have got another copy since, or have none any more. */
+export function formerCopiesOf(query: PersistentQuery, { sources }: Catalogue): StoredTable[] {
+  return sharedTablesOf(query).filter(({ name, stored }) => sources.get(name)?.stored?.id !== stored.id);
+}
+
 /** The notices for the views whose copy of a table a statement has replaced or removed. */
 export function formerCopyWarnings(before: Catalogue, after: Catalogue): string[] {
   const isCurrent = ({ name, stored }: StoredTable, { sources }: Catalogue): boolean =>

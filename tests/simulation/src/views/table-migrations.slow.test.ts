@@ -61,14 +61,32 @@ for (const [kind, properties, write] of [
     assert.equal(await sql.fresh("SELECT id FROM v ORDER BY id"), "1 2 5000000000");
   });
 
+/** Returns the number of changes. */
+async function applyOn(sql: TableServers, text: string): Promise<number> {
+  const request = { dryRun: false, drop: false, signal: new AbortController().signal };
+  let changes = 0;
+  for await (const event of sql.on("one").apply(text, { properties: new Map(), variables: new Map() }, request))
+    if ("change" in event) changes++;
+  return changes;
+}
+
+scenario("apply moves unchanged views to the new copy of a table, so former copies do not pile up", async (sql) => {
+  const fileWith = (columns: string): string => `CREATE MATERIALIZED VIEW v AS SELECT id, a FROM t;
+    CREATE TABLE t (id int PRIMARY KEY, a int${columns}) WITH (STORED = true)`;
+  await applyOn(sql, fileWith(""));
+  await sql.run("INSERT INTO t VALUES (1, 2)");
+  assert.equal(await applyOn(sql, fileWith(", b int")), 2);
+  assert.doesNotMatch(await sql.run("DESCRIBE t"), /former copy/);
+  await sql.run("REFRESH TABLE t");
+  assert.match(await sql.run("DESCRIBE t"), /former copy/);
+  assert.equal(await applyOn(sql, fileWith(", b int")), 1);
+  assert.doesNotMatch(await sql.run("DESCRIBE t"), /former copy/);
+  assert.equal(await applyOn(sql, fileWith(", b int")), 0);
+  assert.equal(await sql.fresh("SELECT * FROM v"), "1,2");
+});
+
 scenario("apply renames, drops and retypes the columns of a table with rows and views, once", async (sql) => {
-  const apply = async (text: string): Promise<number> => {
-    const request = { dryRun: false, drop: false, signal: new AbortController().signal };
-    let changes = 0;
-    for await (const event of sql.on("one").apply(text, { properties: new Map(), variables: new Map() }, request))
-      if ("change" in event) changes++;
-    return changes;
-  };
+  const apply = (text: string): Promise<number> => applyOn(sql, text);
   await apply(`CREATE TABLE t (id serial PRIMARY KEY, a int, x int, code int) WITH (STORED = true); CREATE INDEX ON t (a);
     CREATE MATERIALIZED VIEW v AS SELECT id, a, x FROM t`);
   await sql.run("INSERT INTO t (a, x, code) VALUES (2, 3, 4)");

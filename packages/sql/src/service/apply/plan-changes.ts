@@ -14,6 +14,7 @@ import {
 import { type Catalogue, findSource } from "../../catalogue/catalogue.ts";
 import { dropIndex } from "../../catalogue/indexes.ts";
 import { plainViewsTextOf } from "../../catalogue/plain-views.ts";
+import { formerCopiesOf } from "../../catalogue/view-sharing.ts";
 import { withDefaultTasks } from "../../catalogue/view-tasks.ts";
 import { versionsOfView, withCompletedReplacements } from "../../catalogue/view-versions.ts";
 import { defaultSpelling, printIdentifier } from "../../parser/names.ts";
@@ -100,6 +101,10 @@ export function planChanges(all: readonly InSession[], options: PlanOptions): St
       const refusal = reachFirst(goals);
       if (refusal !== undefined && (detours.length === 0 || reachFirst(detours) !== undefined)) throw refusal;
     }
+    // A column is dropped after its views have changed, and that gives its table yet another copy.
+    if (declared !== undefined)
+      for (const each of views)
+        if (keepsFormerCopy(each.statement.name.name, plan.catalogue)) declare(each, plan, declared);
     return plan;
   };
   const { catalogue: target } = reachGoals(
@@ -230,6 +235,7 @@ function declare({ statement, properties }: InSession<Create>, plan: Plan, decla
         plainViewsTextOf(versionsOfView(name.name, each).current) ===
           plainViewsTextOf(versionsOfView(name.name, declared.target).current) &&
         readsFinalTypes(name.name, each, declared) &&
+        !keepsFormerCopy(name.name, each) &&
         !blocksSource(name.name, each, declared) &&
         !stopsAtMigration(name.name, each, declared));
     if (hasDefinition({ statement, properties }, catalogue) && isFinal(catalogue)) return;
@@ -238,6 +244,12 @@ function declare({ statement, properties }: InSession<Create>, plan: Plan, decla
     if (!isFinal(after) || (declared && readsStoppedView(name.name, after, declared))) throw tooEarlyError(statement);
     plan.add(step, after);
   }
+}
+
+/** Each would cost as much as its table, so they must not pile up from deploy to deploy. A paused view stays. */
+function keepsFormerCopy(name: string, catalogue: Catalogue): boolean {
+  const { current } = versionsOfView(name, catalogue);
+  return current?.isPaused === false && formerCopiesOf(current, catalogue).length > 0;
 }
 
 /** Whether it and the plain views below it are as they will be at the end. */

@@ -3,7 +3,7 @@
 import type { Problem } from "@samsa/health/problems";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
-import { sharedTablesOf } from "../../catalogue/view-sharing.ts";
+import { formerCopiesOf, sharedTablesOf } from "../../catalogue/view-sharing.ts";
 import { guaranteeOf } from "../../catalogue/view-tasks.ts";
 import { versionsOfView } from "../../catalogue/view-versions.ts";
 import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
@@ -108,9 +108,9 @@ function formerCopyLines({ name, stored }: StoredTable, { queries }: Catalogue):
   );
 }
 
-function sharingLines(query: PersistentQuery, { sources }: Catalogue): string[] {
+function sharingLines(query: PersistentQuery, catalogue: Catalogue): string[] {
   const tables = sharedTablesOf(query);
-  const former = tables.filter(({ name, stored }) => sources.get(name)?.stored?.id !== stored.id);
+  const former = formerCopiesOf(query, catalogue);
   return [
     ...tables.slice(0, 1).map(({ stored }) => `It shares the task of the set ${stored.set.name.toLowerCase()}.`),
     ...former.map(({ name }) => `It keeps a former copy of ${defaultSpelling(name)} until it is refreshed.`),
