@@ -1,10 +1,11 @@
 /** SHARED decides whether a view runs in the task of its stored tables. It then keeps the copies that it was planned with. */
 
-import { defaultSpelling, printLiteral } from "../parser/names.ts";
+import { defaultSpelling } from "../parser/names.ts";
 import type { WithClauseProperty } from "../parser/tree.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { isPostgresql } from "../settings/statement-version.ts";
 import { type DataSource, isStoredTable, type StoredTable } from "../sources/source.ts";
+import { booleanOf } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
 import type { CreateView } from "../statements/views.ts";
 import type { Catalogue } from "./catalogue.ts";
@@ -19,11 +20,10 @@ export function sharesTask(create: CreateView, sources: readonly DataSource[], c
   // A statement gets its default TASKS only when it is logged.
   const isOneTask = declaredTasksOf(create) === 1;
   if (property === undefined) return isOneTask && obstacle === undefined;
-  const value = printLiteral(property.value).replaceAll("'", "").toLowerCase();
-  if (value !== "true" && value !== "false") throw new StatementError(property, "SHARED must be true or false.");
-  if (value === "true" && obstacle !== undefined)
+  const isRequested = booleanOf(property);
+  if (isRequested && obstacle !== undefined)
     throw new StatementError(property, `The view cannot share the task of its tables, because ${obstacle}.`);
-  return isOneTask && value === "true";
+  return isOneTask && isRequested;
 }
 
 /** Returns none unless the query is a view that shares their task. */
@@ -38,11 +38,9 @@ export function formerCopiesOf(query: PersistentQuery, { sources }: Catalogue): 
 
 /** The notices for the views whose copy of a table a statement has replaced or removed. */
 export function formerCopyWarnings(before: Catalogue, after: Catalogue): string[] {
-  const isCurrent = ({ name, stored }: StoredTable, { sources }: Catalogue): boolean =>
-    sources.get(name)?.stored?.id === stored.id;
   const left = [...after.queries.values()].flatMap((query) =>
-    sharedTablesOf(query)
-      .filter((table) => isCurrent(table, before) && !isCurrent(table, after))
+    formerCopiesOf(query, after)
+      .filter((table) => !formerCopiesOf(query, before).includes(table))
       .map(({ name }) => ({ name, view: defaultSpelling(query.into) })),
   );
   return Array.from(

@@ -198,7 +198,7 @@ function formatNameOf(property: WithClauseProperty): FormatName {
   }
 }
 
-function booleanOf({ name, value }: WithClauseProperty): boolean {
+export function booleanOf({ name, value }: WithClauseProperty): boolean {
   if (value.type === "boolean") return value.value;
   const word = value.type === "text" ? value.value.trim().toLowerCase() : "";
   if (word === "true" || word === "false") return word === "true";

@@ -95,10 +95,10 @@ async function describeStoredTable(
   return { view, text: lines.join("\n") };
 }
 
-function formerCopyLines({ name, stored }: StoredTable, { queries }: Catalogue): string[] {
-  const uses = [...queries.values()].flatMap((query) =>
-    sharedTablesOf(query)
-      .filter((table) => table.name === name && table.stored.id !== stored.id)
+function formerCopyLines({ name }: StoredTable, catalogue: Catalogue): string[] {
+  const uses = [...catalogue.queries.values()].flatMap((query) =>
+    formerCopiesOf(query, catalogue)
+      .filter((table) => table.name === name)
       .map((table) => ({ copyId: table.stored.id, view: defaultSpelling(query.into) })),
   );
   return Array.from(
