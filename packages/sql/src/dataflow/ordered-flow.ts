@@ -17,7 +17,7 @@ import {
   together,
   withOperator,
 } from "./flow.ts";
-import { candidatesOperator, firstRowOperator } from "./operators/first-rows.ts";
+import { candidatesOperator, FirstRowOperator } from "./operators/first-rows.ts";
 import { OrderedOperator, type OrderedOptions } from "./operators/ordered.ts";
 import { smallTop } from "./operators/small-state.ts";
 
@@ -76,7 +76,7 @@ export function orderedFlow(node: Ordered & RelationFacts, demand: Demand, conte
       options.changes,
       timeSignature(options.closing),
     ],
-    create: (own) => (isFirstRow ? firstRowOperator(options, own) : new OrderedOperator(options, own)),
+    create: (own) => (isFirstRow ? new FirstRowOperator(options, own) : new OrderedOperator(options, own)),
     createSmall:
       limit !== undefined && ranking === "unique" && calls.length === 1 && partitionBy.length === 0 && !isFirstRow
         ? ({ emit }) => smallTop(options.order, limit, options.calls[0]?.isEmitted === true, emit)

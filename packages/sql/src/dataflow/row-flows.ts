@@ -26,7 +26,7 @@ import {
   withOperator,
   withRowStep,
 } from "./flow.ts";
-import { expandOperator } from "./operators/expand.ts";
+import { ExpandOperator } from "./operators/expand.ts";
 import { latestRowsOperator, type TableRecord } from "./operators/latest-rows.ts";
 import { concatRows } from "./operators/operator.ts";
 import type { ScanStep } from "./steps.ts";
@@ -134,7 +134,7 @@ export function expandFlow(
     return withOperator(flow, [...flow.layout, ...added], {
       text: labelOf(tuples),
       signature,
-      create: (own) => expandOperator(evaluator(tuples, flow, own), expansionsOf(input), own),
+      create: (own) => new ExpandOperator(evaluator(tuples, flow, own), expansionsOf(input), own),
     });
   return withRowStep(flow, [...flow.layout, ...added], { text: labelOf(tuples), signature }, (context) => {
     const evaluate = evaluator(tuples, flow, context);

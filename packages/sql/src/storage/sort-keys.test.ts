@@ -2,7 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SqlValue } from "../values/sql-value.ts";
-import { afterAllKeys, ascending, compareSortValues, descending, orderedKey, sortKey } from "./sort-keys.ts";
+import {
+  afterAllKeys,
+  ascending,
+  compareSortValues,
+  descending,
+  mapKeyOfColumns,
+  orderedKey,
+  sortKey,
+} from "./sort-keys.ts";
 
 const [big, huge] = [2n ** 62n, 10n ** 400n];
 const ascendingValues: readonly (readonly SqlValue[])[] = [
@@ -50,4 +58,14 @@ test("values compare as their sort keys do", () => {
 test("equal values have equal sort keys, however they are represented", () => {
   assert.equal(sortKey(-0), sortKey(0n));
   assert.equal(sortKey(new Map(Object.entries({ a: 1, b: 2 }))), sortKey(new Map(Object.entries({ b: 2, a: 1 }))));
+});
+
+test("values have the same key in a Map exactly if their sort keys are equal, and a number needs no string", () => {
+  const values = [...ascendingValues.flat(), null, -0, 0n, 1n, 2 ** 62];
+  for (const one of values) {
+    const keys = new Set([mapKeyOfColumns([one], [0])]);
+    for (const other of values)
+      assert.equal(keys.has(mapKeyOfColumns([other], [0])), sortKey(one) === sortKey(other), `${one} and ${other}`);
+  }
+  assert.equal(mapKeyOfColumns(["a", 7], [1]), 7);
 });

@@ -62,6 +62,17 @@ export function keyOfColumns(row: Row, indexes: readonly number[], keyOf: typeof
   return key;
 }
 
+/**
+ * For a `Map`: equal if the keys of these columns are. V8 internalizes each new string that a Map looks up, which costs
+ * ten times as much as the lookup of a number.
+ */
+export function mapKeyOfColumns(row: Row, indexes: readonly number[]): string | number {
+  const only = indexes.length === 1 ? row[indexes[0] as number] : undefined;
+  if (typeof only === "number") return only;
+  const nearest = typeof only === "bigint" ? Number(only) : Number.NaN;
+  return Number.isFinite(nearest) && BigInt(nearest) === only ? nearest : keyOfColumns(row, indexes);
+}
+
 export function orderedKeyOfColumns(row: Row, order: readonly SortIndex[]): string {
   let key = "";
   for (const each of order) key += orderedKey(row[each.index] ?? null, each);

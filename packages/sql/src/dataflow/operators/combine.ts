@@ -4,7 +4,7 @@ import type { Accumulator } from "../../postgresql/functions/accumulator.ts";
 import { equalityId, RowMap } from "../../storage/row-map.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
-import { type ChangeContext, type ChangeOperator, type Evaluate, pickColumns } from "./operator.ts";
+import { type ChangeContext, type ChangeOperator, type Evaluate, pickColumns, stepForEach } from "./operator.ts";
 
 interface CombinedCall {
   readonly accumulator: Accumulator;
@@ -67,12 +67,7 @@ export function combineOperator(
     }
   }
 
-  return {
-    inputs: [add],
-    *flush() {
-      for (const group of groups.take()) yield passOn(group);
-    },
-  };
+  return { inputs: [add], flush: () => stepForEach(groups.take(), passOn) };
 }
 
 /** Returns true if the value is new. */

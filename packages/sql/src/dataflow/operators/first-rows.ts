@@ -6,7 +6,7 @@ import { compareRows } from "../../storage/sort-keys.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
 import { bufferedInput } from "./buffered-input.ts";
-import type { ChangeContext, ChangeOperator } from "./operator.ts";
+import type { ChangeContext, ChangeOperator, Emit, Work } from "./operator.ts";
 import type { OrderedOptions } from "./ordered.ts";
 import { clearClosedGroups, groupPrefixFunction } from "./window-groups.ts";
 
@@ -45,39 +45,49 @@ export function candidatesOperator(
 
   return {
     inputs: [(row, weight) => (weight > 0 ? add(row) : emit(row, weight))],
-    *flush() {
-      for (const { places } of partitions.take()) for (const rows of places) for (const row of rows) yield emit(row, 1);
-    },
+    flush: () => emitCandidates(partitions.take(), emit),
   };
 }
 
+function* emitCandidates(partitions: readonly Candidates[], emit: Emit): Work {
+  for (const { places } of partitions) for (const rows of places) for (const row of rows) yield emit(row, 1);
+}
+
 /** Keeps only the first row of each partition, as DISTINCT ON does. It adds no column. */
-export function firstRowOperator(
-  { partitionBy, order, closing }: OrderedOptions,
-  context: ChangeContext,
-): ChangeOperator {
-  const { store, emit } = context;
-  const buffered = new ChangeSet();
-  const prefixOf = groupPrefixFunction(store, partitionBy, closing);
-  return {
-    inputs: [bufferedInput(buffered, context)],
-    *flush() {
-      for (const group of yield* buffered.takeGroups(partitionBy, prefixOf)) {
-        const old = store.get(group.key);
-        let first = old ?? group.row;
-        for (const { row } of group.changes) if (row !== first && compareRows(row, first, order) < 0) first = row;
-        if (first !== old) {
-          store.put(group.key, first);
-          if (old !== undefined) emit(old, -1);
-          emit(first, 1);
-        }
-        yield;
+export class FirstRowOperator implements ChangeOperator {
+  readonly inputs: readonly Emit[];
+  readonly #options: OrderedOptions;
+  readonly #context: ChangeContext;
+  readonly #buffered = new ChangeSet();
+
+  constructor(options: OrderedOptions, context: ChangeContext) {
+    this.#options = options;
+    this.#context = context;
+    this.inputs = [bufferedInput(this.#buffered, context)];
+  }
+
+  *flush(): Work {
+    const { partitionBy, order, closing } = this.#options;
+    const { store, emit } = this.#context;
+    for (const group of yield* this.#buffered.takeGroups(
+      partitionBy,
+      groupPrefixFunction(store, partitionBy, closing),
+    )) {
+      const old = store.get(group.key);
+      let first = old ?? group.row;
+      for (const { row } of group.changes) if (row !== first && compareRows(row, first, order) < 0) first = row;
+      if (first !== old) {
+        store.put(group.key, first);
+        if (old !== undefined) emit(old, -1);
+        emit(first, 1);
       }
-    },
-    *expire(watermarkMs) {
-      if (closing !== undefined) yield* clearClosedGroups(store, watermarkMs);
-    },
-  };
+      yield;
+    }
+  }
+
+  *expire(watermarkMs: number): Work {
+    if (this.#options.closing !== undefined) yield* clearClosedGroups(this.#context.store, watermarkMs);
+  }
 }
 
 function bytesOf(row: Row): number {

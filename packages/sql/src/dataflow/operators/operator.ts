@@ -18,6 +18,14 @@ export type Evaluate = (row: Row, weight: number) => SqlValue;
 /** Long work yields, so that its results can be passed on and the event loop can run. */
 export type Work = Generator<void, void, undefined>;
 
+/**
+ * Does one step for each item. Operators that a SELECT creates must not have a generator function of their own: V8 gives
+ * each one a hidden class, which keeps all rows of the SELECT until the next full collection.
+ */
+export function* stepForEach<Item>(items: readonly Item[], work: (item: Item) => void): Work {
+  for (let at = 0; at < items.length; at++) yield work(items[at] as Item);
+}
+
 export interface ChangeOperator {
   /** One function for each input. */
   readonly inputs: readonly Emit[];

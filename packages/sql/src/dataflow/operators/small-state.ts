@@ -5,7 +5,7 @@
  */
 
 import type { Change } from "../../storage/change-set.ts";
-import { compareRows, keyOfColumns, type SortIndex } from "../../storage/sort-keys.ts";
+import { compareRows, mapKeyOfColumns, type SortIndex } from "../../storage/sort-keys.ts";
 import { newRow } from "../../values/new-row.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { estimateBytes } from "../../values/value-bytes.ts";
@@ -17,6 +17,8 @@ import { type ChangeOperator, concatRows, type Emit, type Work } from "./operato
 export type SmallOperator = (inputs: readonly (readonly Change[])[]) => Work | undefined;
 
 const smallBytesMax = 512 * 1024;
+/** A step passes several generators, which costs more than the work for one row. */
+const rowsPerStep = 8;
 
 export class SmallStateOperator implements ChangeOperator {
   readonly inputs: readonly Emit[];
@@ -90,69 +92,96 @@ interface JoinedRow {
   hasMatch: boolean;
 }
 
-/** A hash join. It is no full join. */
-export function smallJoin({ kind, sides, conditions }: JoinOptions, emit: Emit): SmallOperator {
-  const groups = new Map<string, readonly [JoinedRow[], JoinedRow[]]>();
-  const padding = newRow(sides[1].width);
+/** The rows of both sides that have one key. */
+type JoinedGroup = readonly [JoinedRow[], JoinedRow[]];
 
-  function emitLeft(row: Row, hasMatch: boolean, weight: number): void {
-    if (kind === "mark") emit(concatRows(row, [hasMatch]), weight);
-    else if (kind === "left" && !hasMatch) emit(concatRows(row, padding), weight);
+/** A hash join. It is no full join. */
+export function smallJoin(options: JoinOptions, emit: Emit): SmallOperator {
+  const join = new HashJoin(options, emit);
+  return (inputs) => join.add(inputs);
+}
+
+class HashJoin {
+  readonly #options: JoinOptions;
+  readonly #emit: Emit;
+  readonly #groups = new Map<string | number, JoinedGroup>();
+  readonly #padding: Row;
+
+  constructor(options: JoinOptions, emit: Emit) {
+    this.#options = options;
+    this.#emit = emit;
+    this.#padding = newRow(options.sides[1].width);
   }
 
-  function groupOf(row: Row, side: 0 | 1): readonly [JoinedRow[], JoinedRow[]] {
-    const { keys, required } = sides[side];
-    if (required.some((index) => row[index] === null)) return [[], []];
-    const key = keyOfColumns(row, keys);
-    let group = groups.get(key);
+  *add(inputs: readonly (readonly Change[])[]): Work {
+    // The right side comes first, so that a left row is not padded just before its match arrives.
+    for (const side of [1, 0] as const) {
+      const changes = inputs[side] as readonly Change[];
+      for (let at = 0; at < changes.length; at++) {
+        const own = { row: (changes[at] as Change).row, hasMatch: false };
+        const group = this.#groupOf(own.row, side);
+        const others = group[side === 0 ? 1 : 0];
+        for (let index = 0; index < others.length; index++) {
+          if (side === 0) this.#pair(own, others[index] as JoinedRow, false);
+          else this.#pair(others[index] as JoinedRow, own, true);
+          // The size of the input limits all but the further matches of a row.
+          if (index > 0) yield;
+        }
+        group[side].push(own);
+        if (side === 0) this.#emitLeft(own.row, own.hasMatch, 1);
+        if (at % rowsPerStep === 0) yield;
+      }
+    }
+  }
+
+  #pair(left: JoinedRow, right: JoinedRow, wasLeftEmitted: boolean): void {
+    const { kind, conditions } = this.#options;
+    const joined = concatRows(left.row, right.row);
+    for (const condition of conditions) if (condition(joined, 1) !== true) return;
+    if (kind !== "mark") this.#emit(joined, 1);
+    if (wasLeftEmitted && !left.hasMatch) {
+      this.#emitLeft(left.row, false, -1);
+      this.#emitLeft(left.row, true, 1);
+    }
+    left.hasMatch = true;
+  }
+
+  #emitLeft(row: Row, hasMatch: boolean, weight: number): void {
+    const { kind } = this.#options;
+    if (kind === "mark") this.#emit(concatRows(row, [hasMatch]), weight);
+    else if (kind === "left" && !hasMatch) this.#emit(concatRows(row, this.#padding), weight);
+  }
+
+  #groupOf(row: Row, side: 0 | 1): JoinedGroup {
+    const { keys, required } = this.#options.sides[side];
+    for (const index of required) if (row[index] === null) return [[], []];
+    const key = mapKeyOfColumns(row, keys);
+    let group = this.#groups.get(key);
     if (group === undefined) {
       group = [[], []];
-      groups.set(key, group);
+      this.#groups.set(key, group);
     }
     return group;
   }
-
-  return function* (inputs) {
-    // The right side comes first, so that a left row is not padded just before its match arrives.
-    for (const side of [1, 0] as const)
-      for (const { row } of inputs[side] ?? []) {
-        const [group, own] = [groupOf(row, side), { row, hasMatch: false }];
-        for (const other of group[side === 0 ? 1 : 0]) {
-          const [left, right] = side === 0 ? [own, other] : [other, own];
-          const joined = concatRows(left.row, right.row);
-          if (conditions.every((condition) => condition(joined, 1) === true)) {
-            if (kind !== "mark") emit(joined, 1);
-            if (side === 1 && !left.hasMatch) {
-              emitLeft(left.row, false, -1);
-              emitLeft(left.row, true, 1);
-            }
-            left.hasMatch = true;
-          }
-          yield;
-        }
-        group[side].push(own);
-        if (side === 0) emitLeft(row, own.hasMatch, 1);
-        yield;
-      }
-  };
 }
 
 /** The first rows of a single partition, which arrive at once. It appends their numbers, or else NULL. */
 export function smallTop(order: readonly SortIndex[], limit: number, isNumbered: boolean, emit: Emit): SmallOperator {
   let hasRun = false;
   const compare = (one: Change, other: Change): number => compareRows(one.row, other.row, order);
-
-  function* emitFirst(sorted: readonly Change[]): Work {
-    for (let at = 0; at < sorted.length && at + 1 <= limit; at++)
-      yield emit(concatRows((sorted[at] as Change).row, [isNumbered ? at + 1 : null]), 1);
-  }
-
   return ([changes = []]) => {
     if (hasRun) return undefined;
     hasRun = true;
     const sorted = changes.toSorted(compare);
     // The order ends with a unique key, so a tie is the same row on two paths.
     const hasTies = sorted.some((change, at) => at > 0 && compare(sorted[at - 1] as Change, change) === 0);
-    return hasTies ? undefined : emitFirst(sorted);
+    return hasTies ? undefined : emitNumbered(sorted.slice(0, Math.max(0, limit)), isNumbered, emit);
   };
+}
+
+function* emitNumbered(changes: readonly Change[], isNumbered: boolean, emit: Emit): Work {
+  for (let at = 0; at < changes.length; at++) {
+    emit(concatRows((changes[at] as Change).row, [isNumbered ? at + 1 : null]), 1);
+    if (at % rowsPerStep === 0) yield;
+  }
 }

@@ -6,7 +6,7 @@ import type { DataflowStep, ScanStep } from "../../dataflow/steps.ts";
 import type { Relation } from "../../postgresql/relations/relation.ts";
 import type { DataSource, ViewIndex } from "../../sources/source.ts";
 import type { StoreEntry } from "../../storage/operator-store.ts";
-import { keyOfColumns, orderedKeyOfColumns } from "../../storage/sort-keys.ts";
+import { mapKeyOfColumns, orderedKeyOfColumns } from "../../storage/sort-keys.ts";
 import type { Row } from "../../values/sql-value.ts";
 import type { RangeRequest } from "../../views/task/result-snapshot.ts";
 import type { Feed, LimitFeed, LookupFeed, RangeFeed } from "../access/feeds.ts";
@@ -34,7 +34,7 @@ interface Lookup {
   state: "undecided" | "by keys" | "scan is due" | "scanned";
   outerRows: number;
   /** Those that the outer input has emitted since they were last taken. */
-  readonly newKeys: Map<string, Row>;
+  readonly newKeys: Map<string | number, Row>;
 }
 
 /** A feed that gets this in place of keys reads all rows. */
@@ -200,7 +200,7 @@ export class FeedRunner {
     return (row) => {
       if (++lookup.outerRows > lookedUpRowsMax && lookup.state === "undecided") lookup.state = "scan is due";
       if ((lookup.state === "undecided" || lookup.state === "by keys") && required.every((at) => row[at] !== null))
-        lookup.newKeys.set(keyOfColumns(row, positions), pickColumns(row, positions));
+        lookup.newKeys.set(mapKeyOfColumns(row, positions), pickColumns(row, positions));
     };
   }
 

@@ -5,7 +5,7 @@ import type { ScanStep } from "../../dataflow/steps.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { Change } from "../../storage/change-set.ts";
 import { sortInSteps } from "../../storage/sort-in-steps.ts";
-import { compareRows, orderedKeyOfColumns } from "../../storage/sort-keys.ts";
+import { compareRows, orderedKeyOfColumns, type SortIndex } from "../../storage/sort-keys.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { FeedRunner, type StoreReader } from "./feed-runner.ts";
 import type { LocalQueryContext } from "./local-circuit.ts";
@@ -91,13 +91,15 @@ function* readFeeds(reads: PlannedReads, runner: FeedRunner, count: number | und
     if (isStreamed) yield local.takeResults();
   }
   if (isBuffered) yield* withEarlyResults(runner.flush(), reads, runner);
-  let results = local.takeResults();
-  function* sort(): Work {
-    results = yield* sortInSteps(results, ({ row, weight }) => ({ row, weight, key: orderedKeyOfColumns(row, order) }));
-  }
-  if (order.length > 0 && results.length > comparedMax) yield* local.run(sort());
+  const results = local.takeResults();
+  if (order.length > 0 && results.length > comparedMax) yield* local.run(sortByKeys(results, order));
   else if (order.length > 0) results.sort((one, other) => compareRows(one.row, other.row, order));
   yield results;
+}
+
+function* sortByKeys(changes: Change[], order: readonly SortIndex[]): Work {
+  const sorted = yield* sortInSteps(changes, (change) => ({ change, key: orderedKeyOfColumns(change.row, order) }));
+  for (const [at, { change }] of sorted.entries()) changes[at] = change;
 }
 
 function* withEarlyResults(work: Iterable<Wait>, { isStreamed }: PlannedReads, { local }: FeedRunner): Results {

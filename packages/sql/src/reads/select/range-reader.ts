@@ -1,7 +1,7 @@
 /** Reads the rows of one range feed: one range after the other, or merged in the feed's order. */
 
 import type { KeyRange } from "../../storage/key-ranges.ts";
-import { compareRows, keyOfColumns } from "../../storage/sort-keys.ts";
+import { compareRows, mapKeyOfColumns } from "../../storage/sort-keys.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { entryBytes } from "../../values/value-bytes.ts";
 import type { RangeRequest } from "../../views/task/result-snapshot.ts";
@@ -33,9 +33,9 @@ export class RangeReader {
   readonly #memory: MemoryAccount;
   readonly #usedKeys: readonly number[];
   /** No range is read twice. */
-  readonly #readKeys = new Set<string>();
+  readonly #readKeys = new Set<string | number>();
   /** The keys of the rows so far, if several paths can have a row. */
-  readonly #readRows: Set<string> | undefined;
+  readonly #readRows: Set<string | number> | undefined;
 
   constructor(feed: RangeFeed, store: StoreReader, memory: MemoryAccount) {
     this.#feed = feed;
@@ -76,7 +76,7 @@ export class RangeReader {
 
   #unreadKeys(keys: readonly Row[]): Row[] {
     return (this.#usedKeys.length === 0 ? [[]] : keys).filter((key) => {
-      const id = keyOfColumns(key, this.#usedKeys);
+      const id = mapKeyOfColumns(key, this.#usedKeys);
       return !this.#readKeys.has(id) && this.#readKeys.add(id);
     });
   }
@@ -100,10 +100,10 @@ export class RangeReader {
 
   #isNew(row: Row): boolean {
     if (this.#readRows === undefined) return true;
-    const key = keyOfColumns(row, this.#feed.rowKey);
+    const key = mapKeyOfColumns(row, this.#feed.rowKey);
     if (this.#readRows.has(key)) return false;
     this.#readRows.add(key);
-    this.#memory.add(entryBytes + key.length);
+    this.#memory.add(entryBytes + (typeof key === "string" ? key.length : 0));
     return true;
   }
 
