@@ -21,6 +21,9 @@ interface SentQuery extends Pick<AddedQuery, "id" | "digest" | "notice"> {
   stop?: () => void;
 }
 
+/** Most steps change few rows, and so many searches cost less than a Map of all rows. */
+const searchesMax = 8;
+
 export class EventStream {
   /** Whether an event had something that the client did not know when it added the queries. */
   protected hasSentNews = false;
@@ -140,15 +143,21 @@ export class EventStream {
 
 /** Returns the JSON of each `RowEdit`. */
 function editsOf(before: readonly string[], rows: readonly string[]): string[] {
-  const positions = new Map<string, number>();
-  for (let at = before.length - 1; at >= 0; at--) positions.set(before[at] as string, at);
+  let positions: Map<string, number> | undefined;
   const edits: string[] = [];
   for (let at = 0; at < rows.length; ) {
-    const from = positions.get(rows[at] as string);
+    if (edits.length === searchesMax) positions = firstPositionsOf(before);
+    const from = positions ? (positions.get(rows[at] as string) ?? -1) : before.indexOf(rows[at] as string);
     let count = 1;
-    while (from !== undefined && at + count < rows.length && rows[at + count] === before[from + count]) count++;
-    edits.push(from === undefined ? (rows[at] as string) : JSON.stringify({ from, count }));
+    while (from >= 0 && at + count < rows.length && rows[at + count] === before[from + count]) count++;
+    edits.push(from < 0 ? (rows[at] as string) : JSON.stringify({ from, count }));
     at += count;
   }
   return edits;
+}
+
+function firstPositionsOf(rows: readonly string[]): Map<string, number> {
+  const positions = new Map<string, number>();
+  for (let at = rows.length - 1; at >= 0; at--) positions.set(rows[at] as string, at);
+  return positions;
 }

@@ -39,6 +39,10 @@ test("a slow client gets one frame for many steps, with only the rows that it la
   assert.deepEqual(await nextRows(), [undefined], "it resumes without rows");
   for (let step = 3; step <= 200; step++) send(resultOf(step, [-step, ...ids.slice(0, 99)]));
   assert.deepEqual(await nextRows(), [[[-200], { from: 0, count: 99 }]]);
+  const moved = [...Array(20).keys()].map((at) => 2 * at);
+  send(resultOf(201, [...moved, -201, -200, 0, 1]));
+  const edits = [...moved.map((id) => ({ from: id + 1, count: 1 })), [-201], { from: 0, count: 3 }];
+  assert.deepEqual(await nextRows(), [edits], "it finds the rows also after many edits");
 });
 
 test("a query ignores a server that is behind, but not a view that was created again", () => {

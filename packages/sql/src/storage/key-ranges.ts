@@ -5,12 +5,13 @@ export type KeyRange = readonly [first: string, endExclusive: string];
 
 /** Returns ascending ranges that do not overlap. */
 export function mergeRanges(ranges: readonly KeyRange[]): KeyRange[] {
-  const merged: [string, string][] = [];
-  for (const [first, end] of ranges.toSorted((one, other) => compareKeys(one[0], other[0]))) {
-    const last = merged.at(-1);
-    if (first >= end) continue;
-    if (last === undefined || first > last[1]) merged.push([first, end]);
-    else if (end > last[1]) last[1] = end;
+  const merged: KeyRange[] = [];
+  let last: KeyRange | undefined;
+  for (const range of ranges.length < 2 ? ranges : ranges.toSorted((one, other) => compareKeys(one[0], other[0]))) {
+    if (range[0] >= range[1]) continue;
+    if (last === undefined || range[0] > last[1]) merged.push(range);
+    else if (range[1] > last[1]) merged[merged.length - 1] = [last[0], range[1]];
+    last = merged.at(-1);
   }
   return merged;
 }

@@ -2,52 +2,68 @@
  * The entries that a run has looked up by the keys of a join. Most steps touch one source of a query, and its next run
  * looks up nearly the same keys in the others. Each would cost a block of the store.
  */
-import { toBufferView } from "@samsa/values";
-import { decodeRowBytes } from "../formats/read-row.ts";
-import { encodeRowBytes } from "../formats/write-row.ts";
+import { ValueReader } from "../formats/read-row.ts";
+import { rowBytesVersion } from "../formats/row-bytes-form.ts";
+import type { KeyRange } from "../storage/key-ranges.ts";
+import { lowerBound } from "../storage/lsm/layer.ts";
 import type { StoreEntry } from "../storage/operator-store.ts";
-import { estimateBytes } from "../values/value-bytes.ts";
+import { compareKeys, rowText } from "../storage/sort-keys.ts";
+import { entryBytes } from "../values/value-bytes.ts";
 import type { RangeRequest } from "../views/task/result-snapshot.ts";
 
-type Lookup = readonly [first: string, end: string, entries: readonly StoreEntry[]];
+/** A run takes it over unchanged from the one before. */
+export interface Lookup {
+  readonly first: string;
+  readonly end: string;
+  /** The `rowText` of each batch of its entries. Objects would take five times the memory. */
+  readonly batches: string;
+}
+
 type Read = (request: RangeRequest) => Iterable<readonly StoreEntry[]>;
 
-/** As objects. Between two runs they are a text, which for narrow rows has about a fifth of that. */
-const keptBytesMax = 64 * 1024;
+const keptBytesMax = 16 * 1024;
 const batchLength = 500;
+const reader = new ValueReader(Buffer.alloc(1 + keptBytesMax, rowBytesVersion), true);
 
 export const isLookup = ({ ranges, count, isBackward }: RangeRequest): boolean =>
   ranges.length > 1 && count === undefined && !isBackward;
 
+export const bytesOfLookup = ({ first, end, batches }: Lookup): number =>
+  entryBytes + first.length + end.length + batches.length;
+
 /** Those of one run in one source. */
 export class KeptLookups {
-  /** By their first keys. */
-  readonly #earlier = new Map<string, Lookup>();
+  readonly #earlier: readonly Lookup[];
+  readonly #earlierFirsts: readonly string[];
   readonly #kept: Lookup[] = [];
   #bytes = 0;
+  #lastFoundAt = 0;
 
-  /** `earlier` is from `encode`. No key of its ranges may have changed since. */
-  constructor(earlier: string | undefined) {
-    const lookups = earlier === undefined ? [] : (decodeRowBytes(Buffer.from(earlier, "latin1")) as readonly Lookup[]);
-    for (const lookup of lookups) this.#earlier.set(lookup[0], lookup);
+  /** `earlier` is from `sorted`. No key of its ranges may have changed since. */
+  constructor(earlier: readonly Lookup[] = []) {
+    this.#earlier = earlier;
+    this.#earlierFirsts = earlier.map(({ first }) => first);
   }
 
   *read(request: RangeRequest, read: Read): Generator<readonly StoreEntry[], void, undefined> {
     const found: Lookup[] = [];
     let batch: StoreEntry[] = [];
-    for (const [at, range] of request.ranges.entries()) {
-      const [first, end] = range;
-      const known = this.#earlier.get(first);
-      const entries: StoreEntry[] = [];
-      this.#bytes += estimateBytes(range);
-      for (const part of known?.[1] === end ? [known[2]] : read({ ...request, ranges: [range] })) {
-        if (this.#bytes <= keptBytesMax) this.#bytes += estimateBytes(part);
-        if (this.#bytes <= keptBytesMax) entries.push(...part);
-        if (batch.push(...part) < batchLength) continue;
-        yield batch;
-        batch = [];
+    for (let at = 0; at < request.ranges.length; at++) {
+      const range = request.ranges[at] as KeyRange;
+      let lookup = this.#findEarlier(range);
+      if (lookup !== undefined) appendEntries(lookup, batch);
+      else {
+        let batches = "";
+        for (const part of read({ ...request, ranges: [range] })) {
+          if (this.#bytes + batches.length <= keptBytesMax) batches += rowText(part);
+          if (batch.push(...part) < batchLength) continue;
+          yield batch;
+          batch = [];
+        }
+        lookup = { first: range[0], end: range[1], batches };
       }
-      if (this.#bytes <= keptBytesMax) found.push([first, end, entries]);
+      this.#bytes += bytesOfLookup(lookup);
+      if (this.#bytes <= keptBytesMax) found.push(lookup);
       // Empty ranges take time too.
       if ((at + 1) % batchLength === 0) yield batch.splice(0);
     }
@@ -56,7 +72,18 @@ export class KeptLookups {
     this.#kept.push(...found);
   }
 
-  encode(): string | undefined {
-    return this.#kept.length === 0 ? undefined : toBufferView(encodeRowBytes(this.#kept)).toString("latin1");
+  sorted(): Lookup[] {
+    return this.#kept.toSorted((one, other) => compareKeys(one.first, other.first));
   }
+
+  #findEarlier(range: KeyRange): Lookup | undefined {
+    this.#lastFoundAt = lowerBound(this.#earlierFirsts, range[0], this.#lastFoundAt);
+    const lookup = this.#earlier[this.#lastFoundAt];
+    return lookup?.first === range[0] && lookup.end === range[1] ? lookup : undefined;
+  }
+}
+
+function appendEntries({ batches }: Lookup, entries: StoreEntry[]): void {
+  const end = batches === "" ? 0 : 1 + reader.bytes.latin1Write(batches, 1, batches.length);
+  for (reader.at = 1; reader.at < end; ) entries.push(...(reader.value() as readonly StoreEntry[]));
 }

@@ -34,8 +34,8 @@ export interface GroupMember extends PacedRun<GroupCut> {
   readonly forwardQuery: QueryForwarder | undefined;
   /** A step after its last run has changed one of its ranges. */
   touch(): void;
-  /** Called every second. */
-  reportProgress(): void;
+  /** Called every second, with the group's steps and their progress. */
+  reportProgress(steps: readonly ViewProgress[], progress: ResultProgress): void;
   fail(error: unknown): void;
 }
 
@@ -44,7 +44,7 @@ interface Reads {
   readonly steps: readonly ViewProgress[];
   readonly nodes: readonly (readonly RangeNode<GroupMember>[])[];
   /** Those of a view are removed when a step touches any of its ranges. */
-  readonly lookups: (string | undefined)[];
+  readonly lookups: ReadSet["lookups"][];
 }
 
 const groups = new WeakMap<TrackedView, Set<QueryGroup>>();
@@ -125,7 +125,7 @@ export class QueryGroup {
   }
 
   /** Returns what a member's last run has looked up in a view, if that is known to be the same at these steps. */
-  lookupsOf(member: GroupMember, steps: readonly ViewProgress[], at: number): string | undefined {
+  lookupsOf(member: GroupMember, steps: readonly ViewProgress[], at: number): ReadSet["lookups"] {
     const [reads, { cut }] = [this.#members.get(member), this];
     if (reads === undefined || cut === undefined) return undefined;
     return isAtOrAfter(steps, reads.steps) && !isBefore(cut.steps, steps, at) ? reads.lookups[at] : undefined;
@@ -219,7 +219,9 @@ export class QueryGroup {
       const isStuck = ({ isStopped, tail }: TrackedView): boolean => isStopped || tail.problem !== undefined;
       if (this.cut === undefined && this.views.some(isStuck))
         throw new Error(explainWait(this.views, this.#epochs, isStuck));
-      for (const member of this.#members.keys()) member.reportProgress();
+      if (this.cut === undefined) continue;
+      const [{ steps }, progress] = [this.cut, this.progressAt(this.cut.steps)];
+      for (const member of this.#members.keys()) member.reportProgress(steps, progress);
     }
   }
 }

@@ -9,7 +9,7 @@ import { type KeyRange, mergeRanges } from "../storage/key-ranges.ts";
 import type { StoreEntry } from "../storage/operator-store.ts";
 import { afterAllKeys } from "../storage/sort-keys.ts";
 import type { RangeRequest } from "../views/task/result-snapshot.ts";
-import { isLookup, KeptLookups } from "./kept-lookups.ts";
+import { isLookup, KeptLookups, type Lookup } from "./kept-lookups.ts";
 import type { RunMeter } from "./run-meter.ts";
 
 /** What a run has read of one view or table. */
@@ -18,8 +18,8 @@ export interface ReadSet {
   readonly ranges: readonly KeyRange[];
   /** The ids of the indexes among them. */
   readonly indexes: readonly number[];
-  /** The entries of some of the ranges, as `KeptLookups` encodes them. */
-  readonly lookups?: string | undefined;
+  /** The entries of some of the ranges. */
+  readonly lookups?: readonly Lookup[] | undefined;
 }
 
 type Batches = ReturnType<StoreReader["read"]>;
@@ -68,10 +68,10 @@ export class ReadRecorder {
   readonly sources: Map<string, SourceReads> = new Map();
   readonly reader: ScanReader;
   readonly #meter: RunMeter;
-  readonly #earlierLookupsOf: (source: DataSource) => string | undefined;
+  readonly #earlierLookupsOf: (source: DataSource) => ReadSet["lookups"];
 
   /** `earlierLookupsOf` returns those of the last run, if they are still valid at the steps of this one. */
-  constructor(read: ScanReader, meter: RunMeter, earlierLookupsOf: (source: DataSource) => string | undefined) {
+  constructor(read: ScanReader, meter: RunMeter, earlierLookupsOf: (source: DataSource) => ReadSet["lookups"]) {
     this.#meter = meter;
     this.#earlierLookupsOf = earlierLookupsOf;
     const readsOf = (source: DataSource): SourceReads => {
@@ -98,11 +98,13 @@ export class ReadRecorder {
 
   readSetOf(name: string, { withLookups = false } = {}): ReadSet {
     const { reads = [], lookups } = this.sources.get(name) ?? {};
-    return {
-      lookups: withLookups ? lookups?.encode() : undefined,
-      ranges: mergeRanges(reads.flatMap(rangesOf)),
-      indexes: [...new Set(reads.flatMap(({ request }) => request.index ?? []))],
-    };
+    const [ranges, indexes]: [KeyRange[], number[]] = [[], []];
+    for (const read of reads) {
+      const { index } = read.request;
+      for (const range of rangesOf(read)) ranges.push(range);
+      if (index !== undefined && !indexes.includes(index)) indexes.push(index);
+    }
+    return { lookups: withLookups ? lookups?.sorted() : undefined, ranges: mergeRanges(ranges), indexes };
   }
 
   /** Another server gets all ranges in one request, and only a store on this one is synchronous. */

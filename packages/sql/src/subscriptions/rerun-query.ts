@@ -9,7 +9,7 @@ import type { ViewProgress } from "@samsa/client/internals";
 import type { Clock } from "@samsa/env";
 import type { TrackedView } from "../epochs/tracked-view.ts";
 import { withoutFrontier } from "../live/frontier.ts";
-import { haveSameItems, LiveError, type LiveResult } from "../live/protocol.ts";
+import { haveSameItems, LiveError, type LiveResult, type ResultProgress } from "../live/protocol.ts";
 import { adviseIndexes } from "../reads/access/index-advice.ts";
 import type { QueryForwarder } from "../reads/pull/forward-query.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
@@ -17,6 +17,7 @@ import type { PlannedStandardSelect } from "../reads/select/plan-select.ts";
 import { pullBatches } from "../reads/select/pull.ts";
 import { withScanReader } from "../reads/select/scan-rows.ts";
 import { entryBytes } from "../values/value-bytes.ts";
+import { bytesOfLookup } from "./kept-lookups.ts";
 import { type GroupCut, type GroupMember, isAtOrAfter, QueryGroup } from "./query-group.ts";
 import { ReadLimitExceeded, ReadRecorder, type ReadSet } from "./read-set.ts";
 import { readLimitRefusal, runMsMax, runTimeRefusal } from "./refusals.ts";
@@ -102,15 +103,14 @@ export class RerunQuery implements GroupMember {
     if (this.#state === "current" || this.#state === "due") this.#becomeDue("touched");
   }
 
-  reportProgress(): void {
-    const [last, { cut }] = [this.#last, this.#group];
-    if (last === undefined || cut === undefined) return;
+  reportProgress(steps: readonly ViewProgress[], progress: ResultProgress): void {
+    const last = this.#last;
+    if (last === undefined) return;
     if (this.#state !== "current") {
       const isStale = this.#clock.monotonicMs() - this.#dueSinceMs > staleAfterMs;
       this.#publish({ ...last.result, warning: isStale ? "view-stale" : undefined });
     } else if (this.#plan.usesClock) this.#becomeDue("clock");
-    else if (isAtOrAfter(cut.steps, last.steps))
-      this.#publish({ ...last.result, ...this.#group.progressAt(cut.steps) });
+    else if (isAtOrAfter(steps, last.steps)) this.#publish({ ...last.result, ...progress });
   }
 
   fail(error: unknown): void {
@@ -224,7 +224,8 @@ export class RerunQuery implements GroupMember {
     );
     this.#memory = queryMemory.openAccount();
     this.#memory.add(rows.reduce((sum, row) => sum + bytesOfRow(row), 0));
-    for (const { ranges, lookups = "" } of sets) this.#memory.add(rangeBytes * ranges.length + lookups.length);
+    for (const { ranges, lookups = [] } of sets)
+      this.#memory.add(lookups.reduce((sum, each) => sum + bytesOfLookup(each), rangeBytes * ranges.length));
     const isTouched = group.watch(this, sets, steps, cut);
     const progress = group.progressAt(steps);
     // A step can arrive before its epoch does.

@@ -104,10 +104,10 @@ class Subscriber<Item extends SqlValue> implements FeedSubscriber {
       if (this.#state !== loading) return;
       this.#state = { name: "following", loadedStep: step.step };
       this.#window.load(rows);
-      this.publish(step);
+      this.publish(step, feed.completeMsOf(step));
       for (const [key, row] of loading.changes) if (this.#state.name === "following") this.#window.set(key, row);
       feed.router.loading.delete(this);
-      feed.requestPublish(this);
+      feed.requestPublish([this]);
     } catch (error) {
       this.fail(error);
     } finally {
@@ -130,7 +130,7 @@ class Subscriber<Item extends SqlValue> implements FeedSubscriber {
     }
   }
 
-  publish(progress: ViewProgress): void {
+  publish(progress: ViewProgress, completeMs: number): void {
     const { topicId: view, step } = progress;
     if (this.#state.name !== "following" || step < this.#state.loadedStep) return;
     const { offset } = this.#plan;
@@ -152,7 +152,7 @@ class Subscriber<Item extends SqlValue> implements FeedSubscriber {
       const epochs: EpochRange = [progress.epoch, progress.epoch];
       // After a slow load, the changes of later steps are not applied yet.
       const frontier = step >= (feed.step?.step ?? 0) ? feed.frontier : undefined;
-      this.#listener.publish(this.#items, { view, step, completeMs: feed.completeMsOf(progress), epochs, frontier });
+      this.#listener.publish(this.#items, { view, step, completeMs, epochs, frontier });
     }
   }
 

@@ -20,7 +20,7 @@ export interface FeedSubscriber {
   /** `row` is null for a deletion. */
   take(key: string, row: Row | null): void;
   /** It has taken all changes up to this step, and no later one. */
-  publish(step: ViewProgress): void;
+  publish(step: ViewProgress, completeMs: number): void;
   fail(error: unknown): void;
 }
 
@@ -82,9 +82,13 @@ export class ViewFeed {
   }
 
   /** Publishes now, or after the step that is being read. */
-  requestPublish(subscriber: FeedSubscriber): void {
-    if (this.#due !== undefined) this.#due.add(subscriber);
-    else if (this.step !== undefined) subscriber.publish(this.step);
+  requestPublish(subscribers: Iterable<FeedSubscriber>): void {
+    const { step } = this;
+    if (this.#due !== undefined) for (const subscriber of subscribers) this.#due.add(subscriber);
+    else if (step !== undefined) {
+      const completeMs = this.completeMsOf(step);
+      for (const subscriber of subscribers) subscriber.publish(step, completeMs);
+    }
   }
 
   completeMsOf(step: ViewProgress): number {
@@ -131,7 +135,7 @@ export class ViewFeed {
       this.requireCurrent();
       if (this.step === undefined && (running.failure || running.query.isPaused || tail.problem))
         throw new Error(explainWait([this.#view], this.#epochs, ({ steps }) => steps.length === 0));
-      for (const subscriber of this.#subscribers) this.requestPublish(subscriber);
+      this.requestPublish(this.#subscribers);
     }
   }
 
@@ -187,7 +191,7 @@ export class ViewFeed {
         this.requireCurrent();
         this.step = step;
         this.#due = undefined;
-        for (const subscriber of due) subscriber.publish(step);
+        this.requestPublish(due);
       }
     } finally {
       records.close();

@@ -25,9 +25,10 @@ const keysByNull: Readonly<Record<"first" | "others" | "last", KeyRange>> = {
 
 /** A key of a join without values stands for all keys. */
 export function rangesOf(path: AccessPath, alternatives: Alternatives, keys: readonly Row[]): KeyRange[] {
-  return mergeRanges(
-    keys.flatMap((key) => fitting(path, alternatives, key).map((bounds) => keyRangeOf(path, bounds, key))),
-  );
+  const ranges: KeyRange[] = [];
+  for (const key of keys)
+    for (const bounds of alternatives) if (fits(path, bounds, key)) ranges.push(keyRangeOf(path, bounds, key));
+  return mergeRanges(ranges);
 }
 
 /** The rows of each of these ranges are in the path's order. Undefined if a list was too long for the bounds. */
@@ -39,8 +40,9 @@ export function orderedRangesOf(
   const { fixedColumns = 0, splitsNulls = false } = path.merge ?? {};
   const byPrefix = new Map<string, KeyRange[]>();
   for (const key of keys)
-    for (const bounds of fitting(path, alternatives, key)) {
-      const [prefix, length] = prefixOf(path, bounds, key, fixedColumns);
+    for (const bounds of alternatives) {
+      if (!fits(path, bounds, key)) continue;
+      const { prefix, length } = prefixOf(path, bounds, key, fixedColumns);
       if (length < fixedColumns) return undefined;
       const ranges = byPrefix.get(prefix) ?? [];
       byPrefix.set(prefix, ranges);
@@ -56,13 +58,14 @@ export function orderedRangesOf(
     .sort((one, other) => compareKeys(one[0], other[0]));
 }
 
-/** Leaves out the alternatives that need another value than the join's key has. */
-function fitting({ columns }: AccessPath, alternatives: Alternatives, joinKey: Row): Alternatives {
-  const fits = ({ column, operator, value }: Bound): boolean => {
+/** False for an alternative that needs another value than the join's key has. */
+function fits({ columns }: AccessPath, bounds: readonly Bound[], joinKey: Row): boolean {
+  if (joinKey.length === 0) return true;
+  for (const { column, operator, value } of bounds) {
     const given = operator === "=" ? joinKey[columns.find((each) => each.column === column)?.key ?? -1] : undefined;
-    return given === undefined || sortKey(given) === sortKey(value);
-  };
-  return joinKey.length === 0 ? alternatives : alternatives.filter((bounds) => bounds.every(fits));
+    if (given !== undefined && sortKey(given) !== sortKey(value)) return false;
+  }
+  return true;
 }
 
 function intersection([first, end]: KeyRange, prefix: string, part: KeyRange): KeyRange[] {
@@ -77,7 +80,7 @@ function prefixOf(
   bounds: readonly Bound[],
   joinKey: Row,
   lengthMax: number,
-): readonly [string, number] {
+): { readonly prefix: string; readonly length: number } {
   let prefix = index === undefined ? rowsPrefix : indexPrefix(index.id);
   let length = 0;
   for (const each of columns) {
@@ -89,12 +92,12 @@ function prefixOf(
     prefix += orderedKey(value, each);
     length++;
   }
-  return [prefix, length];
+  return { prefix, length };
 }
 
 /** Returns the range of one alternative, for one key of a join. */
 function keyRangeOf(path: AccessPath, bounds: readonly Bound[], joinKey: Row): KeyRange {
-  const [prefix, length] = prefixOf(path, bounds, joinKey, path.columns.length);
+  const { prefix, length } = prefixOf(path, bounds, joinKey, path.columns.length);
   const next = path.columns[length];
   const own = next === undefined || next.key >= 0 ? [] : bounds.filter(({ column }) => column === next.column);
   return next === undefined || own.length === 0 ? [prefix, prefix + afterAllKeys] : rangeWithin(prefix, own, next);

@@ -218,13 +218,14 @@ export class LiveQueries implements LiveSource {
     for (let failures = 1; !signal.aborted; failures++)
       try {
         const planned = await this.#planInTurn(query, options);
+        const findWarning = this.#warningFinderOf(planned.sources);
         let last: LiveResult | undefined;
         const ends = planned.plan.plainViews.map((view) => this.#parts.state.endOf(view));
         const own = ends.length === 0 ? options : { ...options, signal: AbortSignal.any([signal, ...ends]) };
         await this.#follow(query, planned, own, {
           publish: (result) => {
             failures = 0;
-            last = { ...result, warning: this.#warningOf(planned.sources) ?? result.warning };
+            last = { ...result, warning: findWarning() ?? result.warning };
             listener(last);
           },
           hold: () => {
@@ -338,8 +339,10 @@ export class LiveQueries implements LiveSource {
     };
   }
 
-  #warningOf(sources: readonly DataSource[]): ViewWarning | undefined {
-    return this.#check(`warning ${sources.map(({ name }) => name)}`, () => findViewWarning(sources, this.#parts.state));
+  #warningFinderOf(sources: readonly DataSource[]): () => ViewWarning | undefined {
+    const key = `warning ${sources.map(({ name }) => name)}`;
+    const find = (): ViewWarning | undefined => findViewWarning(sources, this.#parts.state);
+    return () => this.#check(key, find);
   }
 
   #check<Result>(key: string, run: () => Result): Result {
