@@ -5,20 +5,10 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connectLive, connectSql, createLiveHandler, type LiveQuery, type SqlClient } from "@samsa/sql/live";
-import {
-  endReport,
-  execute,
-  memoryOf,
-  type Postgres,
-  print,
-  report,
-  startPipeline,
-  timeoutMs,
-} from "./live-pipeline.ts";
-import { percentile } from "./report.ts";
+import { type LiveSize, reportChanges, reportMemory } from "./live-measures.ts";
+import { endReport, execute, print, startPipeline, timeoutMs } from "./live-pipeline.ts";
 import { post, retry } from "./requests.ts";
 
-type Size = typeof sizes.full;
 /** `modified` is the number of the commit that has last changed it. */
 type Issue = { readonly modified: number };
 
@@ -27,8 +17,7 @@ const sizes = {
   full: { rows: 1_000_000, subscribers: 2000, changesPerSecond: 200, warmUpSeconds: 10, seconds: 30 },
   short: { rows: 40_000, subscribers: 200, changesPerSecond: 50, warmUpSeconds: 3, seconds: 5 },
 };
-const needed = { p99Ms: 300, subscriberKb: 50 };
-const [projectsPerPerson, pageLength, changesPerCommit] = [2, 50, 2];
+const [projectsPerPerson, pageLength] = [2, 50];
 const tables = ["members", "issues", "comments"];
 
 const issuesOf = (db: SqlClient, person: number): LiveQuery<Issue> => db.live<Issue>`
@@ -45,17 +34,17 @@ export async function runLiveJoinsBench(isShort: boolean): Promise<void> {
   const db = stack.adopt(connectSql({ url: `http://127.0.0.1:${sqlPort}` }), (client) => client.close());
   for (let person = 0; person < 100; person++) await issuesOf(db, person).read();
 
-  const bytesBefore = await memoryOf(server);
-  const startMs = performance.now();
-  const queries = await openPages(stack, db, size);
-  print(`the first rows: ${Math.round(performance.now() - startMs)} ms`);
-  const subscriberKb = ((await memoryOf(server)) - bytesBefore) / 1000 / queries.length;
-  report("the server's memory for a subscriber", subscriberKb, needed.subscriberKb, "KB");
-
+  const queries = await reportMemory(server, () => openPages(stack, db, size));
   const before = await fetchCosts(sqlPort);
-  const latencies = await measureChanges(shop, queries, size);
-  const median = percentile(latencies, 0.5);
-  report(`from a commit to the page: median ${median} ms, p99`, percentile(latencies, 0.99), needed.p99Ms, "ms");
+  // The prime spreads the changes over the people, and no issue changes twice.
+  const idOf = (change: number): number => (change * 7919) % (size.rows / 2);
+  await reportChanges(server, queries, size, {
+    perCommit: 2,
+    commit: (version, changes) =>
+      shop.unsafe(`UPDATE issues SET modified = ${version} WHERE id IN (${changes.map(idOf)})`),
+    versionOf: ({ modified }) => modified,
+    p99MsMax: 300,
+  });
   const after = await fetchCosts(sqlPort);
   const runs = after.runs - before.runs;
   const runMs = (after.runs * after.runMs - before.runs * before.runMs) / runs;
@@ -64,7 +53,7 @@ export async function runLiveJoinsBench(isShort: boolean): Promise<void> {
 }
 
 /** The issue `id` is in a project of the person `id % subscribers`. */
-function createTables({ rows, subscribers }: Size): string {
+function createTables({ rows, subscribers }: LiveSize): string {
   const [issues, projects] = [rows / 2, subscribers * projectsPerPerson];
   return `CREATE TABLE members (person int, project int, PRIMARY KEY (person, project));
     CREATE TABLE issues (id int PRIMARY KEY, project int, modified int, title text);
@@ -86,7 +75,8 @@ async function storeTables(port: number): Promise<void> {
 }
 
 /** Each page has its own connection to the handler, which runs in this process. */
-async function openPages(stack: AsyncDisposableStack, db: SqlClient, size: Size): Promise<LiveQuery<Issue>[]> {
+async function openPages(stack: AsyncDisposableStack, db: SqlClient, size: LiveSize): Promise<LiveQuery<Issue>[]> {
+  const startMs = performance.now();
   const handler = createLiveHandler({
     authenticate: ({ headers }) => headers.get("cookie"),
     queries: { issues: (person) => issuesOf(db, Number(person)) },
@@ -103,40 +93,16 @@ async function openPages(stack: AsyncDisposableStack, db: SqlClient, size: Size)
     return stack.adopt(page, (each) => each.close()).query("issues");
   });
   for (const query of queries) query.subscribe(() => {});
-  const endMs = performance.now() + timeoutMs;
   for (; queries.some(({ getSnapshot }) => getSnapshot().status !== "live"); await sleep(100))
-    assert(performance.now() < endMs && queries.every(({ getSnapshot }) => getSnapshot().status !== "failed"));
+    assert(
+      performance.now() < startMs + timeoutMs && queries.every(({ getSnapshot }) => getSnapshot().status !== "failed"),
+    );
   assert(queries.every(({ getSnapshot }) => getSnapshot().rows.length === pageLength));
+  print(`the first rows: ${Math.round(performance.now() - startMs)} ms`);
   return queries;
 }
 
 async function fetchCosts(port: number): Promise<{ runs: number; runMs: number; rowsRead: number }> {
   const response = await fetch(`http://127.0.0.1:${port}/samsa/live/statements`);
   return ((await response.json()) as [{ runs: number; runMs: number; rowsRead: number }])[0];
-}
-
-/** Each change moves an issue to the top of one page, so each causes a run. Its latency counts from when its commit was due. */
-async function measureChanges(shop: Postgres, queries: readonly LiveQuery<Issue>[], size: Size): Promise<number[]> {
-  const commitsPerSecond = size.changesPerSecond / changesPerCommit;
-  const [warmUp, measured] = [size.warmUpSeconds * commitsPerSecond, size.seconds * commitsPerSecond];
-  const latencies: number[] = [];
-  for (const query of queries) {
-    let seen = warmUp;
-    query.subscribe((rows) => {
-      for (const { modified } of rows) if (modified > seen) latencies.push(performance.now() - dueMs(modified));
-      seen = Math.max(seen, rows[0]?.modified ?? 0);
-    });
-  }
-  const startMs = performance.now();
-  const dueMs = (commit: number): number => startMs + (1000 * commit) / commitsPerSecond;
-  // The prime spreads the changes over the people, and no issue changes twice.
-  const idOf = (change: number): number => (change * 7919) % (size.rows / 2);
-  for (let commit = 1; commit <= warmUp + measured; commit++) {
-    if (dueMs(commit) > performance.now()) await sleep(Math.max(1, dueMs(commit) - performance.now()));
-    const ids = Array.from({ length: changesPerCommit }, (_, index) => idOf(commit * changesPerCommit + index));
-    await shop.unsafe(`UPDATE issues SET modified = ${commit} WHERE id IN (${ids})`);
-  }
-  for (; latencies.length < measured * changesPerCommit; await sleep(100))
-    assert(performance.now() < startMs + timeoutMs, `Only ${latencies.length} changes have arrived.`);
-  return latencies.sort((a, b) => a - b);
 }

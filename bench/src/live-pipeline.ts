@@ -10,7 +10,7 @@ import { PostgresServer } from "@samsa/interop-tests/postgres-server";
 import { freePorts, removeSetup, samsaCommand, setUpNode, startBroker } from "@samsa/interop-tests/targets";
 import { post, retry } from "./requests.ts";
 
-export type Postgres = ReturnType<PostgresServer["connect"]>;
+type Postgres = ReturnType<PostgresServer["connect"]>;
 
 interface Pipeline {
   readonly shop: Postgres;

@@ -2,21 +2,11 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connectSql, type LiveQuery, type SqlClient } from "@samsa/sql/live";
-import {
-  endReport,
-  execute,
-  memoryOf,
-  type Postgres,
-  print,
-  report,
-  startPipeline,
-  stop,
-  timeoutMs,
-} from "./live-pipeline.ts";
+import { reportChanges, reportMemory } from "./live-measures.ts";
+import { endReport, execute, print, startPipeline, stop, timeoutMs } from "./live-pipeline.ts";
 import { percentile } from "./report.ts";
 import { post, retry } from "./requests.ts";
 
-type Size = typeof sizes.full;
 /** `version` is the number of the commit that has last changed it. */
 type Order = { readonly version: number };
 
@@ -24,8 +14,7 @@ const sizes = {
   full: { rows: 1_000_000, subscribers: 5000, changesPerSecond: 1000, warmUpSeconds: 10, seconds: 30 },
   short: { rows: 12_500, subscribers: 500, changesPerSecond: 100, warmUpSeconds: 2, seconds: 3 },
 };
-const needed = { p99Ms: 500, subscriberKb: 50 };
-const [ordersPerCustomer, changesPerCommit] = [25, 10];
+const ordersPerCustomer = 25;
 
 export async function runLiveBench(isShort: boolean): Promise<void> {
   const size = isShort ? sizes.short : sizes.full;
@@ -44,23 +33,21 @@ export async function runLiveBench(isShort: boolean): Promise<void> {
   );
   for (const query of queries.slice(0, 100)) await query.read();
 
-  const bytesBefore = await memoryOf(server);
-  for (const query of queries) query.subscribe(() => {});
-  await reportLoading("the first rows", queries, db);
-  report(
-    "the server's memory for a subscriber",
-    ((await memoryOf(server)) - bytesBefore) / 1000 / queries.length,
-    needed.subscriberKb,
-    "KB",
-  );
-
-  const latencies = await measureChanges(shop, queries, size);
-  report(
-    `from a commit to the subscriber: median ${percentile(latencies, 0.5)} ms, p99`,
-    percentile(latencies, 0.99),
-    needed.p99Ms,
-    "ms",
-  );
+  await reportMemory(server, async () => {
+    for (const query of queries) query.subscribe(() => {});
+    await reportLoading("the first rows", queries, db);
+    return queries;
+  });
+  // The prime spreads the changes of a commit over the customers.
+  const idOf = (change: number): number =>
+    ((change * 7919) % queries.length) * ordersPerCustomer + Math.floor(change / queries.length);
+  await reportChanges(server, queries, size, {
+    perCommit: 10,
+    commit: (version, changes) =>
+      shop.unsafe(`UPDATE orders SET version = ${version} WHERE id IN (${changes.map(idOf)})`),
+    versionOf: ({ version }) => version,
+    p99MsMax: 500,
+  });
 
   await stop(server);
   await shop.unsafe(`DELETE FROM orders WHERE customer < ${size.subscribers} AND id % ${ordersPerCustomer} = 0`);
@@ -100,31 +87,4 @@ async function reportLoading(name: string, queries: readonly LiveQuery<Order>[],
   lookups.sort((a, b) => a - b);
   const beside = `${lookups.length} lookups meanwhile: median ${percentile(lookups, 0.5)} ms, p99 ${percentile(lookups, 0.99)} ms`;
   print(`${name}: ${Math.round(performance.now() - startMs)} ms; ${beside}`);
-}
-
-/** Each change moves a row to the top of one subscriber. Its latency counts from when its commit was due. */
-async function measureChanges(shop: Postgres, queries: readonly LiveQuery<Order>[], size: Size): Promise<number[]> {
-  const commitsPerSecond = size.changesPerSecond / changesPerCommit;
-  const [warmUp, measured] = [size.warmUpSeconds * commitsPerSecond, size.seconds * commitsPerSecond];
-  const latencies: number[] = [];
-  for (const query of queries) {
-    let seen = warmUp;
-    query.subscribe((rows) => {
-      for (const { version } of rows) if (version > seen) latencies.push(performance.now() - dueMs(version));
-      seen = Math.max(seen, rows[0]?.version ?? 0);
-    });
-  }
-  const startMs = performance.now();
-  const dueMs = (version: number): number => startMs + (1000 * version) / commitsPerSecond;
-  // The prime spreads the changes of a commit over the customers.
-  const idOf = (change: number): number =>
-    ((change * 7919) % queries.length) * ordersPerCustomer + Math.floor(change / queries.length);
-  for (let version = 1; version <= warmUp + measured; version++) {
-    if (dueMs(version) > performance.now()) await sleep(Math.max(1, dueMs(version) - performance.now()));
-    const ids = Array.from({ length: changesPerCommit }, (_, index) => idOf(version * changesPerCommit + index));
-    await shop.unsafe(`UPDATE orders SET version = ${version} WHERE id IN (${ids})`);
-  }
-  for (; latencies.length < measured * changesPerCommit; await sleep(100))
-    assert(performance.now() < startMs + timeoutMs, `Only ${latencies.length} changes have arrived.`);
-  return latencies.sort((a, b) => a - b);
 }
