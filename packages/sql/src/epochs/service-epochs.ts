@@ -150,8 +150,13 @@ export class ServiceEpochs {
   /** Returns the steps of the newest epoch that all views have published. */
   commonSteps(views: readonly TrackedView[]): readonly ViewProgress[] | undefined {
     if (views.some(({ steps }) => steps.length === 0)) return undefined;
-    if (views.length <= 1) return views.flatMap(({ steps }) => steps.slice(-1));
-    for (const epoch of this.log.recent.toReversed()) {
+    const lastSteps = views.map(({ steps }) => steps.at(-1) as ViewProgress);
+    if (views.length <= 1) return lastSteps;
+    const { recent } = this.log;
+    for (let at = recent.length - 1; at >= 0; at--) {
+      const epoch = recent[at] as Epoch;
+      // The earlier steps of a view that has not reached the epoch need no search.
+      if (lastSteps.some((last) => last.epoch < epoch.number && !fitsEpoch(last, epoch))) continue;
       const steps = stepsAt(epoch, views);
       if (steps !== undefined) return steps;
     }

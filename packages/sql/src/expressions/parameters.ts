@@ -31,7 +31,7 @@ export class QueryParameters {
   bind(values: Row): boolean {
     for (const [index, value] of this.#planned) if ((values[index] ?? null) !== value) return false;
     this.#values = values;
-    this.#ofRun.clear();
+    if (this.#ofRun.size > 0) this.#ofRun.clear();
     return true;
   }
 

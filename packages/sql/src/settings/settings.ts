@@ -61,6 +61,8 @@ const formerNames: ReadonlyMap<string, string> = new Map([
   ["ksql.persistence.wrap.single.value", "ksql.persistence.wrap.single.values"],
 ]);
 
+const renamed: ReadonlySet<string> = new Set(formerNames.values());
+
 export function normalizeSettingName(name: string): string {
   const known = name.trim().replace(prefix, "");
   return formerNames.get(known) ?? known;
@@ -97,7 +99,10 @@ export function settingValueError(name: string, value: string): string | undefin
 
 /** The value of the session, or else the default. */
 export function settingValueOf(properties: ReadonlyMap<string, string>, name: string): string | undefined {
-  for (const [key, value] of properties) if (normalizeSettingName(key) === name) return value.trim().toLowerCase();
+  // Each read asks, and a driver sets many properties.
+  for (const [key, value] of properties)
+    if ((key.includes(name) || renamed.has(name)) && normalizeSettingName(key) === name)
+      return value.trim().toLowerCase();
   return sessionSettings.get(name)?.default;
 }
 

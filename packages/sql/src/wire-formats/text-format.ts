@@ -15,6 +15,8 @@ import { isDriverArray } from "../values/type-oids.ts";
 export interface ValueFormat {
   /** A string stands for its UTF-8. */
   readonly encode: (value: SqlValue) => string | Uint8Array;
+  /** Set if `encode` returns the decimal digits of a number, which a caller can write without a string. */
+  readonly isInteger?: boolean;
   /** Throws for invalid bytes. The result does not refer to them. `zone` applies to a time without one; UTC by default. */
   readonly decode: (bytes: Buffer, zone?: string) => SqlValue;
 }
@@ -27,6 +29,7 @@ export function textFormatOf(given: SqlType): ValueFormat {
   );
   return {
     encode: encoderOf(type),
+    isInteger: type.kind === "INT" || type.kind === "BIGINT",
     decode(bytes, zone) {
       const parse = parserIn(zone ?? "");
       if (parse === undefined) throw new Error(`A parameter cannot have the type ${formatPostgresqlType(type)}.`);

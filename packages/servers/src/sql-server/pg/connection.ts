@@ -211,7 +211,8 @@ export class Connection {
     message.end();
     const values = statement.decodeParameters(encoded, parameterCodes, timeZoneOf(this.#session.properties));
     // postgres.js prepares an outdated statement again only if its Bind fails.
-    await statement.prepared.revalidate?.(values);
+    const revalidating = statement.prepared.revalidate?.(values);
+    if (revalidating !== undefined) await revalidating;
     this.#portals.add(name, new Portal(statement, values, resultCodes, message.sizeBytes));
     this.#channel.output.begin(responseTypes.bindComplete).end();
   }
@@ -250,7 +251,8 @@ export class Connection {
     this.#source = portal.statement.source;
     this.#running = portal;
     try {
-      await this.#session.beforeStatement(portal.statement.verb, isLastOfBatch);
+      const beginning = this.#session.beforeStatement(portal.statement.verb, isLastOfBatch);
+      if (beginning !== undefined) await beginning;
       const tag = await portal.execute(this.#channel, rowsMax, this.#onChange);
       if (tag === "DISCARD ALL") this.#statements.clear();
       if (tag === undefined) output.begin(responseTypes.portalSuspended).end();

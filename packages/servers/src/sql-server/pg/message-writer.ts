@@ -84,6 +84,18 @@ export class MessageWriter {
     return this;
   }
 
+  /** Like `value` for the text of an integer. */
+  digits(integer: number): this {
+    if (!(integer >= 0 && integer === (integer | 0))) return this.value(String(integer));
+    let length = 1;
+    for (let power = 10; power <= integer; power *= 10) length++;
+    this.int32(length).#reserve(length);
+    for (let at = this.#at + length - 1, rest = integer; at >= this.#at; at--, rest = (rest / 10) | 0)
+      this.#bytes[at] = 0x30 + (rest % 10);
+    this.#at += length;
+    return this;
+  }
+
   /** Without a length or a zero at the end. */
   data(value: string | Uint8Array): this {
     if (typeof value === "string") this.#text(value);

@@ -112,7 +112,9 @@ export class Portal {
       output.begin(responseTypes.dataRow).int16(formats.length);
       for (let index = 0; index < formats.length; index++) {
         const value = row[index] ?? null;
-        output.value(value === null ? null : (formats[index] as ValueFormat).encode(value));
+        const format = formats[index] as ValueFormat;
+        if (format.isInteger && typeof value === "number") output.digits(value);
+        else output.value(value === null ? null : format.encode(value));
       }
       output.end();
     }

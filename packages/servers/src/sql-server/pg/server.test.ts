@@ -35,6 +35,16 @@ suite("the PostgreSQL port", () => {
     assert.equal(await client.send(message("Q", Buffer.of(0xfc, 0))), "E:22021 Z:I");
   });
 
+  test("integers have all their digits at each power of ten and beyond 32 bits", async () => {
+    using client = await RawPgClient.open(port);
+    const powers = Array.from({ length: 19 }, (_, exponent) => 10n ** BigInt(exponent));
+    const integers = [...powers, 2n ** 31n, 2n ** 32n].flatMap((each) => [each - 1n, each, -each]);
+    assert.equal(
+      await client.send(query(`SELECT unnest(ARRAY[${integers}]::bigint[])`)),
+      `T D:${integers.join(" D:")} C:SELECT ${integers.length} Z:I`,
+    );
+  });
+
   test("after an error, a pipeline is skipped up to its Sync", async () => {
     using client = await RawPgClient.open(port);
     const runs = ["1", Buffer.of(0, 0, 0, 2), "x", "4"].flatMap((value) => [bind("", "s", value), execute()]);

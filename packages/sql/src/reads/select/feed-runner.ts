@@ -6,7 +6,7 @@ import type { DataflowStep, ScanStep } from "../../dataflow/steps.ts";
 import type { Relation } from "../../postgresql/relations/relation.ts";
 import type { DataSource, ViewIndex } from "../../sources/source.ts";
 import type { StoreEntry } from "../../storage/operator-store.ts";
-import { mapKeyOfColumns, orderedKeyOfColumns } from "../../storage/sort-keys.ts";
+import { compareRows, mapKeyOfColumns, type SortIndex } from "../../storage/sort-keys.ts";
 import type { Row } from "../../values/sql-value.ts";
 import type { RangeRequest } from "../../views/task/result-snapshot.ts";
 import type { Feed, LimitFeed, LookupFeed, RangeFeed } from "../access/feeds.ts";
@@ -115,16 +115,15 @@ export class FeedRunner {
     const { batches, isOrdered } = this.#readerOf(feed).read(keys, count);
     const holdsTies = isOrdered && count !== undefined && feed.order === "first columns";
     let [passed, due] = [0, (isOrdered ? count : undefined) ?? Number.POSITIVE_INFINITY];
-    let lastTie: string | undefined;
+    let lastRow: Row | undefined;
     for (let rows of batches) {
       if (isWait(rows)) {
         yield rows;
         continue;
       }
       if (holdsTies && rows.length > 0) {
-        const ties = [lastTie, ...rows.map((row) => orderedKeyOfColumns(row, feed.orderedBy))];
-        lastTie = ties.at(-1);
-        const end = ties.indexOf(lastTie) - 1;
+        const end = startOfLastTie(rows, lastRow, feed.orderedBy);
+        lastRow = rows.at(-1);
         if (end >= 0 && passed + end >= due) {
           yield* this.emit(scans, rows.slice(0, end));
           [rows, passed, due] = [rows.slice(end), passed + end, 2 * (passed + end)];
@@ -216,4 +215,11 @@ export class FeedRunner {
   #flowOf(feed: Feed): FeedFlow {
     return this.#reads.flows.get(feed) as FeedFlow;
   }
+}
+
+/** Returns the first of the rows that tie with the last one, or -1 if the row before them does too. */
+function startOfLastTie(rows: readonly Row[], before: Row | undefined, order: readonly SortIndex[]): number {
+  const last = rows.at(-1) as Row;
+  const start = rows.findLastIndex((row) => compareRows(row, last, order) !== 0) + 1;
+  return start === 0 && before !== undefined && compareRows(before, last, order) === 0 ? -1 : start;
 }

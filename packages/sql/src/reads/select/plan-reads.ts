@@ -47,21 +47,31 @@ export interface FeedFlow extends Flow {
   readonly isBuffered: boolean;
 }
 
-/** `count` is undefined if the reads hold for any limit. */
-const lastReads = new WeakMap<
-  PlannedStandardSelect,
-  { readonly available: string; readonly count: number | undefined; readonly reads: PlannedReads }
->();
+interface KnownReads {
+  readonly reads: PlannedReads;
+  /** Those of each source. */
+  readonly indexes: readonly ReturnType<IndexesOf>[];
+  readonly count: number;
+}
+
+const lastReads = new WeakMap<PlannedStandardSelect, KnownReads>();
 
 export function planReads(plan: PlannedStandardSelect, indexesOf: IndexesOf): PlannedReads {
   const count = (plan.limit ?? Number.POSITIVE_INFINITY) + plan.offset;
-  let available = String(Number.isFinite(count));
-  for (const source of plan.sources) available += `;${indexesOf(source)?.map(({ id }) => id)}`;
   const last = lastReads.get(plan);
-  if (last?.available === available && (last.count ?? count) === count) return last.reads;
+  if (
+    last !== undefined &&
+    (last.count === count || (last.reads.isStreamed && Number.isFinite(last.count) === Number.isFinite(count))) &&
+    plan.sources.every((source, at) => haveSameIds(indexesOf(source), last.indexes[at]))
+  )
+    return last.reads;
   const reads = chooseReads(plan, count, indexesOf);
-  lastReads.set(plan, { available, count: reads.isStreamed ? undefined : count, reads });
+  lastReads.set(plan, { reads, indexes: plan.sources.map((source) => indexesOf(source)), count });
   return reads;
+}
+
+function haveSameIds(one: ReturnType<IndexesOf>, other: ReturnType<IndexesOf>): boolean {
+  return one?.length === other?.length && (one ?? []).every(({ id }, at) => id === other?.[at]?.id);
 }
 
 function chooseReads(plan: PlannedStandardSelect, count: number, indexesOf: IndexesOf): PlannedReads {

@@ -149,9 +149,10 @@ export class PreparedSelect implements PreparedStatement {
     if (transaction !== undefined) transaction.hasStarted = true;
     plan.parameters.transactionClock = transactionClockOf(this.#context.session);
     delay.ms = 0;
-    restarts.clear();
+    if (restarts.size > 0) restarts.clear();
     const memory = this.#context.memory.openAccount();
     const log = createStatementLog(onNotice);
+    const { ownTables, readOwnRows } = ownRowsOptions(this.#context);
     const options: SelectOptions = {
       kafka,
       properties,
@@ -163,7 +164,8 @@ export class PreparedSelect implements PreparedStatement {
       isForwarded: false,
       skipsCommitWait: true,
       passBytesMax: this.#context.readsTablesInPasses ? this.#context.memory.passBytesMax : undefined,
-      ...ownRowsOptions(this.#context),
+      ownTables,
+      readOwnRows,
       queries: state.queries,
       epochs: state.epochs,
     };
@@ -176,7 +178,8 @@ export class PreparedSelect implements PreparedStatement {
       if (transaction?.isolation === "repeatable read" && select.sources.length > 0)
         faults = await admitRepeatableRead(transaction, select.sources, this.#context, options);
       else {
-        await awaitOwnWrites(select.sources, this.#context, options);
+        const writing = awaitOwnWrites(select.sources, this.#context, options);
+        if (writing !== undefined) await writing;
         if (isFreshRead(properties))
           faults = await awaitFresh(select.sources, { ...options, deadline: waitDeadlineOf(options) });
       }

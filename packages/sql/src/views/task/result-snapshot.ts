@@ -125,7 +125,7 @@ export class ResultSnapshot {
   close(): void {
     this.#source.closed();
     for (const [key, entry] of this.#preserved) this.#memory.add(-bytesOf(key, entry));
-    this.#preserved.clear();
+    if (this.#preserved.size > 0) this.#preserved.clear();
     if (this.#laterSteps.length > 0) this.#memory.add(-bytesOfSteps(this.#laterSteps));
     this.#laterSteps = [];
   }
