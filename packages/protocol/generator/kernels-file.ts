@@ -21,6 +21,7 @@ export function load16(at: i32): i32 { return load<u16>(at); }
 export function load32(at: i32): i32 { return load<i32>(at); }
 export function store8(at: i32, value: i32): void { store<u8>(at, value); }
 export function copy16(to: i32, from: i32): void { v128.store(to, v128.load(from)); }
+export function copy32(to: i32, from: i32): void { copy16(to, from); v128.store(to, v128.load(from, 16), 16); }
 export function multiply(a: i32, b: i32): i32 { return a * b; }
 `;
 

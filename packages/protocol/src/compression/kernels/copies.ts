@@ -1,11 +1,10 @@
-/** Copies in units of 16 bytes. They read and write beyond their length, by less than the workspace's `slackBytes`. */
-import { copy16, type i32, load8, store8 } from "./primitives.ts";
+/** Copies in units of 32 bytes. They read and write beyond their length, by less than the workspace's `slackBytes`. */
+import { copy32, type i32, load8, store8 } from "./primitives.ts";
 
 /** The source must not overlap the target, or begin at least 16 bytes before it. */
 export function copyAhead(to: i32, from: i32, length: i32): void {
-  copy16(to, from);
-  copy16(to + 16, from + 16);
-  for (let index: i32 = 32; index < length; index += 16) copy16(to + index, from + index);
+  copy32(to, from);
+  for (let index: i32 = 32; index < length; index += 32) copy32(to + index, from + index);
 }
 
 /** Repeats the `distance` bytes before `to`, which are fewer than `length`. */

@@ -31,6 +31,12 @@ export function copy16(to: i32, from: i32): void {
   for (let index = 0; index < 16; index += 4) memory.setInt32(to + index, memory.getInt32(from + index, true), true);
 }
 
+/** Like `copy16` for the first half, and then for the second. */
+export function copy32(to: i32, from: i32): void {
+  copy16(to, from);
+  copy16(to + 16, from + 16);
+}
+
 export function multiply(a: i32, b: i32): i32 {
   return Math.imul(a, b);
 }
