@@ -18,6 +18,8 @@ export interface BrokerOptions {
   readonly entry?: string | undefined;
   /** Samsa appends a byte to this file for each sync. */
   readonly syncsFile?: string;
+  /** For Apache Kafka, after those of its start scripts. */
+  readonly jvmOptions?: readonly string[];
 }
 
 export class Broker {
@@ -87,7 +89,7 @@ type Command = [command: string, args: string[]];
 function commandOf(
   kind: BrokerKind,
   setup: NodeSetup,
-  { entry = join(root, "dist/samsa.js"), syncsFile }: BrokerOptions,
+  { entry = join(root, "dist/samsa.js"), syncsFile, jvmOptions = [] }: BrokerOptions,
 ): Command {
   const preload = syncsFile === undefined ? [] : ["--import", join(import.meta.dirname, "application/count-syncs.mjs")];
   if (kind === "samsa") return [process.execPath, [...preload, entry, "start", setup.configFile]];
@@ -102,5 +104,5 @@ function commandOf(
     "-Djava.awt.headless=true",
     `-Dlog4j2.configurationFile=${join(dirname(paths.kafkaLibs), "server-log4j2.xml")}`,
   ];
-  return ["java", [...options, "-cp", join(paths.kafkaLibs, "*"), "kafka.Kafka", setup.configFile]];
+  return ["java", [...options, ...jvmOptions, "-cp", join(paths.kafkaLibs, "*"), "kafka.Kafka", setup.configFile]];
 }

@@ -9,11 +9,12 @@ import type { BrokerKind } from "@samsa/interop-tests/targets";
 import { compareWithKafka } from "./beside-kafka.ts";
 import { type Measurements, measureOnOneBroker, sumOf } from "./broker-turn.ts";
 import { type Broker, type BrokerOptions, root } from "./brokers.ts";
+import { jvmCompilerSecondsOf, keepCompilerThreads } from "./cpu.ts";
 import { NodeCluster, nodeIds } from "./node-cluster.ts";
 import { median } from "./report.ts";
 import { writeResults } from "./results.ts";
 import type { BenchmarkRow } from "./rows.ts";
-import { warmUp } from "./warm-up.ts";
+import { isWarm } from "./warm-up.ts";
 
 /** The flags of `clients/transactions.go`. */
 interface Load {
@@ -38,6 +39,12 @@ const figures = {
 } as const satisfies Record<string, Omit<BenchmarkRow, "work">>;
 type Figures = Readonly<Record<keyof typeof figures, number>>;
 
+interface Run extends Figures {
+  readonly transactions: number;
+  /** The CPU of the JVM's compilers, which `cpu` leaves out. */
+  readonly compilerCpu: number;
+}
+
 interface Size {
   /** Of one run of the client. */
   readonly ms: number;
@@ -54,8 +61,22 @@ interface Nodes {
   readonly brokers: readonly Broker[];
 }
 
+/** Only many producers keep Apache Kafka busy, because each pauses between its transactions. */
+const warmUpLoads: readonly Load[] = [
+  { producers: 48, offsets: false, version: 1 },
+  { producers: 48, offsets: true, version: 2 },
+];
+const warmUpRunMs = 4000;
+/** For each node. The JVM optimizes a method after 5,000 to 15,000 calls, and its CPU has plateaus before that. */
+const warmUpTransactionsMin = 15_000;
+/** Of a node's CPU. Busier compilers still have much to optimize, and take the cores from the load. */
+const compilerShareMax = 0.1;
+const warmUpMsMax = { "one node": 80_000, "three nodes": 240_000 } as const;
+
 const topics = nodeIds.map((id) => `output-${id}`);
-const clientMsMax = 300_000;
+const buildMsMax = 300_000;
+/** The first run also waits for the internal topics. */
+const clientMsMax = 120_000;
 const clientProgram = (): string => join(tmpdir(), "transactions");
 const syncsFile = (): string => join(tmpdir(), "syncs");
 
@@ -70,7 +91,7 @@ export async function runTransactionsBench(isShort: boolean): Promise<void> {
   const [name, size] = isShort ? ["short", short] : ["full", full];
   install(["kafka"]);
   const args = ["build", "-o", clientProgram(), join(root, "bench/clients/transactions.go")];
-  await run("go", args, { cwd: join(root, "tests/interop/clients/go"), timeoutMs: clientMsMax });
+  await run("go", args, { cwd: join(root, "tests/interop/clients/go"), timeoutMs: buildMsMax });
   const table = await compareWithKafka({ name, rounds: 1, rows: allRows() }, (kind) => measure(kind, size));
   if (!isShort) writeResults("transactions", "Transactions of one record", table);
 }
@@ -89,7 +110,7 @@ function allRows(): Record<string, BenchmarkRow> {
 
 async function measure(kind: BrokerKind, size: Size): Promise<Measurements> {
   writeFileSync(syncsFile(), "");
-  const options: BrokerOptions = { syncsFile: syncsFile() };
+  const options: BrokerOptions = { syncsFile: syncsFile(), jvmOptions: [keepCompilerThreads] };
   const onOneNode = async (broker: Broker): Promise<Measurements> => {
     const created = [...topics, "input"].map((name) => ({ name }));
     await createTopics(broker.setup.bootstrap, created);
@@ -104,24 +125,48 @@ async function measure(kind: BrokerKind, size: Size): Promise<Measurements> {
 }
 
 async function measureLoads(nodes: Nodes, { ms, runs, warmsUp }: Size): Promise<Measurements> {
-  const step = async (): Promise<number> => {
-    await transact(nodes, { producers: 16, offsets: false, version: 1 }, ms);
-    return (await transact(nodes, loads["16 producers, with an offset"], 2 * ms)).cpu;
-  };
-  // The first step also creates the internal topics.
-  await (warmsUp ? warmUp(`${nodes.kind}, ${nodes.title}`, step) : step());
+  console.error(`${nameOf(nodes)}: creating the internal topics`);
+  await transact(nodes, loads["16 producers, with an offset"], ms);
+  if (warmsUp) await warmUp(nodes);
   const measured: Measurements = new Map();
   for (const [name, load] of Object.entries(loads)) {
-    const all: Figures[] = [];
+    const all: Run[] = [];
     while (all.length < runs) all.push(await transact(nodes, load, ms));
+    console.error(`${nameOf(nodes)}, ${name}: ${all.map(describeRun).join("; ")}`);
     for (const figure of Object.keys(figures) as (keyof Figures)[])
       measured.set(`${nodes.title}, ${name}: ${figure}`, median(all.map((each) => each[figure])));
   }
   return measured;
 }
 
+/** Ends when the nodes are warm, or with a warning when its time is over. */
+async function warmUp(nodes: Nodes): Promise<void> {
+  const endMs = performance.now() + warmUpMsMax[nodes.title];
+  const transactionsMin = warmUpTransactionsMin * nodes.brokers.length;
+  const costs: number[] = [];
+  let transactions = 0;
+  while (performance.now() < endMs) {
+    const step: Run[] = [];
+    for (const load of warmUpLoads) step.push(await transact(nodes, load, warmUpRunMs));
+    const [cpu, compilerCpu] = [sumOf(step, (each) => each.cpu), sumOf(step, (each) => each.compilerCpu)];
+    costs.push(cpu);
+    transactions += sumOf(step, (each) => each.transactions);
+    const progress = `${transactions} of at least ${transactionsMin} transactions`;
+    console.error(`warm-up: ${nameOf(nodes)}: ${progress}: ${step.map(describeRun).join("; ")}`);
+    const isCompiled = compilerCpu <= compilerShareMax * (cpu + compilerCpu);
+    if (transactions >= transactionsMin && isCompiled && isWarm(costs)) return;
+  }
+  console.error(`warning: ${nameOf(nodes)} is not warm after ${warmUpMsMax[nodes.title] / 1000} s`);
+}
+
+const nameOf = ({ kind, title }: Nodes): string => `${kind}, ${title}`;
+
+function describeRun({ rate, cpu, compilerCpu }: Run): string {
+  return `${rate.toFixed(0)}/s, ${cpu.toFixed(2)} ms${compilerCpu > 0 ? ` + ${compilerCpu.toFixed(2)} to compile` : ""}`;
+}
+
 /** The costs are those of all brokers, for one transaction. */
-async function transact({ kind, brokers }: Nodes, load: Load, ms: number): Promise<Figures> {
+async function transact({ kind, brokers }: Nodes, load: Load, ms: number): Promise<Run> {
   const bootstrap = brokers.map(({ setup }) => setup.bootstrap);
   const flags = Object.entries({ ...load, bootstrap, topics, ms }).map(([name, value]) => `-${name}=${value}`);
   const before = readCounters(brokers);
@@ -129,13 +174,21 @@ async function transact({ kind, brokers }: Nodes, load: Load, ms: number): Promi
   const after = readCounters(brokers);
   const { transactions, rate } = JSON.parse(stdout.toString()) as { transactions: number; rate: number };
   const costOf = (name: keyof typeof after): number => (after[name] - before[name]) / transactions;
-  return { rate, cpu: costOf("cpu"), syncs: kind === "samsa" ? costOf("syncs") : Number.NaN, bytes: costOf("bytes") };
+  return {
+    transactions,
+    rate,
+    cpu: costOf("cpu") - costOf("compilerCpu"),
+    compilerCpu: costOf("compilerCpu"),
+    syncs: kind === "samsa" ? costOf("syncs") : Number.NaN,
+    bytes: costOf("bytes"),
+  };
 }
 
-function readCounters(brokers: readonly Broker[]): Omit<Figures, "rate"> {
+function readCounters(brokers: readonly Broker[]): Omit<Run, "rate" | "transactions"> {
   const segments = brokers.flatMap(({ setup }) => globSync(join(setup.logDirectory, "*", "*.log")));
   return {
     cpu: 1000 * sumOf(brokers, (broker) => broker.cpuSeconds()),
+    compilerCpu: 1000 * sumOf(brokers, ({ pid }) => jvmCompilerSecondsOf(pid)),
     syncs: statSync(syncsFile()).size,
     bytes: sumOf(segments, (path) => statSync(path, { throwIfNoEntry: false })?.size ?? 0),
   };
