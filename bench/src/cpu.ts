@@ -9,6 +9,18 @@ export function cpuSecondsOf(pid: number, threadId?: number): number {
   return secondsAt(`/proc/${pid}${threadId === undefined ? "" : `/task/${threadId}`}/stat`, 11);
 }
 
+export function childrenOf(pid: number): number[] {
+  const isChild = (other: number): boolean => {
+    try {
+      return readFileSync(`/proc/${other}/status`, "utf8").includes(`\nPPid:\t${pid}\n`);
+    } catch {
+      // The process has just ended.
+      return false;
+    }
+  };
+  return readdirSync("/proc").map(Number).filter(Number.isInteger).filter(isChild);
+}
+
 export function endedChildrenSecondsOf(pid: number): number {
   return secondsAt(`/proc/${pid}/stat`, 13);
 }

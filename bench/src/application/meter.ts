@@ -1,7 +1,8 @@
-/** What the node and the SQL server use during a phase. */
+/** What the node, its connector and the SQL server use during a phase. */
 import { globSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { cpuSecondsOf, memoryMbOf } from "../cpu.ts";
+import { sumOf } from "../broker-turn.ts";
+import { childrenOf, cpuSecondsOf, memoryMbOf } from "../cpu.ts";
 import type { Pipeline } from "./pipeline.ts";
 
 export const figureTitles = {
@@ -9,6 +10,7 @@ export const figureTitles = {
   lagSeconds: "current after, s",
   cpuSeconds: "CPU, s",
   sqlCpuSeconds: "of it SQL",
+  connectorCpuSeconds: "of it connector",
   cores: "cores",
   sqlMb: "SQL, MB",
   nodeMb: "node, MB",
@@ -32,6 +34,7 @@ function readCounters({ nodePid, sqlPid, syncsFile, directory }: Pipeline) {
   });
   return {
     nodeCpu: cpuSecondsOf(nodePid),
+    connectorCpu: sumOf(childrenOf(nodePid), (pid) => cpuSecondsOf(pid)),
     sqlCpu: sqlPid === undefined ? 0 : cpuSecondsOf(sqlPid),
     syncs: statSync(syncsFile).size,
     writtenBytes: writtenBy(nodePid) + (sqlPid === undefined ? 0 : writtenBy(sqlPid)),
@@ -63,12 +66,13 @@ export async function measure(pipeline: Pipeline, work: () => Promise<unknown>):
   await pipeline.catchUp();
   const [seconds, after] = [(performance.now() - startMs) / 1000, readCounters(pipeline)];
   const used = (name: keyof typeof after): number => after[name] - before[name];
-  const cpuSeconds = used("nodeCpu") + used("sqlCpu");
+  const cpuSeconds = used("nodeCpu") + used("connectorCpu") + used("sqlCpu");
   return {
     seconds,
     lagSeconds: seconds - (endMs - startMs) / 1000,
     cpuSeconds,
     sqlCpuSeconds: used("sqlCpu"),
+    connectorCpuSeconds: used("connectorCpu"),
     cores: cpuSeconds / seconds,
     ...peaks,
     sockets,
