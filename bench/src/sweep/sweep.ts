@@ -28,6 +28,9 @@ interface Results {
   readonly failures: string[];
 }
 
+/** Starts the worker threads that have ended during the turns of other brokers. */
+const leadInMs = 500;
+
 export async function runSweepBench(words: readonly string[]): Promise<void> {
   const [options, allSeries] = planOrExit(words);
   mkdirSync(dirname(options.out), { recursive: true });
@@ -94,6 +97,7 @@ async function takeTurn(
 ): Promise<string> {
   const name = `round ${round}: ${kind}, ${codec}: ${broker.name}`;
   try {
+    if (codec !== "none") await broker.measure(loads.slice(-1), leadInMs);
     const measured = await broker.measure(loads, cellMs);
     for (const [index, figures] of measured.entries())
       results.samples.push({ kind, codec, size: sizes[index]!, broker: broker.name, round, ...figures });
