@@ -78,7 +78,7 @@ function heldBytes(named: readonly number[]): [number, number] {
   const context: FetchContext = {
     error: errorCode.NONE,
     size: targets.length,
-    targets,
+    targets: () => targets,
     session: undefined,
     finish: (results) => ({
       error: errorCode.NONE,

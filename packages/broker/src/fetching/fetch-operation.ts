@@ -91,7 +91,7 @@ export class FetchOperation {
     this.#changesSeen = this.#context.session?.changes ?? 0;
     let topic: string | undefined;
     let isPermitted = false;
-    for (const target of this.#context.targets) {
+    for (const target of this.#context.targets()) {
       // Partitions of one topic are usually adjacent, and the topic is authorized only once.
       if (target.topic !== topic) {
         topic = target.topic;

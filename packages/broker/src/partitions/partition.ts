@@ -631,13 +631,19 @@ export class HostedPartition {
    * begins after it. Returns undefined without running it if that epoch is over.
    */
   follow<T>(leaderEpoch: number, work: (log: PartitionLog) => Promise<T>): Promise<T> | undefined {
-    const isOver = this.#removedError !== 0 || this.#isChanging || this.#leads || this.#epoch !== leaderEpoch;
-    if (isOver || this.#following !== undefined) return undefined;
-    const result = work(this.log).finally(() => {
+    if (!this.mayFollow(leaderEpoch)) return undefined;
+    const result = work(this.log);
+    const end = (): void => {
       this.#following = undefined;
-    });
-    this.#following = result.catch(() => {});
+    };
+    this.#following = result.then(end, end);
     return result;
+  }
+
+  /** Whether `follow` would run its work now. */
+  mayFollow(leaderEpoch: number): boolean {
+    const isOver = this.#removedError !== 0 || this.#isChanging || this.#leads || this.#epoch !== leaderEpoch;
+    return !isOver && this.#following === undefined;
   }
 
   /** The follower's log has grown, or its high watermark has risen: notifies the readers. */

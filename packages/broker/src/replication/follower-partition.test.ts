@@ -52,7 +52,7 @@ async function openFollower() {
     response.records?.copy(frame.bytes);
     const data = { errorCode: errorCode.NONE, divergingEpoch: { epoch: -1, endOffset: -1 }, ...response };
     const whole = { ...data, records: frame.bytes } as FetchResponsePartitionData;
-    await settle(followed.take(whole, followed.position(1000), frame));
+    await settle(Promise.resolve(followed.take(whole, followed.position(1000), frame)));
     frame.release();
   };
   return { log, followed, take, settle, warnings, done: done.promise, close: () => settle(store.close()) };
@@ -70,6 +70,24 @@ test("a follower stops appending at the first batch from a leader epoch newer th
   const records = Buffer.concat([batchAt(0, 2, "a"), batchAt(1, leaderEpoch, "b"), batchAt(2, leaderEpoch + 1, "c")]);
   await take({ records, highWatermark: 1, logStartOffset: 0 });
   assert.deepStrictEqual([log.logEndOffset, log.highWatermark, log.latestEpoch], [2, 1, leaderEpoch]);
+  await close();
+});
+
+test("a follower applies a response without records at once, but not beyond its log or in a later epoch", async () => {
+  const { log, followed, take, settle, close } = await openFollower();
+  await take({ records: batchAt(0, leaderEpoch, "a", "b", "c"), highWatermark: 0, logStartOffset: 0 });
+  const frame = createBufferPool({ bytesMax: 1 << 20 }).take(0);
+  const takeAtOnce = (highWatermark: number): void => {
+    const divergingEpoch = { epoch: -1, endOffset: -1 };
+    const data = { errorCode: errorCode.NONE, divergingEpoch, records: null, highWatermark, logStartOffset: 0 };
+    assert.strictEqual(followed.take(data as FetchResponsePartitionData, followed.position(1000), frame), undefined);
+  };
+  takeAtOnce(5);
+  assert.deepStrictEqual([log.highWatermark, followed.recordsBehind], [3, 2]);
+  await take({ records: batchAt(3, leaderEpoch, "d"), highWatermark: 3, logStartOffset: 0 });
+  await settle(Promise.resolve(followed.partition.update({ ...image, leaderEpoch: leaderEpoch + 1 })));
+  takeAtOnce(4);
+  assert.strictEqual(log.highWatermark, 3);
   await close();
 });
 

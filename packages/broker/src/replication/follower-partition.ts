@@ -114,10 +114,14 @@ export class FollowerPartition {
     this.#takeTime(() => this.#change((own) => own.truncateTo(own.highWatermark)));
   }
 
-  /** Resolves when `dueMs` and `position` are right for the next fetch. */
-  async take(data: FetchResponsePartitionData, requested: FollowerFetchPosition, frame: SharedBuffer): Promise<void> {
+  /** Resolves when `dueMs` and `position` are right for the next fetch. Returns undefined if they already are. */
+  take(
+    data: FetchResponsePartitionData,
+    requested: FollowerFetchPosition,
+    frame: SharedBuffer,
+  ): Promise<void> | undefined {
     // The log was truncated meanwhile, or the leadership changed.
-    if (requested.fetchOffset !== this.#fetchOffset) return;
+    if (requested.fetchOffset !== this.#fetchOffset) return undefined;
     const { errorCode: error, divergingEpoch } = data;
     if (error === errorCode.OFFSET_OUT_OF_RANGE) this.#takeTime(() => this.#truncateOrReset());
     else if (error === errorCode.OFFSET_MOVED_TO_TIERED_STORAGE)
@@ -125,7 +129,31 @@ export class FollowerPartition {
     else if (error !== errorCode.NONE) this.#pause(error);
     else if (divergingEpoch.epoch >= 0 || divergingEpoch.endOffset >= 0)
       this.#takeTime(() => this.#truncateTo(truncationOffset(this.partition.log, divergingEpoch)));
-    else await this.#takeRecords(data, frame).catch((problem: unknown) => this.#failed(problem));
+    else if (this.#hasOnlyHighWatermark(data)) this.#takeHighWatermark(Number(data.highWatermark));
+    else return this.#takeRecords(data, frame).catch((problem: unknown) => this.#failed(problem));
+    return undefined;
+  }
+
+  /** Such a response follows each one with records, unless further records have arrived. */
+  #hasOnlyHighWatermark({ records, logStartOffset }: FetchResponsePartitionData): boolean {
+    const { log, isBeingAdded } = this.partition;
+    return (records?.length ?? 0) === 0 && logStartOffset <= log.logStartOffset && !isBeingAdded;
+  }
+
+  #takeHighWatermark(highWatermark: number): void {
+    this.#isNewCopy ||= isBlank(this.partition.log);
+    this.#failures = 0;
+    if (this.partition.mayFollow(this.leaderEpoch)) this.#followed(0, highWatermark);
+  }
+
+  #followed(bytes: number, highWatermark: number): void {
+    const { partition } = this;
+    partition.followed({ bytes, highWatermark });
+    this.recordsBehind = Math.max(0, highWatermark - partition.log.logEndOffset);
+    // A leader of Apache Kafka keeps no tombstones for a replica that falls behind later.
+    const isCaughtUp = this.recordsBehind === 0 && partition.isInSync(this.#options.nodeId);
+    // A restore appends compacted batches above the high watermark, so in-sync replicas get missing offsets too.
+    if (isCaughtUp && !partition.log.config.isBeingRestored) this.#isNewCopy = false;
   }
 
   async #takeRecords(data: FetchResponsePartitionData, frame: SharedBuffer): Promise<void> {
@@ -136,7 +164,7 @@ export class FollowerPartition {
       this.#takeTime(() => this.#copyAgain(Number(data.logStartOffset)));
       return;
     }
-    const error = await this.#append(batches, data, frame);
+    const error = (await this.#append(batches, data, frame)) ?? errorCode.NONE;
     if (error === errorCode.NONE) this.#failures = 0;
     else this.#pause(error);
     const isCopied = error === errorCode.NONE && this.recordsBehind === 0 && log.logEndOffset > this.#flushedOffset;
@@ -169,29 +197,26 @@ export class FollowerPartition {
     });
   }
 
-  /** Returns the error code of the append. Rejects with `FileSystemError`, or if the batches are invalid. */
-  async #append(
+  /**
+   * Resolves with the error code of the append; returns undefined if the leader epoch is over. Rejects with
+   * `FileSystemError`, or if the batches are invalid.
+   */
+  #append(
     batches: Buffer,
     { highWatermark, logStartOffset }: FetchResponsePartitionData,
     frame: SharedBuffer,
-  ): Promise<number> {
-    const error = await this.partition.follow(this.leaderEpoch, async (log) => {
+  ): Promise<number> | undefined {
+    return this.partition.follow(this.leaderEpoch, async (log) => {
       if (reachesBelow(batches, log)) await log.truncateFullyAndStartAt(recordBatch.baseOffset(batches, 0));
       const result = batches.length === 0 ? undefined : await appendTo(log, batches, frame);
       const refusal = result?.error ?? errorCode.NONE;
       // A replica with a full disk still follows the leader's log start offset, because that makes room.
       const isDiskFull = refusal === errorCode.KAFKA_STORAGE_ERROR && log.failure === undefined;
       if (refusal !== errorCode.NONE && !(isDiskFull && logStartOffset > log.logStartOffset)) return refusal;
-      this.partition.followed({ bytes: isDiskFull ? 0 : batches.length, highWatermark: Number(highWatermark) });
-      this.recordsBehind = Math.max(0, Number(highWatermark) - log.logEndOffset);
-      // A leader of Apache Kafka keeps no tombstones for a replica that falls behind later.
-      const isCaughtUp = this.recordsBehind === 0 && this.partition.isInSync(this.#options.nodeId);
-      // A restore appends compacted batches above the high watermark, so in-sync replicas get missing offsets too.
-      if (isCaughtUp && !log.config.isBeingRestored) this.#isNewCopy = false;
+      this.#followed(isDiskFull ? 0 : batches.length, Number(highWatermark));
       if (logStartOffset > log.logStartOffset) await log.incrementLogStartOffset(Number(logStartOffset));
       return refusal;
     });
-    return error ?? errorCode.NONE;
   }
 
   /**

@@ -39,6 +39,8 @@ export interface FetchSessionChanges {
 }
 
 export class FollowerFetchSessionClient {
+  /** Whether the last request named all partitions. */
+  wasFullRequest = true;
   #id = noSession;
   #epoch = initialEpoch;
   /** The positions last sent to the leader, by partition. */
@@ -49,6 +51,7 @@ export class FollowerFetchSessionClient {
     const forgotten: FollowerFetchPosition[] = [];
     const changed: FollowerFetchPosition[] = [];
     const isNew = this.#epoch === initialEpoch;
+    this.wasFullRequest = isNew;
     if (isNew) this.#sent.clear();
     for (const name of left) {
       const position = this.#sent.get(name);
@@ -63,11 +66,8 @@ export class FollowerFetchSessionClient {
     return {
       sessionId: this.#id,
       sessionEpoch: this.#epoch,
-      topics: byTopic(changed, fetchPartition).map(([topicId, partitions]) => ({ topicId, partitions })),
-      forgottenTopicsData: byTopic(forgotten, ({ partition }) => partition).map(([topicId, partitions]) => ({
-        topicId,
-        partitions,
-      })),
+      topics: byTopic(changed, fetchPartition),
+      forgottenTopicsData: byTopic(forgotten, ({ partition }) => partition),
     };
   }
 
@@ -110,18 +110,20 @@ function isSame(sent: FollowerFetchPosition | undefined, position: FollowerFetch
 function byTopic<T>(
   positions: readonly FollowerFetchPosition[],
   item: (position: FollowerFetchPosition) => T,
-): [string, T[]][] {
-  const topics = new Map<string, T[]>();
+): { topicId: string; partitions: T[] }[] {
+  if (positions.length === 0) return [];
+  const topics = new Map<string, { topicId: string; partitions: T[] }>();
   for (const position of positions) {
-    const items = topics.get(position.topicId) ?? [];
-    topics.set(position.topicId, items);
-    items.push(item(position));
+    const { topicId } = position;
+    const topic = topics.get(topicId);
+    if (topic === undefined) topics.set(topicId, { topicId, partitions: [item(position)] });
+    else topic.partitions.push(item(position));
   }
-  return [...topics];
+  return [...topics.values()];
 }
 
-function fetchPartition({ partition, leaderEpoch, bytesMax, ...position }: FollowerFetchPosition) {
-  const { fetchOffset, lastFetchedEpoch, logStartOffset } = position;
+function fetchPartition(position: FollowerFetchPosition) {
+  const { partition, leaderEpoch, fetchOffset, lastFetchedEpoch, logStartOffset, bytesMax } = position;
   return {
     partition,
     currentLeaderEpoch: leaderEpoch,

@@ -4,6 +4,7 @@ import type { EffectiveConfiguration } from "../configuration/effective-configur
 import type { NodeConfig } from "../configuration/node-config.ts";
 import { type ConnectionSecurity, interNodeConnectionOptions } from "../other-nodes/connection-options.ts";
 import { ReplicationService } from "./replication.ts";
+import { poolLargeBuffersOnly } from "./response-buffers.ts";
 
 /**
  * Called before the node's partitions are created, because they need it. Afterwards call `update` for each visible
@@ -29,7 +30,7 @@ export function openReplicationService(
     listenerName: interBrokerListenerName,
     connectionSettings: {
       ...interNodeConnectionOptions(`broker-${nodeId}-fetcher`, timeouts, security),
-      pool,
+      pool: poolLargeBuffersOnly(pool),
     },
     configuration: () => configuration.current,
   });

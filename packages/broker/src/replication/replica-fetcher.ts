@@ -22,6 +22,7 @@ import { LeaderOffsetClient } from "./leader-offset-client.ts";
 /** From the first version with topic ids; the newest version is for the metadata log only. */
 const fetchApi = { request: fetchRequest, response: fetchResponse, lowestVersion: 13, highestVersion: 17 };
 const replicaStateVersion = 15;
+const noReplicaState = { replicaId: -1, replicaEpoch: -1 };
 
 /** `replica.fetch.*` */
 export interface ReplicaFetchSettings extends FetchSizeLimits {
@@ -61,6 +62,8 @@ export class ReplicaFetcher {
   readonly #leaderId: number;
   readonly #context: ReplicaFetcherContext;
   readonly #followed = new Map<string, FollowerPartition>();
+  /** The same by topic id and index. Building the name of each partition in a response would take longer. */
+  readonly #followedByTopic = new Map<string, Map<number, FollowerPartition>>();
   readonly #session = new FollowerFetchSessionClient();
   /** Partitions whose position may have changed since the last request. */
   #moved = new Set<FollowerPartition>();
@@ -102,6 +105,8 @@ export class ReplicaFetcher {
     });
     this.leave(partition);
     this.#followed.set(followed.name, followed);
+    const ofTopic = this.#followedByTopic.get(partition.topicId) ?? new Map<number, FollowerPartition>();
+    this.#followedByTopic.set(partition.topicId, ofTopic.set(partition.index, followed));
     followed.begin();
     this.#sort(followed);
     this.#endPause?.();
@@ -109,10 +114,13 @@ export class ReplicaFetcher {
   }
 
   /** Idempotent. */
-  leave(partition: HostedPartition): void {
-    const name = `${partition.topicId}-${partition.index}`;
-    const followed = this.#followed.get(name);
-    if (followed === undefined) return;
+  leave({ topicId, index }: HostedPartition): void {
+    const ofTopic = this.#followedByTopic.get(topicId);
+    const followed = ofTopic?.get(index);
+    if (ofTopic === undefined || followed === undefined) return;
+    const { name } = followed;
+    ofTopic.delete(index);
+    if (ofTopic.size === 0) this.#followedByTopic.delete(topicId);
     this.#followed.delete(name);
     this.#moved.delete(followed);
     this.#resting.delete(followed);
@@ -140,6 +148,7 @@ export class ReplicaFetcher {
   close(): void {
     this.#isClosed = true;
     this.#followed.clear();
+    this.#followedByTopic.clear();
     this.#endPause?.();
   }
 
@@ -221,7 +230,9 @@ export class ReplicaFetcher {
   #adaptSize({ responses }: FetchResponse, startMs: number): void {
     const { fetchSettings, world } = this.#context;
     if (fetchSettings.isSizeFixed) return;
-    const partitionBytes = responses.flatMap(({ partitions }) => partitions.map(({ records }) => records?.length ?? 0));
+    const partitionBytes: number[] = [];
+    for (const { partitions } of responses)
+      for (const { records } of partitions) partitionBytes.push(records?.length ?? 0);
     const fetch = { partitionBytes, durationMs: world.clock.monotonicMs() - startMs };
     this.#partitionBytes = nextPartitionFetchBytes(this.#partitionBytes, fetch, fetchSettings);
   }
@@ -246,34 +257,40 @@ export class ReplicaFetcher {
     const left = this.#left;
     this.#moved = new Set();
     this.#left = new Set();
-    const session = this.#session.request({
+    const { sessionId, sessionEpoch, topics, forgottenTopicsData } = this.#session.request({
       moved: this.#positionsOf(moved),
       left,
       all: () => this.#positionsOf(this.#followed.values()),
     });
     this.#inFlight = { connection, epoch: this.#context.broker(this.#leaderId)?.epoch };
     const message = (version: number): Encodable<FetchRequest> => ({
-      ...(version < replicaStateVersion
-        ? { replicaId: nodeId }
-        : { replicaState: { replicaId: nodeId, replicaEpoch: brokerEpoch } }),
+      replicaId: version < replicaStateVersion ? nodeId : noReplicaState.replicaId,
+      replicaState: version < replicaStateVersion ? noReplicaState : { replicaId: nodeId, replicaEpoch: brokerEpoch },
       maxWaitMs,
       minBytes,
       maxBytes,
-      ...session,
+      sessionId,
+      sessionEpoch,
+      topics,
+      forgottenTopicsData,
     });
-    return connection.callOnLoan(fetchApi, message).finally(() => {
+    try {
+      return await connection.callOnLoan(fetchApi, message);
+    } finally {
       this.#inFlight = undefined;
-    });
+    }
   }
 
-  *#positionsOf(partitions: Iterable<FollowerPartition>): IterableIterator<[string, FollowerFetchPosition]> {
+  #positionsOf(partitions: Iterable<FollowerPartition>): [string, FollowerFetchPosition][] {
     const { partitionBytesMax } = this.#context.fetchSettings;
+    const positions: [string, FollowerFetchPosition][] = [];
     for (const followed of partitions) {
       if (this.#resting.has(followed)) continue;
       // A throttled copy would exceed its rate in larger bursts.
       const isDefault = this.#partitionBytes === partitionBytesMax || this.#context.hasQuota(followed.partition);
-      yield [followed.name, followed.position(isDefault ? partitionBytesMax : this.#partitionBytes)];
+      positions.push([followed.name, followed.position(isDefault ? partitionBytesMax : this.#partitionBytes)]);
     }
+    return positions;
   }
 
   #connect(purpose: "requests" | "replication"): Promise<BrokerConnection> {
@@ -295,26 +312,29 @@ export class ReplicaFetcher {
     const taking: Promise<void>[] = [];
     const taken: FollowerPartition[] = [];
     for (const { topicId, partitions } of responses) {
+      const ofTopic = this.#followedByTopic.get(topicId);
       for (const data of partitions) {
-        const name = `${topicId}-${data.partitionIndex}`;
-        const followed = this.#followed.get(name);
-        const requested = this.#session.positionOf(name);
+        const followed = ofTopic?.get(data.partitionIndex);
+        const requested = followed && this.#session.positionOf(followed.name);
         if (followed === undefined || requested?.leaderEpoch !== followed.leaderEpoch) continue;
         this.#context.received(followed.partition, data.records?.length ?? 0);
-        taking.push(followed.take(data, requested, frame));
+        const appending = followed.take(data, requested, frame);
+        if (appending !== undefined) taking.push(appending);
         taken.push(followed);
       }
     }
-    await Promise.all(taking);
-    for (const followed of taken) this.#takeLast(followed);
+    for (const appending of taking) await appending;
+    for (const followed of taken) {
+      if (this.#followed.get(followed.name) !== followed) continue;
+      if (this.#session.wasFullRequest) this.#moveToEnd(followed);
+      this.#sort(followed);
+    }
   }
 
-  /** Moves a partition that had records to the end of the next request, where no session keeps the order. */
-  #takeLast(followed: FollowerPartition): void {
-    if (this.#followed.get(followed.name) !== followed) return;
+  /** The leader reads a full request in its order, so the other partitions come first in the next one. */
+  #moveToEnd(followed: FollowerPartition): void {
     this.#followed.delete(followed.name);
     this.#followed.set(followed.name, followed);
-    this.#sort(followed);
   }
 
   #leaderLog(followed: FollowerPartition): LeaderOffsetClient {

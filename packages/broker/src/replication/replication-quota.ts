@@ -25,7 +25,7 @@ export class ReplicationQuota {
   }
 
   get isExceeded(): boolean {
-    return this.leftMs > 0;
+    return this.#paidAtMs !== Number.NEGATIVE_INFINITY && this.leftMs > 0;
   }
 
   /** How long until more bytes may be moved. */

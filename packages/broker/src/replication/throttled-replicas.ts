@@ -7,11 +7,16 @@ import { configResourceType } from "@samsa/protocol";
 
 type Role = "leader" | "follower";
 
+const none: ReadonlySet<string> = new Set();
+
 export class ThrottledReplicas {
   readonly #nodeId: number;
   #configurations: MetadataImage["configurations"] | undefined;
-  /** By role and topic; undefined if no replica is throttled. Cleared when the configurations change. */
-  readonly #lists = new Map<string, ReadonlySet<string> | undefined>();
+  /** By role and topic. Cleared when the configurations change. */
+  readonly #lists = {
+    leader: new Map<string, ReadonlySet<string>>(),
+    follower: new Map<string, ReadonlySet<string>>(),
+  };
 
   constructor(nodeId: number) {
     this.#nodeId = nodeId;
@@ -20,16 +25,17 @@ export class ThrottledReplicas {
   isThrottled({ configurations }: MetadataImage, role: Role, topic: string, partition: number): boolean {
     if (configurations !== this.#configurations) {
       this.#configurations = configurations;
-      this.#lists.clear();
+      this.#lists.leader.clear();
+      this.#lists.follower.clear();
     }
-    const key = `${role}.replication.throttled.replicas`;
-    const listKey = `${role} ${topic}`;
-    let list = this.#lists.get(listKey);
-    if (list === undefined && !this.#lists.has(listKey)) {
+    const lists = this.#lists[role];
+    let list = lists.get(topic);
+    if (list === undefined) {
+      const key = `${role}.replication.throttled.replicas`;
       const text = configurations.properties(configResourceType.topic, topic).get(key)?.trim() ?? "";
-      list = text === "" ? undefined : new Set(text.split(",").map((entry) => entry.trim()));
-      this.#lists.set(listKey, list);
+      list = text === "" ? none : new Set(text.split(",").map((entry) => entry.trim()));
+      lists.set(topic, list);
     }
-    return list !== undefined && (list.has("*") || list.has(`${partition}:${this.#nodeId}`));
+    return list !== none && (list.has("*") || list.has(`${partition}:${this.#nodeId}`));
   }
 }

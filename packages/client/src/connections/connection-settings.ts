@@ -22,8 +22,8 @@ export interface ConnectionSettings {
    */
   readonly authenticate: ((connection: BrokerConnection) => Promise<number>) | undefined;
   /**
-   * The memory pool for large responses, for callers that release them (`BrokerConnection.callOnLoan`). If undefined,
-   * every response has its own memory.
+   * The memory for responses. Only `BrokerConnection.callOnLoan` lets its caller release them. If undefined, every
+   * response has its own memory.
    */
   readonly pool?: BufferPool;
 }

@@ -10,25 +10,6 @@ export const unpooledBuffers: BufferPool = {
   take: (length) => new FreshBuffer(length),
 };
 
-/** For smaller buffers, pooling costs more than it saves. */
-const reusedBytesMin = 16 * 1024;
-
-/**
- * Large responses use memory from the pool, which is reused when they are released. Small responses have their own
- * memory and may be kept.
- */
-export function poolLargeBuffersOnly(pool: BufferPool): BufferPool {
-  return {
-    get outstanding() {
-      return pool.outstanding;
-    },
-    get bytesHeld() {
-      return pool.bytesHeld;
-    },
-    take: (length) => (length < reusedBytesMin ? unpooledBuffers : pool).take(length),
-  };
-}
-
 class FreshBuffer implements SharedBuffer {
   readonly bytes: Buffer;
 

@@ -11,14 +11,17 @@ import {
   batchMaxTimestamp,
   legacyMessageBytesMin,
 } from "../batches/batch-header.ts";
+import type { AppendAtOffsetsRequest } from "../partition-log-api.ts";
 import { readProducerStateUpdate } from "../producers/producer-state.ts";
 import type { QueuedBatch } from "./append-queue.ts";
 
-type BatchAtOffset = Omit<QueuedBatch, "owner" | "appendedMs">;
-
 /** Returns the batches, or an error code if any of them is invalid. Their offsets must increase from `endOffset`. */
-export function validateBatchesWithOffsets(records: Buffer, endOffset: number): BatchAtOffset[] | number {
-  const batches: BatchAtOffset[] = [];
+export function validateBatchesWithOffsets(
+  { records, owner }: AppendAtOffsetsRequest,
+  endOffset: number,
+  appendedMs: number,
+): QueuedBatch[] | number {
+  const batches: QueuedBatch[] = [];
   let nextOffset = endOffset;
   try {
     for (let at = 0; at < records.length; ) {
@@ -31,11 +34,13 @@ export function validateBatchesWithOffsets(records: Buffer, endOffset: number): 
       if (baseOffset < nextOffset || lastOffset < baseOffset) return errorCode.INVALID_RECORD;
       batches.push({
         bytes: records.subarray(at, end),
+        owner,
         baseOffset,
         lastOffset,
         sizeInBytes: end - at,
         maxTimestamp: batchMaxTimestamp(records, at),
         leaderEpoch: batchLeaderEpoch(records, at),
+        appendedMs,
         change:
           !isOld && recordBatch.producerId(records, at) >= 0
             ? readProducerStateUpdate(records, at, baseOffset)

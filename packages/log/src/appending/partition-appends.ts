@@ -189,7 +189,8 @@ export class PartitionLogAppender {
   appendAtOffsets(request: AppendAtOffsetsRequest, done: (result: AppendResult) => void): void {
     this.#waiting?.refuseAll();
     const refused = this.#refusal();
-    const batches = refused === 0 ? validateBatchesWithOffsets(request.records, this.#queue.endOffset) : refused;
+    const nowMs = this.#state.context.world.clock.nowMs();
+    const batches = refused === 0 ? validateBatchesWithOffsets(request, this.#queue.endOffset, nowMs) : refused;
     if (typeof batches === "number") {
       this.#queue.push(undefined, { result: refusedAppendResult(batches), done });
       return;
@@ -199,13 +200,9 @@ export class PartitionLogAppender {
     const location = { baseOffset: first, lastOffset: last, sizeInBytes: request.records.length };
     const result = { result: appended(location, -1, this.#state.logStartOffset), done };
     if (batches.length === 0) this.#queue.push(undefined, result);
-    const appendedMs = this.#state.context.world.clock.nowMs();
     for (const [index, batch] of batches.entries()) {
       request.owner?.retain();
-      this.#queue.push(
-        { ...batch, owner: request.owner, appendedMs },
-        index === batches.length - 1 ? result : undefined,
-      );
+      this.#queue.push(batch, index === batches.length - 1 ? result : undefined);
     }
   }
 

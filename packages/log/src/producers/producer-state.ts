@@ -358,7 +358,8 @@ export function readProducerStateUpdate(b: Buffer, at: number, baseOffset: numbe
   if (recordBatch.isControl(b, at)) {
     const marker = readEndTransactionMarker(b, at);
     if (marker === undefined) return undefined;
-    return { kind: "marker", producerId, epoch, ...marker, offset: baseOffset };
+    const { isAbort, coordinatorEpoch, timestamp } = marker;
+    return { kind: "marker", producerId, epoch, isAbort, coordinatorEpoch, timestamp, offset: baseOffset };
   }
   return {
     kind: "data",

@@ -129,7 +129,7 @@ class Client {
   }
 
   read(context: FetchContext, isolationLevel = 0, most = 1000): CachedPartitionState[] {
-    return context.targets.map((target) => this.partition(target.partition).read(target, isolationLevel, most));
+    return context.targets().map((target) => this.partition(target.partition).read(target, isolationLevel, most));
   }
 
   /** Returns the size of each partition in the response. */
@@ -161,7 +161,7 @@ function begun(): Client {
 
 const due = (client: Client): number[] => {
   const context = client.request({ offsets: new Map() });
-  const targets = context.targets.map(({ partition }) => partition);
+  const targets = context.targets().map(({ partition }) => partition);
   client.finish(context, client.read(context));
   return targets;
 };

@@ -22,7 +22,7 @@ interface State {
 
 /** Serves every target; returns what the response has for each partition, `{}` if nothing is new. */
 function finish(context: FetchContext, states: Readonly<Record<number, State>> = {}) {
-  const results = context.targets.map((target) => ({
+  const results = context.targets().map((target) => ({
     target,
     errorCode: 0,
     partition: undefined,
@@ -60,7 +60,9 @@ test("an incremental fetch response has only changed partitions, and partitions 
   assert.deepStrictEqual(quiet.named, []);
   const one = finish(resolve(all, { sessionId, epoch: 2 }), { 0: { sizeInBytes: 10, highWatermark: 5 } });
   assert.deepStrictEqual(one.named, [0]);
-  const order = resolve(all, { sessionId, epoch: 3 }).targets.map(({ partition }) => partition);
+  const order = resolve(all, { sessionId, epoch: 3 })
+    .targets()
+    .map(({ partition }) => partition);
   assert.deepStrictEqual(order, [1, 2, 0]);
 });
 
@@ -87,7 +89,7 @@ test("a partition listed twice in a Fetch request is fetched once, at the offset
   const again = buildTestFetchRequest({ epoch: -1, partitions: { 1: 11, 2: 20 } });
   const offsets = (topics: FetchRequest["topics"]) => {
     const { targets } = sessions(10).resolve({ ...twice, topics }, version, () => undefined);
-    return targets.map(({ topic, partition, fetchOffset }) => [topic, partition, fetchOffset]);
+    return targets().map(({ topic, partition, fetchOffset }) => [topic, partition, fetchOffset]);
   };
   const expected = [
     ["t", 1, 11],
@@ -114,7 +116,7 @@ test("incremental fetches add partitions, change their offsets and remove them f
   const { sessionId } = finish(resolve(all, { epoch: 0, partitions: { 0: 0, 1: 0 } }));
   const changed = resolve(all, { sessionId, epoch: 1, partitions: { 1: 7, 5: 3 }, forget: [0] });
   assert.deepStrictEqual(
-    changed.targets.map(({ partition, fetchOffset }) => [partition, fetchOffset]),
+    changed.targets().map(({ partition, fetchOffset }) => [partition, fetchOffset]),
     [
       [1, 7],
       [5, 3],

@@ -26,7 +26,7 @@ export interface FetchContext {
   /** The number of partitions that the fetch covers. */
   readonly size: number;
   /** The targets to read, in their current state. In a session, only those that may have something new. */
-  readonly targets: readonly RequestedFetchPartition[];
+  targets(): readonly RequestedFetchPartition[];
   /** The session that may add targets while the fetch waits. */
   readonly session: FetchSession | undefined;
   /**
@@ -106,7 +106,7 @@ export class FetchSessions {
     if (session.usesTopicIds !== usesTopicIds) return failed(errorCode.FETCH_SESSION_TOPIC_ID_ERROR);
     const sizeBefore = session.size;
     session.request(targets, request.isolationLevel, this.#permissions());
-    session.forget(request.forgottenTopicsData.flatMap(forgotten));
+    if (request.forgottenTopicsData.length > 0) session.forget(request.forgottenTopicsData.flatMap(forgotten));
     this.#partitions += session.size - sizeBefore;
     if (session.size > fetchSessionPartitionsMax || this.#partitions > this.#partitionsMax) {
       this.#end(sessionId);
@@ -133,7 +133,7 @@ export class FetchSessions {
     return {
       error: errorCode.NONE,
       size: targets.length,
-      targets,
+      targets: () => targets,
       session: undefined,
       finish: (results) => ({ error: errorCode.NONE, sessionId: this.#create(results, kind), named: results }),
     };
@@ -242,6 +242,7 @@ function namesTwice({ topics }: FetchRequest, usesTopicIds: boolean): boolean {
     if (names.size < topics.length) return true;
   }
   return topics.some(({ partitions }) => {
+    if (partitions.length < 2) return false;
     const numbers = new Set(partitions.map(({ partition }) => partition));
     return numbers.size < partitions.length;
   });
@@ -261,7 +262,7 @@ function sessionless(targets: readonly RequestedFetchPartition[]): FetchContext 
   return {
     error: errorCode.NONE,
     size: targets.length,
-    targets,
+    targets: () => targets,
     session: undefined,
     finish: (results) => ({ error: errorCode.NONE, sessionId: noSession, named: results }),
   };
@@ -269,7 +270,7 @@ function sessionless(targets: readonly RequestedFetchPartition[]): FetchContext 
 
 function failed(error: number): FetchContext {
   const finish: FetchContext["finish"] = () => ({ error, sessionId: noSession, named: [] });
-  return { error, size: 0, targets: [], session: undefined, finish };
+  return { error, size: 0, targets: () => [], session: undefined, finish };
 }
 
 function incrementalContext(session: FetchSession, topicName: (id: string) => string | undefined): FetchContext {
@@ -277,9 +278,7 @@ function incrementalContext(session: FetchSession, topicName: (id: string) => st
   return {
     error: errorCode.NONE,
     size: session.size,
-    get targets() {
-      return session.dueTargets(topicName);
-    },
+    targets: () => session.dueTargets(topicName),
     session,
     finish: (results) => {
       if (session.isOver) return { error: errorCode.FETCH_SESSION_ID_NOT_FOUND, sessionId: noSession, named: [] };
