@@ -58,7 +58,8 @@ export { endTransaction } from "./transactions/end-transaction.ts";
 export { initTransactionalProducerId } from "./transactions/init-producer-id.ts";
 export { compileTransactionFilter, listTransactions, unknownStateFilters } from "./transactions/list-transactions.ts";
 export {
-  iteratePartitions,
+  listPartitions,
+  listTopics,
   type PartitionSet,
   type TopicPartition,
   toPartitionSet,

@@ -79,8 +79,7 @@ export class PartitionCoordinatorLog implements CoordinatorLog {
 
   append(batch: Buffer, progress: AppendProgressListener, needsSync: boolean): void {
     const partition = this.#partition;
-    const how = { owner: undefined, origin: "coordinator" } as const;
-    partition.append({ records: batch, ...how }, (result) => {
+    partition.append({ records: batch, owner: undefined, origin: "coordinator" }, (result) => {
       progress.written(result.error);
       if (result.error !== errorCode.NONE) return;
       if (needsSync) this.#syncedEndOffset = result.lastOffset + 1;

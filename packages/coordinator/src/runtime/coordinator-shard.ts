@@ -43,6 +43,7 @@ const tooLarge = errorCode.UNKNOWN_SERVER_ERROR;
 const tooLargeLogIntervalMs = 60_000;
 /** Coordinators use no sequence numbers; Kafka writes 0. */
 const firstSequence = 0;
+const noProducer = -1;
 
 /** Counts appends, which are committed in order. */
 interface Appends {
@@ -335,10 +336,15 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
     const { clock, serde, compression } = this.#options;
     const timestamp = clock.nowMs();
     return buildRecordBatch({
-      records: records.map((record) => ({ timestamp, ...serde.encode(record) })),
+      records: records.map((record) => {
+        const { key, value } = serde.encode(record);
+        return { timestamp, key, value };
+      }),
       compression: compression(),
       baseSequence: firstSequence,
-      ...(producer === undefined ? {} : { ...producer, isTransactional: true }),
+      producerId: producer?.producerId ?? noProducer,
+      producerEpoch: producer?.producerEpoch ?? noProducer,
+      isTransactional: producer !== undefined,
     });
   }
 

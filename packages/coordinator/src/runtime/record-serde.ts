@@ -2,7 +2,7 @@
  * Encodes and decodes the records of internal topics: a key is its int16 record type and a message, a value its int16
  * version and a message; a null value deletes the key (a tombstone).
  */
-import { decodeMessage, encodeMessage, type MessageCodec, ProtocolError } from "@samsa/protocol";
+import { decodeMessage, type MessageCodec, ProtocolError, Writer } from "@samsa/protocol";
 
 export interface CoordinatorRecordSchema<Key, Value> {
   readonly key: MessageCodec<Key>;
@@ -41,10 +41,10 @@ export function createRecordSerde<Kinds extends { readonly [type: string]: unkno
     encode(record) {
       const { type, key, value } = record as unknown as { type: string; key: object; value: object | null };
       const kind = byType[type] as CoordinatorRecordSchema<object, object>;
-      const keyBytes = numbered(kind.key.apiKey, encodeMessage(kind.key, keyVersion, key));
+      const keyBytes = numbered(kind.key.apiKey, kind.key, keyVersion, key);
       if (value === null) return { key: keyBytes, value: null };
       const version = typeof kind.valueVersion === "number" ? kind.valueVersion : kind.valueVersion(value);
-      return { key: keyBytes, value: numbered(version, encodeMessage(kind.value, version, value)) };
+      return { key: keyBytes, value: numbered(version, kind.value, version, value) };
     },
     decode(key, value) {
       if (key === null) throw new ProtocolError("coordinatorRecord", "has no key");
@@ -64,11 +64,11 @@ export function createRecordSerde<Kinds extends { readonly [type: string]: unkno
   };
 }
 
-function numbered(number: number, message: Buffer): Buffer {
-  const bytes = Buffer.allocUnsafe(numberBytes + message.length);
-  bytes.writeInt16BE(number);
-  message.copy(bytes, numberBytes);
-  return bytes;
+function numbered(number: number, codec: MessageCodec<object>, version: number, message: object): Buffer {
+  const writer = new Writer();
+  writer.int16(number);
+  codec.encode(writer, version, message);
+  return writer.toBuffer();
 }
 
 function numberOf(bytes: Buffer, what: string): number {

@@ -6,7 +6,7 @@ import { backoffMs } from "@samsa/env";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import type { CoordinatorServices } from "../runtime/coordinator-state.ts";
-import { iteratePartitions, type TopicPartition } from "./partition-set.ts";
+import { listPartitions, type TopicPartition } from "./partition-set.ts";
 import { completeTransaction, type TransactionMetadata, withExhaustedEpochs } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
 import type { TransactionMarker, TransactionServices } from "./transaction-services.ts";
@@ -40,7 +40,7 @@ export class TransactionMarkerWriter {
   }
 
   write(transaction: TransactionMetadata): void {
-    const partitions = [...iteratePartitions(transaction.partitions)];
+    const partitions = listPartitions(transaction.partitions);
     const progress = { transaction, missing: new Set(partitions), failed: [], retries: 0, isEpochBehind: false };
     this.#try(progress, partitions);
   }

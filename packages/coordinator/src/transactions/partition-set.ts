@@ -22,9 +22,7 @@ export function toPartitionSet(
 }
 
 export function partitionSetUnion(left: PartitionSet, right: PartitionSet): PartitionSet {
-  return toPartitionSet(
-    [left, right].flatMap((set) => Array.from(set, ([name, own]) => ({ name, partitions: [...own] }))),
-  );
+  return toPartitionSet([...listTopics(left), ...listTopics(right)]);
 }
 
 /** Returns the partitions that are in `of` but not in `without`. */
@@ -38,6 +36,15 @@ export function partitionSetDifference(of: PartitionSet, without: PartitionSet =
   return left;
 }
 
-export function* iteratePartitions(set: PartitionSet): IterableIterator<TopicPartition> {
-  for (const [topic, partitions] of set) for (const partition of partitions) yield { topic, partition };
+export function listPartitions(set: PartitionSet): TopicPartition[] {
+  const list: TopicPartition[] = [];
+  for (const [topic, partitions] of set) for (const partition of partitions) list.push({ topic, partition });
+  return list;
+}
+
+/** The inverse of `toPartitionSet`. `Array.from` takes several times as long, for each step of each transaction. */
+export function listTopics(set: PartitionSet): { name: string; partitions: number[] }[] {
+  const list: { name: string; partitions: number[] }[] = [];
+  for (const [name, partitions] of set) list.push({ name, partitions: [...partitions] });
+  return list;
 }

@@ -3,7 +3,7 @@ import { ProtocolError } from "@samsa/protocol";
 import { transactionLogKey } from "@samsa/protocol/messages/transaction-log-key";
 import { type TransactionLogValue, transactionLogValue } from "@samsa/protocol/messages/transaction-log-value";
 import { type CoordinatorRecordUnion, createRecordSerde, type RecordSerde } from "../runtime/record-serde.ts";
-import { toPartitionSet } from "./partition-set.ts";
+import { listTopics, toPartitionSet } from "./partition-set.ts";
 import { type TransactionMetadata, transactionStatuses, unsetTransactionField } from "./transaction.ts";
 
 const kinds = {
@@ -53,7 +53,7 @@ export function transactionToRecord(transaction: TransactionMetadata): Transacti
       transactionPartitions:
         status === "Empty"
           ? null
-          : Array.from(partitions, ([topic, partitionIds]) => ({ topic, partitionIds: [...partitionIds] })),
+          : listTopics(partitions).map((each) => ({ topic: each.name, partitionIds: each.partitions })),
       transactionLastUpdateTimestampMs: transaction.lastUpdateMs,
       transactionStartTimestampMs: transaction.startMs,
       clientTransactionVersion: transaction.version,

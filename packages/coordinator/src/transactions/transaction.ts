@@ -127,9 +127,10 @@ export function prepareCommitOrAbort(
   const isRaised = version >= epochBumpTransactionVersion;
   return changed(transaction, nowMs, {
     status: isCommit ? "PrepareCommit" : "PrepareAbort",
-    ...(isRaised ? { producerEpoch: epochAfter(producerEpoch), lastProducerEpoch: producerEpoch } : {}),
+    producerEpoch: isRaised ? epochAfter(producerEpoch) : producerEpoch,
+    lastProducerEpoch: isRaised ? producerEpoch : transaction.lastProducerEpoch,
     // A transaction without any writes can be aborted too.
-    ...(status === "Ongoing" ? {} : { startMs: nowMs }),
+    startMs: status === "Ongoing" ? transaction.startMs : nowMs,
     nextProducerId,
     version,
   });

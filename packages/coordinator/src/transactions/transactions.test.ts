@@ -23,7 +23,7 @@ import { addPartitionsToTransaction, type TransactionPartitions } from "./add-pa
 import { describeTransaction } from "./describe-transaction.ts";
 import { endTransaction } from "./end-transaction.ts";
 import { initTransactionalProducerId } from "./init-producer-id.ts";
-import { iteratePartitions, toPartitionSet } from "./partition-set.ts";
+import { listPartitions, toPartitionSet } from "./partition-set.ts";
 import { type TransactionRecord, transactionRecordSerde } from "./transaction-record.ts";
 import type { TransactionServices } from "./transaction-services.ts";
 import { TransactionCoordinatorState } from "./transaction-state.ts";
@@ -42,7 +42,7 @@ function formatted(response: unknown): unknown {
   const absent = (response as Partial<PartitionVerificationResult>).absent;
   return absent === undefined
     ? response
-    : { ...(response as PartitionVerificationResult), absent: [...iteratePartitions(absent)] };
+    : { ...(response as PartitionVerificationResult), absent: listPartitions(absent) };
 }
 
 function transcript<Request, Inner, Response>(

@@ -5,6 +5,7 @@
  * Errors are converted as Kafka's brokers do it.
  */
 import {
+  listTopics,
   type PartitionSet,
   type PartitionVerificationResult,
   type TransactionPartitions,
@@ -91,9 +92,11 @@ export class AddPartitionsToTxnClient {
 
   async #sendTo(brokerId: number, requests: readonly PendingRequest[]): Promise<void> {
     const transactions = requests.map(({ requested, verifyOnly }) => ({
-      ...requested,
+      transactionalId: requested.transactionalId,
+      producerId: requested.producerId,
+      producerEpoch: requested.producerEpoch,
       verifyOnly,
-      topics: Array.from(requested.partitions, ([name, indexes]) => ({ name, partitions: [...indexes] })),
+      topics: listTopics(requested.partitions),
     }));
     let verificationOf: (at: number) => PartitionVerificationResult;
     try {

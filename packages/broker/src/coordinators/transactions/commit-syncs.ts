@@ -4,9 +4,9 @@
  *
  * Invariant: the decision to commit is written only after the transaction's records are durable.
  */
-import { iteratePartitions, type PartitionSet, type TopicPartition } from "@samsa/coordinator";
+import { listPartitions, type PartitionSet, type TopicPartition } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
-import { syncOnlyCopy } from "../../partitions/only-copy.ts";
+import { needsSync, syncOnlyCopy } from "../../partitions/only-copy.ts";
 import type { HostedPartition } from "../../partitions/partition.ts";
 import type { HostedPartitions } from "../../partitions/partitions.ts";
 
@@ -23,8 +23,9 @@ export async function syncBeforeCommit(partitions: HostedPartitions, written: Pa
       const replicas = partitions.visible.topics.topic(topic)?.partitions.get(index)?.replicas;
       return !partitions.isOffline(topic, index) || replicas?.length !== 1;
     }
+    if (!needsSync(partition, partition.log.logEndOffset)) return true;
     const error = await new Promise((done) => syncOnlyCopy(partition, partition.log.logEndOffset, done));
     return error === errorCode.NONE;
   };
-  return (await Promise.all(Array.from(iteratePartitions(written), sync))).every(Boolean);
+  return (await Promise.all(listPartitions(written).map(sync))).every(Boolean);
 }

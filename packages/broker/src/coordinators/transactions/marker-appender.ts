@@ -49,9 +49,16 @@ export class TransactionMarkerAppender {
     if (partition.underMinInSyncReplicas) return errorCode.NOT_ENOUGH_REPLICAS;
     admission.transactionEnds(marker.producerId);
     const { transactionVersion, endsTransactionBelow } = marker;
-    const how = { owner: undefined, origin: "coordinator", endsTransactionBelow } as const;
+    const records = this.#batchOf(marker);
+    const request = {
+      records,
+      owner: undefined,
+      origin: "coordinator",
+      transactionVersion,
+      endsTransactionBelow,
+    } as const;
     return new Promise((resolve) => {
-      partition.append({ records: this.#batchOf(marker), transactionVersion, ...how }, ({ error, lastOffset }) => {
+      partition.append(request, ({ error, lastOffset }) => {
         if (error !== errorCode.NONE) {
           resolve(error);
           return;

@@ -2,7 +2,7 @@
  * Delivers markers to the leaders of partitions: appends them where this broker leads, and sends WriteTxnMarkers to the
  * others.
  */
-import { type TopicPartition, toPartitionSet } from "@samsa/coordinator";
+import { listTopics, type TopicPartition, toPartitionSet } from "@samsa/coordinator";
 import type { Clock, Logger } from "@samsa/env";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
@@ -59,10 +59,14 @@ export class TransactionMarkerSender {
   }
 
   async #sendTo(brokerId: number, sent: readonly SentMarker[]): Promise<void> {
-    const markers = Array.from(
-      Map.groupBy(sent, ({ marker }) => marker),
-      ([marker, its]) => ({ ...marker, transactionResult: marker.isCommit, topics: topicsOf(its) }),
-    );
+    const markers = [...Map.groupBy(sent, ({ marker }) => marker)].map(([marker, its]) => ({
+      producerId: marker.producerId,
+      producerEpoch: marker.producerEpoch,
+      transactionResult: marker.isCommit,
+      topics: topicsOf(its),
+      coordinatorEpoch: marker.coordinatorEpoch,
+      transactionVersion: marker.transactionVersion,
+    }));
     const outcomes = new Map<string, number>();
     let missing: number = errorCode.UNKNOWN_SERVER_ERROR;
     try {
@@ -82,5 +86,5 @@ export class TransactionMarkerSender {
 
 function topicsOf(sent: readonly SentMarker[]) {
   const partitions = toPartitionSet(sent.map(({ at }) => ({ name: at.topic, partitions: [at.partition] })));
-  return Array.from(partitions, ([name, indexes]) => ({ name, partitionIndexes: [...indexes] }));
+  return listTopics(partitions).map((topic) => ({ name: topic.name, partitionIndexes: topic.partitions }));
 }

@@ -9,7 +9,7 @@
  * Invariant: the records of one producer are admitted in the order of their arrival.
  */
 import {
-  iteratePartitions,
+  listPartitions,
   type PartitionSet,
   type PartitionVerificationResult,
   type TopicPartition,
@@ -113,7 +113,9 @@ export class TransactionVerifier {
   }
 
   #leaderEpochsOf({ partitions }: TransactionalWriteToVerify): string {
-    return Array.from(iteratePartitions(partitions), (at) => this.#options.leaderEpochOf(at)).join();
+    return listPartitions(partitions)
+      .map((at) => this.#options.leaderEpochOf(at))
+      .join();
   }
 
   async #add(write: TransactionalWriteToVerify): Promise<number> {

@@ -57,7 +57,8 @@ export async function verifyTransactionalRecords(
   const isAddedHere = version >= isAddedHereVersion;
   const admission = await transactions.admission.admit({
     transactionalId: request.transactionalId ?? "",
-    ...first,
+    producerId: first.producerId,
+    producerEpoch: first.producerEpoch,
     partitions: toPartitionSet(waiting.map(({ topic: name, partition }) => ({ name, partitions: [partition] }))),
     isAddedHere,
     knowsAbortable: version >= knowsAbortableVersion,

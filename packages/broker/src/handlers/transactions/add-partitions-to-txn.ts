@@ -7,7 +7,8 @@
  */
 import {
   fencedErrorForVersion,
-  iteratePartitions,
+  listPartitions,
+  listTopics,
   type PartitionSet,
   toPartitionSet,
   verifyPartitionsInTransaction,
@@ -84,9 +85,7 @@ function ofClient(request: AddPartitionsToTxnRequest): Addition {
 async function add(exchange: AddExchange, services: NodeServices, addition: Addition) {
   const partitions = toPartitionSet(addition.topics);
   const objection = objectionTo(exchange, services);
-  const isFaulty = [...iteratePartitions(partitions)].some(
-    (at) => objection(at.topic, at.partition) !== errorCode.NONE,
-  );
+  const isFaulty = listPartitions(partitions).some((at) => objection(at.topic, at.partition) !== errorCode.NONE);
   if (!isFaulty) return resultsOf(partitions, await send(exchange, services, addition, partitions));
   return resultsOf(partitions, (topic, partition) => objection(topic, partition) || errorCode.OPERATION_NOT_ATTEMPTED);
 }
@@ -126,9 +125,9 @@ async function send(
 }
 
 function resultsOf(partitions: PartitionSet, errorOf: ErrorOf) {
-  return Array.from(partitions, ([name, indexes]) => ({
+  return listTopics(partitions).map(({ name, partitions: indexes }) => ({
     name,
-    resultsByPartition: Array.from(indexes, (partitionIndex) => ({
+    resultsByPartition: indexes.map((partitionIndex) => ({
       partitionIndex,
       partitionErrorCode: errorOf(name, partitionIndex),
     })),

@@ -4,7 +4,7 @@
  *
  * 2: the transaction version (KIP-1228).
  */
-import { iteratePartitions, type TopicPartition, toPartitionSet } from "@samsa/coordinator";
+import { listPartitions, type TopicPartition, toPartitionSet } from "@samsa/coordinator";
 import { errorCode, type Int64 } from "@samsa/protocol";
 import {
   type WriteTxnMarkersRequest,
@@ -45,11 +45,11 @@ export const writeTxnMarkersHandler = defineHandler({
       }),
     );
     exchange.respond({
-      markers: Array.from(byProducer, ([producerId, outcomes]) => ({
+      markers: [...byProducer].map(([producerId, outcomes]) => ({
         producerId,
-        topics: Array.from(outcomes, ([name, partitions]) => ({
+        topics: [...outcomes].map(([name, partitions]) => ({
           name,
-          partitions: Array.from(partitions, ([partitionIndex, error]) => ({ partitionIndex, errorCode: error })),
+          partitions: [...partitions].map(([partitionIndex, error]) => ({ partitionIndex, errorCode: error })),
         })),
       })),
     });
@@ -64,14 +64,19 @@ const alterOrClusterAction: RequiredPermission = {
 
 /** A duplicate partition gets the marker once. */
 async function writeMarker({ transactions }: NodeServices, marker: Marker, outcomes: Outcomes): Promise<void> {
-  const named = toPartitionSet(marker.topics.map((topic) => ({ ...topic, partitions: topic.partitionIndexes })));
-  const write = async (at: TopicPartition): Promise<number> => {
-    const { producerId, transactionResult: isCommit } = marker;
+  const named = toPartitionSet(
+    marker.topics.map(({ name, partitionIndexes }) => ({ name, partitions: partitionIndexes })),
+  );
+  const write = (at: TopicPartition): Promise<number> | number => {
+    const { producerId, producerEpoch, transactionResult: isCommit, coordinatorEpoch, transactionVersion } = marker;
     if (typeof producerId !== "number") return errorCode.INVALID_REQUEST;
-    return transactions.markers.append({ ...marker, producerId, isCommit }, at);
+    return transactions.markers.append(
+      { producerId, producerEpoch, isCommit, coordinatorEpoch, transactionVersion },
+      at,
+    );
   };
   await Promise.all(
-    Array.from(iteratePartitions(named), async (at) => {
+    listPartitions(named).map(async (at) => {
       const partitions = outcomes.get(at.topic) ?? new Map<number, number>();
       outcomes.set(at.topic, partitions);
       // Set before the write, to keep the order of the request.
