@@ -24,6 +24,7 @@ import {
 import { AggregateOperator } from "./operators/aggregate.ts";
 import { combineOperator } from "./operators/combine.ts";
 import { type SessionsOptions, sessionsOperator } from "./operators/sessions.ts";
+import { smallAggregate } from "./operators/small-state.ts";
 import { findPanes, withWindowsOfPanes } from "./panes.ts";
 
 export function aggregateFlow(node: Aggregate & RelationFacts, demand: Demand, context: FlowContext): Flow {
@@ -59,6 +60,8 @@ export function aggregateFlow(node: Aggregate & RelationFacts, demand: Demand, c
     },
     signature: [options.isInputAppendOnly, timeSignature(options.closing)],
     create: (own) => new AggregateOperator(options, own),
+    // Without GROUP BY the result has a row before any input.
+    createSmall: groupBy.length === 0 ? undefined : ({ emit }) => smallAggregate(options, emit),
   });
 }
 

@@ -1,17 +1,20 @@
 /**
- * Most joins and top-Ns of a one-off SELECT get a few rows, and no retraction. They keep these as plain objects, which
- * costs a fraction of a store's keys and pages. For any other input the general operator takes over: it gets the earlier
- * rows again, and its results for them are dropped.
+ * Most joins, top-Ns and groups of a one-off SELECT get a few rows, and no retraction. They keep these as plain objects,
+ * which costs a fraction of a store's keys and pages. For any other input the general operator takes over: it gets the
+ * earlier rows again, and its results for them are dropped.
  */
 
+import type { Accumulator, CountedValue } from "../../postgresql/functions/accumulator.ts";
 import type { Change } from "../../storage/change-set.ts";
-import { compareRows, mapKeyOfColumns, type SortIndex } from "../../storage/sort-keys.ts";
+import { groupPrefix } from "../../storage/operator-store.ts";
+import { compareKeys, compareRows, keyOfColumns, mapKeyOfColumns, type SortIndex } from "../../storage/sort-keys.ts";
 import { newRow } from "../../values/new-row.ts";
-import type { Row } from "../../values/sql-value.ts";
+import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { estimateBytes } from "../../values/value-bytes.ts";
 import type { OperatorStep, StepContext } from "../steps.ts";
+import type { AggregateOptions } from "./aggregate.ts";
 import type { JoinOptions } from "./join.ts";
-import { type ChangeOperator, concatRows, type Emit, type Work } from "./operator.ts";
+import { type ChangeOperator, concatRows, type Emit, stepForEach, type Work } from "./operator.ts";
 
 /** Takes the rows that each input has inserted since the last call. Returns undefined, without a result, if it cannot. */
 export type SmallOperator = (inputs: readonly (readonly Change[])[]) => Work | undefined;
@@ -93,7 +96,9 @@ interface JoinedRow {
 }
 
 /** The rows of both sides that have one key. */
-type JoinedGroup = readonly [JoinedRow[], JoinedRow[]];
+type JoinedGroup = [JoinedRow[] | undefined, JoinedRow[] | undefined];
+
+const noRows: readonly JoinedRow[] = [];
 
 /** A hash join. It is no full join. */
 export function smallJoin(options: JoinOptions, emit: Emit): SmallOperator {
@@ -120,14 +125,16 @@ class HashJoin {
       for (let at = 0; at < changes.length; at++) {
         const own = { row: (changes[at] as Change).row, hasMatch: false };
         const group = this.#groupOf(own.row, side);
-        const others = group[side === 0 ? 1 : 0];
+        const others = group[side === 0 ? 1 : 0] ?? noRows;
         for (let index = 0; index < others.length; index++) {
           if (side === 0) this.#pair(own, others[index] as JoinedRow, false);
           else this.#pair(others[index] as JoinedRow, own, true);
           // The size of the input limits all but the further matches of a row.
           if (index > 0) yield;
         }
-        group[side].push(own);
+        // Most keys have one row, and `push` would reserve memory for 17.
+        if (group[side] === undefined) group[side] = [own];
+        else group[side].push(own);
         if (side === 0) this.#emitLeft(own.row, own.hasMatch, 1);
         if (at % rowsPerStep === 0) yield;
       }
@@ -154,16 +161,60 @@ class HashJoin {
 
   #groupOf(row: Row, side: 0 | 1): JoinedGroup {
     const { keys, required } = this.#options.sides[side];
-    for (const index of required) if (row[index] === null) return [[], []];
+    for (const index of required) if (row[index] === null) return [undefined, undefined];
     const key = mapKeyOfColumns(row, keys);
     let group = this.#groups.get(key);
     if (group === undefined) {
-      group = [[], []];
+      group = [undefined, undefined];
       this.#groups.set(key, group);
     }
     return group;
   }
 }
+
+/** Groups that each arrive as one partial result. They are emitted in the order of their keys, as a store has them. */
+export function smallAggregate({ keyCount, calls }: AggregateOptions, emit: Emit): SmallOperator {
+  const keys = Array.from({ length: keyCount }, (_, index) => index);
+  const known = new Set<string | number>();
+  return ([partials = []]) => {
+    const groups: { readonly key: string; readonly row: Row }[] = [];
+    for (const { row: partial } of partials) {
+      const id = mapKeyOfColumns(partial, keys);
+      if (known.has(id) || (partial[keyCount] as number) <= 0) return undefined;
+      known.add(id);
+      const row = newRow(keyCount + calls.length);
+      for (let at = 0; at < row.length; at++) {
+        const call = at < keyCount ? undefined : calls[at - keyCount];
+        const value = call === undefined ? partial[at] : tryResultOf(call.accumulator, partial[at + 1] ?? null);
+        if (value === undefined) return undefined;
+        row[at] = value;
+      }
+      groups.push({ key: groupPrefix(keyOfColumns(partial, keys)), row });
+    }
+    return stepForEach(groups.sort(byKey), ({ row }) => emit(row, 1));
+  };
+}
+
+/** Leaves errors and repeated values to the general operator. So the size of a partial result limits that of a list. */
+function tryResultOf(accumulator: Accumulator, partial: SqlValue): SqlValue | undefined {
+  try {
+    if (accumulator.kind === "fold") return accumulator.result(accumulator.merge(accumulator.initial, partial));
+    if (accumulator.kind !== "list") return undefined;
+    const values = (partial as readonly CountedValue[]).map((counted) => ({
+      key: accumulator.keyOf(counted[0]),
+      counted,
+    }));
+    const areDistinct = values
+      .sort(byKey)
+      .every(({ key, counted }, at) => counted[1] === 1 && key !== values[at + 1]?.key);
+    return areDistinct ? accumulator.result(values.map(({ counted }) => counted)) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+const byKey = (one: { readonly key: string }, other: { readonly key: string }): number =>
+  compareKeys(one.key, other.key);
 
 /** The first rows of a single partition, which arrive at once. It appends their numbers, or else NULL. */
 export function smallTop(order: readonly SortIndex[], limit: number, isNumbered: boolean, emit: Emit): SmallOperator {

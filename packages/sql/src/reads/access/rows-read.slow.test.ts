@@ -41,6 +41,23 @@ test("a sorted join of a few rows needs no store, and one that outgrows its memo
     assert.deepEqual((await large.select(text)).rows, (await large.select(text, false)).rows);
 });
 
+test("the groups of a few sorted rows need no store, and keep their rows, order and errors in one", async (t) => {
+  const textOf = (calls: string, rest: string): string =>
+    `SELECT project, ${calls} FROM issues WHERE project < 4 GROUP BY ${rest}`;
+  const { mock } = t.mock.method(PagedStore.prototype, "write");
+  const few = textOf("count(*), avg(id), array_agg(title ORDER BY id DESC)", "1 ORDER BY 2");
+  assert.equal((await small.select(few)).rows.length, 4);
+  assert.equal(mock.callCount(), 0);
+  mock.restore();
+  const others = ["array_agg(author % 2 ORDER BY author % 2)", "count(DISTINCT author)"];
+  // Few rows pass the condition, so the groups arrive in many flushes.
+  const flushed = `SELECT c.id, (SELECT count(*) FROM issues i WHERE i.project = c.author % 7) n FROM comments c
+    WHERE (c.id + (SELECT sum(id) FROM issues i WHERE i.id = c.issue)) % 100 = 1 ORDER BY c.id LIMIT 9`;
+  for (const text of [few, flushed, ...others.map((calls) => textOf(calls, "1 ORDER BY 1"))])
+    assert.deepEqual((await small.select(text)).rows, (await small.select(text, false)).rows, text);
+  await assert.rejects(small.select(textOf("jsonb_object_agg(assignee, id)", "1 ORDER BY 1")), /cannot be NULL/);
+});
+
 test("a list that is too long for one step is expanded whole", async () => {
   assert.equal((await small.select("SELECT generate_series(1, 300 + id) FROM users WHERE id = 1")).rows.length, 301);
 });
