@@ -159,8 +159,13 @@ test(
     await set({ "max.connections.per.ip": "3" });
     const isClosed = async () => {
       closeAll();
-      await connected(clients, 2);
-      await connected(brokers, 1);
+      try {
+        await connected(clients, 2);
+        await connected(brokers, 1);
+      } catch {
+        // The broker still counts connections that were just closed.
+        return false;
+      }
       return send(await connect(clients)).then(
         () => false,
         () => true,
