@@ -39,13 +39,15 @@ before(async () => {
     sasl: { mechanism: "PLAIN", username: "node", password },
   });
   const [user] = await kafka.admin().users.describe(["mia"]);
-  assert.deepEqual(user, {
-    name: "mia",
-    credentials: [
+  assert.equal(user?.name, "mia");
+  // Apache Kafka's order of the mechanisms differs from start to start.
+  assert.deepEqual(
+    new Set(user.credentials),
+    new Set([
       { mechanism: "SCRAM-SHA-256", iterations: 8192 },
       { mechanism: "SCRAM-SHA-512", iterations: 4096 },
-    ],
-  });
+    ]),
+  );
 });
 
 after(async () => {
