@@ -212,7 +212,8 @@ export function brokerCommand(
   const ownArgs = ["--override", "samsa.console.port=-1", "--log-level", setup.logLevel];
   const start = ["start", setup.configFile, ...ownArgs, ...overrideArgs];
   if (kind === "samsa") return setup.samsaProgram === undefined ? samsaCommand(start) : [setup.samsaProgram, start];
-  const options = ["-Xmx1G", "-Xms256M", "-server", "-XX:+UseG1GC"];
+  // The optimizing compiler would take more CPU than the work of a test. The benchmarks have their own options.
+  const options = ["-Xmx1G", "-Xms256M", "-XX:+UseG1GC", "-XX:TieredStopAtLevel=1"];
   return java(options, "server", "kafka.Kafka", [setup.configFile, ...overrideArgs], setup.kafkaVersion);
 }
 
