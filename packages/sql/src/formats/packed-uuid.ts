@@ -8,7 +8,8 @@ const positions = Uint8Array.of(0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 3
 const digits = Buffer.from("0123456789abcdef");
 const digitValues = Int8Array.from({ length: 256 }, (_, code) => digits.indexOf(code));
 const scratch = Buffer.alloc(3 * textLength);
-const template = Buffer.alloc(textLength, dash);
+const high = Uint8Array.from({ length: 256 }, (_, byte) => digits[byte >> 4] as number);
+const low = Uint8Array.from({ length: 256 }, (_, byte) => digits[byte & 15] as number);
 
 export const mayBeUuid = (text: string): boolean => text.length === textLength && text.charCodeAt(8) === dash;
 
@@ -25,12 +26,16 @@ export function packUuid(text: string, bytes: Buffer, start: number): boolean {
   return codes[13] === dash && codes[18] === dash && codes[23] === dash;
 }
 
+/** One call with all characters takes half the time of a slice of a buffer. */
 export function unpackUuid(bytes: Buffer, start: number): string {
-  for (let index = 0; index < packedUuidBytes; index++) {
-    const byte = bytes[start + index] as number;
-    const at = positions[index] as number;
-    template[at] = digits[byte >> 4] as number;
-    template[at + 1] = digits[byte & 15] as number;
-  }
-  return template.latin1Slice(0, textLength);
+  const h = (index: number): number => high[bytes[start + index] as number] as number;
+  const l = (index: number): number => low[bytes[start + index] as number] as number;
+  // biome-ignore format: one line for each group.
+  return String.fromCharCode(
+    h(0), l(0), h(1), l(1), h(2), l(2), h(3), l(3), dash,
+    h(4), l(4), h(5), l(5), dash,
+    h(6), l(6), h(7), l(7), dash,
+    h(8), l(8), h(9), l(9), dash,
+    h(10), l(10), h(11), l(11), h(12), l(12), h(13), l(13), h(14), l(14), h(15), l(15),
+  );
 }

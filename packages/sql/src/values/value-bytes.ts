@@ -12,6 +12,11 @@ export function estimateBytes(value: SqlValue): number {
   // The items of a map are pairs.
   const items = (Array.isArray(value) ? value : [...value]) as Row;
   let bytes = entryBytes;
-  for (let index = 0; index < items.length; index++) bytes += estimateBytes(items[index] ?? null);
+  for (let index = 0; index < items.length; index++) {
+    const item = items[index] ?? null;
+    // The engine does not inline a recursive call.
+    if (typeof item === "string") bytes += 2 * slotBytes + item.length;
+    else bytes += typeof item === "object" && item !== null ? estimateBytes(item) : slotBytes;
+  }
   return bytes;
 }
