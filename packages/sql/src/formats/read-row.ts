@@ -89,6 +89,24 @@ export class ValueReader {
     }
   }
 
+  /** Moves to the first item of an array, and returns their number. */
+  enterArray(): number {
+    if (this.#byte() !== tags.array) throw new Error("the row has another value in the place of an array");
+    return this.count();
+  }
+
+  /** It spares the cost of a text. */
+  skipValue(): void {
+    const tag = this.bytes[this.at] as number;
+    if (tag >= tags.shortText) this.skip(1 + tag - tags.shortText);
+    else if (tag === tags.uuid) this.skip(1 + packedUuidBytes);
+    else if (tag !== tags.text) this.value();
+    else {
+      this.skip(1);
+      this.skip(this.count());
+    }
+  }
+
   #countedValue(tag: number, depth: number): SqlValue {
     if (depth === depthMax) throw new Error(`the row has more than ${depthMax} nested values`);
     const count = this.count();

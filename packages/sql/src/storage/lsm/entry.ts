@@ -11,6 +11,16 @@ const longKey = 255;
 /** Up to these lengths a loop copies, because a call of Buffer has a fixed cost. */
 const copiedMax = { bytes: 160, characters: 12 };
 
+/** Reads the value of an entry in another way, such as only some of its columns. */
+export type DecodeValue = (reader: ValueReader) => Row;
+
+export interface ValueVisitor {
+  readonly countMax: number;
+  readonly decode?: DecodeValue | undefined;
+  /** It must not use the store. */
+  readonly visit: (value: Row) => void;
+}
+
 /** Bytes with entries. A DataView reads four at a time. */
 export class EntryBytes {
   readonly bytes: Buffer;
@@ -22,10 +32,10 @@ export class EntryBytes {
     this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 
-  valueAt(position: number): Row {
+  valueAt(position: number, decode?: DecodeValue): Row {
     this.#reader ??= new ValueReader(this.bytes, true);
     this.#reader.at = position;
-    return this.#reader.value() as Row;
+    return decode === undefined ? (this.#reader.value() as Row) : decode(this.#reader);
   }
 }
 
@@ -53,6 +63,10 @@ export class Entry {
 
   get value(): Row {
     return this.source.valueAt(this.keyEnd);
+  }
+
+  decode(decode: DecodeValue | undefined): Row {
+    return this.source.valueAt(this.keyEnd, decode);
   }
 
   pointTo(source: EntryBytes, start: number, end: number): this {

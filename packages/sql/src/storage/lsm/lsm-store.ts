@@ -16,7 +16,7 @@ import type { KeyRange } from "../key-ranges.ts";
 import type { OperatorStore, PageStorage, StoreEntry } from "../operator-store.ts";
 import { afterAllKeys, compareKeys } from "../sort-keys.ts";
 import { packedLayout, type StoreLayout } from "../store-layout.ts";
-import { Entry } from "./entry.ts";
+import { type DecodeValue, Entry, type ValueVisitor } from "./entry.ts";
 import { lastBound, lowerBound } from "./layer.ts";
 import { LostStateError, LsmRows, rowKinds } from "./lsm-rows.ts";
 import { journaledBytesMax, Memtable } from "./memtable.ts";
@@ -72,8 +72,8 @@ export class LsmStore implements OperatorStore {
     return this.#cursor.find(key) !== undefined;
   }
 
-  get(key: string): Row | undefined {
-    return this.#cursor.find(key)?.value;
+  get(key: string, decode?: DecodeValue): Row | undefined {
+    return this.#cursor.find(key)?.decode(decode);
   }
 
   put(key: string, value: Row | undefined): void {
@@ -105,6 +105,10 @@ export class LsmStore implements OperatorStore {
 
   take(range: KeyRange, isBackward: boolean, countMax: number): TakenEntries {
     return this.#cursor.take(range, isBackward, countMax);
+  }
+
+  visit(range: KeyRange, visitor: ValueVisitor): string | undefined {
+    return this.#cursor.visit(range, visitor);
   }
 
   /** Returns the entries as they are now. They can be read until `thaw`. */

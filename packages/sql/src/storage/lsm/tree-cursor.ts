@@ -3,7 +3,7 @@
 import type { Row } from "../../values/sql-value.ts";
 import type { KeyRange } from "../key-ranges.ts";
 import type { StoreEntry } from "../operator-store.ts";
-import { Entry } from "./entry.ts";
+import { Entry, type ValueVisitor } from "./entry.ts";
 import { areInOneGroup, filterHashOf } from "./key-filter.ts";
 import { type Direction, type Layer, lowerBound } from "./layer.ts";
 import type { LsmRows } from "./lsm-rows.ts";
@@ -96,6 +96,17 @@ export class TreeCursor {
       if (entries.push([entry.key, entry.value]) >= countMax || bytes > takenBytesMax) break;
     }
     return { entries, isAll: entry === undefined };
+  }
+
+  /** Like `take`, without the cost of the keys. Returns the key at which the rest begins, if there is one. */
+  visit([first, end]: KeyRange, { countMax, decode, visit }: ValueVisitor): string | undefined {
+    let entry = this.open(first, end, 1);
+    for (let count = 0, bytes = 0; entry !== undefined; entry = this.next()) {
+      if (count++ >= countMax || bytes > takenBytesMax) return entry.key;
+      bytes += entry.end - entry.start;
+      visit(entry.decode(decode));
+    }
+    return undefined;
   }
 
   /** Like `next` in an ascending range, after deleting its current entry. */

@@ -8,9 +8,11 @@
 
 import type { Version, VersionStore } from "../../dataflow/operators/latest-rows.ts";
 import type { DataSource } from "../../sources/source.ts";
+import type { DecodeValue } from "../../storage/lsm/entry.ts";
 import type { OperatorStore, StoreEntry } from "../../storage/operator-store.ts";
 import { sortKey } from "../../storage/sort-keys.ts";
 import type { StoreLayout } from "../../storage/store-layout.ts";
+import { newRow } from "../../values/new-row.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { rowsPrefix } from "../task/result-indexes.ts";
 
@@ -31,6 +33,25 @@ export const outdatedPositionOf = ({ columns }: Pick<DataSource, "columns">): nu
 /** By the position of the column. */
 export const badCountsIn = (store: Pick<OperatorStore, "get">): readonly number[] =>
   (store.get(badCountsKey) ?? []) as readonly number[];
+
+/** Its entries have these columns and the bad ones' positions, but no older versions. Each is valid until the next call. */
+export function decoderOfColumns(positions: readonly number[]): DecodeValue {
+  const isRead = Array.from({ length: Math.max(0, ...positions) + 1 }, (_, at) => positions.includes(at));
+  const entry = newRow(4);
+  let row = newRow(0);
+  return (reader) => {
+    reader.enterArray();
+    entry[0] = reader.value();
+    entry[1] = reader.value();
+    reader.skipValue();
+    const length = reader.enterArray();
+    if (row.length !== length) entry[3] = row = newRow(length);
+    for (let at = 0; at < length; at++)
+      if (at === length - 1 || (at < isRead.length && isRead[at])) row[at] = reader.value();
+      else reader.skipValue();
+    return entry;
+  };
+}
 
 export class TableRows implements VersionStore {
   /** Reads need the order of the keys. */
