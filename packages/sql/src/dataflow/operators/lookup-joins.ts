@@ -6,7 +6,8 @@
  */
 
 import type { Change } from "../../storage/change-set.ts";
-import { compareKeys, keyOfColumns, sortKey } from "../../storage/sort-keys.ts";
+import { sortAtOnce } from "../../storage/sort-in-steps.ts";
+import { ascending, compareRows, keyOfColumns, sortKey } from "../../storage/sort-keys.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import type { JoinNode, Lookup, LookupNode, RowNode, TableLookup, TableUse } from "../lookup-nodes.ts";
 import type { StepContext } from "../steps.ts";
@@ -14,12 +15,21 @@ import { concatRows, type Emit, type Evaluate, pickColumns } from "./operator.ts
 
 /** Only for the use that changes: its rows before or after these changes. */
 export type Moment = "before" | "after";
-type Rows = Iterable<readonly Row[]>;
-type Changes = Iterable<readonly Change[]>;
+/** Whoever gets a batch may change it. */
+export type Rows = Iterable<Row[]>;
+type Changes = Iterable<readonly TimedChange[]>;
+export type TableFinder = (key: Row, moment?: Moment) => Rows;
+/** Returns undefined for a row that is left out. `key` is the one that was looked up. */
+type MapRow = (row: Row, key: Row) => Row | undefined;
 type Side = 0 | 1;
 
+export interface TimedChange extends Change {
+  /** See `RowOrigin`. */
+  readonly timestamp: number;
+}
+
 export interface LookupHost extends Pick<StepContext, "report"> {
-  readonly find: (lookup: TableLookup, key: Row, moment: Moment | undefined) => Rows;
+  readonly open: (lookup: TableLookup) => TableFinder;
   /** A load sees most rows only in lookups. Later, their errors would be counted again. */
   readonly isLoading: () => boolean;
 }
@@ -27,7 +37,7 @@ export interface LookupHost extends Pick<StepContext, "report"> {
 interface KeyGroup {
   /** Undefined if it can have no match. */
   readonly key: Row | undefined;
-  readonly changes: Change[];
+  readonly changes: readonly Change[];
 }
 
 const batchLength = 4096;
@@ -39,6 +49,7 @@ export class LookupJoins {
   work = 0;
   readonly #host: LookupHost;
   readonly #rowSteps = new Map<RowNode, Emit>();
+  readonly #finders = new Map<Lookup, TableFinder>();
   readonly #conditions = new Map<JoinNode, readonly Evaluate[]>();
   #emitted: Row | undefined;
   #yieldedAt = 0;
@@ -48,7 +59,7 @@ export class LookupJoins {
   }
 
   /** Returns undefined if the use is not below the node. */
-  changesOf(node: LookupNode, use: TableUse, changes: readonly Change[]): Changes | undefined {
+  changesOf(node: LookupNode, use: TableUse, changes: readonly TimedChange[]): Changes | undefined {
     if (node.type === "table") return node === use ? [changes] : undefined;
     if (node.type === "row") {
       const input = this.changesOf(node.input, use, changes);
@@ -59,21 +70,24 @@ export class LookupJoins {
     return input && this.#joinChanges(node, left ? 0 : 1, input);
   }
 
-  *#mapChanges(node: RowNode, input: Changes): Generator<readonly Change[]> {
+  *#mapChanges(node: RowNode, input: Changes): Generator<readonly TimedChange[]> {
+    const step = this.#stepOf(node);
     for (const batch of input) {
-      const mapped: Change[] = [];
+      const mapped: TimedChange[] = [];
       for (const change of batch) {
-        const row = this.#apply(node, change.row, change.weight);
-        if (row !== undefined) mapped.push(row === change.row ? change : { ...change, row });
+        const { weight, timestamp } = change;
+        const row = this.#apply(step, change.row, weight);
+        if (row !== undefined) mapped.push(row === change.row ? change : { row, weight, timestamp });
       }
       yield mapped;
     }
   }
 
-  *#joinChanges(node: JoinNode, side: Side, input: Changes): Generator<readonly Change[]> {
+  *#joinChanges(node: JoinNode, side: Side, input: Changes): Generator<readonly TimedChange[]> {
     const { kind } = node.join;
-    const lookup = node.lookups[1 - side] as Lookup;
-    let results: Change[] = [];
+    const find = this.#finderOf(node.lookups[1 - side] as Lookup);
+    const conditions = this.#conditionsOf(node);
+    let results: TimedChange[] = [];
     for (const batch of input) {
       yield none;
       for (const { key, changes } of groupsOf(node, side, batch)) {
@@ -84,14 +98,15 @@ export class LookupJoins {
           continue;
         }
         const matched = kind === "inner" ? undefined : new Set<Change>();
-        search: for (const others of key === undefined ? none : this.#find(lookup, key)) {
+        search: for (const others of key === undefined ? none : find(key)) {
           for (const other of others) {
             for (const change of changes) {
               const { row, weight } = change;
-              const joined = side === 0 ? this.#pair(node, row, other, weight) : this.#pair(node, other, row, weight);
+              const joined =
+                side === 0 ? this.#pair(conditions, row, other, weight) : this.#pair(conditions, other, row, weight);
               if (joined === undefined) continue;
               matched?.add(change);
-              if (kind !== "mark" && results.push({ row: joined, weight }) >= batchLength) {
+              if (kind !== "mark" && results.push(untimed(joined, weight)) >= batchLength) {
                 yield results;
                 results = [];
               }
@@ -104,7 +119,7 @@ export class LookupJoins {
         if (matched === undefined || side === 1) continue;
         for (const change of changes) {
           const row = preserved(node, change.row, matched.has(change));
-          if (row !== undefined && results.push({ row, weight: change.weight }) >= batchLength) yield results.splice(0);
+          if (row !== undefined && results.push(untimed(row, change.weight)) >= batchLength) yield results.splice(0);
         }
       }
     }
@@ -112,25 +127,26 @@ export class LookupJoins {
   }
 
   /** For the right side of an outer join. No count of matches is stored, so it looks whether another one exists. */
-  *#changedMatches(node: JoinNode, key: Row, changes: readonly Change[]): Generator<Change | undefined> {
+  *#changedMatches(node: JoinNode, key: Row, changes: readonly Change[]): Generator<TimedChange | undefined> {
+    const conditions = this.#conditionsOf(node);
     const isMark = node.join.kind === "mark";
     /** Without conditions, all rows of the key have the same matches. */
     let flips: boolean | undefined;
-    for (const lefts of this.#find(node.lookups[0], key)) {
+    for (const lefts of this.#finderOf(node.lookups[0])(key)) {
       for (const left of lefts) {
         let added = 0;
         for (const { row, weight } of changes) {
-          const joined = this.#pair(node, left, row, weight);
+          const joined = this.#pair(conditions, left, row, weight);
           if (joined === undefined) continue;
           added += weight;
-          if (!isMark) yield { row: joined, weight };
+          if (!isMark) yield untimed(joined, weight);
         }
-        if (flips === undefined || this.#conditionsOf(node).length > 0)
+        if (flips === undefined || conditions.length > 0)
           flips = added !== 0 && !(yield* this.#hasMatch(node, left, key, added > 0 ? "before" : "after"));
-        if (isMark && !flips && this.#conditionsOf(node).length === 0) return;
+        if (isMark && !flips && conditions.length === 0) return;
         for (const weight of flips ? [-1, 1] : none) {
           const row = preserved(node, left, added * weight > 0);
-          if (row !== undefined) yield { row, weight };
+          if (row !== undefined) yield untimed(row, weight);
         }
         if (this.#isYieldDue) yield undefined;
       }
@@ -139,38 +155,53 @@ export class LookupJoins {
   }
 
   *#hasMatch(node: JoinNode, left: Row, key: Row, moment: Moment): Generator<undefined, boolean> {
-    for (const rights of this.#find(node.lookups[1], key, moment)) {
-      if (rights.some((right) => this.#pair(node, left, right, 0) !== undefined)) return true;
+    const conditions = this.#conditionsOf(node);
+    for (const rights of this.#finderOf(node.lookups[1])(key, moment)) {
+      if (rights.some((right) => this.#pair(conditions, left, right, 0) !== undefined)) return true;
       if (this.#isYieldDue) yield undefined;
     }
     return false;
   }
 
-  #find(lookup: Lookup, key: Row, moment?: Moment): Rows {
-    if (lookup.type === "join") return this.#findJoined(lookup.node, lookup.side, this.#find(lookup.input, key));
-    if (lookup.type === "row") {
-      const weight = Number(this.#host.isLoading());
-      return mapRows(this.#find(lookup.input, key, moment), (row) => this.#apply(lookup.node, row, weight));
-    }
-    this.work++;
-    const rows = this.#host.find(lookup, key, moment);
-    if (lookup.checks.length === 0) return rows;
-    const fits = (row: Row): boolean =>
-      lookup.checks.every(([inKey, inRow]) => sortKey(key[inKey] ?? null) === sortKey(row[inRow] ?? null));
-    return mapRows(rows, (row) => (fits(row) ? row : undefined));
+  #finderOf(lookup: Lookup): TableFinder {
+    const find = this.#finders.get(lookup) ?? this.#createFinder(lookup, []);
+    this.#finders.set(lookup, find);
+    return find;
   }
 
-  *#findJoined(node: JoinNode, side: Side, input: Rows): Generator<readonly Row[]> {
+  /** `steps` are those above the lookup, the lowest first. A row passes them all at once. */
+  #createFinder(lookup: Lookup, steps: readonly Emit[]): TableFinder {
+    if (lookup.type === "row") return this.#createFinder(lookup.input, [this.#stepOf(lookup.node), ...steps]);
+    const applyAll = (found: Row): Row | undefined => {
+      const weight = Number(this.#host.isLoading());
+      let row: Row | undefined = found;
+      for (let at = 0; at < steps.length && row !== undefined; at++) row = this.#apply(steps[at] as Emit, row, weight);
+      return row;
+    };
+    if (lookup.type === "join") {
+      const find = this.#finderOf(lookup.input);
+      return (key) => mapRows(this.#findJoined(lookup.node, lookup.side, find(key)), key, applyAll);
+    }
+    const find = this.#host.open(lookup);
+    const map: MapRow = (row, key) => (passesChecks(lookup, key, row) ? applyAll(row) : undefined);
+    return (key, moment) => {
+      this.work++;
+      return mapRows(find(key, moment), key, map);
+    };
+  }
+
+  *#findJoined(node: JoinNode, side: Side, input: Rows): Generator<Row[]> {
     const { kind } = node.join;
     const weight = Number(this.#host.isLoading());
+    const [find, conditions] = [this.#finderOf(node.lookups[1 - side] as Lookup), this.#conditionsOf(node)];
     for (const rows of input) {
-      yield none;
+      yield [];
       for (const row of rows) {
         const key = keyOf(node, side, row);
         let hasMatch = false;
-        for (const others of key === undefined ? none : this.#find(node.lookups[1 - side] as Lookup, key)) {
-          const joined = mapBatch(others, (other) =>
-            side === 0 ? this.#pair(node, row, other, weight) : this.#pair(node, other, row, weight),
+        for (const others of key === undefined ? none : find(key)) {
+          const joined = mapBatch(others, row, (other) =>
+            side === 0 ? this.#pair(conditions, row, other, weight) : this.#pair(conditions, other, row, weight),
           );
           hasMatch ||= joined.length > 0;
           if (kind === "mark" && hasMatch) break;
@@ -182,10 +213,10 @@ export class LookupJoins {
     }
   }
 
-  #pair(node: JoinNode, left: Row, right: Row, weight: number): Row | undefined {
+  #pair(conditions: readonly Evaluate[], left: Row, right: Row, weight: number): Row | undefined {
     const joined = concatRows(left, right);
     this.work++;
-    for (const holds of this.#conditionsOf(node)) if (holds(joined, weight) !== true) return undefined;
+    for (const holds of conditions) if (holds(joined, weight) !== true) return undefined;
     return joined;
   }
 
@@ -198,15 +229,18 @@ export class LookupJoins {
   }
 
   /** Such a step emits one row at most, and needs no more of a context. */
-  #apply(node: RowNode, row: Row, weight: number): Row | undefined {
-    let step = this.#rowSteps.get(node);
-    if (step === undefined) {
-      const emit: Emit = (result) => {
-        this.#emitted = result;
-      };
-      step = node.step.create({ emit, report: this.#host.report } as StepContext).inputs[0] as Emit;
-      this.#rowSteps.set(node, step);
-    }
+  #stepOf(node: RowNode): Emit {
+    const known = this.#rowSteps.get(node);
+    if (known !== undefined) return known;
+    const emit: Emit = (result) => {
+      this.#emitted = result;
+    };
+    const step = node.step.create({ emit, report: this.#host.report } as StepContext).inputs[0] as Emit;
+    this.#rowSteps.set(node, step);
+    return step;
+  }
+
+  #apply(step: Emit, row: Row, weight: number): Row | undefined {
     this.work++;
     this.#emitted = undefined;
     step(row, weight);
@@ -220,6 +254,13 @@ export class LookupJoins {
   }
 }
 
+const untimed = (row: Row, weight: number): TimedChange => ({ row, weight, timestamp: -1 });
+
+function passesChecks({ checks }: TableLookup, key: Row, row: Row): boolean {
+  for (const [inKey, inRow] of checks) if (sortKey(key[inKey] ?? null) !== sortKey(row[inRow] ?? null)) return false;
+  return true;
+}
+
 function keyOf({ join }: JoinNode, side: Side, row: Row): Row | undefined {
   const { keys, required } = join.sides[side];
   for (const at of required) if (row[at] === null) return undefined;
@@ -229,14 +270,28 @@ function keyOf({ join }: JoinNode, side: Side, row: Row): Row | undefined {
 /** They are sorted, because a store is quickest in order. */
 function groupsOf(node: JoinNode, side: Side, changes: readonly Change[]): KeyGroup[] {
   const { keys } = node.join.sides[side];
-  const groups = new Map<string, KeyGroup>();
-  for (const change of changes) {
-    const id = keyOfColumns(change.row, keys);
-    const group = groups.get(id);
-    if (group === undefined) groups.set(id, { key: keyOf(node, side, change.row), changes: [change] });
-    else group.changes.push(change);
+  const order = keys.map((index) => ({ index, ...ascending }));
+  const groupOf = (own: readonly Change[]): KeyGroup => ({
+    key: keyOf(node, side, (own[0] as Change).row),
+    changes: own,
+  });
+  const inOrder = splitSorted(changes, (one, other) => compareRows(one.row, other.row, order));
+  if (inOrder !== undefined) return inOrder.map(groupOf);
+  const sorted = sortAtOnce(changes, ({ row, weight }) => ({ row, weight, key: keyOfColumns(row, keys) }));
+  return (splitSorted(sorted, (one, other) => (one.key === other.key ? 0 : -1)) ?? []).map(groupOf);
+}
+
+/** Returns the lists of equal items; undefined unless the items are sorted. */
+function splitSorted<Item>(items: readonly Item[], compare: (one: Item, other: Item) => number): Item[][] | undefined {
+  const lists: Item[][] = [];
+  for (let start = 0, end = 1; start < items.length; end++) {
+    const sign = end < items.length ? compare(items[end - 1] as Item, items[end] as Item) : -1;
+    if (sign > 0) return undefined;
+    if (sign === 0) continue;
+    lists.push(items.slice(start, end));
+    start = end;
   }
-  return [...groups.keys()].sort(compareKeys).map((id) => groups.get(id) as KeyGroup);
+  return lists;
 }
 
 /** What an outer join returns for a left row beside its pairs. */
@@ -246,21 +301,22 @@ function preserved({ join }: JoinNode, row: Row, hasMatch: boolean): Row | undef
 }
 
 /** Most lookups have one batch, and then need no generator. */
-export function mapRows<Item>(
-  batches: Iterable<readonly Item[]>,
-  map: (item: Item) => Row | undefined,
-): Iterable<readonly Row[]> {
-  if (Array.isArray(batches)) return batches.map((batch) => mapBatch(batch, map));
-  return (function* () {
-    for (const batch of batches) yield mapBatch(batch, map);
-  })();
+function mapRows(batches: Rows, key: Row, map: MapRow): Rows {
+  if (!Array.isArray(batches)) return mapLazily(batches, key, map);
+  for (let at = 0; at < batches.length; at++) batches[at] = mapBatch(batches[at], key, map);
+  return batches;
 }
 
-function mapBatch<Item>(items: readonly Item[], map: (item: Item) => Row | undefined): Row[] {
-  const rows: Row[] = [];
-  for (const item of items) {
-    const row = map(item);
-    if (row !== undefined) rows.push(row);
+function* mapLazily(batches: Rows, key: Row, map: MapRow): Generator<Row[]> {
+  for (const batch of batches) yield mapBatch(batch, key, map);
+}
+
+/** It reuses the array. */
+export function mapBatch(rows: Row[], key: Row, map: MapRow): Row[] {
+  let count = 0;
+  for (const each of rows) {
+    const row = map(each, key);
+    if (row !== undefined) rows[count++] = row;
   }
-  return rows;
+  return count === rows.length ? rows : rows.slice(0, count);
 }

@@ -7,15 +7,19 @@
  */
 
 import { areSameEnds } from "@samsa/client/internals";
+import type { KeyRange } from "../../storage/key-ranges.ts";
+import type { DecodeValue, ValueVisitor } from "../../storage/lsm/entry.ts";
 import { LsmStore } from "../../storage/lsm/lsm-store.ts";
 import type { PageStorage, StoreEntry } from "../../storage/operator-store.ts";
-import { afterAllKeys, sortKey } from "../../storage/sort-keys.ts";
+import { equalityId } from "../../storage/row-map.ts";
+import { afterAllKeys, orderedKeyOfColumns, type SortIndex, sortKey } from "../../storage/sort-keys.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { estimateBytes } from "../../values/value-bytes.ts";
+import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
 import type { BadValues } from "../task/cuts.ts";
 import { rowsPrefix } from "../task/result-indexes.ts";
 import type { ResultStore } from "../task/result-store.ts";
 import type { StoredPositions } from "../task/stored-positions.ts";
+import { LookupCache } from "./lookup-cache.ts";
 
 export interface TableStep {
   readonly step: number;
@@ -31,6 +35,16 @@ export interface Part<Item> {
   readonly next: string | undefined;
 }
 
+/** How a lookup finds entries by the values of its key. */
+export interface KeyPath {
+  /** The same in all views. */
+  readonly name: string;
+  /** That of the rows, or of an index. */
+  readonly prefix: string;
+  readonly order: readonly SortIndex[];
+  readonly isUnique: boolean;
+}
+
 export type RowChange = readonly [key: string, before: Row | undefined, after: Row | undefined];
 type OldEntry = readonly [step: number, entry: Row | null];
 
@@ -38,9 +52,8 @@ type OldEntry = readonly [step: number, entry: Row | null];
 const stepsMax = 600;
 /** Beyond that, a view finds the changed rows by a scan of the history. */
 const changedKeysMax = 32_768;
-const cacheBytesMax = 24 * 1024 * 1024;
+const cachedChangesBytesMax = 24 * 1024 * 1024;
 const partBytesMax = 2 * 1024 * 1024;
-const cachedItemBytes = 120;
 /** The entries that a commit examines beside twice those that it has added. */
 const sweptMin = 16;
 const pinsKey = "pins";
@@ -50,9 +63,12 @@ export class TableHistory {
   readonly #old: LsmStore;
   readonly #positions: StoredPositions;
   readonly #pins: Map<string, readonly number[]>;
-  /** What the views of one commit have read. */
-  readonly #cache = new Map<string, Part<unknown>>();
-  #cacheBytes = 0;
+  /** The readers whose work continues in a later commit. */
+  readonly #unfinished = new Set<string>();
+  readonly #lookups = new LookupCache();
+  /** What the views have read of `changes`. */
+  readonly #changes = new Map<string, Part<RowChange>>();
+  #changesBytes = 0;
   #wasRead = false;
   #readers: readonly string[] = [];
   /** Those that can still be read. The oldest comes first. */
@@ -80,8 +96,10 @@ export class TableHistory {
     this.#readers = ids;
   }
 
-  pin(reader: string, steps: readonly number[]): void {
+  pin(reader: string, steps: readonly number[], isFinished: boolean): void {
     this.#pins.set(reader, steps);
+    if (isFinished) this.#unfinished.delete(reader);
+    else this.#unfinished.add(reader);
   }
 
   /** Called in the last transaction of a step. */
@@ -102,62 +120,86 @@ export class TableHistory {
     return this.#steps.findLast((step) => areSameEnds(step.ends, ends));
   }
 
-  get(key: string, step: number): Part<StoreEntry> {
-    return this.#cached(`${step}=${key}`, () => {
-      const entry = this.#entryAt(key, step);
-      return { items: entry === undefined ? [] : [[key, entry] as const], next: undefined };
-    });
+  /** Returns the entries with these values, for all views. Undefined if they are too many, or the cache is full. */
+  lookUp(path: KeyPath, key: Row, step: number, countMax: number): readonly Row[] | undefined {
+    const { name, prefix, order, isUnique } = path;
+    const id = order.length === 1 ? equalityId(key[order[0]?.index ?? 0] ?? null) : orderedKeyOfColumns(key, order);
+    const known = this.#lookups.get(step, name, id);
+    this.#wasRead = true;
+    if (known !== undefined || !this.#lookups.hasRoom(step)) return known ?? undefined;
+    const first = prefix + orderedKeyOfColumns(key, order);
+    const found = isUnique ? this.#entriesOfRow(first, step) : this.#entriesOfPrefix(first, step, countMax);
+    this.#lookups.set(step, name, id, found);
+    return found ?? undefined;
   }
 
-  /** A part can be empty and still have a rest. */
-  take(first: string, end: string, step: number, countMax: number): Part<StoreEntry> {
-    return this.#cached(`${step} ${countMax} ${first.length} ${first}${end}`, () => {
-      const { entries, isAll } = this.rows.take([first, end], false, countMax);
-      let next = isAll ? undefined : entries.at(-1)?.[0] + afterAllKeys;
-      if (step >= this.#changedStep) return { items: entries, next };
-      const changed = this.#oldKeys(first, next ?? end, countMax);
-      if (changed.items.length === 0) return { items: entries, next };
-      next = changed.next ?? next;
-      const all = new Map<string, Row | undefined>(entries.filter(([key]) => next === undefined || key < next));
-      for (const key of changed.items) {
-        const old = this.#oldEntry(key, step);
-        if (old !== undefined) all.set(key, old[1] ?? undefined);
-      }
-      const items = [...all.keys()].sort().map((key) => [key, all.get(key)] as const);
-      return { items: items.filter((item): item is StoreEntry => item[1] !== undefined), next };
-    });
+  /** An old entry is whole, whatever `decode` would leave out. */
+  get(key: string, step: number, decode?: DecodeValue): Row | undefined {
+    const old = this.#oldEntry(key, step);
+    return old === undefined ? this.rows.get(key, decode) : (old[1] ?? undefined);
+  }
+
+  /** Passes on the first entries of the range, maybe none. Returns where the rest begins, if there can be one. */
+  visit([first, end]: KeyRange, step: number, visitor: ValueVisitor): string | undefined {
+    if (step >= this.#changedStep) return this.rows.visit([first, end], visitor);
+    let [next, count, bytes] = [first, 0, 0];
+    const visit = (entry: Row): void => {
+      count++;
+      bytes += estimateBytes(entry);
+      visitor.visit(entry);
+    };
+    while (count < visitor.countMax && bytes < partBytesMax) {
+      const [changed] = this.#oldKeys(next, end, 1).items;
+      const rest = this.rows.visit([next, changed ?? end], { ...visitor, visit, countMax: visitor.countMax - count });
+      if (rest !== undefined || changed === undefined) return rest;
+      const entry = this.get(changed, step);
+      if (entry === undefined) count++;
+      else visit(entry);
+      next = changed + afterAllKeys;
+    }
+    return next;
   }
 
   /** The rows from this key on that can differ between the steps. */
   changes(first: string, from: number, to: number, countMax: number): Part<RowChange> {
-    return this.#cached(`${from}-${to} ${countMax} ${first}`, () => {
-      const keys =
-        from < this.#keysAfter
-          ? this.#oldKeys(first, rowsPrefix + afterAllKeys, countMax)
-          : this.#recentKeys(first, from, to, countMax);
-      const items: RowChange[] = [];
-      let bytes = 0;
-      for (const key of keys.items) {
-        if (bytes > partBytesMax) return { items, next: key };
-        const old = this.#oldEntry(key, from);
-        if (old === undefined || old[0] > to) continue;
-        const change = [key, old[1] ?? undefined, this.#entryAt(key, to)] as const;
-        items.push(change);
-        bytes += estimateBytes(change[1] ?? null) + estimateBytes(change[2] ?? null);
+    const id = `${from}-${to} ${countMax} ${first}`;
+    this.#wasRead = true;
+    const known = this.#changes.get(id);
+    if (known !== undefined) return known;
+    if (this.#changesBytes > cachedChangesBytesMax) this.#forgetChanges();
+    const keys =
+      from < this.#keysAfter
+        ? this.#oldKeys(first, rowsPrefix + afterAllKeys, countMax)
+        : this.#recentKeys(first, from, to, countMax);
+    const items: RowChange[] = [];
+    let [bytes, next] = [0, keys.next];
+    for (const key of keys.items) {
+      if (bytes > partBytesMax) {
+        next = key;
+        break;
       }
-      return { items, next: keys.next };
-    });
+      const old = this.#oldEntry(key, from);
+      if (old === undefined || old[0] > to) continue;
+      const change = [key, old[1] ?? undefined, this.get(key, to)] as const;
+      items.push(change);
+      bytes += estimateBytes(change[1] ?? null) + estimateBytes(change[2] ?? null);
+    }
+    this.#changes.set(id, { items, next });
+    this.#changesBytes += bytes + 2 * entryBytes * (items.length + 1);
+    return { items, next };
   }
 
   /** Must be called before each commit of the task, after its views have pinned their steps. */
   save(timestamp: number): void {
     if (this.#readers.length + this.#pins.size + this.#old.size === 0) return;
-    for (const id of this.#pins.keys()) if (!this.#readers.includes(id)) this.#pins.delete(id);
+    for (const id of this.#pins.keys())
+      if (!this.#readers.includes(id)) for (const ids of [this.#pins, this.#unfinished]) ids.delete(id);
     this.#positions.set(pinsKey, [...this.#pins], timestamp);
     this.#old.timestamp = timestamp;
     const pins = [...this.#pins.values()].flat();
     const isNeeded = this.#pins.size < this.#readers.length || pins.some((step) => step < this.#changedStep);
-    if (!isNeeded || !this.#wasRead) this.#clearCache();
+    if (!isNeeded || !this.#wasRead) this.#forgetChanges();
+    this.#lookups.keepOnly(this.#wasRead && (isNeeded || this.#unfinished.size > 0) ? pins : []);
     if (!isNeeded) this.#forgetBefore(this.#changedStep);
     if (!isNeeded && this.#old.size > 0) this.#old.truncate();
     else if (this.#addedCount > 0) {
@@ -206,9 +248,17 @@ export class TableHistory {
     this.#sweptKey = "";
   }
 
-  #entryAt(key: string, step: number): Row | undefined {
-    const old = this.#oldEntry(key, step);
-    return old === undefined ? this.rows.get(key) : (old[1] ?? undefined);
+  #entriesOfPrefix(prefix: string, step: number, countMax: number): Row[] | null {
+    const entries: Row[] = [];
+    const visit = (entry: Row): void => void entries.push(entry);
+    return this.visit([prefix, prefix + afterAllKeys], step, { countMax, visit }) === undefined
+      ? entries.slice()
+      : null;
+  }
+
+  #entriesOfRow(key: string, step: number): Row[] {
+    const entry = this.get(key, step);
+    return entry === undefined ? [] : [entry];
   }
 
   /** Returns undefined if no later step has changed the key. */
@@ -238,22 +288,9 @@ export class TableHistory {
     return { items: sorted.slice(0, countMax), next: sorted[countMax] };
   }
 
-  #cached<Item extends StoreEntry | RowChange>(id: string, read: () => Part<Item>): Part<Item> {
-    this.#wasRead = true;
-    const known = this.#cache.get(id);
-    if (known !== undefined) return known as Part<Item>;
-    const part = read();
-    if (this.#cacheBytes > cacheBytesMax) this.#clearCache();
-    this.#cacheBytes += cachedItemBytes + id.length;
-    for (const [, entry, after] of part.items)
-      this.#cacheBytes += cachedItemBytes + estimateBytes(entry ?? null) + estimateBytes(after ?? null);
-    this.#cache.set(id, part);
-    return part;
-  }
-
-  #clearCache(): void {
-    this.#cache.clear();
-    this.#cacheBytes = 0;
+  #forgetChanges(): void {
+    this.#changes.clear();
+    this.#changesBytes = 0;
   }
 }
 

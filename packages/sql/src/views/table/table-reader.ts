@@ -12,13 +12,20 @@ import { areSameEnds } from "@samsa/client/internals";
 import type { Circuit } from "../../dataflow/circuit.ts";
 import type { LookupNode, TableLookup, TableUse } from "../../dataflow/lookup-nodes.ts";
 import { columnNamesOf, tableLookupsOf, tableUsesOf } from "../../dataflow/lookup-plan.ts";
-import { LookupJoins, type Moment, mapRows } from "../../dataflow/operators/lookup-joins.ts";
+import {
+  LookupJoins,
+  type Moment,
+  mapBatch,
+  type Rows,
+  type TableFinder,
+  type TimedChange,
+} from "../../dataflow/operators/lookup-joins.ts";
 import type { Emit, Work } from "../../dataflow/operators/operator.ts";
+import type { LookupStep } from "../../dataflow/steps.ts";
 import { defaultSpelling } from "../../parser/names.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import type { DataSource, StoredTable } from "../../sources/source.ts";
-import type { Change } from "../../storage/change-set.ts";
-import type { StoreEntry } from "../../storage/operator-store.ts";
+import type { DecodeValue } from "../../storage/lsm/entry.ts";
 import { isIdentical } from "../../storage/row-map.ts";
 import { afterAllKeys, orderedKeyOfColumns } from "../../storage/sort-keys.ts";
 import { newRow } from "../../values/new-row.ts";
@@ -27,8 +34,8 @@ import type { BadValues, Cut } from "../task/cuts.ts";
 import { indexPrefix, rowsPrefix } from "../task/result-indexes.ts";
 import type { StoredPositions } from "../task/stored-positions.ts";
 import { badColumnsReadBy, findMigratedColumn } from "./migrated-columns.ts";
-import type { Part, RowChange, TableHistory, TableStep } from "./table-history.ts";
-import { badColumnsOf, type TableEntry } from "./table-rows.ts";
+import type { KeyPath, TableHistory, TableStep } from "./table-history.ts";
+import { badColumnsOf, decoderOfColumns, type TableEntry } from "./table-rows.ts";
 
 /** What a view gets from the task that it shares. */
 export interface SharedTables {
@@ -52,10 +59,12 @@ interface Use {
   readonly number: number;
   /** Its position in `#tables`. */
   readonly table: number;
-  /** The keys that a load scans, in the order of its first join; undefined unless it is the leftmost use. */
+  /** The keys that a load scans; undefined unless it is the leftmost use. */
   readonly loadPrefix: string | undefined;
   /** Returns undefined if a column has a bad value. */
   readonly rowOf: (entry: Row) => Row | undefined;
+  /** For an entry that only `rowOf` gets. */
+  readonly decode: DecodeValue;
 }
 
 /** While the results of the changes before `chunkEnd` are emitted, `emitted` counts them. */
@@ -69,8 +78,6 @@ interface Passage {
   emitted: number;
   readRows: number;
 }
-
-type TimedChange = Change & { readonly timestamp?: number };
 
 /** The changes that pass the joins together, and the rows of one key that are read at once. Tests shorten them. */
 export const tableReading = { chunkRows: 4096, lookupRows: 256 };
@@ -86,6 +93,8 @@ export class TableReader {
   readonly #tables: StoredTable[] = [];
   readonly #uses = new Map<TableUse, Use>();
   readonly #lookups: TableLookup[] = [];
+  /** A load makes these in the order of their keys, and each once. So caching them would not pay. */
+  readonly #orderedLookups = new Set<TableLookup>();
   #passage: Passage | undefined;
   #histories: readonly TableHistory[] = [];
   #running: Work | undefined;
@@ -96,8 +105,8 @@ export class TableReader {
     this.#positions = positions;
     this.#log = log;
     const isLoading = (): boolean => this.#passage?.from === null;
-    this.#joins = new LookupJoins({ find: this.#find, report: circuit.report, isLoading });
-    for (const [step, emit] of circuit.inlets) if (step.type === "lookup") this.#addTree(step.root, emit);
+    this.#joins = new LookupJoins({ open: this.#open, report: circuit.report, isLoading });
+    for (const [step, emit] of circuit.inlets) if (step.type === "lookup") this.#addTree(step, emit);
     const stored = positions.get(passageKey)?.[0];
     this.#passage = stored === undefined ? undefined : JSON.parse(stored as string);
   }
@@ -154,21 +163,26 @@ export class TableReader {
     const passage = this.#passage;
     if (passage === undefined) return;
     this.#positions.set(passageKey, [JSON.stringify(passage)], timestamp);
-    const from = this.isInPassage ? passage.from : null;
+    const { isInPassage } = this;
+    const from = isInPassage ? passage.from : null;
     this.#shared.whenPrepared(() => {
-      for (const [at, [to]] of passage.to.entries()) this.#histories[at]?.pin(this.#shared.id, [from?.[at] ?? to, to]);
+      for (const [at, [to]] of passage.to.entries())
+        this.#histories[at]?.pin(this.#shared.id, [from?.[at] ?? to, to], !isInPassage);
     });
   }
 
-  #addTree(root: LookupNode, emit: Emit): void {
+  #addTree({ root }: LookupStep, emit: Emit): void {
     const lookups = tableLookupsOf(root);
     this.#lookups.push(...lookups);
-    for (const [position, node] of tableUsesOf(root).entries()) {
+    const [leftmost] = tableUsesOf(root);
+    const [own, other] = lookups.slice(lookups.findIndex(({ use }) => use === leftmost));
+    if (other !== undefined) this.#orderedLookups.add(other);
+    for (const node of tableUsesOf(root)) {
       const source = node.scan.source as StoredTable;
       const known = this.#tables.findIndex(({ stored }) => stored.id === source.stored.id);
       const table = known < 0 ? this.#tables.push(source) - 1 : known;
-      const loadPrefix = position === 0 ? prefixOf(lookups.find(({ use }) => use === node)) : undefined;
-      this.#uses.set(node, { node, root, emit, number: this.#uses.size, table, loadPrefix, rowOf: readerOf(node) });
+      const loadPrefix = node === leftmost ? prefixOf(own) : undefined;
+      this.#uses.set(node, { node, root, emit, number: this.#uses.size, table, loadPrefix, ...readerOf(node) });
     }
   }
 
@@ -246,18 +260,24 @@ export class TableReader {
     const { chunkRows } = tableReading;
     const changes: TimedChange[] = [];
     let [next, rows] = [passage.cursor, 0];
-    for (let parts = 0; next < (passage.chunkEnd ?? end); parts++) {
+    const add = (before: Row | undefined, after: Row | undefined): void => {
+      rows++;
+      this.#addChange(use, before, after, changes);
+    };
+    const visit = (entry: Row): void => add(undefined, entry);
+    const last = passage.chunkEnd ?? end;
+    for (let parts = 0; next < last; parts++) {
       if (passage.chunkEnd === null && (rows >= chunkRows || parts >= partsPerChunkMax)) break;
-      const part: Part<StoreEntry | RowChange> =
-        from === undefined ? history.take(next, end, to, chunkRows) : history.changes(next, from, to, chunkRows);
-      for (const [key, first, second] of part.items)
-        if (key >= (passage.chunkEnd ?? end)) break;
-        else if (from === undefined) this.#addChange(use, undefined, first, changes);
-        else this.#addChange(use, first, second, changes);
-      rows += part.items.length;
-      next = part.next ?? end;
-      this.#joins.work += part.next === undefined ? part.items.length : chunkRows;
+      if (from === undefined) {
+        const countMax = passage.chunkEnd === null ? chunkRows - rows : chunkRows;
+        next = history.visit([next, last], to, { countMax, decode: use.decode, visit }) ?? last;
+      } else {
+        const part = history.changes(next, from, to, chunkRows);
+        for (const [key, before, after] of part.items) if (key < last) add(before, after);
+        next = part.next ?? end;
+      }
     }
+    this.#joins.work += next < end ? Math.max(rows, chunkRows) : rows;
     passage.chunkEnd ??= next;
     return changes;
   }
@@ -266,17 +286,17 @@ export class TableReader {
     const [old, row] = [before && rowOf(before), after && rowOf(after)];
     if (after !== undefined && row === undefined && this.#passage?.from !== null) this.#reportBadRow(node.scan.source);
     if (old !== undefined && row !== undefined && isIdentical(old, row)) return;
-    if (old !== undefined) changes.push({ row: old, weight: -1 });
+    if (old !== undefined) changes.push({ row: old, weight: -1, timestamp: -1 });
     if (row !== undefined) changes.push({ row, weight: 1, timestamp: (after as TableEntry)[0] });
   }
 
-  *#emitResults({ root, node, emit }: Use, passage: Passage, changes: readonly Change[]): Work {
+  *#emitResults({ root, node, emit }: Use, passage: Passage, changes: readonly TimedChange[]): Work {
     const { origin } = this.#circuit;
     let [count, isFirst] = [0, true];
     for (const batch of this.#joins.changesOf(root, node, changes) ?? []) {
       if (!isFirst) yield;
       isFirst = false;
-      for (const { row, weight, timestamp = -1 } of batch as readonly TimedChange[]) {
+      for (const { row, weight, timestamp } of batch) {
         if (++count <= passage.emitted) continue;
         origin.timestamp = timestamp;
         emit(row, weight);
@@ -287,46 +307,63 @@ export class TableReader {
     assert(count === passage.emitted, "The view's joins have other results than before its restart. REFRESH the view.");
   }
 
-  readonly #find = (lookup: TableLookup, key: Row, moment: Moment | undefined): Iterable<readonly Row[]> => {
-    const { number, table, rowOf } = this.#uses.get(lookup.use) as Use;
+  readonly #open = (lookup: TableLookup): TableFinder => {
+    const use = this.#uses.get(lookup.use) as Use;
+    const [prefix, { order, isUnique }] = [prefixOf(lookup), lookup];
+    const path = { name: prefix + order.length, prefix, order, isUnique };
+    const isOrdered = this.#orderedLookups.has(lookup);
+    return (key, moment) =>
+      moment === undefined ? this.#find(use, path, key, isOrdered) : this.#findAt(use, path, key, moment);
+  };
+
+  #find(use: Use, path: KeyPath, key: Row, isOrdered: boolean): Rows {
+    const { number, table, rowOf, decode } = use;
     const passage = this.#passage as Passage;
-    const first = prefixOf(lookup) + orderedKeyOfColumns(key, lookup.order);
+    const to = (passage.to[table] as Passage["to"][number])[0];
+    const step = number < passage.use ? to : (passage.from?.[table] ?? to);
+    const history = this.#histories[table] as TableHistory;
+    const isShared = !isOrdered || passage.from !== null;
+    const entries = isShared ? history.lookUp(path, key, step, tableReading.lookupRows) : undefined;
+    if (entries !== undefined) return [mapBatch(entries.slice(), key, rowOf)];
+    const first = path.prefix + orderedKeyOfColumns(key, path.order);
+    if (!path.isUnique) return this.#scan(use, [[first, first + afterAllKeys, step]]);
+    const entry = history.get(first, step, decode);
+    const row = entry && rowOf(entry);
+    return [row === undefined ? [] : [row]];
+  }
+
+  #findAt(use: Use, path: KeyPath, key: Row, moment: Moment): Rows {
+    const passage = this.#passage as Passage;
+    const [to] = passage.to[use.table] as Passage["to"][number];
+    const from = passage.from?.[use.table] ?? to;
+    const first = path.prefix + orderedKeyOfColumns(key, path.order);
     const end = first + afterAllKeys;
-    const [to] = passage.to[table] as Passage["to"][number];
-    const from = passage.from?.[table] ?? to;
-    const map = ([, entry]: StoreEntry): Row | undefined => rowOf(entry);
-    if (moment === undefined) {
-      const step = number < passage.use ? to : from;
-      const history = this.#histories[table] as TableHistory;
-      const part = lookup.isUnique ? history.get(first, step) : history.take(first, end, step, tableReading.lookupRows);
-      return mapRows(part.next === undefined ? [part.items] : this.#scan(table, [[first, end, step]]), map);
-    }
     const cursor = moment === "before" ? passage.cursor : (passage.chunkEnd as string);
-    const split = lookup.index === undefined ? cursor : first + cursor.slice(rowsPrefix.length);
+    const split = path.prefix === rowsPrefix ? cursor : first + cursor.slice(rowsPrefix.length);
     const ranges = [
       [first, split < end ? split : end, to],
       [split > first ? split : first, end, from],
     ] as const;
     // The first range of each order is the one that a bulk INSERT or DELETE has left rows in.
-    return mapRows(this.#scan(table, moment === "before" ? ranges : ranges.toReversed()), map);
-  };
+    return this.#scan(use, moment === "before" ? ranges : ranges.toReversed());
+  }
 
   *#scan(
-    table: number,
+    { table, rowOf, decode }: Use,
     ranges: readonly (readonly [first: string, end: string, step: number])[],
-  ): Generator<readonly StoreEntry[]> {
+  ): Generator<Row[]> {
     for (const [first, end, step] of ranges)
       for (let next: string | undefined = first; next !== undefined && next < end; ) {
+        const rows: Row[] = [];
+        const visit = (entry: Row): void => {
+          const row = rowOf(entry);
+          if (row !== undefined) rows.push(row);
+        };
+        const countMax = tableReading.lookupRows;
         // The table can have been opened again since the last part.
-        const part: Part<StoreEntry> = (this.#histories[table] as TableHistory).take(
-          next,
-          end,
-          step,
-          tableReading.lookupRows,
-        );
-        next = part.next;
-        if (next !== undefined) this.#joins.work += tableReading.lookupRows;
-        yield part.items;
+        next = (this.#histories[table] as TableHistory).visit([next, end], step, { countMax, decode, visit });
+        if (next !== undefined) this.#joins.work += countMax;
+        yield rows;
       }
   }
 }
@@ -334,7 +371,7 @@ export class TableReader {
 const prefixOf = (lookup: TableLookup | undefined): string =>
   lookup?.index ? indexPrefix(lookup.index.id) : rowsPrefix;
 
-function readerOf({ scan }: TableUse): Use["rowOf"] {
+function readerOf({ scan }: TableUse): Pick<Use, "rowOf" | "decode"> {
   const stored = [...scan.source.columns.map(({ name }) => name), "ROWOFFSET"];
   const names = columnNamesOf(scan);
   const positions = names.map((name) => stored.indexOf(name));
@@ -342,7 +379,7 @@ function readerOf({ scan }: TableUse): Use["rowOf"] {
   const integers = names.flatMap((_, at) =>
     scan.source.columns[positions[at] as number]?.type.kind === "INT" ? at : [],
   );
-  return (entry) => {
+  const rowOf: Use["rowOf"] = (entry) => {
     const values = (entry as TableEntry)[3];
     if (badColumnsOf(values)?.some((index) => positions.includes(index))) return undefined;
     const row = newRow(positions.length);
@@ -358,4 +395,5 @@ function readerOf({ scan }: TableUse): Use["rowOf"] {
         );
     return row;
   };
+  return { rowOf, decode: decoderOfColumns(positions) };
 }
