@@ -107,6 +107,7 @@ function combineFlow(
       groupBy.map(indexIn(flow)),
       calls.map(({ accumulator, value }) => [accumulator.kind, scalarSignature(value, indexIn(flow))]),
     ],
+    storedBy: groupBy.map(indexIn(flow)),
     create: (own) =>
       combineOperator(
         groupBy.map(indexIn(flow)),

@@ -84,6 +84,7 @@ export function buildViewDataflow(plan: StandardPlan, partitions: number): ViewD
       text: key.length === 0 ? "RESULT" : `RESULT BY ${namesOf(key)}`,
       state: { kind: "result", keeps: "the view's rows" },
       signature: [resultKey.partitionBy, resultKey.others],
+      storedBy: [...resultKey.partitionBy, ...resultKey.others],
       create: (own) => resultRowsOperator(resultKey, own, { reportsDuplicates: plan.keyNeedsConstraint }),
     });
   }

@@ -18,7 +18,8 @@ const firstDerivedId = 2 ** 46;
 
 export function withLookups(root: RepartitionStep): RepartitionStep {
   const stateful = new Map<DataflowStep, Rewritten>();
-  const stepOf = (each: Rewritten): DataflowStep => ("step" in each ? each.step : lookupStepOf(each.node));
+  const stepOf = (each: Rewritten, above: DataflowStep): DataflowStep =>
+    "step" in each ? each.step : lookupStepOf(each.node, above);
 
   function rewrite(step: DataflowStep): Rewritten {
     const known = stateful.get(step);
@@ -29,20 +30,21 @@ export function withLookups(root: RepartitionStep): RepartitionStep {
     const nodes = inputs.flatMap((input) => ("node" in input ? input.node : []));
     const node = nodes.length === inputs.length ? nodeOf(step, nodes) : undefined;
     if (node !== undefined) return { node };
-    const copy = { step: { ...step, inputs: inputs.map(stepOf) } };
+    const copy = { step: { ...step, inputs: inputs.map((input) => stepOf(input, step)) } };
     if (step.type === "operator" && step.state !== undefined) stateful.set(step, copy);
     return copy;
   }
 
-  return { ...root, inputs: root.inputs.map((input) => stepOf(rewrite(input))) };
+  return { ...root, inputs: root.inputs.map((input) => stepOf(rewrite(input), root)) };
 }
 
 /** The lookups in tables that its joins make. Those of lower joins come first. */
 export function tableLookupsOf(node: LookupNode): TableLookup[] {
   if (node.type !== "join") return node.type === "table" ? [] : tableLookupsOf(node.input);
-  const end = (lookup: Lookup): TableLookup => (lookup.type === "table" ? lookup : end(lookup.input));
-  return [...node.inputs.flatMap(tableLookupsOf), ...node.lookups.map(end)];
+  return [...node.inputs.flatMap(tableLookupsOf), ...node.lookups.map(tableLookupIn)];
 }
+
+const tableLookupIn = (lookup: Lookup): TableLookup => (lookup.type === "table" ? lookup : tableLookupIn(lookup.input));
 
 /** From left to right. */
 export function tableUsesOf(node: LookupNode): TableUse[] {
@@ -115,7 +117,7 @@ function indexOn(source: DataSource, names: readonly string[]): ViewIndex {
 }
 
 /** Its inputs are for EXPLAIN and the fingerprint. */
-function lookupStepOf(root: LookupNode): LookupStep {
+function lookupStepOf(root: LookupNode, above: DataflowStep): LookupStep {
   const lookups = tableLookupsOf(root);
   const describe = (node: LookupNode): DataflowStep => {
     if (node.type === "row") return { ...node.step, inputs: [describe(node.input)] };
@@ -132,7 +134,28 @@ function lookupStepOf(root: LookupNode): LookupStep {
       signature: [scan.signature, scan.source.stored?.id, own.map(({ index }) => index?.id)],
     };
   };
-  return { type: "lookup", text: "", inputs: [describe(root)], root };
+  return {
+    type: "lookup",
+    text: "",
+    inputs: [describe(root)],
+    root,
+    loadsByKey: isStoredByFirstKey(root, above) && findsSingleRows(root),
+  };
+}
+
+/** A load by that key then writes each row once, at the end of its store. That saves more than ordered lookups do. */
+function isStoredByFirstKey(root: LookupNode, above: DataflowStep): boolean {
+  const [first] = (above.type === "operator" && above.storedBy) || [];
+  const lookup = first === undefined ? undefined : lookupOf(root, [first]);
+  const { use, index } = (lookup && tableLookupIn(lookup)) ?? {};
+  return use === tableUsesOf(root)[0] && index === undefined;
+}
+
+/** Otherwise each chunk of a load that is not in the order of the first join could read all of its other side. */
+function findsSingleRows(node: LookupNode): boolean {
+  if (node.type !== "join") return node.type === "table" || findsSingleRows(node.input);
+  if (tableUsesOf(node.inputs[0]).length > 1) return findsSingleRows(node.inputs[0]);
+  return tableUsesOf(node.inputs[1]).length === 1 && tableLookupIn(node.lookups[1]).isUnique;
 }
 
 function pathInWords({ index }: TableLookup): string {

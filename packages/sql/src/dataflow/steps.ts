@@ -47,6 +47,8 @@ export interface RepartitionStep extends Described {
 export interface LookupStep extends Described {
   readonly type: "lookup";
   readonly root: LookupNode;
+  /** Whether a load scans the leftmost table by its key, instead of in the order of its first join. */
+  readonly loadsByKey: boolean;
 }
 
 export interface OperatorStep extends Described {
@@ -55,6 +57,8 @@ export interface OperatorStep extends Described {
   readonly state?: { readonly kind: string; readonly keeps: string };
   /** Set if it emits one row at most, which depends only on its input row: the position of each column there, or -1. */
   readonly origins?: readonly number[];
+  /** The columns of its input by which it, or the operator after it, stores the rows. */
+  readonly storedBy?: readonly number[];
   readonly join?: Omit<JoinOptions, "conditions"> & {
     readonly conditionsFor: (context: Pick<ChangeContext, "report">) => JoinOptions["conditions"];
   };

@@ -20,6 +20,7 @@ const lookupQuery = {
     "SELECT x.a, y.b, z.c FROM <t|u> x <|LEFT> JOIN <side> y ON <key> <also> <|LEFT> JOIN <t|u> z ON z.<id|b> = <x|y>.a",
     "SELECT x.a, x.b, x.c FROM <t|u> x WHERE <NOT|> EXISTS (SELECT FROM <side> y WHERE <key> <also>)",
     "SELECT x.a, z.b, z.c FROM t x JOIN u z ON z.a = x.b WHERE <NOT|> EXISTS (SELECT FROM <side> y WHERE <key> <also>)",
+    "SELECT x.id AS a, y.b, x.c FROM <t|u> x <|LEFT> JOIN <side> y ON x.a = y.id <also>",
     "SELECT x.a, count(y.b)::int AS b, min(y.c) AS c FROM <t|u> x <|LEFT> JOIN <side> y ON <key> GROUP BY x.a",
   ],
   side: ["t", "u", "(SELECT * FROM u WHERE b <> 1)"],

@@ -49,3 +49,12 @@ test("views that look up the same rows read each from the store once, and get th
       expected,
     );
 });
+
+test("a view with the key of its first table loads its rows in the order of that key", async (t) => {
+  const shop = openShop(t, 1);
+  const writes = t.mock.method(shop.views.get("V0")?.result as ResultStore, "put").mock;
+  await shop.catchUp();
+  const keys = writes.calls.map((call) => call.arguments[0]);
+  assert.equal(keys.length, orderCount);
+  assert.deepEqual(keys, keys.toSorted());
+});

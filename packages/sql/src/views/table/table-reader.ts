@@ -171,17 +171,17 @@ export class TableReader {
     });
   }
 
-  #addTree({ root }: LookupStep, emit: Emit): void {
+  #addTree({ root, loadsByKey }: LookupStep, emit: Emit): void {
     const lookups = tableLookupsOf(root);
     this.#lookups.push(...lookups);
     const [leftmost] = tableUsesOf(root);
     const [own, other] = lookups.slice(lookups.findIndex(({ use }) => use === leftmost));
-    if (other !== undefined) this.#orderedLookups.add(other);
+    if (other !== undefined && !(loadsByKey && own?.index)) this.#orderedLookups.add(other);
     for (const node of tableUsesOf(root)) {
       const source = node.scan.source as StoredTable;
       const known = this.#tables.findIndex(({ stored }) => stored.id === source.stored.id);
       const table = known < 0 ? this.#tables.push(source) - 1 : known;
-      const loadPrefix = node === leftmost ? prefixOf(own) : undefined;
+      const loadPrefix = node === leftmost ? prefixOf(loadsByKey ? undefined : own) : undefined;
       this.#uses.set(node, { node, root, emit, number: this.#uses.size, table, loadPrefix, ...readerOf(node) });
     }
   }
@@ -242,6 +242,7 @@ export class TableReader {
       const isChanged = from?.[use.table] !== to[use.table]?.[0];
       const prefix = from === null ? use.loadPrefix : isChanged ? rowsPrefix : undefined;
       passage.cursor ||= prefix ?? "";
+      assert(passage.cursor.startsWith(prefix ?? ""), "The view's load has begun in another order. REFRESH the view.");
       while (prefix !== undefined && passage.cursor < prefix + afterAllKeys) {
         const changes = this.#readChunk(use, passage, prefix + afterAllKeys);
         yield* this.#emitResults(use, passage, changes);
