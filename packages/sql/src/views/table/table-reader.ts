@@ -82,6 +82,8 @@ interface Passage {
 /** The changes that pass the joins together, and the rows of one key that are read at once. Tests shorten them. */
 export const tableReading = { chunkRows: 4096, lookupRows: 256 };
 const partsPerChunkMax = 16;
+/** About the work of a chunk in two joins, for each row. */
+const workPerChunkRow = 10;
 const passageKey = "tables";
 
 export class TableReader {
@@ -147,15 +149,23 @@ export class TableReader {
     return this.#stepsAt(cut) !== undefined;
   }
 
-  /** Emits changes towards the cut until `isOver`. A passage that has begun is finished first. */
-  *read(cut: Cut | undefined, isOver: () => boolean): Work {
+  /**
+   * Emits changes towards the cut until `isOver`. A passage that has begun is finished first. A usual chunk should be
+   * finished too, because its rows would otherwise outlive the young generation of the heap.
+   */
+  *read(cut: Cut | undefined, isOver: (isInUsualChunk: boolean) => boolean): Work {
     this.#histories = this.#tables.map(({ stored }) => this.#shared.historyOf(stored.id) as TableHistory);
+    const { chunkRows } = tableReading;
+    let [usualWorkMax, isInUsualChunk] = [0, false];
     do {
       if (this.#running === undefined && !this.isInPassage && !(cut && this.#begin(cut))) break;
-      this.#running ??= this.#pass(this.#passage as Passage);
+      const passage = this.#passage as Passage;
+      if (passage.chunkEnd === null) usualWorkMax = this.work + workPerChunkRow * chunkRows;
+      this.#running ??= this.#pass(passage);
       if (this.#running.next().done) this.#running = undefined;
+      isInUsualChunk = passage.chunkEnd !== null && this.work < usualWorkMax && passage.emitted <= chunkRows;
       yield;
-    } while (!isOver());
+    } while (!isOver(isInUsualChunk));
   }
 
   /** Must be called after `read`. */

@@ -197,7 +197,11 @@ export class WholeCircuit {
     if (tables === undefined || this.#circuit.hasBacklog) return;
     const { clock } = this.#context.kafka.cluster.world;
     const [workMax, endMs] = [tables.work + slice.work, clock.monotonicMs() + slice.msMax];
-    await this.run(tables.read(cut, () => this.isFull() || tables.work > workMax || clock.monotonicMs() > endMs));
+    const isOver = (isInUsualChunk: boolean): boolean =>
+      isInUsualChunk
+        ? clock.monotonicMs() > endMs + slice.msMax
+        : this.isFull() || tables.work > workMax || clock.monotonicMs() > endMs;
+    await this.run(tables.read(cut, isOver));
     tables.save(this.timestamp);
   }
 
