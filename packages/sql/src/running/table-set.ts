@@ -164,8 +164,9 @@ export class TableSet {
   async #run(): Promise<void> {
     const { admin, kafka, stateDirectory, viewEndpoint, openStorage } = this.#environment;
     const applicationId = this.applicationId;
+    const changelog = changelogTopicName(applicationId, sharedStoreName);
     await this.progress.createTopic();
-    await createViewChangelog(admin, changelogTopicName(applicationId, sharedStoreName), { timeoutMs: startTimeoutMs });
+    await createViewChangelog(admin, changelog, { timeoutMs: startTimeoutMs });
     await skipInitialRebalanceDelay(this.#environment, applicationId);
     const options: InternalRunOptions = {
       ...kafka,
@@ -175,7 +176,11 @@ export class TableSet {
       stateDirectory,
       startTimeoutMs,
       fetchWaitMsMax: idleFetchWaitMs,
-      compressionOf: (topic) => Array.from(this.#joined.keys(), (each) => each.compressionOf(topic)).find(Boolean),
+      // The changelog of a load has each row several times, and is the largest topic until it is compacted.
+      compressionOf: (topic) =>
+        topic === changelog
+          ? "lz4"
+          : Array.from(this.#joined.keys(), (each) => each.compressionOf(topic)).find(Boolean),
       // With a handler, a record that the changelog refuses ends the application with RefusedStateError.
       onBadRecord: ({ message }) => {
         for (const { problems } of this.#viewsNamedBy(message))
