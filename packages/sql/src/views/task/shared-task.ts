@@ -346,6 +346,7 @@ export class SharedTask implements WholeTaskProcessor {
     slot.closing.abort();
     slot.processor?.close();
     slot.inputs.close();
+    if (slot.member.outputs !== undefined) this.#context.forgetEnds(slot.member.outputs.rows);
   }
 
   #sectionOf(id: string): PageStorage {

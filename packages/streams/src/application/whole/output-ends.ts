@@ -31,6 +31,10 @@ export class OutputEnds {
     return found;
   }
 
+  forget(topic: string): void {
+    this.#last.delete(topic);
+  }
+
   /** Returns undefined if a record is lost, or the topic has changed in another way. */
   async #acknowledged(topic: string): Promise<TopicEndsWithId | undefined> {
     const [last, current] = [this.#last.get(topic), this.#cluster.metadata.topics.get(topic)];

@@ -27,6 +27,8 @@ export interface WholeTaskContext extends Pick<TaskOpenerOptions, "kafka" | "wak
   readonly outputRoom: () => Promise<void> | undefined;
   /** Returns ends that include all sent records. A lost one fails the commit. */
   readonly endsOf: (topic: string) => Promise<TopicEndsWithId>;
+  /** Frees what `endsOf` remembers of a topic that is no longer written. */
+  readonly forgetEnds: (topic: string) => void;
   /**
    * Appends a record to the anchor topic, and returns its offset; undefined if it is lost. The group has a lag until a
    * record `isFinal`. With another topic, the record goes to its first partition.
@@ -92,6 +94,7 @@ export class WholeTask extends ActiveTask {
         send: (record) => parts.output.send(record, `the topic ${record.topic}`, undefined),
         outputRoom: parts.output.room,
         endsOf: (topic) => output.flush().then(() => ends.of(topic)),
+        forgetEnds: (topic) => ends.forget(topic),
         announce: (key, value, isFinal, topic) =>
           task.#announce(key, value, isFinal, kafka.cluster.world.clock.nowMs(), topic),
       });
