@@ -223,8 +223,9 @@ export class StartOffsets {
     return this.#options.topicIds?.has(input.topic) ? end : earliest;
   }
 
+  /** A second reader can `forget` the topic while the first one is being opened. */
   #isFirstTopic({ topic, topicId }: Input): boolean {
-    return this.#firstTopicIds.get(topic) === topicId;
+    return (this.#firstTopicIds.get(topic) ?? topicId) === topicId;
   }
 
   #givenOffset({ topic, partition }: TopicPartition): number | undefined {
