@@ -1,10 +1,13 @@
 /** Where an application continues if its next offset no longer exists, and what it reports. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { text } from "@samsa/client";
+import { silentLogger } from "@samsa/env";
 import { startApplicationFixture } from "../../tools/application-fixture.ts";
 import { Builder } from "../index.ts";
 import { runWithStateStorage } from "./run.ts";
+import { StartOffsets } from "./start-offsets.ts";
 
 const { node, kafka, directory, createTopics } = await startApplicationFixture({
   "auto.create.topics.enable": "false",
@@ -116,4 +119,17 @@ test("a running application that began at the latest offset reads a recreated to
   await send("running", "first", "second");
   await last.promise;
   assert.deepEqual([values, recreated], [["first", "second"], ["running"]]);
+});
+
+test("a topic that is forgotten while its first reader is being opened is not reported as recreated", async () => {
+  await createTopics({ forgotten: 1 });
+  const recreated: string[] = [];
+  const offsets = new StartOffsets(kafka, silentLogger, new Builder().topology, {
+    brokers: node.bootstrapServers,
+    applicationId: "forgotten",
+    onRecreated: (topic) => void recreated.push(topic),
+  });
+  const opening = offsets.of(["forgotten"], 0, new AbortController().signal);
+  while ((await Promise.race([opening, setImmediate()])) === undefined) offsets.forget(["forgotten"]);
+  assert.deepEqual(recreated, []);
 });
