@@ -172,10 +172,16 @@ export const producerScenarios: readonly Scenario[] = [
     async run({ library, config, topic, note, attempt, createTopic }) {
       await createTopic();
       const hosts = new Set<string>();
+      const closings: Promise<unknown>[] = [];
       const kafka = new library.Kafka({
         ...config,
         brokers: async () => config.brokers as string[],
-        socketFactory: ({ host, port, onConnect }) => hosts.add(host) && connectSocket({ host, port }, onConnect),
+        socketFactory: ({ host, port, onConnect }) => {
+          const socket = connectSocket({ host, port }, onConnect);
+          hosts.add(host);
+          closings.push(new Promise((resolve) => socket.once("close", resolve)));
+          return socket;
+        },
       });
       const producer = kafka.producer();
       producer.on(producer.events.CONNECT, ({ type, payload }) => note(type, payload));
@@ -190,6 +196,8 @@ export const producerScenarios: readonly Scenario[] = [
         await producer.disconnect();
         await attempt("disconnected", () => producer.send({ topic, messages: [] }));
         remove();
+        // kafkajs takes the late end of a former socket for that of the new one.
+        await Promise.all(closings);
       }
       note([...hosts]);
     },
