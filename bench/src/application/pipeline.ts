@@ -79,6 +79,10 @@ export class Pipeline {
     return this.#sql?.process.pid;
   }
 
+  get sqlPort(): number {
+    return this.#parts.sqlPort;
+  }
+
   async startSql(): Promise<void> {
     const { setup, sqlPort } = this.#parts;
     const options = ["--port", `${sqlPort}`, "--state-directory", join(this.directory, "state")];
@@ -100,7 +104,7 @@ export class Pipeline {
       views,
       ([name, query]) => `CREATE MATERIALIZED VIEW ${name} WITH (KAFKA_TOPIC = '${name}'${compression}) AS ${query};`,
     );
-    for (const ksql of [...stored, ...created]) await execute(this.#parts.sqlPort, ksql);
+    for (const ksql of [...stored, ...created]) await execute(this.sqlPort, ksql);
     this.#views = [...views.keys()];
   }
 
@@ -117,7 +121,7 @@ export class Pipeline {
   /** A timeout comes after the status 200, as the last line. */
   async #readFresh(view: string): Promise<void> {
     const query = { sql: `SELECT 1 FROM ${view} LIMIT 1;`, properties: { "samsa.fresh": "on" } };
-    assert.doesNotMatch(await post(this.#parts.sqlPort, "query-stream", query), /"message"/);
+    assert.doesNotMatch(await post(this.sqlPort, "query-stream", query), /"message"/);
   }
 
   /** Rejects if the topic of a view has other rows than PostgreSQL's result. */
