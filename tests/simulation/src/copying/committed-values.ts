@@ -10,8 +10,8 @@ import { assertNoError } from "./refused-error.ts";
 const readCommitted = 1;
 const fetchBytesMax = 1_048_576;
 
-/** Reads the whole partition up to its last stable offset. */
-export async function committedValues(client: Client, topic: string, partition: number): Promise<string[]> {
+/** Reads the whole partition. Returns undefined while it has an open transaction, which hides later records. */
+export async function committedValues(client: Client, topic: string, partition: number): Promise<string[] | undefined> {
   const values: string[] = [];
   for (let position = 0; ; ) {
     const next = await client.request(
@@ -26,6 +26,7 @@ export async function committedValues(client: Client, topic: string, partition: 
       ({ responses }) => {
         const data = responses[0]?.partitions[0];
         assertNoError("Fetch", data?.errorCode);
+        if (data?.lastStableOffset !== data?.highWatermark) return undefined;
         const aborted = (data?.abortedTransactions ?? []).map(({ producerId, firstOffset }) => ({
           producerId: Number(producerId),
           firstOffset: Number(firstOffset),
@@ -33,6 +34,7 @@ export async function committedValues(client: Client, topic: string, partition: 
         return takeCommitted(data?.records ?? Buffer.alloc(0), aborted, values) ?? position;
       },
     );
+    if (next === undefined) return undefined;
     if (next === position) return values;
     position = next;
   }

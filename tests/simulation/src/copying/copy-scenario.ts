@@ -271,8 +271,17 @@ class CopyScenario {
 
   async #compare(client: Client): Promise<void> {
     for (let partition = 0; partition < partitions; partition++) {
-      const copied = await this.#persist(() => committedValues(client, output, partition));
+      const copied = await this.#readOutput(client, partition);
       assert.deepEqual(copied, inputValues(partition), `copied once and in order: ${output}-${partition}`);
+    }
+  }
+
+  /** The transaction of a lost job stays open until its timeout. */
+  async #readOutput(client: Client, partition: number): Promise<string[]> {
+    for (const endMs = this.#simulation.nowMs + copiedMsMax; ; await this.#sleep(200)) {
+      const copied = await this.#persist(() => committedValues(client, output, partition));
+      if (copied !== undefined) return copied;
+      assert(this.#simulation.nowMs < endMs, `each transaction ends: ${output}-${partition}`);
     }
   }
 
