@@ -9,16 +9,9 @@ export function cpuSecondsOf(pid: number, threadId?: number): number {
   return secondsAt(`/proc/${pid}${threadId === undefined ? "" : `/task/${threadId}`}/stat`, 11);
 }
 
+/** Those that the main thread has started. */
 export function childrenOf(pid: number): number[] {
-  const isChild = (other: number): boolean => {
-    try {
-      return readFileSync(`/proc/${other}/status`, "utf8").includes(`\nPPid:\t${pid}\n`);
-    } catch {
-      // The process has just ended.
-      return false;
-    }
-  };
-  return readdirSync("/proc").map(Number).filter(Number.isInteger).filter(isChild);
+  return (readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").match(/\d+/g) ?? []).map(Number);
 }
 
 export function endedChildrenSecondsOf(pid: number): number {
