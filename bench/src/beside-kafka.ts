@@ -44,7 +44,7 @@ export function printComparison(
 ): { markdown: string; caption: string } {
   const results = compareWithLimits(rounds, rows, rival);
   const machine = `${cpus().length} cores (${cpus()[0]?.model ?? "?"}), Node ${process.version}`;
-  const caption = `${name} run, ${rounds.length} rounds, ${machine}`;
+  const caption = `${name} run, ${rounds.length === 1 ? "one round" : `${rounds.length} rounds`}, ${machine}`;
   console.log(`\n${formatMarkdownReport(results, rival)}\n\n${caption}`);
   if (results.some(({ verdict }) => verdict === "missed")) process.exitCode = 1;
   return { markdown: `${formatFigures(results, rival)}\n\n${caption}\n`, caption };

@@ -73,6 +73,9 @@ const warmUpTransactionsMin = 15_000;
 const compilerShareMax = 0.1;
 const warmUpMsMax = { "one node": 80_000, "three nodes": 240_000 } as const;
 
+/** The results have them too, because the figures of a cold broker are too low. */
+const warnings: string[] = [];
+
 const topics = nodeIds.map((id) => `output-${id}`);
 const buildMsMax = 300_000;
 /** The first run also waits for the internal topics. */
@@ -93,7 +96,7 @@ export async function runTransactionsBench(isShort: boolean): Promise<void> {
   const args = ["build", "-o", clientProgram(), join(root, "bench/clients/transactions.go")];
   await run("go", args, { cwd: join(root, "tests/interop/clients/go"), timeoutMs: buildMsMax });
   const table = await compareWithKafka({ name, rounds: 1, rows: allRows() }, (kind) => measure(kind, size));
-  if (!isShort) writeResults("transactions", "Transactions of one record", table);
+  if (!isShort) writeResults("transactions", "Transactions of one record", [table, ...warnings].join("\n"));
 }
 
 /** One node has no limits, because only Samsa syncs there. */
@@ -156,7 +159,8 @@ async function warmUp(nodes: Nodes): Promise<void> {
     const isCompiled = compilerCpu <= compilerShareMax * (cpu + compilerCpu);
     if (transactions >= transactionsMin && isCompiled && isWarm(costs)) return;
   }
-  console.error(`warning: ${nameOf(nodes)} is not warm after ${warmUpMsMax[nodes.title] / 1000} s`);
+  warnings.push(`- Warning: ${nameOf(nodes)} is not warm after ${warmUpMsMax[nodes.title] / 1000} s.`);
+  console.error(warnings.at(-1));
 }
 
 const nameOf = ({ kind, title }: Nodes): string => `${kind}, ${title}`;
