@@ -64,8 +64,11 @@ function createTables({ rows, subscribers }: LiveSize): string {
 }
 
 async function storeTables(port: number): Promise<void> {
-  for (const name of tables)
-    await retry(() => execute(port, `CREATE TABLE ${name} WITH (KAFKA_TOPIC = 'shop.public.${name}', STORED = true);`));
+  for (const name of tables) {
+    const statement = `CREATE TABLE ${name} WITH (KAFKA_TOPIC = 'shop.public.${name}', STORED = true);`;
+    // It needs a record, and the connector's snapshot may copy the large tables first.
+    await retry(() => execute(port, statement), timeoutMs);
+  }
   await execute(
     port,
     `SET 'samsa.wait.timeout.ms' = '${timeoutMs}';
