@@ -21,10 +21,11 @@ const refusedGroups = ["tests/simulation/src/refusals/groups-scenario.ts", "runR
 const cluster = ["tests/simulation/src/cluster/cluster-scenario.ts", "runClusterScenario"] as const;
 const allReplicas = ["tests/simulation/src/power/all-replicas-scenario.ts", "runAllReplicasScenario"] as const;
 
+/** The controller must ignore the reports too: they have arrived by the time that an operator starts an election. */
 const withoutLogReports = {
-  file: "packages/metadata/src/features/log-reports.ts",
-  from: "return features.some(({ name }) => name === logReportsFeature.name);",
-  to: "return features === undefined;",
+  file: "packages/metadata/src/partitions/partition-elections.ts",
+  from: 'if (log !== undefined) return { id, state: "reported", log };',
+  to: 'if (log !== null) return { id, state: "unknown" };',
 };
 
 const mutants: readonly ClusterMutant[] = [
