@@ -22,10 +22,7 @@ export class StreamToTableScenario {
   /** Resolves when the tables are complete. */
   static async open(stage: SimulationEnvironment): Promise<StreamToTableScenario> {
     const builder = new Builder({ key: text, value: text });
-    const where = builder.table<string, string>(streamExampleTopic, { store: "where", kind: "memory" });
-    const people = where
-      .groupBy((room, person) => [room, person], { key: text, value: text })
-      .count({ store: "people", kind: "memory", value: json<number>() });
+    const { where, people } = withoutStackTraces(() => addTables(builder));
     const application = await run(builder, {
       applicationId,
       brokers: stage.cluster.bootstrapServers,
@@ -55,6 +52,25 @@ export class StreamToTableScenario {
       [...this.people].every(([room, count]) => rooms.filter((each) => each === room).length === count) &&
       rooms.every((room) => this.people.has(room))
     );
+  }
+}
+
+function addTables(builder: Builder) {
+  const where = builder.table<string, string>(streamExampleTopic, { store: "where", kind: "memory" });
+  const people = where
+    .groupBy((room, person) => [room, person], { key: text, value: text })
+    .count({ store: "people", kind: "memory", value: json<number>() });
+  return { where, people };
+}
+
+/** The broker gets each step's source location. That differs in a bundle, but a seed must give the same run there. */
+function withoutStackTraces<Result>(work: () => Result): Result {
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = 0;
+  try {
+    return work();
+  } finally {
+    Error.stackTraceLimit = limit;
   }
 }
 
