@@ -4,6 +4,8 @@ import type { Suite } from "@samsa/interop-tests/suites";
 import { filesOfTier, stemOf } from "../../../tools/tests/tiers.ts";
 
 const core: readonly string[] = ["safety", "topics", "live-prices"];
+/** These start no cluster, so a run on a second broker would repeat the first. */
+const withoutCluster: readonly string[] = ["chapters", "introduction", "types-in-pages"];
 const consoleFolders = ["server", "browser/console", "browser/log-view", "browser/look"].map(
   (name) => `packages/console/src/${name}`,
 );
@@ -37,6 +39,7 @@ export const browserSuites: readonly Suite[] = filesOfTier("browser")
     // Only Samsa can be a standby, or serve a console itself.
     const onSamsa: Suite = { ...suite, needs: ["chromium"], brokers: ["samsa"] };
     if (name === "standby" || name === "manual") return onSamsa;
+    if (withoutCluster.includes(name)) return onSamsa;
     if (name === "tracker") return { ...onSamsa, needs: ["chromium", "postgres-server", "node-drivers"] };
     if (name === "shop") {
       const shop: Suite = { ...onSamsa, needs: ["chromium", "postgres-server", "redis", "nginx"] };
