@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { extname, join } from "node:path";
 import { test } from "node:test";
 import { isolatedDeclarationSync } from "rolldown/experimental";
 import { glob } from "./glob.ts";
@@ -381,4 +381,12 @@ test("the source text that each injected bug replaces exists exactly once", () =
   }
   assert(count > 20);
   assert.deepEqual(wrong, []);
+});
+
+test("the files that a reader of the README creates in a clone are ignored by git, so that they are not linted", () => {
+  const readme = readFileSync(join(root, "README.md"), "utf8");
+  const files = [...readme.matchAll(/(?:<!-- file|\.mjs >) (\S+)/g)].map(([, name = ""]) => name);
+  assert(files.length > 0);
+  const patterns = readFileSync(join(root, ".gitignore"), "utf8").split(/\r?\n/);
+  for (const file of files) assert(patterns.includes(`/*${extname(file)}`), file);
 });
