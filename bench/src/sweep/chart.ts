@@ -7,6 +7,7 @@ const headHeight = 76;
 const colours: Record<BrokerName, string> = {
   samsa: "#1a7f37",
   kafka: "#8250df",
+  "0.11": "#1b7c83",
   "0.10": "#bf3989",
   "0.9": "#0969da",
   "0.8": "#d4760a",

@@ -5,9 +5,10 @@ import { parseArgs } from "node:util";
 import { choose, parseCount } from "../arguments.ts";
 import { type CodecName, codecNames, type RecordKind, recordKinds } from "../prepared/batches.ts";
 
-const brokerNames = ["samsa", "kafka", "0.10", "0.9", "0.8", "0.7"] as const;
+const brokerNames = ["samsa", "kafka", "0.11", "0.10", "0.9", "0.8", "0.7"] as const;
 export type BrokerName = (typeof brokerNames)[number];
 export const releaseCommits: Partial<Record<BrokerName, string>> = {
+  "0.11": "3733b0976",
   "0.10": "6e750f644",
   "0.9": "a3c705ed7",
   "0.8": "bbdd6cc5d",
@@ -42,7 +43,7 @@ export function parseSweepOptions(args: readonly string[]): SweepOptions {
     kinds: choose(recordKinds, values.kinds),
     codecs: choose(codecNames, values.codecs),
     sizes: [...new Set(sizes)].sort((a, b) => a - b),
-    brokers: choose(brokerNames, values.brokers ?? (values.short ? "samsa,kafka,0.10" : undefined)),
+    brokers: choose(brokerNames, values.brokers ?? (values.short ? "samsa,kafka,0.11" : undefined)),
     rounds: parseCount("rounds", values.rounds ?? (values.short ? "1" : "3"), 1),
     cellMs: parseCount("ms", values.ms ?? "1000", 100),
     isJson: values.json ?? false,

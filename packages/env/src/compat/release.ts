@@ -1,5 +1,5 @@
 /** The releases that `samsa.compatibility` and `SAMSA_COMPATIBILITY` can name. */
-export const releases = ["0.4", "0.5", "0.6", "0.7", "0.8", "0.9", "0.10", "0.11"] as const;
+export const releases = ["0.4", "0.5", "0.6", "0.7", "0.8", "0.9", "0.10", "0.11", "0.12"] as const;
 export type Release = (typeof releases)[number];
 
 export const compatibilityKey = "samsa.compatibility";
