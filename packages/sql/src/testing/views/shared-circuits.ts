@@ -19,6 +19,7 @@ import { StoredPositions } from "../../views/task/stored-positions.ts";
 import { WholeCircuit } from "../../views/task/whole-circuit.ts";
 import { buildWholeTopology } from "../../views/task/whole-topology.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
+import type { TestService } from "../test-service.ts";
 
 /** Its time stands still, so only their work ends the slices. */
 const world = createSimulation({ seed: 1 }).world("sql");
@@ -31,8 +32,7 @@ export class SharedCircuits {
   #step = 0;
 
   /** The first column of each table is its key. A view needs `TASKS = 1`. */
-  constructor(statements: string) {
-    const service = openTestService();
+  constructor(statements: string, service: TestService = openTestService()) {
     service.version = postgresqlVersion;
     runStatements(service, statements);
     const { queries, sources } = service.catalogue;

@@ -13,6 +13,7 @@ import { groupPrefixLength, type StoreEntry } from "../../storage/operator-store
 import { PagedStore } from "../../storage/paged-store.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
+import type { TestService } from "../test-service.ts";
 
 export interface SimulatedInput {
   readonly topic: string;
@@ -96,8 +97,7 @@ export class SimulatedView {
   repartitionedBytes = 0;
 
   /** The last statement creates the view. */
-  constructor(statements: string, random: Random, tasks = 3) {
-    const service = openTestService();
+  constructor(statements: string, random: Random, tasks = 3, service: TestService = openTestService()) {
     service.set(viewTasksProperty, String(tasks));
     runStatements(service, statements);
     const query = [...service.catalogue.queries.values()].at(-1) as PersistentQuery;

@@ -9,6 +9,7 @@ import { sharedStoreDefinition } from "../../views/task/shared-store.ts";
 import { type ViewDefinition, WholeCircuit } from "../../views/task/whole-circuit.ts";
 import { buildWholeTopology } from "../../views/task/whole-topology.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
+import type { TestService } from "../test-service.ts";
 import { type SimulatedInput, type SimulatedOutput, simulatedOutputOf } from "./simulated-view.ts";
 
 const bytesOf = (text: string | null): Buffer | null => (text === null ? null : Buffer.from(text));
@@ -26,8 +27,7 @@ export class SimulatedWholeView {
   #step = 0;
 
   /** The last statement creates the view, with `TASKS = 1`. */
-  constructor(statements: string) {
-    const service = openTestService();
+  constructor(statements: string, service: TestService = openTestService()) {
     runStatements(service, statements);
     const query = [...service.catalogue.queries.values()].at(-1) as PersistentQuery;
     const target = service.catalogue.sources.get(query.into) as DataSource;
