@@ -516,3 +516,84 @@ for (const archive of globSync("testdata/consistent-views/*.json.gz", { cwd: imp
       await db.run`CREATE OR REPLACE MATERIALIZED VIEW totals AS SELECT name, 2 * count(*) AS n FROM details GROUP BY name`;
       assert.deepEqual(await rowsOf("SELECT n FROM totals ORDER BY name"), ["598", "598", "600", "2"]);
     });
+
+for (const archive of globSync("testdata/stored-tables/*.json.gz", { cwd: import.meta.dirname })) {
+  const release = basename(archive, ".json.gz");
+
+  for (const origin of ["local state", "changelogs"])
+    test(`the stored tables of ${release} continue from their ${origin}, with indexes, sequences and shared, replaced and paused views`, async () => {
+      const folder = unpack(join(import.meta.dirname, archive));
+      const stateDirectory = join(folder, origin === "changelogs" ? "empty" : "samsa-sql");
+      const settings = { ...properties, "log.retention.ms": "-1" };
+      await using node = await startNode({
+        logger: silentLogger,
+        directory: join(folder, "data"),
+        properties: settings,
+      });
+      await using kafka = new Kafka(node.clientOptions);
+      // A copy that is made again from its topic would lack the rows.
+      await kafka.admin().configs.alter([{ type: "topic", name: "tags", set: { "cleanup.policy": "compact,delete" } }]);
+      await kafka.admin().records.delete([{ topic: "tags", partition: 0, offset: 3 }]);
+      assert.deepEqual(await readValues(kafka, "tags"), []);
+      let restored = 0;
+      const info = (_: string, fields?: Readonly<Record<string, unknown>>): void => {
+        restored += Number(fields?.restored ?? 0);
+      };
+      const logger = { ...silentLogger, info };
+      await using service = await openSql({ ...node.clientOptions, stateDirectory, logger, dialect: "postgresql" });
+      const db = service.with({ properties: { "samsa.fresh": "on", "samsa.wait.timeout.ms": "120000" } });
+      const rowsOf = async (query: string, session = db): Promise<string[]> =>
+        (await session.all(Object.assign([query], { raw: [query] }))).map((row) => Object.values(row).join());
+      const assertRows = async (expected: Readonly<Record<string, readonly string[]>>): Promise<void> => {
+        for (const [query, rows] of Object.entries(expected)) assert.deepEqual(await rowsOf(query), rows, query);
+      };
+      const largest = "SELECT id, cents FROM orders WHERE customer = 1 ORDER BY cents DESC LIMIT 2";
+      await assertRows({
+        "SELECT * FROM customers ORDER BY id": ["1,Ann,Oslo", "2,Bo,Lund", "3,Cy,Oslo", "4,Di,Lund"],
+        "SELECT count(*), sum(cents), sum(length(note)) AS notes FROM orders": ["899,404550,89900"],
+        "SELECT * FROM tags ORDER BY 1, 2": ["1,gold", "1,new", "2,new"],
+        "SELECT * FROM cities ORDER BY 1": ["Lund,SE", "Oslo,NO"],
+        [largest]: ["897,897", "894,894"],
+        "SELECT name FROM details ORDER BY id": ["Cy", "Ann", "Bo", "Cy"],
+        "SELECT * FROM countries ORDER BY 1": ["NO,2", "SE,2"],
+        "SELECT * FROM totals ORDER BY 1": ["1,299,134550", "2,300,134850", "3,300,135150"],
+        "SELECT * FROM tagged ORDER BY 1, 2": ["Ann,gold", "Ann,new", "Bo,new"],
+      });
+      assert.deepEqual(await rowsOf("SELECT n FROM heads", service), ["3"]);
+      assert.equal(restored > 0, origin === "changelogs", `${restored} records were restored`);
+      const groups = (await kafka.admin().groups.list()).map(({ groupId }) => groupId.replace(/^.*query_|_\d+$/g, ""));
+      assert.deepEqual(groups.sort(), ["TABLES_DEFAULT", "TABLES_SMALL", "VIEW_TAGGED"]);
+
+      await db.run`INSERT INTO customers (name, town) VALUES ('Ed', 'Oslo');
+        INSERT INTO orders (customer, cents) VALUES (1, 1000);
+        UPDATE customers SET name = 'Bob' WHERE id = 2;
+        UPDATE cities SET country = 'NO' WHERE name = 'Lund';
+        DELETE FROM orders WHERE id = 899;
+        DELETE FROM tags WHERE tag = 'gold';
+        RESUME ALL;`;
+      await assertRows({
+        "SELECT id FROM customers WHERE name = 'Ed'": ["5"],
+        [largest]: ["5001,1000", "897,897"],
+        "SELECT id, name FROM details ORDER BY id": ["896,Cy", "897,Ann", "898,Bob", "5001,Ann"],
+        "SELECT id FROM details WHERE name = 'Ann' ORDER BY cents DESC": ["5001", "897"],
+        "SELECT * FROM countries": ["NO,5"],
+        "SELECT * FROM totals ORDER BY 1": ["1,300,135550", "2,300,134850", "3,299,134251"],
+        "SELECT * FROM tagged ORDER BY 1": ["Ann,new", "Bob,new"],
+        "SELECT n FROM heads": ["5"],
+      });
+      const explained = await db.run`EXPLAIN SELECT id FROM orders WHERE customer = 1 ORDER BY cents DESC;
+        EXPLAIN SELECT id FROM details WHERE name = 'Ann' ORDER BY cents DESC`;
+      assert.match(JSON.stringify(explained), /by_cents.*by_name/);
+      await db.run`CREATE OR REPLACE MATERIALIZED VIEW totals AS SELECT customer, 2 * count(*) AS n FROM orders GROUP BY 1`;
+      await assertRows({ "SELECT n FROM totals ORDER BY customer": ["600", "600", "598"] });
+    });
+
+  test(`the records that ${release} has truncated are reported and printed`, async (context) => {
+    const directory = join(unpack(join(import.meta.dirname, archive)), "data");
+    await using node = await startNode({ logger: silentLogger, directory, properties });
+    const isReported = async () => assert.match(JSON.stringify(await json(node, "health")), /records-truncated/);
+    await context.waitFor(isReported, { timeout: 60_000 });
+    const { stdout } = await samsa("truncated-records", directory, "--json");
+    assert.partialDeepStrictEqual(JSON.parse(stdout), { topic: "payments", offset: 1, value: "truncated" });
+  });
+}
