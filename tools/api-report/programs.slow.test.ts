@@ -4,6 +4,33 @@ import { describe, test } from "node:test";
 import { runProgram } from "./run-program.ts";
 
 describe("released programs", { concurrency: 2 }, () => {
+  test("0.11: a page's joins follow their stored tables together, and have its writes after caughtUp", async () => {
+    const boat = { title: "boat", comments: null };
+    assert.deepEqual(await runProgram("0.11/live-joins.mjs", { pg: true }), {
+      states: [[{ title: "roof", comments: ["soon"] }], [boat, { title: "roof", comments: ["soon", "done"] }], [boat]],
+      status: "live",
+      disagreements: [],
+    });
+  });
+
+  test("0.11: useLiveQuery starts with the initial rows, and keeps the last rows while another input loads", async () => {
+    assert.deepEqual(await runProgram("0.11/react.mjs", { pg: true }), {
+      html: "loading roof",
+      shown: ["loading roof", "live roof", "live roof,door", "loading roof,door", "live boat", "loading "],
+    });
+  });
+
+  test("0.11: COPY loads and exports rows, a duplicate key loads nothing, and setval moves a serial column", async () => {
+    assert.deepEqual(await runProgram("0.11/copy.mjs", { pg: true }), {
+      id: 101,
+      totals: 'customer,spent\n"Lee, Ann",11.50\nBo,3.00\nCy,2.00\n',
+      duplicate: 1,
+      loaded: "COPY 1\n",
+      exported:
+        "1\tLee, Ann\t10.50\t{new,gift}\n2\tBo\t3.00\t\\N\n3\tLee, Ann\t1.00\t{}\n8\tEd\t\\N\t\\N\n101\tCy\t2.00\t\\N\n",
+    });
+  });
+
   test("0.10: a driver gets PostgreSQL's types and error codes, and a view has its connection's commits", async () => {
     const placed = "2024-05-04T09:00:00.000Z";
     assert.deepEqual(await runProgram("0.10/port.mjs", { pg: true }), {

@@ -14,6 +14,7 @@ const digests: Readonly<Record<string, string>> = {
   "0.8": "2219f68356976b7342f8d128f307c7855de33855",
   "0.9": "f4a3ee7cffc1770337e9df896d154a66bfd4d95b",
   "0.10": "c12549ea9e5a621489383fd88a294fde447e0597",
+  "0.11": "39be8c851e416aa9c8e064c12699082bee6db231",
 };
 
 test("the programs of each release are unchanged", () => {
