@@ -100,6 +100,7 @@ export { partitionByKey, partitionerNames, resolvePartitioner } from "./producer
 export type { AtomicWriteRecord } from "./producer/placing/encoded-record.ts";
 export { topicSizeLimits } from "./producer/producer-options.ts";
 export type { BatchSettings } from "./producer/sending/producer-batch.ts";
+export { describeFence, isSameEpoch, SharedFence } from "./producer/shared-fence.ts";
 export { TopicFence } from "./producer/topic-fence.ts";
 export {
   type Completeness,

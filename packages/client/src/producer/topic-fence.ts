@@ -17,6 +17,7 @@ import { appendBatch } from "./fenced-writer.ts";
 import { partitionByKey } from "./partitioners/partitioner.ts";
 import { validateTimestamp } from "./placing/encoded-record.ts";
 import { ProducerIdentity } from "./producer-identity.ts";
+import { type FenceEpoch, SharedFence, sharedFenceTimeoutMs } from "./shared-fence.ts";
 import { isOfOldEpoch, TransactionRequests } from "./transactions/transaction-requests.ts";
 
 export interface FencedRecord {
@@ -78,6 +79,7 @@ const refusedCodes: ReadonlySet<string> = new Set([
 export class TopicFence {
   readonly #kafka: Kafka;
   readonly #topic: TopicInfo;
+  readonly #transactionalId: string;
   readonly #identity: ProducerIdentity;
   readonly #producerId: number;
   readonly #partitions: readonly PartitionState[];
@@ -86,7 +88,14 @@ export class TopicFence {
   #isLost = false;
   #hasWritten = false;
 
-  private constructor(kafka: Kafka, topic: TopicInfo, identity: ProducerIdentity, startMs: number) {
+  private constructor(
+    kafka: Kafka,
+    topic: TopicInfo,
+    transactionalId: string,
+    identity: ProducerIdentity,
+    startMs: number,
+  ) {
+    this.#transactionalId = transactionalId;
     this.#kafka = kafka;
     this.#topic = topic;
     this.#identity = identity;
@@ -118,11 +127,30 @@ export class TopicFence {
         await identity.begin(deadline);
         needsMarkers = identity.producerEpoch >= epochMax;
       }
-      return new TopicFence(kafka, found, identity, startMs);
+      return new TopicFence(kafka, found, transactionalId, identity, startMs);
     } catch (error) {
       if (isOfOldEpoch(error) || (KafkaError.is(error) && error.code === "INVALID_TXN_STATE")) return undefined;
       throw error;
     }
+  }
+
+  /** Fences the earlier holders like `acquire`, and then opens the fence to all. */
+  static async acquireShared(...given: Parameters<typeof TopicFence.acquire>): Promise<SharedFence | undefined> {
+    const [kafka, { transactionalId }, deadline] = given;
+    const held = (await TopicFence.acquire(...given))?.epoch;
+    if (held === undefined) return undefined;
+    const options = { transactionalId, transactionTimeoutMs: sharedFenceTimeoutMs };
+    const identity = new ProducerIdentity(kafka.cluster, options);
+    // With the current epoch, the request fails if another holder has come in between.
+    identity.take(held.producerId, held.producerEpoch);
+    try {
+      await identity.begin(deadline);
+    } catch (error) {
+      if (isOfOldEpoch(error)) return undefined;
+      throw error;
+    }
+    const { producerId, producerEpoch } = identity;
+    return new SharedFence(kafka, { transactionalId, producerId, producerEpoch });
   }
 
   /** A holder learns this only from its own requests. */
@@ -133,6 +161,11 @@ export class TopicFence {
   /** Whether a record was stored or a transaction verified. */
   get hasWritten(): boolean {
     return this.#hasWritten;
+  }
+
+  get epoch(): FenceEpoch {
+    const { producerId, producerEpoch } = this.#identity;
+    return { transactionalId: this.#transactionalId, producerId, producerEpoch };
   }
 
   /** Loses the fence if the topic was created again or has more partitions, because those have no markers. */

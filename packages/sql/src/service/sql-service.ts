@@ -65,10 +65,10 @@ import { PreparedSelect } from "./selects/prepared-select.ts";
 import { type SelectOptions, startSelect, startStandardSelect } from "./selects/start-select.ts";
 import { TransientQueries, type TransientQuery } from "./selects/transient-queries.ts";
 import type { SqlServiceState } from "./service-state.ts";
-import { withWholeTransactions } from "./sessions/control-session.ts";
 import { prepareCommand } from "./sessions/prepare-command.ts";
 import { endSession, requireUsableSession } from "./sessions/session-state.ts";
 import { failingAtErrors } from "./sessions/statement-log.ts";
+import { groupTransactions, retryTransaction, withWholeTransactions } from "./sessions/whole-transactions.ts";
 import type { ConnectRequestSender } from "./statements/connect-api.ts";
 import { executeStatement, type StatementContext, validateStatements } from "./statements/execute-statement.ts";
 import { createRowInserter } from "./statements/inserter.ts";
@@ -158,9 +158,15 @@ export class SqlService implements SqlEngine {
     const validation = wrapSteps(validateStatements(statements, context), (step) => withSqlErrors(text, step));
     await runInSlices(validation, clock);
     const slice = new TimeSlice(clock, foregroundSliceMs);
-    for (const statement of statements) {
-      if (slice.isOver) await slice.pause();
-      entities.push(await executeStatement(statement, context));
+    for (const group of groupTransactions(statements)) {
+      const { length } = entities;
+      await retryTransaction(group, context.writing, async () => {
+        entities.length = length;
+        for (const statement of group) {
+          if (slice.isOver) await slice.pause();
+          entities.push(await executeStatement(statement, context));
+        }
+      });
     }
     return entities;
   }

@@ -33,6 +33,7 @@ export interface TopicReadOptions {
   readonly log?: ProcessingLog;
   /** Counts the prefetched records. */
   readonly memory?: MemoryAccount;
+  readonly isolation?: "read_committed" | "read_uncommitted";
 }
 
 /** Records in one batch. */
@@ -54,7 +55,7 @@ interface Partition {
 export async function* readTopicRecords(
   kafka: Kafka,
   topics: StartPositions,
-  { endsWithLast, marksEnd = false, signal, log, memory }: TopicReadOptions,
+  { endsWithLast, marksEnd = false, signal, log, memory, isolation = "read_committed" }: TopicReadOptions,
 ): AsyncGenerator<readonly TopicRecord[], void, undefined> {
   let wake = (): void => {};
   let failure: { readonly error: unknown } | undefined;
@@ -63,7 +64,7 @@ export async function* readTopicRecords(
     wake();
   };
   const reader = kafka.partitionReader(
-    { isolation: "read_committed" },
+    { isolation },
     {
       arrived: () => wake(),
       // The next records were deleted, or the topic was deleted and created again.
@@ -92,7 +93,7 @@ export async function* readTopicRecords(
   let bufferedBytes = 0;
   let partitionCheck: Timer | undefined;
   try {
-    const partitions = (await partitionRangesOf(kafka, topics)).map(open);
+    const partitions = (await partitionRangesOf(kafka, topics, isolation)).map(open);
     const followAdded = (): void => {
       partitions.push(...addedPartitions(kafka, partitions).map(open));
       partitionCheck = clock.setTimer(partitionCheckIntervalMs, followAdded, { background: true });
@@ -195,7 +196,11 @@ export interface PartitionRange {
   readonly endOffset: number;
 }
 
-export async function partitionRangesOf(kafka: Kafka, topics: StartPositions): Promise<PartitionRange[]> {
+export async function partitionRangesOf(
+  kafka: Kafka,
+  topics: StartPositions,
+  isolation: TopicReadOptions["isolation"] = "read_committed",
+): Promise<PartitionRange[]> {
   const admin = kafka.admin();
   const found = await admin.topics.describe([...topics.keys()]);
   const ids = new Map<string, string>();
@@ -209,7 +214,7 @@ export async function partitionRangesOf(kafka: Kafka, topics: StartPositions): P
     return topic.partitions.map((_, partition) => ({ topic: topic.name, partition }));
   });
   const [ends, starts] = await Promise.all([
-    admin.records.offsets(all, "latest", { isolation: "read_committed" }),
+    admin.records.offsets(all, "latest", { isolation }),
     admin.records.offsets(all, "earliest"),
   ]);
   return ends.flatMap((end, index) => {

@@ -1,17 +1,28 @@
 /** Writes the records of a commit, all or none, unless another server has claimed one of their tables. */
 
+import assert from "node:assert";
 import { type Kafka, KafkaError, type Producer } from "@samsa/client";
-import { Deadline, fetchHighWatermarks, type TopicEnds, topicSizeLimits } from "@samsa/client/internals";
+import {
+  Deadline,
+  fetchHighWatermarks,
+  SharedFence,
+  type TopicEnds,
+  type TopicFence,
+  topicSizeLimits,
+} from "@samsa/client/internals";
 import { type Logger, messageOf } from "@samsa/env";
 import type { CommitPart, CommitParts } from "../epochs/commit-log.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { conditionError } from "../parser/sql-state.ts";
 import { awaitStable } from "../reads/views/fresh-reads.ts";
+import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import { explainRefusal, type RecordProducer } from "../users/user-producer.ts";
 import type { TableRecord } from "./pending-writes.ts";
+import { OwnerChanged } from "./retry-write.ts";
+import { hasConcurrentWrite, type ReadOffsets } from "./shared-writes.ts";
 import type { TableCache } from "./table-cache.ts";
-import { isLost, isPermanentRefusal, OwnerChanged, type TableClaim } from "./table-claims.ts";
+import { isLost, isPermanentRefusal, type TableClaim } from "./table-claims.ts";
 
 /** The clients of whoever writes. They have the user's credentials, if there is one. */
 export interface WriteCredentials {
@@ -31,8 +42,14 @@ type SeveralRecords = readonly TableRecord[] | LargeCommit;
 
 export type CommitEpochs = Pick<ServiceEpochs, "sampling" | "listCommit">;
 
-/** By topic. A stream has none. */
-type Claims = ReadonlyMap<string, TableClaim>;
+/** What a commit needs of its lease. */
+export interface CommitScope {
+  /** By topic. A stream has none. */
+  readonly claims: ReadonlyMap<string, TableClaim>;
+  readonly read: ReadOffsets;
+  readonly credentials: WriteCredentials;
+}
+
 type BytesProducer = Producer<Uint8Array | null, Uint8Array | null>;
 
 /** After a server's crash in a commit, readers of its tables wait this long, or until another server writes them. */
@@ -86,20 +103,21 @@ export class Commits {
     this.#tables = tables;
   }
 
-  /** A single record is sent with the writer's credentials, and several need a transactional id of the server. */
-  async write(records: readonly TableRecord[], claims: Claims, credentials: WriteCredentials): Promise<void> {
+  /** A single record is sent with the writer's credentials, unless its table is shared. Others need a transaction. */
+  async write(records: readonly TableRecord[], scope: CommitScope): Promise<void> {
     const [first, second] = records;
     if (first === undefined) return;
-    if (second !== undefined) return this.#writeSeveral(records, claims);
     const { topic } = first.source;
-    const { partition, offset } = await this.#writeOne(first, claims.get(topic) ?? "unfenced", credentials);
+    const claim = scope.claims.get(topic) ?? "unfenced";
+    if (second !== undefined || claim instanceof SharedFence) return this.#writeSeveral(records, scope);
+    const { partition, offset } = await this.#writeOne(first, claim, scope.credentials);
     await this.#tables.append(first.source, { ...first, partition, offset });
     // The record is hidden while an earlier commit is open.
     await this.#open.get(topic);
   }
 
-  load(commit: LargeCommit, claims: Claims): Promise<void> {
-    return this.#writeSeveral(commit, claims);
+  load(commit: LargeCommit, scope: CommitScope): Promise<void> {
+    return this.#writeSeveral(commit, scope);
   }
 
   /** Aborts the commits to the topic that other servers leave open, because these hide all later records. */
@@ -123,7 +141,7 @@ export class Commits {
 
   async #writeOne(
     record: TableRecord,
-    claim: TableClaim,
+    claim: TopicFence | "unfenced",
     { kafka, producer, user }: WriteCredentials,
   ): ReturnType<RecordProducer["send"]> {
     const { topic } = record.source;
@@ -141,8 +159,11 @@ export class Commits {
   }
 
   /** Only commits with a common topic wait for each other, so an offline topic delays no other. */
-  async #writeSeveral(records: SeveralRecords, claims: Claims): Promise<void> {
+  async #writeSeveral(records: SeveralRecords, scope: CommitScope): Promise<void> {
+    const { claims, credentials } = scope;
     const topics = "batches" in records ? records.topics : [...new Set(records.map(({ source }) => source.topic))];
+    // The transaction has the server's credentials.
+    if (credentials.user !== undefined) await requirePermissions(credentials.user, { writes: topics });
     const othersOf = (): Promise<void>[] => topics.flatMap((topic) => this.#open.get(topic) ?? []);
     for (let others = othersOf(); others.length > 0; others = othersOf()) await others[0];
     if (topics.some((topic) => isLost(claims.get(topic) ?? "unfenced"))) throw new OwnerChanged();
@@ -151,20 +172,23 @@ export class Commits {
     try {
       const ends = await this.#transact(
         records,
-        claims,
+        scope,
         done.promise,
         "batches" in records ? undefined : this.#idle.pop(),
       );
       await awaitStable(ends, this.#kafka, this.#deadline(visibleTimeoutMs), "COMMIT").catch(() => {});
     } finally {
-      for (const topic of topics) this.#open.delete(topic);
+      for (const topic of topics) {
+        assert(this.#open.get(topic) === done.promise, "a topic has one open commit at a time");
+        this.#open.delete(topic);
+      }
       done.resolve();
     }
   }
 
   async #transact(
     records: SeveralRecords,
-    claims: Claims,
+    scope: CommitScope,
     done: Promise<void>,
     idle?: BytesProducer,
   ): Promise<TopicEnds> {
@@ -175,7 +199,7 @@ export class Commits {
         const parts = await sendAll(records, transaction);
         const sent = endsOf(parts);
         await Promise.all([
-          ...Array.from(sent, ([topic, offsets]) => this.#verify(topic, claims.get(topic), offsets)),
+          ...Array.from(sent.keys(), (topic) => this.#verify(topic, records, sent, scope)),
           this.#epochs.listCommit(parts),
         ]);
         await new Promise<void>(
@@ -198,29 +222,48 @@ export class Commits {
       await producer.close({ timeoutMs: 0 }).catch(() => {});
       if (isCommitting) throw unknownOutcomeError(cause);
       const code = KafkaError.is(cause) ? cause.code : "";
-      if (idle !== undefined && expiredCodes.has(code)) return this.#transact(records, claims, done);
+      if (idle !== undefined && expiredCodes.has(code)) return this.#transact(records, scope, done);
       // The next owner has aborted the transaction.
       if (code === "PRODUCER_FENCED") throw new OwnerChanged();
       throw new Error(`No row was written: ${messageOf(cause)}`, { cause });
     }
   }
 
-  async #verify(topic: string, claim: TableClaim | undefined, ends: readonly number[]): Promise<void> {
-    if (claim === undefined || claim === "unfenced") return;
-    const partitions = ends.flatMap((end, partition) => (end > 0 ? partition : []));
+  /** Throws OwnerChanged if the transaction must be aborted. */
+  async #verify(topic: string, records: SeveralRecords, ends: TopicEnds, scope: CommitScope): Promise<void> {
+    const claim = scope.claims.get(topic) ?? "unfenced";
+    if (claim === "unfenced") return;
     const deadline = this.#deadline(transactionTimeoutMs);
+    if (!(claim instanceof SharedFence)) return this.#verifyExclusive(topic, claim, ends, deadline);
+    assert(!("batches" in records), "a load has its tables alone");
+    const own = records.filter(({ source }) => source.topic === topic);
+    const [isValid, hasConflict] = await Promise.all([
+      claim.verify(deadline),
+      hasConcurrentWrite(own, { read: scope.read, ends }, { kafka: this.#kafka, deadline }).catch((error: unknown) =>
+        isPermanentRefusal(error) ? this.#warnOfUnverified(topic, claim, error) : Promise.reject(error),
+      ),
+    ]);
+    if (!isValid || hasConflict) throw new OwnerChanged();
+  }
+
+  async #verifyExclusive(topic: string, claim: TopicFence, ends: TopicEnds, deadline: Deadline): Promise<void> {
+    const partitions = ends.get(topic)?.flatMap((end, partition) => (end > 0 ? partition : [])) ?? [];
     try {
       await claim.renew(deadline);
       if (!(await claim.verify(partitions, deadline))) throw new OwnerChanged();
     } catch (error) {
-      // A server may be allowed to write a topic but not to read it.
       if (!isPermanentRefusal(error)) throw error;
-      if (this.#unverified.has(claim)) return;
-      this.#unverified.add(claim);
-      this.#logger.warn(
-        `Commits of several rows to the topic ${topic} are not fenced. Give this server READ on it, or send its writes to one server: ${messageOf(error)}`,
-      );
+      this.#warnOfUnverified(topic, claim, error);
     }
+  }
+
+  /** A server may be allowed to write a topic but not to read it. */
+  #warnOfUnverified(topic: string, claim: object, error: unknown): void {
+    if (this.#unverified.has(claim)) return;
+    this.#unverified.add(claim);
+    this.#logger.warn(
+      `Commits of several rows to the topic ${topic} are not fenced. Give this server READ on it, or send its writes to one server: ${messageOf(error)}`,
+    );
   }
 
   #createProducer(timeoutMs: number): BytesProducer {

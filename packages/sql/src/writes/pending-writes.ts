@@ -1,5 +1,6 @@
 /** The records of an open transaction. They stay in memory or on disk until its commit, so a rollback writes nothing. */
 
+import assert from "node:assert";
 import { conditionError } from "../parser/sql-state.ts";
 import type { StoredRecord } from "../reads/pull/latest-records.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
@@ -156,6 +157,7 @@ export class PendingWrites {
   }
 
   add(record: PendingRecord): void {
+    assert(record.offset === this.records.length, "the offset of a pending record is its position");
     this.records.push(record);
     this.#index(record);
     this.#memory.add(pendingBytesOf(record));

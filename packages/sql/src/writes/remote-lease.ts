@@ -22,7 +22,7 @@ import {
   leaseTimeoutMs,
 } from "./lease-messages.ts";
 import type { TableRecord } from "./pending-writes.ts";
-import { OwnerChanged } from "./table-claims.ts";
+import { OwnerChanged } from "./retry-write.ts";
 import type { LeaseWait, SerialRequest, WriteLease } from "./write-lease.ts";
 
 /** The value of the entry in the status topic. */

@@ -7,6 +7,7 @@
  * A large load locks its whole table. It waits for the transactions that have rows of it, and further ones wait for it.
  */
 
+import assert from "node:assert";
 import type { Deadline } from "@samsa/client/internals";
 import { type Clock, foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { conditionError } from "../parser/sql-state.ts";
@@ -43,6 +44,7 @@ export class RowLocks {
   release(owner: LockOwner, kept: number): void {
     this.unwatch(owner);
     for (const row of owner.rows.splice(kept)) {
+      assert(this.#owners.get(row) === owner, "a lock is released by its holder");
       this.#owners.delete(row);
       for (const released of this.#watchers.values()) released.add(row);
     }
@@ -79,7 +81,8 @@ export class RowLocks {
 
   /** Resolves when the holder of the lock has released any of its locks. */
   async #awaitRelease(row: string, owner: LockOwner, deadline: Deadline): Promise<void> {
-    const holder = this.#owners.get(row) as LockOwner;
+    const holder = this.#owners.get(row);
+    assert(holder !== undefined && holder !== owner, "only the lock of another transaction is awaited");
     for (let other: LockOwner | undefined = holder; other?.awaited !== undefined; ) {
       other = this.#owners.get(other.awaited);
       if (other === owner)

@@ -23,7 +23,8 @@ import {
   leaseTimeoutMs,
 } from "./lease-messages.ts";
 import { pendingBytesOf, type TableRecord, topicOfRow } from "./pending-writes.ts";
-import { needsOwner, OwnerChanged } from "./table-claims.ts";
+import { OwnerChanged } from "./retry-write.ts";
+import { needsOwner } from "./table-claims.ts";
 import { LocalLease, type OwnerState } from "./write-lease.ts";
 
 export interface LeaseContext extends WriteCredentials {
@@ -165,7 +166,7 @@ async function execute(
     case "add":
     case "commit":
       for (const encoded of request.records) addRecord(encoded, served, context);
-      if (request.type === "commit") await commit(served, context);
+      if (request.type === "commit") await lease.commit(served.records);
       return undefined;
     case "release":
       lease.release(request.kept);
@@ -193,13 +194,6 @@ function addRecord(
   };
   served.memory.add(pendingBytesOf(record));
   served.records.push(record);
-}
-
-async function commit({ lease, records }: ServedLease, { user }: LeaseContext): Promise<void> {
-  // Several records are sent with the server's credentials.
-  if (user !== undefined && records.length > 1)
-    await requirePermissions(user, { writes: [...new Set(records.map(({ source }) => source.topic))] });
-  await lease.commit(records);
 }
 
 function writableSource(name: string, { state }: LeaseContext): DataSource {

@@ -59,8 +59,8 @@ export class TableWriter {
     this.#id = random.bytes(8).toString("hex");
     const commits = new Commits(kafka, idPrefix, this.#id, epochs, this.tables, logger);
     // If that fails, the coordinator aborts them after their timeout.
-    const onClaim = (topic: string): void => void commits.abortAbandoned(topic).catch(() => {});
-    const claims = new TableClaims(kafka, idPrefix, logger, onClaim);
+    const abortAbandoned = (topic: string): void => void commits.abortAbandoned(topic).catch(() => {});
+    const claims = new TableClaims(kafka, idPrefix, logger, abortAbandoned);
     this.#state = { locks: new RowLocks(), claims, commits, tables: this.tables };
     this.#proofs = new OwnerProofs(kafka, idPrefix);
     this.served = new ServedLeases(this.#id, this.#state, kafka);

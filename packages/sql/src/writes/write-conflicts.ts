@@ -1,11 +1,14 @@
 /** After a change of the owner, a transaction can still commit if nobody has written its rows since it read them. */
 
 import { defaultSpelling } from "../parser/names.ts";
-import { conditionError } from "../parser/sql-state.ts";
+import { withCondition } from "../parser/sql-state.ts";
 import type { DataSource } from "../sources/source.ts";
 import { readTopicRecords } from "../topics/topic-records.ts";
 import { type PendingLoad, type PendingRecord, rowNameOf } from "./pending-writes.ts";
 import { fetchStableEnds, keyIdentifier, type TableReadOptions } from "./table-records.ts";
+
+/** Nothing was written, and the whole transaction can run again. */
+export class WriteConflict extends Error {}
 
 /** The caller has locked the rows at the new owner. */
 export async function requireNoConflict(all: readonly PendingRecord[], options: TableReadOptions): Promise<void> {
@@ -23,10 +26,8 @@ export async function requireNoWriteSince(loads: readonly PendingLoad[], options
 }
 
 function conflictError({ name }: DataSource): Error {
-  return conditionError(
-    "serialization_failure",
-    `Another server has written to ${defaultSpelling(name)} during the transaction, so no row was written. Run it again.`,
-  );
+  const message = `Another server has written to ${defaultSpelling(name)} during the transaction, so no row was written. Run it again.`;
+  return withCondition("serialization_failure", new WriteConflict(message));
 }
 
 async function readSince(

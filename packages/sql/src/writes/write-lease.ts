@@ -1,12 +1,15 @@
 /** What one transaction holds at the owner of the writes: claims on tables, and locks on rows. */
 
-import { Deadline } from "@samsa/client/internals";
+import assert from "node:assert";
+import { Deadline, fetchHighWatermarks, SharedFence, TopicFence } from "@samsa/client/internals";
 import type { DataSource } from "../sources/source.ts";
-import type { Commits, LargeCommit, WriteCredentials } from "./commits.ts";
+import type { CommitScope, Commits, LargeCommit, WriteCredentials } from "./commits.ts";
 import type { TableRecord } from "./pending-writes.ts";
+import { OwnerChanged } from "./retry-write.ts";
 import { LockOwner, type RowLocks } from "./row-locks.ts";
+import { ReadOffsets } from "./shared-writes.ts";
 import type { TableCache } from "./table-cache.ts";
-import { isLost, OwnerChanged, type TableClaim, type TableClaims } from "./table-claims.ts";
+import { isLost, needsOwner, type TableClaim, type TableClaims } from "./table-claims.ts";
 
 export interface LeaseWait {
   readonly timeoutMs: number;
@@ -49,6 +52,7 @@ export class LocalLease implements WriteLease {
   readonly #owner = new LockOwner();
   /** By topic. */
   readonly #claims = new Map<string, TableClaim>();
+  readonly #read = new ReadOffsets();
 
   constructor(state: OwnerState, credentials: WriteCredentials) {
     this.#state = state;
@@ -59,12 +63,21 @@ export class LocalLease implements WriteLease {
     return this.#owner.rows.length;
   }
 
+  get hasSharedClaim(): boolean {
+    return [...this.#claims.values()].some((claim) => claim instanceof SharedFence);
+  }
+
   async begin(source: DataSource, wait: LeaseWait): Promise<void> {
-    const held = this.#claims.get(source.topic);
+    const { topic } = source;
+    const deadline = this.#deadline(wait);
+    const held = this.#claims.get(topic);
     if (held !== undefined && isLost(held)) throw new OwnerChanged();
-    if (held === undefined)
-      this.#claims.set(source.topic, await this.#state.claims.claim(source, this.#deadline(wait)));
+    const claim = held ?? (await this.#state.claims.claim(source, deadline));
+    this.#claims.set(topic, claim);
     this.#state.locks.watch(this.#owner);
+    if (!(claim instanceof SharedFence)) return;
+    const written = await fetchHighWatermarks(this.#credentials.kafka.cluster, [topic], deadline);
+    this.#read.begin(topic, written.get(topic) ?? []);
   }
 
   async reserve(source: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint> {
@@ -81,24 +94,28 @@ export class LocalLease implements WriteLease {
       this.#credentials.kafka.cluster.world.clock,
     );
     if (!hasMore) this.#state.locks.unwatch(this.#owner);
+    if (isCurrent) this.#read.lock(rows);
     return isCurrent;
   }
 
   commit(records: readonly TableRecord[]): Promise<void> {
-    return this.#state.commits.write(records, this.#claims, this.#credentials);
+    for (const { source } of records)
+      assert(!needsOwner(source) || this.#claims.has(source.topic), "a table is claimed before its commit");
+    return this.#state.commits.write(records, this.#scope);
   }
 
   /** Like `begin`, but first asks whether the claim is still held, because a load would only learn that at its end. */
   async beginLoad(source: DataSource, wait: LeaseWait): Promise<void> {
     const deadline = this.#deadline(wait);
-    const claim = await this.#state.claims.claim(source, deadline);
+    const claim = await this.#state.claims.claim(source, deadline, "exclusive");
     // The commit reports a refusal.
-    if (claim !== "unfenced") await claim.verify([0], deadline).catch(() => {});
-    this.#claims.set(source.topic, await this.#state.claims.claim(source, deadline));
+    if (claim instanceof TopicFence) await claim.verify([0], deadline).catch(() => {});
+    this.#claims.set(source.topic, await this.#state.claims.claim(source, deadline, "exclusive"));
   }
 
   load(commit: LargeCommit): Promise<void> {
-    return this.#state.commits.load(commit, this.#claims);
+    assert(!this.hasSharedClaim, "a load has its tables alone");
+    return this.#state.commits.load(commit, this.#scope);
   }
 
   release(kept: number): void {
@@ -108,10 +125,15 @@ export class LocalLease implements WriteLease {
   /** The locks stay, so that other transactions of this server do not overtake this one. */
   forgetClaims(): void {
     this.#claims.clear();
+    this.#read.clear();
   }
 
   close(): void {
     this.release(0);
+  }
+
+  get #scope(): CommitScope {
+    return { claims: this.#claims, read: this.#read, credentials: this.#credentials };
   }
 
   #deadline({ timeoutMs, signal }: LeaseWait): Deadline {

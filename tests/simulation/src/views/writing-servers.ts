@@ -96,15 +96,15 @@ export class WritingServers {
     return new Kafka({ brokers: this.cluster.bootstrapServers, world, logger: silentLogger });
   }
 
-  async start(host: string): Promise<void> {
+  /** A `program` reaches no other server, like `openSql`. */
+  async start(host: string, kind: "server" | "program" = "server"): Promise<void> {
     const world = this.simulation.world(host);
     const options = {
       brokers: this.cluster.bootstrapServers,
       world,
       stateDirectory: "/state",
       logger: isOneSeed ? singleSeedLogger : silentLogger,
-      viewEndpoint: `${host}:1`,
-      forwardQuery: this.#forwarder(world.clock),
+      ...(kind === "server" && { viewEndpoint: `${host}:1`, forwardQuery: this.#forwarder(world.clock) }),
     };
     const service = await openSqlService(options, undefined, () => createMemoryStorage());
     this.#processes.set(host, { service, clock: world.clock, killed: Promise.withResolvers() });
@@ -157,6 +157,13 @@ export class WritingServers {
       close: () => void clock.setTimer(1, () => endSession(session)),
       isOpen: () => this.#processes.get(host)?.service === service,
     });
+  }
+
+  /** Runs a text as one request, as `openSql` and the REST API do. */
+  async execute(host: string, text: string): Promise<void> {
+    const { service, clock, killed } = this.#processes.get(host) ?? assert.fail(`${host} does not run`);
+    const session = { properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() };
+    await Promise.race([sleep(clock, 1).then(() => service.execute(text, session)), killed.promise]);
   }
 
   /** Creates tables, and waits until both servers know them. */

@@ -1,7 +1,7 @@
 /**
  * Commits a transaction with large loads, as one Kafka transaction of this server.
  *
- * Their records do not pass through another owner. This server claims the tables instead, while the transaction keeps
+ * Their records do not pass through another owner, or a shared claim. This server claims the tables instead, while the transaction keeps
  * its locks there. The claims then say nothing about the time before, so the log is searched for conflicts.
  */
 import { Deadline } from "@samsa/client/internals";
@@ -45,7 +45,7 @@ export async function commitLoads(
     }
     await own.load({ topics: [...sources.keys()], sizeBytes, batches });
   };
-  if (lease instanceof LocalLease) return commit(lease);
+  if (lease instanceof LocalLease && !lease.hasSharedClaim) return commit(lease);
   await withOwnLease(context, async (own) => {
     for (const source of sources.values()) if (needsOwner(source)) await own.beginLoad(source, wait);
     // The owner has given out the serial numbers, and it is still the same.

@@ -2,11 +2,9 @@
 
 import type { StatementOutcome } from "../../catalogue/apply-statement.ts";
 import { defaultSpelling } from "../../parser/names.ts";
-import { SqlError } from "../../parser/sql-error.ts";
 import { conditionError } from "../../parser/sql-state.ts";
 import { isDialectSetting } from "../../settings/settings.ts";
 import { isTransactionEnd, type SessionControl } from "../../statements/postgresql/session-control.ts";
-import type { Statement } from "../../statements/statement.ts";
 import { PendingWrites } from "../../writes/pending-writes.ts";
 import type { Session, StatementRunOptions } from "../engine.ts";
 import { commitWrites } from "./execute-write.ts";
@@ -140,31 +138,4 @@ export function admitDefinition(session: Session, outcomeOf: () => StatementOutc
       `This change is not supported in a transaction that has written to ${defaultSpelling(table.name)}.`,
     );
   transaction.definitions++;
-}
-
-/** For callers without a connection: a BEGIN or COMMIT whose other half is not in the same text has no effect. */
-export function withWholeTransactions({
-  text,
-  statements,
-}: {
-  readonly text: string;
-  readonly statements: readonly Statement[];
-}): Statement[] {
-  const isEnd = (each: Statement): boolean => isTransactionEnd(each) && !("savepoint" in each);
-  const lastEnd = statements.findLastIndex(isEnd);
-  const reason = "a transaction must be in one request, or use PostgreSQL's protocol";
-  let isOpen = false;
-  return statements.map((statement, index) => {
-    if (statement.type !== "session control") return statement;
-    const { command, at } = statement;
-    const begins = command === "BEGIN" || command === "START TRANSACTION";
-    if (!begins && !isEnd(statement)) return statement;
-    if (begins ? index < lastEnd : isOpen) {
-      isOpen = begins;
-      return statement;
-    }
-    if (command === "ROLLBACK" || command === "ABORT")
-      throw new SqlError(text, at.start, `ROLLBACK is not supported here: ${reason}`);
-    return { type: "without effect", text: statement.text, notices: [`${command} has no effect: ${reason}.`], at };
-  });
 }

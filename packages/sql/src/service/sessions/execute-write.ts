@@ -27,6 +27,7 @@ import type { RecordToInsert } from "../../writes/insert-values.ts";
 import { keyIdOfRow, PendingWrites, rowNameOf, type WriteBasis } from "../../writes/pending-writes.ts";
 import { highestNumber } from "../../writes/plan-insert.ts";
 import type { PlannedWrite } from "../../writes/plan-write.ts";
+import { ReadOutdated } from "../../writes/retry-write.ts";
 import { readHighestNumber } from "../../writes/stored-rows.ts";
 import type { TableReader } from "../../writes/table-cache.ts";
 import { needsOwner } from "../../writes/table-claims.ts";
@@ -79,10 +80,10 @@ export async function executeWrite(
     const written = await withOwner(pending, needsOwner(plan.source), context, async (lease) => {
       // A statement that is its own transaction simply runs again at a new owner.
       if (isImplicit) pending.dropRecords(0);
-      let rows = await addRecords(plan, pending, lease, context, options);
-      while (rows === undefined) {
+      const rows = await addRecords(plan, pending, lease, context, options);
+      if (rows === undefined) {
         plan = (await options.planAgain?.()) ?? plan;
-        rows = await addRecords(plan, pending, lease, context, options);
+        throw new ReadOutdated();
       }
       options.signal.throwIfAborted();
       if (isImplicit) await commitWith(lease, pending, context);
@@ -105,12 +106,9 @@ export async function commitWrites(pending: PendingWrites, context: WriteContext
 
 async function commitWith(lease: WriteLease, pending: PendingWrites, context: WriteContext): Promise<void> {
   const { records, loads, sources } = pending;
-  const { session, user } = context;
+  const { session } = context;
   if (pending.isEmpty) return;
   requireKeptColumns(pending, context);
-  // Several records are sent with the server's credentials.
-  if (user !== undefined && (records.length > 1 || loads.length > 0))
-    await requirePermissions(user, { writes: [...sources.keys()] });
   const { written, freshSources } = stateOfSession(session);
   for (const topic of sources.keys()) written.add(topic);
   freshSources.clear();
@@ -150,25 +148,19 @@ async function addRecords(
   const idOf = keyIdentifier(source);
   const nameOf = ({ key }: RecordToInsert): string | undefined =>
     source.kind === "TABLE" && key !== null ? rowNameOf(source, idOf(key)) : undefined;
-  let reads: TargetReads;
-  let written: WrittenRow[] | undefined;
-  let names: (string | undefined)[];
-  for (;;) {
-    if (needsOwner(source)) await lease.begin(source, leaseWaitOf(session, options.signal));
-    reads = trackReads(source, lease, context);
-    written = await computeRows(plan, reads, context, options);
-    if (written === undefined) continue;
-    names = await runInSlices(
-      mapInSteps(written, ({ record }) => nameOf(record)),
-      world.clock,
-    );
-    const sorting = sortInSteps(
-      names.filter((name) => name !== undefined),
-      (key) => ({ key }),
-    );
-    const rows = (await runInSlices(sorting, world.clock)).map(({ key }) => key);
-    if (await lease.lock(rows, lockWaitOf(session, options.signal))) break;
-  }
+  if (needsOwner(source)) await lease.begin(source, leaseWaitOf(session, options.signal));
+  const reads = trackReads(source, lease, context);
+  const written = await computeRows(plan, reads, context, options);
+  const names = await runInSlices(
+    mapInSteps(written, ({ record }) => nameOf(record)),
+    world.clock,
+  );
+  const sorting = sortInSteps(
+    names.filter((name) => name !== undefined),
+    (key) => ({ key }),
+  );
+  const rows = (await runInSlices(sorting, world.clock)).map(({ key }) => key);
+  if (!(await lease.lock(rows, lockWaitOf(session, options.signal)))) throw new ReadOutdated();
   // A row that it has waited for can have a field that the plan would not write back.
   const now = context.state.catalogue.sources.get(source.name) ?? source;
   if (
@@ -237,13 +229,12 @@ function hasReservedNumber(existing: readonly Row[], source: DataSource, { reser
   });
 }
 
-/** Returns undefined if the statement must run again. */
 async function computeRows(
   { source, run }: PlannedWrite,
   reads: TargetReads,
   context: WriteContext,
   { signal, onNotice }: WriteOptions,
-): Promise<WrittenRow[] | undefined> {
+): Promise<WrittenRow[]> {
   const {
     kafka,
     forwardQuery,
@@ -280,7 +271,7 @@ async function computeRows(
       else if (slice.isOver) await slice.pause();
       // An aborted read ends early, without an error.
       signal.throwIfAborted();
-      if (step.value?.type === "keys" && hasReservedNumber(rows, source, reads)) return undefined;
+      if (step.value?.type === "keys" && hasReservedNumber(rows, source, reads)) throw new ReadOutdated();
       step = steps.next(rows);
     }
   } finally {
