@@ -3,6 +3,7 @@
 export type {
   AdvertisedListener,
   BrokerLifecycleConfig,
+  CheckedSettings,
   Endpoint,
   FetchConfig,
   ListenerConfig,

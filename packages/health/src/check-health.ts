@@ -8,6 +8,7 @@ import { checkDisks } from "./checks/disks.ts";
 import { checkWaitingElections } from "./checks/elections.ts";
 import { checkEndedTransactions } from "./checks/ended-transactions.ts";
 import { createFinding, type HealthFinding } from "./checks/finding.ts";
+import { checkIneffectiveSettings } from "./checks/ineffective-settings.ts";
 import { checkLateRecords } from "./checks/late-records.ts";
 import { checkLinks } from "./checks/links.ts";
 import { checkNodesAndQuorum } from "./checks/nodes.ts";
@@ -37,6 +38,7 @@ const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
   checkTruncatedRecords,
   checkBrokerHealthReports,
   checkBrokerSettingsMatch,
+  checkIneffectiveSettings,
   checkTablesLocation,
   checkReassignments,
   checkClientState,

@@ -95,6 +95,8 @@ export interface NodeConfig {
   readonly tablesFolder?: string | undefined;
   /** Whether the broker compares its defaults for topics with those of the others. */
   readonly comparesDefaults?: boolean;
+  /** The node reports those of them that have no effect. */
+  readonly checkedSettings?: CheckedSettings;
   /** `samsa.disk.reserve.bytes`: -1 for the automatic reserve, 0 for none. If undefined, disks are not measured. */
   readonly diskReserveBytes?: number | undefined;
   /** `samsa.log.unsynced.max.bytes`; undefined disables the steady writeback. */
@@ -238,4 +240,11 @@ export interface BrokerLifecycleConfig {
   readonly sessionTimeoutMs: number;
   /** `initial.broker.registration.timeout.ms` */
   readonly initialRegistrationTimeoutMs: number;
+}
+
+export interface CheckedSettings {
+  /** The keys of `properties` whose values the user has chosen, unlike those that Samsa adds. */
+  readonly keys: readonly string[];
+  /** The keys that nothing reads from a node's settings. */
+  readonly unknownKeys: readonly string[];
 }

@@ -9,6 +9,7 @@ import { Balancer } from "../balancer/balancer.ts";
 import { CordonedDirectories } from "../configuration/cordoned-directories.ts";
 import { DynamicConnectionLimits } from "../configuration/dynamic-limits.ts";
 import { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
+import { IneffectiveSettingsLog } from "../configuration/ineffective-settings-log.ts";
 import type { RegisteredListener } from "../configuration/node-config.ts";
 import { advertisedListeners, isControllerListener } from "../configuration/node-config-check.ts";
 import { TopicDefaultsMismatchWarning } from "../configuration/topic-defaults-mismatch-warning.ts";
@@ -126,6 +127,8 @@ async function openParts(startup: NodeStartupContext, configuration: EffectiveCo
   const { partitions, replication } = opened;
   opened.whenVisible((image) => tls.update(image));
   opened.whenVisible((image) => quotas.update(image, configuration.at(image)));
+  const ineffectiveSettings = new IneffectiveSettingsLog(config, configuration, world.logger);
+  opened.whenVisible((image) => ineffectiveSettings.update(image));
   const { controller, channel, loader } = await openController(startup, raft, () => logReporter.reportAll());
   loader.addPublisher({ name: "logs", onMetadataUpdate: (_, image) => logs.metadataChanged(image) });
   const brokerEpoch = () => broker.current?.brokerEpoch ?? -1;
@@ -188,6 +191,7 @@ async function openParts(startup: NodeStartupContext, configuration: EffectiveCo
     remoteStorage: remoteStorage?.health ?? null,
     truncatedRecords: truncatedRecords.report,
     journalProblem: world.journal?.problem,
+    ineffectiveSettings: ineffectiveSettings.current,
   });
   const services = createNodeServices(startup, {
     ...joined,

@@ -30,6 +30,7 @@ export {
   describeServersResponse,
   type EndedTransaction,
   type FailedLink,
+  type IneffectiveSetting,
   type PeerServerRequest,
   type ServerDescription,
   type ServerState,

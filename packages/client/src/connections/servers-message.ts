@@ -85,6 +85,18 @@ export interface TruncatedRecordsReport {
   readonly ranges: readonly TruncatedRange[];
 }
 
+/** A setting of a node's file, flags or environment that has no effect. */
+export interface IneffectiveSetting {
+  readonly key: string;
+  /** `key=value`, or only the key if the value does not matter or may be a secret. */
+  readonly setting: string;
+  /** Continues "… has no effect: ". */
+  readonly reason: string;
+  readonly advice: string;
+  /** Applies the setting; null if no command can. */
+  readonly command: string | null;
+}
+
 /** What health checks need to know about a broker, and Kafka's protocol does not report. */
 export interface BrokerHealth {
   readonly disks: readonly DiskHealth[];
@@ -108,6 +120,8 @@ export interface BrokerHealth {
   readonly truncatedRecords?: readonly TruncatedRecordsReport[];
   /** Those of the last day. Undefined before 0.11. */
   readonly endedTransactions?: readonly EndedTransaction[];
+  /** Undefined before 0.12. */
+  readonly ineffectiveSettings?: readonly IneffectiveSetting[];
 }
 
 export interface BrokerServersReport {

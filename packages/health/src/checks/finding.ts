@@ -34,6 +34,7 @@ const clusterFindingReleases = {
   "certificate-expiring": "0.5",
   "certificate-expired": "0.5",
   "settings-differ": "0.5",
+  "setting-without-effect": "0.12",
   "tables-not-shared": "0.7",
   "reassignment-stalled": "0.5",
   "throttle-forgotten": "0.5",

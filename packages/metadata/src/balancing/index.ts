@@ -6,6 +6,7 @@ export {
   balancerKeys,
   isBalancerKey,
   readBalancerSettings,
+  readBalancerValue,
 } from "../configuration/keys/balancer-keys.ts";
 export { machineNameOfEndpoints } from "../replicas/machine.ts";
 export {

@@ -48,6 +48,7 @@ export { type ConfigKey, type ConfigScope, configKeysOfScope } from "./keys/conf
 export type { ConfigType, ConfigValue } from "./keys/config-value.ts";
 export { parseDurationMs } from "./keys/duration.ts";
 export { waitForAllReplicasError, waitForAllReplicasKey } from "./keys/election-keys.ts";
+export { hasEffectInSamsa } from "./keys/keys-without-effect.ts";
 export {
   type HostAndPort,
   parseBootstrapServers,

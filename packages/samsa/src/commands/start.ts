@@ -22,10 +22,11 @@ import { growDescriptorTable } from "../process/descriptor-table.ts";
 import { setV8FlagsForServer } from "../process/engine-flags.ts";
 import { startHeapHeadroomTuning } from "../process/heap-headroom.ts";
 import { buildNodeConfig } from "../settings/node-config.ts";
+import { replicationFactorOneSettings } from "../settings/one-node-defaults.ts";
 import { unauthenticatedPortWarnings } from "../settings/open-access.ts";
 import { remoteStorageSettings } from "../settings/remote-storage.ts";
 import { auditLogLevelOf, disklessEnableKey, isDiskless } from "../settings/samsa-keys.ts";
-import { parseOverrides } from "../settings/server-properties.ts";
+import { checkedSettingsOf, parseOverrides } from "../settings/server-properties.ts";
 import { createInitialTopics, type InitialTopic } from "../start/initial-topics.ts";
 import { explainStartFailures } from "../start/start-failure.ts";
 import { loadStartSettings } from "../start/start-settings.ts";
@@ -152,7 +153,7 @@ async function runNode(
   options: StartOptions,
   { logger, startedMs, requested }: Run,
 ): Promise<number> {
-  const { config, warnings, prepare, hasDefaultListeners, container } = await loadSettings(file, options);
+  const { config, warnings, prepare, hasDefaultListeners, container, ownDefaults } = await loadSettings(file, options);
   nameProcess(config);
   for (const warning of [...warnings, ...unauthenticatedPortWarnings(config, requested)]) logger.warn(warning);
   if (prepare.configFile === undefined && !options.fromEnvironment) logDefaults(logger, config);
@@ -177,6 +178,8 @@ async function runNode(
       topics: container?.topics ?? [],
       servers,
       diskless,
+      // The file of a node that joins has as many replicas as there are brokers, and the join says how to add them.
+      ownDefaults: options.join === undefined ? ownDefaults : [...ownDefaults, ...replicationFactorOneSettings.keys()],
       file,
       options,
       logger,
@@ -266,13 +269,14 @@ interface NodeStart {
   readonly topics: readonly InitialTopic[];
   readonly servers: SidecarServers;
   readonly diskless: DisklessNode | undefined;
+  readonly ownDefaults: readonly string[];
 }
 
 /** Starts the node and its servers. Returns undefined if a signal stopped them during the start. */
 async function startedNode(
   world: World,
   config: BrokerConfig,
-  { prepare, topics, servers, diskless }: NodeStart,
+  { prepare, topics, servers, diskless, ownDefaults }: NodeStart,
 ): Promise<KafkaNode | undefined> {
   // The broker's modules load while the directories are being read.
   const [{ createNode }, machineName] = await Promise.all([
@@ -286,6 +290,7 @@ async function startedNode(
     ...nodeConfig,
     ...(diskless && remoteStorage && { remoteStorage: { ...remoteStorage, open: () => diskless.store } }),
     ...servers.forNode,
+    checkedSettings: checkedSettingsOf(config, (key) => ownDefaults.includes(key)),
   });
   // Opened before the node starts, because a start may take long and liveness probes must succeed meanwhile.
   await openWatch(node, servers, config, world.logger);

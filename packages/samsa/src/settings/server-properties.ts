@@ -6,6 +6,7 @@
  * Invariant: the returned configuration is valid and needs no unsupported feature.
  */
 
+import type { CheckedSettings } from "@samsa/broker";
 import { findMostSimilarName, StartError } from "@samsa/commands/calling";
 import {
   allowedUrlKeys,
@@ -89,16 +90,27 @@ const keysOfNoTable = [
   "sasl.oauthbearer.header.urlencode",
 ];
 
+function isUnknownKey(name: string): boolean {
+  const key = stripListenerPrefix(name) ?? name;
+  if (keysOfNoTable.includes(key) || plugInPrefixes.some((prefix) => name.startsWith(prefix))) return false;
+  return !configKeysOfScope("broker").has(key) || dynamicOnlyKeys.has(name);
+}
+
 function unknownKeys(settings: ReadonlyMap<string, string>): UnknownKey[] {
   const known = configKeysOfScope("broker");
-  return [...settings.keys()]
-    .filter((name) => !known.has(stripListenerPrefix(name) ?? name) || dynamicOnlyKeys.has(name))
-    .filter((name) => !keysOfNoTable.includes(stripListenerPrefix(name) ?? name))
-    .filter((name) => !plugInPrefixes.some((prefix) => name.startsWith(prefix)))
-    .map((name) => {
-      const suggestion = findMostSimilarName(name, [...known.keys(), ...keysOfNoTable]);
-      return { name, hint: suggestion === undefined || suggestion === name ? "" : `; did you mean ${suggestion}?` };
-    });
+  return [...settings.keys()].filter(isUnknownKey).map((name) => {
+    const suggestion = findMostSimilarName(name, [...known.keys(), ...keysOfNoTable]);
+    return { name, hint: suggestion === undefined || suggestion === name ? "" : `; did you mean ${suggestion}?` };
+  });
+}
+
+/** `isOwnDefault`: Samsa has added the setting, so it is no mistake if something else takes precedence. */
+export function checkedSettingsOf(config: BrokerConfig, isOwnDefault: (key: string) => boolean): CheckedSettings {
+  const { fixed } = config.layers;
+  return {
+    keys: [...fixed.keys()].filter((key) => !isOwnDefault(key)),
+    unknownKeys: [...fixed.keys()].filter(isUnknownKey),
+  };
 }
 
 function unadvisable(config: BrokerConfig): string[] {

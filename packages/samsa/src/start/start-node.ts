@@ -35,7 +35,7 @@ import { buildNodeConfig } from "../settings/node-config.ts";
 import { replicationFactorOneSettings } from "../settings/one-node-defaults.ts";
 import { unauthenticatedPortWarnings } from "../settings/open-access.ts";
 import { resolveServerProperties } from "../settings/read-server-properties.ts";
-import { validateServerProperties } from "../settings/server-properties.ts";
+import { checkedSettingsOf, validateServerProperties } from "../settings/server-properties.ts";
 import { prepareLogDirectories } from "../storage/prepare-directories.ts";
 import { makeTemporaryDirectory } from "../storage/temporary-directory.ts";
 import { type GeneratedNodeCertificate, generateNodeCertificate, tlsListenerSettings } from "./initial-certificate.ts";
@@ -244,6 +244,7 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
     const nodeConfig = {
       ...buildNodeConfig(config, await resolveMachineName(config), servers.tablesLocation),
       ...servers.forNode,
+      checkedSettings: checkedSettingsOf(config, (key) => options.properties?.[key] === undefined),
     };
     const node = await explainStartFailures(world, config, async () => {
       await prepareLogDirectories(world, config, { formatEmpty: true, configFile: undefined });

@@ -33,6 +33,8 @@ export interface StartSettingsSources {
 interface StartSettings extends ServerProperties {
   readonly prepare: PrepareDirectoriesOptions;
   readonly hasDefaultListeners: boolean;
+  /** The keys of the settings that a diskless node adds. */
+  readonly ownDefaults: readonly string[];
   readonly container: ContainerStart | undefined;
 }
 
@@ -52,6 +54,7 @@ export async function loadStartSettings(request: StartSettingsSources): Promise<
     new Map([...settings, ...overridden]),
     request.javaOptions,
   );
+  const given = written;
   if (isDiskless(written)) {
     const { withDisklessDefaults } = await import("../settings/diskless-defaults.ts");
     written = withDisklessDefaults(written, settings === ofOneNode && !overridden.has(tablesLocationKey));
@@ -63,6 +66,7 @@ export async function loadStartSettings(request: StartSettingsSources): Promise<
     config,
     warnings: [...fileWarnings, ...warnings, ...(container?.warnings ?? [])],
     container,
+    ownDefaults: [...written.keys()].filter((key) => !given.has(key)),
     hasDefaultListeners: settings === ofOneNode && !overridden.has("listeners"),
     // The volume of a new container is formatted automatically, because nobody can do it before the start.
     prepare: {

@@ -69,11 +69,14 @@ export interface BalancerSettings {
 }
 
 /** An invalid value, which Apache Kafka's nodes accept, counts as the default. */
+export function readBalancerValue(name: string, clusterWide: ReadonlyMap<string, string>): string {
+  const value = clusterWide.get(name);
+  if (value !== undefined && balancerValueError(name, value) === undefined) return value.trim();
+  return String(balancerKeys.find(({ key }) => key === name)?.defaultValue ?? "");
+}
+
 export function readBalancerSettings(clusterWide: ReadonlyMap<string, string>): BalancerSettings {
-  const text = ({ key, defaultValue }: BalancerKey): string => {
-    const value = clusterWide.get(key);
-    return value === undefined || balancerValueError(key, value) !== undefined ? String(defaultValue) : value.trim();
-  };
+  const text = ({ key }: BalancerKey): string => readBalancerValue(key, clusterWide);
   const names = (key: BalancerKey): string[] =>
     text(key)
       .split(/\s*,\s*/)

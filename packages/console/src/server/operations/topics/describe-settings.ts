@@ -1,9 +1,11 @@
 /** All settings of a topic, a broker or a group, with their values, sources and descriptions. */
+
+import { hasEffectInSamsa } from "@samsa/metadata/configuration";
 import { Type } from "typebox";
 import { defineApiOperation } from "../../operation.ts";
 import { configResourceSchema, requiredConfigPermissions } from "../../topics/config-input.ts";
+import { isSamsa } from "../../topics/is-samsa.ts";
 import { htmlToPlainText } from "../../topics/plain-text.ts";
-import { hasEffectInSamsa, isSamsa } from "../../topics/settings-without-effect.ts";
 
 export const describeSettings = defineApiOperation({
   access: "read",

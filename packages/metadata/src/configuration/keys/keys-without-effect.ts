@@ -1,10 +1,4 @@
 /** The settings that Samsa accepts without effect, as docs/reference/limits.md lists them. */
-import type { Kafka } from "@samsa/client";
-import { Deadline } from "@samsa/client/internals";
-import { exportMetadataRequest } from "@samsa/protocol/messages/export-metadata-request";
-import { exportMetadataResponse } from "@samsa/protocol/messages/export-metadata-response";
-
-const connectMsMax = 10_000;
 
 /** Not anchored at the start, so that they also match with the prefix of a listener or of a broker's default. */
 const patterns: readonly RegExp[] = [
@@ -20,11 +14,4 @@ const patterns: readonly RegExp[] = [
 
 export function hasEffectInSamsa(setting: string): boolean {
   return !patterns.some((pattern) => pattern.test(setting));
-}
-
-/** The console also shows clusters of Apache Kafka, which lack Samsa's own APIs. */
-export async function isSamsa({ cluster }: Kafka, broker?: number): Promise<boolean> {
-  const deadline = new Deadline(cluster.world.clock, connectMsMax);
-  const connection = await cluster.connection(broker === undefined ? "any" : { broker }, deadline);
-  return connection.offers({ request: exportMetadataRequest, response: exportMetadataResponse });
 }
