@@ -1,13 +1,15 @@
 /**
- * Checks and packs a release, and writes the checksums of its files. It names the tests that have not passed since the
- * previous release. It publishes nothing and creates no tag.
+ * Checks and packs a release, runs the previous release's tests against its package, and writes the checksums of its
+ * files. It names the tests that have not passed since the previous release. It publishes nothing and creates no tag.
  *
  *   npm run release [-- DIRECTORY]
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { hash } from "node:crypto";
-import { globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { previousRelease, currentRelease as release, version } from "./releases.ts";
 import { notPassedSince, readPasses } from "./tests/passes.ts";
 import { rotatedSteps } from "./tests/rotated-steps.ts";
 
@@ -18,8 +20,6 @@ if (process.argv.length > 3 || process.argv[2]?.startsWith("-")) {
 
 const root = join(import.meta.dirname, "..");
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
-const { version } = JSON.parse(read("package.json")) as { version: string };
-const release = version.replace(/\.0$/, "");
 const destination = resolve(process.env.INIT_CWD ?? ".", process.argv[2] ?? join(root, "release"));
 
 const headings: readonly string[] = read("CHANGELOG.md").match(/(?<=^## )\S+/gm) ?? [];
@@ -39,10 +39,7 @@ function run(...args: string[]): void {
 }
 
 function describeUntested(): string {
-  const [, previous, commit] =
-    [...read("docs/upgrading.md").matchAll(/^\| ([\d.]+) \| `([\da-f]+)` \|$/gm)]
-      .filter(([, name]) => name !== release)
-      .at(-1) ?? [];
+  const { name: previous, commit } = previousRelease;
   const commits = execFileSync("git", ["rev-list", `${commit}..HEAD`], { cwd: root, encoding: "utf8" }).split("\n");
   const names = notPassedSince(rotatedSteps({ hasSoaks: true }), readPasses(), commits).map(({ name }) => `  ${name}`);
   if (names.length === 0) return `Every test has passed since ${previous}.`;
@@ -51,8 +48,12 @@ function describeUntested(): string {
 
 const untested = describeUntested();
 run("tools/check.ts");
-mkdirSync(destination, { recursive: true });
-run("packages/samsa/tools/pack.ts", destination);
+// The packages reach the destination only if they pass.
+const packed = mkdtempSync(join(tmpdir(), "samsa-release-"));
+process.once("exit", () => rmSync(packed, { recursive: true, force: true }));
+run("packages/samsa/tools/pack.ts", packed);
+run("tools/last-release.ts", "--continue", "--package", join(packed, `samsa-${version}.tgz`));
+cpSync(packed, destination, { recursive: true });
 const sums = globSync("*.tgz", { cwd: destination })
   .sort()
   .map((name) => `${hash("sha256", readFileSync(join(destination, name)))}  ${name}\n`)

@@ -12,6 +12,8 @@ export interface Step {
   /** Arguments for the Node that runs this file. */
   readonly node: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
+  /** Default: the root of the repository. */
+  readonly cwd?: string;
   /** The process is killed after this time. A test's own timeout cannot end an endless loop. */
   readonly timeoutMs?: number;
   /** After a failed start or a timeout, the step runs once more at the end, alone. Both runs are printed. */
@@ -42,7 +44,6 @@ const running = new Set<ChildProcess>();
 /** Starts the steps in their order, and continues after a failure. */
 export async function runSteps(steps: readonly Step[], options: RunOptions = {}): Promise<StepResult[]> {
   const { concurrency = availableParallelism(), isVerbose = false } = options;
-  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.off(signal, interrupt).on(signal, interrupt);
   const results: StepResult[] = [];
   const waiting = steps.values();
   const work = async () => {
@@ -78,11 +79,12 @@ export function report(title: string, results: readonly StepResult[]): void {
   if (failed.length > 0) process.exitCode = 1;
 }
 
-async function runStep(step: Step, isVerbose: boolean): Promise<StepResult> {
+export async function runStep(step: Step, isVerbose = false): Promise<StepResult> {
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.off(signal, interrupt).on(signal, interrupt);
   const { timeoutMs = defaultTimeoutMs } = step;
   const startedMs = performance.now();
   const child = spawn(process.execPath, step.node, {
-    cwd: root,
+    cwd: step.cwd ?? root,
     env: { ...process.env, ...step.environment },
     stdio: ["ignore", "pipe", "pipe"],
     detached: hasProcessGroups,
