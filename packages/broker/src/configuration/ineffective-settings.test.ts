@@ -69,3 +69,12 @@ test("a setting that exists only as a dynamic one is reported until the cluster 
   );
   assert.deepEqual(find({ "samsa.balancer.enable": "false" }), []);
 });
+
+test("log.dir is reported if log.dirs names another directory", () => {
+  assert.deepEqual(find({ "log.dir": "/data", "log.dirs": "/data" }), []);
+  assert.deepEqual(find({ "log.dir": "/data" }), []);
+  assert.match(
+    find({ "log.dir": "/data", "log.dirs": "data" }).join(),
+    /^log.dir=\/data: log.dirs=data has precedence/,
+  );
+});

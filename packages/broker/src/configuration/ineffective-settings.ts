@@ -17,7 +17,7 @@ import {
 } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
-import type { CheckedSettings } from "./node-config.ts";
+import type { CheckedSettings, InitialPartitions } from "./node-config.ts";
 
 interface Node {
   readonly nodeId: number;
@@ -36,11 +36,13 @@ const internalTopics: ReadonlyMap<string, string> = new Map([
 const exampleValues: ReadonlyMap<string, string> = new Map([["num.recovery.threads.per.data.dir", "1"]]);
 const deletesRecords = /^log\.(retention\.(ms|bytes)|cleanup\.policy)$/;
 
-export function findIneffectiveSettings(node: Node, { keys, unknownKeys }: CheckedSettings): IneffectiveSetting[] {
+export function findIneffectiveSettings(node: Node, checked: CheckedSettings): IneffectiveSetting[] {
+  const { keys, unknownKeys, initialTopics = [] } = checked;
   const ignored = keys.filter((key) => isIgnored(key, node.config));
   const others = keys.filter((key) => hasEffectInSamsa(key) || definitionOf(key) === undefined);
   return [
     ...others.flatMap((key) => clusterWideOnly(key, node) ?? readAtCreation(key, node) ?? overridden(key, node)),
+    ...initialTopics.flatMap((topic) => existingTopic(topic, node)),
     ...listed(
       ignored,
       "Samsa accepts this setting of Apache Kafka, and ignores it",
@@ -115,10 +117,25 @@ function readAtCreation(key: string, { config, image }: Node): IneffectiveSettin
   }
 }
 
+/** Partitions that were added to the topic later are no mistake. */
+function existingTopic({ name, numPartitions }: InitialPartitions, { image }: Node): IneffectiveSetting[] {
+  const size = image.topics.topic(name)?.partitions.size ?? numPartitions;
+  if (size >= numPartitions) return [];
+  return [
+    {
+      key: name,
+      setting: `${name}:${numPartitions}`,
+      reason: `the partitions of an initial topic apply only when it is created, and ${name} has ${size}`,
+      advice: "Lower the number, or add partitions, which sends keys to other ones:",
+      command: `samsa topics alter ${name} --partitions ${numPartitions}`,
+    },
+  ];
+}
+
 function overridden(key: string, { nodeId, config }: Node): IneffectiveSetting[] {
   const { fixed, clusterWide, perBroker } = config.layers;
   const value = valueIn(key, fixed);
-  const names = timeUnitSynonyms(key);
+  const names = key === "log.dir" ? ["log.dirs", key] : timeUnitSynonyms(key);
   const [inFile = key] = names.filter((name) => fixed.has(name));
   if (inFile !== key) {
     if (valueIn(inFile, fixed) === value || isDefault(key, value)) return [];

@@ -247,4 +247,12 @@ export interface CheckedSettings {
   readonly keys: readonly string[];
   /** The keys that nothing reads from a node's settings. */
   readonly unknownKeys: readonly string[];
+  /** The topics that the start creates unless they exist. */
+  readonly initialTopics?: readonly InitialPartitions[];
+}
+
+export interface InitialPartitions {
+  readonly name: string;
+  /** -1 for the default. */
+  readonly numPartitions: number;
 }

@@ -290,7 +290,7 @@ async function startedNode(
     ...nodeConfig,
     ...(diskless && remoteStorage && { remoteStorage: { ...remoteStorage, open: () => diskless.store } }),
     ...servers.forNode,
-    checkedSettings: checkedSettingsOf(config, (key) => ownDefaults.includes(key)),
+    checkedSettings: { ...checkedSettingsOf(config, (key) => ownDefaults.includes(key)), initialTopics: topics },
   });
   // Opened before the node starts, because a start may take long and liveness probes must succeed meanwhile.
   await openWatch(node, servers, config, world.logger);

@@ -41,11 +41,11 @@ function newDirectory(context: TestContext): string {
   return join(directory, "data");
 }
 
-async function start(directory: string, properties: Readonly<Record<string, string>>) {
+async function start(directory: string, properties: Readonly<Record<string, string>>, topics = {}) {
   const logged: string[] = [];
   const warn = (message: string): void => void logged.push(...(message.match(/^\S+(?= has no effect)/) ?? []));
   const logger: Logger = { ...silentLogger, warn, child: () => logger };
-  const node = await startNode({ directory, properties, logger });
+  const node = await startNode({ directory, properties, topics, logger });
   const samsa = async (line: string): Promise<string> => {
     const { code, output, stderr } = await callCommand({ brokers: node.bootstrapServers }, line.split(" "));
     assert.equal(code, 0, `${line}: ${stderr}${output}`);
@@ -111,4 +111,14 @@ test("changed settings that have no effect are warnings and notices, until the p
   await t.waitFor(async () => assert.deepEqual(await remaining(), Object.keys(others).sort()), { timeout: 30_000 });
   assert.match(await running.samsa("configs describe topic orders --all"), /min\.insync\.replicas\W+2/);
   assert.equal(running.logged.length, all.length);
+});
+
+test("an initial topic that exists with fewer partitions is reported, and one with more is not", async (t) => {
+  const directory = newDirectory(t);
+  await (await start(directory, {}, { orders: 1, paid: 3 })).node.stop();
+  await using running = await start(directory, {}, { orders: 2, paid: 2, sent: 2 });
+  assert.deepEqual(running.logged, ["orders:2"]);
+  assert.match((await running.findings())[0]?.command ?? "", /topics alter orders --partitions 2/);
+  await running.samsa("topics alter orders --partitions 2");
+  await t.waitFor(async () => assert.deepEqual(await running.findings(), []), { timeout: 30_000 });
 });

@@ -241,10 +241,14 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
       folder: temporary?.siblingPath ?? `${resolve(directory)}-servers`,
       howToSet: (setting) => `the property ${setting}`,
     });
+    const initialTopics = Object.entries(topics).map(([name, numPartitions]) => ({ name, numPartitions }));
     const nodeConfig = {
       ...buildNodeConfig(config, await resolveMachineName(config), servers.tablesLocation),
       ...servers.forNode,
-      checkedSettings: checkedSettingsOf(config, (key) => options.properties?.[key] === undefined),
+      checkedSettings: {
+        ...checkedSettingsOf(config, (key) => options.properties?.[key] === undefined),
+        initialTopics,
+      },
     };
     const node = await explainStartFailures(world, config, async () => {
       await prepareLogDirectories(world, config, { formatEmpty: true, configFile: undefined });
@@ -257,7 +261,6 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
       await node.stop();
       throw error;
     };
-    const initialTopics = Object.entries(topics).map(([name, numPartitions]) => ({ name, numPartitions }));
     await createInitialTopics(node, initialTopics).catch(orStop);
     const broker = node.listeners.find(({ name }) => name === nodeConfig.interBrokerListenerName);
     const bootstrapServers = broker === undefined ? "" : formatAddress(broker.advertised);
