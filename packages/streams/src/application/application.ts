@@ -278,6 +278,7 @@ export class Application implements AsyncDisposable {
       endpoint: settings.endpoint === undefined ? undefined : parseEndpoint(settings.endpoint),
       hasQuickFailover: settings.hasQuickFailover === true,
       hasAllWork: () => this.#instance.tasks.some((task) => task instanceof WholeTask),
+      work: () => this.#instance.work,
       isStalled: () => this.problem !== undefined,
       endpointsChanged: (endpoints) => this.#keyLocator.update(endpoints),
       graphRefused: (deadline) =>

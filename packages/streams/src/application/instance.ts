@@ -16,6 +16,7 @@ import {
 } from "@samsa/client/internals";
 import { backoffMs, type Clock, type Logger, sleep } from "@samsa/env";
 import { type AssignedTask, formatTaskId } from "../group/assigned-task.ts";
+import type { MemberWork } from "../group/session-choice.ts";
 import type { CommitUrgency } from "../operators/operator.ts";
 import { StepError } from "../runtime/step-error.ts";
 import type { TaskState } from "../stores/task-state.ts";
@@ -143,6 +144,12 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
   /** Whether all assigned tasks are open. */
   get isComplete(): boolean {
     return [...this.#slots.values()].every(({ task, standby }) => task !== undefined || standby !== undefined);
+  }
+
+  get work(): MemberWork {
+    const { tasks } = this;
+    if (tasks.length === 0 || this.opening.length > 0) return "none";
+    return this.#hasBegun || tasks.some(({ hasWork, lag }) => hasWork || lag > 0) ? "busy" : "idle";
   }
 
   has(task: AssignedTask): boolean {

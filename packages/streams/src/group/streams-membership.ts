@@ -26,6 +26,7 @@ import {
 } from "@samsa/protocol/messages/streams-group-heartbeat-response";
 import { type AssignedTask, formatTaskId, type TaskRole, tasksFromIdLists } from "./assigned-task.ts";
 import type { StreamsGroupStatus } from "./group-statuses.ts";
+import { type MemberWork, SessionChoice } from "./session-choice.ts";
 
 /**
  * The heartbeat interval while a member has no tasks or the group reports a status. With the broker's interval of five
@@ -69,6 +70,7 @@ export interface StreamsMembershipOptions {
   readonly hasQuickFailover: boolean;
   /** Whether no other member can have a task with work. */
   readonly hasAllWork: () => boolean;
+  readonly work: () => MemberWork;
   /** The group is told, so that `samsa health` can report it. */
   readonly isStalled: () => boolean;
 }
@@ -81,7 +83,9 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
   let fastResponses = 0;
   let isWaitingForClassicMembers = false;
   let wasGraphRefused = false;
-  let wasStalled = false;
+  /** Once the tags have changed, each heartbeat has them, because any one can be lost. */
+  let haveTagsChanged = false;
+  const session = options.hasQuickFailover ? new SessionChoice(cluster.world.clock) : undefined;
   return new HeartbeatMembership({
     cluster,
     logger,
@@ -99,8 +103,11 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
     },
     async send(member, deadline) {
       const isStalled = options.isStalled();
-      wasStalled ||= isStalled;
-      const tags = wasStalled ? { clientTags: [...tagsOf(options), ...(isStalled ? [stalledMemberTag] : [])] } : {};
+      const chosen = session?.choose(options.work());
+      haveTagsChanged ||= isStalled || chosen === "usual";
+      const tags = (haveTagsChanged || member.isJoining) && {
+        clientTags: tagsOf(options, { isStalled, hasShortSession: chosen === "short" }),
+      };
       const messageOf = member.tracked(() => ({ ...message(options, member, endpointsEpoch), ...tags }));
       const response = await cluster.send({ group: groupId }, streamsHeartbeatApi, messageOf, { deadline });
       if (response.errorCode === errorCode.INVALID_REQUEST && member.isJoining && !wasGraphRefused) {
@@ -110,6 +117,7 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
           retriable: true,
         });
       }
+      if (response.errorCode === errorCode.UNKNOWN_MEMBER_ID) session?.expired();
       if (response.errorCode !== errorCode.NONE)
         throw KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`, response.errorMessage, {
           group: "READ on the group",
@@ -133,7 +141,8 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
       );
       return {
         memberEpoch,
-        heartbeatIntervalMs: isFast ? Math.min(fastMs, heartbeatIntervalMs) : heartbeatIntervalMs,
+        heartbeatIntervalMs:
+          isFast || (hasTasks && session?.isFinishing) ? Math.min(fastMs, heartbeatIntervalMs) : heartbeatIntervalMs,
         assignment: assignment && (async () => assignment),
       };
     },
@@ -160,7 +169,6 @@ function message(
           topology: { epoch: 0, subtopologies: [...graph] },
           rebalanceTimeoutMs,
           processId,
-          clientTags: tagsOf(options),
           userEndpoint: endpoint ?? null,
         }
       : {}),
@@ -172,10 +180,14 @@ function message(
   };
 }
 
-function tagsOf({ description, hasQuickFailover }: StreamsMembershipOptions): { key: string; value: string }[] {
+function tagsOf(
+  { description }: StreamsMembershipOptions,
+  { isStalled, hasShortSession }: { readonly isStalled: boolean; readonly hasShortSession: boolean },
+): { key: string; value: string }[] {
   return [
     ...(description === undefined ? [] : [{ key: descriptionTagKey, value: description }]),
-    ...(hasQuickFailover ? [shortSessionTag] : []),
+    ...(hasShortSession ? [shortSessionTag] : []),
+    ...(isStalled ? [stalledMemberTag] : []),
   ];
 }
 
