@@ -1,4 +1,4 @@
-/** `samsa wait`: returns when a view or a sink has everything that was committed before the call. */
+/** `samsa wait`: returns when a view, a stored table or a sink has everything that was committed before the call. */
 import type { Kafka } from "@samsa/client";
 import { Deadline, SourceBoundaries, waitForSink } from "@samsa/client/internals";
 import { silentLogger } from "@samsa/env";
@@ -24,7 +24,7 @@ interface WaitOptions extends ClusterOptions {
 
 export function defineCommand(command: Command, terminal: Terminal): void {
   command
-    .argument("<name>", "a view, or a sink connector")
+    .argument("<name>", "a view, a stored table, or a sink connector")
     .option("--url <address>", "the address of the SQL server; by default that of the cluster");
   addClusterOptions(command);
   addOutputOptions(command);

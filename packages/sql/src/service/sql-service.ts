@@ -43,6 +43,7 @@ import type { TableWriter } from "../writes/table-writer.ts";
 import { applyStatements } from "./apply/apply-statements.ts";
 import type { ApplyEvent } from "./apply/changes.ts";
 import { withMergedAlterations, withoutPsqlLines } from "./apply/dumped-schema.ts";
+import { awaitSources, findAwaitedSources } from "./await-sources.ts";
 import { prepareExport } from "./copy/prepare-export.ts";
 import { prepareLoad } from "./copy/prepare-load.ts";
 import type {
@@ -322,7 +323,8 @@ export class SqlService implements SqlEngine {
       kafka,
       world,
       user,
-      state: { epochs },
+      forwardQuery,
+      state: { epochs, tables },
     } = this.#parts;
     const deadline = new Deadline(world.clock, timeoutMs, signal);
     const state = await this.#state();
@@ -333,11 +335,13 @@ export class SqlService implements SqlEngine {
       for (const { reason } of await awaitFresh(sources, { epochs, queries, deadline, isOfSink: true }))
         warnings.add(reason);
     };
-    const [source] = [name, name.toUpperCase()].flatMap((each) => catalogue.sources.get(each) ?? []);
-    if (source !== undefined) {
-      if (user !== undefined) await requirePermissions(user, { reads: [source.topic] });
-      await awaitTopics([source.topic]);
-      for (const doubt of findViewDoubts([source], state))
+    const named = [name, name.toUpperCase()].map((each) => findAwaitedSources(each, catalogue));
+    const sources = named.find(({ length }) => length > 0);
+    if (sources !== undefined) {
+      if (user !== undefined) await requirePermissions(user, { reads: sources.map(({ topic }) => topic) });
+      for (const { reason } of await awaitSources(sources, { epochs, queries, tables, deadline, forwardQuery }))
+        warnings.add(reason);
+      for (const doubt of findViewDoubts(sources, state))
         if (![...warnings].some((each) => doubt.includes(each))) warnings.add(doubt);
       // A sink often has the name of its view.
       const groups = await kafka.admin().groups.list({ ...deadline.remaining, onMissing() {} });

@@ -342,3 +342,35 @@ scenario("a row that the changelog refuses raises its limits, and is stored whol
   await sql.put("t", 1, { note: Array.from({ length: 9000 }, () => random.integer(10)).join("") });
   assert.equal(await sql.fresh("SELECT length(note) FROM t"), "9000");
 });
+
+scenario(
+  "a wait ends when a stored table has all records, its new copy and its new index, on any server",
+  async (sql) => {
+    await sql.run(`CREATE TABLE t (id int PRIMARY KEY, n int) ${over("t")}; CREATE VIEW listed AS SELECT * FROM t`);
+    await sql.start("two");
+    assert.equal(await sql.fresh("SELECT count(*) FROM t", "two"), "0");
+    const wait = (name: string, host: string) => sql.on(host).wait(name, { timeoutMs: 60_000 });
+    for (const [id, [name, host]] of (
+      [
+        ["t", "one"],
+        ["t", "two"],
+        ["listed", "one"],
+      ] as const
+    ).entries()) {
+      await sql.put("t", id, { n: id });
+      await wait(name, host);
+      assert.equal(await sql.read("SELECT count(*) FROM t", {}, host), `${id + 1}`);
+    }
+    await sql.fill("t", 30_000);
+    await wait("t", "one");
+    const impatient = "SET samsa.wait.timeout.ms = 1;";
+    assert.match(await sql.run(`${impatient} CREATE INDEX by_n ON t (n)`), /still being built/);
+    await wait("t", "one");
+    const copies = () => [...sql.on("one").tableCopies.values()];
+    const { steps, task } = copies()[0]?.view ?? assert.fail("no copy");
+    assert.equal(task?.circuit.result?.indexes.readyAt(steps.at(-1)?.step ?? 0).length, 1);
+    assert.match(await sql.run(`${impatient} REFRESH TABLE t`), /still being built/);
+    await wait("t", "one");
+    assert.equal(copies().at(-1)?.view?.steps.length, 1);
+  },
+);
