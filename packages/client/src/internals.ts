@@ -117,6 +117,7 @@ export {
   isPartialBoundary,
   type PartialBoundary,
   parseSourceProgressTopic,
+  type SnapshotProgress,
   type SourceProgress,
   sourceHeartbeatMs,
   sourceProgressKeys,

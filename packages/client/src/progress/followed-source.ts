@@ -68,6 +68,8 @@ export class FollowedSource {
   #pace: "prompt" | "slow" = "prompt";
   #syncs = 0;
   #publishedMs: number;
+  /** By the wall clock: when the last progress record was read. */
+  #learntMs = 0;
   #auditedMs = Number.NEGATIVE_INFINITY;
   /** A worker without boundaries has continued the connector. */
   #isSuperseded = false;
@@ -79,6 +81,7 @@ export class FollowedSource {
     this.#publishedMs = this.#nowMs;
     const published = (): void => {
       this.#publishedMs = this.#nowMs;
+      this.#learntMs = Math.floor(kafka.cluster.world.clock.nowMs());
       this.#isSuperseded = false;
       options.changed();
     };
@@ -98,6 +101,13 @@ export class FollowedSource {
     return this.reader.awaitedConnector !== undefined && (this.reader.topics.has(topic) || this.#mayWrite(topic));
   }
 
+  /** Whether the connector ends after its snapshot, and the topic is one of its tables by its import or by its name. */
+  takesSnapshotOf(topic: string, importedFrom: string | undefined): boolean {
+    const { snapshot } = this.reader;
+    if (snapshot === undefined) return false;
+    return importedFrom === undefined ? this.#mayWrite(topic) : importedFrom === snapshot.connector;
+  }
+
   /** Whether the topic's name is `PREFIX.SCHEMA.TABLE`. */
   #mayWrite(topic: string): boolean {
     return topic.startsWith(`${this.#topicPrefix}.`) && topic.includes(".", this.#topicPrefix.length + 1);
@@ -110,6 +120,14 @@ export class FollowedSource {
       const reason = `The connector ${connector} ${cause}.`;
       return { connector, ends: undefined, completeMs: 0, fault: { kind: "unknown", reason } };
     };
+    const { snapshot } = this.reader;
+    if (snapshot?.state === "running") return unknown("has not finished its snapshot. samsa connect shows its state");
+    if (snapshot !== undefined) {
+      const reason = snapshot.differences?.[topic] ?? snapshot.differences?.[""];
+      const evidence =
+        reason === undefined ? { endedMs: this.#learntMs } : { fault: { kind: "differs", reason } as const };
+      return { connector, ends: undefined, completeMs: 0, ...evidence };
+    }
     if (this.isAwaitedFor(topic)) return unknown("has published no progress yet. samsa connect shows its state");
     if (!this.writes(topic))
       return this.reader.source !== undefined && this.reader.topics.has(topic) && this.faultOf(topic) === undefined
@@ -153,7 +171,8 @@ export class FollowedSource {
     let offset: number | undefined;
     let failure: KafkaError | undefined;
     const isBehind = (topic: string): boolean => {
-      const { source } = this.reader;
+      const { source, snapshot } = this.reader;
+      if (snapshot !== undefined) return snapshot.state === "running";
       if (this.isAwaitedFor(topic)) return true;
       if ((source === undefined && !this.writes(topic)) || this.#isSuperseded) return false;
       if (this.#isSilent && this.#hasOtherRecords(topic)) return false;
@@ -164,7 +183,8 @@ export class FollowedSource {
     const findBehind = (): string | undefined => [...stableEnds.keys()].find(isBehind);
     for (let topic = findBehind(); topic !== undefined; topic = findBehind()) {
       const reason = this.#progressOf(topic)?.ends === null ? ", whose table is in a snapshot or locked," : "";
-      const goal = this.isAwaitedFor(topic) ? "to start and update" : "to update";
+      const update = this.isAwaitedFor(topic) ? "to start and update" : "to update";
+      const goal = this.reader.snapshot === undefined ? update : "to finish its snapshot of";
       deadline.throwIfEnded(`waiting for connector ${this.connector} ${goal} ${topic}${reason}`, failure);
       try {
         offset ??= await deadline.within(this.#request(), `${this.reader.topic.name} took no request`);
@@ -182,7 +202,7 @@ export class FollowedSource {
   }
 
   get connector(): string {
-    return this.reader.source?.connector ?? this.reader.awaitedConnector ?? this.#topicPrefix;
+    return (this.reader.source ?? this.reader.snapshot)?.connector ?? this.reader.awaitedConnector ?? this.#topicPrefix;
   }
 
   get #nowMs(): number {

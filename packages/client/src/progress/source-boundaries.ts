@@ -19,6 +19,7 @@ import {
   type SourceFault,
 } from "./source-completeness.ts";
 import { parseSourceProgressTopic, sourceHeartbeatMs } from "./source-progress.ts";
+import { fetchHighWatermarks } from "./topic-ends.ts";
 
 const missedHeartbeatsMax = 3;
 const discoveryIntervalMs = 5000;
@@ -79,7 +80,7 @@ export class SourceBoundaries {
     sampled: SampledEnds,
     importedFrom = this.#options.importedFrom?.(topic),
   ): SourceCompleteness {
-    const claims = this.#writersOf([topic]).flatMap((source) => source.claimOf(topic) ?? []);
+    const claims = this.#writersOfTopic(topic, importedFrom).flatMap((source) => source.claimOf(topic) ?? []);
     return decideCompleteness({ topic, claims, importedFrom }, sampled);
   }
 
@@ -125,15 +126,13 @@ export class SourceBoundaries {
     }
     const writers = this.#writersOf(topics);
     if (writers.length === 0) return new Map();
-    const listEnds = (names: readonly string[]): Promise<TopicEnds> =>
-      listStableEnds(
-        this.#kafka,
-        names.flatMap((name) => this.#topics.get(name) ?? []),
-        deadline,
-      );
     const written = topics.filter((topic) => this.#writersOf([topic]).length > 0);
-    const listed = await listEnds(written);
-    const before = new Map(written.map((topic) => [topic, listed.get(topic) ?? []]));
+    const stable = await listStableEnds(
+      this.#kafka,
+      written.flatMap((name) => this.#topics.get(name) ?? []),
+      deadline,
+    );
+    const before = new Map(written.map((topic) => [topic, stable.get(topic) ?? []]));
     const ends = new Map<string, readonly number[]>();
     const waitFor = async (source: FollowedSource): Promise<void> => {
       const own = new Map([...before].filter(([topic]) => this.#writersOf([topic]).includes(source)));
@@ -148,13 +147,17 @@ export class SourceBoundaries {
     // A connector that is deleted and added again has another progress topic.
     if (this.#writersOf(topics).some((source) => !writers.includes(source)))
       return this.fresh(topics, deadline, ignoresColumns);
-    const mixed = written.filter((topic) => !ends.has(topic) && hasWriter(topic));
-    for (const [topic, stable] of mixed.length > 0 ? await listEnds(mixed) : []) {
+    const hasSnapshot = (topic: string): boolean =>
+      this.#writersOf([topic]).some(({ reader }) => reader.snapshot !== undefined);
+    const unbounded = written.filter((topic) => !ends.has(topic) && (hasWriter(topic) || hasSnapshot(topic)));
+    // A committed record can be behind another producer's open transaction.
+    const listed = unbounded.length > 0 ? await fetchHighWatermarks(this.#kafka.cluster, unbounded, deadline) : [];
+    for (const [topic, latest] of listed) {
       // The marker of the connector's last transaction may still be on its way.
-      const reported = this.#writersOf([topic]).map(({ reader }) => reader.topics.get(topic)?.ends);
+      const reported = this.#writersOf([topic]).map(({ reader }) => reader.source && reader.topics.get(topic)?.ends);
       ends.set(
         topic,
-        stable.map((end, partition) => Math.max(end, ...reported.map((each) => each?.[partition] ?? 0))),
+        latest.map((end, partition) => Math.max(end, ...reported.map((each) => each?.[partition] ?? 0))),
       );
     }
     return ends;
@@ -180,17 +183,19 @@ export class SourceBoundaries {
   }
 
   #writersOf(topics: readonly string[]): FollowedSource[] {
-    return this.#sources.size === 0 ? [] : [...new Set(topics.flatMap((topic) => this.#writersOfTopic(topic)))];
+    return [...new Set(topics.flatMap((topic) => this.#writersOfTopic(topic)))];
   }
 
   /** A table can move from one connector to another, so only the closest relation to the topic counts. */
-  #writersOfTopic(topic: string): FollowedSource[] {
+  #writersOfTopic(topic: string, importedFrom = this.#options.importedFrom?.(topic)): FollowedSource[] {
+    if (this.#sources.size === 0) return [];
     const all = [...this.#sources.values()];
     const relations: readonly ((source: FollowedSource) => boolean)[] = [
       (source) => source.writes(topic) && source.faultOf(topic)?.kind !== "removed",
       (source) => source.isAwaitedFor(topic),
       (source) => source.reader.source !== undefined && source.reader.topics.has(topic),
-      (source) => source.reader.source !== undefined && source.connector === this.#options.importedFrom?.(topic),
+      (source) => source.reader.source !== undefined && source.connector === importedFrom,
+      (source) => source.takesSnapshotOf(topic, importedFrom),
     ];
     for (const relation of relations) if (all.some(relation)) return all.filter(relation);
     return [];

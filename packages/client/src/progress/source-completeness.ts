@@ -12,6 +12,8 @@ export interface ConnectorClaim {
   readonly ends: readonly number[] | undefined;
   readonly completeMs: number;
   readonly fault?: SourceFault | undefined;
+  /** When the reader learnt that the connector has ended. From then on the topic's own end is the evidence. */
+  readonly endedMs?: number;
   /** It replaces `ends` and `completeMs` for a reader that ignores its outdated columns. */
   readonly partial?: (PartialBoundary & { readonly completeMs: number }) | undefined;
 }
@@ -60,9 +62,11 @@ export function decideCompleteness(
     const reason = `The connector ${importedFrom} publishes no progress for ${topic}. It was removed, has not started, or does not read that table.`;
     return { completeMs: 0, fault: { kind: "unknown", reason } };
   }
-  const times = claims
-    .map((claim) => claimFor(topic, claim, ignoresColumns))
-    .map((claim) => (coversEnds(ends, claim.ends) ? claim.completeMs : 0));
+  const times = claims.map((claim) => {
+    if (claim.endedMs !== undefined) return ends !== undefined && sampledMs > claim.endedMs ? sampledMs : 0;
+    const own = claimFor(topic, claim, ignoresColumns);
+    return coversEnds(ends, own.ends) ? own.completeMs : 0;
+  });
   const faults = claims.flatMap(({ fault }) => fault ?? []);
   const [fault] = faults.sort((one, other) => worstFirst.indexOf(one.kind) - worstFirst.indexOf(other.kind));
   return { completeMs: Math.min(...times), fault };

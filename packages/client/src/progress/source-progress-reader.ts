@@ -7,8 +7,10 @@ import type { Kafka } from "../kafka.ts";
 import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../offsets/list-offsets.ts";
 import { TopicReader } from "../replay/topic-reader.ts";
 import {
+  parseSnapshotProgress,
   parseSourceProgress,
   parseTopicProgress,
+  type SnapshotProgress,
   type SourceProgress,
   sourceProgressKeys,
   type TopicProgress,
@@ -27,6 +29,7 @@ export interface SourceProgressListener {
 
 class ReplayedProgress {
   source: SourceProgress | undefined;
+  snapshot: SnapshotProgress | undefined;
   readonly topics = new Map<string, TopicProgress>();
   position = 0;
   publishedMs = 0;
@@ -35,9 +38,11 @@ class ReplayedProgress {
   /** Returns the record's key. */
   apply(record: RawRecord): string {
     const key = String(record.key);
-    const { source, topicPrefix } = sourceProgressKeys;
+    const { source, snapshot, topicPrefix } = sourceProgressKeys;
     if (key.startsWith(topicPrefix)) this.#staged.set(key.slice(topicPrefix.length), parseTopicProgress(record.value));
+    if (key === snapshot) this.snapshot = parseSnapshotProgress(record.value);
     if (key !== source) return key;
+    this.snapshot = undefined;
     this.publishedMs = record.timestamp;
     this.source = parseSourceProgress(record.value);
     for (const [topic, progress] of this.#staged) {
@@ -78,6 +83,11 @@ export class SourceProgressReader {
   /** The name of a connector that has no boundary in this very topic yet. */
   get awaitedConnector(): string | undefined {
     return this.source === undefined && !this.#closing.signal.aborted ? this.#replayed?.source?.connector : undefined;
+  }
+
+  /** Set for a connector that ends after its snapshot. It has no `source`. */
+  get snapshot(): SnapshotProgress | undefined {
+    return this.#closing.signal.aborted ? undefined : this.#replayed?.snapshot;
   }
 
   /** They are valid only with `source`. */
@@ -156,7 +166,8 @@ export class SourceProgressReader {
       if (nextOffset < end) continue;
       const isFirst = this.#replayed !== replayed;
       this.#replayed = replayed;
-      if (isFirst || keys.includes(sourceProgressKeys.source)) this.#listener.published?.();
+      if (isFirst || keys.includes(sourceProgressKeys.source) || keys.includes(sourceProgressKeys.snapshot))
+        this.#listener.published?.();
       if (keys.includes(sourceProgressKeys.request) && !isFirst) this.#listener.requested?.();
       for (const check of this.#waiting) check();
     }

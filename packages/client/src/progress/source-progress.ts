@@ -1,10 +1,11 @@
 /**
  * The format of a database source's progress topic, which is compacted and has one partition.
  *
- *   key          value           writer
- *   topic:NAME   TopicProgress   the connector, in each transaction that changes it
- *   source       SourceProgress  the connector, after these; they apply together with it
- *   request      empty           a reader that waits for a boundary
+ *   key          value             writer
+ *   topic:NAME   TopicProgress     the connector, in each transaction that changes it
+ *   source       SourceProgress    the connector, after these; they apply together with it
+ *   snapshot     SnapshotProgress  a connector that ends after its snapshot; a later `source` withdraws it
+ *   request      empty             a reader that waits for a boundary
  *
  * A boundary is a point between two transactions of the database. A tombstone withdraws a topic, or the source.
  * A `source` without this topic's id tells of a connector that has no boundary here yet: it is new, or was restored.
@@ -60,7 +61,22 @@ export interface SourceProgress {
   readonly reportsFaults?: boolean;
 }
 
-export const sourceProgressKeys = { source: "source", request: "request", topicPrefix: "topic:" } as const;
+/** Readers of 0.11 ignore it. It has no offsets, so it also holds in a restored backup. */
+export interface SnapshotProgress {
+  readonly version: 1;
+  readonly connector: string;
+  /** `complete`: the topics have all that the connector will write. */
+  readonly state: "running" | "complete";
+  /** Why topics may lack rows, by their names. The empty name stands for all. */
+  readonly differences?: Readonly<Record<string, string>> | undefined;
+}
+
+export const sourceProgressKeys = {
+  source: "source",
+  snapshot: "snapshot",
+  request: "request",
+  topicPrefix: "topic:",
+} as const;
 
 /** A running source publishes at least so often. */
 export const sourceHeartbeatMs = 5000;
@@ -112,6 +128,14 @@ export function parseSourceProgress(value: Buffer | null): SourceProgress | unde
     isAheadOfPosition: flags.isAheadOfPosition === true,
     reportsFaults: flags.reportsFaults === true,
   };
+}
+
+/** Returns undefined for a tombstone, and for any other format. */
+export function parseSnapshotProgress(value: Buffer | null): SnapshotProgress | undefined {
+  const { version, connector, state, differences } = parseFields(value);
+  if (version !== 1 || typeof connector !== "string" || (state !== "running" && state !== "complete")) return undefined;
+  const reasons = Object.entries(differences ?? {}).map(([topic, reason]) => [topic, String(reason)]);
+  return { version, connector, state, differences: Object.fromEntries(reasons) };
 }
 
 const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;

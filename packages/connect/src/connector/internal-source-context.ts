@@ -1,7 +1,7 @@
 /** A part of the context of sources that is not public. */
 
 import type { ProblemReporter } from "../problems/problem-reporter.ts";
-import type { BoundaryOpener } from "./rows/boundaries.ts";
+import type { BoundaryOpener, SnapshotSource } from "./rows/boundaries.ts";
 export interface InternalSourceContext {
   /** The topics in which the worker stores its connectors, their offsets and their states. */
   readonly storageTopics?: readonly string[];
@@ -24,6 +24,10 @@ export interface InternalSourceContext {
   readonly problems?: ProblemReporter;
   /** Call it before connecting to the database, so that readers also wait for a source that cannot start. */
   readonly announceBoundaries?: (topicPrefix: string) => Promise<void>;
+  /** It replaces `announceBoundaries`. The snapshot is complete when `read` has returned. */
+  readonly announceSnapshot?: (source: SnapshotSource) => Promise<void>;
+  /** Takes the reasons why that snapshot lacks tables, by their topics. */
+  readonly reportUnreadTables?: (reasons: ReadonlyMap<string, string>) => void;
   readonly openBoundaries?: BoundaryOpener;
   /** After the first call, the task is stalled if the source neither calls it nor yields for a minute. */
   readonly reportAlive?: () => void;

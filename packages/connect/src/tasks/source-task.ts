@@ -6,13 +6,15 @@
  */
 
 import { type Kafka, KafkaError, type Producer } from "@samsa/client";
+import { sourceHeartbeatMs } from "@samsa/client/internals";
+import { sleep } from "@samsa/env";
 import { createProblem, problemIfAny } from "@samsa/health/problems";
 import { printDiagnosticJson, printJson } from "@samsa/values";
 import { publishesDefinitions } from "../configuration/copy-profile.ts";
 import type { SourceConnector, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
 import type { InternalSourceContext } from "../connector/internal-source-context.ts";
-import type { BoundaryMarker, BoundarySource } from "../connector/rows/boundaries.ts";
+import type { BoundaryMarker, BoundarySource, SnapshotSource } from "../connector/rows/boundaries.ts";
 import { definitionNoteKind, parseDefinitionNote } from "../connector/rows/table-definition.ts";
 import { keyFormatsConnectorName } from "../storage/notes.ts";
 import type { SourceOffsetStore } from "../storage/offsets.ts";
@@ -20,6 +22,7 @@ import type { ConnectRecord } from "../transforms/index.ts";
 import { type BadRecord, BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
 import { BoundaryPublisher } from "./boundaries/boundary-publisher.ts";
 import { announceSource, mayUseProgressTopic } from "./boundaries/progress-topic.ts";
+import { SnapshotPublisher } from "./boundaries/snapshot-publisher.ts";
 import type { OutgoingRecord, SharedNote, SourceInterceptor, SourceWriter, TransactionSender } from "./interceptors.ts";
 import { findRejectedRecords, isRecordRejectedError, isRecordTooLargeError } from "./refused-records.ts";
 import { type RoutedRecord, recordSizeInBytes, type StoredPosition, sendRecords } from "./send-records.ts";
@@ -121,6 +124,7 @@ class SourceTask {
       () => undefined,
     );
   #boundaries: BoundaryPublisher | undefined;
+  #snapshot: SnapshotPublisher | undefined;
   #lastTurn: Promise<void> = Promise.resolve();
   #hasEnded = false;
   #isStartDeferred = false;
@@ -220,6 +224,10 @@ class SourceTask {
           this.#inTurn(() =>
             announceSource({ ...this.#context, signal }, { ...this.#options, topicPrefix, producer: this.#producer }),
           ),
+        announceSnapshot: (source) => this.#inTurn(() => this.#announceSnapshot(source, signal)),
+        reportUnreadTables: (reasons) => {
+          if (this.#snapshot !== undefined) this.#snapshot.unread = reasons;
+        },
         openBoundaries: (source) => this.#openBoundaries(source as BoundarySource<unknown>, signal),
         deferStart: () => this.#deferStart(signal),
         hasTypesHeader,
@@ -282,6 +290,23 @@ class SourceTask {
     );
   }
 
+  async #announceSnapshot(source: SnapshotSource, signal: AbortSignal): Promise<void> {
+    const { transactionalId, interceptor } = this.#options;
+    const options = { source, producer: this.#producer, transactionalId, routing: interceptor.routing };
+    this.#snapshot = await SnapshotPublisher.open({ ...this.#context, signal }, options);
+    if (source.isNew) await this.#snapshot?.publishRunning();
+  }
+
+  /** Called when all records are committed. Resolves when the task stops. */
+  async #rest(signal: AbortSignal): Promise<void> {
+    const snapshot = this.#snapshot;
+    if (snapshot === undefined) return void (await whenAborted(signal));
+    while (!signal.aborted) {
+      await this.#inTurn(() => snapshot.publishComplete());
+      await sleep(this.#context.kafka.cluster.world.clock, sourceHeartbeatMs, { signal });
+    }
+  }
+
   #deferStart(signal: AbortSignal): () => void {
     this.#isStartDeferred = true;
     return () => {
@@ -313,7 +338,7 @@ class SourceTask {
       const { boundary } = this.#queue;
       const batches = this.#queue.take();
       if (batches.length === 0 && !this.#boundaries?.isDue(boundary)) {
-        if (this.#hasEnded) await whenAborted(signal);
+        if (this.#hasEnded) await this.#rest(signal);
         else await this.#next();
         continue;
       }
@@ -338,6 +363,7 @@ class SourceTask {
     const after = (): Boundary | undefined => this.#queue.boundary;
     await this.#boundaries?.prepare(before);
     if (batches.length === 0) return this.#send([], [], after);
+    if (batches.some(({ records }) => records.length > 0)) await this.#snapshot?.publishRunning();
     await this.#define(batches);
     let toSend: OutgoingRecord[] = [];
     let skipped = 0;

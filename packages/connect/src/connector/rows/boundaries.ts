@@ -49,3 +49,9 @@ export interface BoundaryMarker<Position> extends Disposable {
 export type BoundaryOpener = <Position>(
   source: BoundarySource<Position>,
 ) => Promise<BoundaryMarker<Position> | undefined>;
+
+/** A source that ends after its snapshot. */
+export interface SnapshotSource extends Pick<BoundarySource<unknown>, "topicPrefix" | "topicOf"> {
+  /** Whether it has no stored position. */
+  readonly isNew: boolean;
+}

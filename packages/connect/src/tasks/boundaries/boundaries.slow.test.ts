@@ -4,8 +4,9 @@ import { after, before, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { type Acl, Deadline, listStableEnds, SourceBoundaries } from "@samsa/client/internals";
 import { createRealWorld, silentLogger } from "@samsa/env";
+import { createProblem } from "@samsa/health/problems";
 import { type RunningNode, startNode } from "samsa";
-import { source } from "../../connector/index.ts";
+import { ConfigurationRefused, source } from "../../connector/index.ts";
 import type { InternalSourceContext } from "../../connector/internal-source-context.ts";
 import { openTestWorker, type TestWorker, waitUntil } from "../../testing/open-worker.ts";
 
@@ -38,6 +39,26 @@ const scripted = source({
   },
 });
 
+/** Its log is one snapshot, which ends at `;` and fails at `!`. A row of the table `x` is refused. */
+const once = source({
+  config: {},
+  async *read(context) {
+    const { name } = context;
+    const { announceSnapshot, problems } = context as InternalSourceContext;
+    const topicOf = (table: string): string => `${name}.${table}`;
+    await announceSnapshot?.({ topicPrefix: name, topicOf, isNew: context.offset === undefined });
+    if (unreachable.has(name)) throw new ConfigurationRefused("The database is gone.");
+    for (let position = Number(context.offset?.position ?? 0); ; ) {
+      while (position === logs.get(name)?.length) await context.sleep(5);
+      const entry = logs.get(name)?.[position++];
+      if (entry === ";") return;
+      if (entry === "!") throw new ConfigurationRefused("The snapshot has failed.");
+      if (entry === "x") problems?.raise(createProblem("rows-refused", "public.x", "A row is too large."));
+      yield { records: [{ topic: `${name}.public.${entry}`, value: { value: position } }], offset: { position } };
+    }
+  },
+});
+
 let node: RunningNode;
 let opened: TestWorker;
 before(async () => {
@@ -45,7 +66,7 @@ before(async () => {
   node = await startNode({
     properties: { "authorizer.class.name": authorizer, "allow.everyone.if.no.acl.found": "true" },
   });
-  opened = await openTestWorker(node.bootstrapServers, { connectors: { scripted } });
+  opened = await openTestWorker(node.bootstrapServers, { connectors: { scripted, once } });
 });
 after(async () => {
   await opened[Symbol.asyncDispose]();
@@ -266,4 +287,61 @@ test("a connector that lacks or loses the permission for its progress topic writ
   await early.append("a;");
   await using late = await start("late");
   assert.equal(await late.latest(late.a), undefined);
+});
+
+/** Starts a connector that ends after its snapshot, and a reader that has imported its tables. */
+async function startSnapshot(name: string, log: string) {
+  const { kafka, worker } = opened;
+  const { clock } = kafka.cluster.world;
+  const reader = new SourceBoundaries(kafka, { logger: silentLogger, changed() {}, importedFrom: () => name });
+  logs.set(name, log);
+  await worker.configure(name, { "connector.class": "once", "topic.creation.default.partitions": "1" });
+  await waitUntil(kafka, () => worker.storage.offsets.get(name, {}) !== undefined);
+  return {
+    fresh: async (timeoutMs = 30_000) =>
+      (await reader.fresh([`${name}.public.a`], new Deadline(clock, timeoutMs))).get(`${name}.public.a`),
+    async stateOf(table = "a"): Promise<string> {
+      const [topic, sampledMs] = [`${name}.public.${table}`, Math.floor(clock.nowMs())];
+      await reader.latest(new Map([[topic, [0]]]));
+      const { completeMs, fault } = reader.completenessOf(topic, { ends: [0], sampledMs });
+      return completeMs === sampledMs ? "current" : `${fault?.kind}: ${fault?.reason}`;
+    },
+    async [Symbol.asyncDispose]() {
+      reader.close();
+      await worker.delete(name);
+    },
+  };
+}
+
+test("the topics of a single snapshot are current from its end, also after a restart without its database", async () => {
+  await using shop = await startSnapshot("single", "a");
+  assert.match(await shop.stateOf(), /unknown: .*single has not finished its snapshot/);
+  await assert.rejects(shop.fresh(200), /connector single to finish its snapshot of single.public.a timed out/);
+  const fresh = shop.fresh();
+  logs.set("single", "aaa;");
+  assert(((await fresh)?.[0] ?? 0) >= 4, "a fresh read has the last rows");
+  await waitUntil(opened.kafka, async () => (await shop.stateOf()) === "current");
+  await opened.worker.setTarget("single", "STOPPED");
+  await opened.reaches("single", "STOPPED");
+  unreachable.add("single");
+  await opened.worker.setTarget("single", "STARTED");
+  await opened.reaches("single", "FAILED", 0);
+  assert.equal(await shop.stateOf(), "current");
+});
+
+test("the topics of a single snapshot that has failed or was stopped are not current", async () => {
+  await using failed = await startSnapshot("failed", "a");
+  logs.set("failed", "a!");
+  await opened.reaches("failed", "FAILED", 0);
+  assert.match(await failed.stateOf(), /has not finished its snapshot/);
+  await using stopped = await startSnapshot("halted", "a");
+  await opened.worker.setTarget("halted", "STOPPED");
+  await opened.reaches("halted", "STOPPED");
+  assert.match(await stopped.stateOf(), /has not finished its snapshot/);
+});
+
+test("after a single snapshot, only the topic of a table with refused rows may differ", async () => {
+  await using shop = await startSnapshot("refused", "ax;");
+  await waitUntil(opened.kafka, async () => (await shop.stateOf()) === "current");
+  assert.match(await shop.stateOf("x"), /differs: .*rows-refused for public.x/);
 });

@@ -6,6 +6,7 @@ import {
   Deadline,
   parseSourceProgressTopic,
   permittedTopics,
+  type SnapshotProgress,
   type SourceProgress,
   SourceProgressReader,
   sourceProgressKeys,
@@ -57,23 +58,32 @@ interface Announcement {
   readonly producer: Producer<Uint8Array | null, Uint8Array | null>;
 }
 
-/** Tells readers that the connector exists, unless its progress topic does that already. */
-export async function announceSource(
-  { kafka, logger, signal, connectorName: connector }: TaskContext,
-  { transactionalId, topicPrefix, producer }: Announcement,
-): Promise<void> {
-  const name = progressTopicOf(transactionalId, topicPrefix);
-  if ((await requireProgressTopic(kafka, name)) !== undefined) return;
+/** Creates the topic if it is missing. Returns undefined if the connector cannot use it. */
+export async function readProgressTopic(
+  { kafka, logger, signal }: TaskContext,
+  name: string,
+): Promise<{ readonly hasSource: boolean; readonly snapshot: SnapshotProgress | undefined } | undefined> {
+  if ((await requireProgressTopic(kafka, name)) !== undefined) return undefined;
   const deadline = new Deadline(kafka.cluster.world.clock, loadTimeoutMs, signal);
   // The client may still know the id of a deleted topic.
   kafka.cluster.removed(name);
   const reader = new SourceProgressReader(kafka, await kafka.cluster.topic(name, deadline), { logger });
   try {
     await reader.catchUp("end", deadline);
-    if ((reader.source ?? reader.awaitedConnector) !== undefined) return;
+    return { hasSource: (reader.source ?? reader.awaitedConnector) !== undefined, snapshot: reader.snapshot };
   } finally {
     reader.close();
   }
+}
+
+/** Tells readers that the connector exists, unless its progress topic does that already. */
+export async function announceSource(
+  context: TaskContext,
+  { transactionalId, topicPrefix, producer }: Announcement,
+): Promise<void> {
+  const name = progressTopicOf(transactionalId, topicPrefix);
+  if ((await readProgressTopic(context, name))?.hasSource !== false) return;
+  const connector = context.connectorName;
   const source: SourceProgress = { version: 1, connector, progressTopicId: "", completeMs: 0, completeOffset: 0 };
   const record = {
     partition: 0,
@@ -83,7 +93,7 @@ export async function announceSource(
   await producer.transaction((transaction) => transaction.send(name, record));
 }
 
-/** Withdraws the connector's boundaries, except those in the topic `kept`. Without DELETE, a tombstone does it. */
+/** Withdraws the connector's boundaries, except those in the topic `kept`. Without DELETE, tombstones do it. */
 export async function removeProgressTopics(kafka: Kafka, transactionalId: string, kept?: string): Promise<void> {
   const { topics } = kafka.admin();
   for (const { name } of await topics.list()) {
@@ -92,6 +102,7 @@ export async function removeProgressTopics(kafka: Kafka, transactionalId: string
     if (mayDelete && (await topics.delete([name]))[0]?.error === undefined) continue;
     if (!(await mayUseProgressTopic(kafka, name))) continue;
     await using producer = kafka.producer();
-    await producer.send(name, { partition: 0, key: sourceProgressKeys.source, value: null });
+    for (const key of [sourceProgressKeys.source, sourceProgressKeys.snapshot])
+      await producer.send(name, { partition: 0, key, value: null });
   }
 }

@@ -15,6 +15,8 @@ const differenceCodes: ReadonlySet<ProblemCode> = new Set([
   "table-dropped",
 ]);
 
+export const isDifference = ({ code }: Problem): boolean => differenceCodes.has(code);
+
 export interface FaultEvidence {
   readonly connector: string;
   readonly source: Pick<BoundarySource<unknown>, "topicPrefix" | "topicOf" | "affectsAllTables">;
@@ -34,7 +36,7 @@ export function findTableFaults(evidence: FaultEvidence): ReadonlyMap<string, Ta
   for (const problem of problems) {
     const { code, subject } = problem;
     const isOfAll = source.affectsAllTables?.(problem) === true;
-    if (!isOfAll && !differenceCodes.has(code)) continue;
+    if (!isOfAll && !isDifference(problem)) continue;
     const topic = source.topicOf(subject);
     // The subject is a table, a topic, or empty for all.
     const affected =

@@ -178,6 +178,9 @@ export class PostgresSourceRun {
         yield* this.#take(await items.next(), running);
         this.#markBoundary(running);
       }
+      const { topics, faults } = this.#tables;
+      const unread = [...faults].filter(([topic]) => !topics.includes(topic));
+      this.#context.reportUnreadTables?.(new Map(unread.map(([topic, { reason }]) => [topic, reason])));
     } finally {
       signal.removeEventListener("abort", stop);
       this.#stream = undefined;
