@@ -126,6 +126,7 @@ export {
   type TopicProgress,
 } from "./progress/source-progress.ts";
 export { SourceProgressReader } from "./progress/source-progress-reader.ts";
+export { StableEnds } from "./progress/stable-ends.ts";
 export { StepCursor } from "./progress/step-cursor.ts";
 export {
   areSameEnds,

@@ -23,6 +23,7 @@ import { checkTruncatedRecords } from "./checks/truncated-records.ts";
 import {
   checkConnectorsQueriesAndTables,
   checkHangingTransactions,
+  checkOpenTransactions,
   checkProblems,
   checkStreamsApplications,
 } from "./checks/workloads.ts";
@@ -43,6 +44,7 @@ const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
   checkReassignments,
   checkClientState,
   checkHangingTransactions,
+  checkOpenTransactions,
   checkEndedTransactions,
   checkStreamsApplications,
   checkSqlServices,

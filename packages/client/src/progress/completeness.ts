@@ -4,7 +4,7 @@ import { permittedTopics } from "../admin/access/permission-checks.ts";
 import { Deadline } from "../cluster/deadline.ts";
 import type { Kafka } from "../kafka.ts";
 import type { SourceBoundaries } from "./source-boundaries.ts";
-import { coversEnds, fetchAvailableEnds } from "./topic-ends.ts";
+import { coversEnds } from "./topic-ends.ts";
 import { isProgressTopicOf, type ViewProgress } from "./view-progress.ts";
 import { readLastProgress } from "./view-steps.ts";
 
@@ -26,7 +26,7 @@ const probeTimeoutMs = 600_000;
 /** Probes continue so long after a request, which covers the interval of a scrape. */
 const keptCurrentMs = 120_000;
 
-/** It looks through consistent views to their sources. */
+/** It looks through consistent views to their sources. The time holds for a reader that then reaches the high watermarks. */
 export async function fetchCompleteness(
   kafka: Kafka,
   boundaries: SourceBoundaries,
@@ -45,7 +45,7 @@ export async function fetchCompleteness(
   }
   const sources = new Set(names.flatMap((name) => [...(steps.get(name)?.sources.keys() ?? [name])]));
   const visible = [...sources].filter((name) => topics.has(name));
-  const stable = await fetchAvailableEnds(cluster, visible, { isReadCommitted: true, deadline });
+  const { ends: stable, heldMs } = await boundaries.stableEnds.sample(visible, nowMs, deadline);
   const bounded = await boundaries.latest(stable);
   const currentOf = (name: string) => (bounded.has(name) ? bounded.get(name)?.ends : stable.get(name));
   const ofSource = (name: string, importedFrom?: string): number =>
@@ -55,7 +55,8 @@ export async function fetchCompleteness(
     Array.from(read, ([name, ends]) => {
       const current = currentOf(name);
       const isAtEnd = current !== undefined && coversEnds(ends, current);
-      return isAtEnd ? Math.max(completeMs, ofSource(name, connectors?.get(name))) : completeMs;
+      const latestMs = bounded.has(name) ? nowMs : (heldMs.get(name) ?? nowMs);
+      return isAtEnd ? Math.max(completeMs, Math.min(latestMs, ofSource(name, connectors?.get(name)))) : completeMs;
     });
   const times = boundaries.withoutRemoved(names).flatMap((name) => {
     const step = steps.get(name);

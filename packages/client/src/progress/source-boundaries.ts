@@ -19,6 +19,7 @@ import {
   type SourceFault,
 } from "./source-completeness.ts";
 import { parseSourceProgressTopic, sourceHeartbeatMs } from "./source-progress.ts";
+import { StableEnds } from "./stable-ends.ts";
 import { fetchHighWatermarks } from "./topic-ends.ts";
 
 const missedHeartbeatsMax = 3;
@@ -34,6 +35,8 @@ export interface SourceBoundariesOptions {
 }
 
 export class SourceBoundaries {
+  /** For the completeness of readers that have no epochs. */
+  readonly stableEnds: StableEnds;
   readonly #kafka: Kafka;
   readonly #options: SourceBoundariesOptions;
   readonly #closing = new AbortController();
@@ -48,6 +51,7 @@ export class SourceBoundaries {
   constructor(kafka: Kafka, options: SourceBoundariesOptions) {
     this.#kafka = kafka;
     this.#options = options;
+    this.stableEnds = new StableEnds(kafka.cluster);
   }
 
   /**

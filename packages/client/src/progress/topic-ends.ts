@@ -1,5 +1,6 @@
 /** End offsets of whole topics, from which epochs and steps are made. */
 import type { Cluster } from "../cluster/cluster.ts";
+import type { TopicInfo } from "../cluster/cluster-metadata.ts";
 import type { Deadline } from "../cluster/deadline.ts";
 import { type ListOffsetsOptions, listOffsetsTimestamps, sendListOffsets } from "../offsets/list-offsets.ts";
 
@@ -21,8 +22,17 @@ export async function fetchAvailableEnds(
   options: ListOffsetsOptions,
 ): Promise<Map<string, number[]>> {
   const { topics } = await cluster.uncachedMetadata(names, options.deadline);
-  const ends = new Map(Array.from(topics, ([name, { partitions }]) => [name, partitions.map(() => -1)]));
-  const all = [...topics].flatMap(([topic, { partitions }]) =>
+  return listAvailableEnds(cluster, [...topics.values()], options);
+}
+
+/** Like `fetchAvailableEnds`, with metadata that the caller has just fetched. */
+export async function listAvailableEnds(
+  cluster: Cluster,
+  topics: readonly TopicInfo[],
+  options: ListOffsetsOptions,
+): Promise<Map<string, number[]>> {
+  const ends = new Map(topics.map(({ name, partitions }) => [name, partitions.map(() => -1)]));
+  const all = topics.flatMap(({ name: topic, partitions }) =>
     partitions.flatMap(({ partition, leader }) => (leader < 0 ? [] : [{ topic, partition, leader }])),
   );
   const responses = Array.from(

@@ -40,6 +40,7 @@ const clusterFindingReleases = {
   "throttle-forgotten": "0.5",
   "transaction-hanging": "0.5",
   "transaction-ended": "0.11",
+  "transaction-open": "0.12",
   "application-stalled": "0.8",
   "dead-letters": "0.9",
   "late-records": "0.9",

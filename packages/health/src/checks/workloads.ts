@@ -1,4 +1,4 @@
-/** Hanging transactions, stalled streams applications, and the connectors, queries and tables on the servers. */
+/** Hanging and long transactions, stalled streams applications, and the connectors, queries and tables on the servers. */
 import { readableDuration } from "@samsa/env";
 import { type ProblemCode, problemKinds } from "../problems/catalogue.ts";
 import { canAcknowledge, mergeProblems } from "../problems/problem.ts";
@@ -19,6 +19,20 @@ export function checkHangingTransactions({ hangingTransactions, nowMs }: Cluster
       topics: [topic],
     }),
   );
+}
+
+export function checkOpenTransactions({ openTransactions = [], nowMs }: ClusterState): HealthFinding[] {
+  return openTransactions.flatMap(({ transactionalId, startTimestamp, timeoutMs, partitions }) => {
+    const [first, ...others] = partitions;
+    if (first === undefined) return [];
+    const rest = others.length === 0 ? "" : `, and in ${others.length} more partitions`;
+    return createFinding("transaction-open", "notice", {
+      cause: `The transaction of ${transactionalId} has been open for ${readableDuration(nowMs - startTimestamp)}. Views, sinks and consumers with read_committed stop at offset ${first.transactionStartOffset} of ${first.topic}-${first.partition}${rest}.`,
+      advice: `It times out after ${readableDuration(timeoutMs)}. If its producer hangs, abort it now. Its records are discarded:`,
+      command: `samsa transactions forceTerminateTransaction ${quoteShellArgument(transactionalId)}`,
+      topics: [...new Set(partitions.map(({ topic }) => topic))],
+    });
+  });
 }
 
 export function checkStreamsApplications({ stalledApplications = [] }: ClusterState): HealthFinding[] {

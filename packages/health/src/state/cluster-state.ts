@@ -62,6 +62,13 @@ export interface HangingTransactionState extends TopicPartition {
   readonly lastTimestamp: number;
 }
 
+export interface OpenTransactionState {
+  readonly transactionalId: string;
+  readonly startTimestamp: number;
+  readonly timeoutMs: number;
+  readonly partitions: readonly (TopicPartition & { readonly transactionStartOffset: number })[];
+}
+
 export interface ClusterState extends ReplicationState {
   readonly nowMs: number;
   /** By topic. */
@@ -73,6 +80,8 @@ export interface ClusterState extends ReplicationState {
   /** Undefined if they are unknown. */
   readonly reassignments: readonly Reassignment[] | undefined;
   readonly hangingTransactions: readonly HangingTransactionState[];
+  /** Those that are open for long, and that their coordinators will end. */
+  readonly openTransactions?: readonly OpenTransactionState[];
   /** The dynamic settings of all brokers. Apache Kafka hides the values of Samsa's, which are then empty. */
   readonly clusterConfigs: ReadonlyMap<string, string>;
   /** The eligible leader replicas of the partitions without a leader, by `<topic>-<partition>`. */

@@ -15,14 +15,9 @@ import {
 } from "@samsa/client/internals";
 import { standbySourceKey } from "@samsa/metadata/configuration";
 import { errorCode } from "@samsa/protocol";
-import type {
-  ClusterState,
-  FailedRequest,
-  HangingTransactionState,
-  PartitionState,
-  ReplicationState,
-} from "./cluster-state.ts";
+import type { ClusterState, FailedRequest, PartitionState, ReplicationState } from "./cluster-state.ts";
 import { readEligibleReplicas } from "./eligible-replicas.ts";
+import { readOpenTransactions } from "./open-transactions.ts";
 import { readClusterMetadata, resultOrKafkaError } from "./read-metadata.ts";
 import { readSqlServices, type SqlServiceState } from "./sql-services.ts";
 import { topicKeys } from "./topic-settings.ts";
@@ -43,6 +38,7 @@ const transactionAgeMsMax = 900_000;
 const queryGroupPrefix = "_samsa-sql-";
 
 type Applications = Required<Pick<ClusterState, "stalledApplications" | "applicationOffsets">>;
+type Transactions = Required<Pick<ClusterState, "hangingTransactions" | "openTransactions">>;
 const noApplications: Applications = { stalledApplications: [], applicationOffsets: new Map() };
 /** The offsets of each application take a request. */
 const applicationsWithOffsetsMax = 100;
@@ -56,12 +52,12 @@ export async function readClusterState(
   const { topicConfigs, ...replicas } = await reader.replicas();
   const up = replicas.brokers.filter(({ status }) => status === "up").map(({ id }) => id);
   const described = options.onlyPermittedTopics ? [] : up;
-  const [brokerConfigs, logDirectories, hangingTransactions, clusterConfigs, queues, applications, deadLetterTopics] =
+  const [brokerConfigs, logDirectories, transactions, clusterConfigs, queues, applications, deadLetterTopics] =
     await Promise.all([
       reader.brokerConfigs(described),
       reader.logDirectories(described),
       // The source's coordinators end the transactions of standby topics.
-      reader.hangingTransactions(
+      reader.transactions(
         replicas.partitions.filter(
           ({ topic, leader }) => up.includes(leader) && !topicConfigs.get(topic)?.get(standbySourceKey),
         ),
@@ -91,7 +87,7 @@ export async function readClusterState(
     brokerConfigs,
     logDirectories,
     reassignments,
-    hangingTransactions,
+    ...transactions,
     clusterConfigs,
     eligibleReplicas,
     queues,
@@ -187,7 +183,7 @@ class StateReader {
     return new Map(found.map(({ broker, directories = [] }) => [broker, directories]));
   }
 
-  async hangingTransactions(partitions: readonly PartitionState[]): Promise<HangingTransactionState[]> {
+  async transactions(partitions: readonly PartitionState[]): Promise<Transactions> {
     const { transactions } = this.#admin;
     const subject = "open transactions";
     const readable = await this.#permitted(
@@ -198,16 +194,19 @@ class StateReader {
       partitions.filter(({ topic }) => readable.has(topic)).map(({ topic, partition }) => ({ topic, partition })),
       { onlyOpenTransactions: true },
     );
-    const latestMs = this.#kafka.cluster.world.clock.nowMs() - transactionAgeMsMax;
+    const nowMs = this.#kafka.cluster.world.clock.nowMs();
     // Retriable errors come from leaders that have changed meanwhile, or from failures that other checks report.
     const lasting = described.filter(({ error }) => error?.retriable !== true);
     const open = this.#successful(subject, lasting).flatMap(({ topic, partition, producers = [] }) =>
-      producers
-        .filter(({ lastTimestamp }) => lastTimestamp <= latestMs)
-        .map((producer) => ({ topic, partition, ...producer })),
+      producers.map((producer) => ({ topic, partition, ...producer })),
     );
     const onMissing = (error: KafkaError) => void this.#successful(subject, [{ error }]);
-    return (await this.#optional(subject, transactions.hanging(open, { onMissing }))) ?? [];
+    const old = open.filter(({ lastTimestamp }) => lastTimestamp <= nowMs - transactionAgeMsMax);
+    const [hanging = [], known] = await Promise.all([
+      this.#optional(subject, transactions.hanging(old, { onMissing })),
+      resultOrKafkaError(readOpenTransactions(this.#admin, open, { nowMs, timeoutMs: this.#nodeTimeoutMs })),
+    ]);
+    return { hangingTransactions: hanging, openTransactions: KafkaError.is(known) ? [] : known };
   }
 
   /** Leaves out the queues with offline partitions, which another check reports. */

@@ -9,12 +9,12 @@ import {
   coversEnds,
   createTopic,
   Deadline,
-  fetchAvailableEnds,
   isPartialBoundary,
   isUnread,
   type PartialBoundary,
   type SourceBoundaries,
   type SourceBoundary,
+  StableEnds,
   type TopicEnds,
   topicEndsOf,
 } from "@samsa/client/internals";
@@ -34,6 +34,8 @@ export interface SourceSample {
   /** The ends and times of these topics hold only for a reader of their other columns. */
   readonly outdatedColumns: OutdatedColumns;
   readonly boundaries: ReadonlyMap<string, SourceBoundary>;
+  /** The topics whose times are held by an open transaction. */
+  readonly withOpenTransaction: ReadonlySet<string>;
   /** Whether it leaves out a commit that only some of its partitions show yet. */
   readonly isHeldBack: boolean;
 }
@@ -61,6 +63,7 @@ export class EpochLog {
   readonly #sampling: Turns;
   readonly #kafka: Kafka;
   readonly #boundaries: SourceBoundaries;
+  readonly #stableEnds: StableEnds;
   readonly #producer: Producer<string, string>;
   /** The offset after the last record that was taken. */
   #nextOffset = 0;
@@ -82,6 +85,7 @@ export class EpochLog {
     this.#commitsTopic = commitsTopic;
     this.#tails = tails;
     this.#boundaries = boundaries;
+    this.#stableEnds = new StableEnds(kafka.cluster);
     this.#producer = kafka.producer({ lingerMs: 0 });
     this.tail = tails.follow(topic, {
       prepare: async () => {
@@ -106,16 +110,12 @@ export class EpochLog {
     signal: AbortSignal,
     only?: Epoch["only"],
   ): Promise<boolean> {
-    const { cluster } = this.#kafka;
-    const { clock } = cluster.world;
+    const { clock } = this.#kafka.cluster.world;
     const offset = Math.max(this.#nextOffset, this.tail.state?.fetchOffset ?? 0);
     const newest = this.recent.at(-1);
     const timeMs = Math.floor(clock.nowMs());
-    const available = await this.#sampling.run(() =>
-      fetchAvailableEnds(cluster, topics, {
-        isReadCommitted: true,
-        deadline: new Deadline(clock, sampleTimeoutMs, signal),
-      }),
+    const { ends: available, heldMs } = await this.#sampling.run(() =>
+      this.#stableEnds.sample(topics, timeMs, new Deadline(clock, sampleTimeoutMs, signal)),
     );
     const ends = new Map<string, readonly number[]>(available);
     const completeMs = new Map<string, number>();
@@ -150,10 +150,12 @@ export class EpochLog {
       const ignoresColumns = (_: string, columns: readonly string[]): boolean =>
         columns.every((name) => outdatedColumns.get(topic)?.includes(name));
       const sampled = { ends: own, sampledMs: timeMs, ignoresColumns };
-      completeMs.set(topic, this.#boundaries.completenessOf(topic, sampled).completeMs);
+      const latestMs = (boundaries.has(topic) ? undefined : heldMs.get(topic)) ?? Number.POSITIVE_INFINITY;
+      completeMs.set(topic, Math.min(latestMs, this.#boundaries.completenessOf(topic, sampled).completeMs));
     }
     this.sample = {
       boundaries,
+      withOpenTransaction: new Set(writable.filter((topic) => heldMs.has(topic))),
       isHeldBack: heldBack.size > 0,
       completeMs,
       outdatedColumns,

@@ -106,6 +106,11 @@ export class ServiceEpochs {
     return this.#log?.tail.problem ?? this.#problem;
   }
 
+  /** Whether the last sample has found one. Only the sources of consistent views are sampled. */
+  hasOpenTransaction(topic: string): boolean {
+    return this.#log?.sample?.withOpenTransaction.has(topic) === true;
+  }
+
   /** Samples the sources once the newest epoch has this age. */
   request(intervalMs: number): void {
     if (intervalMs >= this.#requestedMs) return;

@@ -35,7 +35,12 @@ function causesOfStaleness({ completeness, query, target, failure }: RunningQuer
   if (target.stored && failure !== undefined) return [failure.reason];
   if (problem !== undefined) return [`This server cannot read its sources: ${problem}`];
   if (unknown.size > 0) return [...unknown];
-  return boundaries.silentConnectorsOf(topics).map((name) => `It waits for the connector ${name}.`);
+  return [
+    ...boundaries.silentConnectorsOf(topics).map((name) => `It waits for the connector ${name}.`),
+    ...topics
+      .filter((topic) => epochs.hasOpenTransaction(topic))
+      .map((topic) => `The topic ${topic} has an open transaction, which samsa health names.`),
+  ];
 }
 
 function viewStalenessOf(running: RunningQuery, epochs: ServiceEpochs): string | undefined {

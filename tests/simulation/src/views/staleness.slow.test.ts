@@ -1,7 +1,18 @@
 /** A view that is not known to be current says so, and a healthy one does not. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type SourceProgress, sourceProgressTopic, type TableFault } from "@samsa/client/internals";
+import {
+  Deadline,
+  fetchCompleteness,
+  SourceBoundaries,
+  type SourceProgress,
+  StableEnds,
+  sourceProgressTopic,
+  type TableFault,
+} from "@samsa/client/internals";
+import { silentLogger } from "@samsa/env";
+import { checkHealth, readClusterState } from "@samsa/health";
+import { listOffsetsRequest } from "@samsa/protocol/messages/list-offsets-request";
 import { StreamsNode } from "../streams/streams-node.ts";
 import { SqlServers } from "./sql-servers.ts";
 
@@ -19,6 +30,16 @@ function driverOf(node: StreamsNode) {
     node,
     servers,
     put: (topic: string, id: number, n: number) => producer.send(topic, { key: `${id}`, value: JSON.stringify({ n }) }),
+    /** Writes a row of `t` in a transaction that stays open so long. */
+    async transact(transactionalId: string, id: number, ms: number): Promise<void> {
+      await using own = node.kafka.producer({ transactionalId, transactionTimeoutMs: 600_000 });
+      await own.transaction(async (transaction) => {
+        await transaction.send("t", { key: `${id}`, value: '{"n":0}' });
+        await node.sleep(ms);
+      });
+    },
+    findings: async () =>
+      checkHealth(await readClusterState(node.kafka)).filter(({ code }) => code === "transaction-open"),
     /** A heartbeat of a connector that reads `t`. One of 0.10 does not report faults. */
     async publish(fault?: TableFault, { reportsFaults = true } = {}): Promise<void> {
       const [progress, table] = await node.kafka.admin().topics.describe([progressTopic, "t"]);
@@ -177,3 +198,69 @@ scenario("the first read of a server that was paused does not go back behind its
   sql.node.simulation.thaw("one");
   assert.match(await sql.select("one", "whole"), /^2/);
 });
+
+const readers = `${tables} CREATE MATERIALIZED VIEW whole AS ${total}; CREATE MATERIALIZED VIEW above AS SELECT * FROM whole;
+  CREATE MATERIALIZED VIEW staged WITH (TASKS = 2) AS ${total}; CREATE MATERIALIZED VIEW other AS SELECT count(*) FROM u;
+  CREATE TABLE stored (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', CLEANUP_POLICY = 'delete', STORED = true);
+  CREATE MATERIALIZED VIEW shared AS SELECT sum(n) FROM stored;`;
+const readersOfT = ["whole", "above", "staged", "stored", "shared"];
+
+scenario(
+  "an open transaction holds the time of each reader of its topic, also after a restart, and health names it",
+  async (sql) => {
+    const { node, servers } = sql;
+    await servers.execute("one", readers);
+    await node.sleep(5000);
+    const warnings = sql.follow("one", "above");
+    for (const view of readersOfT) assert.match(await sql.select("one", view), /^[\d,]+$/);
+    const open = sql.transact("job", 2, 70_000);
+    await node.sleep(500);
+    const sentMs = node.nowMs;
+    await sql.put("t", 3, 1);
+    const assertHeld = async (): Promise<void> => {
+      for (const view of readersOfT)
+        assert.match(await sql.select("one", view), /^(1,)?1 .*The topic t has an open transaction/s, view);
+      assert.equal(await sql.select("one", "other"), "0");
+      const boundaries = new SourceBoundaries(node.kafka, { logger: silentLogger, changed() {} });
+      const ofSink = await fetchCompleteness(node.kafka, boundaries, ["above"]).finally(() => boundaries.close());
+      assert(ofSink.completeMs < sentMs, "a sink of the view is not current");
+    };
+    await node.sleep(30_000);
+    await assertHeld();
+    assert.deepEqual(warnings, ["none", "view-stale"]);
+    assert.match((await sql.findings())[0]?.cause ?? "", /transaction of job has been open .* offset 1 of t-0/);
+    await assert.rejects(servers.on("one").wait("stored", { timeoutMs: 500 }), /t has an open transaction/);
+    await servers.stop("one");
+    await servers.start("one");
+    await sql.select("one", "staged");
+    await node.sleep(25_000);
+    await assertHeld();
+    await open;
+    await node.sleep(12_000);
+    for (const view of ["whole", "above", "staged", "shared"]) assert.equal(await sql.select("one", view), "2");
+    assert.deepEqual([await sql.problemCodes("one"), await sql.findings()], [[], []]);
+  },
+);
+
+scenario("short transactions that always overlap make no reader stale", async (sql) => {
+  await sql.servers.execute("one", readers);
+  const warnings = sql.follow("one", "above");
+  const open: Promise<void>[] = [];
+  for (let round = 0; round < 45; round++) {
+    open.push(sql.transact(`job-${round}`, 2, 5000));
+    await sql.node.sleep(2000);
+    assert.deepEqual([await sql.problemCodes("one"), await sql.findings()], [[], []]);
+  }
+  await Promise.all(open);
+  assert.deepEqual(warnings, ["none"]);
+});
+
+test("a sample of quiet topics lists their offsets once", (t) =>
+  StreamsNode.with({ t: 1 }, async ({ kafka: { cluster } }) => {
+    const ends = new StableEnds(cluster);
+    const sample = () => ends.sample(["t"], 1, new Deadline(cluster.world.clock, 1000));
+    await sample();
+    const { mock } = t.mock.method(cluster, "send");
+    await sample();
+    assert.equal(mock.calls.filter(({ arguments: [, api] }) => api?.request === listOffsetsRequest).length, 1);
+  }));
