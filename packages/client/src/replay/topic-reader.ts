@@ -1,5 +1,6 @@
 /** Reads the committed records of a topic from its start, in slices that leave time for other work. */
 import type { RawRecord } from "../consumer/reading/batches/raw-record.ts";
+import type { DeletionWatch } from "../consumer/reading/deletion-watch.ts";
 import type { ConsumedPartitionState } from "../consumer/reading/partition-state.ts";
 import { ReplacedLogDetector } from "../consumer/reading/replaced-logs.ts";
 import type { Kafka } from "../kafka.ts";
@@ -9,17 +10,31 @@ import type { ReplayedBatch } from "./replayed-topic.ts";
 /** For one partition in one turn of the event loop. */
 const sliceRecordsMax = 1000;
 
+export interface TopicReaderOptions {
+  readonly bufferBytes?: number;
+  /** Returns the watch of a partition. With it, `read` throws MissedDeletionsError instead of going past such a loss. */
+  readonly watchDeletions?: (() => DeletionWatch) | undefined;
+}
+
+export class MissedDeletionsError extends KafkaError {
+  constructor(partition: string) {
+    super("OFFSET_OUT_OF_RANGE", `Compaction may have removed deletions from ${partition} before they were read.`);
+  }
+}
+
 export class TopicReader {
   readonly #kafka: Kafka;
   readonly #topic: string;
   readonly #detector: ReplacedLogDetector;
   readonly #reader: ReturnType<Kafka["partitionReader"]>;
   readonly #states = new Map<number, ConsumedPartitionState>();
+  readonly #watchDeletions: TopicReaderOptions["watchDeletions"];
   #arrival = Promise.withResolvers<void>();
   #failure: { readonly error: unknown } | undefined;
   #isClosed = false;
 
-  constructor(kafka: Kafka, topic: string, options: { readonly bufferBytes?: number } = {}) {
+  constructor(kafka: Kafka, topic: string, { watchDeletions, ...options }: TopicReaderOptions = {}) {
+    this.#watchDeletions = watchDeletions;
     this.#kafka = kafka;
     this.#topic = topic;
     this.#detector = new ReplacedLogDetector(kafka.cluster);
@@ -44,6 +59,7 @@ export class TopicReader {
     if (this.#isClosed || this.#states.has(partition)) return;
     const state = this.#reader.add({ topic: this.#topic, partition, offset });
     state.compactedBefore = 0;
+    state.deletionWatch = this.#watchDeletions?.();
     this.#states.set(partition, state);
     this.#arrival.resolve();
   }
@@ -68,7 +84,11 @@ export class TopicReader {
         this.#arrival = Promise.withResolvers();
         if (this.#failure !== undefined) throw this.#failure.error;
         const states = [...this.#states.values()];
-        for (const state of states) yield takeSlice(state);
+        for (const state of states) {
+          for (let check = state.deletionWatch?.check(); check !== undefined; check = state.deletionWatch?.check())
+            if (await check) throw new MissedDeletionsError(state.name);
+          yield takeSlice(state);
+        }
         if (states.some(({ hasReady }) => hasReady)) this.#kafka.cluster.world.clock.defer(wake);
         else this.#reader.wake();
         await this.#arrival.promise;

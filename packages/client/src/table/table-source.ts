@@ -4,12 +4,13 @@ import { sleep } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { Deadline } from "../cluster/deadline.ts";
 import type { RawRecord } from "../consumer/reading/batches/raw-record.ts";
+import { DeleteRetentions, DeletionWatch } from "../consumer/reading/deletion-watch.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../offsets/list-offsets.ts";
 import { ViewSteps } from "../progress/view-steps.ts";
 import type { EndOffsets, ReplayedBatch, ReplaySource } from "../replay/replayed-topic.ts";
-import { TopicReader } from "../replay/topic-reader.ts";
+import { MissedDeletionsError, TopicReader } from "../replay/topic-reader.ts";
 import { waitUntilDeserializable } from "../values/prepare-record.ts";
 import { WholeSteps, type WholeStepsOptions } from "./whole-steps.ts";
 
@@ -19,6 +20,8 @@ export interface TableSourceOptions extends WholeStepsOptions {
   readonly timeoutMs: number;
   /** Whether the rows are wrong without the topic's first records. */
   readonly needsHistory: boolean;
+  /** Whether it has the last row of each key of the topic, so that a new read loses nothing. */
+  readonly hasLatestRows: boolean;
   /** Returns a promise if the record cannot be deserialized yet. */
   readonly prepare: (record: RawRecord) => Promise<unknown> | undefined;
 }
@@ -33,6 +36,8 @@ export class TableSource implements ReplaySource<RawRecord> {
   /** The first offset of each known partition. */
   #starts = new Map<number, number>();
   #reader: TopicReader | undefined;
+  /** Whether the last read has ended because it may have missed deletions. */
+  #isRepeated = false;
 
   constructor(name: string, options: TableSourceOptions) {
     this.name = name;
@@ -66,8 +71,18 @@ export class TableSource implements ReplaySource<RawRecord> {
   }
 
   async *read(signal: AbortSignal): AsyncGenerator<ReplayedBatch<RawRecord>, void, undefined> {
-    const { kafka, prepare } = this.#options;
-    const reader = new TopicReader(kafka, this.name, kafka.cluster.isBehindGateway ? {} : { bufferBytes });
+    const { kafka, logger, prepare, hasLatestRows } = this.#options;
+    const watching = {
+      topic: this.name,
+      logger,
+      retentions: new DeleteRetentions(kafka),
+      isRepeated: this.#isRepeated,
+    };
+    const reader = new TopicReader(kafka, this.name, {
+      ...(!kafka.cluster.isBehindGateway && { bufferBytes }),
+      // The program sees a new load, so it happens only if the setting demands it.
+      watchDeletions: hasLatestRows ? () => new DeletionWatch({ ...watching, losesAt: "retention" }) : undefined,
+    });
     const ending = new AbortController();
     this.#reader = reader;
     for (const [partition, offset] of this.#starts) reader.add(partition, offset);
@@ -82,6 +97,9 @@ export class TableSource implements ReplaySource<RawRecord> {
         steps ??= new WholeSteps(new ViewSteps(kafka, this.name, this.topicId ?? ""), reader.partitions, this.#options);
         yield* steps.add(batch, signal);
       }
+    } catch (error) {
+      this.#isRepeated = error instanceof MissedDeletionsError;
+      throw error;
     } finally {
       this.#reader = undefined;
       ending.abort();

@@ -67,6 +67,7 @@ export class TopicTable<Key, Row> {
     this.#source = new TableSource(topic, {
       ...context,
       needsHistory: Boolean(options.evolve) || typeof options.asOfMs === "number",
+      hasLatestRows: !options.evolve && !options.by,
       prepare: (record) => this.#prepare(record),
       bytesMax: options.bytesMax ?? defaultBytesMax,
       isLoading: () => !this.#isLoaded,

@@ -16,6 +16,9 @@ interface Table {
   readonly name: string;
   readonly types: RecordTypes;
   readonly store: KeyValueStore<unknown, unknown>;
+  readonly rows: StoreRows;
+  /** While the topic is read again: the keys that it has had since. */
+  found?: Set<string> | undefined;
 }
 
 export class GlobalTables {
@@ -27,8 +30,9 @@ export class GlobalTables {
       const definition = topology.globalStores.get(name);
       if (definition === undefined) throw new Error(`the topology has no global store ${name}`);
       // The store needs no changelog, because its rows can be read from its topic again.
-      const store = definition.open({ name, rows: openRows(name, definition), writeChange: () => {} });
-      this.#tables.set(topic, { name, types: definition, store: store as Table["store"] });
+      const rows = openRows(name, definition);
+      const store = definition.open({ name, rows, writeChange: () => {} });
+      this.#tables.set(topic, { name, types: definition, rows, store: store as Table["store"] });
     }
   }
 
@@ -49,17 +53,52 @@ export class GlobalTables {
   }
 
   /** Records without a key are ignored. */
-  update({ topic, key, value, timestamp, headers }: TopicRecord): void {
-    const table = this.#tables.get(topic);
-    if (table === undefined) throw new Error(`no global table reads the topic ${topic}`);
+  update(record: TopicRecord): void {
+    const { topic, key, value, timestamp, headers } = record;
+    const { types, store } = this.#tableOf(topic);
     if (key === null) return;
-    const { types, store } = table;
-    const ofKey = createRecordOrigin(types.key as never, "key", { headers });
-    const rowKey = deserializeValue(types.key, key, () => `a key of the topic ${topic}`, ofKey);
+    const rowKey = this.#findKey(record, key);
     const ofValue = createRecordOrigin(types.value as never, "value", { headers });
     const row =
       value === null ? null : deserializeValue(types.value, value, () => `a value of the topic ${topic}`, ofValue);
     store.put(rowKey, row, timestamp);
+  }
+
+  /** Called before the topic is read again, to find the rows whose deletions were missed. The rows stay meanwhile. */
+  beginComparison(topic: string): void {
+    this.#tableOf(topic).found = new Set();
+  }
+
+  /** Takes a record that `update` has had before. */
+  confirm(record: TopicRecord): void {
+    try {
+      if (record.key !== null) this.#findKey(record, record.key);
+    } catch {
+      // Its update has failed too, and was reported.
+    }
+  }
+
+  /** Deletes the rows whose keys the topic no longer has. */
+  endComparison(topic: string): void {
+    const table = this.#tableOf(topic);
+    const { rows, store, found } = table;
+    table.found = undefined;
+    const gone = [...rows.range()].filter(([key]) => found?.has(key.toString("latin1")) === false);
+    for (const [key, { timestamp }] of gone) store.put(store.serde.toKey(key), null, timestamp);
+  }
+
+  #findKey({ topic, headers }: TopicRecord, key: Buffer): unknown {
+    const { types, store, found } = this.#tableOf(topic);
+    const origin = createRecordOrigin(types.key as never, "key", { headers });
+    const rowKey = deserializeValue(types.key, key, () => `a key of the topic ${topic}`, origin);
+    found?.add(store.serde.ofKey(rowKey).toString("latin1"));
+    return rowKey;
+  }
+
+  #tableOf(topic: string): Table {
+    const table = this.#tables.get(topic);
+    if (table === undefined) throw new Error(`no global table reads the topic ${topic}`);
+    return table;
   }
 }
 

@@ -44,6 +44,7 @@ export const cleanShutdownMarkerFile = "closed";
 const copiedPart = 4;
 const positionsKey = Buffer.from("positions");
 const changelogIdsKey = Buffer.from("changelog ids");
+const restoreStartsKey = Buffer.from("restore starts");
 
 interface SealedStore {
   readonly rows: DiskStoreRows;
@@ -59,6 +60,8 @@ export class DiskTaskState implements TaskState {
   readonly #positions: Map<string, number>;
   /** State of format version 1 has none. */
   readonly #changelogIds: Map<string, string>;
+  /** State of 0.11 has none. */
+  readonly #restoreStarts: Map<string, number>;
   #nextMergeMs: number;
   #changedBytesMax = Number.POSITIVE_INFINITY;
   #merge: Promise<void> | undefined;
@@ -71,6 +74,7 @@ export class DiskTaskState implements TaskState {
     this.#about = environment.openDB<Buffer, Buffer>({ name: "about", encoding: "binary", keyEncoding: "binary" });
     this.#positions = decodeByStore(this.#about.getBinary(positionsKey));
     this.#changelogIds = decodeByStore(this.#about.getBinary(changelogIdsKey));
+    this.#restoreStarts = decodeByStore(this.#about.getBinary(restoreStartsKey));
     this.#nextMergeMs = clock.monotonicMs() + mergeIntervalMs;
   }
 
@@ -131,6 +135,15 @@ export class DiskTaskState implements TaskState {
 
   changelogIdOf(store: string): string | undefined {
     return this.#changelogIds.get(store);
+  }
+
+  noteRestoreStart(store: string, timeMs: number | undefined): void {
+    if (timeMs === undefined) this.#restoreStarts.delete(store);
+    else this.#restoreStarts.set(store, timeMs);
+  }
+
+  restoreStartOf(store: string): number | undefined {
+    return this.#restoreStarts.get(store);
   }
 
   openSorter(store: string): RowSorter {
@@ -195,10 +208,14 @@ export class DiskTaskState implements TaskState {
     const { clock, directory, logger, mergeIntervalMs, pace } = this.#options;
     this.#nextMergeMs = clock.monotonicMs() + mergeIntervalMs;
     const sealed = Array.from(this.#stores.values(), (rows) => ({ rows, changes: rows.seal() }));
-    const [positions, changelogIds] = [encodeByStore(this.#positions), encodeByStore(this.#changelogIds)];
+    const about = [
+      [positionsKey, encodeByStore(this.#positions)],
+      [changelogIdsKey, encodeByStore(this.#changelogIds)],
+      [restoreStartsKey, encodeByStore(this.#restoreStarts)],
+    ] as const;
     const merge = async (): Promise<void> => {
       try {
-        await pace.run(() => this.#write(sealed, positions, changelogIds));
+        await pace.run(() => this.#write(sealed, about));
         for (const { rows, changes } of sealed) rows.arrived(changes);
         logger.debug(`Changes of ${directory} are on disk`);
         // Closing does not wait for expired rows to be removed. That happens after the next start.
@@ -213,7 +230,10 @@ export class DiskTaskState implements TaskState {
     return this.#merge;
   }
 
-  async #write(sealed: readonly SealedStore[], positions: Buffer, changelogIds: Buffer): Promise<void> {
+  async #write(
+    sealed: readonly SealedStore[],
+    about: readonly (readonly [key: Buffer, value: Buffer])[],
+  ): Promise<void> {
     const turn = this.#options.pace.startTurns();
     await writeInTransaction(this.#options.environment, async () => {
       for (const { rows, changes } of sealed) {
@@ -224,8 +244,7 @@ export class DiskTaskState implements TaskState {
           if (pause !== undefined) await pause;
         }
       }
-      this.#about.putSync(positionsKey, positions);
-      this.#about.putSync(changelogIdsKey, changelogIds);
+      for (const [key, value] of about) this.#about.putSync(key, value);
     });
   }
 

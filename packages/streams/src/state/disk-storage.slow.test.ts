@@ -144,6 +144,19 @@ test("a state directory is refused if another process uses it or its format is u
   await assert.rejects(open(directory), isRefused(/has format 3, but this version supports 2/));
 });
 
+test("the start of an unfinished restore is stored with its position", async (t) => {
+  const directory = newDirectory(t);
+  const found: unknown[] = [];
+  for (const timeMs of [7, undefined, undefined]) {
+    const storage = await open(directory);
+    const state = await storage.openTask("0_0");
+    found.push(state.restoreStartOf?.("s"));
+    state.noteRestoreStart?.("s", timeMs);
+    await storage.close();
+  }
+  assert.deepEqual(found, [undefined, 7, undefined]);
+});
+
 test("a task's local state is deleted if it has been unused for a day, both at startup and when the task is assigned again", async (t) => {
   const directory = newDirectory(t);
   const longAgo = new Date(Date.now() - 25 * 60 * 60 * 1000);

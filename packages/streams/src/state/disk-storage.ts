@@ -69,8 +69,8 @@ const lmdbSettings = {
 } as const;
 
 /**
- * Changelogs drop tombstones after a day (`delete.retention.ms`). Restoring from older state would keep deleted rows,
- * so such state is deleted. It only exists if another instance had the task, or if all were stopped.
+ * Older state is deleted, which frees the space of tasks that have moved. Whether newer state can be used is decided
+ * when its changelog is read.
  */
 const unusedMsMax = 24 * 60 * 60 * 1000;
 

@@ -50,6 +50,10 @@ export interface TaskState {
   bindToChangelog?(store: string, topicId: string): boolean;
   /** Returns the id that `bindToChangelog` has noted. */
   changelogIdOf?(store: string): string | undefined;
+  /** Notes since when a store is being restored from nothing, or that this has ended. It is stored with the next commit. */
+  noteRestoreStart?(store: string, timeMs: number | undefined): void;
+  /** Returns the time that `noteRestoreStart` has noted. */
+  restoreStartOf?(store: string): number | undefined;
   /** Only for state on disk, where sorted rows need far fewer writes. A store has one sorter at a time. */
   openSorter?(store: string): RowSorter;
   /** Writes the committed rows to disk, and drops the others. */

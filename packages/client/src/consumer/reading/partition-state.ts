@@ -1,7 +1,9 @@
 /** A partition that this consumer reads: its position, the prefetched records, and the progress in processing them. */
+
 import { formatTopicPartition, type LogPosition, type TopicPartition } from "../../offsets/topic-partition.ts";
 import type { FetchedRecords } from "../fetched-records.ts";
 import type { RawRecord } from "./batches/raw-record.ts";
+import type { DeletionWatch } from "./deletion-watch.ts";
 import { ExpectedLeaderEpoch } from "./expected-epoch.ts";
 import type { FetchSessionPartition } from "./fetch-session.ts";
 import { type FetchState, type FetchStateEvent, nextFetchState } from "./fetch-state.ts";
@@ -27,6 +29,8 @@ export class ConsumedPartitionState implements TopicPartition {
   logStartOffset = -1;
   /** Once set, it gets the last stable offset of each response that lacks records because of compaction. */
   compactedBefore: number | undefined;
+  /** Set by a reader that keeps the rows of a compacted topic. */
+  deletionWatch: DeletionWatch | undefined;
   /** Whether a response has begun with a batch of a transaction, as those of a view do. */
   hasTransactions = false;
   /** True while its prefetched records are being used up, so that no fetch of other partitions may wait long. */

@@ -8,10 +8,13 @@ import type { Kafka } from "@samsa/client";
 import {
   type ConsumedPartitionState,
   Deadline,
+  DeleteRetentions,
+  DeletionWatch,
   listOffsetsForTimestamp,
   listOffsetsTimestamps,
   type PartitionReader,
   type RawRecord,
+  type ReaderPhase,
 } from "@samsa/client/internals";
 import type { Clock, Logger } from "@samsa/env";
 
@@ -32,6 +35,14 @@ export interface TailedPartition {
   readonly truncated: (startOffset: number) => void;
   /** Replaces the warning about a changelog that precedes `truncated`. */
   readonly restartWarning?: string;
+  /** With it, the copy also starts again if compaction may have removed a deletion that it lacks. */
+  readonly deletions?: {
+    readonly phase: ReaderPhase;
+    /** Whether this is such a new start. */
+    readonly isRepeated?: boolean;
+    /** Replaces the new start. Nothing more is applied. */
+    readonly missed?: () => Promise<void>;
+  };
 }
 
 export interface PartitionTailer {
@@ -39,6 +50,8 @@ export interface PartitionTailer {
   readonly position: number;
   /** The number of records that are not applied yet, according to the broker's last response. */
   readonly lag: number;
+  /** When it fetched its first record, if it began without rows and has not fetched the last one yet. */
+  readonly loadingSinceMs?: number | undefined;
   /** Resolves when everything before the offset was applied, or when the follower is closed. */
   reached(end: number): Promise<void>;
   close(): void;
@@ -53,6 +66,13 @@ const recordsBetweenLooks = 100;
 export const taskOpenTimeoutMs = 300_000;
 const bufferBytes = 8 * 1024 * 1024;
 
+type RestartCause = "out of range" | "compacted";
+
+const restartWarnings: Readonly<Record<RestartCause, string>> = {
+  "out of range": "A store's position is out of range in its changelog: restoring the store from the start",
+  compacted: "Compaction may have removed deletions that a store lacks: restoring the store from the start",
+};
+
 export class PartitionTailers {
   readonly #kafka: Kafka;
   readonly #logger: Logger;
@@ -60,6 +80,7 @@ export class PartitionTailers {
   readonly #failed: (error: unknown) => void;
   readonly #reader: PartitionReader;
   readonly #followers = new Map<ConsumedPartitionState, OneFollower>();
+  readonly #retentions: DeleteRetentions;
   #isScheduled = false;
 
   constructor(kafka: Kafka, logger: Logger, failed: (error: unknown) => void) {
@@ -67,6 +88,7 @@ export class PartitionTailers {
     this.#logger = logger;
     this.clock = kafka.cluster.world.clock;
     this.#failed = failed;
+    this.#retentions = new DeleteRetentions(kafka);
     const restart = (state: ConsumedPartitionState): void => this.#followers.get(state)?.restart();
     this.#reader = kafka.partitionReader(
       { isolation: "read_committed", bufferBytes },
@@ -80,8 +102,10 @@ export class PartitionTailers {
     const { topic, partition } = followed;
     const offset = followed.offset ?? (await this.#listOffset(followed, "earliest", signal));
     const state = this.#reader.add({ topic, partition, offset });
+    const watching = { topic, retentions: this.#retentions, logger: this.#logger, losesAt: "any gap" } as const;
     const follower = new OneFollower(followed, state, {
-      restart: () => void this.#restart(follower, state),
+      watch: (phase, isRepeated) => new DeletionWatch({ ...watching, isRepeated }, phase),
+      restart: (cause) => void this.#restart(follower, state, cause),
       resume: () => this.#schedule(),
       failed: this.#failed,
       remove: () => {
@@ -109,10 +133,8 @@ export class PartitionTailers {
     return found?.offset ?? 0;
   }
 
-  async #restart(follower: OneFollower, state: ConsumedPartitionState): Promise<void> {
-    const warning =
-      follower.followed.restartWarning ??
-      "A store's position is out of range in its changelog: restoring the store from the start";
+  async #restart(follower: OneFollower, state: ConsumedPartitionState, cause: RestartCause): Promise<void> {
+    const warning = follower.followed.restartWarning ?? restartWarnings[cause];
     this.#logger.warn(warning, { partition: state.name });
     try {
       // A recreated topic may lack the partition.
@@ -120,7 +142,7 @@ export class PartitionTailers {
       const isMissing = count !== undefined && state.partition >= count;
       const start = isMissing ? 0 : await this.#listOffset(follower.followed, "earliest");
       const end = isMissing ? 0 : await this.#listOffset(follower.followed, "latest");
-      if (!state.isUnassigned) follower.beginAt(start, end);
+      if (!state.isUnassigned) follower.beginAt(start, end, cause);
       this.#reader.wake();
     } catch (error) {
       if (!state.isUnassigned) this.#failed(error);
@@ -164,7 +186,8 @@ export class PartitionTailers {
 
 /** Lets a follower ask `PartitionTailers` to restart or remove it. */
 interface FollowerHooks {
-  readonly restart: () => void;
+  readonly watch: (phase: ReaderPhase, isRepeated: boolean) => DeletionWatch;
+  readonly restart: (cause: RestartCause) => void;
   readonly remove: () => void;
   /** There is more to apply. */
   readonly resume: () => void;
@@ -180,6 +203,8 @@ class OneFollower implements PartitionTailer {
   #isRestarting = false;
   /** The next record, if it waits for something that its types need. */
   #preparing: RawRecord | undefined;
+  /** No record is applied until it has found that no deletion is missing. */
+  #check: Promise<boolean> | undefined;
   #waiting: { readonly offset: number; readonly resolve: () => void }[] = [];
 
   constructor(followed: TailedPartition, state: ConsumedPartitionState, hooks: FollowerHooks) {
@@ -187,6 +212,13 @@ class OneFollower implements PartitionTailer {
     this.#state = state;
     this.#hooks = hooks;
     this.#position = state.fetchOffset ?? 0;
+    const { deletions } = followed;
+    state.deletionWatch = deletions && hooks.watch(deletions.phase, deletions.isRepeated === true);
+  }
+
+  get loadingSinceMs(): number | undefined {
+    const phase = this.#state.deletionWatch?.phase;
+    return phase?.name === "loading" ? phase.sinceMs : undefined;
   }
 
   get position(): number {
@@ -205,23 +237,26 @@ class OneFollower implements PartitionTailer {
 
   close(): void {
     this.#preparing = undefined;
+    this.#check = undefined;
     this.#hooks.remove();
     for (const { resolve } of this.#waiting.splice(0)) resolve();
   }
 
-  restart(): void {
+  restart(cause: RestartCause = "out of range"): void {
     if (this.#isRestarting) return;
     this.#isRestarting = true;
     this.#state.clearPosition();
-    this.#hooks.restart();
+    this.#hooks.restart(cause);
   }
 
   /** Clears everything and continues at the offset. `end` replaces the awaited ends, which the log may never reach. */
-  beginAt(offset: number, end: number): void {
+  beginAt(offset: number, end: number, cause: RestartCause): void {
     this.#waiting = this.#waiting.map(({ resolve }) => ({ offset: end, resolve }));
     this.followed.truncated(offset);
     this.#isRestarting = false;
     this.#preparing = undefined;
+    this.#check = undefined;
+    this.#state.deletionWatch &&= this.#hooks.watch({ name: "empty" }, cause === "compacted");
     this.#state.seek(offset);
     this.#position = offset;
     this.#resolveReached();
@@ -229,6 +264,7 @@ class OneFollower implements PartitionTailer {
 
   /** Returns false if no record is available. */
   applySome(recordsMax: number): boolean {
+    if (this.#isChecking()) return false;
     for (let count = 0; count < recordsMax && this.#state.hasReady && this.#preparing === undefined; count++) {
       const record = this.#state.take();
       const preparing = record === undefined ? undefined : this.followed.prepare?.(record);
@@ -242,6 +278,23 @@ class OneFollower implements PartitionTailer {
     }
     if (this.#waiting.length > 0) this.#resolveReached();
     return this.#state.hasReady && this.#preparing === undefined;
+  }
+
+  /** Starts the check that the fetched records need. */
+  #isChecking(): boolean {
+    if (this.#check !== undefined) return true;
+    const check = this.#state.deletionWatch?.check();
+    if (check === undefined) return false;
+    this.#check = check;
+    check
+      .then((isMissed) => {
+        if (this.#check !== check) return;
+        if (isMissed) return this.followed.deletions?.missed?.() ?? this.restart("compacted");
+        this.#check = undefined;
+        return this.#hooks.resume();
+      })
+      .catch(this.#hooks.failed);
+    return true;
   }
 
   /** After an error nothing more is applied, because the copy would lack this record. */

@@ -47,6 +47,27 @@ test("restoring large rows from a changelog commits the state store before the r
   copy.close();
 });
 
+test("an interrupted restore continues with the time of its start, and a finished one with none", async () => {
+  const starts = new Map<string, number | undefined>();
+  const state: TaskState = Object.assign(new InMemoryTaskState(), {
+    noteRestoreStart: (store: string, timeMs: number | undefined) => void starts.set(store, timeMs),
+    restoreStartOf: (store: string) => starts.get(store),
+  });
+  const phases: unknown[] = [];
+  for (const loadingSinceMs of [7, undefined, undefined]) {
+    const follow = async ({ topic, deletions }: TailedPartition): Promise<PartitionTailer> => {
+      if (topic === "one-changelog") phases.push(deletions?.phase);
+      return { ...follower, loadingSinceMs };
+    };
+    (await begin(follow, state, new AbortController().signal)).close();
+  }
+  assert.deepEqual(phases, [
+    { name: "empty" },
+    { name: "loading", sinceMs: 7 },
+    { name: "following", sinceMs: Number.NEGATIVE_INFINITY },
+  ]);
+});
+
 test("a snapshot that is committed during a replay has exactly the events before its position", async () => {
   // Commands have three events each, so some commits fall between them.
   const complete = { ...int64, encode: (count: number) => (count % 3 === 0 ? int64.encode(count) : assert.fail()) };

@@ -2,7 +2,7 @@
  * Copies the stores of a task from their changelogs: either once, before the task starts, or continuously as a standby.
  */
 import type { Kafka } from "@samsa/client";
-import { Deadline, listOffsetsForTimestamp, listOffsetsTimestamps } from "@samsa/client/internals";
+import { Deadline, listOffsetsForTimestamp, listOffsetsTimestamps, type ReaderPhase } from "@samsa/client/internals";
 import type { Clock } from "@samsa/env";
 import { deletedEventsError, type EventReplay } from "../../event-sourcing/event-replay.ts";
 import type { DeciderDescription } from "../../graph/topology.ts";
@@ -139,6 +139,7 @@ export class StoreRestorer {
       topic: changelog,
       partition,
       offset: this.#state.positionOf(name) ?? (decider === undefined ? undefined : 0),
+      ...(decider === undefined && { deletions: { phase: this.#phaseOf(name) } }),
       ...(decider !== undefined && { prepare: (record) => this.#replays.get(name)?.prepare(record) }),
       apply: (record) => {
         const { key, value, timestamp, headers } = record;
@@ -166,6 +167,15 @@ export class StoreRestorer {
     return followers.follow(followed, signal);
   }
 
+  /** Nothing tells how long stored rows have been behind, unless their first restore was interrupted. */
+  #phaseOf(store: string): ReaderPhase {
+    if (this.#state.positionOf(store) === undefined) return { name: "empty" };
+    const sinceMs = this.#state.restoreStartOf?.(store);
+    return sinceMs === undefined
+      ? { name: "following", sinceMs: Number.NEGATIVE_INFINITY }
+      : { name: "loading", sinceMs };
+  }
+
   /** Returns undefined for stores in memory, and for those that read their rows during a restore. */
   #sortedRestoreOf(store: StoreToRestore, clock: Clock): SortedRestore | undefined {
     const { name, definition, decider } = store;
@@ -190,11 +200,13 @@ export class StoreRestorer {
     this.#recordsToCommit = 0;
     this.#bytesToCommit = 0;
     const positions = new Map<string, number>();
-    for (const [{ name }, { position }] of this.#followers)
+    for (const [{ name }, { position, loadingSinceMs }] of this.#followers) {
       positions.set(
         name,
         this.#replays.get(name)?.unstoredOffset ?? this.#sorted.get(name)?.unwrittenPosition ?? position,
       );
+      this.#state.noteRestoreStart?.(name, loadingSinceMs);
+    }
     this.#state.commit(positions, true);
   }
 }
