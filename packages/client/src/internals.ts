@@ -71,7 +71,7 @@ export {
 } from "./consumer/reading/batches/batch-bounds.ts";
 export { type BatchLocation, iterateCompleteBatches } from "./consumer/reading/batches/complete-batches.ts";
 export { copyHeaderBytes, type RawRecord } from "./consumer/reading/batches/raw-record.ts";
-export { DeleteRetentions, DeletionWatch, type ReaderPhase } from "./consumer/reading/deletion-watch.ts";
+export { DeletionWatch, type ReaderPhase } from "./consumer/reading/deletion-watch.ts";
 export { type FetchOnceResult, fetchOnce } from "./consumer/reading/fetch-once.ts";
 export type { PartitionReader, PartitionReaderOptions } from "./consumer/reading/partition-reader.ts";
 export type { ConsumedPartitionState } from "./consumer/reading/partition-state.ts";
@@ -156,6 +156,7 @@ export {
   readQueueState,
 } from "./queue/queue-state.ts";
 export { createTopic } from "./replay/create-topic.ts";
+export { DeleteRetentions } from "./replay/delete-retentions.ts";
 export { createKafkaReplaySource } from "./replay/kafka-replay-source.ts";
 export { type ReplayedRecord, ReplayedTopic, type ReplaySource } from "./replay/replayed-topic.ts";
 export { messageOfThrown, stackOf } from "./stack-of.ts";

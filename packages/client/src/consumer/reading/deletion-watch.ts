@@ -6,45 +6,11 @@
  * had last fetched the whole log, or had fetched its first row.
  */
 import type { Logger } from "@samsa/env";
-import { permittedTopics } from "../../admin/access/permission-checks.ts";
-import type { Kafka } from "../../kafka.ts";
 
 /** Compaction takes two passes to remove a deletion, so a reader that is less far behind needs no check. */
 const behindMsMin = 1000;
 /** Kafka's default, for the first read of a topic whose settings are unknown. */
 const defaultRetentionMs = 86_400_000;
-const settingKeptMs = 5000;
-const timeoutMs = 10_000;
-const settingName = "delete.retention.ms";
-
-/** The `delete.retention.ms` of topics, for all partitions of a reader. */
-export class DeleteRetentions {
-  readonly #kafka: Kafka;
-  readonly #known = new Map<string, { readonly expiresMs: number; readonly value: Promise<number | undefined> }>();
-
-  constructor(kafka: Kafka) {
-    this.#kafka = kafka;
-  }
-
-  /** Resolves to undefined if the setting cannot be read. */
-  of(topic: string): Promise<number | undefined> {
-    const nowMs = this.#kafka.cluster.world.clock.monotonicMs();
-    const known = this.#known.get(topic);
-    if (known !== undefined && nowMs < known.expiresMs) return known.value;
-    const value = this.#fetch(topic).catch(() => undefined);
-    this.#known.set(topic, { expiresMs: nowMs + settingKeptMs, value });
-    return value;
-  }
-
-  async #fetch(name: string): Promise<number | undefined> {
-    // Brokers would log a denial.
-    if (!(await permittedTopics(this.#kafka, [name], "DESCRIBE_CONFIGS")).has(name)) return undefined;
-    const options = { keys: [settingName], timeoutMs };
-    const [found] = await this.#kafka.admin().configs.describe([{ type: "topic", name }], options);
-    const value = found?.configs?.find((each) => each.name === settingName)?.value;
-    return value === undefined || value === null ? undefined : Number(value);
-  }
-}
 
 /**
  * `empty`: the reader has no row. `loading`: it has not reached the end yet, so gaps are usual. `following`: it has.
@@ -56,7 +22,8 @@ export type ReaderPhase =
 
 export interface DeletionWatchOptions {
   readonly topic: string;
-  readonly retentions: Pick<DeleteRetentions, "of">;
+  /** `of` resolves to undefined if the setting cannot be read. */
+  readonly retentions: { readonly of: (topic: string) => Promise<number | undefined> };
   readonly logger: Pick<Logger, "warn">;
   /**
    * What counts as a loss for a reader that is following. The setting can have been lower for a while, so only `any gap`
@@ -119,7 +86,7 @@ export class DeletionWatch {
     if (!isRepeated) return true;
     this.#hasWarned = true;
     logger.warn(
-      `Reading ${topic} takes longer than its ${settingName}, so rows that are deleted meanwhile can remain. Raise that setting.`,
+      `Reading ${topic} takes longer than its delete.retention.ms, so rows that are deleted meanwhile can remain. Raise that setting.`,
     );
     return false;
   }
