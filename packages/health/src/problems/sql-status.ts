@@ -7,6 +7,8 @@
  *   empty         acknowledge   a request to those servers
  *   empty         server        true once `samsa sql server` has run the service, so that it is expected to run
  *   empty         writer        the id and the endpoint of the server to which the others pass their writes
+ *   a lease       read lease    true while a server relies on the write notices that it has replayed
+ *   topic NAME    write notice  who writes that stored table, so that other servers ask for its end before a read
  */
 import type { ProblemFilter } from "./problem.ts";
 
@@ -19,6 +21,8 @@ export const sqlStatusNames = {
   acknowledge: "acknowledge",
   server: "server",
   writer: "writer",
+  readLease: "read lease",
+  writeNotice: "write notice",
 } as const;
 
 /** An older report is that of a server that was killed. */

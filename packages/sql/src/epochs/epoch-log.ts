@@ -194,6 +194,33 @@ export class EpochLog {
     return sent.offset === offset;
   }
 
+  /** Returns the stable ends of the available topics, with each listed commit wholly or not at all. It writes no epoch. */
+  async sampleWholeCommits(topics: readonly string[], outer: Deadline): Promise<TopicEnds> {
+    const { cluster } = this.#kafka;
+    const deadline = new Deadline(
+      cluster.world.clock,
+      Math.min(sampleTimeoutMs, Math.ceil(outer.leftMs)),
+      outer.signal,
+    );
+    const fetchEnds = (names: readonly string[]): Promise<TopicEnds> =>
+      fetchAvailableEnds(cluster, names, { isReadCommitted: true, deadline });
+    const ends = new Map(await this.#sampling.run(() => fetchEnds(topics)).catch(() => []));
+    try {
+      // Another server can just have listed its first commit.
+      const [end = 0] = this.#commits ? [] : ((await fetchEnds([this.tail.topic])).get(this.tail.topic) ?? []);
+      while ((this.tail.state?.fetchOffset ?? end) < end && !deadline.hasEnded) await deadline.sleep(1);
+      const lowered = await this.#commits?.holdBack(ends, undefined, topics, deadline);
+      for (const [topic, lower] of lowered ?? []) ends.set(topic, lower);
+    } catch {
+      // The statement matters more than its list of commits, as the commit does in `listCommit`.
+    }
+    // That list forgets the commits that an epoch has.
+    const newest = this.recent.at(-1)?.ends;
+    return new Map(
+      Array.from(ends, ([topic, own]) => [topic, own.map((end, at) => Math.max(end, newest?.get(topic)?.[at] ?? 0))]),
+    );
+  }
+
   /** Must precede the end of the commit's transaction. */
   async listCommit(parts: CommitParts): Promise<void> {
     // The mark also invalidates the samples that are under way.

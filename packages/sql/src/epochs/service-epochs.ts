@@ -131,11 +131,13 @@ export class ServiceEpochs {
   }
 
   /** Keeps epochs from splitting a commit whose transaction is about to end. Never rejects, because the write matters more. */
-  async listCommit(all: CommitParts): Promise<void> {
-    if (all.length < 2) return;
+  async listCommit(all: CommitParts, recordCount: number): Promise<void> {
+    // In a shared table, another transaction can begin between the records of one partition.
+    const partsMin = all.reduce((sum, [, , first, end]) => sum + end - first, 0) > recordCount ? 1 : 2;
+    if (all.length < partsMin) return;
     const topics = this.#sourceTopics;
     const parts = all.filter(([topic]) => topics.has(topic));
-    if (parts.length < 2) return;
+    if (parts.length < partsMin) return;
     const listing = this.log.listCommit(parts).then(() => {
       this.#hasUnlistedCommit = false;
     });

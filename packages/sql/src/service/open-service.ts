@@ -80,6 +80,7 @@ export async function openSqlService(
         prefix,
         statusTopic,
         epochs: state.epochs,
+        acknowledged: state.commits,
         endpoint: endpoint ?? viewEndpoint,
         lastStatement: () => state.lastStatement,
         caughtUp: (number) => state.caughtUp(number),

@@ -27,6 +27,7 @@ import { applyTransition, targetOfQuery, type ViewTransition, versionsOfView } f
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
 import type { PlainView } from "../planning/plan-context.ts";
+import { AcknowledgedCommits } from "../reads/commits/acknowledged-commits.ts";
 import { PermissionWatcher } from "../running/permission-watcher.ts";
 import { QueryCleanup } from "../running/query-cleanup.ts";
 import { type QueryEnvironment, RunningQuery } from "../running/running-query.ts";
@@ -83,6 +84,7 @@ const statusWaitMsMax = 5000;
 export class SqlServiceState {
   readonly replacements: ViewReplacements;
   readonly tables: StoredTables;
+  readonly commits: AcknowledgedCommits;
   readonly #options: SqlServiceStateOptions;
   readonly #log: StatementLog<StatementOutcome | Error>;
   readonly #running = new Map<string, RunningQuery>();
@@ -106,6 +108,7 @@ export class SqlServiceState {
     const { kafka, topic, logger, environment } = options;
     const { world } = environment;
     this.#options = options;
+    this.commits = new AcknowledgedCommits(environment.epochs, environment.statusTopic, logger);
     this.#log = new StatementLog({
       topic: createStatementTopic(kafka, topic),
       clock: world.clock,
@@ -309,6 +312,7 @@ export class SqlServiceState {
     await this.#log.close();
     this.#ended.close();
     await Promise.all([
+      this.commits.close(),
       this.tables.close(),
       ...this.#endings,
       ...Array.from(this.#running.values(), (query) => query.close()),

@@ -72,7 +72,7 @@ import { failingAtErrors } from "./sessions/statement-log.ts";
 import { groupTransactions, retryTransaction, withWholeTransactions } from "./sessions/whole-transactions.ts";
 import type { ConnectRequestSender } from "./statements/connect-api.ts";
 import { executeStatement, type StatementContext, validateStatements } from "./statements/execute-statement.ts";
-import { createRowInserter } from "./statements/inserter.ts";
+import { createRowInserter, withAcknowledgement } from "./statements/inserter.ts";
 import type { ExpiringTables } from "./topics/expiring-tables.ts";
 import { substituteVariables } from "./variables.ts";
 
@@ -358,7 +358,12 @@ export class SqlService implements SqlEngine {
   async inserter(target: string): Promise<RowInserter> {
     const { producer, world, logger, functions } = this.#parts;
     const { note: log } = new QueryErrorLog("INSERT", { clock: world.clock, logger });
-    return createRowInserter(target, { state: await this.#state(), producer, log, functions });
+    return createRowInserter(target, {
+      state: await this.#state(),
+      producer: withAcknowledgement(producer, this.#parts.state.commits),
+      log,
+      functions,
+    });
   }
 
   caughtUp(commandSequenceNumber: number): Promise<void> {
@@ -458,6 +463,7 @@ export class SqlService implements SqlEngine {
       onFresh: warn,
       queries: state.queries,
       epochs: this.#parts.state.epochs,
+      commits: kind === "pull" && !isForwarded ? this.#parts.state.commits : undefined,
       forwardQuery: isForwarded ? undefined : this.#parts.forwardQuery,
     };
     const { rows, ...result } =

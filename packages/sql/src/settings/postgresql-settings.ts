@@ -82,6 +82,7 @@ export const postgresqlSettings: ReadonlyMap<string, PostgresqlSetting> = new Ma
     max_identifier_length: { default: "63" },
     max_index_keys: { default: "32" },
     row_security: flag("on"),
+    "samsa.recheck_rows": flag("off"),
     "samsa.stable_now": flag("off"),
     // Tools that qualify all names leave only pg_catalog, or nothing.
     search_path: matching('"$user", public', "a list with public", /(?:^|,) *"?public"? *(?:,|$)|^(?:pg_catalog)?$/i),

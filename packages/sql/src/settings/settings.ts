@@ -45,6 +45,7 @@ export const sessionSettings: ReadonlyMap<string, Setting> = new Map<string, Set
   [variableSubstitutionSetting, { default: "true", ...oneOf("true", "false") }],
   [dialectSetting, { default: "auto", ...oneOf("auto", "standard", "postgresql") }],
   ["samsa.fresh", { default: "off", ...oneOf("on", "off", "true", "false") }],
+  ["samsa.wait.commits", { default: "on", ...oneOf("on", "off", "true", "false") }],
   ["samsa.wait.timeout.ms", { default: undefined, ...milliseconds }],
   ["samsa.watermarks", { default: "false", ...oneOf("true", "false") }],
   ["samsa.watermarks.idle.ms", { default: "5000", ...milliseconds }],
@@ -183,6 +184,11 @@ export function dialectOf(properties: ReadonlyMap<string, string>): string | und
 
 export function isFreshRead(properties: ReadonlyMap<string, string>): boolean {
   return ["on", "true"].includes(settingValueOf(properties, "samsa.fresh") ?? "");
+}
+
+/** Whether a read of a stored table has the commits of other connections. */
+export function waitsForCommits(properties: ReadonlyMap<string, string>): boolean {
+  return ["on", "true"].includes(settingValueOf(properties, "samsa.wait.commits") ?? "");
 }
 
 /** How long a SELECT waits for its views. The usual time is below the idle timeouts of load balancers. */

@@ -10,7 +10,24 @@ const writeTimeoutMs = 15_000;
 const closeTimeoutMs = 2000;
 const noEntries: ReadonlyMap<string, unknown> = new Map();
 
+export interface StatusEntry {
+  readonly owner: string;
+  readonly name: string;
+  /** Undefined for a deletion. */
+  readonly value: unknown;
+}
+
+/** Gets the entries that depend on their order in the log. `entriesOf` lacks them. */
+interface StatusFollower {
+  replay(entry: StatusEntry): void;
+  /** The topic is replayed again, and can have lost records. */
+  clear(): void;
+}
+
+const followedNames: ReadonlySet<string> = new Set([sqlStatusNames.readLease, sqlStatusNames.writeNotice]);
+
 export class StatusTopic {
+  follower: StatusFollower | undefined;
   /** Gets the requests that are written after the topic was loaded. */
   onAcknowledge: ((request: AcknowledgeRequest) => void) | undefined;
   readonly #kafka: Kafka;
@@ -36,6 +53,7 @@ export class StatusTopic {
       onFailure: {
         clear: (replayed) => {
           this.#state = "unread";
+          this.follower?.clear();
           void replayed.then(() => this.#follow());
         },
       },
@@ -77,6 +95,19 @@ export class StatusTopic {
     });
   }
 
+  /** Writes an entry for the follower, and resolves when that has got it. Undefined deletes it. A failure is not retried. */
+  async append(owner: string, name: string, value: unknown): Promise<void> {
+    const { offset } = await this.#produce(sqlStatusKey(owner, name), JSON.stringify(value) ?? null);
+    await this.#replayed.reached(offset + 1);
+  }
+
+  /** Whether the records before the offset are replayed in time. */
+  async reached(end: number, deadline: Deadline): Promise<boolean> {
+    if (this.isLoaded && this.#replayed.nextOffset < end)
+      await this.#replayed.reachedAll(new Map([[0, end]]), deadline).catch(() => {});
+    return this.isLoaded && this.#replayed.nextOffset >= end;
+  }
+
   forget(owner: string): void {
     for (const name of [...this.entriesOf(owner).keys()]) this.set(owner, name, undefined);
   }
@@ -104,18 +135,24 @@ export class StatusTopic {
 
   async #send(): Promise<void> {
     await this.load();
-    this.#producer ??= this.#kafka.producer<string, string | null>({ deliveryTimeoutMs: writeTimeoutMs });
     const sendings = Array.from(this.#unsent, async ([key, write]) => {
-      await this.#producer?.send(this.#replayed.name, { partition: 0, key, value: write.value });
+      await this.#produce(key, write.value);
       if (this.#unsent.get(key) === write) this.#unsent.delete(key);
     });
     await Promise.all(sendings);
   }
 
+  async #produce(key: string, value: string | null): Promise<{ readonly offset: number }> {
+    if (this.#state === "closed") throw new Error(`The topic ${this.name} is closed.`);
+    this.#producer ??= this.#kafka.producer<string, string | null>({ deliveryTimeoutMs: writeTimeoutMs, lingerMs: 0 });
+    return this.#producer.send(this.name, { partition: 0, key, value });
+  }
+
   #replay(record: ReplayedRecord): void {
     const entry = parseSqlStatus(record);
     if (entry === undefined || entry.name === sqlStatusNames.report || this.#unsent.has(record.key ?? "")) return;
-    if (entry.name !== sqlStatusNames.acknowledge) this.#apply(entry.owner, entry.name, entry.value);
+    if (followedNames.has(entry.name)) this.follower?.replay(entry);
+    else if (entry.name !== sqlStatusNames.acknowledge) this.#apply(entry.owner, entry.name, entry.value);
     else if (this.#state === "followed" && entry.value) this.onAcknowledge?.(entry.value as AcknowledgeRequest);
   }
 

@@ -14,6 +14,7 @@ import { type Logger, messageOf } from "@samsa/env";
 import type { CommitPart, CommitParts } from "../epochs/commit-log.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { conditionError } from "../parser/sql-state.ts";
+import { type AcknowledgedCommits, endsOfRecord } from "../reads/commits/acknowledged-commits.ts";
 import { awaitStable } from "../reads/views/fresh-reads.ts";
 import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
@@ -40,7 +41,11 @@ export interface LargeCommit {
 
 type SeveralRecords = readonly TableRecord[] | LargeCommit;
 
-export type CommitEpochs = Pick<ServiceEpochs, "sampling" | "listCommit">;
+/** What readers must know of a commit. */
+export interface CommitListeners {
+  readonly epochs: Pick<ServiceEpochs, "sampling" | "listCommit">;
+  readonly acknowledged: Pick<AcknowledgedCommits, "record">;
+}
 
 /** What a commit needs of its lease. */
 export interface CommitScope {
@@ -77,7 +82,8 @@ export class Commits {
   readonly #kafka: Kafka;
   readonly #idPrefix: string;
   readonly #ownIdPrefix: string;
-  readonly #epochs: CommitEpochs;
+  readonly #epochs: CommitListeners["epochs"];
+  readonly #acknowledged: CommitListeners["acknowledged"];
   readonly #tables: TableCache;
   /** By topic, the end of the Kafka transaction that is under way. */
   readonly #open = new Map<string, Promise<void>>();
@@ -91,7 +97,7 @@ export class Commits {
     kafka: Kafka,
     idPrefix: string,
     serverId: string,
-    epochs: CommitEpochs,
+    { epochs, acknowledged }: CommitListeners,
     tables: TableCache,
     logger: Logger,
   ) {
@@ -100,6 +106,7 @@ export class Commits {
     this.#idPrefix = idPrefix;
     this.#ownIdPrefix = `${idPrefix}${serverId}-`;
     this.#epochs = epochs;
+    this.#acknowledged = acknowledged;
     this.#tables = tables;
   }
 
@@ -114,6 +121,7 @@ export class Commits {
     await this.#tables.append(first.source, { ...first, partition, offset });
     // The record is hidden while an earlier commit is open.
     await this.#open.get(topic);
+    await this.#acknowledged.record(endsOfRecord(topic, { partition, offset }));
   }
 
   load(commit: LargeCommit, scope: CommitScope): Promise<void> {
@@ -169,13 +177,9 @@ export class Commits {
     if (topics.some((topic) => isLost(claims.get(topic) ?? "unfenced"))) throw new OwnerChanged();
     const done = Promise.withResolvers<void>();
     for (const topic of topics) this.#open.set(topic, done.promise);
+    let ends: TopicEnds;
     try {
-      const ends = await this.#transact(
-        records,
-        scope,
-        done.promise,
-        "batches" in records ? undefined : this.#idle.pop(),
-      );
+      ends = await this.#transact(records, scope, done.promise, "batches" in records ? undefined : this.#idle.pop());
       await awaitStable(ends, this.#kafka, this.#deadline(visibleTimeoutMs), "COMMIT").catch(() => {});
     } finally {
       for (const topic of topics) {
@@ -184,6 +188,7 @@ export class Commits {
       }
       done.resolve();
     }
+    await this.#acknowledged.record(ends);
   }
 
   async #transact(
@@ -200,7 +205,7 @@ export class Commits {
         const sent = endsOf(parts);
         await Promise.all([
           ...Array.from(sent.keys(), (topic) => this.#verify(topic, records, sent, scope)),
-          this.#epochs.listCommit(parts),
+          this.#epochs.listCommit(parts, "batches" in records ? Number.POSITIVE_INFINITY : records.length),
         ]);
         await new Promise<void>(
           (begin) =>

@@ -1,6 +1,7 @@
 /** Opens any step of a stored table's copy, here or on another server, together with the records after it. */
 
-import { Deadline } from "@samsa/client/internals";
+import { coversEnds, Deadline, type ViewProgress } from "@samsa/client/internals";
+import { viewReplacedError } from "../epochs/service-epochs.ts";
 import { relationOfSource } from "../planning/read-source.ts";
 import { hasSmallTopic, restorePollIntervalMs, restoreWaitMsMax } from "../reads/pull/restoring-table.ts";
 import type { StoreReader } from "../reads/select/feed-runner.ts";
@@ -58,7 +59,12 @@ export async function openCurrentCopy<Taken>(
     let isComing: boolean;
     try {
       // The last step can be in the topic before the store here has it.
-      const step = view.steps.findLast((each) => read.pin(each));
+      const ends = options.ownEnds?.get(source.topic);
+      const isEarlier = (step: ViewProgress): boolean => ends === undefined || coversEnds(ends, step.ends);
+      const step = view.steps.findLast((each) => isEarlier(each) && read.pin(each));
+      // The store has moved on, so the statement starts again with later offsets.
+      if (step === undefined && view.steps.some((each) => !isEarlier(each) && read.pin(each)))
+        throw viewReplacedError(source);
       isComing = step === undefined || (await read.openRemote()) !== undefined || read.store !== undefined;
       const { store } = read;
       const tail = store && step && (await tables.tail(source, step, options, take));

@@ -1,5 +1,6 @@
 /** The rows of a stream or table as a transaction sees them: the committed records, and then its own. */
 
+import { coversEnds } from "@samsa/client/internals";
 import { mapInSteps, runInSlices } from "../parser/work-steps.ts";
 import type { ReadStep } from "../planning/steps.ts";
 import { flatMapInBatches, type RowBatches } from "../reads/pull/execute-step.ts";
@@ -40,7 +41,11 @@ export async function* readCurrentRows(
     yield* readLoads(source, pending, isLookup ? ids : undefined, options);
   const stored = isLookup && hasCurrentCopy(source) ? await readStoredKeys(source, ids, options) : undefined;
   if (stored !== undefined) return yield* flatMapInBatches(stored, (row) => [row]);
-  const cached = source.kind === "TABLE" ? (await tables.current(source, options)).latest?.items : undefined;
+  const table = source.kind === "TABLE" ? await tables.current(source, options) : undefined;
+  const ends = options.ownEnds?.get(source.topic);
+  const cached = ends === undefined || coversEnds(ends, table?.ends) ? table?.latest?.items : undefined;
+  const ranges = ends && new Map(ends.map((end, partition) => [partition, { start: 0, end }]));
+  const positions = new Map([[source.topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
   const step: ReadStep = { type: "read", source };
   if (cached !== undefined && isLookup) {
     // One pass without a pause sees all rows of another commit or none.
@@ -52,7 +57,7 @@ export async function* readCurrentRows(
   }
   async function* records(): AsyncGenerator<readonly StoredRecord[]> {
     if (cached !== undefined) yield* flatMapInBatches([...cached.values()], (packed) => [unpackRecord(packed)]);
-    else yield* readTopicRecords(kafka, new Map([[source.topic, "earliest"]]), { ...options, endsWithLast: true });
+    else yield* readTopicRecords(kafka, positions, { ...options, endsWithLast: true });
     if (pending === undefined) return;
     if (readsLoadsApart) yield pending.records.filter((record) => record.source.topic === source.topic);
     else yield* pending.recordsOf(source.topic);

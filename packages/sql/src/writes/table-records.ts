@@ -1,7 +1,7 @@
 /** What the cache of a table and the tail of a stored one both do with its topic and its records. */
 
 import type { Kafka } from "@samsa/client";
-import { type Deadline, fetchHighWatermarks } from "@samsa/client/internals";
+import { type Deadline, fetchHighWatermarks, type TopicEnds } from "@samsa/client/internals";
 import { toBufferView } from "@samsa/values";
 import { fieldsOfRow } from "../postgresql/binding/row-expressions.ts";
 import type { StoredRecord } from "../reads/pull/latest-records.ts";
@@ -18,6 +18,8 @@ export interface TableReadOptions {
   readonly kafka: Kafka;
   readonly signal: AbortSignal;
   readonly deadline: Deadline;
+  /** Those of a statement that reads several rows. Otherwise the table is read to its end. */
+  readonly ownEnds?: TopicEnds | undefined;
 }
 
 /** Returns a function whose results are equal for equal keys, however they were serialized. */

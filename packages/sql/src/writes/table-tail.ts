@@ -4,7 +4,7 @@ import { coversEnds, type ViewProgress } from "@samsa/client/internals";
 import { LatestByKey, type StoredRecord } from "../reads/pull/latest-records.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
 import type { DataSource } from "../sources/source.ts";
-import { readTopicRecords } from "../topics/topic-records.ts";
+import { partitionRangesOf, readTopicRecords } from "../topics/topic-records.ts";
 import { Turns } from "../topics/turns.ts";
 import { pendingBytesOf } from "./pending-writes.ts";
 import {
@@ -47,7 +47,7 @@ export class TableTail {
   }
 
   /**
-   * Calls `take` with everything after the step that was committed before the call. Returns undefined if that is too
+   * Calls `take` with everything after the step, up to `ownEnds` or else the topic's end. Returns undefined if that is too
    * much, or if the step is not one of the present topic.
    */
   async read<Taken>(
@@ -56,10 +56,15 @@ export class TableTail {
     take: (state: TailState) => Taken,
   ): Promise<{ readonly taken: Taken } | undefined> {
     const { topic } = this.#source;
-    const { partitions, ends } = await fetchStableEnds(topic, options);
+    const given = options.ownEnds?.get(topic);
+    const { partitions, ends } = given
+      ? { partitions: await partitionRangesOf(options.kafka, new Map([[topic, "earliest"]])), ends: given }
+      : await fetchStableEnds(topic, options);
     if (partitions[0]?.topicId !== step.topicId || !coversEnds(ends, step.ends)) return undefined;
     if (offsetsBetween(step.ends, ends) > tailOffsetsMax) return undefined;
     return this.#turns.run(async () => {
+      // Another statement has read further, so the records between are read again.
+      if (given && !coversEnds(given, this.#range?.ends)) this.#restartAt(step);
       const { ends: next } = this.#startAt(step);
       const ranges = new Map(ends.map((end, partition) => [partition, { start: next[partition] ?? 0, end }]));
       if (!coversEnds(next, ends)) {
@@ -92,18 +97,21 @@ export class TableTail {
     this.#memory.close();
   }
 
+  #restartAt({ topicId, ends: starts }: Pick<ViewProgress, "topicId" | "ends">): { readonly ends: number[] } {
+    const range = this.#range;
+    if (range?.topicId !== topicId || offsetsBetween(range.ends, starts) > 0) this.#counted.clear();
+    this.#dropRecords();
+    this.#range = { topicId, starts, ends: [...starts] };
+    return this.#range;
+  }
+
   /** Statements can be at different steps, so the start also moves back. */
   #startAt({ topicId, ends: starts }: ViewProgress): { readonly ends: number[] } {
     const range = this.#range;
     // Skipped records would have to be searched for serial numbers in the copy.
     const gapMax = this.#highest.size > 0 ? tailOffsetsMax : 0;
     const hasGap = range?.topicId !== topicId || offsetsBetween(range.ends, starts) > gapMax;
-    if (hasGap) this.#counted.clear();
-    if (hasGap || !coversEnds(starts, range.starts)) {
-      this.#dropRecords();
-      this.#range = { topicId, starts, ends: [...starts] };
-      return this.#range;
-    }
+    if (hasGap || !coversEnds(starts, range.starts)) return this.#restartAt({ topicId, ends: starts });
     if (range.starts !== starts)
       for (const [id, { partition, offset }] of this.#latest.items)
         if (offset < (starts[partition] ?? 0)) this.#latest.set(id, null);

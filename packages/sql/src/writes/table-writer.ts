@@ -11,7 +11,7 @@ import { type Logger, messageOf } from "@samsa/env";
 import { sqlStatusNames } from "@samsa/health/problems";
 import type { QueryForwarder } from "../reads/pull/forward-query.ts";
 import type { StatusTopic } from "../status/status-topic.ts";
-import { type CommitEpochs, Commits, type WriteCredentials } from "./commits.ts";
+import { type CommitListeners, Commits, type WriteCredentials } from "./commits.ts";
 import { OwnerProofs } from "./owner-proofs.ts";
 import { RemoteLease, type WriteOwner } from "./remote-lease.ts";
 import { RowLocks } from "./row-locks.ts";
@@ -20,12 +20,11 @@ import { TableCache } from "./table-cache.ts";
 import { TableClaims } from "./table-claims.ts";
 import { LocalLease, type OwnerState, type WriteLease } from "./write-lease.ts";
 
-interface TableWriterOptions {
+interface TableWriterOptions extends CommitListeners {
   readonly kafka: Kafka;
   readonly logger: Logger;
   /** That of the service's topics and transactional ids. */
   readonly prefix: string;
-  readonly epochs: CommitEpochs;
   readonly statusTopic: StatusTopic;
   readonly endpoint: string | undefined;
   readonly lastStatement: () => number;
@@ -52,12 +51,12 @@ export class TableWriter {
   #unreachable: { readonly id: string; readonly untilMs: number } | undefined;
 
   constructor(options: TableWriterOptions) {
-    const { kafka, logger, prefix, epochs } = options;
+    const { kafka, logger, prefix } = options;
     const { random } = kafka.cluster.world;
     const idPrefix = `${prefix}writes-`;
     this.#options = options;
     this.#id = random.bytes(8).toString("hex");
-    const commits = new Commits(kafka, idPrefix, this.#id, epochs, this.tables, logger);
+    const commits = new Commits(kafka, idPrefix, this.#id, options, this.tables, logger);
     // If that fails, the coordinator aborts them after their timeout.
     const abortAbandoned = (topic: string): void => void commits.abortAbandoned(topic).catch(() => {});
     const claims = new TableClaims(kafka, idPrefix, logger, abortAbandoned);

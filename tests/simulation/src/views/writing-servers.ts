@@ -127,6 +127,10 @@ export class WritingServers {
     );
   }
 
+  hasTableTask(host: string): boolean {
+    return [...(this.#processes.get(host)?.service.tableCopies.values() ?? [])].some(({ view }) => view?.task);
+  }
+
   connect(host: string): SqlConnection {
     const { service, clock, killed } = this.#processes.get(host) ?? assert.fail(`${host} does not run`);
     const session = { properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() };

@@ -9,6 +9,7 @@ import { isLogOfRows } from "../../sources/source.ts";
 import { StatementError } from "../../statement-error.ts";
 import { formatSqlValue } from "../../values/value-text.ts";
 import { ViewTaskMoved } from "../../views/task/result-snapshot.ts";
+import { awaitCommits } from "../commits/await-commits.ts";
 import { recordPositionColumns } from "../pull/forward-query.ts";
 import { combineLookupKeys, type LookupKey, tableScanRefusal } from "../pull/key-lookup.ts";
 import { readSourceRows } from "../pull/source-rows.ts";
@@ -33,17 +34,23 @@ export async function* withScanReader<Item, Options extends EpochReadOptions>(
     const plan = withCurrentVersions(given, options.epochs);
     const { ownTables } = options;
     const all = needsOfViews(plan);
-    const atEpoch = ownTables === undefined ? all : all.filter(([source]) => !ownTables.has(source));
+    const current = ownTables?.among(plan.sources) ?? [];
+    const atEpoch = current.length === 0 ? all : all.filter(([source]) => !current.includes(source));
     const rebuilding = awaitStoredColumns(atEpoch, options);
     if (rebuilding !== undefined) await rebuilding;
     const reading = tries < triesMax ? options : { ...options, forwardQuery: undefined };
     const views = openViews(atEpoch, reading);
     const own = new Map<DataSource, OwnStore | undefined>();
     try {
+      const committing = awaitCommits([...views.keys()], options);
+      if (committing !== undefined) await committing;
       if (views.size > 0) await pinCommonEpoch([...views.values()], options);
-      for (const [source, needs] of all)
-        if (ownTables?.has(source)) own.set(source, await ownTables.open(source, needs.keys, reading));
-      for await (const item of run(plan, createScanReader(views, own, options), options)) {
+      const ownReads = current.length === 0 ? [] : all.filter(([source]) => current.includes(source));
+      const ownEnds = ownReads.length === 0 ? undefined : await ownTables?.fetchEnds(ownReads, options);
+      for (const [source, { keys }] of ownReads)
+        own.set(source, await ownTables?.open(source, keys, { ...reading, ownEnds }));
+      const read = createScanReader(views, own, ownEnds ? { ...options, ownEnds } : options);
+      for await (const item of run(plan, read, options)) {
         hasBegun = true;
         yield item;
       }

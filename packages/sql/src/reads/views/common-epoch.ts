@@ -1,13 +1,14 @@
 /** Brings all views that a SELECT reads to one epoch. */
 
 import { KafkaError } from "@samsa/client";
-import { Deadline, fetchAvailableEnds, type ViewProgress } from "@samsa/client/internals";
+import { Deadline, fetchAvailableEnds, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
 import type { ServiceEpochs } from "../../epochs/service-epochs.ts";
 import type { TrackedView } from "../../epochs/tracked-view.ts";
 import { waitTimeoutOf } from "../../settings/settings.ts";
 import { isPostgresql, versionOfSession } from "../../settings/statement-version.ts";
 import type { DataSource } from "../../sources/source.ts";
 import { fitsEpoch } from "../../views/task/cuts.ts";
+import type { AcknowledgedCommits } from "../commits/acknowledged-commits.ts";
 import type { RowBatches } from "../pull/execute-step.ts";
 import type { LookupKey } from "../pull/key-lookup.ts";
 import { restorePollIntervalMs, restoreWaitMsMax } from "../pull/restoring-table.ts";
@@ -15,7 +16,7 @@ import type { SourceRowsOptions } from "../pull/source-rows.ts";
 import type { StoreReader } from "../select/feed-runner.ts";
 import { explainWait } from "./fresh-reads.ts";
 import type { TransactionSnapshot } from "./transaction-snapshot.ts";
-import type { ViewRead } from "./view-read.ts";
+import type { ViewNeeds, ViewRead } from "./view-read.ts";
 
 export interface EpochReadOptions extends SourceRowsOptions {
   /** Returns the rows of a stream or table if the session has its own way to them. */
@@ -28,7 +29,11 @@ export interface EpochReadOptions extends SourceRowsOptions {
     | undefined;
   /** Set if the session needs the current rows of some stored tables, and not those of an epoch. */
   readonly ownTables?: OwnTables | undefined;
+  /** The offsets up to which the statement reads these tables. Otherwise each is read to its end. */
+  readonly ownEnds?: TopicEnds | undefined;
   readonly epochs: ServiceEpochs;
+  /** Set if the read must have the acknowledged commits to its stored tables. A live query follows them instead. */
+  readonly commits?: AcknowledgedCommits | undefined;
   /** That of a REPEATABLE READ transaction. */
   readonly snapshot?: TransactionSnapshot | undefined;
   /** Reads the last step while the next is being committed. A busy view is doing that much of the time. */
@@ -43,7 +48,13 @@ export interface EpochReadOptions extends SourceRowsOptions {
 }
 
 export interface OwnTables {
-  has(source: DataSource): boolean;
+  /** Those of a statement's sources that it does not read at an epoch. */
+  among(sources: readonly DataSource[]): readonly DataSource[];
+  /** Returns undefined if the statement reads at most one of their rows. */
+  fetchEnds(
+    reads: readonly (readonly [DataSource, Pick<ViewNeeds, "keys">])[],
+    options: EpochReadOptions,
+  ): Promise<TopicEnds | undefined>;
   /** Returns undefined if the rows come from `readOwnRows` or from the topic. */
   open(
     source: DataSource,

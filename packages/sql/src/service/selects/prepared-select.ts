@@ -168,6 +168,7 @@ export class PreparedSelect implements PreparedStatement {
       readOwnRows,
       queries: state.queries,
       epochs: state.epochs,
+      commits: state.commits,
     };
     try {
       if (user !== undefined && clock.monotonicMs() - plan.checkedMs > permissionsValidMs) {

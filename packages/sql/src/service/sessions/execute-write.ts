@@ -47,6 +47,12 @@ interface WriteOptions {
   readonly onNotice?: StatementRunOptions["onNotice"];
   /** With the newest catalogue. A statement that changes no existing row needs none. */
   readonly planAgain?: () => Promise<PlannedWrite>;
+  readonly candidates?: Candidates | undefined;
+}
+
+/** As in PostgreSQL, a statement that runs again changes only the rows that its first run has found. */
+interface Candidates {
+  rows?: ReadonlySet<string | undefined>;
 }
 
 /** What one run of a statement has read of its table. */
@@ -74,13 +80,15 @@ export async function executeWrite(
   const state = stateOfSession(session);
   const pending = state.transaction?.pending ?? new PendingWrites(memory.openAccount());
   const isImplicit = state.transaction === undefined;
+  const rechecksRows = command !== "INSERT" && session.properties.get("samsa.recheck_rows") === "on";
+  const candidates: Candidates | undefined = rechecksRows ? {} : undefined;
   try {
     if (user !== undefined) await requirePermissions(user, { writes: [plan.source.topic] });
     await fetchWriterSchemas(plan.source);
     const written = await withOwner(pending, needsOwner(plan.source), context, async (lease) => {
       // A statement that is its own transaction simply runs again at a new owner.
       if (isImplicit) pending.dropRecords(0);
-      const rows = await addRecords(plan, pending, lease, context, options);
+      const rows = await addRecords(plan, pending, lease, context, { ...options, candidates });
       if (rows === undefined) {
         plan = (await options.planAgain?.()) ?? plan;
         throw new ReadOutdated();
@@ -150,11 +158,14 @@ async function addRecords(
     source.kind === "TABLE" && key !== null ? rowNameOf(source, idOf(key)) : undefined;
   if (needsOwner(source)) await lease.begin(source, leaseWaitOf(session, options.signal));
   const reads = trackReads(source, lease, context);
-  const written = await computeRows(plan, reads, context, options);
+  const { candidates } = options;
+  const computed = await computeRows(plan, reads, context, options);
+  const written = candidates?.rows ? computed.filter(({ record }) => candidates.rows?.has(nameOf(record))) : computed;
   const names = await runInSlices(
     mapInSteps(written, ({ record }) => nameOf(record)),
     world.clock,
   );
+  if (candidates !== undefined) candidates.rows ??= new Set(names);
   const sorting = sortInSteps(
     names.filter((name) => name !== undefined),
     (key) => ({ key }),
@@ -194,7 +205,7 @@ function trackReads(target: DataSource, lease: WriteLease, { writer }: WriteCont
   const current: TableReader["current"] = async (source, options) => {
     const table = await writer.tables.current(source, options);
     if (source !== target) return table;
-    reads.ends ??= table.ends;
+    reads.ends ??= options.ownEnds?.get(source.topic) ?? table.ends;
     reads.keptPartitions = table.keptPartitions?.items;
     return table;
   };
@@ -239,7 +250,7 @@ async function computeRows(
     kafka,
     forwardQuery,
     world: { clock },
-    state: { queries, epochs },
+    state: { queries, epochs, commits },
     session: { properties },
   } = context;
   const memory = context.memory.openAccount();
@@ -249,6 +260,7 @@ async function computeRows(
     clock,
     queries,
     epochs,
+    commits,
     properties,
     memory,
     signal,
@@ -308,7 +320,8 @@ async function* rowsFor(
     for await (const rows of readCurrentRows(target, request.keys, reading)) yield* rows;
   else {
     const { select } = request;
-    const others = sources.filter((source) => source !== target && !options.ownTables?.has(source));
+    const current = options.ownTables?.among(sources);
+    const others = sources.filter((source) => source !== target && !current?.includes(source));
     await awaitOwnWrites(others, context, options);
     if (isFreshRead(session.properties)) await awaitFresh(others, reading);
     yield* withScanReader(select, options, runStandardPull);

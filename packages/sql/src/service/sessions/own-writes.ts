@@ -12,6 +12,7 @@ import type { DataSource } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { type CurrentRowsOptions, hasCurrentCopy } from "../../writes/current-copy.ts";
 import { readCurrentRows } from "../../writes/current-rows.ts";
+import { fetchStatementEnds } from "../../writes/statement-ends.ts";
 import { openCurrentStore } from "../../writes/stored-rows.ts";
 import type { TableReader } from "../../writes/table-cache.ts";
 import type { Session } from "../engine.ts";
@@ -23,7 +24,7 @@ export interface OwnWritesContext {
   readonly session: Session;
   readonly writer: { readonly tables: TableReader; readonly storedPartitions?: Map<string, number> };
   /** The service's own, because a user may not see all that a view reads. */
-  readonly state: Pick<SqlServiceState, "catalogue">;
+  readonly state: Pick<SqlServiceState, "catalogue" | "commits">;
 }
 
 const freshSourcesMax = 1000;
@@ -58,11 +59,11 @@ export function awaitOwnWrites(
 }
 
 /**
- * Reads the sources that the transaction has written, the `target` of a write, and own tables by their keys. A write
- * also reads the current rows of own stored tables, as it does those of the others.
+ * Reads the sources that the transaction has written, the `target` of a write, and own tables by their keys. A write,
+ * and a SELECT of a written stored table, read all stored tables that SQL writes up to the same offsets.
  */
 export function ownRowsOptions(
-  { session, writer }: OwnWritesContext,
+  { session, writer, state }: OwnWritesContext,
   target?: DataSource,
 ): Pick<EpochReadOptions, "readOwnRows" | "ownTables"> {
   const pending = stateOfSession(session).transaction?.pending;
@@ -75,9 +76,19 @@ export function ownRowsOptions(
     deadline: waitDeadlineOf(options),
   });
   const ownTables: OwnTables = {
-    has: (source) => source.stored !== undefined && (isWritten(source) || (target && source.ownsTopic) === true),
+    among(sources) {
+      const stored = sources.filter((source) => source.stored !== undefined);
+      if (target === undefined && !stored.some(isWritten)) return [];
+      return stored.filter((source) => isWritten(source) || source.ownsTopic || state.commits.wasWritten(source.topic));
+    },
+    async fetchEnds(reads, options) {
+      const [first, second] = reads;
+      if (second === undefined && (keysOf(first?.[1].keys)?.length ?? 2) < 2) return undefined;
+      const topics = reads.flatMap(([source]) => (hasCurrentCopy(source) ? source.topic : []));
+      return topics.length === 0 ? undefined : fetchStatementEnds([...new Set(topics)], currentOf(options));
+    },
     open: async (source, lookups, options) =>
-      hasCurrentCopy(source) && keysOf(lookups) === undefined && !pending?.loadsOf(source.topic).length
+      hasCurrentCopy(source) && (options.ownEnds || !keysOf(lookups)) && !pending?.loadsOf(source.topic).length
         ? openCurrentStore(source, currentOf(options))
         : undefined,
   };
@@ -85,7 +96,7 @@ export function ownRowsOptions(
     ownTables: target !== undefined || pending?.sources.size ? ownTables : undefined,
     readOwnRows(source, lookups, options) {
       const keys = keysOf(lookups);
-      if (!isWritten(source) && !(source.ownsTopic && keys)) return undefined;
+      if (!isWritten(source) && !(source.ownsTopic && keys) && !options.ownEnds?.has(source.topic)) return undefined;
       return readCurrentRows(source, keys, currentOf(options));
     },
   };

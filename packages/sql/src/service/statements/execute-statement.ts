@@ -53,6 +53,7 @@ import { findDroppedViewReaders } from "../views/view-readers.ts";
 import { assertTopic } from "./assert-topic.ts";
 import { awaitIndex } from "./await-index.ts";
 import { createConnector, dropConnector } from "./change-connectors.ts";
+import { withAcknowledgement } from "./inserter.ts";
 import { restartSequence } from "./restart-sequence.ts";
 
 export interface StatementContext extends IntrospectionContext {
@@ -284,7 +285,10 @@ function settingText(name: string, value: string): string {
   return isSettingEffective(name) ? text : `${text} It has no effect here.`;
 }
 
-async function insertValues(statement: InsertValues, { producer, state, functions }: StatementContext): Promise<Body> {
+async function insertValues(
+  statement: InsertValues,
+  { producer, state, functions, writing }: StatementContext,
+): Promise<Body> {
   const source = findSource(statement.into, state.catalogue);
   await fetchWriterSchemas(source);
   const { key, value, timestamp, losses } = insertStatementToRecord(
@@ -292,7 +296,11 @@ async function insertValues(statement: InsertValues, { producer, state, function
     source,
     createPlanContext(state.catalogue, functions),
   );
-  await producer.send(source.topic, { key, value, ...(timestamp === undefined ? {} : { timestamp }) });
+  await withAcknowledgement(producer, writing.state.commits).send(source.topic, {
+    key,
+    value,
+    ...(timestamp === undefined ? {} : { timestamp }),
+  });
   return { ...succeeded(`insert/${statement.into.name}/create`, "Row inserted."), losses };
 }
 

@@ -8,6 +8,7 @@ import { runWithExactNumbers } from "../../formats/json-digits.ts";
 import { jsonValueReader } from "../../formats/json-readers.ts";
 import { findClosestName } from "../../parser/nearest-name.ts";
 import type { SyntaxNode } from "../../parser/tree.ts";
+import { type AcknowledgedCommits, endsOfRecord } from "../../reads/commits/acknowledged-commits.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import { postgresqlVersion } from "../../settings/statement-version.ts";
 import type { DataSource } from "../../sources/source.ts";
@@ -19,6 +20,16 @@ import { checkSourceWritable, columnValuesToRecord, rowTimeColumn, withDefaults 
 import type { RowInserter } from "../engine.ts";
 
 const nowhere: SyntaxNode = { at: { start: 0, end: 0 } };
+
+/** For the rows that take no lock. Later statements still see them in stored tables. */
+export function withAcknowledgement(producer: RecordProducer, commits: AcknowledgedCommits): RecordProducer<void> {
+  return {
+    async send(topic, row) {
+      const stored = await producer.send(topic, row);
+      if (commits.follows(topic)) await commits.record(endsOfRecord(topic, stored));
+    },
+  };
+}
 
 /** Throws StatementError if there is no such source, or if it is read-only. */
 export function createRowInserter(

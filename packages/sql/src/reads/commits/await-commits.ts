@@ -1,0 +1,88 @@
+/** READ COMMITTED: a statement waits until its stored tables have each commit that was acknowledged before it. */
+
+import { KafkaError } from "@samsa/client";
+import { coversEnds, Deadline, fetchAvailableEnds, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
+import type { ServiceEpochs } from "../../epochs/service-epochs.ts";
+import type { TrackedView } from "../../epochs/tracked-view.ts";
+import { waitsForCommits, waitTimeoutOf } from "../../settings/settings.ts";
+import type { DataSource } from "../../sources/source.ts";
+import { type EpochReadOptions, firstReadTimeoutMs } from "../views/common-epoch.ts";
+import { awaitStable, explainWait } from "../views/fresh-reads.ts";
+import type { AcknowledgedCommits } from "./acknowledged-commits.ts";
+
+/** A step usually takes less, so a longer wait is worth the requests that look for its reason. */
+const usualWaitMs = 250;
+const unconfirmedReason = "The brokers cannot be reached, so the rows can lack the commits of other servers.";
+
+/**
+ * `sources` are those that the statement reads at one epoch. Returns a promise only if there is something to wait for.
+ * It rejects with ViewTaskMoved if a table gets another copy meanwhile.
+ */
+export function awaitCommits(sources: readonly DataSource[], options: EpochReadOptions): Promise<void> | undefined {
+  const { commits, epochs, properties, snapshot } = options;
+  if (commits === undefined || snapshot !== undefined) return undefined;
+  const tables = sources.filter((each) => each.stored && commits.follows(each.topic) && epochs.viewOf(each));
+  if (tables.length === 0) return undefined;
+  const views = sources.flatMap((source) => epochs.viewOf(source) ?? []);
+  // The setting is read last, because that costs more than the usual case.
+  const known = commits.knownEnds(tables);
+  if ((known && haveEnds(views, known, epochs)) || !waitsForCommits(properties)) return undefined;
+  return wait(tables, views, commits, options);
+}
+
+async function wait(
+  tables: readonly DataSource[],
+  views: readonly TrackedView[],
+  commits: AcknowledgedCommits,
+  { epochs, properties, signal, log }: EpochReadOptions,
+): Promise<void> {
+  const { kafka } = epochs;
+  const { clock } = kafka.cluster.world;
+  // A read waits longer for the first step of a table or a view.
+  const isLoading = views.some(({ steps }) => steps.length === 0);
+  const deadline = new Deadline(clock, waitTimeoutOf(properties, isLoading ? firstReadTimeoutMs : undefined), signal);
+  // A read after a pause also renews these, so both requests are sent at once.
+  for (const { task, lease } of views) if (task !== undefined) lease.check();
+  const neededEnds = async (): Promise<TopicEnds> => {
+    const known = commits.knownEnds(tables);
+    const { ends, isConfirmed } = known
+      ? { ends: known, isConfirmed: true }
+      : await commits.fetchEnds(tables, deadline);
+    if (!isConfirmed) log({ doing: "reading a stored table", reason: unconfirmedReason });
+    return ends;
+  };
+  let needed = await neededEnds();
+  const areRead = (): true | undefined => haveEnds(views, needed, epochs) || undefined;
+  if (areRead()) return;
+  const release = epochs.pacing.hurry(views);
+  try {
+    epochs.request(0);
+    if (await epochs.until(areRead, new Deadline(clock, Math.min(usualWaitMs, deadline.leftMs), signal), views)) return;
+    const listing = { isReadCommitted: false, deadline };
+    const written = await fetchAvailableEnds(kafka.cluster, [...needed.keys()], listing).catch(() => new Map());
+    const shorter = [...needed].filter(([topic, ends]) => !coversEnds(written.get(topic) ?? ends, ends));
+    for (const [topic] of shorter) commits.forget(topic);
+    if (shorter.length > 0) needed = await neededEnds();
+    if (areRead()) return;
+    await awaitStable(needed, kafka, deadline, "The query");
+    epochs.request(0);
+    if (await epochs.until(areRead, deadline, views)) return;
+  } finally {
+    release();
+  }
+  const isBehind = (view: TrackedView): boolean => !hasEnds(view, view.steps.at(-1), needed);
+  const reason = `${explainWait(views, epochs, isBehind)} With samsa.wait.commits = off, the query reads its older rows.`;
+  throw deadline.endError("The query", new KafkaError("TIMED_OUT", reason));
+}
+
+/** Whether the steps that a read would take now have these ends. One that cannot advance is read with a warning. */
+function haveEnds(views: readonly TrackedView[], needed: TopicEnds, epochs: ServiceEpochs): boolean {
+  if (needed.size === 0) return true;
+  const isStopped = views.some(({ stoppedViews }) => stoppedViews.length > 0);
+  const steps = isStopped ? views.map((view) => view.steps.at(-1)) : epochs.commonSteps(views);
+  return views.every((view, index) => hasEnds(view, steps?.[index], needed) || view.isStopped);
+}
+
+function hasEnds({ running: { target } }: TrackedView, step: ViewProgress | undefined, needed: TopicEnds): boolean {
+  return target.stored === undefined || coversEnds(step?.ends, needed.get(target.topic));
+}
