@@ -4,10 +4,12 @@
  *
  * A writer lists a commit before it ends the transaction, and a sampler reads the list after its sample. So the sampler
  * knows each commit that is visible in the sample.
+ *
+ * The ACLs of 0.10 do not cover the list. A server that may not read it samples without it, as 0.10 did.
  */
 
 import { type Kafka, KafkaError } from "@samsa/client";
-import { type Deadline, fetchAvailableEnds, type TopicEnds } from "@samsa/client/internals";
+import { type Deadline, fetchAvailableEnds, missingTopicOperations, type TopicEnds } from "@samsa/client/internals";
 import { isLoaded, type LogTail, type LogTails } from "./log-tails.ts";
 
 /** The records of a commit in one partition. */
@@ -32,12 +34,20 @@ export class CommitLog {
   readonly #tail: LogTail;
   /** The oldest comes first. */
   #commits: ListedCommit[] = [];
+  #access: "unknown" | "granted" | "denied" = "unknown";
 
-  constructor(kafka: Kafka, topic: string, tails: LogTails, prepare: () => Promise<void>) {
+  constructor(kafka: Kafka, topic: string, tails: LogTails, create: () => Promise<void>, onDenied: () => void) {
     this.#kafka = kafka;
     this.#tails = tails;
     this.#tail = tails.follow(topic, {
-      prepare,
+      // A refused fetch would also restart the tails that share its reader.
+      prepare: async () => {
+        const isDenied = (await missingTopicOperations(kafka, [topic], ["READ"])).size > 0;
+        if (isDenied && this.#access !== "denied") onDenied();
+        this.#access = isDenied ? "denied" : "granted";
+        if (isDenied) throw new KafkaError("TOPIC_AUTHORIZATION_FAILED", "The server's own user may not read it.");
+        await create();
+      },
       recentOffsets,
       take: ({ value }) => {
         this.#forgetExpired();
@@ -57,6 +67,8 @@ export class CommitLog {
     topics: readonly string[],
     deadline: Deadline,
   ): Promise<TopicEnds> {
+    while (this.#access === "unknown") await this.#poll(deadline);
+    if (this.#access === "denied") return new Map();
     const written = await this.#readToEnd(topics, deadline);
     this.#forgetExpired();
     this.#commits = this.#commits.filter(({ parts }) => last === undefined || !hasBegun(parts, last));
@@ -75,11 +87,13 @@ export class CommitLog {
       if (cluster.metadata.errors.has(tail.topic)) this.#tails.restart(tail);
       throw new KafkaError("LEADER_NOT_AVAILABLE", tail.problem ?? `The topic ${tail.topic} is not available.`);
     }
-    while (!isLoaded(tail) || (tail.state?.fetchOffset ?? 0) < end) {
-      deadline.throwIfEnded(`reading the topic ${tail.topic}`);
-      await deadline.sleep(pollMs);
-    }
+    while (!isLoaded(tail) || (tail.state?.fetchOffset ?? 0) < end) await this.#poll(deadline);
     return written;
+  }
+
+  async #poll(deadline: Deadline): Promise<void> {
+    deadline.throwIfEnded(`reading the topic ${this.#tail.topic}`);
+    await deadline.sleep(pollMs);
   }
 
   #forgetExpired(): void {

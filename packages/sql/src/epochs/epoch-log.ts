@@ -11,6 +11,7 @@ import {
   Deadline,
   isPartialBoundary,
   isUnread,
+  missingTopicOperations,
   type PartialBoundary,
   type SourceBoundaries,
   type SourceBoundary,
@@ -58,6 +59,8 @@ export class EpochLog {
   arrivedMs: number = Number.NEGATIVE_INFINITY;
   readonly tail: LogTail;
   onEpoch: (epoch: Epoch) => void = () => {};
+  /** Called when this server finds that it may not read the list of commits. */
+  onCommitsDenied: () => void = () => {};
   /** An old epoch is remembered while this holds. */
   isNeeded: (epoch: Epoch) => boolean = () => false;
   readonly #sampling: Turns;
@@ -223,13 +226,10 @@ export class EpochLog {
 
   /** Must precede the end of the commit's transaction. */
   async listCommit(parts: CommitParts): Promise<void> {
-    // The mark also invalidates the samples that are under way.
-    this.#marking ??= ensureInternalTopic(this.#kafka, this.#commitsTopic, configs)
-      .then(() => this.#producer.send(this.tail.topic, { partition: 0, value: JSON.stringify(commitLogMark) }))
-      .catch((error: unknown) => {
-        this.#marking = undefined;
-        throw error;
-      });
+    this.#marking ??= this.#startCommitLog().catch((error: unknown) => {
+      this.#marking = undefined;
+      throw error;
+    });
     await this.#marking;
     await this.#producer.send(this.#commitsTopic, { partition: 0, value: JSON.stringify({ parts }) });
   }
@@ -237,6 +237,16 @@ export class EpochLog {
   /** An unsent epoch does not matter. */
   async close(): Promise<void> {
     await this.#producer.close({ timeoutMs: 0 }).catch(() => {});
+  }
+
+  async #startCommitLog(): Promise<void> {
+    const topic = this.#commitsTopic;
+    // After a rollback, the mark would stop the views of 0.11 with the same ACLs.
+    const missing = (await missingTopicOperations(this.#kafka, [topic], ["READ", "WRITE"])).get(topic);
+    if (missing !== undefined) throw new Error(`The server's own user lacks ${missing.join(", ")} on it.`);
+    await ensureInternalTopic(this.#kafka, topic, configs);
+    // The mark also invalidates the samples that are under way.
+    await this.#producer.send(this.tail.topic, { partition: 0, value: JSON.stringify(commitLogMark) });
   }
 
   async #holdBack(
@@ -264,8 +274,8 @@ export class EpochLog {
     if (offset < this.#nextOffset) return;
     this.#nextOffset = offset + 1;
     if (this.#commits === undefined && hasCommitLogMark(value)) {
-      const prepare = (): Promise<void> => ensureInternalTopic(this.#kafka, this.#commitsTopic, configs);
-      this.#commits = new CommitLog(this.#kafka, this.#commitsTopic, this.#tails, prepare);
+      const create = (): Promise<void> => ensureInternalTopic(this.#kafka, this.#commitsTopic, configs);
+      this.#commits = new CommitLog(this.#kafka, this.#commitsTopic, this.#tails, create, this.onCommitsDenied);
     }
     const epoch = decodeEpoch(value, offset);
     if (epoch === undefined) return;

@@ -87,6 +87,10 @@ export class ServiceEpochs {
     if (this.#log === undefined) {
       this.#log = new EpochLog(this.kafka, this.topic, this.#commitsTopic, this.tails, this.boundaries, this.sampling);
       this.#log.onEpoch = this.pacing.arrived;
+      this.#log.onCommitsDenied = () =>
+        this.#logger.warn(
+          `A view can take a commit in two steps while the server's own user may not read the topic ${this.#commitsTopic}.`,
+        );
       this.#log.isNeeded = (epoch) =>
         this.hasLaggingView((last) => last.epoch <= epoch.number && fitsEpoch(last, epoch));
       void this.#run(this.#log);

@@ -10,7 +10,7 @@ import { sqlStatusKey, sqlStatusNames, sqlStatusTopic } from "@samsa/health/prob
 import { openSqlService, type QueryForwarder, type SqlService } from "@samsa/sql";
 import { startNode } from "samsa";
 
-const users = { server: "1", anna: "2", ben: "3", limited: "4", blind: "5" };
+const users = { server: "1", anna: "2", ben: "3", limited: "4", blind: "5", narrow: "6" };
 const node = await startNode({
   users,
   properties: {
@@ -40,10 +40,15 @@ const sessionOf = (properties: object = { "samsa.sql.dialect": "postgresql" }) =
 });
 const noForwarding: QueryForwarder = () => assert.fail("this server is the owner");
 
-async function open(name: UserName, endpoint: string, warnings: string[] = []): Promise<SqlService> {
+async function open(
+  name: UserName,
+  endpoint: string,
+  warnings: string[] = [],
+  serviceId = "default_",
+): Promise<SqlService> {
   const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
   const stateDirectory = join(directory, endpoint);
-  const service = await openSqlService({ ...optionsOf(name), logger, endpoint, stateDirectory });
+  const service = await openSqlService({ ...optionsOf(name), logger, endpoint, stateDirectory, serviceId });
   opened.push(service);
   return service;
 }
@@ -165,4 +170,47 @@ test("a plain view needs READ on its tables, both of its author and of its reade
   await run(ben, "CREATE VIEW bens AS SELECT id FROM orders");
   for (const text of ["SELECT * FROM paid", "CREATE OR REPLACE VIEW bens AS SELECT id FROM paid"])
     await assert.rejects(run(ben, text), /User:ben has no permission to READ the topic salaries/);
+});
+
+test("views continue on a server that may not read the topic of commits, whoever has created it", async (context) => {
+  const [serviceId, commits] = ["old_", "_samsa-sql-old_query_commits"];
+  const principal = "User:narrow";
+  for (const name of ["-statements", "query_VIEW_", "query_epochs", "query_status"])
+    await allow("narrow", `_samsa-sql-old_${name}`, "ALL");
+  await allow("narrow", "items", "ALL");
+  const own = { principal, resourceName: "_samsa-sql-old_", patternType: "PREFIXED", operation: "ALL" } as const;
+  await admin.admin().acls.create([
+    { ...own, resourceType: "GROUP" },
+    { ...own, resourceType: "TRANSACTIONAL_ID" },
+    { principal, resourceType: "CLUSTER", resourceName: "kafka-cluster", operation: "CREATE" },
+  ]);
+  const warnings: string[] = [];
+  const narrow = await open("narrow", "narrow:1", warnings, serviceId);
+  await run(narrow, "CREATE TABLE items (id int PRIMARY KEY) WITH (PARTITIONS = 2)");
+  await run(narrow, "CREATE MATERIALIZED VIEW items_count AS SELECT count(*) AS n FROM items");
+  let count = 0;
+  async function insertAndRead(writer: SqlService): Promise<void> {
+    await run(writer, `INSERT INTO items SELECT n FROM generate_series(${count + 1}, ${count + 10}) n`);
+    count += 10;
+    const hasRows = async () => assert.equal(await run(narrow, "SELECT n FROM items_count"), `${count}`);
+    await context.waitFor(hasRows, { timeout: 30_000 });
+  }
+  const exists = async () => (await admin.admin().topics.describe([commits]))[0]?.error === undefined;
+
+  await insertAndRead(narrow);
+  assert.equal(await exists(), false);
+  const privileged = await open("server", "privileged:1", [], serviceId);
+  await context.waitFor(() => insertAndRead(privileged).then(async () => assert(await exists())), { timeout: 60_000 });
+  await privileged[Symbol.asyncDispose]();
+  await insertAndRead(narrow);
+  // WRITE includes DESCRIBE, so only a fetch would be refused.
+  await allow("narrow", commits, "WRITE");
+  await insertAndRead(narrow);
+  assert.equal(warnings.filter((warning) => warning.includes(`may not read the topic ${commits}`)).length, 1);
+  assert.doesNotMatch(warnings.join("\n"), /cannot advance|cannot be read/);
+
+  await allow("narrow", commits, "READ");
+  await insertAndRead(narrow);
+  await admin.admin().acls.delete([{ principal, resourceName: commits, patternType: "PREFIXED" }]);
+  for (const _ of [1, 2]) await insertAndRead(narrow);
 });
