@@ -48,7 +48,7 @@ import { reportProblems, type ServiceHost } from "./problems/problem-reports.ts"
 import { prepareStatement } from "./statements/prepare-statement.ts";
 import { stopCompactionForStreams } from "./topics/streamed-tables.ts";
 import { terminatedViewTopics } from "./views/paused-inputs.ts";
-import { checkViewAccess } from "./views/view-access.ts";
+import { checkViewAccess, storedTableAccessWarnings } from "./views/view-access.ts";
 import { requireTableHistory } from "./views/view-history.ts";
 import {
   requireAdvancingSources,
@@ -241,7 +241,7 @@ export class SqlServiceState {
         result.emptyTopic !== undefined && (await topicHasRecords(user?.kafka ?? kafka, result.emptyTopic));
       if (hasRecords) ({ result, overloads } = apply(statement, true));
       const access = await checkViewAccess(given, result, before, environment);
-      warnings = access.warnings;
+      warnings = [...access.warnings, ...(await storedTableAccessWarnings(before, result.catalogue, environment))];
       if (access.needsStages) {
         statement = given;
         ({ result, overloads } = apply(given));

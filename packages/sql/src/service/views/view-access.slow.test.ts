@@ -27,8 +27,8 @@ test("with the ACLs of 0.9, a new view runs in stages and names the missing ones
   await grant("admin", "_samsa-sql-");
   for (const name of ["-statements", "query_VIEW_"]) await grant("ANONYMOUS", `_samsa-sql-default_${name}`);
   await using service = await openSqlService({ ...node.clientOptions, stateDirectory, logger: silentLogger });
-  const session = { properties: new Map(), variables: new Map() };
-  const run = async (text: string): Promise<string> => JSON.stringify(await service.execute(text, session));
+  const session = () => ({ properties: new Map(), variables: new Map() });
+  const run = async (text: string): Promise<string> => JSON.stringify(await service.execute(text, session()));
   await run(
     "CREATE STREAM s (n INT) WITH (KAFKA_TOPIC = 's', FORMAT = 'JSON', PARTITIONS = 1); INSERT INTO s VALUES (5);",
   );
@@ -40,9 +40,13 @@ test("with the ACLs of 0.9, a new view runs in stages and names the missing ones
     if (String(value) === '{"n":5}') break;
   assert.match(await run(view("stated", "WITH (TASKS = 1)")), /has no rows while the server's own user lacks/);
   await assert.rejects(run("REFRESH MATERIALIZED VIEW staged;"), /cannot be replaced, because the server's own user/);
+  const stored = (name: string): string =>
+    `SET 'samsa.sql.dialect' = 'postgresql'; CREATE TABLE ${name} (id int PRIMARY KEY) WITH (STORED = true);`;
+  assert.match(await run(stored("waiting")), /cannot be stored while .* READ, WRITE on .*prefix \S+query_TABLES_/);
 
   await grant("ANONYMOUS", "_samsa-sql-default_query_");
   await t.waitFor(() => run("REFRESH MATERIALIZED VIEW staged;"), { timeout: 120_000 });
   assert.match(await run("DESCRIBE staged;"), /The view is consistent/);
   assert.doesNotMatch(await run(view("granted")), /lacks/);
+  assert.doesNotMatch(await run(stored("kept")), /lacks/);
 });

@@ -1,10 +1,14 @@
-/** A consistent view needs two topics of the service, for which a server with the ACLs of 0.9 has no permission. */
+/**
+ * A consistent view needs two topics of the service, for which a server with the ACLs of 0.9 has no permission. The ACLs
+ * of 0.10 lack the topics of stored tables.
+ */
 import { missingTopicOperations } from "@samsa/client/internals";
 import type { CatalogueStatement, StatementOutcome } from "../../catalogue/apply-statement.ts";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import { declaredTasksOf } from "../../catalogue/view-tasks.ts";
 import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
 import { hasClock } from "../../dataflow/steps.ts";
+import { applicationIdOf } from "../../running/application-id.ts";
 import type { QueryEnvironment } from "../../running/running-query.ts";
 
 export interface ViewAccess {
@@ -36,4 +40,24 @@ export async function checkViewAccess(
     ? `The view runs in stages and is eventually consistent, because ${reason}. Grant these, and run REFRESH MATERIALIZED VIEW.`
     : `The view has no rows while ${reason}.`;
   return { needsStages, warnings: [warning] };
+}
+
+/** Warns of each set that gets a table, and whose topics the server may not use. */
+export async function storedTableAccessWarnings(
+  before: Catalogue,
+  after: Catalogue,
+  { admin, prefix }: QueryEnvironment,
+): Promise<string[]> {
+  const progressTopics = [...after.sources.values()].flatMap(({ name, stored }) =>
+    stored === undefined || stored.id === before.sources.get(name)?.stored?.id
+      ? []
+      : `${applicationIdOf(prefix, stored.set.id)}-progress`,
+  );
+  if (progressTopics.length === 0) return [];
+  const missing = await missingTopicOperations(admin, progressTopics, ["READ", "WRITE"]);
+  return Array.from(
+    missing,
+    ([topic, operations]) =>
+      `The table cannot be stored while the server's own user lacks ${operations.join(", ")} on the topic ${topic}. Grant it all operations on the topics, groups and transactional ids with the prefix ${prefix}TABLES_.`,
+  );
 }
