@@ -84,9 +84,9 @@ export async function runKafkaTool(mainClass: string, args: readonly string[], i
   return { text: result.stdout.toString() + result.stderr, exitCode: result.exitCode };
 }
 
-/** The command that runs Samsa's command line with the current Node. */
-export function samsaCommand(args: readonly string[]): [string, string[]] {
-  return [process.execPath, [join(root, "packages/samsa/src/main.ts"), ...args]];
+/** The command that runs Samsa's command line with the current Node. `program` is that of a release. */
+export function samsaCommand(args: readonly string[], program?: string): [string, string[]] {
+  return [process.execPath, [program ?? join(root, "packages/samsa/src/main.ts"), ...args]];
 }
 
 export interface NodeSetup {
@@ -120,6 +120,7 @@ export interface SetupOptions {
   readonly formatArgs?: readonly string[];
   /** Only for Samsa; default `info`. */
   readonly logLevel?: NodeSetup["logLevel"];
+  readonly samsaProgram?: NodeSetup["samsaProgram"];
 }
 
 /**
@@ -170,7 +171,7 @@ export async function setUpNode(options: SetupOptions = {}): Promise<NodeSetup> 
     ...(options.formatArgs ?? []),
   ];
   if ((options.formatBy ?? brokerUnderTest) === "samsa") {
-    const [command, args] = samsaCommand(["storage", ...formatArgs]);
+    const [command, args] = samsaCommand(["storage", ...formatArgs], options.samsaProgram);
     await run(command, args);
   } else {
     await kafkaTool("kafka.tools.StorageTool", formatArgs, {}, options.kafkaVersion);
@@ -184,6 +185,7 @@ export async function setUpNode(options: SetupOptions = {}): Promise<NodeSetup> 
     controller: `127.0.0.1:${controllerPort}`,
     clusterId,
     logLevel: options.logLevel ?? "info",
+    samsaProgram: options.samsaProgram,
     kafkaVersion: options.kafkaVersion ?? kafkaVersion,
   };
 }
@@ -211,7 +213,7 @@ export function brokerCommand(
   // The console is disabled, because tests run in parallel and its port is fixed.
   const ownArgs = ["--override", "samsa.console.port=-1", "--log-level", setup.logLevel];
   const start = ["start", setup.configFile, ...ownArgs, ...overrideArgs];
-  if (kind === "samsa") return setup.samsaProgram === undefined ? samsaCommand(start) : [setup.samsaProgram, start];
+  if (kind === "samsa") return samsaCommand(start, setup.samsaProgram);
   // The optimizing compiler would take more CPU than the work of a test. The benchmarks have their own options.
   const options = ["-Xmx1G", "-Xms256M", "-XX:+UseG1GC", "-XX:TieredStopAtLevel=1"];
   return java(options, "server", "kafka.Kafka", [setup.configFile, ...overrideArgs], setup.kafkaVersion);

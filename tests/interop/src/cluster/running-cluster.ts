@@ -46,6 +46,8 @@ export interface ClusterOptions {
   /** Additional options of `storage format`. */
   readonly formatArgs?: readonly string[];
   readonly logLevel?: NodeSetup["logLevel"];
+  /** The release that formats the nodes, and runs them until their first restart. */
+  readonly samsaProgram?: string;
   /** The address at which clients reach the broker on that port, if there is a proxy. */
   readonly addressOf?: (port: number) => Promise<string>;
 }
@@ -94,6 +96,7 @@ export class RunningCluster {
           properties,
           formatArgs,
           logLevel,
+          samsaProgram: options.samsaProgram,
           ...(kafkaVersion && { kafkaVersion }),
         }),
       );
@@ -123,9 +126,9 @@ export class RunningCluster {
     await this.#node(id).broker.stop();
   }
 
-  async start(id: number, kind: BrokerKind = brokerUnderTest): Promise<void> {
+  async start(id: number, kind: BrokerKind = brokerUnderTest, samsaProgram?: string): Promise<void> {
     const node = this.#node(id);
-    node.broker = await startBroker(kind, node.setup);
+    node.broker = await startBroker(kind, { ...node.setup, samsaProgram });
   }
 
   /** Changes the node's server.properties; takes effect at its next start. */

@@ -13,8 +13,17 @@ const streamsProperties = { "processing.guarantee": "exactly_once_v2", "auto.off
 
 interface Server {
   readonly address: string;
-  readonly program: RestartedProgram;
+  readonly start: (samsaProgram: string | undefined) => RestartedProgram;
+  program: RestartedProgram;
   isReady: boolean;
+}
+
+interface ServersOptions {
+  readonly count?: number;
+  readonly env?: Record<string, string>;
+  readonly connect?: string | undefined;
+  /** The command of a release, instead of the sources. */
+  readonly samsaProgram?: string;
 }
 
 export class KillableSqlServers {
@@ -28,13 +37,8 @@ export class KillableSqlServers {
   static async start(
     bootstrap: string,
     directory: string,
-    {
-      count = 2,
-      env = {},
-      connect,
-    }: { readonly count?: number; readonly env?: Record<string, string>; readonly connect?: string | undefined } = {},
+    { count = 2, env = {}, connect, samsaProgram }: ServersOptions = {},
   ): Promise<KillableSqlServers> {
-    const [, [file = "", ...command]] = samsaCommand(["sql", "server", "--bootstrap-server", bootstrap]);
     const ports = await freePorts(count);
     const servers = ports.map((port) => {
       const address = `127.0.0.1:${port}`;
@@ -43,8 +47,11 @@ export class KillableSqlServers {
       const onLine = (words: readonly string[]): void => {
         if (words.join(" ").includes("The SQL server is ready")) server.isReady = true;
       };
-      const program = new RestartedProgram(file, () => [...command, ...args], onLine, env);
-      const server: Server = { address, program, isReady: false };
+      const start = (program: string | undefined): RestartedProgram => {
+        const [, [file = "", ...command]] = samsaCommand(["sql", "server", "--bootstrap-server", bootstrap], program);
+        return new RestartedProgram(file, () => [...command, ...args], onLine, env);
+      };
+      const server: Server = { address, start, program: start(samsaProgram), isReady: false };
       return server;
     });
     const both = new KillableSqlServers(servers);
@@ -62,6 +69,22 @@ export class KillableSqlServers {
     const server = this.#at(index);
     server.isReady = false;
     await server.program.restart();
+  }
+
+  /** Stops the server cleanly, and starts it with the command of a release, or else with the sources. */
+  async replace(index: number, samsaProgram?: string): Promise<void> {
+    const server = this.#at(index);
+    await server.program.end();
+    server.isReady = false;
+    server.program = server.start(samsaProgram);
+    await this.ready(index);
+  }
+
+  /** Sends a statement of the dialect `postgresql` once. Returns undefined if it is acknowledged, or else the failure. */
+  async attempt(index: number, ksql: string): Promise<string | undefined> {
+    const body = { ksql, streamsProperties: { "samsa.sql.dialect": "postgresql" } };
+    const { status, text } = await this.#send(index, "ksql", body).catch((error) => ({ status: 0, text: `${error}` }));
+    return status === 200 ? undefined : text;
   }
 
   /** Sends the statement to the servers in turn until one of them has executed it. */
