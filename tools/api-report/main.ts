@@ -11,11 +11,13 @@ import { readExports } from "../reference/library-exports.ts";
 import { libraryPage } from "../reference/library-page.ts";
 import { findMissingHelp } from "../reference/missing-help.ts";
 import { writeFiles } from "../reference/write-files.ts";
+import { addAcls, withAclTables } from "./acls.ts";
 import { addCommand } from "./commands.ts";
 import { addMetrics } from "./metrics.ts";
 import { findBreaks, Report } from "./report.ts";
 import { addRoutes } from "./routes.ts";
 import { addSettings } from "./settings.ts";
+import { addTimeouts } from "./timeouts.ts";
 import { addTypes } from "./types.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -42,6 +44,10 @@ addCommand(report, await buildCommandLine(() => true));
 await addSettings(report);
 await addRoutes(report);
 addMetrics(report);
+addTimeouts(report, read);
+addAcls(report);
+const permissionsPage = "docs/reference/permissions.md";
+writeFiles({ [permissionsPage]: withAclTables(read(permissionsPage)) });
 
 const compatible = new Set(read("api/compatible.txt").split("\n"));
 const errors = findBreaks(Report.parse(read("api/released.txt")), report).filter((line) => !compatible.has(line));

@@ -2,8 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { buildCommandLine } from "../../packages/samsa/src/command-line.ts";
+import { addAcls } from "./acls.ts";
 import { addCommand } from "./commands.ts";
 import { findBreaks, Report } from "./report.ts";
+import { numericDefaultsOf } from "./timeouts.ts";
 import { addTypes } from "./types.ts";
 
 const released = `
@@ -68,4 +70,20 @@ test("a new member of a connector's context is a break unless it is optional", (
   };
   assert.deepEqual(findBreaks(contextWith(""), contextWith("place?: string")), []);
   assert.match(findBreaks(contextWith(""), contextWith("place: string")).join(), /place is required now/);
+});
+
+test("a new required ACL is a break, but one with a fallback and a dropped one are not", () => {
+  const [current, earlier] = [new Report(), new Report()];
+  for (const report of [current, earlier]) addAcls(report);
+  for (const name of ["acl registry group:schema-registry:READ", "acl connect topic:_samsa-source-*:DELETE"])
+    assert(earlier.items.delete(name));
+  assert.deepEqual(findBreaks(earlier, current), ["acl registry group:schema-registry:READ is required now"]);
+  assert.deepEqual(findBreaks(current, earlier), []);
+});
+
+test("a timeout is read from a constant, a property, a parameter and the fallback of an option", () => {
+  const found = numericDefaultsOf(`const beatMs = 2 * 1_500; const limits = { silenceMs: 5 * beatMs, name: "a" };
+    function open(waitMs = 10, { a, b }) { return [a.firstMs ?? b.secondMs ?? 7, { waitMs: 20 }]; }`);
+  const values = Object.fromEntries(Array.from(found, ([name, all]) => [name, [...all].join()]));
+  assert.deepEqual(values, { beatMs: "3000", silenceMs: "15000", waitMs: "10,20", secondMs: "7" });
 });

@@ -47,7 +47,8 @@ export function findBreaks({ items: released }: Report, { items: current }: Repo
   for (const [name, facts] of released) {
     const now = current.get(name);
     if (now === undefined) {
-      if (!isGone(parentOf(name))) breaks.push(`${name} is gone`);
+      // An ACL that is no longer needed does no harm.
+      if (!isGone(parentOf(name)) && !name.startsWith("acl ")) breaks.push(`${name} is gone`);
       continue;
     }
     const lost = [...facts].filter((fact) => fact !== required && fact !== input && !now.has(fact));
