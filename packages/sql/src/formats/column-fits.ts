@@ -1,8 +1,8 @@
 /** Compares the rows of a database's records with the columns that a view reads. */
-import { isPlainObject, type Type } from "@samsa/values";
+import { isPlainObject, type RecordTypes, type Type, withSqlType } from "@samsa/values";
 import { formatPostgresqlType } from "../values/postgresql-types.ts";
-import { isSameType } from "../values/sql-type.ts";
-import { type DecodedDocument, memoizeByType, withHeaderTypes } from "./documents.ts";
+import { isSameType, type SqlType } from "../values/sql-type.ts";
+import { createDocumentRowReader, type DecodedDocument, memoizeByType, withHeaderTypes } from "./documents.ts";
 import type { FormatColumn } from "./row-format.ts";
 import { matchFieldsToColumns } from "./typed/aligned-types.ts";
 import { sqlTypeOfValueType } from "./typed/sql-types.ts";
@@ -15,6 +15,13 @@ export interface ColumnFit {
   readonly state: "declared" | "converted" | "unfit" | "missing";
   /** Names both types. */
   readonly change?: string;
+  /** The value is NULL, as it would be with the database's own type: `infinity`, for example. It shows no migration. */
+  readonly isUnsupported?: true;
+}
+
+interface FieldFit extends ColumnFit {
+  /** For a value that the column has refused: whether the database's own type would take it. */
+  readonly supports: (row: DecodedDocument) => boolean;
 }
 
 interface FitOptions {
@@ -22,6 +29,8 @@ interface FitOptions {
   readonly columns: readonly FormatColumn[];
   /** The row's type in the header. */
   readonly written: Type | undefined;
+  /** The database's names of its types, without which an interval is a text. */
+  readonly sqlTypes: RecordTypes["sqlTypes"];
   readonly isPostgresql: boolean;
   /** Those of the row that was read last. */
   readonly losses: Set<string>;
@@ -33,25 +42,27 @@ interface FitOptions {
 
 /** The returned function is called after a row was read. */
 export function createFitCheck(options: FitOptions): (row: DecodedDocument) => readonly ColumnFit[] {
-  const { keys, columns, written, isPostgresql, losses, failures, removesLosses } = options;
+  const { keys, columns, written, sqlTypes, isPostgresql, losses, failures, removesLosses } = options;
   const all = [...keys, ...columns];
   const ofType = (isJson: boolean) =>
     memoizeByType((schema) => {
       const type = withHeaderTypes(schema, written);
       if (type?.kind !== "struct") return undefined;
       const fields = matchFieldsToColumns(type.fields, all);
-      return all.map(({ name, type: declared }, index): ColumnFit => {
+      return all.map(({ name, type: declared }, index): FieldFit => {
         const [field, isKey] = [fields[index], index < keys.length];
-        if (field === undefined) return { name, isKey, state: "missing" };
+        if (field === undefined) return { name, isKey, state: "missing", supports: () => true };
         const actual = sqlTypeOfValueType(field.type, { isPostgresql, isJson });
-        if (isSameType(actual, declared)) return { name, isKey, state: "declared" };
+        if (isSameType(actual, declared)) return { name, isKey, state: "declared", supports: () => false };
         const change = `is ${formatPostgresqlType(declared)} in the view, but ${formatPostgresqlType(actual)} in the database`;
-        return { name, isKey, state: "converted", change };
+        const own = sqlTypeOfValueType(withSqlType(field.type, sqlTypes?.get(field.name)), { isPostgresql, isJson });
+        return { name, isKey, state: "converted", change, supports: createReadTest(name, own, written) };
       });
     });
   const [ofJson, ofSchema] = [ofType(true), ofType(false)];
   const ofNames = createNameCheck(all, keys.length);
-  const withLosses = (fit: ColumnFit): ColumnFit => {
+  const withLosses = (fit: FieldFit, row: DecodedDocument): ColumnFit => {
+    if (failures.has(fit.name) && !fit.supports(row)) return { ...fit, isUnsupported: true };
     if (fit.state !== "converted") return fit;
     const path = joinFieldPath("", fit.name);
     const loss = failures.get(fit.name) ?? [...losses].find((each) => each.startsWith(path));
@@ -59,27 +70,44 @@ export function createFitCheck(options: FitOptions): (row: DecodedDocument) => r
     if (removesLosses) losses.delete(loss);
     return { ...fit, state: "unfit" };
   };
-  return ({ plain, type, isJson }) => {
+  return (row) => {
+    const { plain, type, isJson } = row;
     const fits = (isJson ? ofJson : ofSchema)(type) ?? ofNames(isPlainObject(plain) ? Object.keys(plain) : []);
-    return losses.size === 0 ? fits : fits.map(withLosses);
+    return losses.size === 0 ? fits : fits.map((fit) => withLosses(fit, row));
   };
 }
 
+function createReadTest(name: string, type: SqlType, written: Type | undefined): FieldFit["supports"] {
+  const read = createDocumentRowReader([{ name, type }], true, { written });
+  return (row) => {
+    try {
+      read(row, [null], 0);
+      return true;
+    } catch {
+      return false;
+    }
+  };
+}
+
+/** Without a type, only PostgreSQL's words for these values tell them from those of a new type. */
+function isNonFinite(row: unknown, name: string): boolean {
+  const field = Object.entries(row ?? {}).find(([each]) => each.toUpperCase() === name.toUpperCase());
+  return /^(?:-?infinity|NaN)$/i.test(String(field?.[1]));
+}
+
 /** For JSON without types. Most rows have the fields of the one before. */
-function createNameCheck(
-  columns: readonly FormatColumn[],
-  keyCount: number,
-): (names: readonly string[]) => ColumnFit[] {
-  let last: { readonly names: readonly string[]; readonly fits: ColumnFit[] } | undefined;
+function createNameCheck(columns: readonly FormatColumn[], keyCount: number): (names: readonly string[]) => FieldFit[] {
+  let last: { readonly names: readonly string[]; readonly fits: FieldFit[] } | undefined;
   return (names) => {
     if (last?.names.length === names.length && last.names.every((name, index) => name === names[index]))
       return last.fits;
     const present = new Set(names.map((name) => name.toUpperCase()));
     const fits = columns.map(
-      ({ name }, index): ColumnFit => ({
+      ({ name }, index): FieldFit => ({
         name,
         isKey: index < keyCount,
         state: present.has(name.toUpperCase()) ? "declared" : "missing",
+        supports: ({ plain }) => !isNonFinite(plain, name),
       }),
     );
     last = { names, fits };

@@ -229,6 +229,7 @@ function changedRowReader(
     keys,
     columns: columns.filter(isChecked),
     written,
+    sqlTypes: types?.sqlTypes,
     isPostgresql,
     losses,
     failures,
