@@ -41,7 +41,11 @@ export interface TopologyContext {
 }
 
 /** Called for rows and expressions that could not be read or evaluated. */
-export type ProcessingLog = (problem: ProcessingError) => void;
+export interface ProcessingLog {
+  (problem: ProcessingError): void;
+  /** Whether it throws the error of an expression. A SELECT then passes only those that its result needs. */
+  readonly failsAtErrors?: boolean;
+}
 
 export interface ProcessingError {
   /** `row-errors` by default. */

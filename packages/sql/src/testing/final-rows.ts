@@ -12,7 +12,7 @@ import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
 import { type MemoryAccount, QueryMemory } from "../reads/query-memory.ts";
 import { chooseDialect } from "../reads/select/plan-select.ts";
 import { runStandardPull } from "../reads/select/pull.ts";
-import type { ProcessingError } from "../records/graph-context.ts";
+import type { ProcessingLog } from "../records/graph-context.ts";
 import { syntaxOf } from "../settings/statement-version.ts";
 import { withSqlErrors } from "../statement-error.ts";
 import { parseStatements } from "../statements/read-statements.ts";
@@ -29,12 +29,12 @@ export async function queryFinalRows(
   service: TestService,
   text: string,
   memory: MemoryAccount = new QueryMemory().openAccount(),
+  log: ProcessingLog = (problem) => void service.problems.push(problem),
 ): Promise<FinalQueryRows> {
   const [statement] = parseStatements(text, syntaxOf(service));
   if (statement?.type !== "select" && statement?.type !== "standard select") throw new Error(`${text} is no query.`);
   const { catalogue, properties, context } = service;
   const select = withSqlErrors(text, () => chooseDialect(statement, { text, properties, catalogue, plan: context }));
-  const log = (problem: ProcessingError): void => void service.problems.push(problem);
   const keys = "root" in select ? undefined : lookupKeysOf(select, context);
   const read = (step: ReadStep) =>
     decodeRecordsToRows(step, [service.records(step.source.topic).map(storedRecord)], { log, memory, keys });

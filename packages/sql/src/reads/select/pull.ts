@@ -9,6 +9,7 @@ import { compareRows, orderedKeyOfColumns, type SortIndex } from "../../storage/
 import type { Row } from "../../values/sql-value.ts";
 import { FeedRunner, type StoreReader } from "./feed-runner.ts";
 import type { LocalQueryContext } from "./local-circuit.ts";
+import { type RowBatches, type RunPlan, withNeededErrors } from "./needed-errors.ts";
 import { type PlannedReads, planReads } from "./plan-reads.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
 import { isWait, type Wait } from "./waits.ts";
@@ -29,11 +30,12 @@ export async function* runStandardPull(...query: Parameters<typeof pullBatches>)
 }
 
 /** No batch is empty. */
-export async function* pullBatches(
-  plan: PlannedStandardSelect,
-  read: ScanReader,
-  context: LocalQueryContext,
-): AsyncGenerator<Row[], void, undefined> {
+export function pullBatches(plan: PlannedStandardSelect, read: ScanReader, context: LocalQueryContext): RowBatches {
+  const run: RunPlan = (each, own) => runPlan(each, read, own);
+  return context.log.failsAtErrors ? withNeededErrors(plan, run, context) : run(plan, context);
+}
+
+async function* runPlan(plan: PlannedStandardSelect, read: ScanReader, context: LocalQueryContext): RowBatches {
   const { offset, limit = Number.POSITIVE_INFINITY, fields } = plan;
   if (limit === 0) return;
   const storeOf = (source: DataSource): StoreReader | undefined => read.storeOf?.(source);

@@ -6,10 +6,11 @@ import type { StatementRunOptions } from "../engine.ts";
 
 /** An expression that fails ends the statement, as in PostgreSQL. `log` gets the other problems. */
 export function failingAtErrors(log: ProcessingLog): ProcessingLog {
-  return (problem) => {
+  const failing: ProcessingLog = (problem) => {
     if (problem.cause !== undefined && (problem.rows ?? 1) > 0) throw asDataError(problem.cause);
     log(problem);
   };
+  return Object.assign(failing, { failsAtErrors: true });
 }
 
 /** The functions of ksqlDB's dialect and of users know no SQLSTATE. */
