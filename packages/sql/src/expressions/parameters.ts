@@ -9,6 +9,8 @@ import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
 export class QueryParameters {
   /** Set if the run is in a transaction. With `isNow`, its start is also the value of `now()`. */
   transactionClock: { readonly startMs: number; readonly isNow: boolean } | undefined;
+  /** The statement calls `transaction_timestamp()`, which its `now()` must equal. */
+  readsTransactionTime = false;
   /** `$1` comes first. An undefined type is inferred from the parameter's first use. */
   readonly #types: (SqlType | undefined)[];
   readonly #tentativeTypes = new Map<number, SqlType>();

@@ -44,9 +44,10 @@ export function compileVolatile(call: FunctionCall, compiler: ExpressionCompiler
   const { parameters } = compiler.context;
   const { name } = call.name;
   const ofStatement = parameters?.perRun("now", types.timestamp, () => callOf("UNIX_TIMESTAMP").evaluate([]));
+  if (parameters !== undefined && name === "TRANSACTION_TIMESTAMP") parameters.readsTransactionTime = true;
   const evaluate = (): SqlValue => {
     const clock = parameters?.transactionClock;
-    const isOfTransaction = name === "TRANSACTION_TIMESTAMP" || (clock?.isNow && name !== "STATEMENT_TIMESTAMP");
+    const isOfTransaction = (clock?.isNow || parameters?.readsTransactionTime) && name !== "STATEMENT_TIMESTAMP";
     return (isOfTransaction ? clock?.startMs : undefined) ?? ofStatement?.evaluate([]) ?? null;
   };
   const now =
