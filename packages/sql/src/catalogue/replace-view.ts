@@ -15,7 +15,7 @@ import { hasCorrections, type PersistentQuery, type ViewLineage, type ViewReplac
 import { findReusedName, requireNoCycle, requireSameKey } from "./replacement-checks.ts";
 import { isCompressionProperty } from "./view-compression.ts";
 import { allowsHistoryLoss, hasSameQuery, storedDefinitionOf, withoutReplacing } from "./view-definition.ts";
-import { isSharedProperty } from "./view-sharing.ts";
+import { isSharedProperty, sharedTablesOf } from "./view-sharing.ts";
 import { declaredTasksOf, isTasksProperty, withDefaultTasks } from "./view-tasks.ts";
 import { appendOnlyReadersOf, versionsOfView } from "./view-versions.ts";
 
@@ -159,6 +159,12 @@ function addVersion(
   if (!old.view?.hasEpochs)
     warnings.push(
       `${spelledLike(node, name)} ran in stages. It now runs as one task, which release 0.9 cannot continue.`,
+    );
+  // 0.10 has no stored tables, so it cannot run a view over these anyway.
+  const other = [...catalogue.sources.values()].find((each) => each !== old && each.topic === old.topic);
+  if (other !== undefined && sharedTablesOf(query).length === 0)
+    warnings.push(
+      `${defaultSpelling(other.name)} is declared over the topic of ${spelledLike(node, name)}, so release 0.10 cannot continue the new version.`,
     );
   return {
     catalogue: { ...catalogue, queries },
