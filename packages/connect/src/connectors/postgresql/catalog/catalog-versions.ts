@@ -17,10 +17,21 @@ export async function readTableIdentities(database: Queries, relationIds: readon
   return row?.version ?? "";
 }
 
-/** It changes with any DDL that concerns a survey, and with some more. A changed row has another `xmin`. */
+/** It stays the same until a transaction that has written ends. A standby lists no open transactions, so it has none. */
+export async function readSnapshot(database: Queries): Promise<string | undefined> {
+  const [row] = await database.query<{ readonly snapshot: string }>(
+    "SELECT txid_current_snapshot()::text AS snapshot WHERE NOT pg_is_in_recovery()",
+  );
+  return row?.snapshot;
+}
+
+/**
+ * It changes with any DDL that concerns a survey, and with some more. A changed row has another `xmin`. `tableIds` need
+ * no partitions, which have the columns and the key of their table.
+ */
 export async function readCatalogVersion(
   database: Queries,
-  relationIds: readonly number[],
+  tableIds: readonly number[],
   hasSchemaPublications: boolean,
 ): Promise<string> {
   const catalogs = [
@@ -37,7 +48,7 @@ export async function readCatalogVersion(
   ];
   const sums = catalogs.map((rows) => `(SELECT concat(count(*), ':', sum(xmin::text::int8)) FROM ${rows})`);
   const [row] = await database.query<{ readonly version: string }>(`SELECT concat_ws(' ', ${sums}) AS version`, [
-    relationIds.join(),
+    tableIds.join(),
   ]);
   return row?.version ?? "";
 }

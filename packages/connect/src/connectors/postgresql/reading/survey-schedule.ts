@@ -1,10 +1,17 @@
 /** When the catalog is surveyed: regularly, and at once if a boundary would otherwise miss a change of it. */
-import { hasSchemaPublications, readCatalogVersion, readTableIdentities } from "../catalog/catalog-versions.ts";
+import {
+  hasSchemaPublications,
+  readCatalogVersion,
+  readSnapshot,
+  readTableIdentities,
+} from "../catalog/catalog-versions.ts";
 import type { Queries } from "../connections/statements.ts";
 
 /** The tables and partitions that a survey has found. */
 export interface TableIdentities {
   readonly relationIds: readonly number[];
+  /** Those without the partitions. */
+  readonly tableIds: readonly number[];
   readonly version: string;
 }
 
@@ -18,9 +25,11 @@ export interface Survey {
 
 export class SurveySchedule {
   /** The last one that has ended. */
-  last: Survey = { number: 0, identities: { relationIds: [], version: "" }, catalogVersion: "" };
+  last: Survey = { number: 0, identities: { relationIds: [], tableIds: [], version: "" }, catalogVersion: "" };
   readonly #database: Queries;
   #hasSchemaPublications: boolean | undefined;
+  /** The version is from after the snapshot, so it holds while the database has that one. */
+  #known: { readonly state: string; readonly version: string } | undefined;
   #begunCount = 0;
   #request = Promise.withResolvers<void>();
 
@@ -62,8 +71,13 @@ export class SurveySchedule {
     return this.#begunCount + 1;
   }
 
-  async #readVersion({ identities }: Survey): Promise<string> {
+  async #readVersion({ identities: { tableIds } }: Survey): Promise<string> {
+    const snapshot = await readSnapshot(this.#database);
+    const state = `${snapshot} ${tableIds}`;
+    if (snapshot !== undefined && this.#known?.state === state) return this.#known.version;
     this.#hasSchemaPublications ??= await hasSchemaPublications(this.#database);
-    return readCatalogVersion(this.#database, identities.relationIds, this.#hasSchemaPublications);
+    const version = await readCatalogVersion(this.#database, tableIds, this.#hasSchemaPublications);
+    this.#known = { state, version };
+    return version;
   }
 }

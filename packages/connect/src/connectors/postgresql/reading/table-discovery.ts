@@ -156,7 +156,7 @@ export class TableDiscovery {
   readonly labels = new EnumLabels();
   /** The slots of the standbys that the stream waits for. The next survey reports them. */
   absentStandbys: readonly string[] = [];
-  identities: TableIdentities = { relationIds: [], version: "" };
+  identities: TableIdentities = { relationIds: [], tableIds: [], version: "" };
   /** By table: why some of its rows or changes are not read, as of the last survey. */
   faults: ReadonlyMap<string, TableFault> = new Map();
 
@@ -508,7 +508,7 @@ export class TableDiscovery {
         ...ids,
         ...all.filter(this.#isRead).flatMap(({ partitions }) => partitions.map(({ id }) => id)),
       ];
-      this.identities = { relationIds, version: await readTableIdentities(moment, relationIds) };
+      this.identities = { relationIds, tableIds: ids, version: await readTableIdentities(moment, relationIds) };
       const catalog = await listColumns(moment, ids);
       const typeIds = catalog.map(({ typeId }) => typeId);
       return { all, catalog, typeVersions: await readTypeVersions(moment, typeIds) };
