@@ -99,7 +99,7 @@ export function withTableCopies(
   outcome: StatementOutcome,
   before: Catalogue,
   statement: CatalogueStatement,
-  { number, historyStart }: Pick<ApplyStatementOptions, "number" | "historyStart">,
+  { number, historyStart, topicIds }: Pick<ApplyStatementOptions, "number" | "historyStart" | "topicIds">,
 ): StatementOutcome {
   let { sources } = outcome.catalogue;
   const warnings: string[] = [];
@@ -120,7 +120,8 @@ export function withTableCopies(
       };
       const isRefresh = statement.type === "alter table" && statement.isRefresh === true;
       const startOffsets = historyStart?.offsets[source.topic] ?? [];
-      stored = { ...copyAfter(old, source, { set, number, startOffsets, isRefresh }), indexes: indexes ?? [] };
+      const origin = { clusterId: historyStart?.clusterId, topicId: topicIds?.get(source.topic) };
+      stored = { ...copyAfter(old, source, { set, number, startOffsets, origin, isRefresh }), indexes: indexes ?? [] };
     }
     sources = withMapEntry(sources, name, { ...source, stored });
   }
@@ -152,7 +153,10 @@ function findSet(
 function copyAfter(
   old: DataSource | undefined,
   source: DataSource,
-  { isRefresh, ...given }: Pick<TableCopy, "set" | "number" | "startOffsets"> & { readonly isRefresh: boolean },
+  {
+    isRefresh,
+    ...given
+  }: Pick<TableCopy, "set" | "number" | "startOffsets" | "origin"> & { readonly isRefresh: boolean },
 ): TableCopy {
   const copy = { ...given, id: `TABLE_${source.name}_${given.number}`, indexes: [], formers: [] };
   if (

@@ -130,6 +130,17 @@ for (const [kind, properties, write] of [
     assert.deepEqual(problemsOn("one"), []);
   });
 
+scenario("a database's value that SQL lacks is NULL with a warning, and stops no view", async (sql) => {
+  await sql.run(`CREATE TABLE t (id int PRIMARY KEY, at timestamptz) ${over("t", "STORED = true, ENVELOPE = 'DEBEZIUM'")};
+    CREATE INDEX ON t (at); CREATE MATERIALIZED VIEW v AS SELECT count(*), count(at) AS known FROM t`);
+  for (const [id, at] of ["infinity", "2030-01-01T00:00:00Z"].entries())
+    await sql.put("t", { id }, { op: "c", source: {}, before: null, after: { id, at } });
+  assert.match(await sql.fresh("SELECT id FROM t WHERE at IS NULL"), /^0 1 problem.*"infinity". The column is NULL/);
+  assert.match(await sql.fresh("SELECT * FROM v"), /^2,1 1 problem/);
+  for (const partition of [0, 1]) await sql.put("t", { id: 0 }, { op: "t", source: {} }, partition);
+  assert.equal(await sql.fresh("SELECT * FROM v"), "0,0");
+});
+
 scenario(
   "a table is sorted in the order of its PRIMARY KEY, which leaves its records' keys as they are",
   async (sql) => {
@@ -177,7 +188,7 @@ scenario(
   },
 );
 
-scenario("a deleted topic stops only its table, and after it returns REFRESH TABLE ends the doubt", async (sql) => {
+scenario("a deleted topic stops only its table, and REFRESH TABLE must then allow the loss", async (sql) => {
   await sql.run(["a", "b"].map((name) => `CREATE TABLE ${name} (id int PRIMARY KEY, n int) ${over(name)};`).join(""));
   await Promise.all([sql.put("a", 1, { n: 1 }), sql.put("b", 1, { n: 1 })]);
   assert.equal(await sql.fresh("SELECT * FROM a JOIN b USING (id)"), "1,1,1");
@@ -196,7 +207,9 @@ scenario("a deleted topic stops only its table, and after it returns REFRESH TAB
   await sql.node.sleep(65_000);
   assert.match(await sql.fresh("SELECT n FROM a"), /^1 2 .*The table a may be wrong.*was deleted.*REFRESH TABLE a;/);
   assert.equal(await sql.fresh("SELECT n FROM b"), "3");
-  await sql.run("REFRESH TABLE a");
+  for (const text of ["REFRESH TABLE a", "ALTER TABLE a ADD note text"])
+    await assert.rejects(sql.run(text), /a would lose rows: the topic a was deleted and created again/);
+  await sql.run("REFRESH TABLE a WITH (ALLOW_HISTORY_LOSS = true); REFRESH TABLE a");
   assert.equal(await sql.fresh("SELECT n FROM a"), "2");
 });
 

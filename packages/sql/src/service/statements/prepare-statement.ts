@@ -85,7 +85,10 @@ export async function prepareStatement(
       await registerSchemas(source, { old, isResult: isShared, mayWrite: () => mayWrite(user, source) });
   }
   const author = user && (await authorOf(user, use, own, readRules));
-  const topicIds = query && (await fetchTopicIds(kafka, use.reads));
+  const copied = stored.map((table) => table.topic);
+  const topicIds = query
+    ? await fetchTopicIds(kafka, use.reads)
+    : tableStart && (await fetchTopicIds(own, copied).catch(() => undefined));
   const starts = isShared ? await fetchQueryStartOffsets(kafka, query) : undefined;
   const viewPartitions = isView ? topic?.properties.partitions : undefined;
   return {

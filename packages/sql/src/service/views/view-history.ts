@@ -90,9 +90,20 @@ export async function requireTableHistory(
   );
   // A broker may not know a new topic yet. Its copy then counts from offset 0, which can only refuse a later one.
   if (replaced.length === 0) return fetching.catch(() => undefined);
-  const now = await fetching;
+  const [now, ids] = await Promise.all([
+    fetching,
+    fetchTopicIds(
+      kafka,
+      replaced.map(({ topic }) => topic),
+    ),
+  ]);
   for (const old of replaced) {
     const [{ topic }, name] = [old, statementNameOf(old)];
+    const { clusterId, topicId = ids[topic] } = old.stored.origin;
+    if (clusterId === now.clusterId && topicId !== ids[topic])
+      throw new Error(
+        `${name} would lose rows: the topic ${topic} was deleted and created again, and a new copy is read from it. Write the rows again, as with samsa connect snapshot. Then run REFRESH TABLE ${name} WITH (${historyLossProperty} = true), and repeat other changes.`,
+      );
     const loss = describeDeletedOffsets(old.stored.startOffsets, now.offsets[topic]);
     if (loss !== undefined)
       throw new Error(
