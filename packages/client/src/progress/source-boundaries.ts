@@ -97,6 +97,13 @@ export class SourceBoundaries {
     return this.#writersOf([topic]).flatMap((source) => source.droppedColumnsOf(topic));
   }
 
+  /** The key of the topic's table, if that has had another one. Call it after `latest` or `fresh`. */
+  newKeyOf(topic: string): readonly string[] | undefined {
+    return this.#writersOf([topic])
+      .map((source) => source.newKeyOf(topic))
+      .find((key) => key !== undefined);
+  }
+
   /** Call it after `fresh`. Throws if a connector has responded that it does not read one of these tables, and returns the other faults. */
   requireRead(topics: readonly string[]): SourceFault[] {
     return topics.flatMap((topic) => {

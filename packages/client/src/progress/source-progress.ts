@@ -44,6 +44,8 @@ export interface TopicProgress {
   readonly partial?: PartialBoundary;
   /** The columns that the table has lost. No record shows that until a row changes. */
   readonly droppedColumns?: readonly string[];
+  /** The columns of the table's key, if it has had another one. It is empty if the table has lost its key. */
+  readonly newKey?: readonly string[];
 }
 
 export interface SourceProgress {
@@ -57,7 +59,7 @@ export interface SourceProgress {
   readonly completeOffset: number;
   /** Since the boundary, the connector has committed records without their position in the database. */
   readonly isAheadOfPosition?: boolean;
-  /** Faults, partial boundaries and dropped columns are valid only with it, because a worker of 0.10 leaves those of a newer one in the topic. */
+  /** Faults, partial boundaries, dropped columns and new keys are valid only with it, because a worker of 0.10 leaves those of a newer one in the topic. */
   readonly reportsFaults?: boolean;
 }
 
@@ -101,7 +103,7 @@ export function parseSourceProgressTopic(name: string): SourceProgressName | und
 
 /** Returns undefined for a tombstone, and for any other format. */
 export function parseTopicProgress(value: Buffer | null): TopicProgress | undefined {
-  const { topicId, written, ends, completeMs, fault, partial, droppedColumns } = parseFields(value);
+  const { topicId, written, ends, completeMs, fault, partial, droppedColumns, newKey } = parseFields(value);
   if (typeof topicId !== "string" || !isOffsets(written) || (ends !== null && !isOffsets(ends))) return undefined;
   return {
     topicId,
@@ -111,6 +113,7 @@ export function parseTopicProgress(value: Buffer | null): TopicProgress | undefi
     ...(isFault(fault) && { fault }),
     ...(isPartialBoundary(partial) && { partial }),
     ...(isNames(droppedColumns) && { droppedColumns }),
+    ...(isNames(newKey) && { newKey }),
   };
 }
 

@@ -29,7 +29,7 @@ export function checkReplacedSource(
     const before = columnsWithRole(old, part);
     if (before.length > 0 && formats[0]?.name !== formats[1]?.name)
       throw new StatementError(node, `The ${part} format of ${old.name} cannot be changed from ${formats[0]?.name}.`);
-    if (part === "value" && followsDatabase) continue;
+    if (followsDatabase && (part === "value" || hasOtherKeyColumns(old, next))) continue;
     for (const [index, column] of before.entries()) {
       const other = columns[index];
       const fits = mayWiden && part === "value" ? hasAllValuesOf : isSameType;
@@ -43,6 +43,18 @@ export function checkReplacedSource(
     if (part === "key" && columns.length > before.length)
       throw new StatementError(node, `The key of ${old.name} cannot be changed.`);
   }
+}
+
+/** Its views then stop, until they are computed again. */
+export function hasOtherKeyColumns(old: DataSource, next: DataSource): boolean {
+  if (old.kind !== "TABLE") return false;
+  const namesOf = (source: DataSource): string =>
+    String(
+      columnsWithRole(source, "key")
+        .map(({ name }) => name)
+        .sort(),
+    );
+  return old.declaration !== undefined && next.declaration !== undefined && namesOf(old) !== namesOf(next);
 }
 
 /** Throws StatementError if the new query cannot use the state of the old one. */

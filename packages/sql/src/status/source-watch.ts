@@ -7,8 +7,16 @@ import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { isPostgresql } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";
 import { badColumnsReadBy, findMigratedColumn } from "../views/table/migrated-columns.ts";
+import { changedKeyReasonOf } from "./changed-key.ts";
 import type { WatchOptions } from "./input-watch.ts";
-import { columnNameOf, migrationRemedyOf, missingColumnCause, widerValueReasonOf } from "./remedies.ts";
+import {
+  columnNameOf,
+  migrationRemedyOf,
+  missingColumnCause,
+  refreshStatementOf,
+  statementNameOf,
+  widerValueReasonOf,
+} from "./remedies.ts";
 
 const confirmMsMax = 3000;
 
@@ -23,6 +31,9 @@ export class SourceWatch {
   readonly #topics: readonly string[];
   /** A stream is a history, which stays true. Other views than consistent ones of `postgresql` continue in doubt. */
   readonly #stopping: readonly string[];
+  readonly #sources: readonly DataSource[];
+  /** A stored table stops for another key too, since it would lose or merge its rows. */
+  readonly #stopsAtKeys: boolean;
 
   constructor({ running, sources }: WatchOptions, epochs: ServiceEpochs) {
     const stored = sources.filter(({ view }) => view === undefined);
@@ -32,6 +43,8 @@ export class SourceWatch {
     this.#running = running;
     this.#topics = [...new Set(stored.map(({ topic }) => topic))];
     this.#stopping = stored.flatMap(({ kind, topic }) => (canStop && kind === "TABLE" ? topic : []));
+    this.#sources = stored;
+    this.#stopsAtKeys = canStop || running.target.stored !== undefined;
   }
 
   /** Whether the view takes no step while this topic is not read. */
@@ -43,13 +56,27 @@ export class SourceWatch {
     return this.#stopping.map((topic) => this.#boundaries.faultOf(topic)).find(isUnread)?.reason ?? this.#columnReason;
   }
 
-  /** Whether the view takes no step, because a table has lost a column that it reads. */
+  /** Whether the view takes no step, because a table has another key or has lost a column that it reads. */
   get lacksColumn(): boolean {
     return this.#columnReason !== undefined;
   }
 
+  get #keyReason(): string | undefined {
+    for (const source of this.#sources) {
+      const reason = changedKeyReasonOf(source, this.#boundaries);
+      if (reason === undefined) continue;
+      const { target } = this.#running;
+      const current = this.#epochs.sources.get(source.name) ?? source;
+      if (target.stored || changedKeyReasonOf(current, this.#boundaries)) return reason;
+      return `The view reads ${statementNameOf(source)} by its former key. Run ${refreshStatementOf(target)}`;
+    }
+    return undefined;
+  }
+
   get #columnReason(): string | undefined {
     const { view, target } = this.#running;
+    const keyReason = this.#stopsAtKeys ? this.#keyReason : undefined;
+    if (keyReason !== undefined) return keyReason;
     for (const topic of this.#stopping) {
       const dropped = this.#boundaries.droppedColumnsOf(topic);
       const lost = view?.readColumns.find((column) => isAmong(column, topic, dropped));
@@ -81,7 +108,11 @@ export class SourceWatch {
     });
     // A record without the column can have stopped the view already.
     const reason = this.#running.watch?.migrations.isStopped ? undefined : this.#columnReason;
-    return [...ofTables, ...problemIfAny("view-stopped", "", [reason])];
+    return [
+      ...ofTables,
+      ...problemIfAny("view-stopped", "", [reason]),
+      ...problemIfAny("source-differs", "", [this.#stopsAtKeys ? undefined : this.#keyReason]),
+    ];
   }
 
   /** Those of a stored table. They are not among `problems`, which also the readers of other columns get. */

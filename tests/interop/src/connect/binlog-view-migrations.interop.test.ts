@@ -49,7 +49,7 @@ async function startProxy(port: number, serverPort: number) {
   return control;
 }
 
-test("during the snapshot of a new column, only the views that read it wait", async () => {
+test("during the snapshot of a new column, only the views that read it wait, and another key stops them", async () => {
   await using stack = new AsyncDisposableStack();
   const gtids = flavor === "mysql" ? { "gtid-mode": "ON", "enforce-gtid-consistency": "ON" } : {};
   const server = stack.adopt(await BinlogServer.start(gtids), (each) => each.close());
@@ -143,4 +143,10 @@ test("during the snapshot of a new column, only the views that read it wait", as
   }
   assert.equal(newest.size, accounts);
   assert.deepEqual(notes, [{ note: 1 }, "t", { note: 1, fee: 3 }]);
+
+  await sql.query("ALTER TABLE accounts DROP PRIMARY KEY, ADD PRIMARY KEY (id, fee)");
+  await sql.query("INSERT INTO accounts (id, fee) VALUES (1, 100)");
+  await assert.rejects(select("SELECT fees::text FROM fees;"), /key of accounts has changed/);
+  await deploy();
+  assert.equal(await select("SELECT fees::text FROM fees;"), String(accounts - moved / 2 + 100));
 });

@@ -221,9 +221,9 @@ test("an apply keeps the key of a view that gains a one-to-one join, and gives a
   await eventually(async () => assert.match(await run("DESCRIBE listed;"), /Several rows have the same key/));
 });
 
-test("an import and an apply change the other tables, and then fail for a used table with another key", async () => {
+test("an import and an apply change the other tables, and then fail if a view would get another key", async () => {
   await migrate("CREATE TABLE marks (id int PRIMARY KEY, n int NOT NULL); CREATE TABLE sheets (id int PRIMARY KEY)");
-  const counted = "CREATE MATERIALIZED VIEW counted AS SELECT count(*) FROM marks;";
+  const counted = "CREATE MATERIALIZED VIEW counted AS SELECT * FROM marks;";
   await run(`${importAll} ${counted}`);
   await migrate(
     "ALTER TABLE marks DROP CONSTRAINT marks_pkey, ADD PRIMARY KEY (id, n); ALTER TABLE sheets ADD title text",
@@ -238,4 +238,46 @@ test("an import and an apply change the other tables, and then fail for a used t
   assert.equal(await select("SELECT count::text FROM titles;"), "0");
   await run("DROP MATERIALIZED VIEW counted;");
   await samsa("sql", "apply", file);
+});
+
+test("values that SQL lacks are NULL with a warning in a stored table and its view, also with an index", async () => {
+  const values = Object.entries({
+    timestamptz: "infinity",
+    timestamp: "294276-12-31",
+    date: "-infinity",
+    time: "24:00",
+    interval: "178000000 years",
+    numeric: "1e1000",
+    "numeric(10,2)": "NaN",
+    "int[]": "{{1},{2}}",
+  });
+  const columns = values.map((_, at) => `c${at}`);
+  await migrate(`CREATE TABLE edges (id int PRIMARY KEY, ${values.map(([type], at) => `c${at} ${type}`)});
+    CREATE INDEX ON edges (c0)`);
+  await run(`IMPORT FOREIGN SCHEMA public LIMIT TO (edges) FROM SERVER shop INTO public OPTIONS (stored 'true');
+    CREATE MATERIALIZED VIEW all_edges AS SELECT * FROM edges;`);
+  await migrate(`INSERT INTO edges VALUES (1, ${values.map(([, value]) => `'${value}'`)})`);
+  const areNull = columns.map((name) => `${name} IS NULL`).join(" AND ");
+  for (const name of ["edges", "all_edges"])
+    assert.equal(await select(`SELECT count(*)::text FROM ${name} WHERE ${areNull};`), "1");
+  assert.match(await post("query-stream", { sql: "SELECT id FROM all_edges;" }), /The column is NULL/);
+});
+
+test("another key stops a stored table and its view at their rows, and an import continues both", async () => {
+  await migrate(`CREATE TABLE members (person text, team int, PRIMARY KEY (person, team));
+    INSERT INTO members VALUES ('ann', 1), ('ann', 2), ('bo', 1)`);
+  const importing =
+    "IMPORT FOREIGN SCHEMA public LIMIT TO (members) FROM SERVER shop INTO public OPTIONS (stored 'true');";
+  await run(`${importing} CREATE MATERIALIZED VIEW staffed AS SELECT DISTINCT team FROM members;`);
+  const counts = ["members", "staffed"].map((name) => `SELECT count(*)::text FROM ${name};`);
+  const read = (properties?: object) => Promise.all(counts.map((sql) => select(sql, properties)));
+  await migrate("ALTER TABLE members DROP CONSTRAINT members_pkey, ADD PRIMARY KEY (team, person)");
+  assert.deepEqual(await read(), ["3", "2"]);
+  await migrate(`ALTER TABLE members DROP CONSTRAINT members_pkey, ADD id serial PRIMARY KEY;
+    INSERT INTO members VALUES ('cy', 3)`);
+  for (const sql of counts) await assert.rejects(select(sql), /key of members has changed to \(id\)/);
+  assert.deepEqual(await read({}), ["3", "2"]);
+  await run(importing);
+  assert.deepEqual(await read(), ["4", "3"]);
+  assert.doesNotMatch(await post("query-stream", { sql: counts[1] }), /rows with errors|stopped/);
 });

@@ -10,6 +10,8 @@ export interface SourceTables {
   readonly faults: ReadonlyMap<string, TableFault>;
   /** The columns that tables have lost. */
   readonly droppedColumns?: ReadonlyMap<string, readonly string[]>;
+  /** The keys of the tables that have had another one. */
+  readonly newKeys?: ReadonlyMap<string, readonly string[]>;
 }
 
 /** `request`: a reader waits for the result. */

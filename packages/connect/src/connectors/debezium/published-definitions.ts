@@ -65,6 +65,14 @@ export class PublishedDefinitions {
     return dropped;
   }
 
+  /** By topic, the key of a table that has had another one. */
+  get newKeys(): ReadonlyMap<string, readonly string[]> {
+    const changed = [...this.#tables.values()].filter(
+      ({ formerKeys, isRemoved }) => formerKeys.length > 0 && !isRemoved,
+    );
+    return new Map(changed.map(({ topic, key }) => [topic, key]));
+  }
+
   /** Takes the mapping of the catalog. */
   define(table: string, mapping: TableMapping, source?: TableDefinition["source"]): Outdated {
     if (!this.isEnabled) return undefined;

@@ -34,7 +34,7 @@ import {
   isWhole,
   listTopics,
   unknownTopic,
-  withDroppedColumns,
+  withColumnList,
   withPartialBoundary,
 } from "./topic-progress.ts";
 import { TopicRoutes } from "./topic-routes.ts";
@@ -249,8 +249,9 @@ export class BoundaryPublisher {
       const { hasTransforms } = this.#options.routing;
       const outdated = isCovered || hasTransforms ? undefined : boundary.outdatedColumns?.get(topic);
       const dropped = hasTransforms ? undefined : boundary.tables.droppedColumns?.get(topic);
+      const newKey = hasTransforms ? undefined : boundary.tables.newKeys?.get(topic);
       const next = withPartialBoundary(afterBoundary(progress, isCovered, before.completeMs, fault), outdated);
-      topics.set(topic, withDroppedColumns(next, dropped));
+      topics.set(topic, withColumnList(withColumnList(next, "droppedColumns", dropped), "newKey", newKey));
     }
     const reached = [before, ...this.#probes.takeReached(boundary.position)];
     const completeMs = Math.max(...reached.map((each) => each.completeMs));

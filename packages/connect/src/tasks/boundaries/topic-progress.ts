@@ -58,10 +58,14 @@ export function withPartialBoundary(
   return partial === undefined ? rest : { ...rest, partial };
 }
 
-export function withDroppedColumns(progress: TopicProgress, names: readonly string[] | undefined): TopicProgress {
-  if (String(names) === String(progress.droppedColumns)) return progress;
-  const { droppedColumns: _, ...rest } = progress;
-  return names === undefined ? rest : { ...rest, droppedColumns: names };
+export function withColumnList(
+  progress: TopicProgress,
+  list: "droppedColumns" | "newKey",
+  names: readonly string[] | undefined,
+): TopicProgress {
+  if (String(names) === String(progress[list])) return progress;
+  const { [list]: _, ...rest } = progress;
+  return names === undefined ? rest : { ...rest, [list]: names };
 }
 
 /** Whether the topic was created again, or is shorter than what the connector has written. */

@@ -128,7 +128,10 @@ function requireReadSources(
 
 function throwIfStopped({ stopReason, target, view }: RunningQuery): void {
   if (stopReason !== undefined)
-    throw conditionError("object_not_in_prerequisite_state", `The view ${target.name} cannot advance: ${stopReason}`);
+    throw conditionError(
+      "object_not_in_prerequisite_state",
+      `The ${kindInWords(target)} ${target.name} cannot advance: ${stopReason}`,
+    );
   for (const { running } of view?.inputViews ?? []) throwIfStopped(running);
 }
 

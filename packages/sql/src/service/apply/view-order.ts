@@ -1,6 +1,8 @@
 /** Which declared views must wait for others, and the version of a reader that ends a mutual wait. */
 
 import { type Catalogue, findSource } from "../../catalogue/catalogue.ts";
+import { sourcesReadByPlan } from "../../catalogue/new-query.ts";
+import { hasOtherKeyColumns } from "../../catalogue/replace.ts";
 import { changedColumnsOf, readsEarlierType } from "../../catalogue/replacement-checks.ts";
 import { versionsOfView } from "../../catalogue/view-versions.ts";
 import { printAsWritten } from "../../parser/names.ts";
@@ -34,7 +36,15 @@ function changedInputsOf(name: string, catalogue: Catalogue, target: Catalogue, 
 export function stopsAtMigration(name: string, catalogue: Catalogue, { target, isStopped }: DeclaredViews): boolean {
   return (
     isStopped(versionsOfView(name, catalogue).current?.id ?? "") ||
-    changedInputsOf(name, catalogue, target, "other").some(({ kept }) => kept === undefined)
+    changedInputsOf(name, catalogue, target, "other").some(({ kept }) => kept === undefined) ||
+    readsFormerKey(name, catalogue, target)
+  );
+}
+
+function readsFormerKey(name: string, catalogue: Catalogue, target: Catalogue): boolean {
+  const { current } = versionsOfView(name, catalogue);
+  return (current ? sourcesReadByPlan(current.plan) : []).some(
+    (source) => source.envelope !== undefined && hasOtherKeyColumns(source, target.sources.get(source.name) ?? source),
   );
 }
 

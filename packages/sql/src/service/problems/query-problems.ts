@@ -17,6 +17,7 @@ import type { ProcessingError } from "../../records/graph-context.ts";
 import type { RunningQuery } from "../../running/running-query.ts";
 import type { StoredTables } from "../../running/stored-tables.ts";
 import { type DataSource, kindInWords } from "../../sources/source.ts";
+import { changedKeyReasonOf } from "../../status/changed-key.ts";
 import { findStaleness, warningsOfFaults } from "../../status/staleness.ts";
 import { requirePermissions } from "../../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../../users/user.ts";
@@ -165,6 +166,12 @@ export function findReadWarnings(
   },
 ): ProcessingError[] {
   const errors = findViewErrors(sources, state, { withRows });
+  // The copy of a stored table has a problem of its own.
+  for (const source of sources) {
+    const reason = source.stored ? undefined : changedKeyReasonOf(source, epochs.boundaries);
+    if (reason !== undefined)
+      errors.push({ doing: `reading ${defaultSpelling(source.name)}`, reason: `Its rows may be wrong. ${reason}` });
+  }
   return [...errors, ...(faults === undefined ? findStaleness(sources, epochs) : warningsOfFaults(faults, errors))];
 }
 

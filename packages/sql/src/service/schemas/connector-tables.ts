@@ -14,7 +14,14 @@ import type { Statement } from "../../statements/statement.ts";
 import { ConnectApi, type ConnectRequestSender } from "../statements/connect-api.ts";
 import { type DefinedTable, withDefinedColumns } from "./defined-columns.ts";
 import { requireNoRenamedSecret, requireOmittedColumns, tableNameOf, withKeptProperties } from "./import-options.ts";
-import { failureOf, importTable, missingKeyText, statementsOf, type TableImport } from "./table-import.ts";
+import {
+  failureOf,
+  importTable,
+  missingKeyText,
+  statementsOf,
+  type TableImport,
+  withRefreshesLast,
+} from "./table-import.ts";
 
 export interface ConnectorTablesContext {
   readonly catalogue: Catalogue;
@@ -69,7 +76,10 @@ async function importSchema(statement: ImportSchema, context: ConnectorTablesCon
   const refusals = finished.flatMap(({ outcome }) => (outcome.type === "refused" ? outcome.reason : []));
   if (refusals[0] !== undefined && (statement.only !== undefined || refusals.length === finished.length))
     throw new Error(refusals[0]);
-  const statements = finished.flatMap((each) => statementsOf(each, statement, context.catalogue));
+  const statements = withRefreshesLast(
+    finished.flatMap((each) => statementsOf(each, statement, context.catalogue)),
+    context.catalogue,
+  );
   const { text, at } = statement;
   const notices = goneTableNotices(connector, all, context.catalogue);
   const [failure] = finished.flatMap((each) => failureOf(each, context.catalogue) ?? []);

@@ -2,12 +2,15 @@
 
 import { type ApplyStatementOptions, applyStatement } from "../../catalogue/apply-statement.ts";
 import { type Catalogue, findSource, queriesUsingSource } from "../../catalogue/catalogue.ts";
+import { hasOtherKeyColumns } from "../../catalogue/replace.ts";
 import type { Identifier } from "../../parser/tree.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
 import type { DataSource } from "../../sources/source.ts";
 import { StatementError } from "../../statement-error.ts";
 import type { CreateSource } from "../../statements/create-source.ts";
 import type { ImportSchema } from "../../statements/postgresql/import-schema.ts";
 import type { Statement } from "../../statements/statement.ts";
+import type { RefreshView } from "../../statements/views.ts";
 import { type DefinedTable, withDefinedColumns } from "./defined-columns.ts";
 import { importedIndexesOf, importedPropertiesOf, requireNoRenamedSecret } from "./import-options.ts";
 
@@ -93,7 +96,12 @@ function declare(
     return [withDefinedColumns(create, table, catalogue), ...importedIndexesOf(table, name, source)];
   } catch (error) {
     if (!(error instanceof StatementError) || old === undefined) throw error;
-    if (isUsed(old, catalogue)) throw error;
+    if (isUsed(old, catalogue)) {
+      if (!hasOtherKeyColumns(old, source)) throw error;
+      const refreshes = findRefreshes(old, asNew, catalogue, applyOptions);
+      if (refreshes === undefined) throw error;
+      return [asNew, ...importedIndexesOf(table, name, source), ...refreshes];
+    }
     // Nothing depends on its earlier key, and its topic stays.
     return [
       { type: "drop source", kind: "TABLE", isIfExists: true, name, isTopicDeleted: false, isImported: true, at },
@@ -101,6 +109,47 @@ function declare(
       ...importedIndexesOf(table, name, source, old.stored?.indexes),
     ];
   }
+}
+
+/** The views of a table with another key are computed again. Undefined if one cannot be, as when its own key would change. */
+function findRefreshes(
+  old: DataSource,
+  create: CreateSource,
+  catalogue: Catalogue,
+  options: ApplyStatementOptions,
+): RefreshView[] | undefined {
+  const { readers, writers } = queriesUsingSource(old, catalogue);
+  const isConsistent = (query: (typeof readers)[number]): boolean =>
+    isPostgresql(query) && catalogue.sources.get(query.into)?.view?.hasEpochs === true;
+  if (writers.length > 0 || !readers.every(isConsistent)) return undefined;
+  const { at } = create;
+  const refreshes = [...new Set(readers.map(({ into }) => into))].map(
+    (name): RefreshView => ({ type: "refresh view", name: { name, at }, properties: [], at }),
+  );
+  try {
+    const changed = applyStatement(create, catalogue, options).catalogue;
+    for (const refresh of refreshes) applyStatement(refresh, changed, options);
+    return refreshes;
+  } catch (error) {
+    if (error instanceof StatementError) return undefined;
+    throw error;
+  }
+}
+
+/** A view can read several of the tables, and other views that are refreshed. So it comes once, after all of these. */
+export function withRefreshesLast(statements: readonly Statement[], { queries }: Catalogue): Statement[] {
+  const waiting = new Map(statements.flatMap((each) => (each.type === "refresh view" ? [[each.name.name, each]] : [])));
+  const ordered: Statement[] = statements.filter(({ type }) => type !== "refresh view");
+  const visited = new Set<string>();
+  const visit = (name: string): void => {
+    if (visited.has(name)) return;
+    visited.add(name);
+    for (const { into, reads } of queries.values()) if (into === name) reads.forEach(visit);
+    const refresh = waiting.get(name);
+    if (refresh !== undefined) ordered.push(refresh);
+  };
+  for (const name of waiting.keys()) visit(name);
+  return ordered;
 }
 
 /** Queries that read a table by an outdated definition can be wrong, so a deploy must not succeed. */

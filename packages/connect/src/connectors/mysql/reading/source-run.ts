@@ -234,6 +234,7 @@ export class MysqlSourceRun {
       topics: this.#topicsOf([...this.tables.keys()].filter((name) => !this.#dropped.has(name))),
       faults: new Map(),
       droppedColumns: this.definitions.droppedColumns,
+      newKeys: this.definitions.newKeys,
     };
     this.#boundaries?.mark(
       this.position,

@@ -271,9 +271,14 @@ export class PostgresSourceRun {
     end(survey.identities);
     const topics = this.#topicsOf(survey.readable.map(formatTableName));
     const faults = new Map(Array.from(survey.faults, ([table, fault]) => [this.#topicOf(table), fault]));
-    const found = { topics, faults, droppedColumns: definitions.droppedColumns };
+    const found = { topics, faults, droppedColumns: definitions.droppedColumns, newKeys: definitions.newKeys };
     const textOf = (tables: SourceTables): string =>
-      JSON.stringify([tables.topics, [...tables.faults], [...(tables.droppedColumns ?? [])]]);
+      JSON.stringify([
+        tables.topics,
+        [...tables.faults],
+        [...(tables.droppedColumns ?? [])],
+        [...(tables.newKeys ?? [])],
+      ]);
     if (textOf(found) !== textOf(this.#tables)) this.#tables = found;
   }
 

@@ -27,6 +27,10 @@ export class SurveyedDefinitions {
     return this.#published.droppedColumns;
   }
 
+  get newKeys(): PublishedDefinitions["newKeys"] {
+    return this.#published.newKeys;
+  }
+
   announce(shape: PostgresTableMapping): void {
     if (!this.#published.isCurrent(formatTableName(shape), shape)) this.#announced.push(shape);
   }
