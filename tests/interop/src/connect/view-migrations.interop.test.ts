@@ -240,6 +240,8 @@ test("an import and an apply change the other tables, and then fail if a view wo
   await samsa("sql", "apply", file);
 });
 
+const findings = (): Promise<string> => samsa("health").then(({ stdout }) => stdout.toString(), String);
+
 test("values that SQL lacks are NULL with a warning in a stored table and its view, also with an index", async () => {
   const values = Object.entries({
     timestamptz: "infinity",
@@ -260,7 +262,7 @@ test("values that SQL lacks are NULL with a warning in a stored table and its vi
   const areNull = columns.map((name) => `${name} IS NULL`).join(" AND ");
   for (const name of ["edges", "all_edges"])
     assert.equal(await select(`SELECT count(*)::text FROM ${name} WHERE ${areNull};`), "1");
-  assert.match(await post("query-stream", { sql: "SELECT id FROM all_edges;" }), /The column is NULL/);
+  assert.match(await findings(), /TABLE_EDGES.*\n.*The column is NULL/);
 });
 
 test("another key stops a stored table and its view at their rows, and an import continues both", async () => {
@@ -279,5 +281,5 @@ test("another key stops a stored table and its view at their rows, and an import
   assert.deepEqual(await read({}), ["3", "2"]);
   await run(importing);
   assert.deepEqual(await read(), ["4", "3"]);
-  assert.doesNotMatch(await post("query-stream", { sql: counts[1] }), /rows with errors|stopped/);
+  assert.doesNotMatch(await findings(), /MEMBERS|STAFFED/);
 });
