@@ -14,7 +14,7 @@ export const isFailure = (value: SqlValue | undefined): value is string =>
   typeof value === "string" && value.startsWith(prefix);
 
 /** The functions of ksqlDB's dialect and of users know no SQLSTATE. */
-export function failureOf(error: unknown): string {
+function failureOf(error: unknown): string {
   return prefix + JSON.stringify([conditionOf(error) ?? "data_exception", messageOf(error)]);
 }
 

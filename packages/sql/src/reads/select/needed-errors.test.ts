@@ -1,3 +1,4 @@
+/** The queries of `testdata/needed-errors.txt` run over a line whose quantity is 0, and whose note is no number. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+/** What the probes of boundaries cost the database. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Queries } from "../connections/statements.ts";
