@@ -57,6 +57,8 @@ export interface ChangeEventMetadata {
   readonly losses: Set<string>;
   /** Set for a new row, if the reader has `watched` columns. */
   fits?: readonly ColumnFit[] | undefined;
+  /** Set if the header of a database's record names other key columns than its table. */
+  hasOtherKey?: boolean;
   /** These remain from one record to the next. */
   readonly firstMeanings: FieldMeanings;
 }

@@ -92,6 +92,7 @@ export function createRowReader(source: DataSource, needed?: readonly number[], 
       if (notes.failed.length > 0) notes.failed.length = 0;
       if (notes.losses.size > 0) notes.losses.clear();
       const decoders = decodersFor(headers);
+      notes.hasOtherKey = decoders.hasOtherKey === true;
       const row = newRow(width);
       if (key !== null)
         decoders.key?.(toBufferView(keyWithoutWindow(key)), row, keysAt, recordOriginFromHeaders("key", headers));
@@ -143,6 +144,7 @@ interface Decoders {
   /** Undefined without key columns. */
   readonly key: RowFormat["decode"] | undefined;
   readonly value: RowFormat["decode"];
+  readonly hasOtherKey?: boolean;
 }
 
 /** Compiles once for each header `samsa.types`, and once for records without one. */
@@ -173,6 +175,10 @@ export function declaredKeyType(source: DataSource, types: RecordTypes | undefin
   return isBare ? (field?.type ?? types?.key) : types?.key;
 }
 
+export function haveSameNames(...lists: readonly (readonly { readonly name: string }[])[]): boolean {
+  return new Set(lists.map((list) => String(list.map(({ name }) => name.toUpperCase()).sort()))).size === 1;
+}
+
 function decodersOf(
   source: DataSource,
   types: RecordTypes | undefined,
@@ -183,6 +189,7 @@ function decodersOf(
   const [keys, values] = [columnsWithRole(source, "key"), columnsWithRole(source, "value")];
   if (envelope !== undefined)
     return {
+      hasOtherKey: source.kind === "TABLE" && types?.key?.kind === "struct" && !haveSameNames(types.key.fields, keys),
       key:
         keys.length === 0
           ? undefined

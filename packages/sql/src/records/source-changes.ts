@@ -13,7 +13,7 @@ import { columnsWithRole, type DataSource, eventTimeColumnOf } from "../sources/
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { takeValueLosses } from "../values/value-losses.ts";
 import type { SerializedKey } from "./flow.ts";
-import { logValueLosses, type ProcessingLog } from "./graph-context.ts";
+import { logValueLosses, type ProcessingError, type ProcessingLog } from "./graph-context.ts";
 import { createKeyWriter } from "./key-writer.ts";
 import {
   createRowReader,
@@ -75,6 +75,9 @@ function missingValueReason(headers: readonly RecordHeader[]): string {
     : "the change event omits this unchanged large value, and no earlier row has it.";
 }
 
+/** What an error has done to its record. */
+type Outcome = "skipped" | "changed";
+
 interface DecodedSource extends Pick<ReadStep, "source" | "time"> {
   /** The positions of the columns that are read; all by default. */
   readonly used?: readonly number[];
@@ -105,6 +108,8 @@ export class SourceChangeDecoder {
   /** Undefined if records keep their keys. */
   readonly #writeKey: ((values: Row) => Uint8Array | null) | undefined;
   readonly #normalizeKey: KeyNormalizer | undefined;
+  /** The errors of the records with another key since the last one with the table's. Only a view can withdraw them. */
+  readonly #ofOtherKeys: Record<Outcome, number> | undefined;
   readonly #addLoss = (loss: string): void => void this.#reader.notes.losses.add(loss);
 
   /** With `hasRawKeys`, keys are not normalized. */
@@ -119,6 +124,7 @@ export class SourceChangeDecoder {
     this.#time = time;
     this.#ignoresKeyBytes = ignoresKeyBytes;
     this.#log = log;
+    this.#ofOtherKeys = isWatched && source.envelope ? { skipped: 0, changed: 0 } : undefined;
     this.#reader = createRowReader(source, used, isWatched);
     this.#timeReader = time === undefined ? this.#reader : createRowReader(source, timeColumnsOf(source));
     this.#columns = columnsWithRole(source, "value");
@@ -185,11 +191,7 @@ export class SourceChangeDecoder {
     } catch (error) {
       if (this.#isBlankLine(key, value) || this.#isFormerKey(key)) return undefined;
       this.#reportLosses();
-      this.#log({
-        code: "records-skipped",
-        doing: `reading a record of ${this.#source.topic}`,
-        reason: messageOf(error),
-      });
+      this.#report(messageOf(error), "skipped");
       return undefined;
     }
   }
@@ -219,6 +221,7 @@ export class SourceChangeDecoder {
       }
       if (key === null || (!allowsNull && this.#hasNullInKey(row)))
         throw new Error("The record's key has no value for a column of the PRIMARY KEY.");
+      if (!notes.hasOtherKey) this.#withdrawFormerKeys();
       if (notes.isTombstone || notes.operation === "d") {
         // The values of a deleted row do not matter, but its types can show that earlier rows were misread.
         for (const loss of notes.losses) if (isTypeChangeWarning(loss)) this.#report(loss);
@@ -270,7 +273,23 @@ export class SourceChangeDecoder {
     if (losses.size > 0) for (const loss of losses) this.#report(loss);
   }
 
-  #report(reason: string): void {
-    this.#log({ doing: `reading a record of ${this.#source.topic}`, reason });
+  #report(reason: string, outcome: Outcome = "changed"): void {
+    if (this.#ofOtherKeys && this.#reader.notes.hasOtherKey) this.#ofOtherKeys[outcome]++;
+    this.#log(this.#errorOf(reason, outcome));
+  }
+
+  /** Our connectors, which write the header, replace the rows of a former key, or report that they do not. */
+  #withdrawFormerKeys(): void {
+    const counts = this.#ofOtherKeys;
+    if (counts === undefined || counts.skipped + counts.changed === 0) return;
+    for (const outcome of ["skipped", "changed"] as const) {
+      if (counts[outcome] > 0) this.#log({ ...this.#errorOf("", outcome), rows: -counts[outcome] });
+      counts[outcome] = 0;
+    }
+  }
+
+  #errorOf(reason: string, outcome: Outcome): ProcessingError {
+    const doing = `reading a record of ${this.#source.topic}`;
+    return outcome === "skipped" ? { code: "records-skipped", doing, reason } : { doing, reason };
   }
 }

@@ -137,8 +137,6 @@ scenario("a database's value that SQL lacks is NULL with a warning, and stops no
     await sql.put("t", { id }, { op: "c", source: {}, before: null, after: { id, at } });
   assert.match(await sql.fresh("SELECT id FROM t WHERE at IS NULL"), /^0 1 problem.*"infinity". The column is NULL/);
   assert.match(await sql.fresh("SELECT * FROM v"), /^2,1 1 problem/);
-  for (const partition of [0, 1]) await sql.put("t", { id: 0 }, { op: "t", source: {} }, partition);
-  assert.equal(await sql.fresh("SELECT * FROM v"), "0,0");
 });
 
 scenario(

@@ -48,7 +48,9 @@ export function createTableFeeder(
 ): SourceFeeder {
   const { source, columns, key = [] } = step;
   const errors: ProcessingError[] = [];
-  const decode = createDecoder(source, seen, currentTable, (error) => void errors.push(error));
+  const decode = createDecoder(source, seen, currentTable, (error) =>
+    (error.rows ?? 1) < 0 ? log(error) : void errors.push(error),
+  );
   return (record, origin) => {
     const decoded = decode(record, origin);
     const isOutdated = decoded?.lacksColumn === true && errors.length + decoded.bad.length > 0;
