@@ -17,11 +17,8 @@ export interface ColumnFit {
   readonly change?: string;
   /** The value is NULL, as it would be with the database's own type: `infinity`, for example. It shows no migration. */
   readonly isUnsupported?: true;
-}
-
-interface FieldFit extends ColumnFit {
-  /** For a value that the column has refused: whether the database's own type would take it. */
-  readonly supports: (row: DecodedDocument) => boolean;
+  /** The database's type if it is `converted`, or `none` for JSON without types. */
+  readonly ownType?: SqlType | "none";
 }
 
 interface FitOptions {
@@ -49,20 +46,33 @@ export function createFitCheck(options: FitOptions): (row: DecodedDocument) => r
       const type = withHeaderTypes(schema, written);
       if (type?.kind !== "struct") return undefined;
       const fields = matchFieldsToColumns(type.fields, all);
-      return all.map(({ name, type: declared }, index): FieldFit => {
+      return all.map(({ name, type: declared }, index): ColumnFit => {
         const [field, isKey] = [fields[index], index < keys.length];
-        if (field === undefined) return { name, isKey, state: "missing", supports: () => true };
+        if (field === undefined) return { name, isKey, state: "missing" };
         const actual = sqlTypeOfValueType(field.type, { isPostgresql, isJson });
-        if (isSameType(actual, declared)) return { name, isKey, state: "declared", supports: () => false };
+        if (isSameType(actual, declared)) return { name, isKey, state: "declared" };
         const change = `is ${formatPostgresqlType(declared)} in the view, but ${formatPostgresqlType(actual)} in the database`;
-        const own = sqlTypeOfValueType(withSqlType(field.type, sqlTypes?.get(field.name)), { isPostgresql, isJson });
-        return { name, isKey, state: "converted", change, supports: createReadTest(name, own, written) };
+        const ownType = sqlTypeOfValueType(withSqlType(field.type, sqlTypes?.get(field.name)), {
+          isPostgresql,
+          isJson,
+        });
+        return { name, isKey, state: "converted", change, ownType };
       });
     });
   const [ofJson, ofSchema] = [ofType(true), ofType(false)];
   const ofNames = createNameCheck(all, keys.length);
-  const withLosses = (fit: FieldFit, row: DecodedDocument): ColumnFit => {
-    if (failures.has(fit.name) && !fit.supports(row)) return { ...fit, isUnsupported: true };
+  const readTests = new WeakMap<ColumnFit, (row: DecodedDocument) => boolean>();
+  /** For a value that its column has refused: whether the database's own type would too. */
+  const isUnsupported = (fit: ColumnFit, row: DecodedDocument): boolean => {
+    const { name, ownType, state } = fit;
+    if (ownType === undefined) return state === "declared";
+    if (ownType === "none") return isNonFinite(row.plain, name);
+    const canRead = readTests.get(fit) ?? createReadTest(name, ownType, written);
+    readTests.set(fit, canRead);
+    return !canRead(row);
+  };
+  const withLosses = (fit: ColumnFit, row: DecodedDocument): ColumnFit => {
+    if (failures.has(fit.name) && isUnsupported(fit, row)) return { ...fit, isUnsupported: true };
     if (fit.state !== "converted") return fit;
     const path = joinFieldPath("", fit.name);
     const loss = failures.get(fit.name) ?? [...losses].find((each) => each.startsWith(path));
@@ -77,7 +87,7 @@ export function createFitCheck(options: FitOptions): (row: DecodedDocument) => r
   };
 }
 
-function createReadTest(name: string, type: SqlType, written: Type | undefined): FieldFit["supports"] {
+function createReadTest(name: string, type: SqlType, written: Type | undefined): (row: DecodedDocument) => boolean {
   const read = createDocumentRowReader([{ name, type }], true, { written });
   return (row) => {
     try {
@@ -96,18 +106,21 @@ function isNonFinite(row: unknown, name: string): boolean {
 }
 
 /** For JSON without types. Most rows have the fields of the one before. */
-function createNameCheck(columns: readonly FormatColumn[], keyCount: number): (names: readonly string[]) => FieldFit[] {
-  let last: { readonly names: readonly string[]; readonly fits: FieldFit[] } | undefined;
+function createNameCheck(
+  columns: readonly FormatColumn[],
+  keyCount: number,
+): (names: readonly string[]) => ColumnFit[] {
+  let last: { readonly names: readonly string[]; readonly fits: ColumnFit[] } | undefined;
   return (names) => {
     if (last?.names.length === names.length && last.names.every((name, index) => name === names[index]))
       return last.fits;
     const present = new Set(names.map((name) => name.toUpperCase()));
     const fits = columns.map(
-      ({ name }, index): FieldFit => ({
+      ({ name }, index): ColumnFit => ({
         name,
         isKey: index < keyCount,
         state: present.has(name.toUpperCase()) ? "declared" : "missing",
-        supports: ({ plain }) => !isNonFinite(plain, name),
+        ownType: "none",
       }),
     );
     last = { names, fits };

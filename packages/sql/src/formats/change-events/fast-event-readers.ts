@@ -64,7 +64,7 @@ export function withFastEnvelopes(general: Decode, options: EnvelopeOptions): De
     general(bytes, row.fill(null, from, from + columns.length), from, origin);
     const { fits, losses } = notes;
     if (operation === undefined || operation === "d" || losses.size > 0) return;
-    if (!fits?.some(({ state }) => state === "unfit")) first = { fits };
+    if (!fits?.some(({ state, isUnsupported }) => state === "unfit" || isUnsupported)) first = { fits };
   };
 }
 
