@@ -9,6 +9,7 @@ import {
   coversEnds,
   createTopic,
   Deadline,
+  fetchAvailableEnds,
   isPartialBoundary,
   isUnread,
   missingTopicOperations,
