@@ -1,3 +1,4 @@
+/** The checker of histories accepts valid ones, and finds each kind of anomaly. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { findAnomalies, type Lists, type Transaction } from "./history-checker.ts";
