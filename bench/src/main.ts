@@ -51,6 +51,11 @@ switch (name) {
     await runReadsBench(words.includes("--short"));
     break;
   }
+  case "commits": {
+    const { runCommitsBench } = await import("./commits.ts");
+    await runCommitsBench(words.includes("--short"));
+    break;
+  }
   case "cluster": {
     const { runClusterBench } = await import("./cluster.ts");
     useTemporaryDirectory();

@@ -1,0 +1,150 @@
+/** `npm run bench -- commits [--short]`: what READ COMMITTED costs a read of a stored table by its key, beside 0.11. */
+import { execFile } from "node:child_process";
+import { globSync, mkdtempDisposableSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpus, tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { startDaemon } from "@samsa/interop-tests/processes";
+import { freePorts } from "@samsa/interop-tests/targets";
+import { buildCommit } from "./against/earlier-build.ts";
+import { root } from "./brokers.ts";
+import { cpuSecondsOf } from "./cpu.ts";
+import { median, percentile } from "./report.ts";
+import { releaseCommits } from "./sweep/options.ts";
+
+interface Server {
+  readonly name: string;
+  readonly url: string;
+  readonly pid: number;
+  readonly directory: string;
+}
+
+const rows = 100_000;
+const commitsPerSecond = 200;
+const readsPerSecond = 500;
+const tables = ["idle", "busy"] as const;
+const measurements = [
+  "µs of CPU for a read, without commits",
+  "ms for a read of another table: p50",
+  "p99",
+  "ms for a read of the written table: p50",
+  "p99",
+  "ms for a commit: p50",
+  "p99",
+];
+
+const run = async (program: string, ...args: string[]): Promise<string> =>
+  (await promisify(execFile)(program, args)).stdout;
+
+export async function runCommitsBench(isShort: boolean): Promise<void> {
+  const { seconds, rounds } = isShort ? { seconds: 3, rounds: 1 } : { seconds: 8, rounds: 3 };
+  await using stack = new AsyncDisposableStack();
+  await run(process.execPath, join(root, "packages/samsa/tools/bundle.ts"));
+  const servers = [
+    await startServer(stack, "Samsa", join(root, "dist/samsa.js")),
+    await startServer(stack, "0.11", buildCommit(releaseCommits["0.11"] ?? "")),
+  ];
+  const results = new Map(servers.map((server) => [server, [] as number[][]]));
+  // The first round only warms up.
+  for (let round = 0; round <= rounds; round++)
+    for (const server of round % 2 === 0 ? servers : servers.toReversed()) {
+      const figures = await measure(server, seconds);
+      if (round > 0) results.get(server)?.push(figures);
+    }
+  const cellsOf = (at: number): string[] =>
+    Array.from(results.values(), (all) => median(all.map((figures) => figures[at] ?? 0)).toFixed(at === 0 ? 0 : 1));
+  const report = [
+    "# Reads of a stored table beside commits",
+    "",
+    `Written by \`npm run bench -- commits\`. ${rows} rows, medians of ${rounds} rounds, ${cpus()[0]?.model}, Node ${process.version}. The times are those of ${readsPerSecond} reads and ${commitsPerSecond} commits a second.`,
+    "",
+    `| | ${servers.map(({ name }) => name).join(" | ")} |`,
+    "|---|--:|--:|",
+    ...measurements.map((name, at) => `| ${[name, ...cellsOf(at)].join(" | ")} |`),
+    "",
+  ].join("\n");
+  console.log(report);
+  if (!isShort) writeFileSync(join(import.meta.dirname, "../results/commits.md"), report);
+}
+
+/** Returns the figures in the order of `measurements`. */
+async function measure(server: Server, seconds: number): Promise<number[]> {
+  const readOf = (table: string): string => `SELECT * FROM ${table} WHERE id = :id`;
+  const before = cpuSecondsOf(server.pid);
+  const { length } = await runPgbench(server, "alone", readOf("idle"), seconds, ["-c", "4"]);
+  const figures = [(1e6 * (cpuSecondsOf(server.pid) - before)) / length];
+  let commits: number[] = [];
+  for (const table of tables) {
+    const update = "UPDATE busy SET n = n + 1 WHERE id = :id";
+    const [reads, written] = await Promise.all([
+      runPgbench(server, "reads", readOf(table), seconds, ["-c", "50", "-R", `${readsPerSecond}`]),
+      runPgbench(server, "commits", update, seconds, ["-c", "16", "-R", `${commitsPerSecond}`]),
+    ]);
+    figures.push(percentile(reads, 0.5), percentile(reads, 0.99));
+    commits = written;
+  }
+  return [...figures, percentile(commits, 0.5), percentile(commits, 0.99)];
+}
+
+/** Returns the sorted latencies in milliseconds. With a rate they count from the scheduled start. */
+async function runPgbench(
+  { url, directory }: Server,
+  name: string,
+  text: string,
+  seconds: number,
+  options: readonly string[],
+): Promise<number[]> {
+  const [script, prefix] = [join(directory, `${name}.sql`), join(directory, `${name}-log`)];
+  writeFileSync(script, `\\set id random(1, ${rows})\n${text};\n`);
+  await run(
+    "pgbench",
+    "-n",
+    "-M",
+    "prepared",
+    "-T",
+    `${seconds}`,
+    "-l",
+    "--log-prefix",
+    prefix,
+    "-f",
+    script,
+    ...options,
+    url,
+  );
+  const logs = globSync(`${prefix}.*`);
+  const lines = logs.flatMap((log) => readFileSync(log, "utf8").trim().split("\n"));
+  for (const log of logs) rmSync(log);
+  return lines.map((line) => Number(line.split(" ")[2]) / 1000).sort((one, other) => one - other);
+}
+
+async function startServer(stack: AsyncDisposableStack, name: string, entry: string): Promise<Server> {
+  const { path: directory } = stack.use(mkdtempDisposableSync(join(tmpdir(), "samsa-commits-")));
+  // The controller takes the port after that of the broker.
+  const [consolePort, tablesPort, sqlPort, pgPort, port] = await freePorts(6);
+  const settings = [
+    `log.dirs=${directory}/data`,
+    `samsa.console.port=${consolePort}`,
+    `samsa.tables.port=${tablesPort}`,
+  ].flatMap((setting) => ["--override", setting]);
+  const start = async (ready: RegExp, ...args: string[]) => {
+    const daemon = stack.adopt(
+      startDaemon(process.execPath, [entry, ...args]),
+      async (each) => void (await each.end("SIGTERM")),
+    );
+    await daemon.printed(ready, 120_000);
+    return daemon;
+  };
+  await start(/Samsa is ready/, "start", "--port", `${port}`, ...settings);
+  const addresses = ["--bootstrap-server", `127.0.0.1:${port}`, "--port", `${sqlPort}`, "--pg", `${pgPort}`];
+  const server = await start(/postgresql:/, "sql", "server", ...addresses, "--state-directory", `${directory}/state`);
+  const url = `postgresql://127.0.0.1:${pgPort}/samsa`;
+  for (const table of tables) {
+    const statements = [
+      `CREATE TABLE ${table} (id int PRIMARY KEY, n int) WITH (STORED = true)`,
+      `INSERT INTO ${table} SELECT id, 0 FROM generate_series(1, ${rows}) id`,
+      `SELECT count(*) FROM ${table}`,
+    ];
+    await run("psql", "-XAqt", "-v", "ON_ERROR_STOP=1", ...statements.flatMap((text) => ["-c", text]), url);
+  }
+  return { name, url, pid: server.process.pid as number, directory };
+}
