@@ -280,7 +280,7 @@ tableScenario("a view over a doubtful copy stays in doubt after REFRESH TABLE, u
   await sql.node.createTopic("t", 0, { partitions: 1 });
   await sql.put("t", 0, { n: 0 });
   await sql.node.until("the view is in doubt", () => runningOf(sql, "V").viewProblems.length > 0);
-  await sql.run("REFRESH TABLE t");
+  await sql.run("REFRESH TABLE t WITH (ALLOW_HISTORY_LOSS = true)");
   await sql.stop("one");
   await sql.start("one");
   assert.equal(await sql.fresh("SELECT count(*) FROM t"), "1");
