@@ -114,7 +114,8 @@ async function repair(view: View, shop: ChangingShop): Promise<void> {
     } else if (advice.includes("samsa health acknowledge"))
       await request("DELETE", `${connectUrl}/samsa/problems/${shop.name}`);
     else if (advice.includes("REFRESH")) {
-      for (const statement of new Set(advice.match(/REFRESH TABLE \w+/g))) await samsa.unsafe(statement);
+      for (const statement of new Set(advice.match(/REFRESH TABLE \w+/g)))
+        await samsa.unsafe(`${statement} WITH (ALLOW_HISTORY_LOSS = true)`);
       if (!view.isTable) await samsa.unsafe(`REFRESH MATERIALIZED VIEW ${view.name} WITH (ALLOW_HISTORY_LOSS = true)`);
     }
     assert.deepEqual(doubts, [], view.name);
