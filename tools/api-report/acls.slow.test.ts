@@ -65,6 +65,9 @@ after(async () => {
 
 const startMs = Date.now();
 const waiting = { timeout: 90_000, interval: 200 };
+/** `context.waitFor` polls for ever if its timeout falls into a check, so a failed test would never end. */
+const waitFor = (context: TestContext, check: () => unknown) =>
+  context.waitFor(() => context.signal.aborted || check(), waiting);
 const loginOf = (user: string) => ({ authorization: `Basic ${btoa(`${user}:${password}`)}` });
 
 /** `names` replace the words in capitals. */
@@ -126,7 +129,7 @@ async function startSqlServer(context: TestContext, user: string, service: strin
   const rowsOf = async (sql: string): Promise<string> =>
     (await db.all({ sql, parameters: [] })).map((row) => Object.values(row as object)).join(" ");
   const expectRows = (sql: string, rows: string) =>
-    context.waitFor(async () => assert.equal(await rowsOf(sql), rows, sql), waiting);
+    waitFor(context, async () => assert.equal(await rowsOf(sql), rows, sql));
   return { ...server, db, execute, expectRows };
 }
 
@@ -152,14 +155,15 @@ async function checkViews(context: TestContext, prefix: string, [one, other]: re
   await other.expectRows(`SELECT cents FROM ${total}`, "6");
   const live = other.db.live({ sql: `SELECT cents::int FROM ${total}`, parameters: [] });
   const unsubscribe = live.subscribe(() => {});
+  context.after(unsubscribe);
   await other.execute(`UPDATE ${orders} SET cents = 2; DELETE FROM ${orders} WHERE id = 1;
     INSERT INTO ${orders} (cents) VALUES (2), (2);`);
   assert.deepEqual(await live.read({ fresh: true }), [{ cents: 14 }]);
   await one.expectRows(`SELECT * FROM ${stages}`, "2,7");
   await one.execute(`CREATE OR REPLACE MATERIALIZED VIEW ${total} AS SELECT 2 * sum(cents) AS cents FROM ${orders};`);
-  await context.waitFor(() => assert.deepEqual(live.getSnapshot().rows, [{ cents: 28 }]), waiting);
+  await waitFor(context, () => assert.deepEqual(live.getSnapshot().rows, [{ cents: 28 }]));
   unsubscribe();
-  await context.waitFor(async () => assert.deepEqual(await valuesOf(`${counts}`), ['{"N":1}']), waiting);
+  await waitFor(context, async () => assert.deepEqual(await valuesOf(`${counts}`), ['{"N":1}']));
 
   await one.daemon.end("SIGTERM");
   await other.execute(`INSERT INTO ${orders} (cents) VALUES (3), (3), (3), (3); DROP MATERIALIZED VIEW ${stages};`);
@@ -216,11 +220,11 @@ describe("with the released ACLs", { concurrency: 2 }, () => {
       topic: "lines",
     });
     await call("PUT", `${url}/connectors/out/config`, { "connector.class": "file-sink", file: sink, topics: "lines" });
-    await context.waitFor(() => assert.equal(readFileSync(sink, "utf8"), "a\nb\n"), waiting);
+    await waitFor(context, () => assert.equal(readFileSync(sink, "utf8"), "a\nb\n"));
     await call("PUT", `${url}/connectors/in/stop`);
-    await context.waitFor(() => call("DELETE", `${url}/connectors/in/offsets`), waiting);
+    await waitFor(context, () => call("DELETE", `${url}/connectors/in/offsets`));
     await call("PUT", `${url}/connectors/in/resume`);
-    await context.waitFor(() => assert.equal(readFileSync(sink, "utf8"), "a\nb\na\nb\n"), waiting);
+    await waitFor(context, () => assert.equal(readFileSync(sink, "utf8"), "a\nb\na\nb\n"));
     assert.doesNotMatch(await call("GET", `${url}/connectors?expand=status`), /FAILED/);
     for (const name of ["in", "out"]) await call("DELETE", `${url}/connectors/${name}`);
     assert.equal(await call("GET", `${url}/connectors`), "[]");
@@ -245,7 +249,7 @@ describe("with the released ACLs", { concurrency: 2 }, () => {
     await kafka.producer().send("events", { value: '{"page":"home"}' });
     const get = (path: string) =>
       call("GET", `${node.tablesAddress}/v1/namespaces/kafka/${path}`, undefined, loginOf("tables"));
-    await context.waitFor(async () => assert.match(await get("tables/events"), /"total-records":"1"/), waiting);
+    await waitFor(context, async () => assert.match(await get("tables/events"), /"total-records":"1"/));
     assert.match(await get("tables"), /"events"/);
   });
 
@@ -290,7 +294,7 @@ describe("with the released ACLs", { concurrency: 2 }, () => {
         logger: silentLogger,
       });
       await kafka.producer().send("words", { key: count, value: "word", timestamp: startMs });
-      await context.waitFor(async () => assert.equal((await valuesOf("counted")).at(-1), count), waiting);
+      await waitFor(context, async () => assert.equal((await valuesOf("counted")).at(-1), count));
     }
   });
 });
