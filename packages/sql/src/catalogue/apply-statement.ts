@@ -124,8 +124,8 @@ export interface SourceTopic {
   readonly isCreatedIfMissing?: boolean | undefined;
   /** Further settings of a new topic. */
   readonly configs?: Readonly<Record<string, string>>;
-  /** Settings of a new topic that are left out if the cluster refuses them. */
-  readonly optionalConfigs?: Readonly<Record<string, string>>;
+  /** A new topic gets the first of these that the cluster allows, or none. */
+  readonly optionalConfigs?: readonly Readonly<Record<string, string>>[];
 }
 
 const types: ReadonlySet<string> = new Set<CatalogueStatement["type"]>([

@@ -16,7 +16,7 @@ import { SetProgress, type SetProgressListener } from "../epochs/set-progress.ts
 import type { ViewVersionLog } from "../epochs/succession.ts";
 import { withRetirement } from "../epochs/succession.ts";
 import { idleFetchWaitMs, type TrackedView } from "../epochs/tracked-view.ts";
-import { createViewChangelog, raiseTopicLimits } from "../topics/topic-settings.ts";
+import { createSetChangelog, raiseTopicLimits } from "../topics/topic-settings.ts";
 import { buildSetTopology } from "../views/table/table-topology.ts";
 import { sharedStoreName } from "../views/task/shared-store.ts";
 import { MemberLeftError, SharedTask, type SharedTaskOptions, type TaskMember } from "../views/task/shared-task.ts";
@@ -166,7 +166,7 @@ export class TableSet {
     const applicationId = this.applicationId;
     const changelog = changelogTopicName(applicationId, sharedStoreName);
     await this.progress.createTopic();
-    await createViewChangelog(admin, changelog, { timeoutMs: startTimeoutMs });
+    await createSetChangelog(admin, changelog, { timeoutMs: startTimeoutMs });
     await skipInitialRebalanceDelay(this.#environment, applicationId);
     const options: InternalRunOptions = {
       ...kafka,

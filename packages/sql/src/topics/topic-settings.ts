@@ -14,6 +14,20 @@ const anyTime: Settings = { "message.timestamp.before.max.ms": forever, "message
 /** As large as the records of a connector with `profile=copy`. */
 export const viewTopicSettings: Settings = { [sizeKey]: String(80 * mebibyte), ...anyTime };
 
+/** Only closed segments are compacted, and a record must fit into a segment. */
+const smallestSegments: Settings = { "segment.bytes": String(16 * mebibyte), [sizeKey]: String(16 * mebibyte) };
+/** Some hosted clusters allow no more. */
+const hostedSize: Settings = { [sizeKey]: String(8 * mebibyte) };
+/** A reader that keeps up gets each change. */
+export const storedTableLag: Settings = { "min.compaction.lag.ms": "60000" };
+
+/** For the topic that a table owns. It gets the first of these that the cluster allows. */
+export function tableTopicSettings(isStored: boolean): Settings[] {
+  if (!isStored) return [{ [sizeKey]: String(16 * mebibyte) }, hostedSize];
+  const sizes = [smallestSegments, { ...smallSegments, ...hostedSize }, smallSegments];
+  return [...sizes.map((each) => ({ ...each, ...storedTableLag })), hostedSize];
+}
+
 /** What the group would create. These are part of the topology, which all servers of all releases must agree on. */
 const declared: Settings = { "cleanup.policy": "compact", "message.timestamp.type": "CreateTime", ...smallSegments };
 /** A record must fit into a segment. */
@@ -25,10 +39,27 @@ const widest: Settings = { [sizeKey]: String(100 * mebibyte), "segment.bytes": S
 const headroom = { bytesMax: 48_588, share: 0.05 };
 
 /** If the cluster refuses it, the group creates the topic with its defaults. */
-export async function createViewChangelog(kafka: Kafka, name: string, options: CallOptions): Promise<void> {
+export function createViewChangelog(kafka: Kafka, name: string, options: CallOptions): Promise<void> {
+  return createChangelog(kafka, name, [initial], options);
+}
+
+/** That of a set of stored tables, which are often small and change often. */
+export function createSetChangelog(kafka: Kafka, name: string, options: CallOptions): Promise<void> {
+  return createChangelog(kafka, name, [{ ...initial, ...smallestSegments }, initial], options);
+}
+
+async function createChangelog(kafka: Kafka, name: string, choices: Settings[], options: CallOptions): Promise<void> {
   const { topics } = kafka.admin();
   if ((await topics.describe([name], options))[0]?.error?.code !== "UNKNOWN_TOPIC_OR_PARTITION") return;
-  await topics.create([{ name, partitions: 1, configs: { ...declared, ...initial } }], options);
+  for (const choice of choices) {
+    const [made] = await topics.create([{ name, partitions: 1, configs: { ...declared, ...choice } }], options);
+    if (!isRefusedSetting(made?.error)) return;
+  }
+}
+
+/** The value is beyond a limit of the brokers, or a provider forbids the setting. */
+export function isRefusedSetting(error: { readonly code: string } | undefined): boolean {
+  return error?.code === "INVALID_CONFIG" || error?.code === "POLICY_VIOLATION";
 }
 
 /** Raises the limits of an internal topic that has refused a record. Returns false if none could be raised. */

@@ -7,6 +7,7 @@ import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { buildQueryTopology } from "../../running/query-graph.ts";
 import { autoOffsetResetSetting } from "../../settings/settings.ts";
 import type { DataSource } from "../../sources/source.ts";
+import { isRefusedSetting } from "../../topics/topic-settings.ts";
 
 /** Rejects with an Error whose message is shown to the user. */
 export async function ensureTopic(
@@ -37,14 +38,14 @@ export async function ensureTopic(
   };
   const create = (more: Record<string, string>) =>
     topics.create([{ ...topic, configs: { ...configs, ...more } }], { waitForQuota: "within-timeout" });
-  const optional: Record<string, string> = { ...optionalConfigs };
-  if (compactionLagMs !== undefined) optional["min.compaction.lag.ms"] = String(compactionLagMs);
-  let [made] = await create(optional);
-  // The brokers' maximum lag can be shorter, or a provider can forbid the setting.
-  const isRefused = made?.error?.code === "INVALID_CONFIG" || made?.error?.code === "POLICY_VIOLATION";
-  if (isRefused && Object.keys(optional).length > 0) [made] = await create({});
+  const lag = compactionLagMs === undefined ? [] : [{ "min.compaction.lag.ms": String(compactionLagMs) }];
+  let error: KafkaError | undefined;
+  for (const choice of [...(optionalConfigs ?? lag), {}]) {
+    error = (await create(choice))[0]?.error;
+    if (!isRefusedSetting(error)) break;
+  }
   // Another server of the service may have created it first.
-  if (made?.error !== undefined && made.error.code !== "TOPIC_ALREADY_EXISTS") throw made.error;
+  if (error !== undefined && error.code !== "TOPIC_ALREADY_EXISTS") throw error;
 }
 
 export async function partitionsOf(kafka: Kafka, topic: string): Promise<number> {

@@ -3,6 +3,7 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import { permittedTopics } from "@samsa/client/internals";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import { compactionLagMs } from "../../catalogue/create-source.ts";
+import { storedTableLag } from "../../topics/topic-settings.ts";
 
 /** CREATE TABLE of the older dialects gives these to its new topic. Any other topic stays as it is. */
 const settingsOfTable: Readonly<Record<string, string>> = {
@@ -16,17 +17,32 @@ export async function stopCompactionForStreams(kafka: Kafka, before: Catalogue, 
   const warnings: string[] = [];
   for (const { name, kind, topic } of after.sources.values()) {
     if (kind !== "STREAM" || before.sources.has(name)) continue;
-    const hasTable = [...before.sources.values()].some((each) => each.kind === "TABLE" && each.topic === topic);
-    const error = await stopCompaction(kafka, topic, hasTable).catch((failure: unknown) => {
+    const tables = [...before.sources.values()].filter((each) => each.kind === "TABLE" && each.topic === topic);
+    const isOfStored = tables.some(({ ownsTopic, stored }) => ownsTopic && stored);
+    const changing = isOfStored ? delayCompaction(kafka, topic) : stopCompaction(kafka, topic, tables.length > 0);
+    const error = await changing.catch((failure: unknown) => {
       if (KafkaError.is(failure)) return failure;
       throw failure;
     });
-    if (error !== undefined)
+    if (error !== undefined && isOfStored)
+      warnings.push(
+        `A stream that is more than a minute behind can miss changes in ${topic} (${error.code}). Run: samsa configs alter topic ${topic} min.compaction.lag.ms=${compactionLagMs}`,
+      );
+    else if (error !== undefined)
       warnings.push(
         `If CREATE TABLE has created the topic ${topic}, it stays compacted and refuses records without a key (${error.code}). Run: samsa configs alter topic ${topic} cleanup.policy=delete`,
       );
   }
   return warnings;
+}
+
+/** The topic of a stored table is compacted soon. A lag that somebody has chosen stays. */
+async function delayCompaction(kafka: Kafka, name: string): Promise<KafkaError | undefined> {
+  const { configs } = kafka.admin();
+  const [found] = await configs.describe([{ type: "topic", name }], { keys: Object.keys(storedTableLag) });
+  if (!found?.configs?.some((each) => each.value === storedTableLag[each.name])) return found?.error;
+  const set = { "min.compaction.lag.ms": String(compactionLagMs) };
+  return (await configs.alter([{ type: "topic", name, set }]))[0]?.error;
 }
 
 async function stopCompaction(kafka: Kafka, name: string, hasTable: boolean): Promise<KafkaError | undefined> {

@@ -14,7 +14,7 @@ export async function planViewTopic(kafka: Kafka, topic: SourceTopic): Promise<S
   const existing = await requireUnusedTopic(kafka, name, "a view");
   const partitions =
     properties.partitions ?? existing ?? Math.min(await partitionsOf(kafka, likeTopic), defaultPartitionsMax);
-  return { ...topic, properties: { ...properties, partitions }, optionalConfigs: viewTopicSettings };
+  return { ...topic, properties: { ...properties, partitions }, optionalConfigs: [viewTopicSettings] };
 }
 
 /** Returns the number of partitions if the topic exists. Rejects unless it is empty and compacted then. */
