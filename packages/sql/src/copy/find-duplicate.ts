@@ -1,47 +1,102 @@
 /** Finds a duplicate key among more records than fit in memory. */
-import type { Kafka } from "@samsa/client";
 import { KeyShare } from "../reads/pull/key-share.ts";
 import { LatestByKey } from "../reads/pull/latest-records.ts";
-import type { QueryMemory } from "../reads/query-memory.ts";
 import { createKeyReader } from "../records/key-writer.ts";
 import { sourceKeyFormatAndColumns } from "../records/source-keys.ts";
 import type { DataSource } from "../sources/source.ts";
-import { hasRecords, readTopicRecords } from "../topics/topic-records.ts";
+import { readTopicRecords } from "../topics/topic-records.ts";
 import type { Row } from "../values/sql-value.ts";
-import type { PendingWrites } from "../writes/pending-writes.ts";
-import { keyIdentifier } from "../writes/table-records.ts";
+import { type CurrentRowsOptions, hasCurrentCopy } from "../writes/current-copy.ts";
+import { keptPartitionsInTopic } from "../writes/current-rows.ts";
+import { encodeKey } from "../writes/insert-values.ts";
+import type { KeptPartitions } from "../writes/pending-writes.ts";
+import { keyPickerOf, readStoredKeys } from "../writes/stored-rows.ts";
+import { fetchStableEnds, keyIdentifier } from "../writes/table-records.ts";
 import type { RecordSpool } from "./record-spool.ts";
 
 export interface DuplicateKey {
   readonly key: Row;
   readonly line: number;
-  /** Undefined if the topic has the key. */
+  /** Undefined if the table has the key. */
   readonly earlierLine?: number;
 }
 
-interface SearchOptions {
-  readonly memory: QueryMemory;
-  readonly signal: AbortSignal;
-  /** If set, the rows of the table's topic count too. */
-  readonly kafka?: Kafka;
-  /** Its records follow those of the topic. */
-  readonly pending?: PendingWrites;
-}
-
-export async function findDuplicateKey(
-  records: RecordSpool,
-  source: DataSource,
-  options: SearchOptions,
-): Promise<DuplicateKey | undefined> {
-  const found = (await findRepeated(records, options)) ?? (await findExistingInPasses(records, source, options));
-  const readKey = createKeyReader(sourceKeyFormatAndColumns(source));
-  return found && { ...found, key: readKey(Buffer.from(found.id, "latin1")) };
+export interface KeySearch {
+  readonly duplicate: DuplicateKey | undefined;
+  /** Those of deleted rows with the keys of the records. */
+  readonly keptPartitions: KeptPartitions;
 }
 
 type Found = Omit<DuplicateKey, "key"> & { readonly id: string };
 
+/** Each call gets a new deadline and its own memory. */
+type WithRows = <Result>(work: (options: CurrentRowsOptions) => Promise<Result>) => Promise<Result>;
+
+/** Finds a key that two of the records have. */
+export async function findRepeatedKey(
+  records: RecordSpool,
+  source: DataSource,
+  signal: AbortSignal,
+): Promise<DuplicateKey | undefined> {
+  return withKey(await findRepeated(records, signal), source);
+}
+
+/** Finds a key of the records that a row of the table has. */
+export async function findExistingKey(
+  records: RecordSpool,
+  source: DataSource,
+  withRows: WithRows,
+): Promise<KeySearch> {
+  const isEmpty = await withRows(async (options) => {
+    // This waits for the open commits of the former owner.
+    const { ends } = await fetchStableEnds(source.topic, options);
+    return !options.pending?.sources.has(source.topic) && ends.every((end) => end === 0);
+  });
+  if (isEmpty) return { duplicate: undefined, keptPartitions: new Map() };
+  const inCopy = hasCurrentCopy(source) ? await searchCopy(records, source, withRows) : undefined;
+  return (
+    inCopy ??
+    withRows(async (options) => ({
+      keptPartitions: await keptPartitionsInTopic(source, options),
+      duplicate: withKey(await findExistingInPasses(records, source, options), source),
+    }))
+  );
+}
+
+function withKey(found: Found | undefined, source: DataSource): DuplicateKey | undefined {
+  const readKey = createKeyReader(sourceKeyFormatAndColumns(source));
+  return found && { ...found, key: readKey(Buffer.from(found.id, "latin1")) };
+}
+
+/** Returns undefined if the rows must come from the topic. */
+async function searchCopy(
+  records: RecordSpool,
+  source: DataSource,
+  withRows: WithRows,
+): Promise<KeySearch | undefined> {
+  const [readKey, pickKey] = [createKeyReader(sourceKeyFormatAndColumns(source)), keyPickerOf(source)];
+  const idOf = keyIdentifier(source);
+  const keptPartitions = new Map<string, number>();
+  for await (const batch of records.batches()) {
+    const keys = new Map(batch.map(({ key }) => [key?.toString("latin1") ?? "", readKey(key as Buffer)]));
+    const existing = await withRows(async (options) => {
+      const rows = await readStoredKeys(source, keys, { ...options, keptPartitions });
+      if (rows === undefined) return undefined;
+      const ids = new Set(rows.map((row) => idOf(encodeKey(pickKey(row), source) as Uint8Array)));
+      for await (const loaded of options.pending?.loadedRecordsOf(source, keys) ?? [])
+        for (const { key } of loaded) ids.add(key?.toString("latin1") ?? "");
+      return ids;
+    });
+    if (existing === undefined) return undefined;
+    for (const { key, line } of existing.size > 0 ? batch : [])
+      if (existing.has(key?.toString("latin1") ?? ""))
+        return { duplicate: { key: readKey(key as Buffer), line }, keptPartitions };
+  }
+  return { duplicate: undefined, keptPartitions };
+}
+
 /** The keys are Samsa's own, so equal ones have equal bytes. */
-async function findRepeated(records: RecordSpool, { signal }: SearchOptions): Promise<Found | undefined> {
+async function findRepeated(records: RecordSpool, signal: AbortSignal): Promise<Found | undefined> {
   for await (const hashes of (await records.index()).repeatedHashes()) {
     const lines = new Map<string, number>();
     for await (const batch of records.withHashes(hashes)) {
@@ -60,22 +115,19 @@ async function findRepeated(records: RecordSpool, { signal }: SearchOptions): Pr
 async function findExistingInPasses(
   records: RecordSpool,
   source: DataSource,
-  options: SearchOptions,
+  options: CurrentRowsOptions,
 ): Promise<Found | undefined> {
-  const { kafka, pending, memory } = options;
-  if (kafka === undefined || !(pending?.sources.has(source.topic) || (await hasRecords(kafka, source.topic))))
-    return undefined;
-  const share = new KeyShare(memory.passBytesMax);
+  const { memory, passBytesMax = Number.POSITIVE_INFINITY } = options;
+  const share = new KeyShare(passBytesMax);
   do {
-    const account = memory.openAccount();
     try {
-      const lines = new LatestByKey<number>(source.name, account, () => 0, share);
+      const lines = new LatestByKey<number>(source.name, memory, () => 0, share);
       for await (const batch of records.batches())
         for (const { key, line } of batch) lines.set(key?.toString("latin1") ?? "", line);
-      const found = await findExisting(source, lines.items, { ...options, kafka });
+      const found = await findExisting(source, lines.items, options);
       if (found !== undefined) return found;
     } finally {
-      account.close();
+      memory.close();
     }
   } while (share.advance());
   return undefined;
@@ -85,7 +137,7 @@ async function findExistingInPasses(
 async function findExisting(
   source: DataSource,
   lines: Map<string, number>,
-  { kafka, pending, signal }: SearchOptions & { readonly kafka: Kafka },
+  { kafka, pending, signal }: CurrentRowsOptions,
 ): Promise<Found | undefined> {
   const idOf = keyIdentifier(source);
   const committed = readTopicRecords(kafka, new Map([[source.topic, "earliest"]]), { endsWithLast: true, signal });

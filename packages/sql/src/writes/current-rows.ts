@@ -13,7 +13,7 @@ import { readTopicRecords } from "../topics/topic-records.ts";
 import type { Row } from "../values/sql-value.ts";
 import { type CurrentRowsOptions, hasCurrentCopy } from "./current-copy.ts";
 import { encodeKey } from "./insert-values.ts";
-import { type PendingWrites, rowNameOf } from "./pending-writes.ts";
+import { type KeptPartitions, keyIdOfRow, type PendingWrites, rowNameOf } from "./pending-writes.ts";
 import { readStoredKeys } from "./stored-rows.ts";
 import { keyIdentifier } from "./table-records.ts";
 
@@ -66,6 +66,12 @@ export async function* readCurrentRows(
     ...options,
     keys: (readsLoadsApart && isLookup ? [...ids.values()] : keys)?.map((values) => ({ values, condition: "" })),
   });
+}
+
+/** Reads the whole topic, unless this server has done so. */
+export async function keptPartitionsInTopic(source: DataSource, options: CurrentRowsOptions): Promise<KeptPartitions> {
+  const byId = (await options.tables.current(source, options)).keptPartitions?.items;
+  return { size: byId?.size ?? 0, get: (row) => byId?.get(keyIdOfRow(row)) };
 }
 
 /** Removes the keys that it has found from `ids`. */

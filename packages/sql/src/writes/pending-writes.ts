@@ -29,6 +29,8 @@ export interface PendingRecord extends TableRecord, StoredRecord {
 type LoadedBatches = AsyncIterable<
   readonly (Pick<TableRecord, "key" | "value"> & { readonly timestamp: number | undefined })[]
 >;
+/** By the names of the rows that are not where the hash of their key points. */
+export type KeptPartitions = Pick<ReadonlyMap<string, number>, "get" | "size">;
 type KeyIds = ReadonlyMap<string, unknown>;
 type OwnBatches = AsyncGenerator<readonly (TableRecord & StoredRecord)[]>;
 
@@ -46,6 +48,7 @@ export interface PendingLoad {
   readonly ends: readonly number[] | undefined;
   /** By the names of the serial columns. */
   readonly highest: ReadonlyMap<string, bigint>;
+  readonly keptPartitions?: KeptPartitions;
   readonly timestamp: number;
 }
 

@@ -40,6 +40,13 @@ const keysPerRead = 2000;
 const storeKeyOf = (key: Row): string => key.map(sortKey).join("");
 const recordKeyNamesOf = (source: DataSource): string[] => columnsWithRole(source, "key").map(({ name }) => name);
 
+/** The function takes a row, and returns the values of its record's key. */
+export function keyPickerOf(source: DataSource): (row: Row) => Row {
+  const names = namesOf(source);
+  const keyAt = recordKeyNamesOf(source).map((name) => names.indexOf(name));
+  return (row) => keyAt.map((at) => row[at] ?? null);
+}
+
 /** The function takes the values of a record's key, which can have another order than the copy. */
 function storeKeyConverter(source: DataSource): (key: Row) => string {
   const names = recordKeyNamesOf(source);
@@ -197,11 +204,9 @@ function partitionKeeper(
 ): (row: Row) => Row {
   if (keptPartitions === undefined || partitions === 1) return (row) => row;
   const names = namesOf(source);
-  const keyAt = recordKeyNamesOf(source).map((name) => names.indexOf(name));
-  const idOf = keyIdentifier(source);
+  const [pickKey, idOf] = [keyPickerOf(source), keyIdentifier(source)];
   return (row) => {
-    const values = keyAt.map((at) => row[at] ?? null);
-    const [key, partition] = [encodeKey(values, source), row[names.indexOf("ROWPARTITION")] as number];
+    const [key, partition] = [encodeKey(pickKey(row), source), row[names.indexOf("ROWPARTITION")] as number];
     if (key !== null && partitionByKey(key, partitions) !== partition)
       keptPartitions.set(rowNameOf(source, idOf(key)), partition);
     return row;

@@ -5,7 +5,7 @@
  * Invariant: the new records are also valid under the old definition, because their values have all columns, and any
  * key can be read as text. So a crash between both steps loses nothing, and running views stay correct.
  */
-import { findDuplicateKey } from "../../copy/find-duplicate.ts";
+import { findRepeatedKey } from "../../copy/find-duplicate.ts";
 import { formatKey } from "../../copy/plan-load.ts";
 import { RecordSpool } from "../../copy/record-spool.ts";
 import { defaultSpelling } from "../../parser/names.ts";
@@ -25,7 +25,7 @@ import { highestNumber } from "../../writes/plan-insert.ts";
 import { keyIdentifier, serialColumnsOf } from "../../writes/table-records.ts";
 import type { ColumnValues } from "../../writes/write-target.ts";
 import { type SessionTransaction, stateOfSession } from "../sessions/session-state.ts";
-import { type TableAccess, withLockedTable, withWholeTable } from "./whole-table.ts";
+import { fetchKeptPartitions, type TableAccess, withLockedTable, withWholeTable } from "./whole-table.ts";
 
 interface KeyChange extends TableAccess {
   readonly statement: SyntaxNode;
@@ -47,7 +47,8 @@ export async function addPrimaryKey<Result>(
   if (user !== undefined) await requirePermissions(user, { reads: [source.topic], writes: [source.topic] });
   const change = { ...access, statement, keyed };
   if (isWritten) return rekeyPendingRows(transaction, change, log);
-  return withWholeTable(access, { readsTable: true }, async ({ commit }) => {
+  return withWholeTable(access, async ({ commit }) => {
+    const keptPartitions = await fetchKeptPartitions(access);
     await using tombstones = new RecordSpool(world, state.stateDirectory);
     await using records = new RecordSpool(world, state.stateDirectory);
     const account = memory.openAccount();
@@ -62,7 +63,7 @@ export async function addPrimaryKey<Result>(
       account.close();
     }
     await requireUniqueKeys(records, change);
-    await commit([tombstones, records]);
+    await commit([tombstones, records], keptPartitions);
     return await log();
   });
 }
@@ -135,8 +136,8 @@ async function addKeyedRecords(
   return all;
 }
 
-async function requireUniqueKeys(records: RecordSpool, { keyed, memory, signal }: KeyChange): Promise<void> {
-  const duplicate = await findDuplicateKey(records, keyed, { memory, signal });
+async function requireUniqueKeys(records: RecordSpool, { keyed, signal }: KeyChange): Promise<void> {
+  const duplicate = await findRepeatedKey(records, keyed, signal);
   if (duplicate !== undefined)
     throw conditionError("unique_violation", `Duplicate key ${formatKey(keyed, duplicate.key)}: two rows have it.`);
 }

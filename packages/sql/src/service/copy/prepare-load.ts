@@ -4,7 +4,7 @@
  */
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { createPlanContext } from "../../catalogue/apply-statement.ts";
-import { findDuplicateKey } from "../../copy/find-duplicate.ts";
+import { type DuplicateKey, findExistingKey, findRepeatedKey } from "../../copy/find-duplicate.ts";
 import {
   duplicateKeyError,
   encodeLoadedRows,
@@ -27,15 +27,16 @@ import { requirePermissions } from "../../users/require-permissions.ts";
 import { stateVisibleToUser } from "../../users/visible-state.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
-import type { PendingWrites } from "../../writes/pending-writes.ts";
+import type { KeptPartitions, PendingWrites } from "../../writes/pending-writes.ts";
 import { highestNumber } from "../../writes/plan-insert.ts";
+import { reserveNumbers } from "../../writes/serial-numbers.ts";
 import { serialColumnsOf } from "../../writes/table-records.ts";
 import type { WriteLease } from "../../writes/write-lease.ts";
 import type { PreparedStatement, StatementRun } from "../engine.ts";
 import { executeWrite } from "../sessions/execute-write.ts";
 import { requireUsableSession, requireWritableSession, stateOfSession } from "../sessions/session-state.ts";
 import { leaseWaitOf, type WriteContext } from "../sessions/write-owner.ts";
-import { type TableAccess, withLockedTable, withWholeTable } from "./whole-table.ts";
+import { type TableAccess, withCurrentRows, withLockedTable, withWholeTable } from "./whole-table.ts";
 
 interface Load extends TableAccess {
   readonly plan: LoadPlan;
@@ -125,33 +126,35 @@ function addLoad(data: Spool, pending: PendingWrites, load: Load): Promise<numbe
     await using stack = new AsyncDisposableStack();
     const highest = new Map(pending.loadsOf(source.topic).at(-1)?.highest ?? serialColumnsOf(source));
     const spool = stack.use(await encodeAll(data, load, lease, highest));
-    await requireUniqueKeys(spool, { ...load, pending });
+    const keptPartitions = await requireUniqueKeys(spool, load);
     const hasRead = enforcesKey(source) || numberedColumnsOf(plan).length > 0;
     stack.move();
     const timestamp = Math.floor(world.clock.nowMs());
-    pending.addLoad({ source, spool, ends: hasRead ? ends : undefined, highest, timestamp });
+    pending.addLoad({ source, spool, ends: hasRead ? ends : undefined, highest, keptPartitions, timestamp });
     return spool.count;
   });
 }
 
-async function requireUniqueKeys(
-  records: RecordSpool,
-  load: Load & { readonly pending?: PendingWrites },
-): Promise<void> {
-  const { source } = load;
-  const duplicate = enforcesKey(source) ? await findDuplicateKey(records, source, load) : undefined;
-  if (duplicate !== undefined) throw duplicateKeyError(source, duplicate.key, duplicate.line, duplicate.earlierLine);
+async function requireUniqueKeys(records: RecordSpool, load: Load): Promise<KeptPartitions> {
+  const { source, signal } = load;
+  if (!enforcesKey(source)) return new Map();
+  const refuse = (duplicate: DuplicateKey | undefined): void => {
+    if (duplicate !== undefined) throw duplicateKeyError(source, duplicate.key, duplicate.line, duplicate.earlierLine);
+  };
+  refuse(await findRepeatedKey(records, source, signal));
+  const { duplicate, keptPartitions } = await findExistingKey(records, source, (work) => withCurrentRows(load, work));
+  refuse(duplicate);
+  return keptPartitions;
 }
 
 async function loadWholeTable(data: Spool, load: Load): Promise<number> {
-  const { source, plan } = load;
+  const { plan } = load;
   // Serial numbers are only valid under the claim. Other rows are converted before the table is locked.
   await using early = numberedColumnsOf(plan).length === 0 ? await encodeAll(data, load, undefined) : undefined;
-  return await withWholeTable(load, { readsTable: enforcesKey(source) }, async ({ lease, commit }) => {
+  return await withWholeTable(load, async ({ lease, commit }) => {
     await using numbered = early === undefined ? await encodeAll(data, load, lease) : undefined;
     const records = (early ?? numbered) as RecordSpool;
-    await requireUniqueKeys(records, load);
-    await commit([records]);
+    await commit([records], await requireUniqueKeys(records, load));
     return records.count;
   });
 }
@@ -175,7 +178,11 @@ async function encodeAll(
         ...request,
         above: highestNumber([request.above, highest.get(request.column)]),
       };
-      const first = numbers && (await lease?.reserve(source, numbers, leaseWaitOf(session, signal)));
+      const wait = leaseWaitOf(session, signal);
+      const first =
+        numbers &&
+        lease &&
+        (await withCurrentRows(load, (rows) => reserveNumbers(source, numbers, { lease, wait }, rows)));
       step = steps.next(typeof first === "bigint" ? [[first] as Row] : []);
     }
     for (const [name, number] of highest) {

@@ -10,7 +10,15 @@ import { defaultSpelling } from "../../parser/names.ts";
 import { conditionError } from "../../parser/sql-state.ts";
 import { waitTimeoutOf } from "../../settings/settings.ts";
 import type { DataSource } from "../../sources/source.ts";
-import { PendingWrites, type TableRecord, tableLockOf } from "../../writes/pending-writes.ts";
+import type { CurrentRowsOptions } from "../../writes/current-copy.ts";
+import { keptPartitionsInTopic } from "../../writes/current-rows.ts";
+import {
+  type KeptPartitions,
+  PendingWrites,
+  rowNameOf,
+  type TableRecord,
+  tableLockOf,
+} from "../../writes/pending-writes.ts";
 import { needsOwner } from "../../writes/table-claims.ts";
 import { fetchStableEnds, keyIdentifier } from "../../writes/table-records.ts";
 import type { LocalLease, WriteLease } from "../../writes/write-lease.ts";
@@ -25,20 +33,47 @@ export interface TableAccess extends WriteContext {
 export interface ClaimedTable {
   readonly lease: LocalLease;
   /** Writes all records in their order, or none. */
-  commit(spools: readonly RecordSpool[]): Promise<void>;
+  commit(spools: readonly RecordSpool[], keptPartitions: KeptPartitions): Promise<void>;
+}
+
+/** Calls `work` with what it needs to read the table's rows as the session's transaction sees them. */
+export async function withCurrentRows<Result>(
+  { kafka, forwardQuery, state, session, writer, world, signal, memory }: TableAccess,
+  work: (options: CurrentRowsOptions) => Promise<Result>,
+): Promise<Result> {
+  const { properties } = session;
+  const account = memory.openAccount();
+  try {
+    return await work({
+      kafka,
+      forwardQuery,
+      properties,
+      signal,
+      queries: state.queries,
+      epochs: state.epochs,
+      isForwarded: false,
+      log() {},
+      memory: account,
+      passBytesMax: memory.passBytesMax,
+      tables: writer.tables,
+      pending: stateOfSession(session).transaction?.pending,
+      deadline: new Deadline(world.clock, waitTimeoutOf(properties), signal),
+    });
+  } finally {
+    account.close();
+  }
 }
 
 /** Calls `work` again if another server takes the table before the commit. */
 export async function withWholeTable<Result>(
   access: TableAccess,
-  { readsTable }: { readonly readsTable: boolean },
   work: (table: ClaimedTable) => Promise<Result>,
 ): Promise<Result> {
   const pending = new PendingWrites(access.memory.openAccount());
   try {
     return await withOwnLease(access, async (lease) => {
       await withOwner(pending, needsOwner(access.source), access, (atOwner) => lockTable(atOwner, access));
-      return work(await claimTable(lease, access, readsTable));
+      return work(await claimTable(lease, access));
     });
   } finally {
     pending.truncate();
@@ -65,30 +100,27 @@ export async function withLockedTable<Result>(
   }
 }
 
+/** Reads the whole topic, unless this server has done so. It also waits for the open commits of the former owner. */
+export function fetchKeptPartitions(access: TableAccess): Promise<KeptPartitions> {
+  return withCurrentRows(access, (options) => keptPartitionsInTopic(access.source, options));
+}
+
 async function lockTable(lease: WriteLease, { source, session, signal }: TableAccess): Promise<void> {
   if (!needsOwner(source)) return;
   await lease.begin(source, leaseWaitOf(session, signal));
   await lease.lock([tableLockOf(source.topic)], lockWaitOf(session, signal));
 }
 
-async function claimTable(lease: LocalLease, access: TableAccess, readsTable: boolean): Promise<ClaimedTable> {
-  const { source, session, signal, kafka, writer, world } = access;
-  let keptPartitions: ReadonlyMap<string, number> | undefined;
-  if (needsOwner(source)) {
-    await lease.beginLoad(source, leaseWaitOf(session, signal));
-    if (readsTable) {
-      // This also waits for the open commits of the former owner.
-      const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
-      keptPartitions = (await writer.tables.current(source, { kafka, signal, deadline })).keptPartitions?.items;
-    }
-  }
+async function claimTable(lease: LocalLease, access: TableAccess): Promise<ClaimedTable> {
+  const { source, session, signal, world } = access;
+  if (needsOwner(source)) await lease.beginLoad(source, leaseWaitOf(session, signal));
   const idOf = keyIdentifier(source);
-  async function* batchesOf(spools: readonly RecordSpool[]): AsyncGenerator<TableRecord[]> {
+  async function* batchesOf(spools: readonly RecordSpool[], kept: KeptPartitions): AsyncGenerator<TableRecord[]> {
     for (const spool of spools)
       for await (const batch of spool.batches()) {
         const nowMs = Math.floor(world.clock.nowMs());
         yield batch.map(({ key, value, timestamp = nowMs }) => {
-          const keptPartition = key !== null && keptPartitions?.size ? keptPartitions.get(idOf(key)) : undefined;
+          const keptPartition = key !== null && kept.size > 0 ? kept.get(rowNameOf(source, idOf(key))) : undefined;
           return { source, key, value, timestamp, keptPartition, headers: undefined };
         });
         signal.throwIfAborted();
@@ -97,12 +129,12 @@ async function claimTable(lease: LocalLease, access: TableAccess, readsTable: bo
   }
   return {
     lease,
-    async commit(spools) {
+    async commit(spools, keptPartitions) {
       const { written, freshSources } = stateOfSession(session);
       written.add(source.topic);
       freshSources.clear();
       const sizeBytes = spools.reduce((sum, spool) => sum + spool.sizeBytes, 0);
-      await lease.load({ topics: [source.topic], sizeBytes, batches: () => batchesOf(spools) });
+      await lease.load({ topics: [source.topic], sizeBytes, batches: () => batchesOf(spools, keptPartitions) });
     },
   };
 }

@@ -5,7 +5,7 @@
  * its locks there. The claims then say nothing about the time before, so the log is searched for conflicts.
  */
 import { Deadline } from "@samsa/client/internals";
-import { type PendingWrites, pendingBytesOf, type TableRecord } from "../../writes/pending-writes.ts";
+import { type PendingWrites, pendingBytesOf, rowNameOf, type TableRecord } from "../../writes/pending-writes.ts";
 import { needsOwner } from "../../writes/table-claims.ts";
 import { keyIdentifier } from "../../writes/table-records.ts";
 import { requireNoConflict, requireNoWriteSince } from "../../writes/write-conflicts.ts";
@@ -20,7 +20,7 @@ export async function commitLoads(
   requireValid: () => void,
 ): Promise<void> {
   const { records, loads, sources } = pending;
-  const { kafka, world, writer, session } = context;
+  const { kafka, world, session } = context;
   const { signal } = new AbortController();
   const wait = leaseWaitOf(session, signal);
   const readOptions = () => ({ kafka, signal, deadline: new Deadline(world.clock, wait.timeoutMs) });
@@ -28,17 +28,22 @@ export async function commitLoads(
     loads.reduce((sum, { spool }) => sum + spool.sizeBytes, 0) +
     records.reduce((sum, record) => sum + pendingBytesOf(record), 0);
   const commit = async (own: LocalLease): Promise<void> => {
-    const keptPartitions = new Map<string, ReadonlyMap<string, number> | undefined>();
-    for (const { source, ends } of loads)
-      if (ends !== undefined)
-        keptPartitions.set(source.topic, (await writer.tables.current(source, readOptions())).keptPartitions?.items);
     async function* batches(): AsyncGenerator<readonly TableRecord[]> {
       for (const [topic, source] of sources) {
-        const [kept, idOf] = [keptPartitions.get(topic), keyIdentifier(source)];
-        const withPartition = (record: TableRecord): TableRecord =>
-          record.key === null ? record : { keptPartition: kept?.get(idOf(record.key)), ...record };
+        const kept = pending
+          .loadsOf(topic)
+          .flatMap(({ keptPartitions }) => (keptPartitions?.size ? keptPartitions : []));
+        const idOf = keyIdentifier(source);
+        const withPartition = (record: TableRecord): TableRecord => {
+          if (record.key === null) return record;
+          const row = rowNameOf(source, idOf(record.key));
+          return {
+            ...record,
+            keptPartition: kept.reduce((found, each) => found ?? each.get(row), record.keptPartition),
+          };
+        };
         for await (const batch of pending.recordsOf(topic)) {
-          yield kept?.size ? batch.map(withPartition) : batch;
+          yield kept.length > 0 ? batch.map(withPartition) : batch;
           requireValid();
         }
       }

@@ -21,14 +21,12 @@ import { requirePermissions } from "../../users/require-permissions.ts";
 import { isSameType } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
-import { hasCurrentCopy } from "../../writes/current-copy.ts";
 import { readCurrentRows } from "../../writes/current-rows.ts";
 import type { RecordToInsert } from "../../writes/insert-values.ts";
 import { keyIdOfRow, PendingWrites, rowNameOf, type WriteBasis } from "../../writes/pending-writes.ts";
-import { highestNumber } from "../../writes/plan-insert.ts";
 import type { PlannedWrite } from "../../writes/plan-write.ts";
 import { ReadOutdated } from "../../writes/retry-write.ts";
-import { readHighestNumber } from "../../writes/stored-rows.ts";
+import { reserveNumbers } from "../../writes/serial-numbers.ts";
 import type { TableReader } from "../../writes/table-cache.ts";
 import { needsOwner } from "../../writes/table-claims.ts";
 import { keyIdentifier } from "../../writes/table-records.ts";
@@ -309,11 +307,8 @@ async function* rowsFor(
     deadline: waitDeadlineOf(options),
   };
   if (request.type === "numbers") {
-    const highest = hasCurrentCopy(target) ? await readHighestNumber(target, request.column, reading) : undefined;
-    const loaded = reading.pending?.loadsOf(target.topic).map((load) => load.highest.get(request.column)) ?? [];
-    const above = highestNumber([request.above, highest, ...loaded]);
-    const numbers = { ...request, above, isAboveRows: highest !== undefined };
-    const first = await lease.reserve(target, numbers, leaseWaitOf(session, options.signal));
+    const wait = leaseWaitOf(session, options.signal);
+    const first = await reserveNumbers(target, request, { lease, wait }, reading);
     reserved.push({ ...request, first });
     yield [first];
   } else if (request.type === "keys")
