@@ -47,17 +47,19 @@ export async function findExistingKey(
   source: DataSource,
   withRows: WithRows,
 ): Promise<KeySearch> {
-  const isEmpty = await withRows(async (options) => {
+  const { isEmpty, isTruncated } = await withRows(async (options) => {
+    const { pending } = options;
     // This waits for the open commits of the former owner.
     const { ends } = await fetchStableEnds(source.topic, options);
-    return !options.pending?.sources.has(source.topic) && ends.every((end) => end === 0);
+    const isEmpty = !pending?.sources.has(source.topic) && ends.every((end) => end === 0);
+    return { isEmpty, isTruncated: pending?.truncationOf(source.topic) !== undefined };
   });
   if (isEmpty) return { duplicate: undefined, keptPartitions: new Map() };
-  const inCopy = hasCurrentCopy(source) ? await searchCopy(records, source, withRows) : undefined;
+  const inCopy = hasCurrentCopy(source) && !isTruncated ? await searchCopy(records, source, withRows) : undefined;
   return (
     inCopy ??
     withRows(async (options) => ({
-      keptPartitions: await keptPartitionsInTopic(source, options),
+      keptPartitions: isTruncated ? new Map() : await keptPartitionsInTopic(source, options),
       duplicate: withKey(await findExistingInPasses(records, source, options), source),
     }))
   );
@@ -140,7 +142,9 @@ async function findExisting(
   { kafka, pending, signal }: CurrentRowsOptions,
 ): Promise<Found | undefined> {
   const idOf = keyIdentifier(source);
-  const committed = readTopicRecords(kafka, new Map([[source.topic, "earliest"]]), { endsWithLast: true, signal });
+  const committed = pending?.truncationOf(source.topic)
+    ? []
+    : readTopicRecords(kafka, new Map([[source.topic, "earliest"]]), { endsWithLast: true, signal });
   for (const batches of [committed, pending?.recordsOf(source.topic, lines) ?? []])
     for await (const batch of batches)
       for (const { key, value, headers } of batch) {

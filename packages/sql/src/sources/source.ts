@@ -12,7 +12,7 @@ import type { Row, SqlValue } from "../values/sql-value.ts";
 export interface SerialCounter {
   /** The number of the statement that has begun it. */
   readonly since: number;
-  /** That statement was a restart, so an empty table forgets the numbers of its deleted rows. */
+  /** That statement was a restart, so the table forgets the numbers of its deleted rows. */
   readonly isReset: boolean;
 }
 

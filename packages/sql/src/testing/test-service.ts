@@ -138,8 +138,9 @@ export class TestService {
       const { catalogue, properties, context } = this;
       const text = " ".repeat(statement.at.start) + statement.text;
       const plan = runAtOnce(planWrite(statement, { text, catalogue, properties, plan: context }));
-      for (const { record } of refusingAt(statement, () => runWrite(plan, (source) => this.#rowsOf(source))))
-        this.#insert(plan.source, record);
+      for (const each of [plan, ...(plan.others ?? [])])
+        for (const { record } of refusingAt(statement, () => runWrite(each, (source) => this.#rowsOf(source))))
+          this.#insert(each.source, record);
     } else if (
       statement.type !== "without effect" &&
       !(statement.type === "session control" && ["BEGIN", "START TRANSACTION", "COMMIT"].includes(statement.command))

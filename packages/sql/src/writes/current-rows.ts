@@ -4,7 +4,7 @@ import { coversEnds } from "@samsa/client/internals";
 import { mapInSteps, runInSlices } from "../parser/work-steps.ts";
 import type { ReadStep } from "../planning/steps.ts";
 import { flatMapInBatches, type RowBatches } from "../reads/pull/execute-step.ts";
-import { type StoredRecord, unpackRecord } from "../reads/pull/latest-records.ts";
+import { type PackedRecord, type StoredRecord, unpackRecord } from "../reads/pull/latest-records.ts";
 import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
 import { withEventLoopYields } from "../reads/pull/time-slices.ts";
 import { hasIrreproducibleKeyBytes } from "../records/source-keys.ts";
@@ -14,7 +14,7 @@ import type { Row } from "../values/sql-value.ts";
 import { type CurrentRowsOptions, hasCurrentCopy } from "./current-copy.ts";
 import { encodeKey } from "./insert-values.ts";
 import { type KeptPartitions, keyIdOfRow, type PendingWrites, rowNameOf } from "./pending-writes.ts";
-import { readStoredKeys } from "./stored-rows.ts";
+import { openCurrentStore, readAllRows, readStoredKeys } from "./stored-rows.ts";
 import { keyIdentifier } from "./table-records.ts";
 
 export async function* readCurrentRows(
@@ -22,7 +22,7 @@ export async function* readCurrentRows(
   keys: readonly Row[] | undefined,
   options: CurrentRowsOptions,
 ): RowBatches {
-  const { kafka, tables, pending } = options;
+  const { kafka, pending } = options;
   const { clock } = kafka.cluster.world;
   const ids = new Map<string, Row>();
   if (source.kind === "TABLE" && keys !== undefined && !hasIrreproducibleKeyBytes(source)) {
@@ -39,15 +39,19 @@ export async function* readCurrentRows(
     source.kind === "TABLE" && !hasIrreproducibleKeyBytes(source) && (isLookup || source.ownsTopic);
   if (readsLoadsApart && pending?.loadsOf(source.topic).length)
     yield* readLoads(source, pending, isLookup ? ids : undefined, options);
-  const stored = isLookup && hasCurrentCopy(source) ? await readStoredKeys(source, ids, options) : undefined;
+  const truncation = pending?.truncationOf(source.topic);
+  const hasCopy = truncation === undefined && hasCurrentCopy(source);
+  const stored = isLookup && hasCopy ? await readStoredKeys(source, ids, options) : undefined;
   if (stored !== undefined) return yield* flatMapInBatches(stored, (row) => [row]);
-  const table = source.kind === "TABLE" ? await tables.current(source, options) : undefined;
+  const isAfterLoad = !isLookup && readsLoadsApart && pending?.loadsOf(source.topic).length;
+  const store = isAfterLoad && hasCopy ? await openCurrentStore(source, options) : undefined;
+  if (store !== undefined) return yield* readAllRows(store, options);
   const ends = options.ownEnds?.get(source.topic);
-  const cached = ends === undefined || coversEnds(ends, table?.ends) ? table?.latest?.items : undefined;
+  const cached = truncation ? new Map<string, PackedRecord>() : await readCachedRecords(source, options);
   const ranges = ends && new Map(ends.map((end, partition) => [partition, { start: 0, end }]));
   const positions = new Map([[source.topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
   const step: ReadStep = { type: "read", source };
-  if (cached !== undefined && isLookup) {
+  if (cached !== undefined && isLookup && !hasIrreproducibleKeyBytes(source)) {
     // One pass without a pause sees all rows of another commit or none.
     const found = Array.from(ids.keys(), (id) => pending?.latest.get(rowNameOf(source, id)) ?? cached.get(id));
     const batches = flatMapInBatches(found, (record) =>
@@ -59,13 +63,24 @@ export async function* readCurrentRows(
     if (cached !== undefined) yield* flatMapInBatches([...cached.values()], (packed) => [unpackRecord(packed)]);
     else yield* readTopicRecords(kafka, positions, { ...options, endsWithLast: true });
     if (pending === undefined) return;
-    if (readsLoadsApart) yield pending.records.filter((record) => record.source.topic === source.topic);
+    if (readsLoadsApart)
+      yield pending.records.slice(truncation?.position).filter((record) => record.source.topic === source.topic);
     else yield* pending.recordsOf(source.topic);
   }
   yield* decodeRecordsToRows(step, withEventLoopYields(records(), clock), {
     ...options,
     keys: (readsLoadsApart && isLookup ? [...ids.values()] : keys)?.map((values) => ({ values, condition: "" })),
   });
+}
+
+/** The latest committed record of each key. Undefined if they must come from the topic. */
+async function readCachedRecords(
+  source: DataSource,
+  options: CurrentRowsOptions,
+): Promise<ReadonlyMap<string, PackedRecord> | undefined> {
+  const table = source.kind === "TABLE" ? await options.tables.current(source, options) : undefined;
+  const ends = options.ownEnds?.get(source.topic);
+  return ends === undefined || coversEnds(ends, table?.ends) ? table?.latest?.items : undefined;
 }
 
 /** Reads the whole topic, unless this server has done so. */

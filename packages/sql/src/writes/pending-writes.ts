@@ -27,14 +27,14 @@ export interface PendingRecord extends TableRecord, StoredRecord {
 }
 
 type LoadedBatches = AsyncIterable<
-  readonly (Pick<TableRecord, "key" | "value"> & { readonly timestamp: number | undefined })[]
+  readonly (Pick<TableRecord, "key" | "value"> & { readonly timestamp: number | undefined; readonly line: number })[]
 >;
 /** By the names of the rows that are not where the hash of their key points. */
 export type KeptPartitions = Pick<ReadonlyMap<string, number>, "get" | "size">;
 type KeyIds = ReadonlyMap<string, unknown>;
 type OwnBatches = AsyncGenerator<readonly (TableRecord & StoredRecord)[]>;
 
-/** The records of a large COPY. The transaction has the lock of their whole table. */
+/** The records of a large COPY, or the tombstones of all rows. The transaction has the lock of their whole table. */
 export interface PendingLoad {
   readonly source: DataSource;
   readonly spool: AsyncDisposable & {
@@ -49,8 +49,13 @@ export interface PendingLoad {
   /** By the names of the serial columns. */
   readonly highest: ReadonlyMap<string, bigint>;
   readonly keptPartitions?: KeptPartitions;
+  /** Set if it deletes all earlier rows. The `line` of each tombstone is then the partition of its row, or -1. */
+  readonly truncation?: "continue identity" | "restart identity";
   readonly timestamp: number;
 }
+
+/** `position` is the number of `records` that precede the load. */
+type PositionedLoad = PendingLoad & { position: number };
 
 export interface WriteMark {
   readonly records: number;
@@ -73,21 +78,21 @@ export const pendingBytesOf = ({ key, value }: TableRecord): number =>
 const loadsMax = 1000;
 
 async function* recordsOfLoad(
-  { source, spool, position, timestamp: loadedMs }: PendingWrites["loads"][number],
+  { source, spool, position, truncation, timestamp: loadedMs }: PositionedLoad,
   ids: KeyIds | undefined,
 ): OwnBatches {
   for await (const batch of ids === undefined ? spool.batches() : spool.find(ids))
-    yield batch.map(({ key, value, timestamp = loadedMs }) => {
-      return { source, key, value, timestamp, headers: undefined, partition: -1, offset: position };
+    yield batch.map(({ key, value, line, timestamp = loadedMs }) => {
+      const keptPartition = truncation !== undefined && line >= 0 ? line : undefined;
+      return { source, key, value, timestamp, keptPartition, headers: undefined, partition: -1, offset: position };
     });
 }
 
 export class PendingWrites {
   /** The `offset` of each is its position here. */
   readonly records: PendingRecord[] = [];
-  /** `position` is the number of `records` that precede the load. */
-  readonly loads: (PendingLoad & { position: number })[] = [];
-  /** By the names of the rows. */
+  readonly loads: PositionedLoad[] = [];
+  /** By the names of the rows. It lacks those that a later load has truncated. */
   readonly latest: Map<string, PendingRecord> = new Map();
   /** By their topics. */
   readonly sources: Map<string, DataSource> = new Map();
@@ -113,33 +118,36 @@ export class PendingWrites {
     return this.loads.filter(({ source }) => source.topic === topic);
   }
 
-  /** The records and the loads of a topic, in the order of their statements. `ids` selects among the loads' keys. */
-  async *recordsOf(topic: string, ids?: KeyIds): OwnBatches {
-    const between = (start: number, end?: number): PendingRecord[] =>
-      this.records.slice(start, end).filter(({ source }) => source.topic === topic);
-    let start = 0;
-    for (const load of this.loads) {
-      if (load.source.topic !== topic) continue;
-      yield between(start, load.position);
-      start = load.position;
-      yield* recordsOfLoad(load, ids);
-    }
-    yield between(start);
+  /** The last load that has deleted all rows of the topic. No committed row is visible after it. */
+  truncationOf(topic: string): PositionedLoad | undefined {
+    return this.loads.findLast(({ source, truncation }) => truncation !== undefined && source.topic === topic);
+  }
+
+  /** The records and the loads of a topic, in the order of their statements. */
+  allRecordsOf(topic: string): OwnBatches {
+    return this.#recordsAfter(topic, undefined, undefined);
+  }
+
+  /** Those after its last truncation. `ids` selects among the loads' keys. */
+  recordsOf(topic: string, ids?: KeyIds): OwnBatches {
+    return this.#recordsAfter(topic, this.truncationOf(topic), ids);
   }
 
   /** The loaded records of a table, without those that a later statement has updated or deleted. */
   async *loadedRecordsOf({ topic }: DataSource, ids?: KeyIds): OwnBatches {
-    for (const load of this.loads) {
+    for (const load of this.#loadsAfter(topic, this.truncationOf(topic))) {
       const isKept = ({ key }: TableRecord): boolean =>
         (this.latest.get(rowNameOf(load.source, key?.toString("latin1") ?? ""))?.offset ?? -1) < load.position;
-      if (load.source.topic === topic) for await (const batch of recordsOfLoad(load, ids)) yield batch.filter(isKept);
+      for await (const batch of recordsOfLoad(load, ids)) yield batch.filter(isKept);
     }
   }
 
   /** The spool is closed when the load is forgotten. */
   addLoad(load: PendingLoad): void {
+    assert(load.truncation === undefined || load.source.kind === "TABLE", "only a table is truncated");
     this.loads.push({ ...load, position: this.records.length });
     this.sources.set(load.source.topic, load.source);
+    if (load.truncation !== undefined) this.#indexAll();
     this.#memory.add(load.spool.memoryBytes);
     if (this.loads.length > loadsMax)
       throw conditionError("program_limit_exceeded", `A transaction can have at most ${loadsMax} large loads.`);
@@ -185,6 +193,23 @@ export class PendingWrites {
     this.#indexAll();
   }
 
+  #loadsAfter(topic: string, last: PositionedLoad | undefined): PositionedLoad[] {
+    const first = last === undefined ? 0 : this.loads.indexOf(last) + 1;
+    return this.loads.slice(first).filter(({ source }) => source.topic === topic);
+  }
+
+  async *#recordsAfter(topic: string, last: PositionedLoad | undefined, ids: KeyIds | undefined): OwnBatches {
+    const between = (start: number, end?: number): PendingRecord[] =>
+      this.records.slice(start, end).filter(({ source }) => source.topic === topic);
+    let start = last?.position ?? 0;
+    for (const load of this.#loadsAfter(topic, last)) {
+      yield between(start, load.position);
+      start = load.position;
+      yield* recordsOfLoad(load, ids);
+    }
+    yield between(start);
+  }
+
   #close({ spool }: PendingLoad): void {
     this.#memory.add(-spool.memoryBytes);
     // The file has no name, so nothing is left to clean up after an error.
@@ -196,6 +221,11 @@ export class PendingWrites {
     this.sources.clear();
     for (const { source } of this.loads) this.sources.set(source.topic, source);
     for (const record of this.records) this.#index(record);
+    const truncated = new Map(
+      this.loads.flatMap((load) => (load.truncation ? [[load.source.topic, load.position]] : [])),
+    );
+    for (const [row, { source, offset }] of this.latest)
+      if (offset < (truncated.get(source.topic) ?? 0)) this.latest.delete(row);
   }
 
   #index(record: PendingRecord): void {

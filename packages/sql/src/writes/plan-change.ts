@@ -41,8 +41,14 @@ export function planChange(action: UpdateAction | DeleteAction, target: WriteTar
     assignments.map(({ name }) => name),
     target,
   );
+  // A deletion needs only the key, so the other values take no memory.
+  const isRead = (name: string): boolean =>
+    action.command === "UPDATE" || statement.returning !== undefined || target.keys.some((key) => key.name === name);
   const items = [
-    ...fields.map(({ name }): Expression => ({ type: "column", source: alias, name: { name, at }, at })),
+    ...fields.map(
+      ({ name }): Expression =>
+        isRead(name) ? { type: "column", source: alias, name: { name, at }, at } : { type: "null", at },
+    ),
     ...assignments.map(
       ({ value }, index): Expression => (value === "default" ? { type: "null", at } : typedFor(value, columns[index])),
     ),

@@ -28,6 +28,8 @@ export interface PlannedWrite {
   readonly columns: readonly ReturnedColumn[] | undefined;
   /** Throws if any row is invalid, so that none is written. The rows have the values of `columns`. */
   readonly run: () => WriteSteps<WrittenRow[]>;
+  /** For the further tables of a TRUNCATE. */
+  readonly others?: readonly PlannedWrite[];
 }
 
 interface ReturnedColumn {
@@ -66,9 +68,16 @@ export function* planWrite(statement: WriteRows, selectContext: SelectContext): 
       ? { fields: own, run: yield* wrapSteps(planInsert(action, target), (step) => refusingAt(statement, step)) }
       : refusingAt(statement, () => planChange(action, target));
   const columns = returning?.flatMap((item) => compileReturned(item, { ...target, fields }));
+  const others: PlannedWrite[] = [];
+  if (action.command === "TRUNCATE")
+    for (const name of action.others ?? [])
+      others.push(
+        yield* planWrite({ ...statement, into: name, alias: name, action: { ...action, others: [] } }, selectContext),
+      );
   return {
     source,
     columns,
+    others,
     *run() {
       return yield* mapInSteps(yield* run(), ({ record, row }) => ({
         record,

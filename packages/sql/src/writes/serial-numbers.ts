@@ -14,8 +14,11 @@ export async function reserveNumbers(
   options: CurrentRowsOptions,
 ): Promise<bigint> {
   const { column } = request;
-  const highest = hasCurrentCopy(source) ? await readHighestNumber(source, column, options) : undefined;
-  const loaded = options.pending?.loadsOf(source.topic).map((load) => load.highest.get(column)) ?? [];
+  const loads = options.pending?.loadsOf(source.topic) ?? [];
+  const restart = loads.findLastIndex(({ truncation }) => truncation === "restart identity");
+  const highest =
+    restart >= 0 ? 0n : hasCurrentCopy(source) ? await readHighestNumber(source, column, options) : undefined;
+  const loaded = loads.slice(restart + 1).map((load) => load.highest.get(column));
   const above = highestNumber([request.above, highest, ...loaded]);
   return lease.reserve(source, { ...request, above, isAboveRows: highest !== undefined }, wait);
 }

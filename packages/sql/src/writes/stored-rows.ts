@@ -32,7 +32,7 @@ import {
 import { encodeKey } from "./insert-values.ts";
 import { keyIdOfRow, rowNameOf } from "./pending-writes.ts";
 import { highestNumber } from "./plan-insert.ts";
-import { keyIdentifier } from "./table-records.ts";
+import { counterOf, keyIdentifier } from "./table-records.ts";
 import type { TailState } from "./table-tail.ts";
 
 const keysPerRead = 2000;
@@ -95,6 +95,21 @@ export async function openCurrentStore(source: DataSource, options: CurrentRowsO
   }
 }
 
+/** Closes the store afterwards. */
+export async function* readAllRows(
+  store: OwnStore,
+  options: CurrentRowsOptions,
+): AsyncGenerator<Row[], void, undefined> {
+  try {
+    for await (const entries of entriesOf(store, { ranges: [[rowsPrefix, rowsPrefix + afterAllKeys]] }, options)) {
+      options.signal.throwIfAborted();
+      yield entries.map((entry) => store.rowOf(entry));
+    }
+  } finally {
+    store.close();
+  }
+}
+
 async function withNewerRows(
   source: DataSource,
   { store, taken }: CurrentCopy<{ readonly records: Map<string, StoredRecord>; readonly ends: readonly number[] }>,
@@ -148,14 +163,23 @@ export function readHighestNumber(
   column: string,
   options: CurrentRowsOptions,
 ): Promise<bigint | undefined> {
-  const take = ({ highest, counted }: TailState) => ({ highest, counted });
-  return withCurrentCopy(source, options, take, async ({ store, taken: { highest, counted } }) => {
-    if (counted.has(column)) return highest.get(column);
+  const { isReset } = counterOf(source, column);
+  const take = ({ highest, counted, records, ends }: TailState) => {
+    // After a restart only the present rows count, but the tail and the copy can still have deleted ones.
+    if (!isReset || counted.has(column)) return { highest, counted, newer: undefined };
+    highest.set(column, 0n);
+    return { highest, counted, newer: { records: new Map(records), ends } };
+  };
+  return withCurrentCopy(source, options, take, async (copy) => {
+    const { highest, counted, newer } = copy.taken;
+    if (newer === undefined && counted.has(column)) return highest.get(column);
+    const committed = { ...options, pending: undefined };
+    const store = newer ? await withNewerRows(source, { ...copy, taken: newer }, committed) : copy.store;
     const isKey = sortedKeyOf(source)[0] === column;
     const [first, end] = isKey ? nonNullKeys : ["", afterAllKeys];
     const request = { ranges: [[rowsPrefix + first, rowsPrefix + end] as const], isBackward: true };
     const at = namesOf(source).indexOf(column);
-    for await (const entries of entriesOf(store, { ...request, count: isKey ? 1 : undefined }, options)) {
+    for await (const entries of entriesOf(store, { ...request, count: isKey && !newer ? 1 : undefined }, options)) {
       highest.set(column, highestNumber([highest.get(column), ...entries.map((entry) => store.rowOf(entry)[at])]));
       if (isKey && entries.length > 0) break;
     }

@@ -6,13 +6,14 @@
 
 import { partitionByKey, type ViewProgress } from "@samsa/client/internals";
 import type { Timer } from "@samsa/env";
-import { fieldNameOf } from "../formats/row-format.ts";
+import { flatMapInBatches } from "../reads/pull/execute-step.ts";
 import {
   LatestByKey,
   type PackedRecord,
   packedBytes,
   packRecord,
   type StoredRecord,
+  unpackRecord,
 } from "../reads/pull/latest-records.ts";
 import { defaultQueryBytesMax, type MemoryAccount, QueryMemory } from "../reads/query-memory.ts";
 import { hasIrreproducibleKeyBytes } from "../records/source-keys.ts";
@@ -21,6 +22,7 @@ import { readTopicRecords } from "../topics/topic-records.ts";
 import { Turns } from "../topics/turns.ts";
 import { highestNumber } from "./plan-insert.ts";
 import {
+  counterOf,
   fetchStableEnds,
   keyIdentifier,
   raiseNumbers,
@@ -72,15 +74,14 @@ export class TableCache {
 
   /** Returns the first of the numbers. */
   async reserve(source: DataSource, request: SerialRequest, options: TableReadOptions): Promise<bigint> {
-    const table = request.isAboveRows ? this.#entryOf(source, options).table : await this.current(source, options);
     const { column, count, above } = request;
-    const field = fieldNameOf(source.columns.find(({ name }) => name === column) ?? { name: column });
-    const { since = 0, isReset = false } = source.counters?.get(field) ?? {};
+    const { field, since, isReset } = counterOf(source, column);
     const key = `${source.topic} ${field}`;
+    const table = request.isAboveRows ? undefined : await this.current(source, options);
+    if (isReset && (this.#counters.get(key)?.since ?? -1) < since) await table?.forgetDeletedNumbers(column);
     const known = this.#counters.get(key);
     const counter = known !== undefined && known.since >= since ? known : { since, last: 0n };
-    if (counter !== known && isReset && table.latest?.items.size === 0) table.highest.set(column, 0n);
-    const last = highestNumber([counter.last, table.highest.get(column), above]);
+    const last = highestNumber([counter.last, table?.highest.get(column), above]);
     this.#counters.set(key, { ...counter, last: last + BigInt(count) });
     return last + 1n;
   }
@@ -167,6 +168,16 @@ class CachedTable {
   append(record: StoredRecord): Promise<void> {
     return this.#turns.run(async () => {
       if (record.offset === (this.#nextOffsets[record.partition] ?? 0)) await this.#apply([record]);
+    });
+  }
+
+  forgetDeletedNumbers(column: string): Promise<void> {
+    return this.#turns.run(async () => {
+      if (this.latest === undefined) return;
+      const highest = new Map([[column, 0n]]);
+      for await (const records of flatMapInBatches([...this.latest.items.values()], (each) => [unpackRecord(each)]))
+        await raiseNumbers(highest, this.#source, records, this.#memory);
+      this.highest.set(column, highest.get(column) ?? 0n);
     });
   }
 

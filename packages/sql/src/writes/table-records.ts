@@ -3,6 +3,7 @@
 import type { Kafka } from "@samsa/client";
 import { type Deadline, fetchHighWatermarks, type TopicEnds } from "@samsa/client/internals";
 import { toBufferView } from "@samsa/values";
+import { fieldNameOf } from "../formats/row-format.ts";
 import { fieldsOfRow } from "../postgresql/binding/row-expressions.ts";
 import type { StoredRecord } from "../reads/pull/latest-records.ts";
 import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
@@ -10,7 +11,7 @@ import type { MemoryAccount } from "../reads/query-memory.ts";
 import { awaitStable } from "../reads/views/fresh-reads.ts";
 import { keyWithoutWindow, type RecordHeader } from "../records/row-reader.ts";
 import { createKeyNormalizer, hasIrreproducibleKeyBytes } from "../records/source-keys.ts";
-import type { DataSource } from "../sources/source.ts";
+import type { DataSource, SerialCounter } from "../sources/source.ts";
 import { partitionRangesOf } from "../topics/topic-records.ts";
 import { highestNumber } from "./plan-insert.ts";
 
@@ -42,6 +43,14 @@ export async function fetchStableEnds(
   if (partitions.some(({ partition, endOffset }) => endOffset < (ends[partition] ?? 0)))
     await awaitStable(written, kafka, deadline, "The statement");
   return { partitions, ends };
+}
+
+export function counterOf(
+  { columns, counters }: DataSource,
+  column: string,
+): SerialCounter & { readonly field: string } {
+  const field = fieldNameOf(columns.find(({ name }) => name === column) ?? { name: column });
+  return { field, since: 0, isReset: false, ...counters?.get(field) };
 }
 
 /** Zero for each, by their names. */

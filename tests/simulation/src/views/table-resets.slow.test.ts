@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testSeed } from "@samsa/env/seeds";
-import { WritingServers } from "./writing-servers.ts";
+import { assertGrowth } from "@samsa/env/simulated";
+import { sqlHosts, WritingServers } from "./writing-servers.ts";
 
 const stored = "WITH (STORED = true)";
 
@@ -21,5 +22,130 @@ test("the topics of a stored table have small segments, and a stream over it del
     assert.equal(await settingOf("t", "min.compaction.lag.ms"), "60000");
     await sql("CREATE STREAM changes (body text) WITH (KAFKA_TOPIC = 't')");
     assert.equal(await settingOf("t", "min.compaction.lag.ms"), "604800000");
+  });
+});
+
+const linesOf = (count: number, lineOf: (index: number) => string): string =>
+  Array.from({ length: count }, (_, index) => `${lineOf(index)}\n`).join("");
+/** More than the size up to which a load locks only its rows. */
+const largeLoad = (keyOf: (index: number) => string): string => linesOf(140, (at) => keyOf(at) + "x".repeat(1000));
+
+test("a large COPY into a stored table takes the same traffic at ten times the rows", async () => {
+  const load = async (rows: number) => {
+    let networkBytes = 0;
+    await new WritingServers(testSeed).play(async (servers) => {
+      await servers.define(`CREATE TABLE t (id serial PRIMARY KEY, body text) ${stored}`);
+      const sql = servers.connect(servers.hasTableTask("two") ? "two" : "one");
+      for (let first = 0; first < rows; first += 500)
+        await sql("INSERT INTO t (body) SELECT repeat('y', 500) FROM generate_series(1, 500)");
+      await sql("SELECT count(*) FROM t");
+      servers.simulation.startCounting();
+      await sql(
+        "COPY t (body) FROM STDIN",
+        largeLoad(() => ""),
+      );
+      await sql("BEGIN");
+      await sql(
+        "COPY t FROM STDIN",
+        largeLoad((at) => `${-at}\t`),
+      );
+      assert.deepEqual(await sql("SELECT count(*) FROM t WHERE id < 0"), ["139"]);
+      await assert.rejects(
+        sql("SAVEPOINT s").then(() =>
+          sql(
+            "COPY t FROM STDIN",
+            largeLoad((at) => `${-at - 139}\t`),
+          ),
+        ),
+        /23505/,
+      );
+      for (const text of ["ROLLBACK TO s", "COMMIT"]) await sql(text);
+      await assert.rejects(
+        sql(
+          "COPY t FROM STDIN",
+          largeLoad((at) => `${rows + 140 + at}\t`),
+        ),
+        /23505/,
+      );
+      assert.deepEqual(await sql("SELECT max(id), count(*) FROM t"), [`${rows + 140}|${rows + 280}`]);
+      networkBytes = servers.simulation.costs().networkBytes;
+    });
+    return { networkBytes };
+  };
+  await assertGrowth(500, load, { networkBytes: "constant" });
+});
+
+for (const [kind, properties] of [
+  ["stored", stored],
+  ["plain", ""],
+])
+  test(`TRUNCATE of ${kind} tables is one transaction, and RESTART IDENTITY numbers their rows from the start`, async () => {
+    await new WritingServers(testSeed).play(async (servers) => {
+      await servers.define(
+        `CREATE TABLE a (id serial PRIMARY KEY, body text) ${properties}`,
+        `CREATE TABLE b (body text) ${properties}`,
+        "CREATE MATERIALIZED VIEW total AS SELECT count(*) FROM a",
+      );
+      for (const host of sqlHosts) {
+        const sql = servers.connect(host);
+        const run = async (...texts: string[]): Promise<string> => {
+          const rows: string[] = [];
+          for (const text of texts) rows.push(...(await sql(text)));
+          return rows.join();
+        };
+        const [insert, counts] = [
+          "INSERT INTO a (body) VALUES (''), ('') RETURNING id",
+          "SELECT (SELECT count(*) FROM a), count(*) FROM b",
+        ];
+        assert.equal(await run("TRUNCATE a RESTART IDENTITY", insert, "INSERT INTO b VALUES ('')"), "1,2");
+        assert.equal(await run("BEGIN", "TRUNCATE a, b", counts, "ROLLBACK", counts), "0|0,2|1");
+        assert.equal(await run("TRUNCATE TABLE ONLY b, a CONTINUE IDENTITY CASCADE", counts, insert), "0|0,3,4");
+        assert.equal(await run("TRUNCATE a, b RESTART IDENTITY", "SELECT * FROM total", insert), "0,1,2");
+        const restart = "TRUNCATE a RESTART IDENTITY";
+        assert.equal(
+          await run("BEGIN", insert, restart, insert, insert, counts, "COMMIT", insert),
+          "3,4,1,2,3,4,4|0,5,6",
+        );
+        assert.equal(
+          await run(
+            "BEGIN",
+            "SAVEPOINT s",
+            restart,
+            "SELECT id FROM a WHERE id = 1",
+            "ROLLBACK TO s",
+            insert,
+            "COMMIT",
+          ),
+          "7,8",
+        );
+        await run("BEGIN", restart);
+        await sql(
+          "COPY a FROM STDIN",
+          largeLoad((at) => `${at + 1}\t`),
+        );
+        assert.equal(
+          await run(insert, "DELETE FROM a", insert, "COMMIT", counts, "SELECT * FROM total"),
+          "141,142,143,144,2|0,2",
+        );
+        await assert.rejects(sql("TRUNCATE a, missing"), /42P01/);
+      }
+    });
+  });
+
+test("TRUNCATE and DELETE of a large table lock it, and others read its rows until the commit", async () => {
+  await new WritingServers(testSeed).play(async (servers) => {
+    await servers.define(`CREATE TABLE t (id int PRIMARY KEY) WITH (STORED = true, PARTITIONS = 2)`);
+    const [sql, other] = [servers.connect("one"), servers.connect("two")];
+    await sql("INSERT INTO t SELECT generate_series(1, 10500)");
+    await other("SET lock_timeout = 500");
+    for (const text of ["TRUNCATE t", "DELETE FROM t"]) {
+      await sql("BEGIN");
+      await sql(text);
+      await assert.rejects(other("INSERT INTO t VALUES (0)"), /55P03/);
+      await sql("INSERT INTO t VALUES (7)");
+      assert.deepEqual([await sql("SELECT * FROM t"), await other("SELECT count(*) FROM t")], [["7"], ["10500"]]);
+      await sql(text === "TRUNCATE t" ? "ROLLBACK" : "COMMIT");
+    }
+    assert.deepEqual(await other("SELECT * FROM t"), ["7"]);
   });
 });

@@ -12,6 +12,9 @@ import { requireNoConflict, requireNoWriteSince } from "../../writes/write-confl
 import { LocalLease, type WriteLease } from "../../writes/write-lease.ts";
 import { leaseWaitOf, type WriteContext, withOwnLease } from "./write-owner.ts";
 
+/** The tombstones of a small table pass through the owner like any records, so that it keeps its claim. */
+const passedBytesMax = 128 * 1024;
+
 /** `requireValid` throws if a table no longer takes the records. */
 export async function commitLoads(
   pending: PendingWrites,
@@ -27,29 +30,30 @@ export async function commitLoads(
   const sizeBytes =
     loads.reduce((sum, { spool }) => sum + spool.sizeBytes, 0) +
     records.reduce((sum, record) => sum + pendingBytesOf(record), 0);
-  const commit = async (own: LocalLease): Promise<void> => {
-    async function* batches(): AsyncGenerator<readonly TableRecord[]> {
-      for (const [topic, source] of sources) {
-        const kept = pending
-          .loadsOf(topic)
-          .flatMap(({ keptPartitions }) => (keptPartitions?.size ? keptPartitions : []));
-        const idOf = keyIdentifier(source);
-        const withPartition = (record: TableRecord): TableRecord => {
-          if (record.key === null) return record;
-          const row = rowNameOf(source, idOf(record.key));
-          return {
-            ...record,
-            keptPartition: kept.reduce((found, each) => found ?? each.get(row), record.keptPartition),
-          };
+  async function* batches(): AsyncGenerator<readonly TableRecord[]> {
+    for (const [topic, source] of sources) {
+      const kept = pending.loadsOf(topic).flatMap(({ keptPartitions }) => (keptPartitions?.size ? keptPartitions : []));
+      const idOf = keyIdentifier(source);
+      const withPartition = (record: TableRecord): TableRecord => {
+        if (record.key === null) return record;
+        const row = rowNameOf(source, idOf(record.key));
+        return {
+          ...record,
+          keptPartition: kept.reduce((found, each) => found ?? each.get(row), record.keptPartition),
         };
-        for await (const batch of pending.recordsOf(topic)) {
-          yield kept.length > 0 ? batch.map(withPartition) : batch;
-          requireValid();
-        }
+      };
+      for await (const batch of pending.allRecordsOf(topic)) {
+        yield kept.length > 0 ? batch.map(withPartition) : batch;
+        requireValid();
       }
     }
-    await own.load({ topics: [...sources.keys()], sizeBytes, batches });
-  };
+  }
+  if (sizeBytes <= passedBytesMax) {
+    // The lock of a table does not keep out the servers that share it.
+    await requireNoWriteSince(loads, readOptions());
+    return lease.commit((await Array.fromAsync(batches())).flat());
+  }
+  const commit = (own: LocalLease): Promise<void> => own.load({ topics: [...sources.keys()], sizeBytes, batches });
   if (lease instanceof LocalLease && !lease.hasSharedClaim) return commit(lease);
   await withOwnLease(context, async (own) => {
     for (const source of sources.values()) if (needsOwner(source)) await own.beginLoad(source, wait);

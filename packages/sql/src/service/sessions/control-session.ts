@@ -9,7 +9,13 @@ import { PendingWrites } from "../../writes/pending-writes.ts";
 import type { Session, StatementRunOptions } from "../engine.ts";
 import { commitWrites } from "./execute-write.ts";
 import { changeSetting, putProperty } from "./session-settings.ts";
-import { requireWritableSession, type Savepoint, type SessionTransaction, stateOfSession } from "./session-state.ts";
+import {
+  type Isolation,
+  requireWritableSession,
+  type Savepoint,
+  type SessionTransaction,
+  stateOfSession,
+} from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
 
 type Notify = StatementRunOptions["onNotice"];
@@ -23,7 +29,7 @@ export async function controlSession(
   notify: Notify,
 ): Promise<string> {
   const { command, savepoint, isReadOnly, isolation } = statement;
-  const { session, memory } = context;
+  const { session } = context;
   const state = stateOfSession(session);
   if (savepoint !== undefined) return applySavepointCommand(statement, session, notify);
   if (isTransactionEnd(statement))
@@ -31,20 +37,8 @@ export async function controlSession(
   if (command === "BEGIN" || command === "START TRANSACTION") {
     if (state.transaction !== undefined) notify?.("A transaction is already open.");
     else {
-      state.transaction = {
-        status: "open",
-        isolation:
-          state.hasChosenIsolation && session.properties.get("default_transaction_isolation") === "repeatable read"
-            ? "repeatable read"
-            : "read committed",
-        hasStarted: false,
-        startMs: context.state.epochs.nowMs(),
-        pending: new PendingWrites(memory.openAccount()),
-        savepoints: [],
-        locals: new Map(),
-        definitions: 0,
-      };
-      addSavepoint(undefined, state.transaction, session);
+      const chosen = state.hasChosenIsolation && session.properties.get("default_transaction_isolation");
+      beginTransaction(context, chosen === "repeatable read" ? chosen : "read committed");
     }
   }
   const prefix = command === "SET SESSION CHARACTERISTICS" ? "default_" : "";
@@ -60,6 +54,22 @@ export async function controlSession(
       if (!isDialectSetting(name) && !name.startsWith("transaction_"))
         changeSetting(name, undefined, { session, notify });
   return /^(?:RE)?SET/.exec(command)?.[0] ?? command.replace("CLOSE", "CLOSE CURSOR");
+}
+
+export function beginTransaction({ session, memory, state }: WriteContext, isolation: Isolation): SessionTransaction {
+  const transaction: SessionTransaction = {
+    status: "open",
+    isolation,
+    hasStarted: false,
+    startMs: state.epochs.nowMs(),
+    pending: new PendingWrites(memory.openAccount()),
+    savepoints: [],
+    locals: new Map(),
+    definitions: 0,
+  };
+  stateOfSession(session).transaction = transaction;
+  addSavepoint(undefined, transaction, session);
+  return transaction;
 }
 
 async function endTransaction(command: "COMMIT" | "ROLLBACK", context: WriteContext, notify: Notify): Promise<string> {

@@ -34,13 +34,14 @@ import type { WriteLease } from "../../writes/write-lease.ts";
 import type { WriteRequest, WrittenRow } from "../../writes/write-target.ts";
 import type { StatementRunOptions } from "../engine.ts";
 import type { SelectOptions } from "../selects/start-select.ts";
+import { restartSequencesOf } from "../statements/restart-sequence.ts";
 import { commitLoads } from "./commit-loads.ts";
 import { awaitOwnWrites, ownRowsOptions, waitDeadlineOf } from "./own-writes.ts";
 import { requireWritableSession, stateOfSession } from "./session-state.ts";
 import { createStatementLog } from "./statement-log.ts";
 import { leaseWaitOf, lockWaitOf, resumeTransaction, type WriteContext, withOwner } from "./write-owner.ts";
 
-interface WriteOptions {
+export interface WriteOptions {
   readonly signal: AbortSignal;
   readonly onNotice?: StatementRunOptions["onNotice"];
   /** With the newest catalogue. A statement that changes no existing row needs none. */
@@ -65,13 +66,18 @@ interface TargetReads {
   readonly reserved: { readonly column: string; readonly first: bigint; readonly count: number }[];
 }
 
-/** Returns the rows of RETURNING, and PostgreSQL's command tag. */
+/** The rows of RETURNING, and PostgreSQL's command tag. */
+export interface WriteResult {
+  readonly rows: readonly Row[];
+  readonly tag: string;
+}
+
 export async function executeWrite(
   { action: { command } }: WriteRows,
   given: PlannedWrite,
   context: WriteContext,
   options: WriteOptions,
-): Promise<{ readonly rows: readonly Row[]; readonly tag: string }> {
+): Promise<WriteResult> {
   const { session, user, memory } = context;
   let plan = given;
   requireWritableSession(session);
@@ -108,6 +114,8 @@ export async function executeWrite(
 export async function commitWrites(pending: PendingWrites, context: WriteContext): Promise<void> {
   const isOwned = [...pending.sources.values()].some(needsOwner);
   await withOwner(pending, isOwned, context, (lease) => commitWith(lease, pending, context));
+  const restarted = pending.loads.filter(({ truncation }) => truncation === "restart identity");
+  for (const { source } of restarted) await restartSequencesOf(source, context);
 }
 
 async function commitWith(lease: WriteLease, pending: PendingWrites, context: WriteContext): Promise<void> {

@@ -22,8 +22,8 @@ import type { Entity } from "../entities.ts";
 import { isIntrospectionStatement } from "../introspection/introspect.ts";
 import { ChangedColumnsError } from "./changed-columns.ts";
 import { controlSession } from "./control-session.ts";
+import { executeWriteStatement } from "./empty-tables.ts";
 import { entityTableOf } from "./entity-rows.ts";
-import { executeWrite } from "./execute-write.ts";
 import { changeDriverSetting, showSetting } from "./session-settings.ts";
 import { requireUsableSession, stateOfSession, transactionClockOf } from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
@@ -107,7 +107,7 @@ async function prepareWrite(statement: WriteRows, types: GivenTypes, context: Co
     columns,
     revalidate: (values) => (columns === undefined || state.catalogue === preparedAt ? undefined : planAgain(values)),
     execute: async ({ signal, onNotice }, values) =>
-      executeWrite(statement, await planAgain(values), context, {
+      executeWriteStatement(statement, await planAgain(values), context, {
         signal,
         onNotice,
         planAgain: () => planAgain(values),

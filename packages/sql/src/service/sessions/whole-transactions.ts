@@ -4,10 +4,13 @@ import { SqlError } from "../../parser/sql-error.ts";
 import { waitTimeoutOf } from "../../settings/settings.ts";
 import { isTransactionEnd } from "../../statements/postgresql/session-control.ts";
 import type { Statement } from "../../statements/statement.ts";
+import type { PendingWrites } from "../../writes/pending-writes.ts";
 import { OwnerChanged, retryWrite } from "../../writes/retry-write.ts";
 import { WriteConflict } from "../../writes/write-conflicts.ts";
 import { StatementFailed } from "../statement-failed.ts";
-import { stateOfSession } from "./session-state.ts";
+import { beginTransaction } from "./control-session.ts";
+import { commitWrites } from "./execute-write.ts";
+import { endSession, stateOfSession } from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
 
 const isBegin = (statement: Statement | undefined): boolean =>
@@ -55,13 +58,36 @@ export function* groupTransactions(statements: readonly Statement[]): Generator<
 /** The caller has seen no result of such a group, so it can run again after a conflict with another server. */
 export function retryTransaction(
   group: readonly Statement[],
-  { session, world }: WriteContext,
+  context: WriteContext,
   execute: () => Promise<void>,
 ): Promise<void> {
-  if (group.length === 1 || stateOfSession(session).transaction !== undefined) return execute();
+  if (group.length === 1 || stateOfSession(context.session).transaction !== undefined) return execute();
+  return retryAfterConflict(context, execute);
+}
+
+/** Calls `work` in the session's transaction, or else in one of its own. */
+export function withTransaction<Result>(
+  context: WriteContext,
+  work: (pending: PendingWrites) => Promise<Result>,
+): Promise<Result> {
+  const state = stateOfSession(context.session);
+  if (state.transaction !== undefined) return work(state.transaction.pending);
+  return retryAfterConflict(context, async () => {
+    const { pending } = beginTransaction(context, "read committed");
+    try {
+      const result = await work(pending);
+      await commitWrites(pending, context);
+      return result;
+    } finally {
+      endSession(context.session);
+    }
+  });
+}
+
+function retryAfterConflict<Result>({ session, world }: WriteContext, work: () => Promise<Result>): Promise<Result> {
   return retryWrite(world, waitTimeoutOf(session.properties), () =>
-    execute().catch((error: unknown) => {
-      const isConflict = error instanceof StatementFailed && error.cause instanceof WriteConflict;
+    work().catch((error: unknown) => {
+      const isConflict = (error instanceof StatementFailed ? error.cause : error) instanceof WriteConflict;
       throw isConflict ? new OwnerChanged(undefined, { cause: error }) : error;
     }),
   );

@@ -45,7 +45,7 @@ import { PreparedSelect } from "../selects/prepared-select.ts";
 import type { TransientQueries } from "../selects/transient-queries.ts";
 import type { ExecutedStatement } from "../service-state.ts";
 import { admitDefinition, controlSession } from "../sessions/control-session.ts";
-import { executeWrite } from "../sessions/execute-write.ts";
+import { executeWriteStatement } from "../sessions/empty-tables.ts";
 import { changeSetting, checkedSetting, showSetting } from "../sessions/session-settings.ts";
 import type { WriteContext } from "../sessions/write-owner.ts";
 import { StatementFailed } from "../statement-failed.ts";
@@ -328,7 +328,7 @@ async function writeRows(
   const plan = await planWith(state);
   const { user, state: newest } = writing;
   const losses: string[] = [];
-  const { tag } = await executeWrite(statement, plan, writing, {
+  const { tag } = await executeWriteStatement(statement, plan, writing, {
     signal: new AbortController().signal,
     onNotice: (notice) => losses.push(notice),
     planAgain: async () => planWith(user === undefined ? newest : await stateVisibleToUser(newest, user)),

@@ -5,8 +5,9 @@
  *       [ON CONFLICT [(column, …)] DO NOTHING | DO UPDATE SET column = value, … [WHERE condition]]
  *     UPDATE name SET column = value, … [FROM tables] [WHERE condition]
  *     DELETE FROM name [USING tables] [WHERE condition]
+ *     TRUNCATE [TABLE] name, … [RESTART | CONTINUE IDENTITY] [CASCADE | RESTRICT]
  *
- * Each can begin with WITH, and end with RETURNING.
+ * The first three can begin with WITH, and end with RETURNING.
  */
 
 import type { Expression } from "../../parser/expression-tree.ts";
@@ -53,6 +54,10 @@ export interface DeleteAction {
   readonly command: "DELETE" | "TRUNCATE";
   readonly from: FromItem | undefined;
   readonly where: Expression | undefined;
+  /** The further tables of a TRUNCATE. */
+  readonly others?: readonly Identifier[];
+  readonly restartsIdentity?: boolean;
+  readonly isCascading?: boolean;
 }
 
 const commands = ["INSERT", "UPDATE", "DELETE", "TRUNCATE"];
@@ -103,12 +108,21 @@ function readWriteRows(reader: TokenReader): WriteRows {
         ? readInsertAction(reader)
         : command === "UPDATE"
           ? readUpdate(reader)
-          : { command, ...readSelection(reader, "USING") };
-    refuseUnsupported(reader, ["RESTART IDENTITY", "CASCADE"]);
+          : { command, ...readSelection(reader, "USING"), ...(command === "TRUNCATE" && readTruncation(reader)) };
     const returning = reader.takeWord("RETURNING") ? reader.list(() => readItem(reader)) : undefined;
     return { with: tables, into, alias, action, returning };
   });
   return { type: "write rows", ...parts, text, at: reader.since(start) };
+}
+
+function readTruncation(reader: TokenReader): Pick<DeleteAction, "others" | "restartsIdentity" | "isCascading"> {
+  const others: Identifier[] = [];
+  while (reader.takeSymbol(",")) {
+    takePhrase(reader, "ONLY");
+    others.push(readCatalogueName(reader));
+  }
+  const restartsIdentity = !takePhrase(reader, "CONTINUE IDENTITY") && takePhrase(reader, "RESTART IDENTITY");
+  return { others, restartsIdentity, isCascading: !takePhrase(reader, "RESTRICT") && takePhrase(reader, "CASCADE") };
 }
 
 function readInsertedRows(reader: TokenReader): InsertAction["rows"] {
