@@ -1,5 +1,6 @@
 /** CREATE VIEW, and what keeps the plain views valid when the rest of the catalogue changes. */
 
+import assert from "node:assert";
 import { defaultSpelling } from "../parser/names.ts";
 import type { KnownColumn, PlainView, PlanContext } from "../planning/plan-context.ts";
 import { matchingName } from "../postgresql/binding/scope.ts";
@@ -81,6 +82,7 @@ function columnsOf(view: PlainView, context: PlanContext): PlainView["columns"] 
 /** DROP of a stream, a table or any view. With CASCADE, the views of both kinds that read it are dropped too. */
 export function dropWithViews(drop: DropSource, before: Catalogue, context: PlanContext): StatementOutcome {
   const { name, isCascading } = drop;
+  assert(drop.others === undefined, "a DROP of several names is split first");
   const isPlain = before.plainViews?.has(name.name) === true;
   // This names the right statement.
   if (isPlain && !drop.isView) findSource(name, before);

@@ -413,7 +413,8 @@ export class SqlService implements SqlEngine {
       const applyOptions = state.applyOptions(properties);
       const { formats, version } = applyOptions;
       const context = { catalogue, formats, version, writesUpperCase, recordsOf };
-      if (isPostgresql(context) && statement.type === "drop source") sources.delete(statement.name.name);
+      if (isPostgresql(context) && statement.type === "drop source")
+        for (const { name } of [statement.name, ...(statement.others ?? [])]) sources.delete(name);
       const declared = isPostgresql(context)
         ? await declareConnectorTables(statement, {
             catalogue,

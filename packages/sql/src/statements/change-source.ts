@@ -2,7 +2,7 @@
  * Changes and drops a stream or table:
  *
  *     ALTER STREAM | TABLE name ADD [COLUMN] column, …
- *     DROP STREAM | TABLE | [MATERIALIZED] VIEW [IF EXISTS] name [CASCADE | RESTRICT] [DELETE TOPIC]
+ *     DROP STREAM | TABLE | [MATERIALIZED] VIEW [IF EXISTS] name, … [CASCADE | RESTRICT] [DELETE TOPIC]
  */
 
 import { type ColumnDefinition, printColumnDefinition, readColumnDefinition } from "../parser/columns.ts";
@@ -27,6 +27,8 @@ export interface DropSource extends SyntaxNode {
   readonly isView?: true;
   readonly isIfExists: boolean;
   readonly name: Identifier;
+  /** The further names. The log has a statement for each, which earlier releases can replay. */
+  readonly others?: readonly Identifier[];
   /** The views that read it are dropped too. */
   readonly isCascading?: true;
   readonly isTopicDeleted: boolean;
@@ -57,8 +59,7 @@ export function readDropSource(reader: TokenReader): WithoutTextRange<DropSource
   const kind = isView ? "TABLE" : readSourceKind(reader);
   const isIfExists = reader.takeWord("IF", "EXISTS");
   const name = readCatalogueName(reader);
-  if (reader.isPostgresql && reader.symbolAhead(0) === ",")
-    reader.refuse("a DROP of several names is not supported. Use one for each");
+  const others = reader.isPostgresql && reader.takeSymbol(",") && reader.list(() => readCatalogueName(reader));
   const isCascading = takePhrase(reader, "CASCADE");
   if (!isCascading) takePhrase(reader, "RESTRICT");
   return {
@@ -67,11 +68,14 @@ export function readDropSource(reader: TokenReader): WithoutTextRange<DropSource
     ...(isView && { isView }),
     isIfExists,
     name,
+    ...(others && { others }),
     ...(isCascading && { isCascading }),
     isTopicDeleted: reader.takeWord("DELETE", "TOPIC"),
   };
 }
 
-export function printDropSource({ kind, isView, isIfExists, name, isCascading, isTopicDeleted }: DropSource): string {
-  return `DROP ${isView ? "MATERIALIZED VIEW" : kind} ${isIfExists ? "IF EXISTS " : ""}${printAsWritten(name)}${isCascading ? " CASCADE" : ""}${isTopicDeleted ? " DELETE TOPIC" : ""}`;
+export function printDropSource(drop: DropSource): string {
+  const { kind, isView, isIfExists, name, others = [], isCascading, isTopicDeleted } = drop;
+  const names = [name, ...others].map((each) => printAsWritten(each)).join(", ");
+  return `DROP ${isView ? "MATERIALIZED VIEW" : kind} ${isIfExists ? "IF EXISTS " : ""}${names}${isCascading ? " CASCADE" : ""}${isTopicDeleted ? " DELETE TOPIC" : ""}`;
 }

@@ -12,6 +12,7 @@ import {
 import { type Catalogue, emptyCatalogue, findSource } from "../catalogue/catalogue.ts";
 import { sourcesReadByPlan } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import { splitDrop } from "../catalogue/split-drop.ts";
 import { buildViewDataflow } from "../dataflow/build-dataflow.ts";
 import { hasClock } from "../dataflow/steps.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
@@ -127,6 +128,10 @@ export class TestService {
   /** Throws StatementError if the statement is invalid. */
   run(given: Statement): StatementOutcome | undefined {
     const statement = resolveInsert(given, this.catalogue);
+    if (statement.type === "drop source")
+      return splitDrop(statement, this.catalogue, this.#options)
+        .map((each) => this.#apply(each))
+        .at(-1);
     if (isCatalogueStatement(statement)) return this.#apply(statement);
     if (statement.type === "set" && statement.name.value.toLowerCase() === testClockSetting)
       this.#moveClock(statement.value);
@@ -208,14 +213,18 @@ export class TestService {
     return samples.reverse();
   }
 
-  #apply(statement: Parameters<typeof applyStatement>[0]): StatementOutcome {
-    const options: ApplyStatementOptions = {
+  get #options(): ApplyStatementOptions {
+    return {
       functions: this.#functions,
       number: this.#number,
       formats: this.#formats,
       properties: withStoredTimeZone(this.properties),
       version: this.version,
     };
+  }
+
+  #apply(statement: Parameters<typeof applyStatement>[0]): StatementOutcome {
+    const options = this.#options;
     let applied = applyStatement(statement, this.catalogue, options);
     if (applied.emptyTopic !== undefined && this.records(applied.emptyTopic).length > 0)
       applied = applyStatement(statement, this.catalogue, { ...options, hasRecords: true });

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sleep } from "@samsa/env";
 import { testSeed } from "@samsa/env/seeds";
 import { assertGrowth } from "@samsa/env/simulated";
 import { sqlHosts, WritingServers } from "./writing-servers.ts";
@@ -147,5 +148,32 @@ test("TRUNCATE and DELETE of a large table lock it, and others read its rows unt
       await sql(text === "TRUNCATE t" ? "ROLLBACK" : "COMMIT");
     }
     assert.deepEqual(await other("SELECT * FROM t"), ["7"]);
+  });
+});
+
+test("a DROP of several names drops all of them in any order, or none", async () => {
+  await new WritingServers(testSeed).play(async (servers) => {
+    await servers.define(
+      ...["a", "b", "c"].map((name) => `CREATE TABLE ${name} (id int PRIMARY KEY)`),
+      ...["v AS SELECT * FROM a", "w AS SELECT * FROM v"].map((view) => `CREATE VIEW ${view}`),
+      ...["m AS SELECT * FROM b", "n AS SELECT * FROM m", "o AS SELECT * FROM c"].map(
+        (view) => `CREATE MATERIALIZED VIEW ${view}`,
+      ),
+    );
+    const sql = servers.connect("one");
+    const topics = async (): Promise<string> =>
+      (await servers.client().admin().topics.list())
+        .flatMap(({ name }) => (name.length === 1 ? name : []))
+        .sort()
+        .join("");
+    await sql("DROP VIEW v, w");
+    await assert.rejects(sql("DROP TABLE a, missing"), /42P01/);
+    await assert.rejects(sql("DROP TABLE a, b"), /2BP01/);
+    assert.equal(await topics(), "abcmno");
+    await sql("DROP MATERIALIZED VIEW m, n CASCADE");
+    await sql("DROP TABLE IF EXISTS a, missing, b, c, a CASCADE");
+    await sleep(servers.clock, 1000);
+    assert.equal(await topics(), "");
+    await assert.rejects(servers.connect("two")("SELECT * FROM c"), /42P01/);
   });
 });

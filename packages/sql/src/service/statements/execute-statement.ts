@@ -9,6 +9,7 @@ import {
   isCatalogueStatement,
 } from "../../catalogue/apply-statement.ts";
 import { type Catalogue, findSource } from "../../catalogue/catalogue.ts";
+import { splitDrop } from "../../catalogue/split-drop.ts";
 import { tablesWithNewCopies } from "../../catalogue/stored-tables.ts";
 import { guaranteeOf } from "../../catalogue/view-tasks.ts";
 import { withCompletedReplacements } from "../../catalogue/view-versions.ts";
@@ -23,6 +24,7 @@ import { dialectOf, isSettingEffective, settingValueError, waitTimeoutOf } from 
 import { postgresqlVersion } from "../../settings/statement-version.ts";
 import { fetchWriterSchemas } from "../../sources/writer-schemas.ts";
 import { StatementError, withSqlErrors } from "../../statement-error.ts";
+import type { DropSource } from "../../statements/change-source.ts";
 import type { InsertValues } from "../../statements/insert.ts";
 import type { WriteRows } from "../../statements/postgresql/write-rows.ts";
 import { printStatement } from "../../statements/print-statement.ts";
@@ -77,16 +79,20 @@ export function* validateStatements(
   let { catalogue } = state;
   const session = new Map(properties);
   let { number } = state.applyOptions(session);
+  const apply = (statement: CatalogueStatement): void => {
+    catalogue = withCompletedReplacements(
+      applyStatement(statement, catalogue, { ...state.applyOptions(session), number: number++ }),
+      catalogue,
+    );
+  };
   for (const given of statements) {
     yield;
     const statement = resolveInsert(given, catalogue);
     if (shown.terminatedBy(statement) !== undefined) continue;
     applySetting(statement, session, defaultDialect);
-    if (isCatalogueStatement(statement))
-      catalogue = withCompletedReplacements(
-        applyStatement(statement, catalogue, { ...state.applyOptions(session), number: number++ }),
-        catalogue,
-      );
+    if (statement.type === "drop source")
+      for (const each of splitDrop(statement, catalogue, state.applyOptions(session))) apply(each);
+    else if (isCatalogueStatement(statement)) apply(statement);
     else if (statement.type === "insert values") checkInsert(statement, catalogue, functions);
     else if (statement.type === "write rows")
       yield* planWithoutRows(statement, { text, catalogue, properties: session }, functions);
@@ -166,6 +172,7 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
     shown.end(shownId);
     return succeeded(`terminate/${shownId}/execute`, "Query terminated.");
   }
+  if (statement.type === "drop source" && statement.others !== undefined) return dropSeveral(statement, context);
   if (isCatalogueStatement(statement)) {
     const notify = (hasFailed: boolean): void =>
       context.onChange?.({
@@ -247,6 +254,23 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
     default:
       throw new StatementError(statement, `${printStatement(statement)} is not supported yet.`);
   }
+}
+
+async function dropSeveral(statement: DropSource, context: StatementContext): Promise<Body> {
+  const { state, session } = context;
+  const [{ catalogue }, options] = [state, state.applyOptions(session.properties)];
+  const drops = splitDrop(statement, catalogue, options);
+  // Nothing is dropped if the open transaction has written to one of them.
+  drops.reduce((before, each) => {
+    const outcome = applyStatement(each, before, options);
+    admitDefinition(session, () => outcome);
+    return outcome.catalogue;
+  }, catalogue);
+  const bodies: Body[] = [];
+  for (const each of drops) bodies.push(await bodyOf(each, context));
+  const last = bodies.findLast((body) => body["@type"] === "currentStatus") ?? succeeded("statement/skip", "Skipped.");
+  const losses = bodies.flatMap((body) => (body["@type"] === "warning_entity" ? body.message : (body.losses ?? [])));
+  return { ...last, losses };
 }
 
 /** A replacement has ended when its statement returns, so the next statement finds the new columns. */
