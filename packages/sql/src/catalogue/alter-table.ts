@@ -8,6 +8,7 @@ import {
   columnsWithRole,
   type DataSource,
   declaredKeyOf,
+  hasJsonFields,
   isGeneratedKey,
   readOnlyReason,
   type SourceColumn,
@@ -125,9 +126,6 @@ function keepsKey(source: DataSource, old: DataSource): boolean {
   return next.length === before.length && before.every((column, at) => keeps(column, next[at]));
 }
 
-const hasJsonFields = ({ keyFormat, valueFormat }: DataSource): boolean =>
-  keyFormat.name === "JSON" && valueFormat.name === "JSON" && valueFormat.isWrapped !== false;
-
 /** Only in JSON do the records with the new key also fit the old definition. */
 function addsFirstKey(changes: readonly TableChange[], old: DataSource): boolean {
   const lacksKey = old.columns.some(({ name }) => isGeneratedKey(old, name));
@@ -237,6 +235,5 @@ function changesMeaningOfRecords(change: TableChange): boolean {
 function noticesOfChange(change: TableChange): string[] {
   if (change.type === "change" && change.to.isNotNull && change.to.default !== "identity")
     return [`Not enforced for existing rows: ${change.name.token} NOT NULL.`];
-  if (change.type !== "add" || !(change.column.isNotNull || change.column.default)) return [];
-  return [`Existing rows have NULL in ${change.column.name.token}, until an UPDATE sets it.`];
+  return [];
 }

@@ -12,7 +12,7 @@ import {
   postgresqlVersion,
   type SqlSemanticsVersion,
 } from "../settings/statement-version.ts";
-import { storedTimeZoneOf } from "../settings/time-zone.ts";
+import { storedTimeZoneOf, timeZoneOf } from "../settings/time-zone.ts";
 import type { DataSource } from "../sources/source.ts";
 import type { SourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
@@ -28,6 +28,7 @@ import type { Statement } from "../statements/statement.ts";
 import type { CreatePlainView, CreateView, RefreshView } from "../statements/views.ts";
 import { resolveType } from "../values/resolve-type.ts";
 import { formatSqlType } from "../values/sql-type.ts";
+import { type AddedColumns, withAddedDefaults } from "./added-columns.ts";
 import { alterTable } from "./alter-table.ts";
 import { alterType, sourcesDeclaredWith } from "./alter-type.ts";
 import { type Catalogue, findColumnEnum, findSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
@@ -85,6 +86,8 @@ export interface ApplyStatementOptions {
   readonly keepsFunctions?: boolean | undefined;
   /** The topic of an altered table has records, which must keep their meaning. */
   readonly hasRecords?: boolean | undefined;
+  /** Set for a statement from the log: by field, the defaults of its new columns in JSON. */
+  readonly missingFields?: Readonly<Record<string, string>> | undefined;
   /** A view keeps the key that it has among these, if that is still unique. */
   readonly formerSources?: Catalogue["sources"];
 }
@@ -107,6 +110,7 @@ export interface StatementOutcome {
   readonly allowsRowLoss?: boolean;
   /** The table before it got its PRIMARY KEY. Its records need that key before the statement is logged. */
   readonly rekeyedTable?: DataSource;
+  readonly addedColumns?: AddedColumns;
   readonly deletedTopic?: string;
   /** The topics of the views that CASCADE has dropped. */
   readonly cascadedTopics?: readonly string[];
@@ -180,7 +184,13 @@ export function applyStatement(
       `The view ${spelling(statement.name).written} already exists.`,
       "duplicate_table",
     );
-  const changed = withKeptFields(applyByType(statement, catalogue, options), catalogue);
+  const changed = withAddedDefaults(
+    withKeptFields(applyByType(statement, catalogue, options), catalogue),
+    catalogue,
+    statement,
+    options.missingFields,
+    () => ({ ...contextOfPlainViews(catalogue, options), timeZone: timeZoneOf(options.properties) }),
+  );
   const outcome = withTableCopies(
     withCounters(changed, catalogue, statement, options.number),
     catalogue,

@@ -35,7 +35,9 @@ export function createRowFormat(
   switch (settings.name) {
     case "JSON":
       return jsonFormatWithTypeChanges(
-        columns.map((column) => (column.field ? { name: column.field.name, type: column.type } : column)),
+        columns.map((column) =>
+          column.field ? { name: column.field.name, type: column.type, ifMissing: column.ifMissing } : column,
+        ),
         wraps,
         options,
       );

@@ -46,6 +46,7 @@ export function fastJsonRowReader(
   const indexes = new Map(columns.map(({ name }, index) => [name.toUpperCase(), index]));
   const readable = columns.map(({ type }, index) => cursorColumnOf(type, !unused?.has(index)));
   if (indexes.size < columns.length || readable.includes(undefined)) return undefined;
+  const ifMissing = columns.map((column) => column.ifMissing ?? null);
   const lastFields: KnownField[] = [];
   /** The number of fields of the last row; 0 if `lastFields` has changed since. */
   let lastCount = 0;
@@ -94,7 +95,10 @@ export function fastJsonRowReader(
     }
     cursor.skipSpace();
     if (cursor.at !== cursor.end || (count !== lastCount && !learnRow(count))) return false;
-    for (let at = 0; at < missing.length; at++) row[from + (missing[at] as number)] = null;
+    for (let at = 0; at < missing.length; at++) {
+      const index = missing[at] as number;
+      row[from + index] = ifMissing[index] as SqlValue;
+    }
     return true;
   };
 }

@@ -158,7 +158,7 @@ const spellingsMax = 1_000;
  * fills that one, and no other. Otherwise the first of several fields with the same name wins.
  */
 export function jsonFieldsReader(
-  fields: readonly StructField[],
+  fields: readonly (StructField & { readonly ifMissing?: SqlValue | undefined })[],
   columnPath: string,
   options: JsonReaderOptions = {},
   detectRenames: FieldRenameDetector | undefined = createFieldRenameDetector(fields, columnPath, options),
@@ -207,7 +207,8 @@ export function jsonFieldsReader(
       detectRenames(lastNames);
     }
     checkFields?.(json, row, from);
-    for (let index = from; index < end; index++) if (row[index] === unread) row[index] = null;
+    for (let index = from; index < end; index++)
+      if (row[index] === unread) row[index] = fields[index - from]?.ifMissing ?? null;
   };
 }
 

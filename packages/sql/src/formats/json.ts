@@ -1,6 +1,7 @@
 /** JSON: an object with a field for each column, or the bare value of a single column. */
 
 import { formatSqlType, type SqlType } from "../values/sql-type.ts";
+import type { SqlValue } from "../values/sql-value.ts";
 import { fastJsonRowReader } from "./fast-json-reader.ts";
 import { mayLoseFractionAsDouble, readJsonWithExactRetry } from "./json-digits.ts";
 import { jsonFieldsReader, jsonValueReader, needsWriterSchemaType } from "./json-readers.ts";
@@ -42,6 +43,17 @@ export function jsonFormat(
     },
     encode: write,
   };
+}
+
+export function jsonOfValue(value: SqlValue, column: FormatColumn): string {
+  const written = jsonFormat([column], false).encode([value], 0) ?? "null";
+  return typeof written === "string" ? written : Buffer.from(written).toString();
+}
+
+export function valueOfJson(json: string, column: FormatColumn): SqlValue {
+  const row: SqlValue[] = [null];
+  jsonFormat([column], false).decode(Buffer.from(json), row, 0);
+  return row[0] ?? null;
 }
 
 /** Reports once that the rows are in the `{ schema, payload }` of Kafka Connect's JsonConverter. */

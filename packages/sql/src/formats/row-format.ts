@@ -13,6 +13,8 @@ export interface FormatColumn {
   readonly type: SqlType;
   /** Set if its field in JSON has another name, as after RENAME COLUMN. */
   readonly field?: { readonly name: string; readonly written: string } | undefined;
+  /** Its value in a JSON object without its field; NULL by default. */
+  readonly ifMissing?: SqlValue | undefined;
 }
 
 export const fieldNameOf = ({ name, field }: Pick<FormatColumn, "name" | "field">): string => field?.name ?? name;

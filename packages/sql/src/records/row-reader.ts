@@ -13,7 +13,14 @@ import {
 } from "@samsa/values";
 import { createRowFormat, formatHasSchema, hasWrappedColumns, type RecordPart } from "../formats/create-format.ts";
 import { type ChangeEventMetadata, changeEventKeyReader, changeEventValueReader } from "../formats/database-format.ts";
-import type { FormatColumn, FormatReadOptions, FormatSettings, RowFormat } from "../formats/row-format.ts";
+import { valueOfJson } from "../formats/json.ts";
+import {
+  type FormatColumn,
+  type FormatReadOptions,
+  type FormatSettings,
+  fieldNameOf,
+  type RowFormat,
+} from "../formats/row-format.ts";
 import { fieldNamesOf } from "../sources/record-fields.ts";
 import {
   columnsWithRole,
@@ -232,24 +239,43 @@ function decodersOf(
   };
   return {
     key: keys.length === 0 ? undefined : namingTextKeys(createRowFormat(keyFormat, keys, "key", keyOptions), source),
-    value: withFormerFields(values, (fields) => createRowFormat(valueFormat, fields, "value", valueOptions).decode),
+    value: withFormerFields(
+      values,
+      source,
+      (fields) => createRowFormat(valueFormat, fields, "value", valueOptions).decode,
+    ),
   };
 }
+
+/** Stands for a field that the record lacks, while an older field of its column can have the value. */
+const absent: SqlValue = [];
 
 /** A record has at most one of a column's fields. */
 function withFormerFields(
   columns: readonly SourceColumn[],
+  { missingFields }: DataSource,
   decoderOf: (fields: readonly FormatColumn[]) => RowFormat["decode"],
 ): RowFormat["decode"] {
   const formers = columns.flatMap(({ formerFields = [] }, at) => formerFields.map((former) => ({ ...former, at })));
-  const decode = decoderOf([...columns, ...formers]);
+  const withMissing = (field: FormatColumn, column: SourceColumn | undefined): FormatColumn => {
+    const json = missingFields?.get(fieldNameOf(field));
+    if (json !== undefined) return { ...field, ifMissing: valueOfJson(json, field) };
+    const hasOlder = column?.formerFields?.some(({ name }) => missingFields?.has(name));
+    return hasOlder ? { ...field, ifMissing: absent } : field;
+  };
+  const decode = decoderOf([
+    ...columns.map((column) => withMissing(column, column)),
+    ...formers.map((former) => withMissing(former, columns[former.at])),
+  ]);
   if (formers.length === 0) return decode;
+  const hasDefault = columns.map((column) => fieldNamesOf(column).some((name) => missingFields?.has(name)));
   return (bytes, row, from, origin) => {
     const all = newRow(columns.length + formers.length);
     decode(bytes, all, 0, origin);
     for (const [index, { at, convert }] of formers.entries()) {
       const value = all[columns.length + index] ?? null;
-      if (value !== null) all[at] ??= convert(value);
+      const isOpen = hasDefault[at] ? all[at] === absent : (all[at] ?? null) === null;
+      if (isOpen && value !== absent) all[at] = value === null ? null : convert(value);
     }
     for (let at = 0; at < columns.length; at++) row[from + at] = all[at] ?? null;
   };

@@ -264,6 +264,7 @@ export class SqlServiceState {
         statementTopic: this.#options.topic,
       });
       const viewTasks = statement.type === "create view" ? (declaredTasksOf(statement) ?? viewPartitions) : undefined;
+      const { missingFields = {} } = checked.addedColumns ?? {};
       return {
         version: versionOfSession(properties, this.version),
         // 0.9 can replay the first version of a view.
@@ -282,6 +283,7 @@ export class SqlServiceState {
         ...(overloads.length > 0 && { overloads }),
         ...prepared,
         ...(hasRecords && { hasRecords }),
+        ...(Object.keys(missingFields).length > 0 && { missingFields }),
         connector: statement.type === "create source" ? statement.connector : undefined,
         fingerprint: viewFingerprintOf(checked, viewTasks),
         ...(hasCorrections(checked.catalogue.queries.get(checked.queryId ?? "")) && { hasCorrections: true }),
@@ -329,6 +331,7 @@ export class SqlServiceState {
       topicIds,
       historyStart,
       hasRecords,
+      missingFields = {},
       author,
       fingerprint,
       hasCorrections: isCorrected,
@@ -343,6 +346,7 @@ export class SqlServiceState {
       topicIds: topicIds === undefined ? undefined : new Map(Object.entries(topicIds)),
       historyStart,
       hasRecords,
+      missingFields,
       version,
       keepsFunctions: !isCorrected,
     });

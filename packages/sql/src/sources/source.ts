@@ -61,6 +61,8 @@ export interface DataSource {
   readonly ownsTopic?: true;
   /** Set once ALTER TABLE has migrated its rows: the fields of its dropped columns. See `record-fields.ts`. */
   readonly droppedFields?: readonly string[];
+  /** By field, the value in JSON of a record without it: the default with which its column was added. */
+  readonly missingFields?: ReadonlyMap<string, string> | undefined;
   /** It got its PRIMARY KEY later, so its topic can still have deleted rows with generated keys. */
   readonly hadGeneratedKey?: true;
   /** Undefined if it was created without authentication. */
@@ -109,6 +111,9 @@ export function declaredKeyOf(source: DataSource): readonly string[] {
   const ordered = orderedKeyOf(source.declaration?.columns ?? []);
   return ordered?.map(({ name }) => name.name) ?? columnsWithRole(source, "key").map(({ name }) => name);
 }
+
+export const hasJsonFields = ({ keyFormat, valueFormat }: DataSource): boolean =>
+  keyFormat.name === "JSON" && valueFormat.name === "JSON" && valueFormat.isWrapped !== false;
 
 /** For messages about something that follows epochs. */
 export const kindInWords = ({ stored }: DataSource): "table" | "view" => (stored ? "table" : "view");

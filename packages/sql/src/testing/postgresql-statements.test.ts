@@ -87,7 +87,6 @@ test("the statements of migrations run, and each constraint that is not enforced
     "Not enforced: CHECK (id > (0)).",
     'CREATE UNIQUE INDEX "key" ON "Member" USING btree ("mail") has no effect: uniqueness is not enforced.',
     'Not enforced: FOREIGN KEY ("A") REFERENCES "public"."Member"("id") ON DELETE SET NULL ON UPDATE no action.',
-    'Existing rows have NULL in "likeCount", until an UPDATE sets it.',
   ]);
   assert.equal(
     await select('SELECT id, email, role, "likeCount" FROM "Member" WHERE at IS NOT NULL ORDER BY id'),

@@ -18,6 +18,7 @@ import { compileAssignment } from "../postgresql/binding/row-expressions.ts";
 import { refusingAt } from "../postgresql/expressions/evaluation.ts";
 import { isPostgresql, postgresqlVersion } from "../settings/statement-version.ts";
 import { columnsAsWritten } from "../sources/field-names.ts";
+import { fieldNamesOf } from "../sources/record-fields.ts";
 import {
   columnsWithRole,
   type DataSource,
@@ -184,7 +185,10 @@ export function columnValuesToRecord(
   const { fieldNames, isWrapped } = source.valueFormat;
   const omitsMissing = fieldNames !== undefined && fieldNames.length > 0 && isWrapped !== false;
   const hasValue = values.some(({ name }) => given.has(name));
-  const omitted = values.map(({ name }) => omitsMissing && hasValue && !given.has(name));
+  // A record without such a field has the default with which its column was added.
+  const isNeeded = (column: SourceColumn): boolean =>
+    source.missingFields !== undefined && fieldNamesOf(column).some((name) => source.missingFields?.has(name));
+  const omitted = values.map((column) => omitsMissing && hasValue && !given.has(column.name) && !isNeeded(column));
   const encode = (part: RecordPart, row: readonly SqlValue[]): Uint8Array | null => {
     const isWritten = (_: unknown, index: number): boolean => part === "key" || !omitted[index];
     const format = writingFormatOf(source, part, part === "key" ? "" : omitted.join(), () =>

@@ -177,3 +177,49 @@ test("a DROP of several names drops all of them in any order, or none", async ()
     await assert.rejects(servers.connect("two")("SELECT * FROM c"), /42P01/);
   });
 });
+
+for (const [kind, properties] of [
+  ["stored", stored],
+  ["plain", ""],
+])
+  test(`the rows of a ${kind} table have the default of a new column, also after later migrations and a restart`, async () => {
+    await new WritingServers(testSeed).play(async (servers) => {
+      await servers.define(`CREATE TABLE t (id int PRIMARY KEY, old text) ${properties}`);
+      const sql = servers.connect("one");
+      for (const text of [
+        "INSERT INTO t VALUES (1), (2), (3)",
+        "ALTER TABLE t ADD n int DEFAULT 5, ADD at timestamptz NOT NULL DEFAULT now(), ADD tags text[] DEFAULT '{a}'",
+        "CREATE INDEX ON t (n)",
+        "UPDATE t SET n = NULL WHERE id = 2",
+        "ALTER TABLE t ALTER n SET DEFAULT 6, ADD later int, ALTER later SET DEFAULT 1",
+        "INSERT INTO t VALUES (4)",
+      ])
+        await sql(text);
+      assert.deepEqual(await sql("SELECT id, later, tags FROM t WHERE n = 5 ORDER BY id"), ["1||a", "3||a"]);
+      for (const text of [
+        "ALTER TABLE t ALTER n TYPE double precision",
+        "UPDATE t SET n = NULL WHERE id = 3",
+        "ALTER TABLE t RENAME n TO m",
+        "CREATE TYPE mood AS ENUM ('calm')",
+        "ALTER TABLE t ADD mood mood",
+        "ALTER TYPE mood ADD VALUE 'glad'",
+        "ALTER TABLE t DROP old, ADD token uuid NOT NULL DEFAULT gen_random_uuid(), ADD number serial",
+        "INSERT INTO t (id) VALUES (5)",
+        "CREATE MATERIALIZED VIEW total AS SELECT sum(m) FROM t",
+      ])
+        await sql(text);
+      const query =
+        "SELECT string_agg(coalesce(m, 0)::text, '' ORDER BY id), count(DISTINCT at), count(DISTINCT token), sum(number) FROM t";
+      const first = "SELECT at, token FROM t WHERE id = 1";
+      const row = await sql(first);
+      servers.kill("two");
+      await servers.start("two");
+      for (const each of [sql, servers.connect("two")]) {
+        await each("SET samsa.fresh = on");
+        assert.deepEqual(
+          [await each(query), await each(first), await each("SELECT * FROM total")],
+          [["50066|3|5|15"], row, ["17"]],
+        );
+      }
+    });
+  });

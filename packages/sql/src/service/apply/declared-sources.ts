@@ -6,7 +6,7 @@ import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import type { ColumnDefinition } from "../../parser/columns.ts";
 import { defaultSpelling, printAsWritten, printTextLiteral } from "../../parser/names.ts";
 import { syntaxOf } from "../../settings/statement-version.ts";
-import type { DataSource } from "../../sources/source.ts";
+import { type DataSource, hasJsonFields } from "../../sources/source.ts";
 import { readSourceProperties } from "../../sources/source-properties.ts";
 import { StatementError } from "../../statement-error.ts";
 import type { CreateSource } from "../../statements/create-source.ts";
@@ -30,9 +30,10 @@ export const listsValues = ({ columns }: CreateSource): boolean => columns.some(
 /** Adds what was inferred before. Existing columns keep their positions, and stay if the statement lacks them. */
 export function withEarlierParts(
   create: CreateSource,
-  { declaration: old, ownsTopic }: DataSource,
+  table: DataSource,
   dropped: readonly string[] = [],
 ): CreateSource {
+  const { declaration: old, ownsTopic } = table;
   if (old === undefined || create.query !== undefined || create.isFromDefinition) return create;
   const added = new Map(create.columns.map((column) => [column.name.name, column]));
   const notices = [...(create.notices ?? [])];
@@ -46,7 +47,8 @@ export function withEarlierParts(
     return { ...column, isNotNull: false };
   });
   for (const { name, isNotNull, default: initial } of added.values())
-    if (isNotNull || initial) notices.push(`Existing rows have NULL in ${printAsWritten(name)}.`);
+    if ((isNotNull || initial) && !(ownsTopic && hasJsonFields(table)))
+      notices.push(`Existing rows have NULL in ${printAsWritten(name)}.`);
   const given = new Set(create.properties.map(nameOfProperty));
   if (given.has("FORMAT")) given.add("KEY_FORMAT").add("VALUE_FORMAT");
   const inferred = old.properties.filter(

@@ -40,6 +40,8 @@ export interface StatementToLog {
   readonly hasCorrections?: true;
   /** For ALTER TABLE: the table's topic had records. */
   readonly hasRecords?: true;
+  /** For new columns of a table: by field, the value of its existing rows in JSON. */
+  readonly missingFields?: Readonly<Record<string, string>>;
   /** For a new view, or its next version. */
   readonly historyStart?: HistoryStart | undefined;
   /** For a stream or table with the columns of a database's table: its connector. */

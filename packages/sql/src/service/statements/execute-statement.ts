@@ -32,11 +32,13 @@ import { applySetting, propertyNameOf } from "../../statements/settings.ts";
 import { isQueryStatement, type Statement } from "../../statements/statement.ts";
 import type { StandardSelect } from "../../statements/views.ts";
 import { expiredRowNotices } from "../../status/expired-starts.ts";
+import { hasRecords } from "../../topics/topic-records.ts";
 import type { RecordProducer } from "../../users/user-producer.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../../users/visible-state.ts";
 import { insertStatementToRecord } from "../../writes/insert-values.ts";
 import { type PlannedWrite, planWrite, resolveInsert } from "../../writes/plan-write.ts";
 import { addPrimaryKey } from "../copy/add-primary-key.ts";
+import { fillColumns } from "../copy/fill-columns.ts";
 import type { StatementChangeListener } from "../engine.ts";
 import type { CommandStatusEntity, Entity, KsqlEntityBody } from "../entities.ts";
 import { executeIntrospection, isIntrospectionStatement } from "../introspection/introspect.ts";
@@ -279,11 +281,19 @@ async function changeCatalogue(
   { state, session: { properties }, signal, writing }: StatementContext,
 ): Promise<ExecutedStatement> {
   const log = (): Promise<ExecutedStatement> => state.change(statement, properties);
-  const outcome =
-    statement.type === "alter table" && applyStatement(statement, state.catalogue, state.applyOptions(properties));
-  if (outcome && outcome.rekeyedTable !== undefined) {
-    const access = { ...writing, source: outcome.rekeyedTable, signal: signal ?? new AbortController().signal };
-    return addPrimaryKey(statement, findSource(statement.name, outcome.catalogue), access, log);
+  const isOfTable = statement.type === "alter table" || (statement.type === "create source" && statement.isReplacing);
+  const source = isOfTable ? state.catalogue.sources.get(statement.name.name) : undefined;
+  if (isOfTable && source?.ownsTopic) {
+    const apply = (isUsed: boolean) =>
+      applyStatement(statement, state.catalogue, { ...state.applyOptions(properties), hasRecords: isUsed });
+    const first = apply(false);
+    const isMigrated = first.emptyTopic !== undefined && (await hasRecords(writing.kafka, first.emptyTopic));
+    const { catalogue, rekeyedTable, addedColumns } = isMigrated ? apply(true) : first;
+    const access = { ...writing, source, signal: signal ?? new AbortController().signal };
+    if (rekeyedTable !== undefined)
+      return addPrimaryKey(statement, findSource(statement.name, catalogue), { ...access, source: rekeyedTable }, log);
+    if (addedColumns?.filledColumns.length)
+      return fillColumns(addedColumns.filledColumns, findSource(statement.name, catalogue), access, log);
   }
   const done = await log();
   const query = done.catalogue.queries.get(done.queryId ?? "");
