@@ -100,8 +100,8 @@ export interface StatementOutcome {
   readonly warnings?: readonly string[];
   /** The topic of a new stream or table, with its WITH properties. */
   readonly topic?: SourceTopic;
-  /** The topic of a table that will own it. */
-  readonly newTopic?: string;
+  /** The topic of a table that will own it. Only an adopted one may have records. */
+  readonly newTopic?: { readonly name: string; readonly isAdopted: boolean };
   /** The change would give the records of this topic another meaning, so it must have none. */
   readonly emptyTopic?: string;
   /** The columns of this topic's table change, and its records stay valid. */

@@ -87,7 +87,8 @@ export function createSource(
       isCreatedIfMissing: source.ownsTopic ?? create.createsTopic,
       ...(source.ownsTopic && { optionalConfigs: tableTopicSettings(properties.isStored === true) }),
     },
-    ...(source.ownsTopic && !old?.ownsTopic && { newTopic: source.topic }),
+    ...(source.ownsTopic &&
+      !old?.ownsTopic && { newTopic: { name: source.topic, isAdopted: create.adoptsTopic === true } }),
   };
 }
 

@@ -10,6 +10,7 @@ import { printAsWritten, printIdentifier, printProperties, readProperties } from
 import type { TokenReader } from "../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../parser/tree.ts";
 import { refuseUnsupported, takePhrase } from "../postgresql/parser/words.ts";
+import { booleanOf } from "../sources/source-properties.ts";
 import {
   noticesOfUnenforced,
   printDatabaseUnique,
@@ -39,6 +40,8 @@ export interface CreateSource extends SyntaxNode {
   readonly query?: SelectStatement;
   /** The KAFKA_TOPIC is created if it is missing. */
   readonly createsTopic?: boolean;
+  /** ADOPT_TOPIC: the table's own topic may have records. The log lacks it, so earlier releases can replay the statement. */
+  readonly adoptsTopic?: true;
   /** The columns are those of a database's table. Each deploy repeats such a statement, so only a change is logged. */
   readonly isFromDefinition?: boolean;
   /** The connector of that table. The log has it beside the text, which earlier releases must be able to parse. */
@@ -70,7 +73,9 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
     ? inOwnDialect(reader, (own) => readElements(own, kind))
     : { columns: [] };
   if (reader.isPostgresql) refuseUnsupported(reader, ["PARTITION BY", "PARTITION OF", "INHERITS"]);
-  const given = readProperties(reader);
+  const all = readProperties(reader);
+  const adoption = reader.isPostgresql ? all.find(({ name }) => name.name.toUpperCase() === "ADOPT_TOPIC") : undefined;
+  const given = all.filter((each) => each !== adoption);
   const properties = given.filter(({ name }) => !reader.isPostgresql || !storageParameter.test(name.name));
   const notices =
     isUnlogged || properties.length < given.length
@@ -89,10 +94,14 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
     ...elements,
     ...(hasStoredProperty(properties) && { columns: withKeyOrder(elements.columns, key) }),
     ...(notices.length > 0 && { notices: [...(elements.notices ?? []), ...notices] }),
+    ...(adoption && booleanOf(adoption) && { adoptsTopic: true }),
     properties,
     ...query,
   };
-  return reader.isPostgresql && !isQuery ? withDefaultTopic(create) : create;
+  const complete = reader.isPostgresql && !isQuery ? withDefaultTopic(create) : create;
+  if (adoption && (isQuery || complete.properties.some(({ name }) => name.name.toUpperCase() === "KAFKA_TOPIC")))
+    reader.refuse("only a table with columns and no KAFKA_TOPIC can have ADOPT_TOPIC", adoption.at.start);
+  return complete;
 }
 
 /** Only then does the log have the order of the PRIMARY KEY. Other declarations have the text of 0.10. */

@@ -163,11 +163,12 @@ export class WritingServers {
     });
   }
 
-  /** Runs a text as one request, as `openSql` and the REST API do. */
-  async execute(host: string, text: string): Promise<void> {
+  /** Runs a text as one request, as `openSql` and the REST API do. Returns its warnings. */
+  async execute(host: string, text: string): Promise<string[]> {
     const { service, clock, killed } = this.#processes.get(host) ?? assert.fail(`${host} does not run`);
     const session = { properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() };
-    await Promise.race([sleep(clock, 1).then(() => service.execute(text, session)), killed.promise]);
+    const entities = await Promise.race([sleep(clock, 1).then(() => service.execute(text, session)), killed.promise]);
+    return (entities ?? []).flatMap(({ warnings }) => warnings.map(({ message }) => message));
   }
 
   /** Creates tables, and waits until both servers know them. */

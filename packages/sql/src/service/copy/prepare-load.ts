@@ -33,7 +33,7 @@ import { reserveNumbers } from "../../writes/serial-numbers.ts";
 import { serialColumnsOf } from "../../writes/table-records.ts";
 import type { WriteLease } from "../../writes/write-lease.ts";
 import type { PreparedStatement, StatementRun } from "../engine.ts";
-import { executeWrite } from "../sessions/execute-write.ts";
+import { executeWrite, noteReplacedRows } from "../sessions/execute-write.ts";
 import { requireUsableSession, requireWritableSession, stateOfSession } from "../sessions/session-state.ts";
 import { leaseWaitOf, type WriteContext } from "../sessions/write-owner.ts";
 import { type TableAccess, withCurrentRows, withLockedTable, withWholeTable } from "./whole-table.ts";
@@ -76,7 +76,9 @@ export async function prepareLoad(
       const noticeOnce = (message: string): void => {
         if (noticed.size < noticesMax && !noticed.has(message) && noticed.add(message)) onNotice?.(message);
       };
-      return `COPY ${await loadRows(input, { ...context, source, plan, signal, onNotice: noticeOnce })}`;
+      const count = await loadRows(input, { ...context, source, plan, signal, onNotice: noticeOnce });
+      noteReplacedRows(source, session, onNotice);
+      return `COPY ${count}`;
     },
   };
 }

@@ -32,7 +32,7 @@ import { needsOwner } from "../../writes/table-claims.ts";
 import { keyIdentifier } from "../../writes/table-records.ts";
 import type { WriteLease } from "../../writes/write-lease.ts";
 import type { WriteRequest, WrittenRow } from "../../writes/write-target.ts";
-import type { StatementRunOptions } from "../engine.ts";
+import type { Session, StatementRunOptions } from "../engine.ts";
 import type { SelectOptions } from "../selects/start-select.ts";
 import { restartSequencesOf } from "../statements/restart-sequence.ts";
 import { commitLoads } from "./commit-loads.ts";
@@ -73,12 +73,13 @@ export interface WriteResult {
 }
 
 export async function executeWrite(
-  { action: { command } }: WriteRows,
+  { action }: WriteRows,
   given: PlannedWrite,
   context: WriteContext,
   options: WriteOptions,
 ): Promise<WriteResult> {
   const { session, user, memory } = context;
+  const { command } = action;
   let plan = given;
   requireWritableSession(session);
   const state = stateOfSession(session);
@@ -102,6 +103,7 @@ export async function executeWrite(
       return rows;
     });
     for (const loss of new Set(written.flatMap(({ record }) => record.losses))) options.onNotice?.(loss);
+    if (action.command === "INSERT" && !action.onConflict) noteReplacedRows(plan.source, session, options.onNotice);
     const tag =
       command === "TRUNCATE" ? "TRUNCATE TABLE" : `${command === "INSERT" ? "INSERT 0" : command} ${written.length}`;
     return { rows: written.map(({ row }) => row), tag };
@@ -109,6 +111,16 @@ export async function executeWrite(
     // The session can also have ended meanwhile.
     if (state.transaction?.pending !== pending) pending.truncate();
   }
+}
+
+/** A stored table is used like one of a database, where a PRIMARY KEY refuses such a row. */
+export function noteReplacedRows(source: DataSource, session: Session, notify: WriteOptions["onNotice"]): void {
+  const { replacedTopics } = stateOfSession(session);
+  if (source.ownsTopic || source.stored === undefined || replacedTopics.has(source.topic)) return;
+  replacedTopics.add(source.topic);
+  notify?.(
+    `An INSERT into ${defaultSpelling(source.name)} replaces the row of an existing key, because the table has a KAFKA_TOPIC. Add ON CONFLICT, or declare it WITH (ADOPT_TOPIC = true) instead.`,
+  );
 }
 
 export async function commitWrites(pending: PendingWrites, context: WriteContext): Promise<void> {

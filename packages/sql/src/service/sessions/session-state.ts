@@ -45,6 +45,8 @@ interface SessionState {
   /** The lists of sources that are known to include its last commit. */
   readonly freshSources: Set<string>;
   readonly notices: RepeatedNotices;
+  /** The topics for which it has had the notice that an INSERT replaces rows. */
+  readonly replacedTopics: Set<string>;
 }
 
 const states = new WeakMap<Session, SessionState>();
@@ -52,7 +54,13 @@ const states = new WeakMap<Session, SessionState>();
 export function stateOfSession(session: Session): SessionState {
   let state = states.get(session);
   if (state === undefined) {
-    state = { transaction: undefined, written: new Set(), freshSources: new Set(), notices: new RepeatedNotices() };
+    state = {
+      transaction: undefined,
+      written: new Set(),
+      freshSources: new Set(),
+      replacedTopics: new Set(),
+      notices: new RepeatedNotices(),
+    };
     states.set(session, state);
   }
   return state;

@@ -20,7 +20,7 @@ import type { StatementToLog } from "../log/statement-log.ts";
 import { registerSchemas } from "../schemas/register-schemas.ts";
 import { checkQueryTopics, ensureTopic, fetchQueryStartOffsets, fetchTopicIds } from "../topics/source-topics.ts";
 import { fetchHistoryStart, requireHistory, requireTableHistory } from "../views/view-history.ts";
-import { planViewTopic, requireUnusedTopic } from "../views/view-topic.ts";
+import { planViewTopic, requireOwnableTopic } from "../views/view-topic.ts";
 
 export interface PrepareStatementContext {
   readonly kafka: Kafka;
@@ -69,7 +69,7 @@ export async function prepareStatement(
   const isShared = query !== undefined && query.id === queryId;
   if (isShared && target !== undefined) await checkQueryTopics(kafka, query, target);
   for (const each of added) await requireHistory(own, each, catalogue);
-  if (newTopic !== undefined) await requireUnusedTopic(kafka, newTopic, "a new table");
+  if (newTopic !== undefined) await requireOwnableTopic(kafka, newTopic);
   if (emptyTopic !== undefined && (await hasRecords(kafka, emptyTopic)))
     throw new Error(
       `The topic ${emptyTopic} has records, so its table cannot get another key, and only in JSON can its columns change. Create another table, and fill it with INSERT … SELECT.`,
