@@ -6,13 +6,13 @@ import { sourceKeyFormatAndColumns } from "../records/source-keys.ts";
 import type { DataSource } from "../sources/source.ts";
 import { readTopicRecords } from "../topics/topic-records.ts";
 import type { Row } from "../values/sql-value.ts";
+import { hasCaselessKey, idFolderOf, idOfKey, withAllSpellings } from "../writes/caseless-keys.ts";
 import { type CurrentRowsOptions, hasCurrentCopy } from "../writes/current-copy.ts";
 import { keptPartitionsInTopic } from "../writes/current-rows.ts";
-import { encodeKey } from "../writes/insert-values.ts";
 import type { KeptPartitions } from "../writes/pending-writes.ts";
 import { keyPickerOf, readStoredKeys } from "../writes/stored-rows.ts";
 import { fetchStableEnds, keyIdentifier } from "../writes/table-records.ts";
-import type { RecordSpool } from "./record-spool.ts";
+import type { RecordSpool, SpooledRecord } from "./record-spool.ts";
 
 export interface DuplicateKey {
   readonly key: Row;
@@ -38,7 +38,12 @@ export async function findRepeatedKey(
   source: DataSource,
   signal: AbortSignal,
 ): Promise<DuplicateKey | undefined> {
-  return withKey(await findRepeated(records, signal), source);
+  const fold = idFolderOf(source);
+  const withFoldedKey = (record: SpooledRecord): SpooledRecord => keyRecordOf(fold(idOf(record)), record.line);
+  await using folded = hasCaselessKey(source)
+    ? await records.map(async (batch) => batch.map(withFoldedKey))
+    : undefined;
+  return withKey(await findRepeated(folded ?? records, signal), source);
 }
 
 /** Finds a key of the records that a row of the table has. */
@@ -47,6 +52,24 @@ export async function findExistingKey(
   source: DataSource,
   withRows: WithRows,
 ): Promise<KeySearch> {
+  if (!hasCaselessKey(source)) return findSameBytes(records, source, withRows);
+  const [readKey, fold] = [createKeyReader(sourceKeyFormatAndColumns(source)), idFolderOf(source)];
+  await using spelled = await records.map(async (batch) => {
+    const lines = new Map(batch.map((record) => [fold(idOf(record)), record.line]));
+    const keys = batch.map(({ key }) => readKey(key as Buffer));
+    const all = await withRows((options) => withAllSpellings(source, keys, options));
+    return all.map((key) => idOfKey(key, source)).map((id) => keyRecordOf(id, lines.get(fold(id)) ?? 1));
+  });
+  return await findSameBytes(spelled, source, withRows);
+}
+
+const idOf = ({ key }: SpooledRecord): string => key?.toString("latin1") ?? "";
+
+function keyRecordOf(id: string, line: number): SpooledRecord {
+  return { key: Buffer.from(id, "latin1"), value: null, line, timestamp: undefined };
+}
+
+async function findSameBytes(records: RecordSpool, source: DataSource, withRows: WithRows): Promise<KeySearch> {
   const { isEmpty, isTruncated } = await withRows(async (options) => {
     const { pending } = options;
     // This waits for the open commits of the former owner.
@@ -77,14 +100,13 @@ async function searchCopy(
   withRows: WithRows,
 ): Promise<KeySearch | undefined> {
   const [readKey, pickKey] = [createKeyReader(sourceKeyFormatAndColumns(source)), keyPickerOf(source)];
-  const idOf = keyIdentifier(source);
   const keptPartitions = new Map<string, number>();
   for await (const batch of records.batches()) {
     const keys = new Map(batch.map(({ key }) => [key?.toString("latin1") ?? "", readKey(key as Buffer)]));
     const existing = await withRows(async (options) => {
       const rows = await readStoredKeys(source, keys, { ...options, keptPartitions });
       if (rows === undefined) return undefined;
-      const ids = new Set(rows.map((row) => idOf(encodeKey(pickKey(row), source) as Uint8Array)));
+      const ids = new Set(rows.map((row) => idOfKey(pickKey(row), source)));
       for await (const loaded of options.pending?.loadedRecordsOf(source, keys) ?? [])
         for (const { key } of loaded) ids.add(key?.toString("latin1") ?? "");
       return ids;
@@ -141,14 +163,14 @@ async function findExisting(
   lines: Map<string, number>,
   { kafka, pending, signal }: CurrentRowsOptions,
 ): Promise<Found | undefined> {
-  const idOf = keyIdentifier(source);
+  const normalize = keyIdentifier(source);
   const committed = pending?.truncationOf(source.topic)
     ? []
     : readTopicRecords(kafka, new Map([[source.topic, "earliest"]]), { endsWithLast: true, signal });
   for (const batches of [committed, pending?.recordsOf(source.topic, lines) ?? []])
     for await (const batch of batches)
       for (const { key, value, headers } of batch) {
-        const id = key === null ? "" : idOf(key, headers?.headers);
+        const id = key === null ? "" : normalize(key, headers?.headers);
         const line = lines.get(id);
         if (key !== null && line !== undefined) lines.set(id, value === null ? Math.abs(line) : -Math.abs(line));
       }

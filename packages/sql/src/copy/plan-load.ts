@@ -12,6 +12,7 @@ import type { WriteRows } from "../statements/postgresql/write-rows.ts";
 import { rowText } from "../storage/sort-keys.ts";
 import type { Row } from "../values/sql-value.ts";
 import { formatSqlValue } from "../values/value-text.ts";
+import { keyFolderOf } from "../writes/caseless-keys.ts";
 import { checkSourceWritable, insertedColumns } from "../writes/insert-values.ts";
 import { numberRows } from "../writes/plan-insert.ts";
 import {
@@ -97,11 +98,14 @@ export function* insertLoadedRows(rows: readonly LoadedRow[], plan: LoadPlan): W
   const written = yield* encodeLoadedRows(rows, plan);
   if (!enforcesKey(target.source)) return written;
   const keys = yield* mapInSteps(written, ({ row }) => primaryKeyOf(row, target));
+  const fold = keyFolderOf(target.source);
   const lines = new Map<string, number | undefined>();
-  yield* mapInSteps(yield { type: "keys", keys }, (row) => lines.set(rowText(primaryKeyOf(row, target)), undefined));
+  yield* mapInSteps(yield { type: "keys", keys }, (row) =>
+    lines.set(rowText(fold(primaryKeyOf(row, target))), undefined),
+  );
   yield* mapInSteps(rows, ({ line }, index) => {
     const key = keys[index] as Row;
-    const id = rowText(key);
+    const id = rowText(fold(key));
     if (lines.has(id)) throw duplicateKeyError(target.source, key, line, lines.get(id));
     lines.set(id, line);
   });

@@ -18,12 +18,14 @@ const noKey = Buffer.alloc(0);
 export class RecordSpool extends Spool {
   count = 0;
   readonly #indexFile: Spool;
+  readonly #createEmpty: () => RecordSpool;
   /** Built at its first use, after which no record may be added. */
   #index: Promise<KeyIndex> | undefined;
 
   constructor(world: World, directory: string) {
     super(world, directory);
     this.#indexFile = new Spool(world, directory);
+    this.#createEmpty = () => new RecordSpool(world, directory);
   }
 
   async add(records: readonly SpooledRecord<Uint8Array>[]): Promise<void> {
@@ -40,6 +42,15 @@ export class RecordSpool extends Spool {
     }
     this.count += records.length;
     await this.append(bytes);
+  }
+
+  /** Returns another spool, with what `convert` makes of each batch. */
+  async map(convert: (batch: SpooledRecord[]) => Promise<readonly SpooledRecord<Uint8Array>[]>): Promise<RecordSpool> {
+    await using stack = new AsyncDisposableStack();
+    const result = stack.use(this.#createEmpty());
+    for await (const batch of this.batches()) await result.add(await convert(batch));
+    stack.move();
+    return result;
   }
 
   /** Yields the records with these keys in their order, and reads only their blocks. The ids are in Latin-1. */

@@ -14,6 +14,7 @@ import { rowText } from "../storage/sort-keys.ts";
 import { booleanType, type SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { formatSqlValue } from "../values/value-text.ts";
+import { hasCaselessKey, keyFolderOf } from "./caseless-keys.ts";
 import { evaluateForColumn, insertedColumns, withDefaults } from "./insert-values.ts";
 import {
   assignField,
@@ -156,10 +157,17 @@ function planConflicts(
       "invalid_column_reference",
     );
   const update = onConflict?.update && compileUpdate(onConflict.update, target);
-  const idOf = (row: Row): string => rowText(primaryKeyOf(row, target));
+  const fold = keyFolderOf(target.source);
+  const idOf = (row: Row): string => rowText(fold(primaryKeyOf(row, target)));
+  const spellingOf = (row: Row): string => rowText(primaryKeyOf(row, target));
   return function* (written, rows) {
     const existing = new Map<string, Row>();
-    yield* mapInSteps(rows, (row) => existing.set(idOf(row), row));
+    // Of several rows with the same key in lower case, that with the same spelling counts.
+    const spellings = new Set(hasCaselessKey(target.source) ? written.map(({ row }) => spellingOf(row)) : []);
+    yield* mapInSteps(rows, (row) => {
+      const id = idOf(row);
+      if (!existing.has(id) || spellings.has(spellingOf(row))) existing.set(id, row);
+    });
     const seen = new Set<string>();
     const resolved = yield* mapInSteps(written, (each) => {
       const id = idOf(each.row);

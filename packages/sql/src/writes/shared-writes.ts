@@ -8,8 +8,9 @@
 import assert from "node:assert";
 import { coversEnds, type TopicEnds } from "@samsa/client/internals";
 import { readTopicRecords } from "../topics/topic-records.ts";
-import { rowNameOf, type TableRecord, topicOfRow } from "./pending-writes.ts";
-import { keyIdentifier, type TableReadOptions } from "./table-records.ts";
+import { lockNamerOf } from "./caseless-keys.ts";
+import { type TableRecord, topicOfRow } from "./pending-writes.ts";
+import type { TableReadOptions } from "./table-records.ts";
 
 type Offsets = readonly number[];
 
@@ -51,13 +52,13 @@ export async function hasConcurrentWrite(
 ): Promise<boolean> {
   const { source } = records[0] ?? assert.fail("a written topic has a record");
   const { topic } = source;
-  const idOf = keyIdentifier(source);
+  const lockOf = lockNamerOf(source);
   /** By row, the number of the commit's own records that were not found yet. */
   const expected = new Map<string, number>();
   let starts: Offsets | undefined;
   for (const { key } of records) {
     if (key === null) continue;
-    const row = rowNameOf(source, idOf(key));
+    const row = lockOf(key);
     expected.set(row, (expected.get(row) ?? 0) + 1);
     if (starts === undefined || !coversEnds(read.of(row), starts)) starts = read.of(row);
   }
@@ -72,7 +73,7 @@ export async function hasConcurrentWrite(
     const options = { endsWithLast: true, signal: ending.signal, isolation: "read_uncommitted" } as const;
     for await (const batch of readTopicRecords(kafka, positions, options))
       for (const { key, headers, partition, offset } of batch) {
-        const row = key === null ? "" : rowNameOf(source, idOf(key, headers?.headers));
+        const row = key === null ? "" : lockOf(key, headers?.headers);
         const count = expected.get(row);
         if (count === undefined || offset < (read.of(row)[partition] ?? 0)) continue;
         if (count === 0) return true;

@@ -20,6 +20,7 @@ import { hasIrreproducibleKeyBytes } from "../records/source-keys.ts";
 import type { DataSource } from "../sources/source.ts";
 import { readTopicRecords } from "../topics/topic-records.ts";
 import { Turns } from "../topics/turns.ts";
+import { KeySpellings } from "./caseless-keys.ts";
 import { highestNumber } from "./plan-insert.ts";
 import {
   counterOf,
@@ -37,11 +38,12 @@ const cacheShare = 3 / 8;
 /** Far below `delete.retention.ms`, after which a table that is behind would miss deletions. */
 const idleMsMax = 600_000;
 
-export type TableReader = Pick<TableCache, "current" | "tail">;
+export type TableReader = Pick<TableCache, "current" | "tail" | "spellings">;
 
 interface Entry {
   readonly table: CachedTable;
   tail?: TableTail;
+  spellings?: KeySpellings;
   expiry?: Timer;
 }
 
@@ -70,6 +72,13 @@ export class TableCache {
     const read = await entry.tail.read(step, options, take);
     if (read !== undefined) void entry.table.forget();
     return read;
+  }
+
+  /** Returns the ids of the committed keys that have these in lower case, and another spelling. */
+  spellings(source: DataSource, folded: Iterable<string>, options: TableReadOptions): Promise<string[]> {
+    const entry = this.#entryOf(source, options);
+    entry.spellings ??= new KeySpellings(source, this.#memory.openAccount());
+    return entry.spellings.find(folded, options);
   }
 
   /** Returns the first of the numbers. */
@@ -109,6 +118,7 @@ export class TableCache {
     entry?.expiry?.cancel();
     entry?.table.close();
     entry?.tail?.close();
+    entry?.spellings?.close();
     this.#tables.delete(source);
   }
 }

@@ -4,8 +4,9 @@ import { defaultSpelling } from "../parser/names.ts";
 import { withCondition } from "../parser/sql-state.ts";
 import type { DataSource } from "../sources/source.ts";
 import { readTopicRecords } from "../topics/topic-records.ts";
-import { type PendingLoad, type PendingRecord, rowNameOf } from "./pending-writes.ts";
-import { fetchStableEnds, keyIdentifier, type TableReadOptions } from "./table-records.ts";
+import { lockNamerOf } from "./caseless-keys.ts";
+import type { PendingLoad, PendingRecord } from "./pending-writes.ts";
+import { fetchStableEnds, type TableReadOptions } from "./table-records.ts";
 
 /** Nothing was written, and the whole transaction can run again. */
 export class WriteConflict extends Error {}
@@ -47,14 +48,16 @@ async function hasChangedRow(
   options: TableReadOptions,
 ): Promise<boolean> {
   const readEnds = new Map<string, readonly number[]>();
-  for (const { row, basis } of records)
-    if (row !== undefined && typeof basis === "object" && !readEnds.has(row)) readEnds.set(row, basis);
+  const lockOf = lockNamerOf(source);
+  for (const { row, key, basis } of records) {
+    const lock = row && key && lockOf(key);
+    if (lock && typeof basis === "object" && !readEnds.has(lock)) readEnds.set(lock, basis);
+  }
   const [oldest] = readEnds.values();
   if (oldest === undefined) return false;
-  const idOf = keyIdentifier(source);
   for await (const batch of await readSince(source, oldest, options))
     for (const { key, headers, partition, offset } of batch) {
-      const read = key === null ? undefined : readEnds.get(rowNameOf(source, idOf(key, headers?.headers)));
+      const read = key === null ? undefined : readEnds.get(lockOf(key, headers?.headers));
       if (read !== undefined && offset >= (read[partition] ?? 0)) return true;
     }
   options.signal.throwIfAborted();

@@ -247,3 +247,45 @@ test("a table that adopts a topic with rows refuses their keys, and one with a K
     assert.deepEqual(await sql("SELECT * FROM t"), ["ann|3"]);
   });
 });
+
+for (const [kind, properties] of [
+  ["stored", stored],
+  ["plain", ""],
+])
+  test(`a citext key of a ${kind} table refuses another spelling, and rows that share one stay readable`, async () => {
+    await new WritingServers(testSeed).play(async (servers) => {
+      await servers.define(`CREATE TABLE t (mail citext PRIMARY KEY, body text) ${properties}`);
+      const [one, two] = [servers.connect("one"), servers.connect("two")];
+      const producer = servers.client().producer();
+      for (const key of ["old", "OLD"]) await producer.send("t", { key: `"${key}"`, value: "{}" });
+      await one("INSERT INTO t VALUES ('ann@x'), ('Bob@x'), ('Émile')");
+      for (const rows of ["('Ann@x')", "('bob@x')", "('BOB@X')", "('éMILE')", "('cy'), ('Cy')"])
+        await assert.rejects(two(`INSERT INTO t VALUES ${rows}`), /23505/, rows);
+      for (const data of [
+        "BOB@x\t\n",
+        largeLoad((at) => (at ? `k${at}\t` : "BOB@x\t")),
+        largeLoad((at) => (at ? `k${at}\t` : "K1\t")),
+      ])
+        await assert.rejects(one("COPY t FROM STDIN", data), /23505/);
+      const upsert = (key: string) =>
+        one(`INSERT INTO t VALUES ('${key}') ON CONFLICT (mail) DO UPDATE SET body = '' RETURNING mail`);
+      assert.deepEqual([await upsert("BOB@X"), await upsert("OLD"), await upsert("old")].flat(), [
+        "Bob@x",
+        "OLD",
+        "old",
+      ]);
+      for (const text of ["BEGIN", "DELETE FROM t WHERE mail = 'bob@x'", "INSERT INTO t VALUES ('BOB@x'), ('Dee')"])
+        await one(text);
+      const racing = assert.rejects(two("INSERT INTO t VALUES ('DEE')"), /23505/);
+      await one("SAVEPOINT s");
+      await assert.rejects(one("INSERT INTO t VALUES ('dEE')"), /23505/);
+      await sleep(servers.clock, 500);
+      for (const text of ["ROLLBACK TO s", "COMMIT"]) await one(text);
+      await racing;
+      await one(
+        "COPY t FROM STDIN",
+        largeLoad((at) => `K${at}\t`),
+      );
+      assert.deepEqual(await two("SELECT count(*) FROM t"), ["146"]);
+    });
+  });

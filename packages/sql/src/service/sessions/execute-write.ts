@@ -21,6 +21,7 @@ import { requirePermissions } from "../../users/require-permissions.ts";
 import { isSameType } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../values/value-bytes.ts";
+import { hasCaselessKey, lockNamerOf, withAllSpellings } from "../../writes/caseless-keys.ts";
 import { readCurrentRows } from "../../writes/current-rows.ts";
 import type { RecordToInsert } from "../../writes/insert-values.ts";
 import { keyIdOfRow, PendingWrites, rowNameOf, type WriteBasis } from "../../writes/pending-writes.ts";
@@ -184,8 +185,10 @@ async function addRecords(
     world.clock,
   );
   if (candidates !== undefined) candidates.rows ??= new Set(names);
+  const lockOf = lockNamerOf(source);
+  const locks = hasCaselessKey(source) ? written.map(({ record: { key } }) => lockOf(key as Uint8Array)) : names;
   const sorting = sortInSteps(
-    names.filter((name) => name !== undefined),
+    locks.filter((name) => name !== undefined),
     (key) => ({ key }),
   );
   const rows = (await runInSlices(sorting, world.clock)).map(({ key }) => key);
@@ -232,7 +235,9 @@ function trackReads(target: DataSource, lease: WriteLease, { writer }: WriteCont
       if (source === target) reads.ends ??= state.ends;
       return take(state);
     });
-  const tables = { current, tail };
+  const spellings: TableReader["spellings"] = (source, folded, options) =>
+    writer.tables.spellings(source, folded, options);
+  const tables = { current, tail, spellings };
   const reads: TargetReads = { lease, tables, ends: undefined, storedPartitions: new Map(), reserved: [] };
   return reads;
 }
@@ -332,7 +337,8 @@ async function* rowsFor(
     reserved.push({ ...request, first });
     yield [first];
   } else if (request.type === "keys")
-    for await (const rows of readCurrentRows(target, request.keys, reading)) yield* rows;
+    for await (const rows of readCurrentRows(target, await withAllSpellings(target, request.keys, reading), reading))
+      yield* rows;
   else {
     const { select } = request;
     const current = options.ownTables?.among(sources);

@@ -3,6 +3,7 @@
 import { Deadline } from "@samsa/client/internals";
 import { durationSettingMs } from "../../settings/postgresql-settings.ts";
 import { waitTimeoutOf } from "../../settings/settings.ts";
+import { lockNamerOf } from "../../writes/caseless-keys.ts";
 import { type PendingWrites, tableLockOf } from "../../writes/pending-writes.ts";
 import { OwnerChanged, retryWrite, takeoversError } from "../../writes/retry-write.ts";
 import { needsOwner } from "../../writes/table-claims.ts";
@@ -68,7 +69,11 @@ export async function resumeTransaction(
   const wait = leaseWaitOf(session, signal);
   for (const source of sources.values()) if (needsOwner(source)) await lease.begin(source, wait);
   const tables = new Set(loads.flatMap(({ source }) => (needsOwner(source) ? tableLockOf(source.topic) : [])));
-  await lease.lock([...latest.keys(), ...tables].sort(), lockWaitOf(session, signal));
+  const rows = [...Map.groupBy(latest.values(), ({ source }) => source)].flatMap(([source, own]) => {
+    const lockOf = lockNamerOf(source);
+    return own.map(({ key }) => lockOf(key as Buffer));
+  });
+  await lease.lock([...rows, ...tables].sort(), lockWaitOf(session, signal));
   const options = { kafka, signal, deadline: new Deadline(world.clock, wait.timeoutMs) };
   await requireNoConflict(records, options);
   await requireNoWriteSince(loads, options);
