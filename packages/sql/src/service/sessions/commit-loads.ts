@@ -51,7 +51,9 @@ export async function commitLoads(
   if (sizeBytes <= passedBytesMax) {
     // The lock of a table does not keep out the servers that share it.
     await requireNoWriteSince(loads, readOptions());
-    return lease.commit((await Array.fromAsync(batches())).flat());
+    const all: TableRecord[] = [];
+    for await (const batch of batches()) all.push(...batch);
+    return lease.commit(all);
   }
   const commit = (own: LocalLease): Promise<void> => own.load({ topics: [...sources.keys()], sizeBytes, batches });
   if (lease instanceof LocalLease && !lease.hasSharedClaim) return commit(lease);
