@@ -88,6 +88,8 @@ export interface ApplyStatementOptions {
   readonly hasRecords?: boolean | undefined;
   /** Set for a statement from the log: by field, the defaults of its new columns in JSON. */
   readonly missingFields?: Readonly<Record<string, string>> | undefined;
+  /** Set if the statement only adds columns to a stored table: no record before these offsets has their fields. */
+  readonly endOffsets?: readonly number[] | undefined;
   /** A view keeps the key that it has among these, if that is still unique. */
   readonly formerSources?: Catalogue["sources"];
 }

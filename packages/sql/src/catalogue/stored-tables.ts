@@ -99,7 +99,12 @@ export function withTableCopies(
   outcome: StatementOutcome,
   before: Catalogue,
   statement: CatalogueStatement,
-  { number, historyStart, topicIds }: Pick<ApplyStatementOptions, "number" | "historyStart" | "topicIds">,
+  {
+    number,
+    endOffsets,
+    historyStart,
+    topicIds,
+  }: Pick<ApplyStatementOptions, "number" | "endOffsets" | "historyStart" | "topicIds">,
 ): StatementOutcome {
   let { sources } = outcome.catalogue;
   const warnings: string[] = [];
@@ -122,6 +127,11 @@ export function withTableCopies(
       const startOffsets = historyStart?.offsets[source.topic] ?? [];
       const origin = { clusterId: historyStart?.clusterId, topicId: topicIds?.get(source.topic) };
       stored = { ...copyAfter(old, source, { set, number, startOffsets, origin, isRefresh }), indexes: indexes ?? [] };
+      if (endOffsets !== undefined && old?.stored !== undefined && stored.formers[0]?.stored.id === old.stored.id)
+        stored = {
+          ...stored,
+          extendedFormers: withMapEntry(old.stored.extendedFormers ?? new Map(), old.stored.id, endOffsets),
+        };
     }
     sources = withMapEntry(sources, name, { ...source, stored });
   }

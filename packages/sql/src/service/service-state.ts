@@ -46,6 +46,7 @@ import { type LoggedStatement, StatementLog } from "./log/statement-log.ts";
 import { createStatementTopic } from "./log/statement-topic.ts";
 import { reportProblems, type ServiceHost } from "./problems/problem-reports.ts";
 import { prepareStatement } from "./statements/prepare-statement.ts";
+import { fetchExtensionOffsets } from "./topics/extended-tables.ts";
 import { stopCompactionForStreams } from "./topics/streamed-tables.ts";
 import { terminatedViewTopics } from "./views/paused-inputs.ts";
 import { checkViewAccess, storedTableAccessWarnings } from "./views/view-access.ts";
@@ -284,6 +285,7 @@ export class SqlServiceState {
         ...prepared,
         ...(hasRecords && { hasRecords }),
         ...(Object.keys(missingFields).length > 0 && { missingFields }),
+        endOffsets: await fetchExtensionOffsets(kafka, statement, checked, before),
         connector: statement.type === "create source" ? statement.connector : undefined,
         fingerprint: viewFingerprintOf(checked, viewTasks),
         ...(hasCorrections(checked.catalogue.queries.get(checked.queryId ?? "")) && { hasCorrections: true }),
@@ -332,6 +334,7 @@ export class SqlServiceState {
       historyStart,
       hasRecords,
       missingFields = {},
+      endOffsets,
       author,
       fingerprint,
       hasCorrections: isCorrected,
@@ -347,6 +350,7 @@ export class SqlServiceState {
       historyStart,
       hasRecords,
       missingFields,
+      endOffsets,
       version,
       keepsFunctions: !isCorrected,
     });

@@ -66,6 +66,7 @@ import { PreparedSelect } from "./selects/prepared-select.ts";
 import { type SelectOptions, startSelect, startStandardSelect } from "./selects/start-select.ts";
 import { TransientQueries, type TransientQuery } from "./selects/transient-queries.ts";
 import type { SqlServiceState } from "./service-state.ts";
+import { ownRowsOptions } from "./sessions/own-writes.ts";
 import { prepareCommand } from "./sessions/prepare-command.ts";
 import { endSession, requireUsableSession } from "./sessions/session-state.ts";
 import { failingAtErrors } from "./sessions/statement-log.ts";
@@ -252,7 +253,7 @@ export class SqlService implements SqlEngine {
         plan: {
           ...createPlanContext(catalogue, functions, versionOfSession(session.properties)),
           timeZone: timeZoneOf(session.properties),
-          isPendingColumn: pendingColumnsOf(this.#parts.state.epochs, session.properties),
+          isPendingColumn: pendingColumnsOf(this.#parts.state.epochs, session.properties, statement.emit === undefined),
         },
       };
       if (user !== undefined && statement.type === "select")
@@ -434,10 +435,8 @@ export class SqlService implements SqlEngine {
     return user === undefined ? state : stateVisibleToUser(state, user);
   }
 
-  #select(
-    select: SelectStatement | PlannedStandardSelect,
-    { state, session: { properties }, signal, text }: Selecting,
-  ): QueryResult {
+  #select(select: SelectStatement | PlannedStandardSelect, { state, session, signal, text }: Selecting): QueryResult {
+    const { properties } = session;
     const { kafka, functions, logger, world } = this.#parts;
     const statement = "root" in select ? select.statement : select;
     const kind = statement.emit === undefined ? "pull" : "push";
@@ -465,6 +464,7 @@ export class SqlService implements SqlEngine {
       queries: state.queries,
       epochs: this.#parts.state.epochs,
       commits: kind === "pull" && !isForwarded ? this.#parts.state.commits : undefined,
+      extendedReads: kind === "pull" ? () => ownRowsOptions({ ...this.#parts, session }, "all tables") : undefined,
       forwardQuery: isForwarded ? undefined : this.#parts.forwardQuery,
     };
     const { rows, ...result } =

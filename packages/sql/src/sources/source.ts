@@ -80,6 +80,11 @@ export interface TableCopy {
   readonly indexes: readonly ViewIndex[];
   /** The table as it was for its earlier copies, the newest first. One of them is read while this one is built. */
   readonly formers: readonly StoredTable[];
+  /**
+   * By the ids of the formers that only lack added columns, the topic's end offsets before these. Such a copy and the
+   * records from there on are the table's rows.
+   */
+  readonly extendedFormers?: ReadonlyMap<string, readonly number[]>;
   /** The table was in use without a copy in this set, so its topic is read until it has one. */
   readonly isConverted: boolean;
   /** By partition, where the topic began when this copy did. It is empty if all began at 0. */
@@ -91,6 +96,14 @@ export interface TableCopy {
 export type StoredTable = DataSource & { readonly stored: TableCopy };
 
 export const isStoredTable = (source: DataSource): source is StoredTable => source.stored !== undefined;
+
+/** Undefined unless that copy of the table only lacks added columns. */
+export function extensionOffsetsOf(
+  { stored }: DataSource,
+  copy: DataSource | undefined,
+): readonly number[] | undefined {
+  return stored?.extendedFormers?.get(copy?.stored?.id ?? "");
+}
 
 /** Whether its rows can be read by ranges, at an epoch. */
 export function hasStore({ view, stored }: DataSource): boolean {

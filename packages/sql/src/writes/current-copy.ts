@@ -9,8 +9,9 @@ import type { EpochReadOptions } from "../reads/views/common-epoch.ts";
 import { TableColumns } from "../reads/views/table-columns.ts";
 import { ViewRead } from "../reads/views/view-read.ts";
 import { hasIrreproducibleKeyBytes } from "../records/source-keys.ts";
-import type { DataSource } from "../sources/source.ts";
+import { type DataSource, extensionOffsetsOf } from "../sources/source.ts";
 import { ViewTaskMoved } from "../views/task/result-snapshot.ts";
+import { extendedColumnsOf } from "./extended-copy.ts";
 import type { PendingWrites } from "./pending-writes.ts";
 import type { TableReader } from "./table-cache.ts";
 import type { TableReadOptions } from "./table-records.ts";
@@ -47,10 +48,13 @@ export async function openCurrentCopy<Taken>(
   take: (tail: TailState) => Taken,
 ): Promise<CurrentCopy<Taken> | undefined> {
   const { epochs, kafka, tables, signal } = options;
-  const table = allColumns.get(source) ?? new TableColumns(source, new Set(namesOf(source)));
-  allColumns.set(source, table);
+  const all = allColumns.get(source) ?? new TableColumns(source, new Set(namesOf(source)));
+  allColumns.set(source, all);
   for (let waiting: Deadline | undefined; ; await waiting.sleep(restorePollIntervalMs)) {
     const view = epochs.viewOf(source);
+    const addedAt = extensionOffsetsOf(source, view?.running.target);
+    const extended = view && addedAt && extendedColumnsOf(source, view.running.target);
+    const table = extended?.table ?? all;
     if (view === undefined || view.steps.length === 0 || table.readerOf(view.running.target) === undefined)
       return undefined;
     // A write reads whole rows, and must be able to replace one with a bad value.
@@ -67,8 +71,11 @@ export async function openCurrentCopy<Taken>(
         throw viewReplacedError(source);
       isComing = step === undefined || (await read.openRemote()) !== undefined || read.store !== undefined;
       const { store } = read;
-      const tail = store && step && (await tables.tail(source, step, options, take));
-      if (store && tail) return { store, taken: tail.taken, close: () => read.close() };
+      const start =
+        step && addedAt ? { ...step, ends: step.ends.map((end, at) => Math.min(end, addedAt[at] ?? 0)) } : step;
+      const tail = store && start && (await tables.tail(source, start, options, take));
+      if (store && tail)
+        return { store: extended?.complete(store) ?? store, taken: tail.taken, close: () => read.close() };
     } catch (error) {
       read.close();
       throw error;

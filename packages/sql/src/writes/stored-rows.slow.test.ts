@@ -8,6 +8,7 @@ import { testSeed } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
 import { startTestNodeFixture } from "../../tools/node-fixture.ts";
 import type { QueryForwarder } from "../reads/pull/forward-query.ts";
+import { TableSet } from "../running/table-set.ts";
 import { openSqlService } from "../service/open-service.ts";
 import type { SqlService } from "../service/sql-service.ts";
 import { LsmStore } from "../storage/lsm/lsm-store.ts";
@@ -153,4 +154,45 @@ test("a row stays in its partition after partitions were added, and one with a b
   assert.match(await fresh("SELECT sum(n) FROM grown"), /has a value that is no integer/);
   assert.equal(await sql("INSERT INTO grown VALUES (1, 5) ON CONFLICT (id) DO UPDATE SET n = 5 RETURNING n"), "5");
   assert.equal(await fresh("SELECT sum(n) FROM grown"), "16");
+});
+
+test("ADD COLUMN to a large table does not wait for its new copy, and statements have the column meanwhile", async (t) => {
+  await first.execute(
+    "CREATE TABLE wide (id int PRIMARY KEY, team int) WITH (STORED = true); CREATE INDEX ON wide (team);",
+    sessionOf({}),
+  );
+  await sql("INSERT INTO wide SELECT id, id / 2 FROM generate_series(1, 10500) id");
+  assert.equal(await fresh("SELECT count(*) FROM wide"), "10500");
+  const [join, whole] = [
+    t.mock.method(TableSet.prototype, "join", () => {}),
+    t.mock.method(TableCache.prototype, "current"),
+  ];
+  await sql("ALTER TABLE wide ADD n int NOT NULL DEFAULT 5");
+  assert.equal(await sql("UPDATE wide SET n = n + 1 WHERE id = 2 RETURNING n"), "6");
+  const [added] = await first.execute("ALTER TABLE wide ADD note text", sessionOf({ "samsa.wait.timeout.ms": "1" }));
+  assert.deepEqual(added?.warnings, []);
+  assert.equal(await sql("UPDATE wide SET note = 'x' || n WHERE team = 1 RETURNING note"), "x5 x6");
+  await sql("INSERT INTO wide VALUES (0, 0, 7)");
+  // The former copy has these records now, but not their new fields.
+  assert.equal(await fresh("SELECT count(*) FROM wide"), "10501");
+  const check = async (): Promise<void> => {
+    assert.equal(await sql("SELECT * FROM wide WHERE id = 9"), "9,4,5,");
+    assert.equal(await sql("SELECT * FROM wide WHERE team < 2 ORDER BY id"), "0,0,7, 1,0,5, 2,1,6,x6 3,1,5,x5");
+    const result = await first.query("SELECT * FROM wide WHERE id = 2", sessionOf({}), new AbortController());
+    assert(result.type === "rows");
+    for await (const { columns } of result.rows) assert.deepEqual(columns, [2, 1, 6, "x6"]);
+  };
+  await check();
+  assert.equal(whole.mock.callCount(), 0, "the topic is not read whole");
+  t.mock.restoreAll();
+  const last = join.mock.calls.at(-1) ?? assert.fail("the new copy joins its set");
+  Reflect.apply(TableSet.prototype.join, last.this, last.arguments);
+  await first.wait("wide", { timeoutMs: 60_000 });
+  await check();
+});
+
+test("a row of 2 MB is stored", async () => {
+  await first.execute("CREATE TABLE large (id int PRIMARY KEY, body text) WITH (STORED = true);", sessionOf({}));
+  assert.equal(await sql("INSERT INTO large VALUES (1, repeat('x', 2000000))"), "");
+  assert.equal(await sql("SELECT length(body) FROM large"), "2000000");
 });

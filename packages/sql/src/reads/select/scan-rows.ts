@@ -15,7 +15,7 @@ import { combineLookupKeys, type LookupKey, tableScanRefusal } from "../pull/key
 import { readSourceRows } from "../pull/source-rows.ts";
 import { withEventLoopYields } from "../pull/time-slices.ts";
 import { type EpochReadOptions, type OwnStore, pinCommonEpoch } from "../views/common-epoch.ts";
-import { awaitStoredColumns, TableColumns } from "../views/table-columns.ts";
+import { awaitStoredColumns, needsExtendedRead, TableColumns } from "../views/table-columns.ts";
 import { type ViewNeeds, ViewRead } from "../views/view-read.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
 import type { ScanReader } from "./pull.ts";
@@ -27,13 +27,15 @@ const triesMax = 3;
 /** Runs the query with a reader that has all its consistent views at one epoch. */
 export async function* withScanReader<Item, Options extends EpochReadOptions>(
   given: PlannedStandardSelect,
-  options: Options,
+  asked: Options,
   run: (plan: PlannedStandardSelect, read: ScanReader, options: Options) => AsyncIterable<Item>,
 ): AsyncGenerator<Item, void, undefined> {
   for (let tries = 1, hasBegun = false; ; tries++) {
-    const plan = withCurrentVersions(given, options.epochs);
-    const { ownTables } = options;
+    const plan = withCurrentVersions(given, asked.epochs);
     const all = needsOfViews(plan);
+    const isExtended = asked.snapshot === undefined && needsExtendedRead(all, asked);
+    const options: Options = isExtended ? { ...asked, ...asked.extendedReads?.() } : asked;
+    const { ownTables } = options;
     const current = ownTables?.among(plan.sources) ?? [];
     const atEpoch = current.length === 0 ? all : all.filter(([source]) => !current.includes(source));
     const rebuilding = awaitStoredColumns(atEpoch, options);

@@ -29,6 +29,8 @@ export interface EpochReadOptions extends SourceRowsOptions {
     | undefined;
   /** Set if the session needs the current rows of some stored tables, and not those of an epoch. */
   readonly ownTables?: OwnTables | undefined;
+  /** How a query reads its stored tables if one has a new column that its copy lacks. Without it, the query waits. */
+  readonly extendedReads?: (() => Pick<EpochReadOptions, "readOwnRows" | "ownTables">) | undefined;
   /** The offsets up to which the statement reads these tables. Otherwise each is read to its end. */
   readonly ownEnds?: TopicEnds | undefined;
   readonly epochs: ServiceEpochs;

@@ -11,7 +11,7 @@ import type { PlanContext } from "../../planning/plan-context.ts";
 import { relationOfSource } from "../../planning/read-source.ts";
 import { isFreshRead, waitTimeoutOf } from "../../settings/settings.ts";
 import { columnNameIn, fieldNamesOf, indexesIn } from "../../sources/record-fields.ts";
-import { type DataSource, sortedKeyOf, type ViewIndex } from "../../sources/source.ts";
+import { type DataSource, extensionOffsetsOf, sortedKeyOf, type ViewIndex } from "../../sources/source.ts";
 import { columnNameOf, missingColumnCause } from "../../status/remedies.ts";
 import type { StoreEntry } from "../../storage/operator-store.ts";
 import { newRow } from "../../values/new-row.ts";
@@ -130,13 +130,27 @@ function badValueError(source: DataSource, index: number, row: Row): Error {
 export function pendingColumnsOf(
   epochs: ServiceEpochs,
   properties: ReadonlyMap<string, string>,
+  hasExtendedReads: boolean,
 ): PlanContext["isPendingColumn"] {
   if (isFreshRead(properties)) return undefined;
   return (source, name) => {
     const copy = source.stored && epochs.viewOf(source)?.running.target;
+    if (hasExtendedReads && extensionOffsetsOf(source, copy) !== undefined) return false;
     const fields = source.columns.filter((each) => each.name === name).flatMap(fieldNamesOf);
     return copy !== undefined && !copy.columns.some((each) => fields.includes(fieldNameOf(each)));
   };
+}
+
+/** Whether all are tables that SQL writes, and one is read with an added column that its copy lacks. */
+export function needsExtendedRead(
+  all: readonly (readonly [DataSource, ViewNeeds])[],
+  { epochs }: EpochReadOptions,
+): boolean {
+  const isLacking = ([source, { table }]: readonly [DataSource, ViewNeeds]): boolean => {
+    const copy = source.stored?.extendedFormers && epochs.viewOf(source)?.running.target;
+    return copy !== undefined && extensionOffsetsOf(source, copy) !== undefined && table?.readerOf(copy) === undefined;
+  };
+  return all.some(isLacking) && all.every(([{ stored, ownsTopic }]) => stored && ownsTopic);
 }
 
 /** Returns a promise if a table has a column only in a copy that is still being built. */

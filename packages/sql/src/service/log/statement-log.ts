@@ -42,6 +42,8 @@ export interface StatementToLog {
   readonly hasRecords?: true;
   /** For new columns of a table: by field, the value of its existing rows in JSON. */
   readonly missingFields?: Readonly<Record<string, string>>;
+  /** For new columns of a stored table: by partition, the offsets before which no record has their fields. */
+  readonly endOffsets?: readonly number[] | undefined;
   /** For a new view, or its next version. */
   readonly historyStart?: HistoryStart | undefined;
   /** For a stream or table with the columns of a database's table: its connector. */

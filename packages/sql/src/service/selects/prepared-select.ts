@@ -166,6 +166,7 @@ export class PreparedSelect implements PreparedStatement {
       passBytesMax: this.#context.readsTablesInPasses ? this.#context.memory.passBytesMax : undefined,
       ownTables,
       readOwnRows,
+      extendedReads: () => ownRowsOptions(this.#context, "all tables"),
       queries: state.queries,
       epochs: state.epochs,
       commits: state.commits,
@@ -244,7 +245,11 @@ async function createPlan(
     ...createPlanContext(visible.catalogue, functions, postgresqlVersion),
     parameters,
     timeZone: timeZoneOf(properties),
-    isPendingColumn: pendingColumnsOf(state.epochs, properties),
+    isPendingColumn: pendingColumnsOf(
+      state.epochs,
+      properties,
+      stateOfSession(session).transaction?.isolation !== "repeatable read",
+    ),
   };
   const delay = { ms: 0 };
   const restarts: Plan["restarts"] = new Map();

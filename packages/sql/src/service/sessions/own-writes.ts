@@ -60,11 +60,11 @@ export function awaitOwnWrites(
 
 /**
  * Reads the sources that the transaction has written, the `target` of a write, and own tables by their keys. A write,
- * and a SELECT of a written stored table, read all stored tables that SQL writes up to the same offsets.
+ * a SELECT of a written stored table, and one of `all tables` read the stored tables that SQL writes up to the same offsets.
  */
 export function ownRowsOptions(
   { session, writer, state }: OwnWritesContext,
-  target?: DataSource,
+  target?: DataSource | "all tables",
 ): Pick<EpochReadOptions, "readOwnRows" | "ownTables"> {
   const pending = stateOfSession(session).transaction?.pending;
   const isWritten = (source: DataSource): boolean => source === target || pending?.sources.has(source.topic) === true;

@@ -22,6 +22,7 @@ import type { QueryForwarder } from "../../reads/pull/forward-query.ts";
 import type { SelectContext } from "../../reads/select/plan-select.ts";
 import { dialectOf, isSettingEffective, settingValueError, waitTimeoutOf } from "../../settings/settings.ts";
 import { postgresqlVersion } from "../../settings/statement-version.ts";
+import { extensionOffsetsOf } from "../../sources/source.ts";
 import { fetchWriterSchemas } from "../../sources/writer-schemas.ts";
 import { StatementError, withSqlErrors } from "../../statement-error.ts";
 import type { DropSource } from "../../statements/change-source.ts";
@@ -302,14 +303,17 @@ async function changeCatalogue(
   return { ...done, catalogue: state.catalogue, number: last };
 }
 
-/** A statement that gives an existing table a new copy returns when reads use that, or else with a notice. */
+/** A statement that gives a table a new copy returns when reads can have its columns, or else with a notice. */
 async function awaitCopies(
   before: Catalogue,
   after: Catalogue,
   { state, session, world, signal }: StatementContext,
 ): Promise<string[]> {
   const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
-  const changed = tablesWithNewCopies(before, after).filter(({ name }) => before.sources.has(name));
+  const changed = tablesWithNewCopies(before, after).filter(
+    (table) =>
+      before.sources.has(table.name) && extensionOffsetsOf(table, state.tables?.copyOf(table)?.target) === undefined,
+  );
   const notices = await Promise.all(changed.map(({ name }) => state.tables?.awaitCopy(name, deadline)));
   return [...expiredRowNotices(before, after), ...notices.filter((notice) => notice !== undefined)];
 }
