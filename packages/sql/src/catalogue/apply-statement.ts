@@ -126,6 +126,8 @@ export interface SourceTopic {
   /** Set if a query writes to the topic: a missing topic is created with as many partitions as this one. */
   readonly likeTopic?: string;
   readonly isTable: boolean;
+  /** Its table was declared without a topic. */
+  readonly isOwned?: true;
   /** Without PARTITIONS it then gets the default of the brokers. */
   readonly isCreatedIfMissing?: boolean | undefined;
   /** Further settings of a new topic. */

@@ -12,7 +12,6 @@ import type { SourceProperties } from "../sources/source-properties.ts";
 import { StatementError } from "../statement-error.ts";
 import type { CreateSource } from "../statements/create-source.ts";
 import { printStatement } from "../statements/print-statement.ts";
-import { tableTopicSettings } from "../topics/topic-settings.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, queriesUsingSource, withMapEntry } from "./catalogue.ts";
 import { followsDatabase, withFormerColumns } from "./database-columns.ts";
@@ -85,7 +84,7 @@ export function createSource(
       properties: options.leavesTablesUncompacted ? properties : withRowsKept(properties, source, context),
       isTable: kind === "TABLE",
       isCreatedIfMissing: source.ownsTopic ?? create.createsTopic,
-      ...(source.ownsTopic && { optionalConfigs: tableTopicSettings(properties.isStored === true) }),
+      ...(source.ownsTopic && { isOwned: true }),
     },
     ...(source.ownsTopic &&
       !old?.ownsTopic && { newTopic: { name: source.topic, isAdopted: create.adoptsTopic === true } }),

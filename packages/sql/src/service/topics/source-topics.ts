@@ -7,12 +7,12 @@ import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
 import { buildQueryTopology } from "../../running/query-graph.ts";
 import { autoOffsetResetSetting } from "../../settings/settings.ts";
 import type { DataSource } from "../../sources/source.ts";
-import { isRefusedSetting } from "../../topics/topic-settings.ts";
+import { isRefusedSetting, tableTopicSettings } from "../../topics/topic-settings.ts";
 
 /** Rejects with an Error whose message is shown to the user. */
 export async function ensureTopic(
   kafka: Kafka,
-  { name, properties, likeTopic, isTable, isCreatedIfMissing, configs: given, optionalConfigs }: SourceTopic,
+  { name, properties, likeTopic, isTable, isOwned, isCreatedIfMissing, configs: given, optionalConfigs }: SourceTopic,
 ): Promise<void> {
   const { topics } = kafka.admin();
   const [there] = await topics.describe([name]);
@@ -39,8 +39,9 @@ export async function ensureTopic(
   const create = (more: Record<string, string>) =>
     topics.create([{ ...topic, configs: { ...configs, ...more } }], { waitForQuota: "within-timeout" });
   const lag = compactionLagMs === undefined ? [] : [{ "min.compaction.lag.ms": String(compactionLagMs) }];
+  const choices = isOwned ? tableTopicSettings(properties.isStored === true) : (optionalConfigs ?? lag);
   let error: KafkaError | undefined;
-  for (const choice of [...(optionalConfigs ?? lag), {}]) {
+  for (const choice of [...choices, {}]) {
     error = (await create(choice))[0]?.error;
     if (!isRefusedSetting(error)) break;
   }
