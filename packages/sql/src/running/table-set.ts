@@ -102,6 +102,7 @@ export class TableSet {
         return view.openTask(context, tables);
       },
       describeWork: () => JSON.stringify(running.view?.task?.longWork ?? null),
+      isStopped: () => view.task?.isStopped !== false,
       failed: (error) => {
         if (!this.#members.has(member)) return;
         this.leave(running);

@@ -66,14 +66,17 @@ export class SharedCircuits {
     }
   }
 
-  /** The tables take a step, in which they get these rows. */
+  /** The tables take a step, in which they get these rows. A row with only a key is a deletion. */
   write(changes: Readonly<Record<string, readonly Row[]>>): void {
     const step = ++this.#step;
     for (const [name, history] of this.tables) {
       const { rows } = history;
       if (rows.needsClearing) Array.from(rows.clearUndoLog(Number.POSITIVE_INFINITY));
       for (const [at, row] of (changes[name] ?? []).entries())
-        rows.put(rowsPrefix + sortKey(row[0] ?? null), [step, 0, null, [...row, at, null]] satisfies TableEntry);
+        rows.put(
+          rowsPrefix + sortKey(row[0] ?? null),
+          row.length === 1 ? undefined : ([step, 0, null, [...row, at, null]] satisfies TableEntry),
+        );
       do Array.from(rows.indexes.update(step));
       while (rows.indexes.hasWork);
       rows.endStep();
@@ -98,7 +101,7 @@ export class SharedCircuits {
         view.result?.published();
         reading.delete(view);
       }
-      for (const history of this.tables.values()) history.save(this.#step);
+      for (const history of this.tables.values()) history.save(this.#step, () => true);
     }
   }
 }

@@ -3,7 +3,8 @@
  * index entry, under its key and the step that has replaced it. So a table never waits for a view.
  *
  * Each view pins the steps that it reads. Usually all take a step in the table's own transaction, and then nothing is
- * stored. A view that stays behind keeps one old entry of each key for each pin.
+ * stored. A view that stays behind keeps one old entry of each key for each pin. The steps between the pins are kept only
+ * for views that are running, and within `recentSteps`.
  */
 
 import { areSameEnds } from "@samsa/client/internals";
@@ -48,8 +49,8 @@ export interface KeyPath {
 export type RowChange = readonly [key: string, before: Row | undefined, after: Row | undefined];
 type OldEntry = readonly [step: number, entry: Row | null];
 
-/** A view can go to one of these, so they cover a long step of another table. */
-const stepsMax = 600;
+/** A view can go to one of these, so they cover a long step of another table. Beyond that it waits for a later one. */
+export const recentSteps = { countMax: 600, bytesMax: 32 * 1024 * 1024 };
 /** Beyond that, a view finds the changed rows by a scan of the history. */
 const changedKeysMax = 32_768;
 const cachedChangesBytesMax = 24 * 1024 * 1024;
@@ -72,7 +73,9 @@ export class TableHistory {
   #wasRead = false;
   #readers: readonly string[] = [];
   /** Those that can still be read. The oldest comes first. */
-  #steps: TableStep[] = [];
+  #steps: (TableStep & { readonly bytesBefore: number })[] = [];
+  /** Those of all old entries so far, also of the swept ones. */
+  #addedBytes = 0;
   /** No later step has changed anything. */
   #changedStep: number;
   /** The rows that the steps after `#keysAfter` have changed. */
@@ -104,7 +107,7 @@ export class TableHistory {
 
   /** Called in the last transaction of a step. */
   stepEnded(step: TableStep): void {
-    if (this.#steps.push(step) > stepsMax) this.#steps.shift();
+    if (this.#steps.push({ ...step, bytesBefore: this.#addedBytes }) > recentSteps.countMax) this.#steps.shift();
   }
 
   /** The number of old entries. */
@@ -190,7 +193,7 @@ export class TableHistory {
   }
 
   /** Must be called before each commit of the task, after its views have pinned their steps. */
-  save(timestamp: number): void {
+  save(timestamp: number, isRunning: (reader: string) => boolean): void {
     if (this.#readers.length + this.#pins.size + this.#old.size === 0) return;
     for (const id of this.#pins.keys())
       if (!this.#readers.includes(id)) for (const ids of [this.#pins, this.#unfinished]) ids.delete(id);
@@ -200,7 +203,8 @@ export class TableHistory {
     const isNeeded = this.#pins.size < this.#readers.length || pins.some((step) => step < this.#changedStep);
     if (!isNeeded || !this.#wasRead) this.#forgetChanges();
     this.#lookups.keepOnly(this.#wasRead && (isNeeded || this.#unfinished.size > 0) ? pins : []);
-    if (!isNeeded) this.#forgetBefore(this.#changedStep);
+    if (isNeeded) this.#forgetUnreachable(this.#readers.filter(isRunning));
+    else this.#forgetBefore(this.#changedStep);
     if (!isNeeded && this.#old.size > 0) this.#old.truncate();
     else if (this.#addedCount > 0) {
       this.#sweep(pins);
@@ -220,6 +224,7 @@ export class TableHistory {
     this.#old.timestamp = this.rows.timestamp;
     this.#old.put(own, [step, before ?? null] satisfies OldEntry);
     this.#addedCount++;
+    this.#addedBytes += own.length + estimateBytes(before ?? null);
     if (!key.startsWith(rowsPrefix) || this.#keys.push([step, key]) <= changedKeysMax) return;
     this.#keysAfter = this.#keys.splice(0, changedKeysMax / 2).at(-1)?.[0] ?? step;
   };
@@ -230,22 +235,47 @@ export class TableHistory {
     this.#keysAfter = step;
   }
 
+  /** The newest step always stays. */
+  #forgetUnreachable(running: readonly string[]): void {
+    const first = Math.min(...running.map((id) => this.#pins.get(id)?.at(-1) ?? 0));
+    const kept = this.#steps.findIndex(
+      ({ step, bytesBefore }) => step >= first && this.#addedBytes - bytesBefore <= recentSteps.bytesMax,
+    );
+    this.#steps.splice(0, kept < 0 ? this.#steps.length - 1 : kept);
+  }
+
   /** An entry shows the steps from the one that has written it to the one before its own. */
   #sweep(pins: readonly number[]): void {
     const oldest = this.#steps[0]?.step ?? this.#changedStep - 1;
-    let [left, lastKey, lastStep] = [sweptMin + 2 * this.#addedCount, "", 0];
-    for (const entry of this.#old.scan(this.#sweptKey, "")) {
-      const [key, step] = [keyOfOld(entry), entry[1][0] as number];
-      if (key !== lastKey) {
-        this.#sweptKey = key;
-        if (left <= 0) return;
-        [lastKey, lastStep] = [key, 0];
-      }
-      left--;
-      if (step > oldest || pins.some((pin) => pin >= lastStep && pin < step)) lastStep = step;
-      else this.#old.put(entry[0], undefined);
+    let left = sweptMin + 2 * this.#addedCount;
+    for (const [key, entries] of this.#entriesByKey(this.#sweptKey)) {
+      this.#sweptKey = key;
+      if (left <= 0) return;
+      left -= entries.length;
+      let lastStep = 0;
+      const kept = entries.filter(([, value]) => {
+        const [step] = value as OldEntry;
+        if (step <= oldest && !pins.some((pin) => pin >= lastStep && pin < step)) return false;
+        lastStep = step;
+        return true;
+      });
+      // Otherwise a queue would leave an entry for each row that has passed through it.
+      const hasPassed = kept.every(([, [, entry]]) => entry === null) && !this.rows.has(key);
+      for (const entry of entries) if (hasPassed || !kept.includes(entry)) this.#old.put(entry[0], undefined);
     }
     this.#sweptKey = "";
+  }
+
+  *#entriesByKey(first: string): Generator<readonly [string, StoreEntry[]], void, undefined> {
+    let [key, entries] = ["", [] as StoreEntry[]];
+    for (const entry of this.#old.scan(first, "")) {
+      if (keyOfOld(entry) !== key) {
+        if (entries.length > 0) yield [key, entries];
+        [key, entries] = [keyOfOld(entry), []];
+      }
+      entries.push(entry);
+    }
+    if (entries.length > 0) yield [key, entries];
   }
 
   #entriesOfPrefix(prefix: string, step: number, countMax: number): Row[] | null {

@@ -7,7 +7,7 @@ import type { Row } from "../../values/sql-value.ts";
 import { rowsPrefix } from "../task/result-indexes.ts";
 import type { ResultStore } from "../task/result-store.ts";
 import { slice } from "../task/whole-circuit.ts";
-import type { TableHistory } from "./table-history.ts";
+import { recentSteps, type TableHistory } from "./table-history.ts";
 import { tableReading } from "./table-reader.ts";
 
 const [customerCount, orderCount] = [10, 200];
@@ -57,4 +57,48 @@ test("a view with the key of its first table loads its rows in the order of that
   const keys = writes.calls.map((call) => call.arguments[0]);
   assert.equal(keys.length, orderCount);
   assert.deepEqual(keys, keys.toSorted());
+});
+
+/** Returns the most old entries that the customers have had while the view took no step. */
+async function keptBesideLaggingView(
+  t: TestContext,
+  isRunning: boolean,
+  rowsOf: (step: number) => Row[],
+): Promise<number> {
+  const shop = openShop(t, 1);
+  const customers = shop.tables.get("CUSTOMERS") as TableHistory;
+  await shop.catchUp();
+  let sizeMax = 0;
+  for (let step = 1; step <= 100; step++) {
+    shop.write({ CUSTOMERS: rowsOf(step) });
+    customers.save(step, () => isRunning);
+    sizeMax = Math.max(sizeMax, customers.size);
+  }
+  shop.write({ CUSTOMERS: customersNamed("new") });
+  await shop.catchUp();
+  assert.deepEqual(
+    Array.from(shop.views.get("V0")?.result?.scan(rowsPrefix) ?? [], ([, entry]) => currentResult(entry).value),
+    orders.map(([id, customer]) => [id, `new${customer}`]),
+  );
+  return sizeMax;
+}
+
+test("a table keeps one old version of each row for a paused view", async (t) => {
+  assert.equal(await keptBesideLaggingView(t, false, (step) => customersNamed(`${step}`)), customerCount);
+});
+
+test("a table keeps nothing of a row that has come and gone beside a paused view", async (t) => {
+  assert.equal(await keptBesideLaggingView(t, false, (step) => [[100 + step, "queued"], [99 + step]]), 1);
+});
+
+const largeCustomers = (step: number): Row[] => customersNamed(`${step}`.padEnd(1000));
+
+test("a table keeps its recent steps for a running view that is behind", async (t) => {
+  assert.equal(await keptBesideLaggingView(t, true, largeCustomers), 100 * customerCount);
+});
+
+test("a table forgets its recent steps beyond their limit in bytes, and the view catches up", async (t) => {
+  t.mock.property(recentSteps, "bytesMax", 50_000);
+  const kept = await keptBesideLaggingView(t, true, largeCustomers);
+  assert(kept <= 10 * customerCount, `${kept} old rows`);
 });

@@ -32,6 +32,8 @@ export interface TaskMember {
   readonly open: (context: WholeTaskContext, tables: SharedTables) => Promise<MemberProcessor>;
   /** For other servers. It is written with each of its commits in which it has changed. */
   readonly describeWork: () => string;
+  /** Whether it is paused, or waits for a repair. */
+  readonly isStopped: () => boolean;
   /** It must leave the `members`. It can join again as another object. */
   readonly failed: (error: unknown) => void;
 }
@@ -165,7 +167,7 @@ export class SharedTask implements WholeTaskProcessor {
           due.push(slot);
           preparations.push(preparation);
         }
-        for (const { processor } of this.#slots.values()) processor?.history?.save(timestamp);
+        for (const { processor } of this.#slots.values()) processor?.history?.save(timestamp, this.#isRunning);
       }
       this.#updateDirectory(due, timestamp);
     } finally {
@@ -242,6 +244,8 @@ export class SharedTask implements WholeTaskProcessor {
       throw new MemberLeftError(`The transaction is aborted, because the topic ${lost.name} was deleted.`);
     }
   }
+
+  readonly #isRunning = (id: string): boolean => this.#slotsById.get(id)?.member.isStopped() === false;
 
   /** A view can have got work from the tables of this commit. */
   #isDue(slot: Slot): boolean {
