@@ -1,7 +1,8 @@
 /**
  * The sending end of a connection. It keeps two results of each query: the one that the client has, and the newest. So
- * a slow client skips steps, and nothing queues up for it.
+ * a slow client skips steps, and nothing queues up for it. A large event is sent in pieces.
  */
+import { HeldRows, lengthOf, type RowHolder } from "./held-rows.ts";
 import {
   type AddedQuery,
   digestOf,
@@ -14,29 +15,44 @@ import {
   type Timers,
   type Update,
 } from "./protocol.ts";
+import { inPieces, withCommas } from "./text-pieces.ts";
 
 interface SentQuery extends Pick<AddedQuery, "id" | "digest" | "notice"> {
   sent?: LiveResult;
   newest?: Update;
   stop?: () => void;
+  /** At least that of the rows in `sent` that `newest` lacks, while the client is busy. */
+  heldLength: number;
+}
+
+/** A frame with `edits` has them as its `rows`. */
+interface EncodedFrame {
+  readonly head: string;
+  readonly edits?: readonly string[];
 }
 
 /** Most steps change few rows, and so many searches cost less than a Map of all rows. */
 const searchesMax = 8;
 
-export class EventStream {
+export class EventStream implements RowHolder {
+  heldLength = 0;
   /** Whether an event had something that the client did not know when it added the queries. */
   protected hasSentNews = false;
   protected readonly queries: Map<number, SentQuery> = new Map();
   readonly #timers: Timers;
+  readonly #heldRows: HeldRows;
   readonly #eventLengthMax: number;
   readonly #due = new Set<SentQuery>();
   #state: "quiet" | "event due" | "closed" = "quiet";
   #heartbeat: { cancel(): void } | undefined;
+  /** Set while the client waits for an event. */
   #wake: (() => void) | undefined;
+  /** The next piece of an event that has begun, and those after it. */
+  #unsent: { readonly piece: string; readonly rest: Iterator<string, void> } | undefined;
 
   /** An event takes no further frames beyond `eventLengthMax`. */
-  constructor(timers: Timers, eventLengthMax: number = 256 * 1024) {
+  constructor(timers: Timers, heldRows: HeldRows = new HeldRows(), eventLengthMax: number = 256 * 1024) {
+    this.#heldRows = heldRows;
     this.#timers = timers;
     this.#eventLengthMax = eventLengthMax;
     // Frameworks send the headers only with the first event.
@@ -46,7 +62,7 @@ export class EventStream {
   add({ id, digest, notice }: AddedQuery, follow: (listener: (update: Update) => void) => () => void): void {
     if (this.#state === "closed") return;
     this.remove(id);
-    const query: SentQuery = { id, digest, notice };
+    const query: SentQuery = { id, digest, notice, heldLength: 0 };
     this.queries.set(id, query);
     query.stop = follow((update) => {
       const before = query.newest;
@@ -54,7 +70,8 @@ export class EventStream {
       // Mere progress waits for the heartbeat.
       if (before && "rows" in before && "rows" in update && this.isMereProgress(before, update)) return;
       this.#due.add(query);
-      this.#wake?.();
+      if (this.#wake === undefined) this.#holdOutdatedRows(query, before, update);
+      else this.#wake();
     });
   }
 
@@ -64,34 +81,48 @@ export class EventStream {
     query.stop?.();
     this.queries.delete(id);
     this.#due.delete(query);
+    this.#hold(query, 0);
   }
 
-  /** Waits for the next event. Returns undefined once the stream is closed. */
+  /** Waits for the next event, or returns its next piece. Returns undefined once the stream is closed. */
   async next(): Promise<string | undefined> {
+    if (this.#unsent !== undefined) return this.#takePiece(this.#unsent.piece, this.#unsent.rest);
     while (this.#state === "quiet" && this.#due.size === 0)
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
+    this.#wake = undefined;
     if (this.#state === "closed") return undefined;
     this.#state = "quiet";
-    const frames: string[] = [];
+    const frames: EncodedFrame[] = [];
     let length = 0;
     for (const query of this.#due) {
       if (length > this.#eventLengthMax) break;
       this.#due.delete(query);
       const frame = this.#takeFrame(query);
-      length += frame.length;
+      length += frame.head.length + lengthOf(frame.edits ?? []);
       frames.push(frame);
     }
-    if (this.#due.size === 0) for (const frame of this.lastFrames()) frames.push(JSON.stringify(frame));
-    return `data: [${frames}]\n\n`;
+    if (this.#due.size === 0) for (const frame of this.lastFrames()) frames.push({ head: JSON.stringify(frame) });
+    const pieces = inPieces(textsOfEvent(frames));
+    return this.#takePiece(pieces.next().value as string, pieces);
   }
 
+  abandon(): void {
+    this.#unsent = undefined;
+    this.close();
+  }
+
+  /** An event that has begun is still finished. */
   close(): void {
     this.#state = "closed";
     this.#heartbeat?.cancel();
     for (const id of this.queries.keys()) this.remove(id);
     this.#wake?.();
+  }
+
+  protected get isInEvent(): boolean {
+    return this.#unsent !== undefined;
   }
 
   protected readonly requestEvent = (): void => {
@@ -119,11 +150,30 @@ export class EventStream {
     this.requestEvent();
   }
 
-  #takeFrame(query: SentQuery): string {
+  #takePiece(piece: string, rest: Iterator<string, void>): string {
+    const { done, value } = rest.next();
+    this.#unsent = done ? undefined : { piece: value, rest };
+    return piece;
+  }
+
+  #holdOutdatedRows(query: SentQuery, before: Update | undefined, after: Update): void {
+    if (this.queries.get(query.id) !== query || query.sent === undefined || !(before && "rows" in before)) return;
+    const replaced = this.#heldRows.replacedLength(before.rows, "rows" in after ? after.rows : []);
+    if (replaced > 0) this.#hold(query, Math.min(query.heldLength + replaced, lengthOf(query.sent.rows)));
+  }
+
+  #hold(query: SentQuery, length: number): void {
+    const added = length - query.heldLength;
+    query.heldLength = length;
+    this.heldLength += added;
+    this.#heldRows.add(this, added);
+  }
+
+  #takeFrame(query: SentQuery): EncodedFrame {
     const { id, digest } = query;
     const newest = query.newest as Update;
     this.hasSentNews ||= noticeOf(newest) !== query.notice;
-    if ("error" in newest) return JSON.stringify({ id, ...newest });
+    if ("error" in newest) return { head: JSON.stringify({ id, ...newest }) };
     const { columns, rows, view, step, completeMs, warning } = newest;
     const sent = query.sent ?? (digest !== undefined && digest === digestOf(newest) ? newest : undefined);
     const head = JSON.stringify({
@@ -136,9 +186,25 @@ export class EventStream {
       ...(!haveSameColumns(sent, newest) && { columns }),
     });
     query.sent = newest;
+    this.#hold(query, 0);
     this.hasSentNews ||= sent?.rows !== rows;
-    return sent?.rows === rows ? head : `${head.slice(0, -1)},"rows":[${editsOf(sent?.rows ?? [], rows)}]}`;
+    if (sent?.rows === rows) return { head };
+    return { head, edits: sent === undefined ? rows : editsOf(sent.rows, rows) };
   }
+}
+
+function* textsOfEvent(frames: readonly EncodedFrame[]): Generator<string, void, undefined> {
+  yield "data: [";
+  for (const [at, { head, edits }] of frames.entries()) {
+    if (at > 0) yield ",";
+    if (edits === undefined) yield head;
+    else {
+      yield `${head.slice(0, -1)},"rows":[`;
+      yield* withCommas(edits);
+      yield "]}";
+    }
+  }
+  yield "]\n\n";
 }
 
 /** Returns the JSON of each `RowEdit`. */

@@ -2,6 +2,7 @@
  * Serves an application's named queries to its pages. A stream ends after `recheckMs`, and its client opens the next
  * one. So each check of access has a new request, with the current cookies and within the framework's middleware.
  */
+import { HeldRows } from "./held-rows.ts";
 import type { LiveQuery } from "./live-query.ts";
 import { type NodeRequest, type NodeResponse, serveNodeRequest } from "./node-adapter.ts";
 import { PageStream } from "./page-stream.ts";
@@ -90,6 +91,7 @@ class NamedQueryServer<User, Context> {
   readonly #options: Required<LiveHandlerOptions<User, unknown, Context>>;
   /** The functions that end the open streams; undefined once the handler is closed. */
   #streams: Set<() => void> | undefined = new Set();
+  readonly #heldRows = new HeldRows();
   #lastReported: { readonly message: string; readonly timeMs: number } | undefined;
 
   constructor(options: Required<LiveHandlerOptions<User, unknown, Context>>) {
@@ -139,7 +141,7 @@ class NamedQueryServer<User, Context> {
     );
     if (this.#streams === undefined || request.signal.aborted)
       throw new Refusal("unavailable", "The server is shutting down.");
-    const stream = new PageStream(body, resolved, (error) => this.#conceal(error), realTimers);
+    const stream = new PageStream(body, resolved, (error) => this.#conceal(error), realTimers, this.#heldRows);
     const { recheckMs } = this.#options;
     const hasThrown = resolved.some((query) => "error" in query && query.error === "unavailable");
     // Pages that have connected together drift apart.
@@ -157,10 +159,14 @@ class NamedQueryServer<User, Context> {
     const timer = setTimeout(end, lifeMs);
     this.#streams?.add(end);
     signal.addEventListener("abort", end);
+    let isInEvent = false;
     const pull = async (controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> => {
-      const event = await stream.next();
-      controller.enqueue(new TextEncoder().encode(event ?? 'data: ["renew"]\n\n'));
-      if (event !== undefined) return;
+      const piece = await stream.next();
+      // The client of an abandoned event must not get a line that looks complete.
+      if (piece !== undefined || !isInEvent)
+        controller.enqueue(new TextEncoder().encode(piece ?? 'data: ["renew"]\n\n'));
+      isInEvent = piece?.endsWith("\n") === false;
+      if (piece !== undefined) return;
       end();
       controller.close();
     };

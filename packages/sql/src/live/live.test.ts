@@ -5,10 +5,12 @@ import { type TestContext, test } from "node:test";
 import { connectLive } from "./clients.ts";
 import { EventStream } from "./event-stream.ts";
 import { createLiveHandler } from "./handler.ts";
+import { HeldRows } from "./held-rows.ts";
 import { HttpSource } from "./http-source.ts";
 import { createLiveQuery } from "./live-query.ts";
 import { digestOf, type LiveResult, type LiveSource, type Timers, type Update } from "./protocol.ts";
 import { SharedQueries } from "./shared-queries.ts";
+import { pieceLengthMax } from "./text-pieces.ts";
 
 const stoppedTimers: Timers = { setTimer: () => ({ cancel() {} }) };
 
@@ -43,6 +45,48 @@ test("a slow client gets one frame for many steps, with only the rows that it la
   send(resultOf(201, [...moved, -201, -200, 0, 1]));
   const edits = [...moved.map((id) => ({ from: id + 1, count: 1 })), [-201], { from: 0, count: 3 }];
   assert.deepEqual(await nextRows(), [edits], "it finds the rows also after many edits");
+});
+
+const largeResult = (step: number, rows: readonly string[]): LiveResult => ({ ...resultOf(step, []), rows });
+const largeRows = (letter: string): string[] =>
+  Array.from({ length: 100 }, (_, id) => `["${id}${letter.repeat(10_000)}"]`);
+
+test("a large event is sent in short pieces that split no character, also if its stream closes meanwhile", async () => {
+  const [stream, { follow, send }] = [new EventStream(stoppedTimers), createSource()];
+  const rows = [...largeRows("😀"), `["${"x".repeat(3 * pieceLengthMax)}"]`];
+  stream.add({ id: 1, query: { name: "rows" } }, follow);
+  send(largeResult(1, rows));
+  let text = "";
+  for (let piece = await stream.next(); piece !== undefined; piece = await stream.next()) {
+    assert(piece.length <= pieceLengthMax && piece.isWellFormed(), "the piece is short and whole");
+    text += piece;
+    stream.close();
+  }
+  assert(text.endsWith(`"rows":[${rows}]}]\n\n`), "the event is complete");
+});
+
+test("slow clients are disconnected when their outdated rows exceed the limit, but not for a few changed rows", async () => {
+  const heldRows = new HeldRows(2_500_000);
+  const { follow, listeners } = createSource();
+  const streams: EventStream[] = [];
+  const publish = (result: LiveResult): void => listeners.forEach((listener) => void listener(result));
+  const connect = async (result: LiveResult): Promise<void> => {
+    const stream = new EventStream(stoppedTimers, heldRows);
+    stream.add({ id: 1, query: { name: "rows" } }, follow);
+    streams.push(stream);
+    listeners.at(-1)!(result);
+    await stream.next();
+  };
+  const openCount = async () => (await Promise.all(streams.map((each) => each.next()))).filter(Boolean).length;
+  let result = largeResult(1, largeRows("a"));
+  for (let step = 2; step < 12; step++) {
+    await connect(result);
+    result = largeResult(step, result.rows.with(step, "[0]"));
+    publish(result);
+  }
+  assert.equal(await openCount(), 10);
+  publish(largeResult(20, largeRows("b")));
+  assert.equal(await openCount(), 2);
 });
 
 test("a query ignores a server that is behind, but not a view that was created again", () => {

@@ -1,14 +1,17 @@
 /** The streams of one user at a SQL server, whose queries change while they are open. */
 import { EpochStream } from "./epoch-stream.ts";
 import { EventStream } from "./event-stream.ts";
+import type { HeldRows } from "./held-rows.ts";
 import type { FollowRequest, LiveSource, Timers } from "./protocol.ts";
 
 export class OpenStreams {
   readonly #source: LiveSource;
   readonly #timers: Timers;
+  readonly #heldRows: HeldRows;
   readonly #streams = new Map<string, EventStream>();
 
-  constructor(source: LiveSource, timers: Timers) {
+  constructor(source: LiveSource, timers: Timers, heldRows: HeldRows) {
+    this.#heldRows = heldRows;
     this.#source = source;
     this.#timers = timers;
   }
@@ -27,7 +30,7 @@ export class OpenStreams {
 
   /** The new stream closes when `signal` aborts. */
   open(id: string, { add, epochs }: FollowRequest, signal: AbortSignal): Pick<EventStream, "next"> {
-    const stream = epochs ? new EpochStream(this.#timers) : new EventStream(this.#timers);
+    const stream = new (epochs ? EpochStream : EventStream)(this.#timers, this.#heldRows);
     const close = (): void => {
       this.#streams.delete(id);
       stream.close();

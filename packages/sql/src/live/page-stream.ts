@@ -1,5 +1,6 @@
 /** The events of one response of a handler. */
 import { EventStream } from "./event-stream.ts";
+import type { HeldRows } from "./held-rows.ts";
 import type { LiveQuery } from "./live-query.ts";
 import {
   type Failure,
@@ -32,9 +33,10 @@ export class PageStream extends EventStream {
     queries: readonly (LiveQuery<unknown> | Failure)[],
     conceal: (error: LiveError) => Failure,
     timers: Timers,
+    heldRows: HeldRows,
   ) {
     // The results of one epoch must not be split into several events.
-    super(timers, together === undefined ? undefined : Number.POSITIVE_INFINITY);
+    super(timers, heldRows, together === undefined ? undefined : Number.POSITIVE_INFINITY);
     this.#together = together === undefined ? undefined : new Together(together, timers);
     this.#isPoll = poll === true;
     const fresh: EncodedQuery[] = [];
@@ -56,6 +58,7 @@ export class PageStream extends EventStream {
   }
 
   override async next(): Promise<string | undefined> {
+    if (this.isInEvent) return super.next();
     if (this.#owed === "waiting") {
       this.#owed = "fresh";
       return 'data: ["waiting"]\n\n';

@@ -5,6 +5,7 @@ import {
   createLiveQuery,
   decodeRequest,
   eventStreamHeaders,
+  HeldRows,
   HttpSource,
   OpenStreams,
   SharedQueries,
@@ -46,7 +47,8 @@ export class LiveNetwork {
     const { running } = this.#servers;
     const [host, { live }] = [...running][this.#random.integer(running.size)]!;
     live.ended.throwIfAborted();
-    const streams = this.#streams.get(live) ?? new OpenStreams(live, this.#node.simulation.world(host).clock);
+    const streams =
+      this.#streams.get(live) ?? new OpenStreams(live, this.#node.simulation.world(host).clock, new HeldRows());
     this.#streams.set(live, streams);
     const request = decodeRequest(JSON.parse(body));
     if ("freshEpochs" in request) return Response.json(await live.freshEpochs(request.freshEpochs, signal));

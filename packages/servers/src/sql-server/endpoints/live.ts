@@ -1,11 +1,13 @@
 /** `POST /samsa/live`: the live queries and one-off reads of `samsa/live`. `GET /samsa/live/statements`: their costs. */
 import { randomUUID } from "node:crypto";
+import { getHeapStatistics } from "node:v8";
 import {
   decodeRequest,
   encodeRows,
   eventStreamHeaders,
   failureOf,
   failureStatus,
+  HeldRows,
   OpenStreams,
   realTimers,
   streamHeader,
@@ -14,9 +16,13 @@ import type { FastifyInstance } from "fastify";
 import type { SqlServerContext } from "../context.ts";
 import { RequestRefused } from "../request-refused.ts";
 
+/** Queries have a third of the heap. */
+const heldRowsHeapShare = 1 / 8;
+
 export function serveLive(server: FastifyInstance, { callerOf, responses, textOf }: SqlServerContext): void {
   /** A user cannot change the streams of another one. */
   const streamsByUser = new WeakMap<object, OpenStreams>();
+  const heldRows = new HeldRows(heldRowsHeapShare * getHeapStatistics().heap_size_limit);
   server.get("/samsa/live/statements", async (request) => callerOf(request).engine.live?.statements() ?? []);
   server.post("/samsa/live", async (request, reply) => {
     const { live } = callerOf(request).engine;
@@ -32,7 +38,7 @@ export function serveLive(server: FastifyInstance, { callerOf, responses, textOf
       const epochs = await refusingFailures(() => live.freshEpochs(body.freshEpochs, signal));
       return reply.type("application/json").send(JSON.stringify(epochs));
     }
-    const streams = streamsByUser.get(live) ?? new OpenStreams(live, realTimers);
+    const streams = streamsByUser.get(live) ?? new OpenStreams(live, realTimers, heldRows);
     streamsByUser.set(live, streams);
     const changed = streams.change(body);
     if (changed !== undefined) return reply.code(204).header(streamHeader, changed).send();
@@ -42,7 +48,7 @@ export function serveLive(server: FastifyInstance, { callerOf, responses, textOf
     const stream = streams.open(id, body, AbortSignal.any([response.signal, live.ended]));
     reply.hijack();
     reply.raw.writeHead(200, { ...eventStreamHeaders, [streamHeader]: id });
-    for (let event = await stream.next(); event !== undefined; event = await stream.next()) await response.send(event);
+    for (let piece = await stream.next(); piece !== undefined; piece = await stream.next()) await response.send(piece);
     return response.end("");
   });
 }

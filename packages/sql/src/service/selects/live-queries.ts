@@ -35,6 +35,7 @@ import { parseSelect, type WrittenSelect } from "../../subscriptions/parse-selec
 import { CostlyQueryError } from "../../subscriptions/refusals.ts";
 import { type RerunPlan, RerunPlans } from "../../subscriptions/rerun-plans.ts";
 import { RerunQuery, type ResultListener } from "../../subscriptions/rerun-query.ts";
+import { SharedSubscriber } from "../../subscriptions/shared-subscriber.ts";
 import {
   type LiveStatement,
   type StatementCost,
@@ -58,6 +59,7 @@ interface PlannedQuery {
   readonly plan: LivePlan | RerunPlan;
   readonly sources: readonly DataSource[];
   readonly cost: StatementCost;
+  readonly catalogueVersion: number;
 }
 
 const queriesMax = 50_000;
@@ -82,6 +84,7 @@ export class LiveQueries implements LiveSource {
   readonly #costs: StatementCosts;
   /** Those that equal queries share, by their JSON. */
   readonly #reruns = new Map<string, RerunQuery>();
+  readonly #subscribers = new Map<string, SharedSubscriber>();
   readonly #plans = new RerunPlans();
   /** The last one that a query was planned with, and its number. */
   #catalogue: { readonly value: Catalogue | undefined; readonly version: number } = { value: undefined, version: 0 };
@@ -250,26 +253,17 @@ export class LiveQueries implements LiveSource {
 
   async #follow(
     query: QueryText,
-    { plan, sources, cost }: PlannedQuery,
+    { plan, sources, cost, catalogueVersion }: PlannedQuery,
     options: FollowOptions,
-    { publish, hold }: ResultListener,
+    listener: ResultListener,
   ): Promise<never> {
     cost.subscribers++;
     try {
-      if ("use" in plan)
-        return await runSubscription(sources, options, () =>
-          this.#rerunOf(query, plan, cost).subscribe({ publish, hold }),
-        );
-      const { columns, encode } = createRowEncoder(plan.fields);
-      return await followView(
-        plan,
-        {
-          encode,
-          hold,
-          rowsMax: () => liveRowsMax,
-          publish: (rows, progress) => publish({ columns, rows, ...progress }),
-        },
-        options,
+      return await runSubscription(sources, options, () =>
+        ("use" in plan
+          ? this.#rerunOf(query, plan, cost)
+          : this.#subscriberOf(query, plan, catalogueVersion)
+        ).subscribe(listener),
       );
     } catch (error) {
       if (error instanceof CostlyQueryError) cost.refusals++;
@@ -277,6 +271,27 @@ export class LiveQueries implements LiveSource {
     } finally {
       cost.subscribers--;
     }
+  }
+
+  /** Each subscription checks the permissions for itself. */
+  #subscriberOf(query: QueryText, plan: LivePlan, catalogueVersion: number): SharedSubscriber {
+    const key = JSON.stringify([catalogueVersion, query]);
+    const follow = ({ publish, hold }: ResultListener, signal: AbortSignal): Promise<never> => {
+      const { columns, encode } = createRowEncoder(plan.fields);
+      return followView(
+        plan,
+        {
+          encode,
+          hold,
+          rowsMax: () => liveRowsMax,
+          publish: (rows, progress) => publish({ columns, rows, ...progress }),
+        },
+        { ...this.#options, authorize: undefined, signal },
+      );
+    };
+    const shared = this.#subscribers.get(key) ?? new SharedSubscriber(follow, () => this.#subscribers.delete(key));
+    this.#subscribers.set(key, shared);
+    return shared;
   }
 
   #rerunOf(query: QueryText, plan: RerunPlan, cost: StatementCost): RerunQuery {
@@ -298,7 +313,8 @@ export class LiveQueries implements LiveSource {
       const plan = this.#choosePlan(query as SqlText, written, visible);
       const [kind, sources] = "use" in plan ? (["runs", plan.sources] as const) : (["rows", [plan.source]] as const);
       const topics = sources.map(({ topic }) => topic);
-      return { plan, sources, cost: this.#costs.of(textWithoutValues(written.text, written.tokens), kind, topics) };
+      const cost = this.#costs.of(textWithoutValues(written.text, written.tokens), kind, topics);
+      return { plan, sources, cost, catalogueVersion: this.#catalogue.version };
     });
     this.#lastPlanning = planning.catch(() => {});
     return planning;

@@ -1,0 +1,49 @@
+/**
+ * One limit for the outdated rows that the streams of a server keep for slow clients. The newest result of a query is
+ * shared and counted with the query, but each client can be left with another earlier one.
+ */
+
+export interface RowHolder {
+  readonly heldLength: number;
+  /** Ends its stream at once. The client then connects again, and gets the newest rows. */
+  abandon(): void;
+}
+
+const defaultLengthMax = 128 * 1024 * 1024;
+
+export class HeldRows {
+  readonly #lengthMax: number;
+  readonly #holders = new Set<RowHolder>();
+  /** By the rows of a result, the length of those that it has replaced. All subscribers of a query share both. */
+  readonly #replacedLengths = new WeakMap<readonly string[], number>();
+  #length = 0;
+
+  /** `lengthMax` is in characters. */
+  constructor(lengthMax: number = defaultLengthMax) {
+    this.#lengthMax = lengthMax;
+  }
+
+  /** Called after `heldLength` has changed by this much. Beyond the limit, the holder with the most is abandoned. */
+  add(holder: RowHolder, length: number): void {
+    if (length === 0) return;
+    this.#length += length;
+    if (holder.heldLength > 0) this.#holders.add(holder);
+    else this.#holders.delete(holder);
+    while (length > 0 && this.#length > this.#lengthMax)
+      [...this.#holders].reduce((most, each) => (each.heldLength > most.heldLength ? each : most)).abandon();
+  }
+
+  replacedLength(before: readonly string[], after: readonly string[]): number {
+    let length = before === after ? 0 : this.#replacedLengths.get(after);
+    if (length === undefined) {
+      const kept = new Set(after);
+      length = lengthOf(before.filter((row) => !kept.has(row)));
+      this.#replacedLengths.set(after, length);
+    }
+    return length;
+  }
+}
+
+export function lengthOf(rows: readonly string[]): number {
+  return rows.reduce((sum, row) => sum + row.length, 0);
+}

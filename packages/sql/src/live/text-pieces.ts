@@ -1,0 +1,26 @@
+/** A response consists of rows that many connections share. Each connection copies only the piece that it is sending. */
+
+export const pieceLengthMax: number = 64 * 1024;
+
+/** Yields the joined texts in pieces. None splits a surrogate pair, because each is encoded alone. */
+export function* inPieces(texts: Iterable<string>): Generator<string, void, undefined> {
+  let piece = "";
+  for (let text of texts) {
+    while (piece.length + text.length > pieceLengthMax) {
+      const room = pieceLengthMax - piece.length;
+      const end = (text.codePointAt(room - 1) ?? 0) > 0xffff ? room - 1 : room;
+      yield piece + text.slice(0, end);
+      [piece, text] = ["", text.slice(end)];
+    }
+    piece += text;
+  }
+  if (piece !== "") yield piece;
+}
+
+/** Yields the items of a JSON array, and the commas between them. */
+export function* withCommas(items: readonly string[]): Generator<string, void, undefined> {
+  for (const [at, item] of items.entries()) {
+    if (at > 0) yield ",";
+    yield item;
+  }
+}
