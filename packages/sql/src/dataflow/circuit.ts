@@ -35,6 +35,9 @@ interface FlushedOperator {
   readonly backlog: Backlog | undefined;
 }
 
+/** No stored job has this id. */
+const withoutJobs = -1;
+
 export class Circuit {
   /** Where changes enter. */
   readonly inlets: Map<Exclude<DataflowStep, OperatorStep>, Emit> = new Map();
@@ -47,7 +50,9 @@ export class Circuit {
   readonly #host: CircuitHost;
   /** Each operator comes after its inputs. */
   readonly #operators: FlushedOperator[] = [];
+  /** Their positions are the ids of their stored jobs. */
   readonly #backlogs: Backlog[] = [];
+  readonly #sharedBacklogs: Backlog[] = [];
   /** Only steps with state are shared. */
   readonly #readers = new Map<DataflowStep, Emit[]>();
   readonly #errors = new Map<string, RowErrors>();
@@ -90,6 +95,11 @@ export class Circuit {
           if (backlog !== undefined) this.#backlogs.push(backlog);
           return backlog;
         },
+        openSharedBacklog: () => {
+          backlog = budget?.isShared ? new Backlog(budget, withoutJobs) : undefined;
+          if (backlog !== undefined) this.#sharedBacklogs.push(backlog);
+          return backlog;
+        },
       };
       const small = this.#host.startsSmall ? step.createSmall?.(context) : undefined;
       const operator = small === undefined ? step.create(context) : new SmallStateOperator(step, small, context);
@@ -111,14 +121,18 @@ export class Circuit {
 
   /** Whether the last flush has left work. No input may be added until that is done. */
   get hasBacklog(): boolean {
-    return this.#backlogs.some(({ hasWork }) => hasWork);
+    return this.#backlogs.some(({ hasWork }) => hasWork) || this.hasSharedBacklog;
+  }
+
+  get hasSharedBacklog(): boolean {
+    return this.#sharedBacklogs.some(({ hasWork }) => hasWork);
   }
 
   /** Processes or defers all buffered changes, and releases the state that the watermark has passed. */
   *flush(watermarkMs?: number): Work {
     const { budget } = this.#host;
     if (budget !== undefined) budget.isSpent = false;
-    for (const backlog of this.#backlogs) backlog.beginTransaction();
+    for (const backlog of [...this.#backlogs, ...this.#sharedBacklogs]) backlog.beginTransaction();
     // The last backlog comes first, because the earlier ones would add to it.
     for (let index = this.#operators.length - 1; index > 0; index--)
       if (this.#operators[index]?.backlog?.hasWork) yield* this.#flushFrom(index);

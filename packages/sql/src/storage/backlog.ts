@@ -11,6 +11,8 @@ export interface TransactionBudget {
   readonly store: OperatorStore;
   /** The results of one operator in one transaction. */
   readonly rowsMax: number;
+  /** Whether tables and other views wait for its transactions. */
+  readonly isShared: boolean;
   /** It stays set until the next transaction, so no work overtakes a backlog. */
   isSpent: boolean;
 }

@@ -59,6 +59,8 @@ export interface ChangeContext {
   readonly buffer: (bytes: number) => void;
   /** For an operator with many results for one change. Undefined where a flush cannot be continued later. */
   readonly openBacklog: () => Backlog | undefined;
+  /** The same for one that stores its deferred work itself. Undefined unless others wait for the transaction. */
+  readonly openSharedBacklog: () => Backlog | undefined;
   /** The retraction of a row has the same error as its insertion, and withdraws it. */
   readonly report: (doing: string, reason: string, weight: number, cause?: unknown) => void;
 }

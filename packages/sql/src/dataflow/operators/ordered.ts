@@ -1,6 +1,7 @@
 /**
  * Window functions, top-N and sessions: keeps the rows of each partition in order, each with the states of the calls. A
- * change recomputes the rows around it, until one is out of its reach and keeps its states.
+ * change recomputes the rows around it, until one is out of its reach and keeps its states. That can be any
+ * number of rows, so a view that shares its task continues in the next transaction.
  */
 
 import { messageOf } from "@samsa/env";
@@ -13,6 +14,7 @@ import { sortInSteps } from "../../storage/sort-in-steps.ts";
 import { orderedKeyOfColumns, rowId, type SortIndex } from "../../storage/sort-keys.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { bufferedInput } from "./buffered-input.ts";
+import { DeferredChanges, type PartitionChanges } from "./deferred-changes.ts";
 import {
   type ChangeContext,
   type ChangeOperator,
@@ -48,24 +50,38 @@ export interface OrderedOptions {
   readonly closing: (TimeIndex & { readonly gapMs: number | undefined }) | undefined;
 }
 
+/** Where a pass over a partition has stopped. */
+interface Interruption {
+  readonly doneKey: string;
+  /** The next row as a change without weight, if it can be affected. */
+  readonly marks: readonly KeyedChange[];
+}
+
+/** A pass stops only after it has computed this share of what it has read, because the next one reads that again. */
+const computedShareMin = 1 / 16;
+
 export class OrderedOperator implements ChangeOperator {
   readonly inputs: readonly Emit[];
   readonly #options: OrderedOptions;
   readonly #context: ChangeContext;
   readonly #changes = new ChangeSet();
   readonly #expiry: ExpiryIndex;
+  readonly #deferred: DeferredChanges | undefined;
   readonly #lookingAhead: readonly NonNullable<WindowFunction["seesLater"]>[];
 
   constructor(options: OrderedOptions, context: ChangeContext) {
     this.#options = options;
     this.#context = context;
     this.#expiry = new ExpiryIndex(context.store);
+    const backlog = context.openSharedBacklog();
+    this.#deferred = backlog && new DeferredChanges(context.store, backlog);
     this.#lookingAhead = options.calls.flatMap((call) => call.function.seesLater ?? []);
     this.inputs = [bufferedInput(this.#changes, context)];
   }
 
   *flush(): Work {
     const { partitionBy, order } = this.#options;
+    const deferred = this.#deferred;
     const idOf = this.#options.changes === "appending" ? (): string => "" : rowId;
     for (const { key: prefix, changes: unsorted } of yield* this.#changes.takeGroups(partitionBy)) {
       const changes = yield* sortInSteps(unsorted.reverse(), ({ row, weight }) => ({
@@ -75,8 +91,20 @@ export class OrderedOperator implements ChangeOperator {
       }));
       changes.reverse();
       this.#scheduleExpiry(prefix, changes);
-      for (let doneKey = ""; changes.length > 0; )
-        doneKey = yield* this.#recompute(new PartitionCursor(this.#context.store, prefix, changes), doneKey);
+      const partition = { prefix, changes, doneKey: "" };
+      if (deferred?.backlog.hasWork || deferred?.backlog.mustDefer) yield* deferred.add(partition);
+      else {
+        const stop = yield* this.#apply(partition);
+        if (stop === undefined) continue;
+        const rest = [...changes.filter(({ key }) => key > stop.doneKey), ...stop.marks];
+        yield* (deferred as DeferredChanges).add({ prefix, changes: rest, doneKey: stop.doneKey });
+      }
+    }
+    while (deferred?.backlog.hasWork && !deferred.backlog.mustDefer) {
+      const partition = yield* deferred.first();
+      const stop = yield* this.#apply(partition);
+      yield* deferred.remove(partition, stop?.doneKey);
+      if (stop !== undefined) yield* deferred.add({ ...partition, changes: stop.marks, doneKey: stop.doneKey });
     }
   }
 
@@ -109,29 +137,45 @@ export class OrderedOperator implements ChangeOperator {
     }
   }
 
-  /** The rows up to `doneKey` are right already. Returns the key up to which they are right afterwards. */
-  *#recompute(cursor: PartitionCursor, doneKey: string): Generator<void, string, undefined> {
-    let position = this.#firstAffected(cursor, doneKey);
-    let entry = cursor.at(position);
-    for (; entry !== undefined; entry = cursor.at(++position)) {
-      entry.states = this.#statesAt(cursor, position);
-      const hasChanged = this.#save(entry);
-      yield;
-      if (!hasChanged && !this.#seesLastChange(cursor, position, entry.row)) break;
+  /** Returns undefined if all changes are applied. */
+  *#apply({ prefix, changes: all, doneKey }: PartitionChanges): Generator<void, Interruption | undefined, undefined> {
+    const [changes, backlog] = [all.slice(), this.#deferred?.backlog];
+    let [done, computed] = [doneKey, 0];
+    while (changes.length > 0) {
+      const cursor = new PartitionCursor(this.#context.store, prefix, changes);
+      let position = this.#lookingAhead.length === 0 ? 0 : yield* this.#firstAffected(cursor, done);
+      for (let entry = cursor.at(position); entry !== undefined; entry = cursor.at(++position)) {
+        entry.states = this.#statesAt(cursor, position);
+        const isLast = !this.#save(entry) && !this.#seesLastChange(cursor, position, entry.row);
+        done = entry.key;
+        computed++;
+        yield backlog?.countResults(1);
+        if (backlog?.mustDefer && computed >= computedShareMin * (all.length + cursor.readCount)) {
+          const next = isLast ? undefined : cursor.at(position + 1);
+          if (next !== undefined || changes.length > 0) return this.#interrupt(cursor, done, next);
+        }
+        if (isLast) break;
+      }
+      for (const deleted of cursor.deleted) this.#save(deleted);
     }
-    for (const deleted of cursor.deleted) this.#save(deleted);
-    return entry?.key ?? doneKey;
+    return undefined;
   }
 
-  #firstAffected(cursor: PartitionCursor, doneKey: string): number {
+  #interrupt(cursor: PartitionCursor, doneKey: string, next: PartitionEntry | undefined): Interruption {
+    for (const deleted of cursor.deleted) if (deleted.key < doneKey) this.#save(deleted);
+    return { doneKey, marks: next === undefined ? [] : [{ key: next.key, row: next.row, weight: 0 }] };
+  }
+
+  *#firstAffected(cursor: PartitionCursor, doneKey: string): Generator<void, number, undefined> {
     const lookingAhead = this.#lookingAhead;
     const changed = cursor.lastChange.row;
     let position = 0;
-    for (let next = changed; lookingAhead.length > 0; position--) {
+    for (let next = changed; ; position--) {
       const entry = cursor.at(position - 1);
       if (entry === undefined || entry.key <= doneKey) break;
       if (!lookingAhead.some((sees) => sees(entry.row, changed, 1 - position, next))) break;
       next = entry.row;
+      yield;
     }
     return position;
   }

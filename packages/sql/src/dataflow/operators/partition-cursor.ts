@@ -50,6 +50,10 @@ export class PartitionCursor {
     this.#takeStored();
   }
 
+  get readCount(): number {
+    return this.#ahead.length + this.#behind.length;
+  }
+
   at(position: number): PartitionEntry | undefined {
     if (position < 0) return this.#before(-position - 1);
     while (position >= this.#ahead.length && (this.#changes.length > 0 || this.#nextStored !== undefined))

@@ -33,6 +33,46 @@ test("a flush that is cut into transactions, with restarts between them, has the
   }
 });
 
+test("window functions that are cut into transactions, with restarts between them, have the results of whole ones", () => {
+  const { random } = createSimulation({ seed: 1 }).world("rows");
+  const over = (call: string, window: string): string => `SELECT id, ${call} OVER (${window}) FROM s`;
+  for (const query of [
+    ...["rank()", "dense_rank()", "percent_rank()", "cume_dist()", "ntile(3)", "sum(id)"].map((call) =>
+      over(call, "ORDER BY a"),
+    ),
+    ...["lag(a, 3)", "lead(a, 3)", "row_number()"].map((call) => over(call, "PARTITION BY a % 2 ORDER BY a, id")),
+    ...["2 PRECEDING AND 3 FOLLOWING", "5 PRECEDING AND 3 PRECEDING", "CURRENT ROW AND UNBOUNDED FOLLOWING"].map(
+      (frame) => over("sum(a)", `ORDER BY a, id ROWS BETWEEN ${frame}`),
+    ),
+    "SELECT id, a FROM s ORDER BY a, id LIMIT 12 OFFSET 5",
+    "SELECT s.id, t.id, percent_rank() OVER (PARTITION BY t.a % 2 ORDER BY s.a, t.id) FROM s JOIN t ON s.a = t.a",
+    "SELECT id, sum(place) OVER (ORDER BY id) FROM (SELECT id, rank() OVER (ORDER BY a) AS place FROM s) ranked",
+  ]) {
+    const [whole, cut] = [new TestCircuit(tables, query), new TestCircuit(tables, query, 3)];
+    for (const size of [40, 1, 2, 20, 1, 5]) {
+      for (let count = 0; count < size; count++) {
+        const [row, isDeletion] = [[random.integer(40), random.integer(12), ""], random.integer(4) === 0];
+        for (const each of [whole, cut]) each.write(count % 4 === 3 ? "t" : "s", row, isDeletion);
+      }
+      assert.deepEqual(cut.settle(), whole.settle(), query);
+    }
+    assert(cut.transactions > whole.transactions, query);
+  }
+});
+
+test("one change that renumbers a partition takes many transactions, and no more work than in one", () => {
+  const query = "SELECT id, rank() OVER (ORDER BY a) FROM s";
+  const [whole, cut] = [new TestCircuit(tables, query), new TestCircuit(tables, query, 100)];
+  for (const circuit of [whole, cut]) {
+    for (let id = 0; id < 2000; id++) circuit.write("s", [id, id, ""]);
+    circuit.settle();
+    circuit.transactions = circuit.steps = 0;
+    circuit.write("s", [1999, -1, ""]);
+  }
+  assert.deepEqual(cut.settle(), whole.settle());
+  assert(cut.transactions >= 20 && cut.steps < 1.2 * whole.steps, `${cut.transactions}, ${cut.steps}`);
+});
+
 test("a cross join and nested series have few results between two pauses, and a bounded number in a transaction", () => {
   for (const [query, size] of [
     ["SELECT s.id, t.id FROM s, t WHERE t.id < 10", 500],

@@ -108,7 +108,7 @@ export class TestCircuit {
       reportLate: () => {},
       bufferBytesMax: () => (this.#rowsMax < 100 ? 1000 : Number.POSITIVE_INFINITY),
       openStore,
-      budget: { store: openStore("backlogs"), rowsMax: this.#rowsMax, isSpent: false },
+      budget: { store: openStore("backlogs"), rowsMax: this.#rowsMax, isShared: true, isSpent: false },
     });
     circuit.add(this.#root, (row, weight) => {
       this.#weights.set(row.join(), requireWeight((this.#weights.get(row.join()) ?? 0) + weight));

@@ -9,6 +9,7 @@
 
 import assert from "node:assert";
 import { areSameEnds } from "@samsa/client/internals";
+import { unfinishedWindowNote } from "../../compat/unfinished-window.ts";
 import type { Circuit } from "../../dataflow/circuit.ts";
 import type { LookupNode, TableLookup, TableUse } from "../../dataflow/lookup-nodes.ts";
 import { columnNamesOf, tableLookupsOf, tableUsesOf } from "../../dataflow/lookup-plan.ts";
@@ -109,7 +110,7 @@ export class TableReader {
     const isLoading = (): boolean => this.#passage?.from === null;
     this.#joins = new LookupJoins({ open: this.#open, report: circuit.report, isLoading });
     for (const [step, emit] of circuit.inlets) if (step.type === "lookup") this.#addTree(step, emit);
-    const stored = positions.get(passageKey)?.[0];
+    const stored = positions.get(passageKey)?.at(-1);
     this.#passage = stored === undefined ? undefined : JSON.parse(stored as string);
   }
 
@@ -168,11 +169,17 @@ export class TableReader {
     } while (!isOver(isInUsualChunk));
   }
 
+  /** Must be called after each flush. */
+  storePassage(timestamp: number): void {
+    if (this.#passage === undefined) return;
+    const notes = this.#circuit.hasSharedBacklog ? [unfinishedWindowNote] : [];
+    this.#positions.set(passageKey, [...notes, JSON.stringify(this.#passage)], timestamp);
+  }
+
   /** Must be called after `read`. */
-  save(timestamp: number): void {
+  pinSteps(): void {
     const passage = this.#passage;
     if (passage === undefined) return;
-    this.#positions.set(passageKey, [JSON.stringify(passage)], timestamp);
     const { isInPassage } = this;
     const from = isInPassage ? passage.from : null;
     this.#shared.whenPrepared(() => {

@@ -118,7 +118,8 @@ export class WholeCircuit {
       this.stores.set(name, this.result ?? new LsmStore(section));
     }
     const store = new PagedStore(openSection(shared, sections.backlogs));
-    this.#budget = { store, rowsMax: (view.shared ? slice : computing).rowsMax, isSpent: false };
+    const isShared = view.shared !== undefined;
+    this.#budget = { store, rowsMax: (isShared ? slice : computing).rowsMax, isShared, isSpent: false };
     this.publishing = view.shared ? slice : publishing;
     this.#circuit = new Circuit({
       budget: this.#budget,
@@ -202,7 +203,7 @@ export class WholeCircuit {
         ? clock.monotonicMs() > endMs + slice.msMax
         : this.isFull() || tables.work > workMax || clock.monotonicMs() > endMs;
     await this.run(tables.read(cut, isOver));
-    tables.save(this.timestamp);
+    tables.pinSteps();
   }
 
   /** `nowMs` is the value of `now()`, by default that of the last flush. */
@@ -212,6 +213,7 @@ export class WholeCircuit {
     for (const store of [...this.stores.values(), this.#budget.store]) store.timestamp = this.timestamp;
     this.#seenColumns?.save(this.timestamp);
     await this.run(this.#circuit.flush(watermarkMs < 0 ? undefined : watermarkMs));
+    this.tables?.storePassage(this.timestamp);
     if (!this.hasBacklog) this.watermarkMs = watermarkMs;
     for (const errors of this.#circuit.takeErrors()) this.#view.log(errors);
   }
