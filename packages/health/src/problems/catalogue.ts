@@ -291,6 +291,13 @@ export const problemKinds = {
     text: "A query has been starting, rebalancing, or not processing or committing its records for over a minute.",
     remedy: "Check its topics and the brokers, unless it restores a large state.",
   },
+  "state-disk-failed": {
+    since: "0.12",
+    severity: "critical",
+    ends: "cause",
+    text: "The disk with a SQL server's state is full or fails, so its stored tables and queries fall behind.",
+    remedy: "Make room, or repair the disk. The server then continues by itself, and this ends within a minute.",
+  },
   "view-stopped": {
     since: "0.10",
     severity: "critical",

@@ -1,11 +1,12 @@
 /** Problems that a query raises from their real causes, and what ends them. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createRealWorld, silentLogger, type World } from "@samsa/env";
+import { createRealWorld, FileSystemError, silentLogger, type World } from "@samsa/env";
 import { stalledMsMin } from "@samsa/health/problems";
 import { fromBeginningSession, startTestNodeFixture, waitUntil } from "../../tools/node-fixture.ts";
 import { openSqlService } from "../service/open-service.ts";
 import type { SqlService } from "../service/sql-service.ts";
+import { diskFailureMs } from "./disk-failure.ts";
 
 const { brokers, kafka, directory } = await startTestNodeFixture();
 const open = (serviceId: string, world = createRealWorld({ logger: silentLogger })) =>
@@ -65,4 +66,37 @@ test("a query whose disk does not respond for a minute is query-stalled until it
   );
   skippedMs = stalledMsMin;
   await waitUntil(async () => (await codesOf(service)) === "");
+});
+
+test("a stored table and a view whose disk has failed name it beyond their restarts, and while it is full", async () => {
+  const real = createRealWorld({ logger: silentLogger });
+  const disk = { isFailing: true, usableBytes: 0 };
+  let skippedMs = 0;
+  const files = overriding(real.files, {
+    space: async () => ({ totalBytes: 2 ** 30, usableBytes: disk.usableBytes }),
+    async lock(path) {
+      if (disk.isFailing && path.endsWith("/lock")) throw new FileSystemError({ code: "EIO", operation: "open", path });
+      return real.files.lock(path);
+    },
+  });
+  const clock = overriding(real.clock, { monotonicMs: () => real.clock.monotonicMs() + skippedMs });
+  await using service = await open("full", overriding(real, { clock, files }));
+  const session = () => ({ properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() });
+  const details = async () =>
+    (await service.problems.list()).flatMap(({ code, details }) => (code === "state-disk-failed" ? details : []));
+  const creating = service.execute(
+    `CREATE TABLE notes (id int PRIMARY KEY) WITH (STORED = true);
+    CREATE MATERIALIZED VIEW note_count WITH (SHARED = false) AS SELECT count(*) FROM notes;`,
+    session(),
+  );
+  await waitUntil(async () => (await details()).length === 2);
+  disk.isFailing = false;
+  await creating;
+  await waitUntil(async () => !/query-failed/.test(await codesOf(service)));
+  disk.usableBytes = 2 ** 29;
+  assert.match(`${await details()}`, /has failed: .*EIO/);
+  [disk.usableBytes, skippedMs] = [0, diskFailureMs];
+  assert.equal((await details())[0], `The disk of the state directory ${directory} is full.`);
+  disk.usableBytes = 2 ** 29;
+  assert.deepEqual(await details(), []);
 });

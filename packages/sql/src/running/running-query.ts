@@ -43,6 +43,7 @@ import { hasAmbiguousJsonForm } from "../values/sql-type.ts";
 import { sharedStoreName } from "../views/task/shared-store.ts";
 import type { LongWork } from "../views/task/view-task.ts";
 import { applicationIdOf, skipInitialRebalanceDelay } from "./application-id.ts";
+import { DiskFailure } from "./disk-failure.ts";
 import { sampleNewestKeys } from "./earlier-keys.ts";
 import { ProblemFile } from "./problem-file.ts";
 import { ProgressCheck, progressSampleIntervalMs } from "./progress-check.ts";
@@ -112,6 +113,8 @@ export class RunningQuery {
   readonly set: TableSet | undefined;
   readonly problems: QueryErrorLog;
   readonly completeness: QueryCompleteness;
+  /** The members of a set share one. */
+  readonly diskFailure: DiskFailure;
   /** True if the query is not new, so that its group should have offsets. */
   expectsOffsets = false;
   /** How far this server has followed `query.retirement`. */
@@ -142,6 +145,7 @@ export class RunningQuery {
     this.#query = query;
     this.target = target;
     this.#environment = environment;
+    this.diskFailure = set?.diskFailure ?? new DiskFailure(environment.world, environment.stateDirectory);
     this.problems = new QueryErrorLog(query.id, { clock: environment.world.clock, logger: environment.logger });
     this.watch = watchView(this, environment, this.#closing.signal);
     this.view =
@@ -570,7 +574,7 @@ export class RunningQuery {
     const { clock } = world;
     // After a long run without failures, the restart delay starts again at its minimum.
     if (this.#application !== undefined && clock.monotonicMs() - this.#startedMs > restartMs.max) this.#restarts = 0;
-    const delayMs = backoffMs(restartMs, this.#restarts++);
+    const delayMs = Math.min(backoffMs(restartMs, this.#restarts++), this.diskFailure.note(error));
     this.#application = undefined;
     const remedy = error instanceof LostStateError ? ` Run ${refreshStatementOf(this.target)}` : "";
     const reason = messageOf(error) + remedy;

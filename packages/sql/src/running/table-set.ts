@@ -21,6 +21,7 @@ import { buildSetTopology } from "../views/table/table-topology.ts";
 import { sharedStoreName } from "../views/task/shared-store.ts";
 import { MemberLeftError, SharedTask, type SharedTaskOptions, type TaskMember } from "../views/task/shared-task.ts";
 import { applicationIdOf, skipInitialRebalanceDelay } from "./application-id.ts";
+import { DiskFailure } from "./disk-failure.ts";
 import { viewRunOptions } from "./run-settings.ts";
 import {
   type QueryEnvironment,
@@ -55,6 +56,7 @@ export class TableSet {
   readonly started: Promise<void>;
   application: Application | undefined;
   failure: QueryFailure | undefined;
+  readonly diskFailure: DiskFailure;
   readonly applicationId: string;
   readonly #environment: QueryEnvironment;
   readonly #options: TableSetOptions;
@@ -68,6 +70,7 @@ export class TableSet {
     this.applicationId = applicationIdOf(environment.prefix, id);
     this.#environment = environment;
     this.#options = options;
+    this.diskFailure = new DiskFailure(environment.world, environment.stateDirectory);
     this.progress = new SetProgress(`${this.applicationId}-progress`, environment.epochs, options);
     this.started = this.progress.createTopic().catch(() => {});
     this.#running = this.started.then(() => this.#keepRunning());
@@ -147,11 +150,12 @@ export class TableSet {
         await this.#run();
       } catch (error) {
         if (signal.aborted) return;
+        const delayMsMax = this.diskFailure.note(error);
         const refused = this.#viewsNamedBy(messageOf(error));
         for (const running of refused) this.fail(running, error);
         if (refused.length > 0 || error instanceof MemberLeftError) continue;
         if (clock.monotonicMs() - startedMs > restartMs.max) restarts = 0;
-        const delayMs = backoffMs(restartMs, restarts++);
+        const delayMs = Math.min(backoffMs(restartMs, restarts++), delayMsMax);
         this.failure = { reason: messageOf(error), timeMs: clock.nowMs() };
         logger.error(`${this.applicationId} failed and restarts in ${delayMs / 1000} s: ${messageOf(error)}`);
         if (error instanceof RefusedStateError)

@@ -12,7 +12,14 @@ function problemsFor(principal: string, operations: readonly (keyof typeof opera
   const problems = new QueryErrorLog("Q", { clock, logger: silentLogger });
   problems.note({ doing: "evaluating N", reason: "4111 is too large" });
   const query = { id: "Q", author: { principal: "User:ann" } };
-  const running = { query, problems, target: { topic: "out" }, listProblems: () => problems.unacknowledged };
+  const diskFailure = { listProblems: async () => [] };
+  const running = {
+    query,
+    problems,
+    diskFailure,
+    target: { topic: "out" },
+    listProblems: () => problems.unacknowledged,
+  };
   const state = {
     catalogue: { queries: new Map([["Q", query]]) },
     queries: new Map([["Q", running]]),

@@ -49,6 +49,7 @@ export function createQueryProblemSource(
       const ofQueries = Array.from(visibleQueries(state), async ([name, running]) => {
         const silent = running?.watch === undefined ? [] : await running.completeness.silentConnectors();
         const problems = [
+          ...((await running?.diskFailure.listProblems()) ?? []),
           ...shown(
             state,
             name,
