@@ -1,23 +1,13 @@
 /** `npm run bench -- commits [--short]`: what READ COMMITTED costs a read of a stored table by its key, beside 0.11. */
-import { execFile } from "node:child_process";
-import { globSync, mkdtempDisposableSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { cpus, tmpdir } from "node:os";
+import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpus } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
-import { startDaemon } from "@samsa/interop-tests/processes";
-import { freePorts } from "@samsa/interop-tests/targets";
 import { buildCommit } from "./against/earlier-build.ts";
 import { root } from "./brokers.ts";
 import { cpuSecondsOf } from "./cpu.ts";
 import { median, percentile } from "./report.ts";
+import { psql, run, type Server, startServer } from "./sql-processes.ts";
 import { releaseCommits } from "./sweep/options.ts";
-
-interface Server {
-  readonly name: string;
-  readonly url: string;
-  readonly pid: number;
-  readonly directory: string;
-}
 
 const rows = 100_000;
 const commitsPerSecond = 200;
@@ -33,16 +23,13 @@ const measurements = [
   "p99",
 ];
 
-const run = async (program: string, ...args: string[]): Promise<string> =>
-  (await promisify(execFile)(program, args)).stdout;
-
 export async function runCommitsBench(isShort: boolean): Promise<void> {
   const { seconds, rounds } = isShort ? { seconds: 3, rounds: 1 } : { seconds: 8, rounds: 3 };
   await using stack = new AsyncDisposableStack();
   await run(process.execPath, join(root, "packages/samsa/tools/bundle.ts"));
   const servers = [
-    await startServer(stack, "Samsa", join(root, "dist/samsa.js")),
-    await startServer(stack, "0.11", buildCommit(releaseCommits["0.11"] ?? "")),
+    await startWithTables(stack, "Samsa", join(root, "dist/samsa.js")),
+    await startWithTables(stack, "0.11", buildCommit(releaseCommits["0.11"] ?? "")),
   ];
   const results = new Map(servers.map((server) => [server, [] as number[][]]));
   // The first round only warms up.
@@ -117,34 +104,14 @@ async function runPgbench(
   return lines.map((line) => Number(line.split(" ")[2]) / 1000).sort((one, other) => one - other);
 }
 
-async function startServer(stack: AsyncDisposableStack, name: string, entry: string): Promise<Server> {
-  const { path: directory } = stack.use(mkdtempDisposableSync(join(tmpdir(), "samsa-commits-")));
-  // The controller takes the port after that of the broker.
-  const [consolePort, tablesPort, sqlPort, pgPort, port] = await freePorts(6);
-  const settings = [
-    `log.dirs=${directory}/data`,
-    `samsa.console.port=${consolePort}`,
-    `samsa.tables.port=${tablesPort}`,
-  ].flatMap((setting) => ["--override", setting]);
-  const start = async (ready: RegExp, ...args: string[]) => {
-    const daemon = stack.adopt(
-      startDaemon(process.execPath, [entry, ...args]),
-      async (each) => void (await each.end("SIGTERM")),
-    );
-    await daemon.printed(ready, 120_000);
-    return daemon;
-  };
-  await start(/Samsa is ready/, "start", "--port", `${port}`, ...settings);
-  const addresses = ["--bootstrap-server", `127.0.0.1:${port}`, "--port", `${sqlPort}`, "--pg", `${pgPort}`];
-  const server = await start(/postgresql:/, "sql", "server", ...addresses, "--state-directory", `${directory}/state`);
-  const url = `postgresql://127.0.0.1:${pgPort}/samsa`;
-  for (const table of tables) {
-    const statements = [
+async function startWithTables(stack: AsyncDisposableStack, name: string, entry: string): Promise<Server> {
+  const server = await startServer(stack, name, entry);
+  for (const table of tables)
+    await psql(
+      server,
       `CREATE TABLE ${table} (id int PRIMARY KEY, n int) WITH (STORED = true)`,
       `INSERT INTO ${table} SELECT id, 0 FROM generate_series(1, ${rows}) id`,
       `SELECT count(*) FROM ${table}`,
-    ];
-    await run("psql", "-XAqt", "-v", "ON_ERROR_STOP=1", ...statements.flatMap((text) => ["-c", text]), url);
-  }
-  return { name, url, pid: server.process.pid as number, directory };
+    );
+  return server;
 }

@@ -56,6 +56,11 @@ switch (name) {
     await runCommitsBench(words.includes("--short"));
     break;
   }
+  case "isolation": {
+    const { runIsolationBench } = await import("./isolation.ts");
+    await runIsolationBench(words.includes("--short"));
+    break;
+  }
   case "cluster": {
     const { runClusterBench } = await import("./cluster.ts");
     useTemporaryDirectory();
