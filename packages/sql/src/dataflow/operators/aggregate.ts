@@ -13,9 +13,11 @@ import { ExpiryIndex } from "../../storage/expiry-index.ts";
 import { groupPrefix } from "../../storage/operator-store.ts";
 import { isIdentical } from "../../storage/row-map.ts";
 import { sortAtOnce } from "../../storage/sort-in-steps.ts";
+import { rowId } from "../../storage/sort-keys.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { bufferedInput } from "./buffered-input.ts";
 import { countValue, type ValueCounts } from "./combine.ts";
+import { DeferredChanges } from "./deferred-changes.ts";
 import {
   type ChangeContext,
   type ChangeOperator,
@@ -41,6 +43,8 @@ export interface AggregateOptions {
 type StoredGroup = readonly [count: number, states: Row, result: Row, failed: readonly number[]];
 
 const member: Row = [];
+/** Reading a value of a list costs much less than passing on a result. */
+const resultsPerListedValue = 1 / 16;
 
 /** The values of call n follow their group, under the suffix `n:`. */
 export class AggregateOperator implements ChangeOperator {
@@ -51,6 +55,8 @@ export class AggregateOperator implements ChangeOperator {
   readonly #expiry: ExpiryIndex;
   /** `closing`, if it is a key. The end of a session is a result instead, and needs `#expiry`. */
   readonly #window: TimeIndex | undefined;
+  /** Set if a change reads its whole group, and others wait for the transaction. */
+  readonly #deferred: DeferredChanges | undefined;
   #hasFlushed = false;
 
   constructor(options: AggregateOptions, context: ChangeContext) {
@@ -58,6 +64,10 @@ export class AggregateOperator implements ChangeOperator {
     this.#context = context;
     this.#expiry = new ExpiryIndex(context.store);
     this.#window = options.closing && options.closing.index < options.keyCount ? options.closing : undefined;
+    const readsGroups =
+      options.closing === undefined && options.calls.some(({ accumulator }) => accumulator.kind === "list");
+    const backlog = readsGroups ? context.openSharedBacklog() : undefined;
+    this.#deferred = backlog && new DeferredChanges(context.store, backlog);
     this.inputs = [bufferedInput(this.#partials, context)];
   }
 
@@ -68,8 +78,20 @@ export class AggregateOperator implements ChangeOperator {
     if (keys.length === 0 && groups.length === 0 && !this.#hasFlushed) this.#update(groupPrefix(""), []);
     this.#hasFlushed = true;
     const window = this.#context.store.layout.isPacked ? this.#window : undefined;
+    const deferred = this.#deferred;
     for (const { key, changes, row } of groups)
-      yield this.#update(key, changes, window !== undefined && finalAfterMs(row, window) < watermarkMs);
+      if (deferred?.backlog.hasWork || deferred?.backlog.mustDefer) {
+        const keyed = changes.map((change) => ({ ...change, key: key + rowId(change.row) }));
+        yield* deferred.add({ prefix: key, changes: keyed, doneKey: "" });
+      } else yield this.#update(key, changes, window !== undefined && finalAfterMs(row, window) < watermarkMs);
+    while (deferred?.backlog.hasWork && !deferred.backlog.mustDefer) {
+      const group = yield* deferred.first();
+      this.#update(
+        group.prefix,
+        group.changes.flatMap((change) => new Array<Change>(change.weight).fill(change)),
+      );
+      yield* deferred.remove(group, undefined);
+    }
   }
 
   *expire(watermarkMs: number): Work {
@@ -145,7 +167,10 @@ export class AggregateOperator implements ChangeOperator {
   }
 
   *#values(prefix: string): Generator<CountedValue, void, undefined> {
-    for (const [, counted] of this.#context.store.scan(prefix)) yield counted as CountedValue;
+    for (const [, counted] of this.#context.store.scan(prefix)) {
+      this.#deferred?.backlog.countResults(resultsPerListedValue);
+      yield counted as CountedValue;
+    }
   }
 
   #replace(prefix: string, old: Row | undefined, result: Row | undefined): void {

@@ -1,6 +1,6 @@
 /**
- * The changes that `OrderedOperator` leaves to the next transaction. They are kept in the order of their keys, so that
- * one pass over a partition applies them all. One with the weight 0 marks where an interrupted pass continues.
+ * The changes that a window function or a list aggregate leaves to the next transaction. They are kept by their keys, so
+ * that one pass over a partition applies them all. One with the weight 0 marks where an interrupted pass continues.
  */
 import type { Backlog } from "../../storage/backlog.ts";
 import { groupPrefix, groupPrefixOf, type OperatorStore } from "../../storage/operator-store.ts";
@@ -36,7 +36,7 @@ export class DeferredChanges {
     const store = this.#store;
     this.backlog.hasWork = true;
     // A new change can affect the rows that were done.
-    if (doneKey !== "" || prefix <= this.#doneKey) store.write(doneKeyName, [doneKey]);
+    if (doneKey !== "" || prefix <= this.#doneKey) store.write(doneKeyName, doneKey === "" ? undefined : [doneKey]);
     for (const { key, weight, row } of changes.toReversed()) {
       const known = store.get(changesPrefix + key) as StoredChange | undefined;
       yield store.write(changesPrefix + key, [weight + (known?.[0] ?? 0), row] satisfies StoredChange);

@@ -33,7 +33,7 @@ test("a flush that is cut into transactions, with restarts between them, has the
   }
 });
 
-test("window functions that are cut into transactions, with restarts between them, have the results of whole ones", () => {
+test("window functions and lists that are cut into transactions, with restarts between them, have the results of whole ones", () => {
   const { random } = createSimulation({ seed: 1 }).world("rows");
   const over = (call: string, window: string): string => `SELECT id, ${call} OVER (${window}) FROM s`;
   for (const query of [
@@ -44,6 +44,7 @@ test("window functions that are cut into transactions, with restarts between the
     ...["2 PRECEDING AND 3 FOLLOWING", "5 PRECEDING AND 3 PRECEDING", "CURRENT ROW AND UNBOUNDED FOLLOWING"].map(
       (frame) => over("sum(a)", `ORDER BY a, id ROWS BETWEEN ${frame}`),
     ),
+    "SELECT s.a % 4, array_agg(t.id ORDER BY t.id), percentile_disc(0.5) WITHIN GROUP (ORDER BY s.id) FROM s, t GROUP BY 1",
     "SELECT id, a FROM s ORDER BY a, id LIMIT 12 OFFSET 5",
     "SELECT s.id, t.id, percent_rank() OVER (PARTITION BY t.a % 2 ORDER BY s.a, t.id) FROM s JOIN t ON s.a = t.a",
     "SELECT id, sum(place) OVER (ORDER BY id) FROM (SELECT id, rank() OVER (ORDER BY a) AS place FROM s) ranked",
@@ -71,6 +72,23 @@ test("one change that renumbers a partition takes many transactions, and no more
   }
   assert.deepEqual(cut.settle(), whole.settle());
   assert(cut.transactions >= 20 && cut.steps < 1.2 * whole.steps, `${cut.transactions}, ${cut.steps}`);
+});
+
+test("changes of many groups with a percentile take many transactions", () => {
+  const circuit = new TestCircuit(
+    tables,
+    "SELECT a, percentile_disc(0) WITHIN GROUP (ORDER BY id) FROM s GROUP BY a",
+    20,
+  );
+  for (let id = 0; id < 3200; id++) circuit.write("s", [id, id % 10, ""]);
+  circuit.settle();
+  circuit.transactions = 0;
+  for (let id = 0; id < 10; id++) circuit.write("s", [-1 - id, id, ""]);
+  assert.deepEqual(
+    circuit.settle(),
+    Array.from({ length: 10 }, (_, a) => `${a},${-1 - a}`),
+  );
+  assert(circuit.transactions >= 10, `${circuit.transactions}`);
 });
 
 test("a cross join and nested series have few results between two pauses, and a bounded number in a transaction", () => {
