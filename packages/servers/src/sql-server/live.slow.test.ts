@@ -246,3 +246,21 @@ test("a page's queries of two views change together, and have each write after c
   }
   assert.deepEqual([shown(), disagreements], [[6, 6], []]);
 });
+
+test("a large result reaches a read and a subscriber whole, and equal queries share their rows", async (t) => {
+  await run(`CREATE TABLE articles (id int PRIMARY KEY, body text) WITH (STORED = true);
+    INSERT INTO articles SELECT id, repeat('ü', 1000) FROM generate_series(1, 1000) id;`);
+  const rows = Array.from({ length: 1000 }, (_, at) => ({ id: at + 1, body: "ü".repeat(1000) }));
+  const query = db.live`SELECT id, body FROM articles ORDER BY id`;
+  assert.deepEqual(await query.read(), rows);
+  t.after(query.subscribe(() => {}));
+  await t.waitFor(() => assert.equal(query.getSnapshot().status, "live"), { timeout: 30_000 });
+  assert.deepEqual(query.getSnapshot().rows, rows);
+  const text = { sql: ["SELECT id FROM orders"], values: [] };
+  const follow = () =>
+    new Promise((resolve) =>
+      t.after(engine.live.follow(text, (update) => resolve("rows" in update ? update.rows : update))),
+    );
+  const first = await follow();
+  assert(Array.isArray(first) && first === (await follow()), "both have the same array");
+});

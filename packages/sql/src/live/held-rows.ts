@@ -1,6 +1,6 @@
 /**
- * One limit for the outdated rows that the streams of a server keep for slow clients. The newest result of a query is
- * shared and counted with the query, but each client can be left with another earlier one.
+ * One limit for the rows that a server keeps only for slow clients. The newest result of a live query is shared and
+ * counted with the query, but each client can be left with another earlier one, or with that of a one-off read.
  */
 
 export interface RowHolder {

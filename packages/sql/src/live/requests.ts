@@ -1,5 +1,6 @@
 /** Decodes the requests of clients, and encodes the response to a read. */
 import { LiveError, type LiveRequest, type ResultRows } from "./protocol.ts";
+import { inPieces, withCommas } from "./text-pieces.ts";
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;
 
@@ -28,6 +29,16 @@ export function decodeRequest(body: unknown): LiveRequest {
   throw new LiveError("invalid", "The body is not a request of samsa/live.");
 }
 
-export function encodeRows({ columns, rows, warning }: ResultRows): string {
-  return `${JSON.stringify({ columns, warning }).slice(0, -1)},"rows":[${rows}]}`;
+export function encodeRows(result: ResultRows): string {
+  return [...textsOfRows(result)].join("");
+}
+
+export function encodeRowsInPieces(result: ResultRows): Iterable<string> {
+  return inPieces(textsOfRows(result));
+}
+
+function* textsOfRows({ columns, rows, warning }: ResultRows): Generator<string, void, undefined> {
+  yield `${JSON.stringify({ columns, warning }).slice(0, -1)},"rows":[`;
+  yield* withCommas(rows);
+  yield "]}";
 }

@@ -3,21 +3,24 @@ import { randomUUID } from "node:crypto";
 import { getHeapStatistics } from "node:v8";
 import {
   decodeRequest,
-  encodeRows,
+  encodeRowsInPieces,
   eventStreamHeaders,
   failureOf,
   failureStatus,
   HeldRows,
+  lengthOf,
   OpenStreams,
   realTimers,
   streamHeader,
 } from "@samsa/sql/live-internals";
-import type { FastifyInstance } from "fastify";
+import type { FastifyInstance, FastifyReply } from "fastify";
 import type { SqlServerContext } from "../context.ts";
 import { RequestRefused } from "../request-refused.ts";
+import type { StreamingResponse } from "../streaming-response.ts";
 
-/** Queries have a third of the heap. */
-const heldRowsHeapShare = 1 / 8;
+/** The largest result that the memory of queries allows fits. */
+const heldRowsHeapShare = 1 / 6;
+const wholeResultLengthMax = 256 * 1024;
 
 export function serveLive(server: FastifyInstance, { callerOf, responses, textOf }: SqlServerContext): void {
   /** A user cannot change the streams of another one. */
@@ -29,9 +32,9 @@ export function serveLive(server: FastifyInstance, { callerOf, responses, textOf
     if (live === undefined) throw new RequestRefused(404, "This server has no live queries.");
     const body = await refusingFailures(async () => decodeRequest(JSON.parse(textOf(request) || "{}")));
     if ("read" in body) {
-      const { signal } = responses.open(request, reply);
-      const rows = await refusingFailures(() => live.read(body.read, body.fresh, signal));
-      return reply.type("application/json").send(encodeRows(rows));
+      const response = responses.open(request, reply);
+      const result = await refusingFailures(() => live.read(body.read, body.fresh, response.signal));
+      return sendResult(result, reply, response, heldRows);
     }
     if ("freshEpochs" in body) {
       const { signal } = responses.open(request, reply);
@@ -51,6 +54,35 @@ export function serveLive(server: FastifyInstance, { callerOf, responses, textOf
     for (let piece = await stream.next(); piece !== undefined; piece = await stream.next()) await response.send(piece);
     return response.end("");
   });
+}
+
+/** Its query no longer counts the rows. */
+async function sendResult(
+  result: Parameters<typeof encodeRowsInPieces>[0],
+  reply: FastifyReply,
+  response: StreamingResponse,
+  heldRows: HeldRows,
+): Promise<unknown> {
+  const pieces = encodeRowsInPieces(result);
+  const length = lengthOf(result.rows);
+  if (length <= wholeResultLengthMax) return reply.type("application/json").send([...pieces].join(""));
+  const release = (): void => {
+    const { heldLength } = holder;
+    holder.heldLength = 0;
+    heldRows.add(holder, -heldLength);
+  };
+  const abandon = (): void => {
+    release();
+    response.stop("The server keeps too many rows for slow clients.");
+  };
+  const holder = { heldLength: length, abandon };
+  reply.hijack();
+  reply.raw.writeHead(200, { "content-type": "application/json; charset=utf-8" });
+  heldRows.add(holder, length);
+  for (const piece of pieces) await response.send(piece);
+  release();
+  // A response that lacks rows must not look complete.
+  return response.signal.aborted ? reply.raw.destroy() : response.end("");
 }
 
 function refusingFailures<Result>(work: () => Promise<Result>): Promise<Result> {
