@@ -45,7 +45,9 @@ function causesOfStaleness({ completeness, query, target, failure }: RunningQuer
 
 function viewStalenessOf(running: RunningQuery, epochs: ServiceEpochs): string | undefined {
   const { completeness } = running;
-  if (!completeness.isStale || running.stopReason !== undefined) return undefined;
+  // A statement does not wait for the commits of a table that has failed.
+  const hasFailed = running.target.stored !== undefined && running.failure !== undefined;
+  if (!(completeness.isStale || hasFailed) || running.stopReason !== undefined) return undefined;
   const { lastCompleteMs } = completeness;
   const fact =
     lastCompleteMs === 0
