@@ -100,6 +100,27 @@ tableScenario(
   },
 );
 
+tableScenario("a table takes its steps while a ranking is renumbered, which continues after a kill", async (sql) => {
+  const { rowsMax } = slice;
+  using stack = new DisposableStack();
+  stack.defer(() => void Object.assign(slice, { rowsMax }));
+  slice.rowsMax = 2;
+  await declare(sql, 300, 1);
+  await sql.run("CREATE MATERIALIZED VIEW ranking AS SELECT id, rank() OVER (ORDER BY n, id) AS place FROM t");
+  const places = "SELECT min(place - id), max(place - id), count(*) FROM ranking WHERE id < 299";
+  assert.equal(await sql.fresh(places), "1,1,299");
+  const circuit = circuitOf(sql, "RANKING");
+  await sql.put("t", 299, { n: -1 });
+  await sql.node.until("the view has begun", () => circuit.hasBacklog);
+  await sql.put("u", 7, { n: 0 });
+  assert.equal(await sql.fresh("SELECT max(id) FROM u"), "7");
+  assert(circuit.hasBacklog, "the table has waited for it");
+  assert.equal(await sql.read(places), "1,1,299");
+  sql.kill("one");
+  await sql.start("one");
+  assert.equal(await sql.fresh(places), "2,2,299");
+});
+
 tableScenario("a paused view holds up no other, and then reads each changed row once", async (sql) => {
   await declare(sql, 50);
   await sql.run(
