@@ -4,7 +4,9 @@ import { test } from "node:test";
 import { postgresqlVersion } from "../settings/statement-version.ts";
 import { sortedKeyOf } from "../sources/source.ts";
 import { printSourceDefinition } from "../statements/print-source.ts";
+import { parseStatements } from "../statements/read-statements.ts";
 import { openTestService, runStatements } from "../testing/open-test-service.ts";
+import { applyStatement, type CatalogueStatement } from "./apply-statement.ts";
 
 function open() {
   const service = openTestService();
@@ -82,4 +84,21 @@ test("only a stored table keeps the order of its PRIMARY KEY, and another order 
   run("CREATE OR REPLACE TABLE late (a int, b int, PRIMARY KEY (a, b)) WITH (STORED = true)");
   assert.deepEqual([sortedKeyOf(source("LATE")), stored("LATE")?.id === id], [["A", "B"], false]);
   assert.deepEqual(stored("LATE")?.formers, []);
+});
+
+test("a replayed ADD COLUMN has the logged default for existing rows, and none if 0.11 has logged it", () => {
+  const { catalogue, context } = open().service;
+  const [statement] = parseStatements("ALTER TABLE t ADD m int DEFAULT 5", { dialect: "postgresql" });
+  const options = {
+    functions: context.functions,
+    number: 9,
+    formats: {},
+    properties: new Map(),
+    version: postgresqlVersion,
+  };
+  const defaultsOf = (missingFields: Record<string, string> | undefined): unknown[] => {
+    const after = applyStatement(statement as CatalogueStatement, catalogue, { ...options, missingFields }).catalogue;
+    return [...(after.sources.get("T")?.missingFields?.values() ?? [])];
+  };
+  assert.deepEqual([undefined, { M: "4" }, {}].map(defaultsOf), [["5"], ["4"], []]);
 });

@@ -12,6 +12,7 @@ import { TableSet } from "../running/table-set.ts";
 import { openSqlService } from "../service/open-service.ts";
 import type { SqlService } from "../service/sql-service.ts";
 import { LsmStore } from "../storage/lsm/lsm-store.ts";
+import { PendingWrites } from "./pending-writes.ts";
 import { TableCache } from "./table-cache.ts";
 
 const servers = new Map<string, SqlService>();
@@ -189,6 +190,13 @@ test("ADD COLUMN to a large table does not wait for its new copy, and statements
   Reflect.apply(TableSet.prototype.join, last.this, last.arguments);
   await first.wait("wide", { timeoutMs: 60_000 });
   await check();
+});
+
+test("TRUNCATE of a large table keeps no record in memory, and does not read its topic", async (t) => {
+  const [add, whole] = [t.mock.method(PendingWrites.prototype, "add"), t.mock.method(TableCache.prototype, "current")];
+  assert.equal(await sql("TRUNCATE wide"), "");
+  assert.deepEqual([add.mock.callCount(), whole.mock.callCount()], [0, 0]);
+  assert.equal(await fresh("SELECT count(*) FROM wide"), "0");
 });
 
 test("a row of 2 MB is stored", async () => {

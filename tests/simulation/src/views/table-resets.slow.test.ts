@@ -26,6 +26,15 @@ test("the topics of a stored table have small segments, and a stream over it del
   });
 });
 
+test("a stored table gets the next settings if the cluster refuses the first ones", async () => {
+  await new WritingServers(testSeed, 1, { "log.cleaner.max.compaction.lag.ms": "30000" }).play(async (servers) => {
+    await servers.define(`CREATE TABLE t (id int PRIMARY KEY) ${stored}`);
+    const { configs } = servers.client().admin();
+    const [found] = await configs.describe([{ type: "topic", name: "t" }], { keys: ["max.message.bytes"] });
+    assert.equal(found?.configs?.[0]?.value, String(8 * 2 ** 20));
+  });
+});
+
 const linesOf = (count: number, lineOf: (index: number) => string): string =>
   Array.from({ length: count }, (_, index) => `${lineOf(index)}\n`).join("");
 /** More than the size up to which a load locks only its rows. */
