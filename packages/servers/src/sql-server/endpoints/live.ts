@@ -1,5 +1,6 @@
 /** `POST /samsa/live`: the live queries and one-off reads of `samsa/live`. `GET /samsa/live/statements`: their costs. */
 import { randomUUID } from "node:crypto";
+import { setImmediate } from "node:timers/promises";
 import { getHeapStatistics } from "node:v8";
 import {
   decodeRequest,
@@ -51,7 +52,8 @@ export function serveLive(server: FastifyInstance, { callerOf, responses, textOf
     const stream = streams.open(id, body, AbortSignal.any([response.signal, live.ended]));
     reply.hijack();
     reply.raw.writeHead(200, { ...eventStreamHeaders, [streamHeader]: id });
-    for (let piece = await stream.next(); piece !== undefined; piece = await stream.next()) await response.send(piece);
+    for (let piece = await stream.next(); piece !== undefined; piece = await stream.next())
+      await sendPiece(response, piece);
     return response.end("");
   });
 }
@@ -79,10 +81,16 @@ async function sendResult(
   reply.hijack();
   reply.raw.writeHead(200, { "content-type": "application/json; charset=utf-8" });
   heldRows.add(holder, length);
-  for (const piece of pieces) await response.send(piece);
+  for (const piece of pieces) await sendPiece(response, piece);
   release();
   // A response that lacks rows must not look complete.
   return response.signal.aborted ? reply.raw.destroy() : response.end("");
+}
+
+/** A write that fits the socket's buffer ends at once, so a large result would keep the event loop from other work. */
+async function sendPiece(response: StreamingResponse, piece: string): Promise<void> {
+  await response.send(piece);
+  if (!piece.endsWith("\n")) await setImmediate();
 }
 
 function refusingFailures<Result>(work: () => Promise<Result>): Promise<Result> {
