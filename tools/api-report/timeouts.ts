@@ -20,6 +20,8 @@ const timeouts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "sql/src/epochs/owner-wait.ts": { "sql read-during-failover": "failoverMsMax" },
   "sql/src/epochs/silent-owner.ts": { "sql read-from-silent-server": "silenceMsMax" },
   "sql/src/epochs/step-lease.ts": { "sql read-lease": "leaseMs", "sql read-lease-offline": "leaseWithoutResponseMs" },
+  "sql/src/reads/commits/write-notices.ts": { "sql write-beside-silent-reader": "readLeaseMs" },
+  "sql/src/reads/commits/commit-publisher.ts": { "sql write-notice": "timeoutMs" },
   "sql/src/writes/lease-messages.ts": { "sql write-lease": "leaseTimeoutMs" },
   "sql/src/writes/table-claims.ts": { "sql table-claim": "claimTimeoutMs" },
   "sql/src/writes/commits.ts": { "sql commit": "transactionTimeoutMs", "sql write-delivery": "deliveryTimeoutMs" },

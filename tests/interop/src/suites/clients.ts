@@ -87,6 +87,7 @@ export const clientSuites: readonly Suite[] = [
       { name: "sql-drivers", needs: ["postgres-server", "psql", "postgres-drivers"], core: true },
       { name: "released-builders", needs: ["node-drivers"], core: true },
       { name: "sql-orms", needs: ["postgres-server", "psql", "orms"], core: true },
+      { name: "embedded-sql" },
       { name: "sql-tools", needs: ["postgres-server", "psql", "postgres-tools"] },
       { name: "sql-postgres", needs: ["postgres"] },
       {
