@@ -3,7 +3,7 @@
  * that its writer has expected, and is valid only there. So each epoch was sampled after the one before it was written.
  */
 
-import type { Kafka, Producer } from "@samsa/client";
+import { type Kafka, KafkaError, type Producer } from "@samsa/client";
 import {
   areSameEnds,
   coversEnds,
@@ -208,15 +208,16 @@ export class EpochLog {
     );
     const fetchEnds = (names: readonly string[]): Promise<TopicEnds> =>
       fetchAvailableEnds(cluster, names, { isReadCommitted: true, deadline });
-    const ends = new Map(await this.#sampling.run(() => fetchEnds(topics)).catch(() => []));
+    const ends = new Map(await this.#sampling.run(() => fetchEnds(topics)).catch(ignoreKafkaError));
     try {
       // Another server can just have listed its first commit.
       const [end = 0] = this.#commits ? [] : ((await fetchEnds([this.tail.topic])).get(this.tail.topic) ?? []);
       while ((this.tail.state?.fetchOffset ?? end) < end && !deadline.hasEnded) await deadline.sleep(1);
       const lowered = await this.#commits?.holdBack(ends, undefined, topics, deadline);
       for (const [topic, lower] of lowered ?? []) ends.set(topic, lower);
-    } catch {
+    } catch (error) {
       // The statement matters more than its list of commits, as the commit does in `listCommit`.
+      ignoreKafkaError(error);
     }
     // That list forgets the commits that an epoch has.
     const newest = this.recent.at(-1)?.ends;
@@ -331,6 +332,10 @@ function decodeEnds(json: {
     ends: new Map([...topicEndsOf(json.ends), ...partial.map(([topic, { ends }]) => [topic, ends] as const)]),
     outdatedColumns: new Map(partial.map(([topic, { outdatedColumns }]) => [topic, outdatedColumns])),
   };
+}
+
+function ignoreKafkaError(error: unknown): undefined {
+  if (!KafkaError.is(error)) throw error;
 }
 
 function hasCommitLogMark(value: string): boolean {

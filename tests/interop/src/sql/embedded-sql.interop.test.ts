@@ -39,7 +39,8 @@ test("four programs insert their own keys at the same time, without taking the t
   const rounds = 50;
   const startMs = performance.now();
   for (let round = 0; round < rounds; round++) {
-    const insert = (db: Sql, id: number) => db.run`BEGIN; INSERT INTO orders VALUES (${id}); INSERT INTO lines VALUES (${id}); COMMIT`;
+    const insert = (db: Sql, id: number) =>
+      db.run`BEGIN; INSERT INTO orders VALUES (${id}); INSERT INTO lines VALUES (${id}); COMMIT`;
     await Promise.all(programs.map((db, at) => insert(db, 4 * round + at)));
     // Each takeover waits for at least 50 ms, and taking turns needs six of them in a round.
     assert(performance.now() - startMs < 10_000 + 200 * rounds, `only ${round} rounds have ended`);
