@@ -200,6 +200,21 @@ test("a commit behind a producer's open transaction is read after that has ended
     assert.deepEqual(await two("SELECT text FROM notes"), ["mine"]);
   }));
 
+test("a SELECT waits more than 30 seconds for a large commit, as for a first read", () =>
+  play(async (servers) => {
+    await servers.define("CREATE TABLE notes (n int) WITH (STORED = true)", "SELECT * FROM notes");
+    const sql = servers.connect("one");
+    await using producer = servers.client().producer({ transactionalId: "other" });
+    const { counting } = await producer.transaction(async (transaction) => {
+      await transaction.send("notes", { key: '"k"', value: null });
+      await sql("INSERT INTO notes SELECT generate_series(1, 10001)");
+      const counting = sql("SELECT count(*) FROM notes");
+      await sleep(servers.clock, 32_000);
+      return { counting };
+    });
+    assert.deepEqual(await counting, ["10001"]);
+  }));
+
 test("a table that was dropped and created again does not wait for the commits to the former one", () =>
   play(async (servers) => {
     await servers.define("DROP TABLE b", "CREATE TABLE b (id int PRIMARY KEY) WITH (STORED = true)");

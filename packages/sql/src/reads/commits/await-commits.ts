@@ -12,6 +12,7 @@ import type { AcknowledgedCommits } from "./acknowledged-commits.ts";
 
 /** A step usually takes less, so a longer wait is worth the requests that look for its reason. */
 const usualWaitMs = 250;
+const loadOffsetsMin = 10_000;
 const unconfirmedReason = "The brokers cannot be reached, so the rows can lack the commits of other servers.";
 
 /**
@@ -38,9 +39,8 @@ async function wait(
 ): Promise<void> {
   const { kafka } = epochs;
   const { clock } = kafka.cluster.world;
-  // A read waits longer for the first step of a table or a view.
-  const isLoading = views.some(({ steps }) => steps.length === 0);
-  const deadline = new Deadline(clock, waitTimeoutOf(properties, isLoading ? firstReadTimeoutMs : undefined), signal);
+  const deadlineOf = (usualMs?: number): Deadline => new Deadline(clock, waitTimeoutOf(properties, usualMs), signal);
+  let deadline = deadlineOf();
   // A read after a pause also renews these, so both requests are sent at once.
   for (const { task, lease } of views) if (task !== undefined) lease.check();
   const neededEnds = async (): Promise<TopicEnds> => {
@@ -54,6 +54,7 @@ async function wait(
   let needed = await neededEnds();
   const areRead = (): true | undefined => haveEnds(views, needed, epochs) || undefined;
   if (areRead()) return;
+  if (views.some((view) => isLoading(view, needed))) deadline = deadlineOf(firstReadTimeoutMs);
   const release = epochs.pacing.hurry(views);
   try {
     epochs.request(0);
@@ -81,6 +82,13 @@ function haveEnds(views: readonly TrackedView[], needed: TopicEnds, epochs: Serv
   const isStopped = views.some(({ stoppedViews }) => stoppedViews.length > 0);
   const steps = isStopped ? views.map((view) => view.steps.at(-1)) : epochs.commonSteps(views);
   return views.every((view, index) => hasEnds(view, steps?.[index], needed) || view.isStopped);
+}
+
+/** A large commit takes as long as a first read of its rows. */
+function isLoading({ steps, running: { target } }: TrackedView, needed: TopicEnds): boolean {
+  const read = steps.at(-1)?.ends;
+  const ends = (target.stored && needed.get(target.topic)) ?? [];
+  return read === undefined || ends.reduce((sum, end, at) => sum + end - (read[at] ?? 0), 0) > loadOffsetsMin;
 }
 
 function hasEnds({ running: { target } }: TrackedView, step: ViewProgress | undefined, needed: TopicEnds): boolean {

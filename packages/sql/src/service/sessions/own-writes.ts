@@ -7,7 +7,7 @@ import { conditionError } from "../../parser/sql-state.ts";
 import type { LookupKey } from "../../reads/pull/key-lookup.ts";
 import type { EpochReadOptions, OwnTables } from "../../reads/views/common-epoch.ts";
 import { awaitFresh } from "../../reads/views/fresh-reads.ts";
-import { waitTimeoutOf } from "../../settings/settings.ts";
+import { waitsForCommits, waitTimeoutOf } from "../../settings/settings.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { type CurrentRowsOptions, hasCurrentCopy } from "../../writes/current-copy.ts";
@@ -53,7 +53,10 @@ export function awaitOwnWrites(
   // Other sources need not be fresh: their database may be down.
   const isAwaited = (topic: string): boolean =>
     [topic, ...upstreamTopics([{ topic }], state.catalogue)].some((each) => written.has(each));
-  if (!sources.some(({ topic }) => isAwaited(topic))) return undefined;
+  // Each read of such a table waits for the commits of all sessions.
+  const hasAllCommits = ({ stored, topic }: DataSource): boolean =>
+    stored !== undefined && state.commits.follows(topic) && waitsForCommits(session.properties);
+  if (!sources.some((source) => isAwaited(source.topic) && !hasAllCommits(source))) return undefined;
   const deadline = waitDeadlineOf(options);
   return awaitFresh(sources, { ...options, deadline, isAwaited }).then(() => void freshSources.add(id));
 }
