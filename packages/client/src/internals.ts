@@ -116,6 +116,7 @@ export { SourceBoundaries } from "./progress/source-boundaries.ts";
 export { isUnread, type SourceFault } from "./progress/source-completeness.ts";
 export {
   isPartialBoundary,
+  type KeyColumn,
   type PartialBoundary,
   parseSourceProgressTopic,
   type SnapshotProgress,

@@ -17,6 +17,7 @@ import { type PartitionTail, readPartitionTail } from "./partition-tail.ts";
 import { shareCalls } from "./share-calls.ts";
 import { type ConnectorClaim, claimFor, type IgnoresColumns, isUnread } from "./source-completeness.ts";
 import {
+  type KeyColumn,
   parseSourceProgressTopic,
   sourceHeartbeatMs,
   sourceProgressKeys,
@@ -236,7 +237,7 @@ export class FollowedSource {
     return (this.reader.source?.reportsFaults && this.#progressOf(topic)?.droppedColumns) || [];
   }
 
-  newKeyOf(topic: string): readonly string[] | undefined {
+  newKeyOf(topic: string): readonly KeyColumn[] | undefined {
     return this.reader.source?.reportsFaults ? this.#progressOf(topic)?.newKey : undefined;
   }
 

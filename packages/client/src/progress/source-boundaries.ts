@@ -18,7 +18,7 @@ import {
   type SourceCompleteness,
   type SourceFault,
 } from "./source-completeness.ts";
-import { parseSourceProgressTopic, sourceHeartbeatMs } from "./source-progress.ts";
+import { type KeyColumn, parseSourceProgressTopic, sourceHeartbeatMs } from "./source-progress.ts";
 import { StableEnds } from "./stable-ends.ts";
 import { fetchHighWatermarks } from "./topic-ends.ts";
 
@@ -98,7 +98,7 @@ export class SourceBoundaries {
   }
 
   /** The key of the topic's table, if that has had another one. Call it after `latest` or `fresh`. */
-  newKeyOf(topic: string): readonly string[] | undefined {
+  newKeyOf(topic: string): readonly KeyColumn[] | undefined {
     return this.#writersOf([topic])
       .map((source) => source.newKeyOf(topic))
       .find((key) => key !== undefined);

@@ -30,6 +30,9 @@ export interface PartialBoundary {
   readonly outdatedColumns: readonly string[];
 }
 
+/** The type has PostgreSQL's name for it. */
+export type KeyColumn = readonly [name: string, sqlType: string];
+
 export interface TopicProgress {
   /** Empty while the topic does not exist. */
   readonly topicId: string;
@@ -44,8 +47,8 @@ export interface TopicProgress {
   readonly partial?: PartialBoundary;
   /** The columns that the table has lost. No record shows that until a row changes. */
   readonly droppedColumns?: readonly string[];
-  /** The columns of the table's key, if it has had another one. It is empty if the table has lost its key. */
-  readonly newKey?: readonly string[];
+  /** The columns of the table's key, if it has had other ones or other types. It is empty if the table has lost its key. */
+  readonly newKey?: readonly KeyColumn[];
 }
 
 export interface SourceProgress {
@@ -113,7 +116,7 @@ export function parseTopicProgress(value: Buffer | null): TopicProgress | undefi
     ...(isFault(fault) && { fault }),
     ...(isPartialBoundary(partial) && { partial }),
     ...(isNames(droppedColumns) && { droppedColumns }),
-    ...(isNames(newKey) && { newKey }),
+    ...(isKey(newKey) && { newKey }),
   };
 }
 
@@ -145,6 +148,9 @@ const isCount = (value: unknown): value is number => Number.isSafeInteger(value)
 const isOffsets = (value: unknown): value is number[] => Array.isArray(value) && value.every(isCount);
 const isNames = (value: unknown): value is string[] =>
   Array.isArray(value) && value.every((name) => typeof name === "string");
+
+const isKey = (value: unknown): value is KeyColumn[] =>
+  Array.isArray(value) && value.every((column) => isNames(column) && column.length === 2);
 
 export function isPartialBoundary(value: unknown): value is PartialBoundary {
   const { ends, outdatedColumns } = (value ?? {}) as Partial<PartialBoundary>;

@@ -6,7 +6,7 @@ import { columnsWithRole, type DataSource } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import { isSameType } from "../values/sql-type.ts";
 import { sourcesReadByStep } from "./new-query.ts";
-import { hasAllValuesOf, isWiderKey } from "./wider-types.ts";
+import { hasAllValuesOf, isExactNumber, isWiderKey } from "./wider-types.ts";
 
 /** `mayWiden`: no query writes the topic, so its producer may have wider values by now. */
 export function checkReplacedSource(
@@ -45,13 +45,13 @@ export function checkReplacedSource(
   }
 }
 
-/** Its views then stop, until they are computed again. */
+/** Its views then stop, until they are computed again. A uuid or a text instead of a number is another column. */
 export function hasOtherKeyColumns(old: DataSource, next: DataSource): boolean {
   if (old.kind !== "TABLE") return false;
   const namesOf = (source: DataSource): string =>
     String(
       columnsWithRole(source, "key")
-        .map(({ name }) => name)
+        .map(({ name, type }) => [name, isExactNumber(type)])
         .sort(),
     );
   return old.declaration !== undefined && next.declaration !== undefined && namesOf(old) !== namesOf(next);

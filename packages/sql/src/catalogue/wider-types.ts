@@ -16,6 +16,8 @@ export function hasAllValuesOf(next: SqlType, old: SqlType): boolean {
 
 export const isInteger = ({ kind }: SqlType): boolean => kind === "INT" || kind === "BIGINT";
 
+export const isExactNumber = (type: SqlType): boolean => isInteger(type) || type.kind === "DECIMAL";
+
 export const isText = ({ kind, variant }: SqlType): boolean =>
   kind === "VARCHAR" && (variant === undefined || variant === "varchar");
 

@@ -283,3 +283,21 @@ test("another key stops a stored table and its view at their rows, and an import
   assert.deepEqual(await read(), ["4", "3"]);
   assert.doesNotMatch(await findings(), /MEMBERS|STAFFED/);
 });
+
+test("a uuid instead of a serial key stops a stored table and its view, and an import continues both", async () => {
+  await migrate("CREATE TABLE guests (id serial PRIMARY KEY, beds int); INSERT INTO guests (beds) VALUES (1), (2)");
+  const importing =
+    "IMPORT FOREIGN SCHEMA public LIMIT TO (guests) FROM SERVER shop INTO public OPTIONS (stored 'true');";
+  await run(`${importing} CREATE MATERIALIZED VIEW booked AS SELECT sum(beds) AS beds FROM guests;`);
+  const sums = ["guests", "booked"].map((name) => `SELECT sum(beds)::text FROM ${name};`);
+  const read = (properties?: object) => Promise.all(sums.map((sql) => select(sql, properties)));
+  await migrate("ALTER TABLE guests ALTER id TYPE bigint; INSERT INTO guests (beds) VALUES (4)");
+  assert.deepEqual(await read(), ["7", "7"]);
+  await migrate(`ALTER TABLE guests ALTER id DROP DEFAULT, ALTER id TYPE uuid USING gen_random_uuid();
+    INSERT INTO guests VALUES (gen_random_uuid(), 8)`);
+  for (const sql of sums) await assert.rejects(select(sql), /key of guests has changed to \(id uuid\)/);
+  assert.deepEqual(await read({}), ["7", "7"]);
+  await run(importing);
+  assert.deepEqual(await read(), ["15", "15"]);
+  assert.doesNotMatch(await post("query-stream", { sql: sums[1] }), /rows with errors|stopped/);
+});

@@ -1,6 +1,6 @@
 /** How a database source tells the worker where its transactions end. It is not public. */
 
-import type { TableFault } from "@samsa/client/internals";
+import type { KeyColumn, TableFault } from "@samsa/client/internals";
 import type { Problem } from "@samsa/health/problems";
 
 /** The tables at a boundary, by their topics before transforms. A source passes the same object until they change. */
@@ -11,7 +11,7 @@ export interface SourceTables {
   /** The columns that tables have lost. */
   readonly droppedColumns?: ReadonlyMap<string, readonly string[]>;
   /** The keys of the tables that have had another one. */
-  readonly newKeys?: ReadonlyMap<string, readonly string[]>;
+  readonly newKeys?: ReadonlyMap<string, readonly KeyColumn[]>;
 }
 
 /** `request`: a reader waits for the result. */

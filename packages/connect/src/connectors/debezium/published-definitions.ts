@@ -1,4 +1,5 @@
 /** Keeps the definitions of a source's tables, and finds the changes after which targets need a snapshot. */
+import type { KeyColumn } from "@samsa/client/internals";
 import { sanitizeName } from "@samsa/registry/types";
 import { printType, sqlTypeOfColumn } from "@samsa/values";
 import type { Schema, SchemaField, SourceBatch, SourceContext } from "../../connector/index.ts";
@@ -65,12 +66,15 @@ export class PublishedDefinitions {
     return dropped;
   }
 
-  /** By topic, the key of a table that has had another one. */
-  get newKeys(): ReadonlyMap<string, readonly string[]> {
-    const changed = [...this.#tables.values()].filter(
-      ({ formerKeys, isRemoved }) => formerKeys.length > 0 && !isRemoved,
-    );
-    return new Map(changed.map(({ topic, key }) => [topic, key]));
+  /** By topic, the key of a table that has had another one, or another type of one of its columns. */
+  get newKeys(): ReadonlyMap<string, readonly KeyColumn[]> {
+    const keys = new Map<string, readonly KeyColumn[]>();
+    for (const { topic, key, columns, formerKeys, formerColumns, isRemoved } of this.#tables.values()) {
+      if (isRemoved || (formerKeys.length === 0 && !formerColumns.some(({ name }) => key.includes(name)))) continue;
+      const typed = (name: string): KeyColumn => [name, columns.find((each) => each.name === name)?.sqlType ?? "text"];
+      keys.set(topic, key.map(typed));
+    }
+    return keys;
   }
 
   /** Takes the mapping of the catalog. */

@@ -61,7 +61,7 @@ export function withPartialBoundary(
 export function withColumnList(
   progress: TopicProgress,
   list: "droppedColumns" | "newKey",
-  names: readonly string[] | undefined,
+  names: TopicProgress[typeof list],
 ): TopicProgress {
   if (String(names) === String(progress[list])) return progress;
   const { [list]: _, ...rest } = progress;
