@@ -133,3 +133,24 @@ test("the last program that writes a shared table has it alone again, and then n
     await sleep(servers.clock, 120_000);
     assert.equal(await offsetsOfInsert(), 1);
   }));
+
+for (const seed of seedsOf(1))
+  test(`programs that start together all apply their file, and its next version (seed ${seed})`, () =>
+    new WritingServers(seed).play(async (servers) => {
+      for (const host of programs) await servers.start(host, "program");
+      const applyAll = (text: string) => Promise.all(programs.map((host) => servers.apply(host, text)));
+      await applyAll(`CREATE TYPE state AS ENUM ('open');
+        CREATE TABLE orders (id int PRIMARY KEY, n int, state state) WITH (STORED = true);
+        CREATE TABLE notes (id int PRIMARY KEY, body text);
+        CREATE INDEX ON orders (n);
+        CREATE VIEW large AS SELECT id FROM orders WHERE n > 1;
+        CREATE MATERIALIZED VIEW counted AS SELECT count(*) AS n FROM notes;
+        CREATE MATERIALIZED VIEW total AS SELECT sum(n) AS n FROM orders`);
+      await servers.execute("a", "INSERT INTO orders VALUES (1, 2), (2, 3)");
+      await applyAll(`CREATE TYPE state AS ENUM ('open', 'paid');
+        CREATE TABLE orders (id int PRIMARY KEY, n int, state state, note text) WITH (STORED = true);
+        CREATE TABLE notes (id int PRIMARY KEY, body text);
+        CREATE INDEX by_note ON orders (note);
+        CREATE MATERIALIZED VIEW total AS SELECT 2 * sum(n) AS n FROM orders`);
+      assert.deepEqual(await servers.connect("one")("SELECT n FROM total"), ["10"]);
+    }, seed));

@@ -171,6 +171,14 @@ export class WritingServers {
     return (entities ?? []).flatMap(({ warnings }) => warnings.map(({ message }) => message));
   }
 
+  /** Like `db.apply`. */
+  async apply(host: string, text: string): Promise<void> {
+    const { service, clock } = this.#processes.get(host) ?? assert.fail(`${host} does not run`);
+    const request = { dryRun: false, drop: true, signal: new AbortController().signal };
+    await sleep(clock, 1);
+    await Array.fromAsync(service.apply(text, { properties: new Map(), variables: new Map() }, request));
+  }
+
   /** Creates tables, and waits until both servers know them. */
   async define(...statements: readonly string[]): Promise<void> {
     for (const text of statements) await this.connect("one")(text);

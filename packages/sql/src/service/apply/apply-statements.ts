@@ -8,6 +8,7 @@
 
 import { Deadline } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
+import { SqlError } from "../../parser/sql-error.ts";
 import { awaitFresh, type FreshContext } from "../../reads/views/fresh-reads.ts";
 import { waitTimeoutOf } from "../../settings/settings.ts";
 import { StatementError } from "../../statement-error.ts";
@@ -47,7 +48,7 @@ export async function* applyStatements(
 }
 
 async function* applyAll(statements: readonly Statement[], context: ApplyContext): AsyncGenerator<ApplyEvent> {
-  const { state, dryRun, drop, principal } = context;
+  const { state, dryRun, drop } = context;
   const all = readDeclarations(statements, context.session.properties, context.defaultDialect);
   if (drop && all.length === 0) throw new Error("The text declares nothing, so it would drop everything.");
   const { SOURCE: sources = [], SINK: sinks = [] } = Object.groupBy(
@@ -56,20 +57,13 @@ async function* applyAll(statements: readonly Statement[], context: ApplyContext
   );
   yield* configureConnectors(sources, context);
   let steps: Step[];
-  const completed: InSession[] = [];
+  let completed: InSession[] = [];
   try {
-    for (const each of all)
-      for (const statement of await complete(each, all, context)) completed.push({ ...each, statement });
+    completed = await completeAll(all, context);
     // A table that the import has left out can explain an error of the plan.
     for (const { statement } of completed)
       if ("notices" in statement) yield* (statement.notices ?? []).map((warning) => ({ warning }));
-    steps = planChanges(completed, {
-      catalogue: state.catalogue,
-      drop,
-      principal,
-      isStopped: (id) => state.queries.get(id)?.watch?.status.get("stop") !== undefined,
-      optionsOf: (each) => state.applyOptions(each),
-    });
+    steps = planSteps(completed, context);
   } catch (error) {
     const needsDatabase = ({ statement }: InSession): boolean =>
       statement.type === "import schema" || (statement.type === "create source" && statement.columns.length === 0);
@@ -81,15 +75,36 @@ async function* applyAll(statements: readonly Statement[], context: ApplyContext
     steps = [];
   }
   // A view is only dropped when those that take its place have their rows and their sinks.
-  const drops = steps.splice(steps.findLastIndex(({ change }) => change.action !== "drop") + 1);
-  yield* runSteps(steps, context);
+  const drops = steps.splice(lastDropsAt(steps));
+  const planAgain = async (): Promise<Step[]> => planSteps(await completeAll(all, context), context);
+  yield* runSteps(steps, context, () => planAgain().then((again) => again.slice(0, lastDropsAt(again))));
   if (!dryRun) await rememberConnectors(completed, context);
   if (!dryRun) yield* awaitTables(completed, context);
   if (!dryRun) yield* awaitViews(all, steps, context);
   yield* configureConnectors(sinks, context);
-  yield* runSteps(drops, context);
+  yield* runSteps(drops, context, planAgain);
   for (const { statement } of withType("without effect", completed))
     if (statement.failure !== undefined) throw new StatementError(statement, statement.failure);
+}
+
+const lastDropsAt = (steps: readonly Step[]): number =>
+  steps.findLastIndex(({ change }) => change.action !== "drop") + 1;
+
+function planSteps(completed: readonly InSession[], { state, drop, principal }: ApplyContext): Step[] {
+  return planChanges(completed, {
+    catalogue: state.catalogue,
+    drop,
+    principal,
+    isStopped: (id) => state.queries.get(id)?.watch?.status.get("stop") !== undefined,
+    optionsOf: (each) => state.applyOptions(each),
+  });
+}
+
+async function completeAll(all: readonly InSession[], context: ApplyContext): Promise<InSession[]> {
+  const completed: InSession[] = [];
+  for (const each of all)
+    for (const statement of await complete(each, all, context)) completed.push({ ...each, statement });
+  return completed;
 }
 
 /** Records are only sampled again with OR REPLACE, since they would change what an unchanged statement means. */
@@ -134,20 +149,37 @@ async function complete(
   ];
 }
 
-async function* runSteps(steps: readonly Step[], context: ApplyContext): AsyncGenerator<ApplyEvent> {
-  for (const { change, statement, properties } of steps) {
-    context.signal.throwIfAborted();
-    yield { change };
-    if (context.dryRun) continue;
-    const running = executeStatement(statement, { ...context, session: { ...context.session, properties } });
-    const { warnings } = yield* reportProgress(
-      running,
-      statement.type === "create view" ? statement.name.name : change.name,
-      context,
-    );
-    const reported = "notices" in statement ? (statement.notices ?? []) : [];
-    for (const { message } of warnings) if (!reported.includes(message)) yield { warning: message };
-  }
+/** Programs that start together apply the same text. So a refused step is no error if a new plan is without it. */
+async function* runSteps(
+  planned: readonly Step[],
+  context: ApplyContext,
+  planAgain: () => Promise<Step[]>,
+): AsyncGenerator<ApplyEvent> {
+  let steps = [...planned];
+  for (let step = steps.shift(), refusals = 0; step !== undefined; step = steps.shift())
+    try {
+      yield* runStep(step, context);
+    } catch (error) {
+      if (!(error instanceof SqlError) || ++refusals > planned.length) throw error;
+      steps = await planAgain().catch(() => Promise.reject(error));
+      const { action, kind, name } = step.change;
+      if (steps.some(({ change }) => change.action === action && change.kind === kind && change.name === name))
+        throw error;
+    }
+}
+
+async function* runStep({ change, statement, properties }: Step, context: ApplyContext): AsyncGenerator<ApplyEvent> {
+  context.signal.throwIfAborted();
+  yield { change };
+  if (context.dryRun) return;
+  const running = executeStatement(statement, { ...context, session: { ...context.session, properties } });
+  const { warnings } = yield* reportProgress(
+    running,
+    statement.type === "create view" ? statement.name.name : change.name,
+    context,
+  );
+  const reported = "notices" in statement ? (statement.notices ?? []) : [];
+  for (const { message } of warnings) if (!reported.includes(message)) yield { warning: message };
 }
 
 /** A table that 0.10 has imported is unchanged, so the plan has no step for it. */

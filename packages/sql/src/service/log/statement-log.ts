@@ -5,7 +5,7 @@
  */
 
 import { KafkaError } from "@samsa/client";
-import { type Deadline, type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
+import { Deadline, type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf, type Random } from "@samsa/env";
 import type { HistoryStart } from "../../catalogue/persistent-query.ts";
 import type { ViewTransition } from "../../catalogue/view-versions.ts";
@@ -76,6 +76,8 @@ export interface ReplayedStatement<Outcome> {
   readonly outcome: Outcome;
 }
 
+const overtakenCheckMs = 1000;
+
 export class StatementLog<Outcome> {
   readonly #options: StatementLogOptions<Outcome>;
   /**
@@ -136,7 +138,8 @@ export class StatementLog<Outcome> {
     for (;;) {
       if (this.#error !== undefined) throw this.#error;
       const after = this.#last;
-      const statement = await check();
+      const statement = await check().catch((error: unknown) => this.#requireOvertaken(after, error));
+      if (statement === "overtaken") continue;
       if (statement === undefined) return undefined;
       const id = this.#options.random.bytes(16).toString("hex");
       const replayed = await this.#append({ version: defaultSqlSemanticsVersion, after, id, ...statement });
@@ -148,6 +151,13 @@ export class StatementLog<Outcome> {
     this.#replayed.close();
     this.#end(shuttingDown());
     await this.#options.topic.close();
+  }
+
+  /** A check also looks at the cluster, where it can find the topics of a statement that is not replayed here yet. */
+  async #requireOvertaken(after: number, error: unknown): Promise<"overtaken"> {
+    if (!KafkaError.is(error)) await this.catchUp(new Deadline(this.#options.clock, overtakenCheckMs)).catch(() => {});
+    if (this.#last === after) throw error;
+    return "overtaken";
   }
 
   /** Returns undefined if another statement came first. */
