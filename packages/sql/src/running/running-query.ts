@@ -18,6 +18,7 @@ import {
 } from "@samsa/streams/internals";
 import { sourcesReadByPlan } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import { historyLossProperty } from "../catalogue/view-definition.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import type { ViewVersionLog } from "../epochs/succession.ts";
 import { TrackedView } from "../epochs/tracked-view.ts";
@@ -225,9 +226,12 @@ export class RunningQuery {
 
   get #doubtsOfCopies(): Problem[] {
     return (this.view?.copies ?? []).flatMap(({ watch, query }) => {
-      const remedy = `Then run ${refreshStatementOf(this.target)} Or acknowledge it for the query ${query.id}.`;
+      const withRemedy = (detail: string): string => {
+        const refresh = refreshStatementOf(this.target, { allowsHistoryLoss: detail.includes(historyLossProperty) });
+        return `${detail} Then run ${refresh} Or acknowledge it for the query ${query.id}.`;
+      };
       const doubts = watch?.status.problems ?? [];
-      return doubts.map((doubt) => ({ ...doubt, details: doubt.details.map((detail) => `${detail} ${remedy}`) }));
+      return doubts.map((doubt) => ({ ...doubt, details: doubt.details.map(withRemedy) }));
     });
   }
 
@@ -501,7 +505,7 @@ export class RunningQuery {
       onDeleted: (records) => {
         const error = deletedRecordsError(records);
         this.#reportLoss(error);
-        this.watch?.input.doubt(records.topic, error.reason);
+        this.watch?.input.lostRecords(records.topic, error.reason);
       },
       onCompacted: this.watch?.input.compacted,
     };

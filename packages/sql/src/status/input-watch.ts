@@ -59,11 +59,20 @@ export class InputWatch {
     status.raise(`doubt:${subject}`, `${cause} To compute it again, run ${refreshStatementOf(running.target)}`);
   }
 
+  /** For a source that lacks records, after which a plain REFRESH is refused. */
+  lostRecords(topic: string, cause: string): void {
+    const { status, running } = this.#options;
+    const refresh = refreshStatementOf(running.target, { allowsHistoryLoss: true });
+    status.raise(`doubt:${topic}`, `${cause} To compute it from only what the topic has now, run ${refresh}`);
+  }
+
   recreated(topic: string): void {
-    const { status } = this.#options;
+    const { status, sources } = this.#options;
     const checkpoint = status.get("checkpoint");
     const { [topic]: formerId, ...topicIds } = checkpoint?.topicIds ?? {};
-    this.doubt(topic, `The topic ${topic} was deleted, and then created again or restored.`);
+    const cause = `The topic ${topic} was deleted, and then created again or restored.`;
+    if (sources.some((source) => source.topic === topic)) this.lostRecords(topic, cause);
+    else this.doubt(topic, cause);
     // Otherwise the next checkpoint would repeat an acknowledged doubt.
     if (formerId !== undefined) status.set("checkpoint", { ...checkpoint, topicIds });
   }

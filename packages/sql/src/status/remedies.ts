@@ -1,4 +1,5 @@
 /** The statements that make a view right again. */
+import { historyLossProperty } from "../catalogue/view-definition.ts";
 import { defaultSpelling } from "../parser/names.ts";
 import type { RetypedColumn } from "../records/wider-types.ts";
 import type { DataSource } from "../sources/source.ts";
@@ -14,8 +15,10 @@ export const columnNameOf = (column: { readonly source: DataSource; readonly nam
 
 export const missingColumnCause = "was renamed or dropped in the database";
 
-export const refreshStatementOf = (view: DataSource): string =>
-  `REFRESH ${view.stored ? "TABLE" : "MATERIALIZED VIEW"} ${statementNameOf(view)};`;
+export function refreshStatementOf(view: DataSource, { allowsHistoryLoss = false } = {}): string {
+  const properties = allowsHistoryLoss ? ` WITH (${historyLossProperty} = true)` : "";
+  return `REFRESH ${view.stored ? "TABLE" : "MATERIALIZED VIEW"} ${statementNameOf(view)}${properties};`;
+}
 
 export function migrationRemedyOf(source: DataSource, view: DataSource): string {
   const declare = `CREATE OR REPLACE ${source.kind} ${statementNameOf(source)} WITH (KAFKA_TOPIC = '${source.topic}');`;

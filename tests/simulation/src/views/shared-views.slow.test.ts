@@ -301,12 +301,13 @@ tableScenario("a view over a doubtful copy stays in doubt after REFRESH TABLE, u
   await sql.node.createTopic("t", 0, { partitions: 1 });
   await sql.put("t", 0, { n: 0 });
   await sql.node.until("the view is in doubt", () => runningOf(sql, "V").viewProblems.length > 0);
-  await sql.run("REFRESH TABLE t WITH (ALLOW_HISTORY_LOSS = true)");
+  const [ofTable = "", ofView = ""] = (await sql.fresh("SELECT * FROM v")).match(/REFRESH [^;]*;/g) ?? [];
+  await sql.run(ofTable);
   await sql.stop("one");
   await sql.start("one");
   assert.equal(await sql.fresh("SELECT count(*) FROM t"), "1");
-  assert.match(await sql.fresh("SELECT * FROM v"), /may be wrong.*REFRESH MATERIALIZED VIEW v;.*the query TABLE_T_/);
-  await sql.run("REFRESH MATERIALIZED VIEW v WITH (ALLOW_HISTORY_LOSS = true)");
+  assert.match(await sql.fresh("SELECT * FROM v"), /may be wrong.*REFRESH MATERIALIZED VIEW v .*the query TABLE_T_/);
+  await sql.run(ofView);
   assert.equal(await sql.fresh("SELECT * FROM v"), "1");
 });
 
