@@ -91,7 +91,8 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
     logger,
     groupId,
     instanceId: undefined,
-    idleLog: new IdleMemberLog({ cluster, logger, explainWait }),
+    // Each SQL server is in the group of each view, so most members have no task.
+    ...(!options.hasQuickFailover && { idleLog: new IdleMemberLog({ cluster, logger, explainWait }) }),
     nameOf: (task) => `${task.role} ${formatTaskId(task)}`,
     waitsFor({ code }) {
       // A closed application that used the classic protocol remains a member until its session expires.

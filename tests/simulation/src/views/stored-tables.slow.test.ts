@@ -1,6 +1,7 @@
 /** Stored tables follow their topics in one task, and do not hold each other up. */
 import assert from "node:assert/strict";
 import { mock } from "node:test";
+import { silentLogger } from "@samsa/env";
 import { tableScenario as scenario, type TableServers } from "./table-servers.ts";
 
 const over = (topic: string, more = "STORED = true"): string =>
@@ -388,3 +389,12 @@ scenario(
     assert.equal(copies().at(-1)?.view?.steps.length, 1);
   },
 );
+
+scenario("servers without the task of a stored table log no warning", async (sql) => {
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
+  for (const host of ["two", "three"]) await sql.start(host, { logger });
+  await sql.run("CREATE TABLE t (id int PRIMARY KEY) WITH (STORED = true)");
+  await sql.node.sleep(15_000);
+  assert.deepEqual(warnings, []);
+});
