@@ -27,6 +27,8 @@ export class TableRows<Key, Row> {
   readonly #stopped = new Set<string>();
   #bytes = 0;
   #hasLoggedNullKey = false;
+  /** It gets the records during a reload. */
+  #next: TableRows<Key, Row> | undefined;
 
   constructor(
     topic: string,
@@ -43,6 +45,26 @@ export class TableRows<Key, Row> {
 
   /** Throws if the table must fail. */
   apply(record: RawRecord, partition: number): void {
+    const rows = this.#next ?? this;
+    rows.#apply(record, partition);
+  }
+
+  get isReloading(): boolean {
+    return this.#next !== undefined;
+  }
+
+  /** The present rows stay until `replayed` resolves, so that the program sees no deletion of a row that exists. */
+  async reload(replayed: Promise<void>): Promise<void> {
+    const next = new TableRows(this.#topic, this.#options, this.#logger, () => {});
+    this.#next = next;
+    await replayed;
+    if (this.#next !== next) return;
+    this.#next = undefined;
+    for (const key of this.map.keys()) if (!next.map.has(key)) this.#delete(key);
+    for (const [key, row] of next.map) this.#set(key, row, Number.POSITIVE_INFINITY);
+  }
+
+  #apply(record: RawRecord, partition: number): void {
     try {
       if (!this.#isLater(record)) this.#fold(record);
     } catch (error) {
@@ -55,6 +77,7 @@ export class TableRows<Key, Row> {
   }
 
   clear(): void {
+    this.#next = undefined;
     for (const key of this.map.keys()) this.#changed(key);
     this.map.clear();
     this.#sizes.clear();

@@ -33,12 +33,12 @@ const bufferBytes = 4_194_304;
 export class TableSource implements ReplaySource<RawRecord> {
   readonly name: string;
   topicId: string | undefined;
+  /** Whether the last read has ended because it may have missed deletions. */
+  hasMissedDeletions = false;
   readonly #options: TableSourceOptions;
   /** The first offset of each known partition. */
   #starts = new Map<number, number>();
   #reader: TopicReader | undefined;
-  /** Whether the last read has ended because it may have missed deletions. */
-  #isRepeated = false;
 
   constructor(name: string, options: TableSourceOptions) {
     this.name = name;
@@ -77,7 +77,7 @@ export class TableSource implements ReplaySource<RawRecord> {
       topic: this.name,
       logger,
       retentions: new DeleteRetentions(kafka),
-      isRepeated: this.#isRepeated,
+      isRepeated: this.hasMissedDeletions,
     };
     const reader = new TopicReader(kafka, this.name, {
       ...(!kafka.cluster.isBehindGateway && { bufferBytes }),
@@ -99,7 +99,7 @@ export class TableSource implements ReplaySource<RawRecord> {
         yield* steps.add(batch, signal);
       }
     } catch (error) {
-      this.#isRepeated = error instanceof MissedDeletionsError;
+      this.hasMissedDeletions = error instanceof MissedDeletionsError;
       throw error;
     } finally {
       this.#reader = undefined;

@@ -81,7 +81,11 @@ export class TopicTable<Key, Row> {
       logger,
       pacer: new HandlerPacer(kafka.cluster.world.clock),
       replay: (record, partition) => this.#rows.apply(record, partition),
-      onFailure: { clear: () => this.#rows.clear(), stop: (error) => this.#failUnlessReplayable(error) },
+      onFailure: {
+        clear: (replayed, isRecreated) =>
+          this.#source.hasMissedDeletions && !isRecreated ? void this.#rows.reload(replayed) : this.#rows.clear(),
+        stop: (error) => this.#failUnlessReplayable(error),
+      },
       errorFor: (reason) =>
         reason === "closed"
           ? new KafkaError("CLOSED", `the table of ${topic} is closed`)
@@ -128,6 +132,7 @@ export class TopicTable<Key, Row> {
     if ([...ends.keys()].some((partition) => !this.#replayed.positions.has(partition)))
       await this.#source.ends(deadline);
     await this.#replayed.reachedAll(ends, deadline);
+    if (this.#rows.isReloading) await this.#replayed.caughtUp(deadline);
   }
 
   /**

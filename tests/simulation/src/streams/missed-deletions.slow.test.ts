@@ -157,9 +157,16 @@ for (const [retentionMs, outcome] of [
     await using kafka = new Kafka({ brokers: `${host}:${port}`, world, logger: silentLogger });
     await using table = await kafka.table("rows");
     const row = table.rows.get("kept");
+    const changes = Array.fromAsync(table.changes());
     node.simulation.freeze("reader");
     await driver.deleteAndCompact("rows", retentionMs).finally(() => node.simulation.thaw("reader"));
     await table.caughtUp();
     assert.deepEqual([...table.rows.keys()].sort(), ["filler", "kept", "other"]);
     assert.equal(table.rows.get("kept") === row, outcome === "continues");
+    await node.sleep(100);
+    await table.close();
+    assert.deepEqual(
+      (await changes).flatMap((change) => (change.row === undefined ? change.key : [])),
+      ["gone"],
+    );
   });
