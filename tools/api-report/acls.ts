@@ -21,7 +21,7 @@ export const neededAcls: Readonly<Record<string, UserNeeds>> = {
   sql: {
     title: "A SQL server's user",
     introduction:
-      "`SERVICE` is `default_` by default, and `TOPIC` is that of each stream, table and view. [The narrower ACLs of 0.10](../upgrading.md#security) suffice for everything but stored tables.",
+      "`SERVICE` is `default_` by default, and `TOPIC` is that of each stream, table and view. [The narrower ACLs of 0.10](upgrade-steps.md#security) suffice for everything but stored tables.",
     needs: [
       ["topic", "_samsa-sql-SERVICE* TOPIC", "ALL"],
       ["group", "_samsa-sql-SERVICE*", "ALL"],
