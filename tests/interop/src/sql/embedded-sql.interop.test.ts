@@ -51,7 +51,7 @@ test("four programs insert their own keys at the same time, without taking the t
 
 test("a view gets the row for which its function blocks the only server for longer than a session", async (t) => {
   let calls = 0;
-  const score = scalar("SCORE", ["VARCHAR"], "INT", (body) => {
+  const score = scalar("SCORE", ["VARCHAR"], "INT", (body: string) => {
     // A third call ends the repetition, so that the test can fail.
     if (body === "large" && ++calls < 3) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 12_000);
     return body.length;
