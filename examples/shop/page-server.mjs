@@ -29,7 +29,7 @@ export async function servePage(cleanups, sqlUrl) {
 
   const page = readFileSync(new URL("index.html", import.meta.url));
   // Vite or another bundler would put this file into the page.
-  const client = readFileSync(new URL("dist/page/live.js", import.meta.resolve("samsa/package.json")));
+  const client = readFileSync(new URL("dist/page/live-client.js", import.meta.resolve("samsa/package.json")));
   const server = createServer((request, response) => {
     if (request.url === "/api/live") void live.node(request, response);
     else if (request.url === "/live.js") response.writeHead(200, { "content-type": "text/javascript" }).end(client);

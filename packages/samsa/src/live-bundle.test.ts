@@ -32,8 +32,11 @@ test("the file for pages without a bundler has at most 10 KB compressed, and imp
   const directory = mkdtempSync(join(tmpdir(), "samsa-live-"));
   t.after(() => rmSync(directory, { recursive: true }));
   await buildLiveForPages(directory);
-  const code = readFileSync(join(directory, "live.js"), "utf8");
+  const [code = "", whole = ""] = ["live-client.js", "live.js"].map((name) =>
+    readFileSync(join(directory, name), "utf8"),
+  );
   t.diagnostic(`${gzipSync(code).length} bytes`);
   assert(gzipSync(code).length <= bytesMax);
-  assert.doesNotMatch(code, /\bimport\b|\brequire\(|\bprocess\./);
+  assert.match(code, /as connectLive\b/);
+  assert.doesNotMatch(code + whole, /\bimport\b|\brequire\(|\bprocess\./);
 });

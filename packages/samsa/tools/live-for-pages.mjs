@@ -1,13 +1,30 @@
-/** Bundles `samsa/live` as one ES module that imports nothing, for web pages and edge runtimes, and `samsa/react`. */
+/**
+ * Bundles `samsa/live` and `samsa/react` as ES modules for bundlers and edge runtimes. `live-client.js` lacks the
+ * handler, so it is the file for pages without a bundler.
+ */
 import { join } from "node:path";
 import { rolldown } from "rolldown";
 import { library } from "./library.mjs";
 
+const client = "\0live-client";
+const clientCode = `export { connectLive, connectSql, LiveError, sql } from ${JSON.stringify(library.live)};`;
+/** @type {import("rolldown").Plugin} */
+const clientEntry = {
+  name: "live-client",
+  resolveId: (id) => (id === client ? id : null),
+  load: (id) => (id === client ? clientCode : null),
+};
+
 /** @param {string} outdir */
 export async function buildLiveForPages(outdir) {
-  for (const name of /** @type {const} */ (["live", "react"])) {
+  for (const [name, input] of Object.entries({ live: library.live, "live-client": client, react: library.react })) {
     // Its output is 3 % smaller than that of esbuild.
-    const bundle = await rolldown({ input: library[name], external: ["react"], transform: { target: "es2022" } });
+    const bundle = await rolldown({
+      input,
+      external: ["react"],
+      plugins: [clientEntry],
+      transform: { target: "es2022" },
+    });
     await bundle.write({ file: join(outdir, `${name}.js`), minify: true, comments: false });
     await bundle.close();
   }
