@@ -157,7 +157,10 @@ for (const [retentionMs, outcome] of [
     await using kafka = new Kafka({ brokers: `${host}:${port}`, world, logger: silentLogger });
     await using table = await kafka.table("rows");
     const row = table.rows.get("kept");
-    const changes = Array.fromAsync(table.changes());
+    const deleted: unknown[] = [];
+    const following = (async () => {
+      for await (const change of table.changes()) if (change.row === undefined) deleted.push(change.key);
+    })();
     node.simulation.freeze("reader");
     await driver.deleteAndCompact("rows", retentionMs).finally(() => node.simulation.thaw("reader"));
     await table.caughtUp();
@@ -165,8 +168,6 @@ for (const [retentionMs, outcome] of [
     assert.equal(table.rows.get("kept") === row, outcome === "continues");
     await node.sleep(100);
     await table.close();
-    assert.deepEqual(
-      (await changes).flatMap((change) => (change.row === undefined ? change.key : [])),
-      ["gone"],
-    );
+    await following;
+    assert.deepEqual(deleted, ["gone"]);
   });

@@ -153,4 +153,4 @@ for (const seed of seedsOf(1))
         CREATE INDEX by_note ON orders (note);
         CREATE MATERIALIZED VIEW total AS SELECT 2 * sum(n) AS n FROM orders`);
       assert.deepEqual(await servers.connect("one")("SELECT n FROM total"), ["10"]);
-    }, seed));
+    }));

@@ -176,7 +176,7 @@ export class WritingServers {
     const { service, clock } = this.#processes.get(host) ?? assert.fail(`${host} does not run`);
     const request = { dryRun: false, drop: true, signal: new AbortController().signal };
     await sleep(clock, 1);
-    await Array.fromAsync(service.apply(text, { properties: new Map(), variables: new Map() }, request));
+    for await (const _ of service.apply(text, { properties: new Map(), variables: new Map() }, request));
   }
 
   /** Creates tables, and waits until both servers know them. */
