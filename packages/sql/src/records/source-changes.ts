@@ -143,6 +143,11 @@ export class SourceChangeDecoder {
     return this.#reader.notes.failed;
   }
 
+  /** Whether the header of the last record names other key columns than its table. */
+  get hasOtherKey(): boolean {
+    return this.#reader.notes.hasOtherKey === true;
+  }
+
   get firstMeanings(): FieldMeanings {
     return this.#reader.notes.firstMeanings;
   }

@@ -279,7 +279,7 @@ test("another key stops a stored table and its view at their rows, and an import
     INSERT INTO members VALUES ('cy', 3)`);
   for (const sql of counts) await assert.rejects(select(sql), /key of members has changed to \(id\)/);
   assert.deepEqual(await read({}), ["3", "2"]);
-  await run(importing);
+  assert.doesNotMatch(await run(importing), /of the newest/);
   assert.deepEqual(await read(), ["4", "3"]);
   assert.doesNotMatch(await findings(), /MEMBERS|STAFFED/);
 });

@@ -48,10 +48,13 @@ function findMisfits(source: DataSource, records: readonly SampleRecord[]): Misf
   });
   // A query has the earlier row with the large values that a change omits.
   const earlier = source.columns.map(() => "");
-  return records.toReversed().flatMap((record) => {
+  const decoded = records.toReversed().map((record) => {
     decoder.changeOf({ ...record, timestamp: 0 }, undefined, () => earlier);
-    return reports.splice(0).map((report) => ({ ...report, record }));
+    return { hasOtherKey: decoder.hasOtherKey, misfits: reports.splice(0).map((report) => ({ ...report, record })) };
   });
+  // The connector has replaced the rows of a former key.
+  const lastOwn = decoded.findLastIndex(({ hasOtherKey }) => !hasOtherKey);
+  return decoded.flatMap(({ hasOtherKey, misfits }, at) => (hasOtherKey && at < lastOwn ? [] : misfits));
 }
 
 function missingFieldWarnings(source: DataSource, records: readonly SampleRecord[]): string[] {
