@@ -22,6 +22,7 @@ import { readTopicRecords } from "../topics/topic-records.ts";
 import { Turns } from "../topics/turns.ts";
 import { KeySpellings } from "./caseless-keys.ts";
 import { highestNumber } from "./plan-insert.ts";
+import { firstNumberAbove } from "./serial-stripes.ts";
 import {
   counterOf,
   fetchStableEnds,
@@ -82,7 +83,12 @@ export class TableCache {
   }
 
   /** Returns the first of the numbers. */
-  async reserve(source: DataSource, request: SerialRequest, options: TableReadOptions): Promise<bigint> {
+  async reserve(
+    source: DataSource,
+    request: SerialRequest,
+    options: TableReadOptions,
+    stripe?: number,
+  ): Promise<bigint> {
     const { column, count, above } = request;
     const { field, since, isReset } = counterOf(source, column);
     const key = `${source.topic} ${field}`;
@@ -91,8 +97,9 @@ export class TableCache {
     const known = this.#counters.get(key);
     const counter = known !== undefined && known.since >= since ? known : { since, last: 0n };
     const last = highestNumber([counter.last, table?.highest.get(column), above]);
-    this.#counters.set(key, { ...counter, last: last + BigInt(count) });
-    return last + 1n;
+    const first = firstNumberAbove(last, count, count > 0 ? stripe : undefined);
+    this.#counters.set(key, { ...counter, last: first + BigInt(count - 1) });
+    return first;
   }
 
   /** Spares the next statement a fetch. */

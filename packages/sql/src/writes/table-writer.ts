@@ -15,6 +15,7 @@ import { type CommitListeners, Commits, type WriteCredentials } from "./commits.
 import { OwnerProofs } from "./owner-proofs.ts";
 import { RemoteLease, type WriteOwner } from "./remote-lease.ts";
 import { RowLocks } from "./row-locks.ts";
+import { SerialStripes } from "./serial-stripes.ts";
 import { ServedLeases } from "./served-leases.ts";
 import { TableCache } from "./table-cache.ts";
 import { TableClaims } from "./table-claims.ts";
@@ -60,7 +61,7 @@ export class TableWriter {
     // If that fails, the coordinator aborts them after their timeout.
     const abortAbandoned = (topic: string): void => void commits.abortAbandoned(topic).catch(() => {});
     const claims = new TableClaims(kafka, idPrefix, logger, abortAbandoned);
-    this.#state = { locks: new RowLocks(), claims, commits, tables: this.tables };
+    this.#state = { locks: new RowLocks(), claims, commits, tables: this.tables, stripes: new SerialStripes(random) };
     this.#proofs = new OwnerProofs(kafka, idPrefix);
     this.served = new ServedLeases(this.#id, this.#state, kafka);
   }

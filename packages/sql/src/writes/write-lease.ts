@@ -7,6 +7,7 @@ import type { CommitScope, Commits, LargeCommit, WriteCredentials } from "./comm
 import type { TableRecord } from "./pending-writes.ts";
 import { OwnerChanged } from "./retry-write.ts";
 import { LockOwner, type RowLocks } from "./row-locks.ts";
+import type { SerialStripes } from "./serial-stripes.ts";
 import { ReadOffsets } from "./shared-writes.ts";
 import type { TableCache } from "./table-cache.ts";
 import { isLost, needsOwner, type TableClaim, type TableClaims } from "./table-claims.ts";
@@ -44,6 +45,7 @@ export interface OwnerState {
   readonly claims: TableClaims;
   readonly tables: TableCache;
   readonly commits: Commits;
+  readonly stripes: SerialStripes;
 }
 
 export class LocalLease implements WriteLease {
@@ -53,6 +55,8 @@ export class LocalLease implements WriteLease {
   /** By topic. */
   readonly #claims = new Map<string, TableClaim>();
   readonly #read = new ReadOffsets();
+  /** The shared tables in which it has reserved serial numbers. */
+  readonly #numbered = new Set<SharedFence>();
 
   constructor(state: OwnerState, credentials: WriteCredentials) {
     this.#state = state;
@@ -82,7 +86,11 @@ export class LocalLease implements WriteLease {
 
   async reserve(source: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint> {
     const options = { kafka: this.#credentials.kafka, signal: wait.signal, deadline: this.#deadline(wait) };
-    return this.#state.tables.reserve(source, request, options);
+    const { tables, stripes } = this.#state;
+    const claim = this.#claims.get(source.topic);
+    if (!(claim instanceof SharedFence)) return tables.reserve(source, request, options);
+    this.#numbered.add(claim);
+    return tables.reserve(source, request, options, stripes.of(claim));
   }
 
   /** `hasMore` if further rows of the statement follow. */
@@ -98,10 +106,16 @@ export class LocalLease implements WriteLease {
     return isCurrent;
   }
 
-  commit(records: readonly TableRecord[]): Promise<void> {
+  async commit(records: readonly TableRecord[]): Promise<void> {
     for (const { source } of records)
       assert(!needsOwner(source) || this.#claims.has(source.topic), "a table is claimed before its commit");
-    return this.#state.commits.write(records, this.#scope);
+    try {
+      await this.#state.commits.write(records, this.#scope);
+    } catch (error) {
+      if (error instanceof OwnerChanged)
+        for (const claim of this.#numbered) this.#state.stripes.changeAfterConflict(claim);
+      throw error;
+    }
   }
 
   /** Like `begin`, but first asks whether the claim is still held, because a load would only learn that at its end. */
@@ -126,6 +140,7 @@ export class LocalLease implements WriteLease {
   forgetClaims(): void {
     this.#claims.clear();
     this.#read.clear();
+    this.#numbered.clear();
   }
 
   close(): void {

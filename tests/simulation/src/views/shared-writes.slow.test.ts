@@ -61,6 +61,20 @@ for (const seed of seedsOf(1))
       assert.deepEqual(await sql("SELECT count(*), count(DISTINCT tag) FROM lines"), [`${count}|${count}`]);
     }, seed));
 
+test("four programs that insert with a serial key seldom conflict, and their numbers ascend", (t) =>
+  play(async (servers) => {
+    const insert = "INSERT INTO lines (tag) VALUES ('')";
+    const insertOn = (host: string): Promise<number> => servers.connect(host)(`${insert} RETURNING id`).then(Number);
+    await writeFor(servers, programs, 2000, () => insert);
+    const { mock } = t.mock.method(SharedFence.prototype, "verify");
+    for (let round = 0, highest = 0; round < 25; round++) {
+      const ids = await Promise.all(programs.map(insertOn));
+      assert(Math.min(...ids) > highest, `${ids} follow ${highest}`);
+      highest = Math.max(...ids);
+    }
+    assert(mock.callCount() < 130, `100 inserts have taken ${mock.callCount()} commits`);
+  }));
+
 test("of four programs that insert one key into a shared table, three get a duplicate key", () =>
   play(async (servers) => {
     await writeFor(servers, programs, 2000, insertOrder(1000));
