@@ -161,6 +161,25 @@ test("a read of a table without a pending commit waits for nothing, also after a
     }
   }));
 
+test("a join of a written table with its paused view returns their last common rows at once, with a warning", () =>
+  play(async (servers) => {
+    await servers.define("CREATE MATERIALIZED VIEW total AS SELECT count(*) FROM b");
+    const [one, two] = [servers.connect("one"), servers.connect("two")];
+    const join = "SELECT count(*), max(total.count) FROM b, total";
+    assert.deepEqual(await two(join), ["3|3"]);
+    await one("PAUSE ALL");
+    await servers.connect("one")("INSERT INTO b VALUES (4, '')");
+    const warnings: string[] = [];
+    for (const sql of [one, two]) {
+      assert.deepEqual(await sql("SELECT count(*) FROM b"), ["4"]);
+      assert.deepEqual(await sql(join), ["3|3"]);
+    }
+    assert.deepEqual(await servers.connect("two", (warning) => warnings.push(warning))(join), ["3|3"]);
+    assert.match(warnings.join(), /lack the latest commits.*total/i);
+    await one("RESUME ALL");
+    assert.deepEqual(await one(join), ["4|4"]);
+  }));
+
 test("a write waits briefly for a server that reads, and two seconds once for a frozen one, which then has the row", () =>
   play(async (servers) => {
     const { simulation, clock } = servers;

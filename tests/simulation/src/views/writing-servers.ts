@@ -131,7 +131,7 @@ export class WritingServers {
     return [...(this.#processes.get(host)?.service.tableCopies.values() ?? [])].some(({ view }) => view?.task);
   }
 
-  connect(host: string): SqlConnection {
+  connect(host: string, onNotice: (text: string) => void = () => {}): SqlConnection {
     const { service, clock, killed } = this.#processes.get(host) ?? assert.fail(`${host} does not run`);
     const session = { properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() };
     const execute = async (text: string, data = ""): Promise<string[]> => {
@@ -140,7 +140,7 @@ export class WritingServers {
       try {
         const rows: string[] = [];
         const options = { signal: new AbortController().signal, input: ReadableStream.from([Buffer.from(data)]) };
-        for await (const batch of (await service.prepare(text, session)).run([], options))
+        for await (const batch of (await service.prepare(text, session)).run([], { ...options, onNotice }))
           rows.push(...batch.map((row) => row.join("|")));
         return rows;
       } catch (error) {

@@ -28,15 +28,20 @@ export function awaitCommits(sources: readonly DataSource[], options: EpochReadO
   // The setting is read last, because that costs more than the usual case.
   const known = commits.knownEnds(tables);
   if ((known && haveEnds(views, known, epochs)) || !waitsForCommits(properties)) return undefined;
-  return wait(tables, views, commits, options);
+  return wait(tables, views, commits, options).then((needed) => {
+    if (!views.some(({ isStopped }) => isStopped) || haveEnds(views, needed, epochs)) return;
+    const cause = explainWait(views, epochs, ({ isStopped }) => isStopped);
+    options.log({ doing: "reading a stored table", reason: `The rows lack the latest commits. ${cause}` });
+  });
 }
 
+/** Returns the needed ends. A paused or failed view would never get them, so it waits only for the others. */
 async function wait(
   tables: readonly DataSource[],
   views: readonly TrackedView[],
   commits: AcknowledgedCommits,
   { epochs, properties, signal, log }: EpochReadOptions,
-): Promise<void> {
+): Promise<TopicEnds> {
   const { kafka } = epochs;
   const { clock } = kafka.cluster.world;
   const deadlineOf = (usualMs?: number): Deadline => new Deadline(clock, waitTimeoutOf(properties, usualMs), signal);
@@ -52,22 +57,25 @@ async function wait(
     return ends;
   };
   let needed = await neededEnds();
-  const areRead = (): true | undefined => haveEnds(views, needed, epochs) || undefined;
-  if (areRead()) return;
-  if (views.some((view) => isLoading(view, needed))) deadline = deadlineOf(firstReadTimeoutMs);
+  const advancing = (): TrackedView[] => views.filter(({ isStopped }) => !isStopped);
+  const areRead = (): true | undefined =>
+    haveEnds(views, needed, epochs) || haveEnds(advancing(), needed, epochs) || undefined;
+  if (areRead()) return needed;
+  if (advancing().some((view) => isLoading(view, needed))) deadline = deadlineOf(firstReadTimeoutMs);
   const release = epochs.pacing.hurry(views);
   try {
     epochs.request(0);
-    if (await epochs.until(areRead, new Deadline(clock, Math.min(usualWaitMs, deadline.leftMs), signal), views)) return;
+    if (await epochs.until(areRead, new Deadline(clock, Math.min(usualWaitMs, deadline.leftMs), signal), views))
+      return needed;
     const listing = { isReadCommitted: false, deadline };
     const written = await fetchAvailableEnds(kafka.cluster, [...needed.keys()], listing).catch(() => new Map());
     const shorter = [...needed].filter(([topic, ends]) => !coversEnds(written.get(topic) ?? ends, ends));
     for (const [topic] of shorter) commits.forget(topic);
     if (shorter.length > 0) needed = await neededEnds();
-    if (areRead()) return;
+    if (areRead()) return needed;
     await awaitStable(needed, kafka, deadline, "The query");
     epochs.request(0);
-    if (await epochs.until(areRead, deadline, views)) return;
+    if (await epochs.until(areRead, deadline, views)) return needed;
   } finally {
     release();
   }
