@@ -82,6 +82,12 @@ export class TableCache {
     return entry.spellings.find(folded, options);
   }
 
+  /** Whether the column has been restarted since this server gave out its last number. */
+  isRestarted(source: DataSource, column: string): boolean {
+    const { field, since, isReset } = counterOf(source, column);
+    return isReset && (this.#counters.get(`${source.topic} ${field}`)?.since ?? -1) < since;
+  }
+
   /** Returns the first of the numbers. */
   async reserve(
     source: DataSource,
@@ -90,10 +96,10 @@ export class TableCache {
     stripe?: number,
   ): Promise<bigint> {
     const { column, count, above } = request;
-    const { field, since, isReset } = counterOf(source, column);
+    const { field, since } = counterOf(source, column);
     const key = `${source.topic} ${field}`;
     const table = request.isAboveRows ? undefined : await this.current(source, options);
-    if (isReset && (this.#counters.get(key)?.since ?? -1) < since) await table?.forgetDeletedNumbers(column);
+    if (this.isRestarted(source, column)) await table?.forgetDeletedNumbers(column);
     const known = this.#counters.get(key);
     const counter = known !== undefined && known.since >= since ? known : { since, last: 0n };
     const last = highestNumber([counter.last, table?.highest.get(column), above]);

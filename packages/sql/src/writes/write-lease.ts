@@ -88,6 +88,13 @@ export class LocalLease implements WriteLease {
     const options = { kafka: this.#credentials.kafka, signal: wait.signal, deadline: this.#deadline(wait) };
     const { tables, stripes } = this.#state;
     const claim = this.#claims.get(source.topic);
+    // A large TRUNCATE on another server has taken the claim, and a refused commit would use up the first numbers.
+    if (typeof claim === "object" && tables.isRestarted(source, request.column)) {
+      const checking =
+        claim instanceof TopicFence ? claim.verify([0], options.deadline) : claim.verify(options.deadline);
+      // The commit reports a refusal.
+      if (!(await checking.catch(() => true))) throw new OwnerChanged();
+    }
     if (!(claim instanceof SharedFence)) return tables.reserve(source, request, options);
     this.#numbered.add(claim);
     return tables.reserve(source, request, options, stripes.of(claim));
