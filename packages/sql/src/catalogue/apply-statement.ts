@@ -38,6 +38,7 @@ import { createSource } from "./create-source.ts";
 import { createView } from "./create-view.ts";
 import type { DefaultFormats } from "./define-source.ts";
 import { planInsert } from "./derive-source.ts";
+import { type ForeignKey, withForeignKeys } from "./foreign-keys.ts";
 import { createIndex, dropIndex } from "./indexes.ts";
 import { withKeptFields } from "./migrate-table.ts";
 import { createPersistentQuery } from "./new-query.ts";
@@ -88,6 +89,8 @@ export interface ApplyStatementOptions {
   readonly hasRecords?: boolean | undefined;
   /** Set for a statement from the log: by field, the defaults of its new columns in JSON. */
   readonly missingFields?: Readonly<Record<string, string>> | undefined;
+  /** Set for a statement from the log. */
+  readonly foreignKeys?: readonly ForeignKey[] | "unchanged";
   /** Set if the statement only adds columns to a stored table: no record before these offsets has their fields. */
   readonly endOffsets?: readonly number[] | undefined;
   /** A view keeps the key that it has among these, if that is still unique. */
@@ -113,6 +116,8 @@ export interface StatementOutcome {
   /** The table before it got its PRIMARY KEY. Its records need that key before the statement is logged. */
   readonly rekeyedTable?: DataSource;
   readonly addedColumns?: AddedColumns;
+  /** Those of the statement's table, if they have changed. */
+  readonly foreignKeys?: readonly ForeignKey[];
   readonly deletedTopic?: string;
   /** The topics of the views that CASCADE has dropped. */
   readonly cascadedTopics?: readonly string[];
@@ -189,7 +194,10 @@ export function applyStatement(
       "duplicate_table",
     );
   const changed = withAddedDefaults(
-    withKeptFields(applyByType(statement, catalogue, options), catalogue),
+    withKeptFields(
+      withForeignKeys(applyByType(statement, catalogue, options), catalogue, statement, options.foreignKeys),
+      catalogue,
+    ),
     catalogue,
     statement,
     options.missingFields,

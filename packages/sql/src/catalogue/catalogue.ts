@@ -10,12 +10,15 @@ import type { PlainView } from "../planning/plan-context.ts";
 import type { DataSource } from "../sources/source.ts";
 import { StatementError } from "../statement-error.ts";
 import type { SqlType } from "../values/sql-type.ts";
+import type { ForeignKey } from "./foreign-keys.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
 
 export interface Catalogue {
   readonly sources: ReadonlyMap<string, DataSource>;
   /** No source has one of their names. */
   readonly plainViews?: ReadonlyMap<string, PlainView>;
+  /** By the names of their tables. */
+  readonly foreignKeys?: ReadonlyMap<string, readonly ForeignKey[]>;
   readonly types: ReadonlyMap<string, SqlType>;
   /** The principal that has created each type; undefined without logins. */
   readonly typeAuthors?: ReadonlyMap<string, string | undefined>;

@@ -46,7 +46,10 @@ export function tryReadAssertValuesOrSource(
   if (!reader.isWord("STREAM") && !reader.isWord("TABLE")) return undefined;
   const kind = readSourceKind(reader);
   const name = reader.readName();
-  const columns = readColumnDefinitions(reader, reader.isPostgresql ? (own) => readColumn(own, []) : undefined);
+  const columns = readColumnDefinitions(
+    reader,
+    reader.isPostgresql ? (own) => readColumn(own, { texts: [], foreignKeys: [] }) : undefined,
+  );
   return { type: "assert source", kind, name, columns, properties: readProperties(reader) };
 }
 

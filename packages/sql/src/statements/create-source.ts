@@ -12,11 +12,13 @@ import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } fro
 import { refuseUnsupported, takePhrase } from "../postgresql/parser/words.ts";
 import { booleanOf } from "../sources/source-properties.ts";
 import {
+  type ForeignKeyChange,
   noticesOfUnenforced,
   printDatabaseUnique,
   readColumn,
   tryReadDatabaseUnique,
   tryReadTableConstraint,
+  type UnenforcedConstraints,
   withKeyOrder,
   withPrimaryKey,
 } from "./postgresql/columns.ts";
@@ -36,6 +38,8 @@ export interface CreateSource extends SyntaxNode {
   readonly watermark?: WatermarkClause;
   /** The unique constraints that the table's database enforces. */
   readonly uniqueKeys?: readonly (readonly Identifier[])[] | undefined;
+  /** The printed statement lacks them. */
+  readonly foreignKeys?: readonly ForeignKeyChange[];
   readonly properties: readonly WithClauseProperty[];
   readonly query?: SelectStatement;
   /** The KAFKA_TOPIC is created if it is missing. */
@@ -129,8 +133,10 @@ function withDefaultTopic(create: WithoutTextRange<CreateSource>): WithoutTextRa
 function readElements(
   reader: TokenReader,
   kind: SourceKind,
-): Pick<CreateSource, "columns" | "watermark" | "uniqueKeys" | "notices"> & { readonly key?: readonly Identifier[] } {
-  const unenforced: string[] = [];
+): Pick<CreateSource, "columns" | "watermark" | "uniqueKeys" | "foreignKeys" | "notices"> & {
+  readonly key?: readonly Identifier[];
+} {
+  const unenforced: UnenforcedConstraints = { texts: [], foreignKeys: [] };
   const readElement = () =>
     reader.isPostgresql
       ? (tryReadDatabaseUnique(reader) ?? tryReadTableConstraint(reader, unenforced) ?? readColumn(reader, unenforced))
@@ -153,7 +159,8 @@ function readElements(
     key: keys[0] ?? [],
     ...(watermark && { watermark }),
     ...(uniqueKeys.length > 0 && { uniqueKeys }),
-    ...(unenforced.length > 0 && { notices: noticesOfUnenforced(unenforced) }),
+    ...(unenforced.foreignKeys.length > 0 && { foreignKeys: unenforced.foreignKeys }),
+    ...(unenforced.texts.length > 0 && { notices: noticesOfUnenforced(unenforced.texts) }),
   };
 }
 

@@ -1,6 +1,7 @@
 /** INSERT, UPDATE and DELETE: the records that a statement writes, and the rows that it returns. */
 
 import { type Catalogue, tryFindSource } from "../catalogue/catalogue.ts";
+import { referencingTables } from "../catalogue/foreign-keys.ts";
 import { mapInSteps, type WorkSteps, wrapSteps } from "../parser/work-steps.ts";
 import { compileOverRow, fieldsOfRow } from "../postgresql/binding/row-expressions.ts";
 import { findField } from "../postgresql/binding/scope.ts";
@@ -28,7 +29,7 @@ export interface PlannedWrite {
   readonly columns: readonly ReturnedColumn[] | undefined;
   /** Throws if any row is invalid, so that none is written. The rows have the values of `columns`. */
   readonly run: () => WriteSteps<WrittenRow[]>;
-  /** For the further tables of a TRUNCATE. */
+  /** For the further tables of a TRUNCATE: the named ones, and then those of CASCADE. */
   readonly others?: readonly PlannedWrite[];
 }
 
@@ -69,11 +70,14 @@ export function* planWrite(statement: WriteRows, selectContext: SelectContext): 
       : refusingAt(statement, () => planChange(action, target));
   const columns = returning?.flatMap((item) => compileReturned(item, { ...target, fields }));
   const others: PlannedWrite[] = [];
-  if (action.command === "TRUNCATE")
-    for (const name of action.others ?? [])
-      others.push(
-        yield* planWrite({ ...statement, into: name, alias: name, action: { ...action, others: [] } }, selectContext),
-      );
+  if (action.command === "TRUNCATE") {
+    const { others: named = [], isCascading } = action;
+    const tables = [into, ...named].map((name) => context.source(name).name);
+    const referencing = isCascading ? referencingTables(tables, selectContext.catalogue) : [];
+    const single = { ...action, others: [], isCascading: false };
+    for (const name of [...named, ...referencing.map((name) => ({ name, token: name, at: into.at }))])
+      others.push(yield* planWrite({ ...statement, into: name, alias: name, action: single }, selectContext));
+  }
   return {
     source,
     columns,

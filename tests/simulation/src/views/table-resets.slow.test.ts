@@ -142,6 +142,50 @@ for (const [kind, properties] of [
     });
   });
 
+test("RESTART IDENTITY of a large table gives the next row the number 1 through each server", async () => {
+  await new WritingServers(testSeed).play(async (servers) => {
+    await servers.define(`CREATE TABLE t (name text PRIMARY KEY, n serial) ${stored}`);
+    for (const host of sqlHosts) {
+      const sql = servers.connect(host);
+      await sql("INSERT INTO t (name) SELECT i || repeat('x', 1000) FROM generate_series(1, 140) i");
+      await sql("TRUNCATE t RESTART IDENTITY");
+      assert.deepEqual(await sql("INSERT INTO t (name) VALUES ('a') RETURNING n"), ["1"]);
+    }
+  });
+});
+
+test("TRUNCATE with CASCADE empties the tables whose foreign keys lead to its own, on any server", async () => {
+  await new WritingServers(testSeed).play(async (servers) => {
+    await servers.define(
+      `CREATE TABLE a (id int PRIMARY KEY, parent int REFERENCES a) ${stored}`,
+      `CREATE TABLE b (id int PRIMARY KEY, a int REFERENCES public.a (id) ON DELETE SET NULL) ${stored}`,
+      'CREATE TABLE "C" (id int, b int, CONSTRAINT to_b FOREIGN KEY (b) REFERENCES b)',
+      "CREATE TABLE d (id int PRIMARY KEY, a int REFERENCES auth.a)",
+    );
+    const [sql, other] = [servers.connect("one"), servers.connect("two")];
+    const tables = ["a", "b", '"C"', "d"];
+    const emptiedBy = async (truncate: string, ...changes: string[]): Promise<string> => {
+      for (const change of changes) await sql(change);
+      for (const table of tables) await other(`INSERT INTO ${table} (id) VALUES (1) ON CONFLICT DO NOTHING`);
+      await other(truncate);
+      const emptied: string[] = [];
+      for (const table of tables) if ((await other(`SELECT id FROM ${table}`)).length === 0) emptied.push(table);
+      return emptied.join(" ");
+    };
+    const cascade = (...changes: string[]): Promise<string> => emptiedBy("TRUNCATE a CASCADE", ...changes);
+    assert.equal(await emptiedBy("TRUNCATE a"), "a");
+    assert.equal(await emptiedBy("TRUNCATE b RESTART IDENTITY CASCADE"), 'b "C"');
+    assert.equal(await cascade(), 'a b "C"');
+    assert.equal(await cascade('ALTER TABLE d ADD FOREIGN KEY (id) REFERENCES "public"."C" ("id")'), 'a b "C" d');
+    assert.equal(await cascade("ALTER TABLE d DROP CONSTRAINT IF EXISTS d_id_fkey"), 'a b "C"');
+    assert.equal(await cascade('ALTER TABLE "C" RENAME CONSTRAINT to_b TO f', 'ALTER TABLE "C" ADD x int'), 'a b "C"');
+    assert.equal(await cascade('ALTER TABLE "C" DROP CONSTRAINT f'), "a b");
+    assert.equal(await cascade("ALTER TABLE d ADD b int REFERENCES b", "ALTER TABLE d RENAME b TO e"), "a b d");
+    assert.equal(await cascade("ALTER TABLE d DROP COLUMN e"), "a b");
+    assert.equal(await cascade("DROP TABLE a CASCADE", "CREATE TABLE a (id int PRIMARY KEY)"), "a");
+  });
+});
+
 test("TRUNCATE and DELETE of a large table lock it, and others read its rows until the commit", async () => {
   await new WritingServers(testSeed).play(async (servers) => {
     await servers.define(`CREATE TABLE t (id int PRIMARY KEY) WITH (STORED = true, PARTITIONS = 2)`);

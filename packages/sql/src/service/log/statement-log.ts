@@ -7,6 +7,7 @@
 import { KafkaError } from "@samsa/client";
 import { Deadline, type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf, type Random } from "@samsa/env";
+import type { ForeignKey } from "../../catalogue/foreign-keys.ts";
 import type { HistoryStart } from "../../catalogue/persistent-query.ts";
 import type { ViewTransition } from "../../catalogue/view-versions.ts";
 import { defaultSqlSemanticsVersion, type SqlSemanticsVersion } from "../../settings/statement-version.ts";
@@ -44,6 +45,8 @@ export interface StatementToLog {
   readonly missingFields?: Readonly<Record<string, string>>;
   /** For new columns of a stored table: by partition, the offsets before which no record has their fields. */
   readonly endOffsets?: readonly number[] | undefined;
+  /** For a table whose foreign keys change: all that it then has. */
+  readonly foreignKeys?: readonly ForeignKey[] | undefined;
   /** For a new view, or its next version. */
   readonly historyStart?: HistoryStart | undefined;
   /** For a stream or table with the columns of a database's table: its connector. */

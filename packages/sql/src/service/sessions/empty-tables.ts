@@ -4,6 +4,7 @@
  */
 
 import { RecordSpool } from "../../copy/record-spool.ts";
+import { defaultSpelling } from "../../parser/names.ts";
 import { hasSmallTopic } from "../../reads/pull/restoring-table.ts";
 import { fetchWriterSchemas } from "../../sources/writer-schemas.ts";
 import type { DeleteAction, WriteRows } from "../../statements/postgresql/write-rows.ts";
@@ -43,7 +44,8 @@ export async function executeWriteStatement(
   plans.sort(([one], [other]) => (one < other ? -1 : 1));
   const topics = plans.map(([topic]) => topic);
   if (user !== undefined) await requirePermissions(user, { reads: topics, writes: topics });
-  if (action.isCascading) onNotice?.("CASCADE has no effect: REFERENCES are not kept, so name each table.");
+  const cascaded = plan.others?.slice(action.others?.length).map(({ source }) => defaultSpelling(source.name)) ?? [];
+  if (cascaded.length > 0) onNotice?.(`CASCADE also empties ${cascaded.join(", ")}.`);
   const whole = new Set<PlannedWrite>();
   for (const [, each] of plans)
     if (await needsTableLock(action, { ...context, signal, source: each.source })) whole.add(each);

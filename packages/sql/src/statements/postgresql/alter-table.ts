@@ -17,7 +17,14 @@ import type { TokenReader } from "../../parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../../parser/tree.ts";
 import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
 import { readSourceKind, type SourceKind } from "../create-source.ts";
-import { noticesOfUnenforced, readColumn, takeColumnOption, tryReadTableConstraint } from "./columns.ts";
+import {
+  type ForeignKeyChange,
+  noticesOfUnenforced,
+  readColumn,
+  takeColumnOption,
+  tryReadTableConstraint,
+  type UnenforcedConstraints,
+} from "./columns.ts";
 import { readCatalogueName, readWrittenExpression } from "./parts.ts";
 import { isSerialNumber, readRestartNumber } from "./sequences.ts";
 
@@ -27,6 +34,7 @@ export interface AlterTable extends SyntaxNode {
   readonly name: Identifier;
   readonly isIfExists: boolean;
   readonly changes: readonly TableChange[];
+  readonly foreignKeys?: readonly ForeignKeyChange[];
   /** Those of SET or REFRESH. */
   readonly properties?: readonly WithClauseProperty[];
   readonly isRefresh?: true;
@@ -48,9 +56,10 @@ interface ColumnChange {
 /** Parses what follows ALTER. */
 export function readAlterTable(reader: TokenReader): WithoutTextRange<AlterTable> {
   const notices: string[] = [];
+  const foreignKeys: ForeignKeyChange[] = [];
   const properties: WithClauseProperty[] = [];
   const readItem = (): TableChange | undefined => {
-    if (reader.symbolAhead(1) !== "(" || !takePhrase(reader, "SET")) return readChange(reader, notices);
+    if (reader.symbolAhead(1) !== "(" || !takePhrase(reader, "SET")) return readChange(reader, notices, foreignKeys);
     return void properties.push(...readPropertyList(reader));
   };
   const [parts, text] = reader.withText(() => {
@@ -64,6 +73,7 @@ export function readAlterTable(reader: TokenReader): WithoutTextRange<AlterTable
     type: "alter table",
     ...parts,
     ...(properties.length > 0 && { properties }),
+    ...(foreignKeys.length > 0 && { foreignKeys }),
     notices,
     text: `ALTER ${text}`,
   };
@@ -80,16 +90,18 @@ export function readRefreshTable(reader: TokenReader): WithoutTextRange<AlterTab
 }
 
 /** Returns undefined for a change without an effect. */
-function readChange(reader: TokenReader, notices: string[]): TableChange | undefined {
+function readChange(reader: TokenReader, notices: string[], foreignKeys: ForeignKeyChange[]): TableChange | undefined {
   refuseUnsupported(reader, ["RENAME TO", "ENABLE ROW LEVEL SECURITY", "SET SCHEMA", "ATTACH PARTITION"]);
-  if (reader.takeWord("ADD")) return readAddition(reader, notices);
+  if (reader.takeWord("ADD")) return readAddition(reader, notices, foreignKeys);
   const idle = ["DROP CONSTRAINT", "RENAME CONSTRAINT", "OWNER TO", "DISABLE ROW LEVEL SECURITY"].find((phrase) =>
     takePhrase(reader, phrase),
   );
   if (idle !== undefined) {
     takePhrase(reader, "IF EXISTS");
-    if (reader.isName()) reader.advance();
-    if (takePhrase(reader, "TO")) reader.readLabel();
+    const name = reader.isName() ? reader.readLabel() : undefined;
+    const to = takePhrase(reader, "TO") ? reader.readLabel() : undefined;
+    if (name && idle.endsWith("CONSTRAINT"))
+      foreignKeys.push(to ? { type: "rename", name, to } : { type: "drop", name });
     takePhrase(reader, "CASCADE");
     notices.push(`${idle} has no effect.`);
     return undefined;
@@ -107,13 +119,17 @@ function readChange(reader: TokenReader, notices: string[]): TableChange | undef
   return { type: "change", name, to: { name: reader.readLabel() } };
 }
 
-function readAddition(reader: TokenReader, notices: string[]): TableChange | undefined {
-  const unenforced: string[] = [];
+function readAddition(
+  reader: TokenReader,
+  notices: string[],
+  foreignKeys: ForeignKeyChange[],
+): TableChange | undefined {
+  const unenforced: UnenforcedConstraints = { texts: [], foreignKeys };
   const columns = takePhrase(reader, "COLUMN") ? undefined : tryReadTableConstraint(reader, unenforced);
   const change: TableChange = columns
     ? { type: "key", columns }
     : { type: "add", isIfNotExists: takePhrase(reader, "IF NOT EXISTS"), column: readColumn(reader, unenforced) };
-  notices.push(...noticesOfUnenforced(unenforced));
+  notices.push(...noticesOfUnenforced(unenforced.texts));
   return columns?.length === 0 ? undefined : change;
 }
 

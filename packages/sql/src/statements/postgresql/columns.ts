@@ -5,7 +5,7 @@
  *     name [type] AS expression
  *     [CONSTRAINT name] PRIMARY KEY (…) | UNIQUE (…) | CHECK (…) | FOREIGN KEY (…) REFERENCES …
  *
- * The text of a constraint that is not enforced is added to `unenforced`.
+ * A constraint that is not enforced is added to `unenforced`.
  */
 
 import { type ColumnDefinition, takeRole } from "../../parser/columns.ts";
@@ -33,7 +33,22 @@ const constraintOptions =
     ",",
   );
 
-export function readColumn(reader: TokenReader, unenforced: string[]): ColumnDefinition {
+export type ForeignKeyChange =
+  | {
+      readonly type: "add";
+      readonly name: Identifier | undefined;
+      readonly columns: readonly Identifier[];
+      readonly referencedTable: Identifier;
+    }
+  | { readonly type: "drop"; readonly name: Identifier }
+  | { readonly type: "rename"; readonly name: Identifier; readonly to: Identifier };
+
+export interface UnenforcedConstraints {
+  readonly texts: string[];
+  readonly foreignKeys: ForeignKeyChange[];
+}
+
+export function readColumn(reader: TokenReader, unenforced: UnenforcedConstraints): ColumnDefinition {
   const name = reader.readLabel();
   const builtIn = (type: string): DataType => ({ type: "postgresql", name: type, modifiers: [], at: name.at });
   let column: ColumnDefinition = { name, dataType: builtIn("text"), at: name.at };
@@ -42,18 +57,18 @@ export function readColumn(reader: TokenReader, unenforced: string[]): ColumnDef
   if (serial !== undefined && reader.advance()) column = { ...column, dataType: builtIn(serial), ...identity };
   else column = { ...column, dataType: readPostgresqlType(reader) };
   for (;;) {
-    if (takePhrase(reader, "CONSTRAINT")) reader.readLabel();
+    const constraint = takePhrase(reader, "CONSTRAINT") ? reader.readLabel() : undefined;
     const option = takeColumnOption(reader);
     if (option?.role && column.role)
       reader.refuse("a column can only be one of a key, a header and a computed one", name.at.start);
     if (option !== undefined) column = { ...column, ...option };
     else {
-      const [isSkipped, text] = reader.withText(() => skipConstraint(reader));
+      const [isSkipped, text] = reader.withText(() => takeConstraint(reader, constraint, [name], unenforced));
       if (!isSkipped) break;
-      unenforced.push(`${name.token} ${text}`);
+      unenforced.texts.push(`${name.token} ${text}`);
     }
   }
-  if (column.computed && column.isNotNull) unenforced.push(`${name.token} NOT NULL`);
+  if (column.computed && column.isNotNull) unenforced.texts.push(`${name.token} NOT NULL`);
   return column;
 }
 
@@ -98,24 +113,36 @@ export function printDatabaseUnique(columns: readonly Identifier[]): string {
 }
 
 /** Returns the columns of a primary key, none for another constraint, and undefined if no constraint is next. */
-export function tryReadTableConstraint(reader: TokenReader, unenforced: string[]): Identifier[] | undefined {
+export function tryReadTableConstraint(
+  reader: TokenReader,
+  unenforced: UnenforcedConstraints,
+): Identifier[] | undefined {
   const isAt = (ahead: number): boolean =>
     /^(?:(?:PRIMARY|FOREIGN) KEY|(?:UNIQUE|CHECK|EXCLUDE) (?:\(|NULLS|USING))$/.test(
       `${reader.wordAhead(ahead)} ${reader.peek(ahead + 1).value}`,
     );
-  if (isAt(2) && takePhrase(reader, "CONSTRAINT")) reader.readLabel();
+  const name = isAt(2) && takePhrase(reader, "CONSTRAINT") ? reader.readLabel() : undefined;
   if (!isAt(0)) return undefined;
   refuseUnsupported(reader, ["EXCLUDE"]);
   if (takePhrase(reader, "PRIMARY KEY")) return reader.inParentheses(() => reader.list(() => reader.readLabel()));
-  unenforced.push(reader.withText(() => skipConstraint(reader) || reader.fail())[1]);
+  unenforced.texts.push(reader.withText(() => takeConstraint(reader, name, [], unenforced) || reader.fail())[1]);
   return [];
 }
 
-function skipConstraint(reader: TokenReader): boolean {
-  if (takePhrase(reader, "FOREIGN KEY")) skipParentheses(reader);
-  if (reader.takeWord("REFERENCES") || takePhrase(reader, "COLLATE")) {
-    do reader.readLabel();
-    while (reader.takeSymbol("."));
+function takeConstraint(
+  reader: TokenReader,
+  name: Identifier | undefined,
+  own: readonly Identifier[],
+  { foreignKeys }: UnenforcedConstraints,
+): boolean {
+  const columns = takePhrase(reader, "FOREIGN KEY")
+    ? reader.inParentheses(() => reader.list(() => reader.readLabel()))
+    : own;
+  const isForeignKey = reader.takeWord("REFERENCES");
+  if (isForeignKey || takePhrase(reader, "COLLATE")) {
+    let [schema, referencedTable] = ["PUBLIC", reader.readLabel()];
+    while (reader.takeSymbol(".")) [schema, referencedTable] = [referencedTable.name, reader.readLabel()];
+    if (isForeignKey && schema === "PUBLIC") foreignKeys.push({ type: "add", name, columns, referencedTable });
   } else if (reader.takeWord("UNIQUE")) {
     if (!takePhrase(reader, "NULLS DISTINCT")) takePhrase(reader, "NULLS NOT DISTINCT");
   } else if (!reader.takeWord("CHECK")) return false;
