@@ -1,5 +1,6 @@
 /** The epochs that a server appends for the boundaries that it has read. */
 import assert from "node:assert/strict";
+import { setMaxListeners } from "node:events";
 import { type TestContext, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { SourceBoundaries } from "@samsa/client/internals";
@@ -57,4 +58,18 @@ test("an epoch lists outdated columns apart from its ends, and another one follo
   await using consumer = kafka.consumer({ topics: "epochs", from: "earliest", until: "end" });
   for await (const { value } of consumer) ends.push(JSON.parse(String(value)).ends);
   assert.deepEqual(ends, [{}, { a: [5] }]);
+});
+
+test("twenty tails that begin together cause no warning about the listeners of their signal", async (t) => {
+  await using stack = new AsyncDisposableStack();
+  const node = stack.use(await startNode({ topics: { a: 1 } }));
+  const kafka = stack.use(new Kafka({ brokers: node.bootstrapServers, logger: silentLogger }));
+  const { signal } = stack.adopt(new AbortController(), (closing) => closing.abort());
+  // That is the default of older versions of Node.
+  setMaxListeners(10, signal);
+  const { mock } = t.mock.method(process, "emitWarning");
+  const tails = new LogTails(kafka, silentLogger, signal, () => {});
+  const all = Array.from({ length: 20 }, () => tails.follow("a", { async prepare() {}, take: () => true }));
+  await t.waitFor(() => assert(all.every(isLoaded)), { timeout: 60_000 });
+  assert.equal(mock.callCount(), 0);
 });

@@ -103,14 +103,18 @@ export class LogTails {
   }
 
   async #start(tail: LogTail, firstDelayMs: number): Promise<void> {
-    const signal = this.#signal;
+    // Each view has a tail, and Node reports more than ten listeners of one signal as a leak.
+    const signal = AbortSignal.any([this.#signal]);
     const isWanted = (): boolean => this.#tails.has(tail) && !signal.aborted;
     for (let delayMs = firstDelayMs; tail.state === undefined; delayMs = retryMs) {
       await sleep(this.#kafka.cluster.world.clock, delayMs, { signal });
       if (!isWanted()) return;
       try {
         await tail.listener.prepare();
-        const [first, end] = await Promise.all([this.#offsetOf(tail, "earliest"), this.#offsetOf(tail, "latest")]);
+        const [first, end] = await Promise.all([
+          this.#offsetOf(tail, "earliest", signal),
+          this.#offsetOf(tail, "latest", signal),
+        ]);
         if (!isWanted()) return;
         const offset = Math.max(first, end - (tail.listener.recentOffsets ?? recentOffsets));
         tail.state = tail.reader.add({ topic: tail.topic, partition: 0, offset });
@@ -126,9 +130,9 @@ export class LogTails {
     }
   }
 
-  async #offsetOf({ topic }: LogTail, at: "earliest" | "latest"): Promise<number> {
+  async #offsetOf({ topic }: LogTail, at: "earliest" | "latest", signal: AbortSignal): Promise<number> {
     const { cluster } = this.#kafka;
-    const how = { isReadCommitted: true, deadline: new Deadline(cluster.world.clock, timeoutMs, this.#signal) };
+    const how = { isReadCommitted: true, deadline: new Deadline(cluster.world.clock, timeoutMs, signal) };
     const [found] = await listOffsetsForTimestamp(cluster, [{ topic, partition: 0 }], listOffsetsTimestamps[at], how);
     return found?.offset ?? 0;
   }
