@@ -185,10 +185,16 @@ test("ADD COLUMN to a large table does not wait for its new copy, and statements
   };
   await check();
   assert.equal(whole.mock.callCount(), 0, "the topic is not read whole");
+  const [whileWaiting, withoutColumn] = [connect(first), connect(first)];
+  for (const each of [whileWaiting, withoutColumn]) await each("BEGIN ISOLATION LEVEL REPEATABLE READ");
+  const repeatable = whileWaiting("SELECT * FROM wide WHERE id = 9");
+  assert.equal(await withoutColumn("SELECT team FROM wide WHERE id = 9"), "4");
   t.mock.restoreAll();
   const last = join.mock.calls.at(-1) ?? assert.fail("the new copy joins its set");
   Reflect.apply(TableSet.prototype.join, last.this, last.arguments);
   await first.wait("wide", { timeoutMs: 60_000 });
+  assert.equal(await repeatable, "9,4,5,", "REPEATABLE READ waits for the copy with the columns");
+  for (const each of [whileWaiting, withoutColumn]) await each("COMMIT");
   await check();
 });
 

@@ -66,6 +66,11 @@ export async function* withScanReader<Item, Options extends EpochReadOptions>(
   }
 }
 
+/** Returns a promise if the query reads a column that only a copy in its first load has. */
+export function awaitColumnsOf(plan: PlannedStandardSelect, options: EpochReadOptions): Promise<void> | undefined {
+  return awaitStoredColumns(needsOfViews(plan), options);
+}
+
 function openViews(all: NeedsOfViews, options: EpochReadOptions): Map<DataSource, ViewRead> {
   const views = new Map<DataSource, ViewRead>();
   for (const [source, needs] of all) {

@@ -178,7 +178,7 @@ export class PreparedSelect implements PreparedStatement {
       }
       let faults: SourceFault[] | undefined;
       if (transaction?.isolation === "repeatable read" && select.sources.length > 0)
-        faults = await admitRepeatableRead(transaction, select.sources, this.#context, options);
+        faults = await admitRepeatableRead(transaction, select, this.#context, options);
       else {
         const writing = awaitOwnWrites(select.sources, this.#context, options);
         if (writing !== undefined) await writing;
@@ -248,7 +248,7 @@ async function createPlan(
     isPendingColumn: pendingColumnsOf(
       state.epochs,
       properties,
-      stateOfSession(session).transaction?.isolation !== "repeatable read",
+      stateOfSession(session).transaction?.snapshot === undefined,
     ),
   };
   const delay = { ms: 0 };

@@ -1,10 +1,11 @@
 /** Gives the SELECTs of a REPEATABLE READ transaction their snapshot. The first one that reads a source takes it. */
 
 import { fetchHighWatermarks, type SourceFault } from "@samsa/client/internals";
+import type { PlannedStandardSelect } from "../../reads/select/plan-select.ts";
+import { awaitColumnsOf } from "../../reads/select/scan-rows.ts";
 import { awaitFresh, awaitStable } from "../../reads/views/fresh-reads.ts";
 import { advancingViews, TransactionSnapshot } from "../../reads/views/transaction-snapshot.ts";
 import { isFreshRead } from "../../settings/settings.ts";
-import type { DataSource } from "../../sources/source.ts";
 import type { PreparedSelectContext } from "../selects/prepared-select.ts";
 import type { SelectOptions } from "../selects/start-select.ts";
 import { awaitOwnWrites, waitDeadlineOf } from "./own-writes.ts";
@@ -14,14 +15,17 @@ import { stateOfSession } from "./session-state.ts";
 /** Sets `transaction.snapshot`. Returns the faults of a fresh read. */
 export async function admitRepeatableRead(
   transaction: SessionTransaction,
-  sources: readonly DataSource[],
+  select: PlannedStandardSelect,
   context: PreparedSelectContext,
   options: SelectOptions,
 ): Promise<SourceFault[] | undefined> {
   const { state, session, memory } = context;
   const { kafka } = state.epochs;
+  const { sources } = select;
   let faults: SourceFault[] | undefined;
   if (transaction.snapshot === undefined) {
+    // The snapshot would hold the former copy, which lacks them.
+    await awaitColumnsOf(select, options);
     const deadline = waitDeadlineOf(options);
     // Later statements cannot wait, so these waits are also for the sources that they may read.
     await awaitOwnWrites(sources, context, options);
