@@ -144,12 +144,13 @@ for (const [kind, properties] of [
 
 test("RESTART IDENTITY of a large table gives the next row the number 1 through each server", async () => {
   await new WritingServers(testSeed).play(async (servers) => {
-    await servers.define(`CREATE TABLE t (name text PRIMARY KEY, n serial) ${stored}`);
-    for (const host of sqlHosts) {
+    await servers.define(`CREATE TABLE t (n serial PRIMARY KEY, name text) ${stored}`);
+    for (const host of ["one", "two", "two"]) {
       const sql = servers.connect(host);
-      await sql("INSERT INTO t (name) SELECT i || repeat('x', 1000) FROM generate_series(1, 140) i");
+      await sql("INSERT INTO t (name) SELECT '' FROM generate_series(1, 5000)");
       await sql("TRUNCATE t RESTART IDENTITY");
-      assert.deepEqual(await sql("INSERT INTO t (name) VALUES ('a') RETURNING n"), ["1"]);
+      assert.deepEqual(await sql("INSERT INTO t (name) VALUES ('a'), ('b') RETURNING n"), ["1", "2"]);
+      assert.deepEqual(await sql("INSERT INTO t (name) VALUES ('c') RETURNING n"), ["3"]);
     }
   });
 });
