@@ -66,16 +66,17 @@ export class SharedCircuits {
     }
   }
 
-  /** The tables take a step, in which they get these rows. A row with only a key is a deletion. */
+  /** The tables take a step, in which they get these rows. A row that lacks the values after its key is a deletion. */
   write(changes: Readonly<Record<string, readonly Row[]>>): void {
     const step = ++this.#step;
     for (const [name, history] of this.tables) {
       const { rows } = history;
+      const width = [...this.#sources.values()].find((source) => source.name === name)?.columns.length ?? 0;
       if (rows.needsClearing) Array.from(rows.clearUndoLog(Number.POSITIVE_INFINITY));
       for (const [at, row] of (changes[name] ?? []).entries())
         rows.put(
           rowsPrefix + sortKey(row[0] ?? null),
-          row.length === 1 ? undefined : ([step, 0, null, [...row, at, null]] satisfies TableEntry),
+          row.length === 1 && width > 1 ? undefined : ([step, 0, null, [...row, at, null]] satisfies TableEntry),
         );
       do Array.from(rows.indexes.update(step));
       while (rows.indexes.hasWork);
