@@ -5,7 +5,8 @@
  * deletion stays for `delete.retention.ms` after compaction has removed the rows before it. That was after the reader
  * had last fetched the whole log, or had fetched its first row.
  */
-import type { Logger } from "@samsa/env";
+import type { Logger, World } from "@samsa/env";
+import { findEndOfLastOffsetGap, logPositionAfterBatches } from "./batches/batch-bounds.ts";
 
 /** Compaction takes two passes to remove a deletion, so a reader that is less far behind needs no check. */
 const behindMsMin = 1000;
@@ -54,6 +55,19 @@ export class DeletionWatch {
   constructor(options: DeletionWatchOptions, phase: ReaderPhase = { name: "empty" }) {
     this.#options = options;
     this.phase = phase;
+  }
+
+  /** Takes the records of a response, which can be empty, and the offset of its request. */
+  noteResponse(
+    records: Buffer,
+    offset: number,
+    lastStableOffset: number,
+    requestedMs: number,
+    { world }: { readonly world: World },
+  ): void {
+    const hasGap = findEndOfLastOffsetGap(records, offset) !== undefined;
+    const nextOffset = logPositionAfterBatches(records, { offset, leaderEpoch: -1 }).offset;
+    this.fetched({ requestedMs, arrivedMs: world.clock.nowMs(), nextOffset, lastStableOffset, hasGap });
   }
 
   /** The times are those of the request, because a paused process reads a response late. */

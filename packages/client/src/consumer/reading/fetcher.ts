@@ -83,13 +83,6 @@ export interface FetcherOptions {
   readonly failed: (partition: ConsumedPartitionState, error: unknown) => void;
 }
 
-interface FetchContext {
-  /** See `#holder`. */
-  readonly hold: () => () => void;
-  /** By the wall clock, which also runs while the machine sleeps. */
-  readonly requestedMs: number;
-}
-
 export class Fetcher {
   /** With it, a position in a replaced log is out of range. */
   replacedLogs: ReplacedLogDetector | undefined;
@@ -287,6 +280,7 @@ export class Fetcher {
       const how = { deadline, purpose: this.#purpose, requestTimeoutMs };
       const { api, message } = this.#nextRequest(session, partitions, bytesMax, waitMs);
       const fetched = this.#options.fetching?.(broker);
+      // The wall clock also runs while the machine sleeps.
       const requestedMs = cluster.world.clock.nowMs();
       const response = await cluster.send({ broker }, api, message, how);
       fetched?.();
@@ -297,7 +291,8 @@ export class Fetcher {
         this.#takeAll(
           response,
           session,
-          { hold, requestedMs },
+          hold,
+          requestedMs,
           this.replacedLogs && (await this.replacedLogs.findErrors(response, session)),
         );
     } catch (error) {
@@ -353,7 +348,8 @@ export class Fetcher {
   #takeAll(
     response: FetchResponse,
     session: FetchSession,
-    fetch: FetchContext,
+    hold: () => () => void,
+    requestedMs: number,
     errors?: ReadonlyMap<object, number>,
   ): void {
     for (const { topic, topicId, partitions } of response.responses) {
@@ -361,7 +357,7 @@ export class Fetcher {
         const requested = session.find(topic, topicId, data.partitionIndex);
         const code = errors?.get(data);
         if (requested !== undefined)
-          this.#take(requested, code === undefined ? data : { ...data, errorCode: code }, fetch);
+          this.#take(requested, code === undefined ? data : { ...data, errorCode: code }, hold, requestedMs);
       }
     }
   }
@@ -384,31 +380,11 @@ export class Fetcher {
     };
   }
 
-  #noteGaps(
-    partition: ConsumedPartitionState,
-    records: Buffer,
-    { offset, nextOffset, requestedMs }: Record<"offset" | "nextOffset" | "requestedMs", number>,
-  ): void {
-    const { cluster, compacted } = this.#options;
-    const { deletionWatch, compactedBefore, lastStableOffset } = partition;
-    if ((deletionWatch ?? compactedBefore ?? compacted) === undefined) return;
-    const hasGap = findEndOfLastOffsetGap(records, offset) !== undefined;
-    deletionWatch?.fetched({
-      requestedMs,
-      arrivedMs: cluster.world.clock.nowMs(),
-      nextOffset,
-      lastStableOffset,
-      hasGap,
-    });
-    if (!hasGap) return;
-    partition.compactedBefore = lastStableOffset;
-    compacted?.(partition);
-  }
-
   #take(
     { state: partition, offset, seeks, currentLeaderEpoch }: FetchSessionPartition,
     data: FetchResponsePartitionData,
-    { hold, requestedMs }: FetchContext,
+    hold: () => () => void,
+    requestedMs: number,
   ): void {
     if (partition.isRevoked || partition.seeks !== seeks) return;
     // The former leader may respond after a request to the next one.
@@ -444,16 +420,26 @@ export class Fetcher {
     partition.lastStableOffset = Number(data.lastStableOffset);
     partition.logStartOffset = Number(data.logStartOffset);
     const records = data.records ?? noRecords;
-    if (records.length === 0) {
-      this.#noteGaps(partition, records, { offset, nextOffset: offset, requestedMs });
-      return;
-    }
+    partition.deletionWatch?.noteResponse(
+      records,
+      offset,
+      partition.lastStableOffset,
+      requestedMs,
+      this.#options.cluster,
+    );
+    if (records.length === 0) return;
     const aborted = (data.abortedTransactions ?? []).map(({ producerId, firstOffset }) => ({
       producerId: Number(producerId),
       firstOffset: Number(firstOffset),
     }));
     const next = logPositionAfterBatches(records, { offset, leaderEpoch: partition.fetchEpoch });
-    this.#noteGaps(partition, records, { offset, nextOffset: next.offset, requestedMs });
+    if (
+      (partition.compactedBefore ?? this.#options.compacted) !== undefined &&
+      findEndOfLastOffsetGap(records, offset) !== undefined
+    ) {
+      partition.compactedBefore = partition.lastStableOffset;
+      this.#options.compacted?.(partition);
+    }
     partition.hasTransactions ||= beginsWithTransaction(records);
     partition.advance(next);
     partition.servedAt = ++this.#served;
