@@ -270,6 +270,12 @@ export class SqlService implements SqlEngine {
       if (statement === undefined)
         throw new StatementError({ at: { start: 0, end: 0 } }, "The text contains no statement.");
       if (second !== undefined) throw new StatementError(second, "Only one query is allowed at a time.");
+      if (statement.type === "write rows" && statement.action.command === "SELECT")
+        throw new StatementError(
+          statement,
+          "FOR UPDATE is only supported over PostgreSQL's protocol.",
+          "feature_not_supported",
+        );
       if (statement.type !== "print topic")
         throw new StatementError(statement, "This statement is not a query. Only SELECT and PRINT return rows.");
       const names = topics.map(({ name }) => name);

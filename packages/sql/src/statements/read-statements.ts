@@ -6,6 +6,7 @@ import { statementsPerTextMax } from "../parser/limits.ts";
 import { TokenReader, tokensPerStep } from "../parser/token-reader.ts";
 import type { WithoutTextRange } from "../parser/tree.ts";
 import { runAtOnce, runInSlices, type WorkSteps } from "../parser/work-steps.ts";
+import { standardDialect } from "../postgresql/parser/expressions.ts";
 import { takePhrase } from "../postgresql/parser/words.ts";
 import { isDialectSetting } from "../settings/settings.ts";
 import { tryReadAssertValuesOrSource } from "./assert-content.ts";
@@ -21,6 +22,7 @@ import { readAlterTable, readRefreshTable } from "./postgresql/alter-table.ts";
 import { readCopy } from "./postgresql/copy.ts";
 import { readImportSchema } from "./postgresql/import-schema.ts";
 import { tryReadIndexStatement } from "./postgresql/indexes.ts";
+import { isLockingSelect, readLockingSelect } from "./postgresql/locking-select.ts";
 import { inOwnDialect, readCatalogueName } from "./postgresql/parts.ts";
 import { tryReadSessionControl } from "./postgresql/session-control.ts";
 import { tryReadWithoutEffect } from "./postgresql/without-effect.ts";
@@ -120,6 +122,8 @@ function readStatement(reader: TokenReader): Statement {
   const { kind, value, start } = reader.next;
   reader.expecting("a statement", firstWords);
   if (reader.isPostgresql && startsWriteRows(reader)) return readWrite(reader);
+  if (reader.isPostgresql && startsQuery(reader) && isLockingSelect(reader))
+    return reader.firstOf({ dialect: standardDialect, read: readLockingSelect });
   if (startsQuery(reader)) return readTopLevelQuery(reader);
   const own = reader.isPostgresql ? tryReadPostgresqlStatement(reader) : undefined;
   if (own !== undefined) return { ...own, at: reader.since(start) };

@@ -24,6 +24,8 @@ export interface PendingRecord extends TableRecord, StoredRecord {
   /** Names its row among those of all tables; undefined in a stream. */
   readonly row: string | undefined;
   readonly basis: WriteBasis;
+  /** It has the row unchanged, and is left out if the transaction writes that again. */
+  readonly isLock?: true | undefined;
 }
 
 type LoadedBatches = AsyncIterable<

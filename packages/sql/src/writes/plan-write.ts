@@ -21,12 +21,13 @@ import type { Row, SqlValue } from "../values/sql-value.ts";
 import { checkSourceWritable } from "./insert-values.ts";
 import { planChange } from "./plan-change.ts";
 import { planInsert } from "./plan-insert.ts";
+import { planLock } from "./plan-lock.ts";
 import { type WriteSteps, type WriteTarget, type WrittenRow, withoutSubquery } from "./write-target.ts";
 
 export interface PlannedWrite {
   readonly source: DataSource;
   /** Those of RETURNING. */
-  readonly columns: readonly ReturnedColumn[] | undefined;
+  readonly columns: readonly Omit<ReturnedColumn, "evaluate">[] | undefined;
   /** Throws if any row is invalid, so that none is written. The rows have the values of `columns`. */
   readonly run: () => WriteSteps<WrittenRow[]>;
   /** For the further tables of a TRUNCATE: the named ones, and then those of CASCADE. */
@@ -64,6 +65,7 @@ export function* planWrite(statement: WriteRows, selectContext: SelectContext): 
     keys: columnsWithRole(source, "key"),
     fields: own,
   };
+  if (action.command === "SELECT") return refusingAt(statement, () => planLock(action, target));
   const { fields, run } =
     action.command === "INSERT"
       ? { fields: own, run: yield* wrapSteps(planInsert(action, target), (step) => refusingAt(statement, step)) }

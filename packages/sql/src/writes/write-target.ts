@@ -29,7 +29,8 @@ export type WriteRequest =
 export type WriteSteps<Result> = Generator<WriteRequest | undefined, Result, readonly Row[]>;
 
 export interface WrittenRow {
-  readonly record: RecordToInsert;
+  /** `isLock` if it has the row unchanged. */
+  readonly record: RecordToInsert & { readonly isLock?: true };
   readonly row: Row;
 }
 

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sleep } from "@samsa/env";
 import { seedsOf, testSeed } from "@samsa/env/seeds";
+import { readWholeTopic } from "../streams/read-whole.ts";
 import { findAnomalies, type Lists, type Read, type Transaction } from "./history-checker.ts";
 import { type SqlConnection, SqlFailure, sqlHosts, WritingServers } from "./writing-servers.ts";
 
@@ -232,6 +233,48 @@ test("a SELECT waits more than 30 seconds for a large commit, as for a first rea
       return { counting };
     });
     assert.deepEqual(await counting, ["10001"]);
+  }));
+
+test("buyers on two servers who lock a show FOR UPDATE sell exactly its seats", () =>
+  play(async (servers) => {
+    const buy = async (id: number): Promise<void> => {
+      const sql = servers.connect(sqlHosts[id % 2] ?? "");
+      await sql("BEGIN");
+      assert.deepEqual(await sql("SELECT id, * FROM a s WHERE id > 1 ORDER BY id DESC LIMIT 1 FOR UPDATE OF s"), [
+        "3|3|",
+      ]);
+      if ((await sql("SELECT id FROM b")).length < 5) await sql(`INSERT INTO b VALUES (${id}, '')`);
+      await sql("COMMIT");
+    };
+    await Promise.all([10, 11, 12, 13, 14, 15].map(buy));
+    assert.deepEqual(await servers.connect("one")("SELECT count(*) FROM b"), ["5"]);
+  }));
+
+test("FOR UPDATE returns the row that it has waited for, adds no record to an UPDATE, and refuses what it cannot lock", () =>
+  play(async (servers) => {
+    const [one, two] = [servers.connect("one"), servers.connect("two")];
+    const lock = "SELECT list FROM b WHERE id = 1 FOR NO KEY UPDATE";
+    for (const text of ["BEGIN", lock]) await one(text);
+    await two("BEGIN");
+    const waiting = two(lock);
+    await sleep(servers.clock, 500);
+    for (const text of ["UPDATE b SET list = 'x' WHERE id = 1", "COMMIT"]) await one(text);
+    assert.deepEqual(await waiting, ["x"]);
+    await two("ROLLBACK");
+    assert.equal((await readWholeTopic(servers.client(), "b")).length, 4);
+    for (const text of ["a, b FOR UPDATE", "a FOR UPDATE SKIP LOCKED", "a FOR SHARE", "(SELECT 1 FROM a FOR UPDATE) c"])
+      await assert.rejects(one(`SELECT 1 FROM ${text}`), /0A000/);
+  }));
+
+test("a transaction whose FOR UPDATE lock was lost with its owner does not commit", () =>
+  play(async (servers) => {
+    const [one, two] = [servers.connect("one"), servers.connect("two")];
+    for (const text of ["BEGIN", "SELECT * FROM a WHERE id = 1 FOR UPDATE", "INSERT INTO b VALUES (9, '')"])
+      await one(text);
+    servers.simulation.freeze("one");
+    await two("SELECT * FROM a WHERE id = 1 FOR UPDATE");
+    servers.simulation.thaw("one");
+    await assert.rejects(one("COMMIT"), /40001/);
   }));
 
 test("a table that was dropped and created again does not wait for the commits to the former one", () =>

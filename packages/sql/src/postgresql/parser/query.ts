@@ -11,7 +11,7 @@ import { readOrderBy, takeWindowDefinitions, withNamedWindows } from "./over.ts"
 import type { CommonTable, Query, QueryBody, QueryItem, QuerySelect } from "./query-tree.ts";
 import { refuseUnsupported, takePhrase, takeSchema } from "./words.ts";
 
-export function readQuery(reader: TokenReader): Query {
+export function readQuery(reader: TokenReader, { allowsLock = false }: { readonly allowsLock?: boolean } = {}): Query {
   return reader.nested(() => {
     const { start } = reader.next;
     const tables = readCommonTables(reader);
@@ -25,7 +25,8 @@ export function readQuery(reader: TokenReader): Query {
     }));
     const earlyOffset = takeOffset(reader);
     const limits = { ...present("limit", takeLimit(reader)), ...present("offset", earlyOffset ?? takeOffset(reader)) };
-    refuseUnsupported(reader, ["FOR UPDATE", "FOR SHARE"]);
+    refuseUnsupported(reader, ["FOR SHARE", "FOR KEY SHARE"]);
+    if (!allowsLock) refuseUnsupported(reader, ["FOR UPDATE", "FOR NO KEY UPDATE"], " here");
     return { type: "query", with: tables, body, orderBy, ...limits, at: reader.since(start) };
   });
 }

@@ -34,7 +34,7 @@ export async function executeWriteStatement(
   options: WriteOptions,
 ): Promise<WriteResult> {
   const { action, returning } = statement;
-  if (action.command === "INSERT" || action.command === "UPDATE" || (action.where ?? action.from ?? returning))
+  if ((action.command !== "DELETE" && action.command !== "TRUNCATE") || (action.where ?? action.from ?? returning))
     return executeWrite(statement, plan, context, options);
   const { session, user } = context;
   const { signal, onNotice } = options;

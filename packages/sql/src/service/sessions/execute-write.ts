@@ -140,7 +140,8 @@ async function commitWith(lease: WriteLease, pending: PendingWrites, context: Wr
   for (const topic of sources.keys()) written.add(topic);
   freshSources.clear();
   if (pending.hasChangedOwner) await resumeTransaction(pending, lease, context);
-  if (loads.length === 0) await lease.commit(records);
+  if (loads.length === 0)
+    await lease.commit(records.filter((each) => !each.isLock || pending.latest.get(each.row ?? "") === each));
   else await commitLoads(pending, lease, context, () => requireKeptColumns(pending, context));
 }
 
@@ -210,6 +211,7 @@ async function addRecords(
     pending.add({
       source,
       basis,
+      isLock: record.isLock,
       row,
       keptPartition: row === undefined ? undefined : keptPartitionOf(row, reads, pending),
       key: key && toBufferView(key),

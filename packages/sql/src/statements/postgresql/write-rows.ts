@@ -18,7 +18,7 @@ import { present } from "../../parser/tree.ts";
 import { standardDialect } from "../../postgresql/parser/expressions.ts";
 import { readColumnNames, readFrom } from "../../postgresql/parser/from.ts";
 import { isAtSubquery, readCommonTables, readItem, readQuery } from "../../postgresql/parser/query.ts";
-import type { CommonTable, FromItem, Query, QueryItem } from "../../postgresql/parser/query-tree.ts";
+import type { CommonTable, FromItem, Query, QueryItem, QuerySelect } from "../../postgresql/parser/query-tree.ts";
 import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
 import { type InsertSelect, readInsert } from "../insert.ts";
 import { isAtStatementEnd, readCatalogueName } from "./parts.ts";
@@ -27,7 +27,7 @@ export interface WriteRows extends SyntaxNode {
   readonly type: "write rows";
   readonly into: Identifier;
   readonly alias: Identifier;
-  readonly action: InsertAction | UpdateAction | DeleteAction;
+  readonly action: InsertAction | UpdateAction | DeleteAction | LockAction;
   readonly with: readonly CommonTable[];
   readonly returning: readonly QueryItem[] | undefined;
   readonly text: string;
@@ -58,6 +58,11 @@ export interface DeleteAction {
   readonly others?: readonly Identifier[];
   readonly restartsIdentity?: boolean;
   readonly isCascading?: boolean;
+}
+
+export interface LockAction {
+  readonly command: "SELECT";
+  readonly query: Query & { readonly body: QuerySelect };
 }
 
 const commands = ["INSERT", "UPDATE", "DELETE", "TRUNCATE"];
@@ -96,7 +101,7 @@ function readWriteRows(reader: TokenReader): WriteRows {
   const { start } = reader.next;
   const [parts, text] = reader.withText(() => {
     const tables = readCommonTables(reader);
-    const command = reader.readLabel().name as WriteRows["action"]["command"];
+    const command = reader.readLabel().name as Exclude<WriteRows["action"], LockAction>["command"];
     if (command === "TRUNCATE") takePhrase(reader, "TABLE");
     else if (command !== "UPDATE") reader.expectWord(command === "INSERT" ? "INTO" : "FROM");
     takePhrase(reader, "ONLY");
