@@ -8,6 +8,7 @@ import { waitsForCommits, waitTimeoutOf } from "../../settings/settings.ts";
 import type { DataSource } from "../../sources/source.ts";
 import { type EpochReadOptions, firstReadTimeoutMs } from "../views/common-epoch.ts";
 import { awaitStable, explainWait } from "../views/fresh-reads.ts";
+import type { ViewRead } from "../views/view-read.ts";
 import type { AcknowledgedCommits } from "./acknowledged-commits.ts";
 
 /** A step usually takes less, so a longer wait is worth the requests that look for its reason. */
@@ -16,15 +17,21 @@ const loadOffsetsMin = 10_000;
 const unconfirmedReason = "The brokers cannot be reached, so the rows can lack the commits of other servers.";
 
 /**
- * `sources` are those that the statement reads at one epoch. Returns a promise only if there is something to wait for.
- * It rejects with ViewTaskMoved if a table gets another copy meanwhile.
+ * `reads` are those of the statement at one epoch. Returns a promise only if there is something to wait for. It rejects
+ * with ViewTaskMoved if a table gets another copy meanwhile.
  */
-export function awaitCommits(sources: readonly DataSource[], options: EpochReadOptions): Promise<void> | undefined {
+export function awaitCommits(
+  reads: ReadonlyMap<DataSource, ViewRead>,
+  options: EpochReadOptions,
+): Promise<void> | undefined {
   const { commits, epochs, properties, snapshot } = options;
   if (commits === undefined || snapshot !== undefined) return undefined;
-  const tables = sources.filter((each) => each.stored && commits.follows(each.topic) && epochs.viewOf(each));
+  const [tables, views]: [DataSource[], TrackedView[]] = [[], []];
+  for (const [source, { view }] of reads) {
+    views.push(view);
+    if (source.stored !== undefined && commits.follows(source.topic)) tables.push(source);
+  }
   if (tables.length === 0) return undefined;
-  const views = sources.flatMap((source) => epochs.viewOf(source) ?? []);
   // The setting is read last, because that costs more than the usual case.
   const known = commits.knownEnds(tables);
   if ((known && haveEnds(views, known, epochs)) || !waitsForCommits(properties)) return undefined;
@@ -87,8 +94,8 @@ async function wait(
 /** Whether the steps that a read would take now have these ends. One that cannot advance is read with a warning. */
 function haveEnds(views: readonly TrackedView[], needed: TopicEnds, epochs: ServiceEpochs): boolean {
   if (needed.size === 0) return true;
-  const isStopped = views.some(({ stoppedViews }) => stoppedViews.length > 0);
-  const steps = isStopped ? views.map((view) => view.steps.at(-1)) : epochs.commonSteps(views);
+  const takesLast = views.length === 1 || views.some(({ stoppedViews }) => stoppedViews.length > 0);
+  const steps = takesLast ? views.map((view) => view.steps.at(-1)) : epochs.commonSteps(views);
   return views.every((view, index) => hasEnds(view, steps?.[index], needed) || view.isStopped);
 }
 

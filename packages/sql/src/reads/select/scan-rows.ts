@@ -44,7 +44,7 @@ export async function* withScanReader<Item, Options extends EpochReadOptions>(
     const views = openViews(atEpoch, reading);
     const own = new Map<DataSource, OwnStore | undefined>();
     try {
-      const committing = awaitCommits([...views.keys()], options);
+      const committing = awaitCommits(views, options);
       if (committing !== undefined) await committing;
       if (views.size > 0) await pinCommonEpoch([...views.values()], options);
       const ownReads = current.length === 0 ? [] : all.filter(([source]) => current.includes(source));
