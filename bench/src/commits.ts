@@ -67,13 +67,17 @@ async function measure(server: Server, seconds: number): Promise<number[]> {
       runPgbench(server, "reads", readOf(table), seconds, ["-c", "50", "-R", `${readsPerSecond}`]),
       runPgbench(server, "commits", update, seconds, ["-c", "16", "-R", `${commitsPerSecond}`]),
     ]);
-    figures.push(percentile(reads, 0.5), percentile(reads, 0.99));
+    figures.push(...summaryOf(reads));
     commits = written;
   }
-  return [...figures, percentile(commits, 0.5), percentile(commits, 0.99)];
+  return [...figures, ...summaryOf(commits)];
 }
 
-/** Returns the sorted latencies in milliseconds. With a rate they count from the scheduled start. */
+/** In milliseconds. */
+const summaryOf = (latencies: readonly number[]): number[] =>
+  [0.5, 0.99].map((share) => percentile(latencies, share) / 1000);
+
+/** Returns the sorted latencies in microseconds. With a rate they count from the scheduled start. */
 async function runPgbench(
   { url, directory }: Server,
   name: string,
@@ -101,7 +105,7 @@ async function runPgbench(
   const logs = globSync(`${prefix}.*`);
   const lines = logs.flatMap((log) => readFileSync(log, "utf8").trim().split("\n"));
   for (const log of logs) rmSync(log);
-  return lines.map((line) => Number(line.split(" ")[2]) / 1000).sort((one, other) => one - other);
+  return lines.map((line) => Number(line.split(" ")[2])).sort((one, other) => one - other);
 }
 
 async function startWithTables(stack: AsyncDisposableStack, name: string, entry: string): Promise<Server> {
