@@ -17,6 +17,7 @@ import type { RunningQuery } from "../running/running-query.ts";
 import { settingValueOf, watermarkOptionsOf } from "../settings/settings.ts";
 import { isPostgresql } from "../settings/statement-version.ts";
 import type { DataSource, ViewIndex } from "../sources/source.ts";
+import { offsetsBetween } from "../topics/offsets-between.ts";
 import { fetchRowBytesMax } from "../topics/topic-settings.ts";
 import type { SharedTables } from "../views/table/table-reader.ts";
 import { buildTableTopology } from "../views/table/table-topology.ts";
@@ -212,8 +213,7 @@ export class TrackedView implements CutSource {
     const [newest, read] = [this.#epochs.log.recent.at(-1)?.ends, this.steps.at(-1)?.sources];
     let lag = 0;
     for (const topic of new Set(this.sourceTopics))
-      for (const [partition, end] of newest?.get(topic)?.entries() ?? [])
-        lag += Math.max(0, end - (read?.get(topic)?.[partition] ?? 0));
+      lag += offsetsBetween(read?.get(topic) ?? [], newest?.get(topic) ?? []);
     return lag;
   }
 

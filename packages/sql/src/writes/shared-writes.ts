@@ -7,6 +7,7 @@
 
 import assert from "node:assert";
 import { coversEnds, type TopicEnds } from "@samsa/client/internals";
+import { offsetsBetween } from "../topics/offsets-between.ts";
 import { readTopicRecords } from "../topics/topic-records.ts";
 import { lockNamerOf } from "./caseless-keys.ts";
 import { type TableRecord, topicOfRow } from "./pending-writes.ts";
@@ -65,8 +66,7 @@ export async function hasConcurrentWrite(
   const ranges = new Map(
     ends.get(topic)?.map((end, partition) => [partition, { start: starts?.[partition] ?? 0, end }]),
   );
-  const offsetCount = [...ranges.values()].reduce((sum, { start, end }) => sum + Math.max(0, end - start), 0);
-  if (offsetCount === records.length) return false;
+  if (offsetsBetween(starts ?? [], ends.get(topic) ?? []) === records.length) return false;
   const ending = new AbortController();
   async function search(): Promise<boolean> {
     const positions = new Map([[topic, { last: Number.POSITIVE_INFINITY, ranges }]]);

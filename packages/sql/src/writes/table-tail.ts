@@ -4,6 +4,7 @@ import { coversEnds, type ViewProgress } from "@samsa/client/internals";
 import { LatestByKey, type StoredRecord } from "../reads/pull/latest-records.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
 import type { DataSource } from "../sources/source.ts";
+import { offsetsBetween } from "../topics/offsets-between.ts";
 import { partitionRangesOf, readTopicRecords } from "../topics/topic-records.ts";
 import { Turns } from "../topics/turns.ts";
 import { pendingBytesOf } from "./pending-writes.ts";
@@ -138,10 +139,6 @@ export class TableTail {
       return false;
     }
   }
-}
-
-function offsetsBetween(starts: readonly number[], ends: readonly number[]): number {
-  return ends.reduce((sum, end, partition) => sum + Math.max(0, end - (starts[partition] ?? 0)), 0);
 }
 
 /** A buffer would keep its whole response alive. */
