@@ -11,7 +11,7 @@ import { Kafka } from "../../packages/client/src/index.ts";
 import { silentLogger } from "../../packages/env/src/index.ts";
 import { startNode } from "../../packages/samsa/src/index.ts";
 import { serverDefinitions } from "../../packages/servers/src/server-table.ts";
-import { connectSql } from "../../packages/sql/src/live/index.ts";
+import { connectSql } from "../../packages/sql/src/live-client/index.ts";
 import { Builder, json, run, text, tumbling } from "../../packages/streams/src/index.ts";
 import { startDaemon } from "../../tests/interop/src/processes.ts";
 import { freePorts, samsaCommand } from "../../tests/interop/src/targets.ts";

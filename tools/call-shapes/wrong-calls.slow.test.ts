@@ -134,7 +134,7 @@ const declared = await readAllDeclarations();
 const modules: Readonly<Record<Entry, Readonly<Record<string, unknown>>>> = {
   client: await import("../../packages/client/src/index.ts"),
   streams: await import("../../packages/streams/src/index.ts"),
-  sql: await import("../../packages/sql/src/program/index.ts"),
+  sql: await import("../../packages/sql/src/serving/program/index.ts"),
   registry: await import("../../packages/registry/src/index.ts"),
   index: await import("../../packages/samsa/src/index.ts"),
 };

@@ -1,8 +1,8 @@
 /** The reference of SQL's built-in functions. */
 import { realClock } from "../../packages/env/src/real/clock.ts";
 import { realRandom } from "../../packages/env/src/real/random.ts";
-import { builtInFunctions } from "../../packages/sql/src/functions/built-in.ts";
-import type { SqlFunction } from "../../packages/sql/src/functions/sql-function.ts";
+import { builtInFunctions } from "../../packages/sql/src/language/functions/built-in.ts";
+import type { SqlFunction } from "../../packages/sql/src/language/functions/sql-function.ts";
 import { code, description, page, table } from "./markdown.ts";
 
 const sections: Readonly<Record<SqlFunction["kind"], string>> = {

@@ -46,7 +46,7 @@ export const leftOutOfCi: Readonly<Record<string, readonly string[]>> = {
   "packages/client/src/consumer/running/run.slow.test.ts": slow("packages/client/src/consumer", "handler-pacer"),
   [`${simulation}/client/queues.slow.test.ts`]: slow(`${simulation}/client`, "queue-reconnects", "clock-steps"),
   "browser topics on samsa": slow("packages/console/src/server/live", "topic-log"),
-  "packages/sql/src/running/query-problems.slow.test.ts": slow("packages/sql/src/testing", "joined-partitions"),
+  "packages/sql/src/engine/running/query-problems.slow.test.ts": slow("packages/sql/src/testing", "joined-partitions"),
   "tests/interop/src/manual/programs.slow.test.ts": slow("tests/interop/src/manual", "streams-examples"),
 };
 

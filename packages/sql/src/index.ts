@@ -1,11 +1,20 @@
 /** Tables, materialized views and live queries in PostgreSQL's SQL, and ksqlDB's language over streams. */
 
-export { createFunctionRegistry } from "./expressions/calls/registry.ts";
-export { isSqlFunction, type SqlFunction } from "./functions/sql-function.ts";
-export { SqlError } from "./parser/sql-error.ts";
-export { sqlStateOf } from "./parser/sql-state.ts";
-export type { QueryForwarder } from "./reads/pull/forward-query.ts";
-export type { AppliedChange, ApplyEvent } from "./service/apply/changes.ts";
+export { SqlError } from "./common/parser/sql-error.ts";
+export { sqlStateOf } from "./common/parser/sql-state.ts";
+export { rowToJson } from "./common/values/json-text.ts";
+export { plainType } from "./common/values/plain-types.ts";
+export { formatSqlType, type SqlType } from "./common/values/sql-type.ts";
+export type { AclLoader, StatementAuthor, TopicAccess, TopicAccessAuthorizer } from "./engine/users/user.ts";
+export { createFunctionRegistry } from "./language/expressions/calls/registry.ts";
+export { isSqlFunction, type SqlFunction } from "./language/functions/sql-function.ts";
+export { durationSettingMs, postgresqlSettingOf } from "./language/settings/postgresql-settings.ts";
+export { settingNameError } from "./language/settings/settings.ts";
+export { printStatement } from "./language/statements/print-statement.ts";
+export { parseStatements, parseStatementsInSlices } from "./language/statements/read-statements.ts";
+export { isQueryStatement, type Statement } from "./language/statements/statement.ts";
+export type { QueryForwarder } from "./serving/reads/pull/forward-query.ts";
+export type { AppliedChange, ApplyEvent } from "./serving/service/apply/changes.ts";
 export type {
   CopyDescription,
   PreparedStatement,
@@ -19,24 +28,15 @@ export type {
   StatementChangeListener,
   StatementRun,
   StatementRunOptions,
-} from "./service/engine.ts";
-export type { CommandStatusEntity, Entity } from "./service/entities.ts";
-export { openSqlService } from "./service/open-service.ts";
-export { ChangedColumnsError } from "./service/sessions/changed-columns.ts";
-export { changeSetting } from "./service/sessions/session-settings.ts";
-export { endSession, failTransaction, transactionStatusOf } from "./service/sessions/session-state.ts";
-export type { SqlService } from "./service/sql-service.ts";
-export { StatementFailed } from "./service/statement-failed.ts";
-export type { ConnectRequestSender } from "./service/statements/connect-api.ts";
-export { terminateCluster } from "./service/statements/terminate-cluster.ts";
-export { durationSettingMs, postgresqlSettingOf } from "./settings/postgresql-settings.ts";
-export { settingNameError } from "./settings/settings.ts";
-export { printStatement } from "./statements/print-statement.ts";
-export { parseStatements, parseStatementsInSlices } from "./statements/read-statements.ts";
-export { isQueryStatement, type Statement } from "./statements/statement.ts";
+} from "./serving/service/engine.ts";
+export type { CommandStatusEntity, Entity } from "./serving/service/entities.ts";
+export { openSqlService } from "./serving/service/open-service.ts";
+export { ChangedColumnsError } from "./serving/service/sessions/changed-columns.ts";
+export { changeSetting } from "./serving/service/sessions/session-settings.ts";
+export { endSession, failTransaction, transactionStatusOf } from "./serving/service/sessions/session-state.ts";
+export type { SqlService } from "./serving/service/sql-service.ts";
+export { StatementFailed } from "./serving/service/statement-failed.ts";
+export type { ConnectRequestSender } from "./serving/service/statements/connect-api.ts";
+export { terminateCluster } from "./serving/service/statements/terminate-cluster.ts";
 export { runSqlTest, type SqlTestOutcome } from "./testing/run-test.ts";
 export { parseSqlTestFile } from "./testing/test-file.ts";
-export type { AclLoader, StatementAuthor, TopicAccess, TopicAccessAuthorizer } from "./users/user.ts";
-export { rowToJson } from "./values/json-text.ts";
-export { plainType } from "./values/plain-types.ts";
-export { formatSqlType, type SqlType } from "./values/sql-type.ts";

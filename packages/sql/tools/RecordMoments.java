@@ -10,7 +10,7 @@ import java.util.Locale;
 /**
  * Writes 10,000 moments in many patterns, for time-pattern.test.ts to compare with:
  *
- *     java packages/sql/tools/RecordMoments.java > packages/sql/src/values/time-patterns/testdata/moments.txt
+ *     java packages/sql/tools/RecordMoments.java > packages/sql/src/common/values/time-patterns/testdata/moments.txt
  *
  * A line with tabs begins a section: pattern, zone, and to how many milliseconds its moments are rounded. Each line behind
  * it is the text of a moment. The next moment is always stepMs later. Where the text, read again, is another moment, the

@@ -10,9 +10,9 @@ import { after } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { Kafka } from "@samsa/client";
 import { startNode } from "samsa";
-import type { Session } from "../src/service/engine.ts";
-import type { SqlService } from "../src/service/sql-service.ts";
-import { rowToJson } from "../src/values/json-text.ts";
+import { rowToJson } from "../src/common/values/json-text.ts";
+import type { Session } from "../src/serving/service/engine.ts";
+import type { SqlService } from "../src/serving/service/sql-service.ts";
 
 export interface TestNodeFixture {
   readonly brokers: string;

@@ -21,8 +21,8 @@ const covered: Readonly<Record<string, Suite["covers"]>> = {
   "live-prices": webPages,
   "pages-come-back": webPages,
   "web-gateway": webPages,
-  shop: ["examples/shop", "packages/sql/src/live", "packages/console/src/browser/console/pages/sql"],
-  tracker: ["docs/develop/live-queries.md", "packages/sql/src/live"],
+  shop: ["examples/shop", "packages/sql/src/live-client", "packages/console/src/browser/console/pages/sql"],
+  tracker: ["docs/develop/live-queries.md", "packages/sql/src/live-client"],
   manual: ["docs/contents.md", "packages/console/src/browser/manual", "packages/console/tools/manual"],
 };
 const otherNeeds: Readonly<Record<string, Suite["needs"]>> = {

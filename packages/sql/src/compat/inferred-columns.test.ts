@@ -1,7 +1,7 @@
 /** With the compatibility 0.4, statements infer the columns that this release has inferred from the same schemas. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { substituteVariables } from "../service/variables.ts";
+import { substituteVariables } from "../serving/service/variables.ts";
 import { executeStatements, openTestService } from "../testing/open-test-service.ts";
 import { registerTestSerializer } from "../testing/schema-records.ts";
 import recorded from "./testdata/columns-0.4.json" with { type: "json" };

@@ -1,15 +1,15 @@
 /** For tests: calls an aggregate function as a query does. */
 
-import { FunctionRegistry } from "../expressions/calls/registry.ts";
-import { rowValueType } from "../formats/row-bytes.ts";
-import { builtInFunctions } from "../functions/built-in.ts";
-import type { Aggregator } from "../functions/sql-function.ts";
-import { planAggregateCall as plannedCall } from "../planning/plan-calls.ts";
-import type { PlanContext } from "../planning/plan-context.ts";
-import { parseStatements } from "../statements/read-statements.ts";
-import { resolveType } from "../values/resolve-type.ts";
-import type { SqlType } from "../values/sql-type.ts";
-import type { Row, SqlValue } from "../values/sql-value.ts";
+import { resolveType } from "../common/values/resolve-type.ts";
+import type { SqlType } from "../common/values/sql-type.ts";
+import type { Row, SqlValue } from "../common/values/sql-value.ts";
+import { FunctionRegistry } from "../language/expressions/calls/registry.ts";
+import { builtInFunctions } from "../language/functions/built-in.ts";
+import type { Aggregator } from "../language/functions/sql-function.ts";
+import { planAggregateCall as plannedCall } from "../language/planning/plan-calls.ts";
+import type { PlanContext } from "../language/planning/plan-context.ts";
+import { parseStatements } from "../language/statements/read-statements.ts";
+import { rowValueType } from "../storage/formats/row-bytes.ts";
 import { parseFormatColumns } from "./parse-columns.ts";
 
 let nowMs = 1_000;

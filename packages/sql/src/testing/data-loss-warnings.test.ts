@@ -1,7 +1,7 @@
 /** Values that expressions, aggregates and formats change or skip keep ksqlDB's result, and are reported. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { aggregate, scalar, tableFunction } from "../functions/sql-function.ts";
+import { aggregate, scalar, tableFunction } from "../language/functions/sql-function.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
 import { avroRecordSchema, queryRowsAsJson, registerTestSerializer } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { defaultUnavailablePlaceholder, typesHeaderName } from "@samsa/values";
-import { decodeRecordsToRows, type RecordRowsOptions } from "../reads/pull/record-rows.ts";
-import { QueryMemory } from "../reads/query-memory.ts";
-import { buildQueryTopology } from "../running/query-graph.ts";
-import { findColumnWarnings } from "../service/schemas/column-warnings.ts";
-import { printSourceDefinition } from "../statements/print-source.ts";
+import { buildQueryTopology } from "../engine/running/query-graph.ts";
+import { printSourceDefinition } from "../language/statements/print-source.ts";
+import { decodeRecordsToRows, type RecordRowsOptions } from "../serving/reads/pull/record-rows.ts";
+import { QueryMemory } from "../serving/reads/query-memory.ts";
+import { findColumnWarnings } from "../serving/service/schemas/column-warnings.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
 import { avroRecordSchema, queryRowsAsJson, registerTestSerializer } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";

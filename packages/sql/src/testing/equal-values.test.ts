@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { printTypesHeader, type Type } from "@samsa/values";
-import { aggregate, type SqlFunction, scalar, tableFunction } from "../functions/sql-function.ts";
-import { createRemoteKeyLookup } from "../reads/pull/forward-query.ts";
-import { lookupKeysOf } from "../reads/pull/key-lookup.ts";
-import { parseStatements } from "../statements/read-statements.ts";
+import { aggregate, type SqlFunction, scalar, tableFunction } from "../language/functions/sql-function.ts";
+import { parseStatements } from "../language/statements/read-statements.ts";
+import { createRemoteKeyLookup } from "../serving/reads/pull/forward-query.ts";
+import { lookupKeysOf } from "../serving/reads/pull/key-lookup.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
 import { queryRowsAsJson } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";

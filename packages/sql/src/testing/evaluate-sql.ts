@@ -1,17 +1,17 @@
 /** For tests: evaluates an expression to text. */
 
 import { createSimulation } from "@samsa/env/simulated";
-import { FunctionRegistry } from "../expressions/calls/registry.ts";
-import { compileExpression } from "../expressions/compile.ts";
-import { nullOperandError } from "../expressions/compiled.ts";
-import type { ColumnScope } from "../expressions/scope.ts";
-import { builtInFunctions } from "../functions/built-in.ts";
-import { StatementError, withSqlErrors } from "../statement-error.ts";
-import { parseStatements } from "../statements/read-statements.ts";
-import { resolveType } from "../values/resolve-type.ts";
-import { bigintType, formatSqlType } from "../values/sql-type.ts";
-import { takeValueLosses } from "../values/value-losses.ts";
-import { formatSqlValue } from "../values/value-text.ts";
+import { StatementError, withSqlErrors } from "../common/statement-error.ts";
+import { resolveType } from "../common/values/resolve-type.ts";
+import { bigintType, formatSqlType } from "../common/values/sql-type.ts";
+import { takeValueLosses } from "../common/values/value-losses.ts";
+import { formatSqlValue } from "../common/values/value-text.ts";
+import { FunctionRegistry } from "../language/expressions/calls/registry.ts";
+import { compileExpression } from "../language/expressions/compile.ts";
+import { nullOperandError } from "../language/expressions/compiled.ts";
+import type { ColumnScope } from "../language/expressions/scope.ts";
+import { builtInFunctions } from "../language/functions/built-in.ts";
+import { parseStatements } from "../language/statements/read-statements.ts";
 
 const functions = new FunctionRegistry(builtInFunctions(createSimulation({ seed: 1 }).world("sql")));
 

@@ -1,18 +1,18 @@
 /** For tests: evaluates a standard expression over one row, which PostgreSQL can build from the same text. */
 import { messageOf } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { createFunctionRegistry } from "../expressions/calls/registry.ts";
-import type { CompiledExpression } from "../expressions/compiled.ts";
-import type { CompilerContext } from "../expressions/compiler.ts";
-import type { ColumnScope } from "../expressions/scope.ts";
-import type { Expression } from "../parser/expression-tree.ts";
-import { SqlError } from "../parser/sql-error.ts";
-import { compileStandardExpression } from "../postgresql/expressions/compile.ts";
-import { asResult } from "../postgresql/expressions/conversions.ts";
-import { textOf } from "../postgresql/expressions/texts.ts";
-import { typeName, types } from "../postgresql/expressions/types.ts";
-import { readAsStandardSelect } from "../statements/views.ts";
-import { resolveType } from "../values/resolve-type.ts";
+import type { Expression } from "../common/parser/expression-tree.ts";
+import { SqlError } from "../common/parser/sql-error.ts";
+import { resolveType } from "../common/values/resolve-type.ts";
+import { createFunctionRegistry } from "../language/expressions/calls/registry.ts";
+import type { CompiledExpression } from "../language/expressions/compiled.ts";
+import type { CompilerContext } from "../language/expressions/compiler.ts";
+import type { ColumnScope } from "../language/expressions/scope.ts";
+import { compileStandardExpression } from "../language/postgresql/expressions/compile.ts";
+import { asResult } from "../language/postgresql/expressions/conversions.ts";
+import { textOf } from "../language/postgresql/expressions/texts.ts";
+import { typeName, types } from "../language/postgresql/expressions/types.ts";
+import { readAsStandardSelect } from "../language/statements/views.ts";
 
 export const sampleColumns: Readonly<Record<string, string>> = {
   i: "7",

@@ -13,9 +13,9 @@ import {
   type Value,
 } from "@samsa/values";
 import { type BoundaryValueSet, boundaryValueSets } from "@samsa/values/testing";
-import { valueTypeOfSqlType } from "../formats/typed/sql-types.ts";
-import { columnsWithRole } from "../sources/source.ts";
-import type { SqlType } from "../values/sql-type.ts";
+import type { SqlType } from "../common/values/sql-type.ts";
+import { columnsWithRole } from "../language/sources/source.ts";
+import { valueTypeOfSqlType } from "../storage/formats/typed/sql-types.ts";
 import { queryFinalRows } from "./final-rows.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
 import { registerTestSerializer } from "./schema-records.ts";

@@ -1,7 +1,7 @@
 /** Rows that are written to a topic of JSON have the topic's field names, if the stream or table was inferred. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { printSourceDefinition } from "../statements/print-source.ts";
+import { printSourceDefinition } from "../language/statements/print-source.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
 import { queryRowsAsJson } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";

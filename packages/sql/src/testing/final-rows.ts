@@ -2,21 +2,21 @@
 
 import { createSimulation } from "@samsa/env/simulated";
 import { toBufferView } from "@samsa/values";
-import { planPullQuery } from "../ksqldb/plan/plan-pull.ts";
-import type { ResultColumn } from "../ksqldb/plan/plan-select.ts";
-import type { ReadStep } from "../planning/steps.ts";
-import { lookupKeysOf } from "../reads/pull/key-lookup.ts";
-import type { StoredRecord } from "../reads/pull/latest-records.ts";
-import { runPullQuery } from "../reads/pull/pull-query.ts";
-import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
-import { type MemoryAccount, QueryMemory } from "../reads/query-memory.ts";
-import { chooseDialect } from "../reads/select/plan-select.ts";
-import { runStandardPull } from "../reads/select/pull.ts";
-import type { ProcessingLog } from "../records/graph-context.ts";
-import { syntaxOf } from "../settings/statement-version.ts";
-import { withSqlErrors } from "../statement-error.ts";
-import { parseStatements } from "../statements/read-statements.ts";
-import type { Row } from "../values/sql-value.ts";
+import { withSqlErrors } from "../common/statement-error.ts";
+import type { Row } from "../common/values/sql-value.ts";
+import type { ProcessingLog } from "../engine/records/graph-context.ts";
+import { planPullQuery } from "../language/ksqldb/plan/plan-pull.ts";
+import type { ResultColumn } from "../language/ksqldb/plan/plan-select.ts";
+import type { ReadStep } from "../language/planning/steps.ts";
+import { syntaxOf } from "../language/settings/statement-version.ts";
+import { parseStatements } from "../language/statements/read-statements.ts";
+import { lookupKeysOf } from "../serving/reads/pull/key-lookup.ts";
+import type { StoredRecord } from "../serving/reads/pull/latest-records.ts";
+import { runPullQuery } from "../serving/reads/pull/pull-query.ts";
+import { decodeRecordsToRows } from "../serving/reads/pull/record-rows.ts";
+import { type MemoryAccount, QueryMemory } from "../serving/reads/query-memory.ts";
+import { chooseDialect } from "../serving/reads/select/plan-select.ts";
+import { runStandardPull } from "../serving/reads/select/pull.ts";
 import type { TestService, TestTopicRecord } from "./test-service.ts";
 
 export interface FinalQueryRows {

@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testSeed as seed } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
-import { SqlError } from "../parser/sql-error.ts";
+import { SqlError } from "../common/parser/sql-error.ts";
 import { planStatements, randomFuzzedStatement } from "./fuzzed-statements.ts";
 import { validStatements } from "./valid-statements.ts";
 

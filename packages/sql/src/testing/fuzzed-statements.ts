@@ -4,17 +4,17 @@
  */
 
 import type { Random } from "@samsa/env";
-import { applyStatement, createPlanContext, isCatalogueStatement } from "../catalogue/apply-statement.ts";
-import { type Catalogue, findSource } from "../catalogue/catalogue.ts";
-import { targetOfQuery } from "../catalogue/view-versions.ts";
-import { planPullQuery } from "../ksqldb/plan/plan-pull.ts";
-import { planSelect } from "../ksqldb/plan/plan-select.ts";
-import { buildQueryTopology } from "../running/query-graph.ts";
-import { defaultFormats, settingValueError } from "../settings/settings.ts";
-import { StatementError, withSqlErrors } from "../statement-error.ts";
-import { parseStatements } from "../statements/read-statements.ts";
-import type { Statement } from "../statements/statement.ts";
-import { insertStatementToRecord } from "../writes/insert-values.ts";
+import { StatementError, withSqlErrors } from "../common/statement-error.ts";
+import { applyStatement, createPlanContext, isCatalogueStatement } from "../engine/catalogue/apply-statement.ts";
+import { type Catalogue, findSource } from "../engine/catalogue/catalogue.ts";
+import { targetOfQuery } from "../engine/catalogue/view-versions.ts";
+import { buildQueryTopology } from "../engine/running/query-graph.ts";
+import { planPullQuery } from "../language/ksqldb/plan/plan-pull.ts";
+import { planSelect } from "../language/ksqldb/plan/plan-select.ts";
+import { defaultFormats, settingValueError } from "../language/settings/settings.ts";
+import { parseStatements } from "../language/statements/read-statements.ts";
+import type { Statement } from "../language/statements/statement.ts";
+import { insertStatementToRecord } from "../serving/writes/insert-values.ts";
 import { openTestService, runStatements } from "./open-test-service.ts";
 import { createSourceStatements, validStatements } from "./valid-statements.ts";
 

@@ -1,8 +1,8 @@
 /** For suites that compare SQL with other programs: statements without a broker. */
 
-export { LsmStore } from "../storage/lsm/lsm-store.ts";
-export { valueToJson } from "../values/json-text.ts";
-export { formatSqlValue } from "../values/value-text.ts";
+export { valueToJson } from "../common/values/json-text.ts";
+export { formatSqlValue } from "../common/values/value-text.ts";
+export { LsmStore } from "../storage/stores/lsm/lsm-store.ts";
 export { evaluateStandard, sampleColumns } from "./evaluate-standard.ts";
 export { queryFinalRows } from "./final-rows.ts";
 export { randomFuzzedStatement } from "./fuzzed-statements.ts";

@@ -8,7 +8,7 @@ import { Kafka } from "@samsa/client";
 import { murmur2PartitionForKey } from "@samsa/client/internals";
 import { silentLogger } from "@samsa/env";
 import { startNode } from "samsa";
-import { openSql } from "../program/open-sql.ts";
+import { openSql } from "../serving/program/open-sql.ts";
 
 const node = await startNode({
   properties: { "group.streams.heartbeat.interval.ms": "100", "group.streams.min.heartbeat.interval.ms": "100" },

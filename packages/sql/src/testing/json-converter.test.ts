@@ -1,7 +1,7 @@
 /** Streams and tables over topics that Kafka Connect's JsonConverter has written with `schemas.enable=true`. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { findColumnWarnings } from "../service/schemas/column-warnings.ts";
+import { findColumnWarnings } from "../serving/service/schemas/column-warnings.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
 import { avroRecordSchema, queryRowsAsJson, registerTestSerializer } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";

@@ -1,7 +1,7 @@
 /** Statements with their results in ksqlDB, for cases that are easy to get wrong. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { rowToJson } from "../values/json-text.ts";
+import { rowToJson } from "../common/values/json-text.ts";
 import { queryFinalRows } from "./final-rows.ts";
 import { openTestService, runStatements } from "./open-test-service.ts";
 import type { TestService } from "./test-service.ts";

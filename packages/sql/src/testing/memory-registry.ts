@@ -1,7 +1,7 @@
 /** The schema registry of tests without a broker. It does not check compatibility. */
 import type { SchemaSource } from "@samsa/registry/schemas";
 import type { StoredSchema } from "@samsa/registry/values";
-import type { SchemaIdOrGuid, SchemaRegistry } from "../formats/registry/schema-registry.ts";
+import type { SchemaIdOrGuid, SchemaRegistry } from "../storage/formats/registry/schema-registry.ts";
 
 export class MemoryRegistry implements SchemaRegistry {
   readonly isConfigured = true;

@@ -1,9 +1,9 @@
 /** A service for tests with all functions, whose queries read from the beginning. */
 import { createSimulation } from "@samsa/env/simulated";
-import { createFunctionRegistry } from "../expressions/calls/registry.ts";
-import type { SqlFunction } from "../functions/sql-function.ts";
-import { syntaxOf } from "../settings/statement-version.ts";
-import { parseStatements } from "../statements/read-statements.ts";
+import { createFunctionRegistry } from "../language/expressions/calls/registry.ts";
+import type { SqlFunction } from "../language/functions/sql-function.ts";
+import { syntaxOf } from "../language/settings/statement-version.ts";
+import { parseStatements } from "../language/statements/read-statements.ts";
 import { TestService } from "./test-service.ts";
 
 export function openTestService(functions: readonly SqlFunction[] = []): TestService {

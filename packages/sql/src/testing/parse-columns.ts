@@ -1,8 +1,8 @@
 /** For tests: parses columns, for example `id INT, tags ARRAY<STRING>`. */
 
-import type { FormatColumn } from "../formats/row-format.ts";
-import { parseStatements } from "../statements/read-statements.ts";
-import { resolveType } from "../values/resolve-type.ts";
+import { resolveType } from "../common/values/resolve-type.ts";
+import { parseStatements } from "../language/statements/read-statements.ts";
+import type { FormatColumn } from "../storage/formats/row-format.ts";
 
 export function parseFormatColumns(text: string): FormatColumn[] {
   const [statement] = parseStatements(`CREATE STREAM s (${text}) WITH (KAFKA_TOPIC = 's');`);

@@ -1,8 +1,8 @@
 /** An engine for tests of requests: it parses and plans everything, and executes nothing. */
-import type { QueryResult, RowInserter, Session, SqlEngine } from "../service/engine.ts";
-import type { SqlServiceState } from "../service/service-state.ts";
-import { createRowInserter } from "../service/statements/inserter.ts";
-import { substituteVariables } from "../service/variables.ts";
+import type { QueryResult, RowInserter, Session, SqlEngine } from "../serving/service/engine.ts";
+import type { SqlServiceState } from "../serving/service/service-state.ts";
+import { createRowInserter } from "../serving/service/statements/inserter.ts";
+import { substituteVariables } from "../serving/service/variables.ts";
 import { fuzzCatalogue, planStatements } from "./fuzzed-statements.ts";
 
 export class PlanOnlyTestEngine implements SqlEngine {

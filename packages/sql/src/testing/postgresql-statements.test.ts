@@ -2,11 +2,11 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { substituteVariables } from "../service/variables.ts";
-import { syntaxOf } from "../settings/statement-version.ts";
-import { printStatement } from "../statements/print-statement.ts";
-import { parseStatements } from "../statements/read-statements.ts";
-import { formatSqlValue } from "../values/value-text.ts";
+import { formatSqlValue } from "../common/values/value-text.ts";
+import { syntaxOf } from "../language/settings/statement-version.ts";
+import { printStatement } from "../language/statements/print-statement.ts";
+import { parseStatements } from "../language/statements/read-statements.ts";
+import { substituteVariables } from "../serving/service/variables.ts";
 import { queryFinalRows } from "./final-rows.ts";
 import { openTestService } from "./open-test-service.ts";
 

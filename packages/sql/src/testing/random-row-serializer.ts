@@ -1,10 +1,10 @@
 /** For tests: serializes rows as other languages and tools do. Each call returns one of many equivalent forms. */
 import type { Random } from "@samsa/env";
 import { formatDecimal } from "@samsa/values";
-import type { FormatColumn, FormatSettings } from "../formats/row-format.ts";
-import type { SqlType, StructField } from "../values/sql-type.ts";
-import type { Row, SqlValue } from "../values/sql-value.ts";
-import { formatSqlValue } from "../values/value-text.ts";
+import type { SqlType, StructField } from "../common/values/sql-type.ts";
+import type { Row, SqlValue } from "../common/values/sql-value.ts";
+import { formatSqlValue } from "../common/values/value-text.ts";
+import type { FormatColumn, FormatSettings } from "../storage/formats/row-format.ts";
 
 const byteOrderMark = "\ufeff";
 

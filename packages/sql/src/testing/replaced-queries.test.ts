@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { applyStatement } from "../catalogue/apply-statement.ts";
-import type { Catalogue } from "../catalogue/catalogue.ts";
-import { createFunctionRegistry } from "../expressions/calls/registry.ts";
-import { defaultFormats } from "../settings/settings.ts";
-import { parseStatements } from "../statements/read-statements.ts";
+import { applyStatement } from "../engine/catalogue/apply-statement.ts";
+import type { Catalogue } from "../engine/catalogue/catalogue.ts";
+import { createFunctionRegistry } from "../language/expressions/calls/registry.ts";
+import { defaultFormats } from "../language/settings/settings.ts";
+import { parseStatements } from "../language/statements/read-statements.ts";
 import { openTestService, runStatements } from "./open-test-service.ts";
 import type { TestService } from "./test-service.ts";
 

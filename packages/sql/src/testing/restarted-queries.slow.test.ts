@@ -9,9 +9,9 @@ import { silentLogger } from "@samsa/env";
 import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
 import { createAuthenticator, createRegistryServer } from "@samsa/servers/registry";
 import { startNode } from "samsa";
-import { type SqlFunction, scalar } from "../functions/sql-function.ts";
-import { partitionOfKey } from "../ksqldb/graph/partition-samples.ts";
-import { openSql } from "../program/open-sql.ts";
+import { partitionOfKey } from "../engine/topology/partition-samples.ts";
+import { type SqlFunction, scalar } from "../language/functions/sql-function.ts";
+import { openSql } from "../serving/program/open-sql.ts";
 
 const node = await startNode({
   properties: { "group.streams.heartbeat.interval.ms": "100", "group.streams.min.heartbeat.interval.ms": "100" },

@@ -1,27 +1,27 @@
 /** Runs one test of a test file: its statements in order, without a broker. */
 
 import { messageOf } from "@samsa/env";
-import { findSource } from "../catalogue/catalogue.ts";
-import type { FunctionRegistry } from "../expressions/calls/registry.ts";
-import { formatHasSchema } from "../formats/create-format.ts";
-import type { ColumnDefinition } from "../parser/columns.ts";
-import { printExpression } from "../parser/print-expression.ts";
-import { windowColumnNames } from "../planning/read-source.ts";
-import { matchingName } from "../postgresql/binding/scope.ts";
-import { createRowReader, serializedKeyType } from "../records/row-reader.ts";
-import { dialectSetting } from "../settings/settings.ts";
-import { syntaxOf } from "../settings/statement-version.ts";
-import { columnsWithRole, type DataSource, isGeneratedKey, type SourceColumn } from "../sources/source.ts";
-import { readSourceProperties } from "../sources/source-properties.ts";
-import { StatementError, withSqlErrors } from "../statement-error.ts";
-import type { AssertSourceStatement, AssertValuesStatement } from "../statements/assert-content.ts";
-import { parseStatements } from "../statements/read-statements.ts";
-import type { Statement } from "../statements/statement.ts";
-import { isSameValue } from "../values/comparing.ts";
-import { bigintType, formatSqlType } from "../values/sql-type.ts";
-import type { SqlValue } from "../values/sql-value.ts";
-import { formatSqlValue } from "../values/value-text.ts";
-import { evaluateForColumn, rowTimeColumn } from "../writes/insert-values.ts";
+import type { ColumnDefinition } from "../common/parser/columns.ts";
+import { printExpression } from "../common/parser/print-expression.ts";
+import { StatementError, withSqlErrors } from "../common/statement-error.ts";
+import { isSameValue } from "../common/values/comparing.ts";
+import { bigintType, formatSqlType } from "../common/values/sql-type.ts";
+import type { SqlValue } from "../common/values/sql-value.ts";
+import { formatSqlValue } from "../common/values/value-text.ts";
+import { findSource } from "../engine/catalogue/catalogue.ts";
+import { createRowReader, serializedKeyType } from "../engine/records/row-reader.ts";
+import type { FunctionRegistry } from "../language/expressions/calls/registry.ts";
+import { windowColumnNames } from "../language/planning/read-source.ts";
+import { matchingName } from "../language/postgresql/binding/scope.ts";
+import { dialectSetting } from "../language/settings/settings.ts";
+import { syntaxOf } from "../language/settings/statement-version.ts";
+import { columnsWithRole, type DataSource, isGeneratedKey, type SourceColumn } from "../language/sources/source.ts";
+import { readSourceProperties } from "../language/sources/source-properties.ts";
+import type { AssertSourceStatement, AssertValuesStatement } from "../language/statements/assert-content.ts";
+import { parseStatements } from "../language/statements/read-statements.ts";
+import type { Statement } from "../language/statements/statement.ts";
+import { evaluateForColumn, rowTimeColumn } from "../serving/writes/insert-values.ts";
+import { formatHasSchema } from "../storage/formats/create-format.ts";
 import type { SqlTest } from "./test-file.ts";
 import { TestService, type TestTopicRecord } from "./test-service.ts";
 

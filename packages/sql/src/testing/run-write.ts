@@ -1,18 +1,18 @@
 /** Runs INSERT, UPDATE or DELETE over rows in memory, without waiting. */
 
 import { createSimulation } from "@samsa/env/simulated";
-import { pickColumns } from "../dataflow/operators/operator.ts";
-import { fieldsOfRow } from "../postgresql/binding/row-expressions.ts";
-import { QueryMemory } from "../reads/query-memory.ts";
-import { LocalCircuit, type LocalQueryContext } from "../reads/select/local-circuit.ts";
-import type { PlannedStandardSelect } from "../reads/select/plan-select.ts";
-import { createStatementLog } from "../service/sessions/statement-log.ts";
-import type { DataSource } from "../sources/source.ts";
-import { compareKeys, orderedKeyOfColumns } from "../storage/sort-keys.ts";
-import type { Row } from "../values/sql-value.ts";
-import { highestNumber } from "../writes/plan-insert.ts";
-import type { PlannedWrite } from "../writes/plan-write.ts";
-import type { WriteRequest, WrittenRow } from "../writes/write-target.ts";
+import type { Row } from "../common/values/sql-value.ts";
+import { pickColumns } from "../engine/dataflow/operators/operator.ts";
+import { fieldsOfRow } from "../language/postgresql/binding/row-expressions.ts";
+import type { DataSource } from "../language/sources/source.ts";
+import { QueryMemory } from "../serving/reads/query-memory.ts";
+import { LocalCircuit, type LocalQueryContext } from "../serving/reads/select/local-circuit.ts";
+import type { PlannedStandardSelect } from "../serving/reads/select/plan-select.ts";
+import { createStatementLog } from "../serving/service/sessions/statement-log.ts";
+import { highestNumber } from "../serving/writes/plan-insert.ts";
+import type { PlannedWrite } from "../serving/writes/plan-write.ts";
+import type { WriteRequest, WrittenRow } from "../serving/writes/write-target.ts";
+import { compareKeys, orderedKeyOfColumns } from "../storage/stores/sort-keys.ts";
 
 type RowsOf = (source: DataSource) => readonly Row[];
 

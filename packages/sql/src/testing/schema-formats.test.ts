@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { createFunctionRegistry } from "../expressions/calls/registry.ts";
-import { printSourceDefinition } from "../statements/print-source.ts";
+import { createFunctionRegistry } from "../language/expressions/calls/registry.ts";
+import { printSourceDefinition } from "../language/statements/print-source.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
 import { runSqlTest } from "./run-test.ts";
 import { avroRecordSchema, queryRowsAsJson, registerTestSerializer } from "./schema-records.ts";

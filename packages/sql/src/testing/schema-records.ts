@@ -1,7 +1,7 @@
 /** For tests: writes records as other producers do, with their own schemas and headers. */
 import type { SchemaType } from "@samsa/registry/schemas";
 import { createSchemaWriter, SlabAllocator } from "@samsa/registry/values";
-import { rowToJson } from "../values/json-text.ts";
+import { rowToJson } from "../common/values/json-text.ts";
 import { queryFinalRows } from "./final-rows.ts";
 import type { TestService } from "./test-service.ts";
 

@@ -5,8 +5,8 @@
  *     --@expected.error: …      The test ends with an error.
  *     --@expected.message: …    Its message has these words.
  */
-import { findClosestName } from "../parser/nearest-name.ts";
-import { SqlError } from "../parser/sql-error.ts";
+import { findClosestName } from "../common/parser/nearest-name.ts";
+import { SqlError } from "../common/parser/sql-error.ts";
 
 export interface SqlTest {
   readonly name: string;

@@ -2,48 +2,48 @@
 
 import { bytes, type TestDriver, test, type ValueType } from "@samsa/streams";
 import { toBufferView } from "@samsa/values";
+import type { SyntaxNode } from "../common/parser/tree.ts";
+import { runAtOnce } from "../common/parser/work-steps.ts";
+import { StatementError } from "../common/statement-error.ts";
+import type { Row } from "../common/values/sql-value.ts";
 import {
   type ApplyStatementOptions,
   applyStatement,
   createPlanContext,
   isCatalogueStatement,
   type StatementOutcome,
-} from "../catalogue/apply-statement.ts";
-import { type Catalogue, emptyCatalogue, findSource } from "../catalogue/catalogue.ts";
-import { sourcesReadByPlan } from "../catalogue/new-query.ts";
-import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import { splitDrop } from "../catalogue/split-drop.ts";
-import { buildViewDataflow } from "../dataflow/build-dataflow.ts";
-import { hasClock } from "../dataflow/steps.ts";
-import type { FunctionRegistry } from "../expressions/calls/registry.ts";
-import type { CompilerContext } from "../expressions/compiler.ts";
-import type { SyntaxNode } from "../parser/tree.ts";
-import { runAtOnce } from "../parser/work-steps.ts";
-import type { PlanContext } from "../planning/plan-context.ts";
-import { refusingAt } from "../postgresql/expressions/evaluation.ts";
-import { timestampOfText } from "../postgresql/expressions/times.ts";
-import type { ProcessingError } from "../records/graph-context.ts";
-import { keyWithoutWindow } from "../records/row-reader.ts";
-import { SourceChangeDecoder } from "../records/source-changes.ts";
-import { buildQueryTopology } from "../running/query-graph.ts";
-import { inferSourceColumns } from "../service/schemas/infer-source.ts";
-import { registerSchemas } from "../service/schemas/register-schemas.ts";
-import { defaultFormats } from "../settings/settings.ts";
+} from "../engine/catalogue/apply-statement.ts";
+import { type Catalogue, emptyCatalogue, findSource } from "../engine/catalogue/catalogue.ts";
+import { sourcesReadByPlan } from "../engine/catalogue/new-query.ts";
+import type { PersistentQuery } from "../engine/catalogue/persistent-query.ts";
+import { splitDrop } from "../engine/catalogue/split-drop.ts";
+import { buildViewDataflow } from "../engine/dataflow/build-dataflow.ts";
+import { hasClock } from "../engine/dataflow/steps.ts";
+import type { ProcessingError } from "../engine/records/graph-context.ts";
+import { keyWithoutWindow } from "../engine/records/row-reader.ts";
+import { SourceChangeDecoder } from "../engine/records/source-changes.ts";
+import { buildQueryTopology } from "../engine/running/query-graph.ts";
+import type { SampleRecord } from "../engine/topics/newest-records.ts";
+import type { FunctionRegistry } from "../language/expressions/calls/registry.ts";
+import type { CompilerContext } from "../language/expressions/compiler.ts";
+import type { PlanContext } from "../language/planning/plan-context.ts";
+import { refusingAt } from "../language/postgresql/expressions/evaluation.ts";
+import { timestampOfText } from "../language/postgresql/expressions/times.ts";
+import { defaultFormats } from "../language/settings/settings.ts";
 import {
   defaultSqlSemanticsVersion,
   type SqlSemanticsVersion,
   versionOfSession,
-} from "../settings/statement-version.ts";
-import { timeZoneOf, withStoredTimeZone } from "../settings/time-zone.ts";
-import type { DataSource } from "../sources/source.ts";
-import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
-import { StatementError } from "../statement-error.ts";
-import { applySetting } from "../statements/settings.ts";
-import type { Statement } from "../statements/statement.ts";
-import type { SampleRecord } from "../topics/newest-records.ts";
-import type { Row } from "../values/sql-value.ts";
-import { insertStatementToRecord, type RecordToInsert } from "../writes/insert-values.ts";
-import { planWrite, resolveInsert } from "../writes/plan-write.ts";
+} from "../language/settings/statement-version.ts";
+import { timeZoneOf, withStoredTimeZone } from "../language/settings/time-zone.ts";
+import type { DataSource } from "../language/sources/source.ts";
+import { fetchWriterSchemas } from "../language/sources/writer-schemas.ts";
+import { applySetting } from "../language/statements/settings.ts";
+import type { Statement } from "../language/statements/statement.ts";
+import { inferSourceColumns } from "../serving/service/schemas/infer-source.ts";
+import { registerSchemas } from "../serving/service/schemas/register-schemas.ts";
+import { insertStatementToRecord, type RecordToInsert } from "../serving/writes/insert-values.ts";
+import { planWrite, resolveInsert } from "../serving/writes/plan-write.ts";
 import { MemoryRegistry } from "./memory-registry.ts";
 import { runWrite } from "./run-write.ts";
 

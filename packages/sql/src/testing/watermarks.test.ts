@@ -1,7 +1,7 @@
 /** The settings of event time for persistent queries. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { topicsAccessedByQuery } from "../users/authorship.ts";
+import { topicsAccessedByQuery } from "../engine/users/authorship.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
 
 test("samsa.watermarks and samsa.late.rows.keep apply to the queries that are created after them", async (context) => {

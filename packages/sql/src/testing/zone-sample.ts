@@ -1,5 +1,5 @@
 /** For tests: a session in a time zone, with tables that PostgreSQL can build from the same text. */
-import { sqlStateOf } from "../parser/sql-state.ts";
+import { sqlStateOf } from "../common/parser/sql-state.ts";
 import { queryFinalRows } from "./final-rows.ts";
 import { openTestService, runStatements } from "./open-test-service.ts";
 

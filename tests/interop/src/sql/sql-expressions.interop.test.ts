@@ -11,7 +11,7 @@ import { randomStandardExpression } from "./standard-expressions.ts";
 
 const count = Number(process.env.SAMSA_QUERIES ?? 3_000);
 const transcript = new URL(
-  "../../../../packages/sql/src/postgresql/expressions/testdata/postgres.txt",
+  "../../../../packages/sql/src/language/postgresql/expressions/testdata/postgres.txt",
   import.meta.url,
 );
 let postgres: Postgres;

@@ -115,9 +115,9 @@ export const clientSuites: readonly Suite[] = [
   ),
   ...covering(
     [
-      "packages/sql/src/views/task",
-      "packages/sql/src/epochs",
-      "packages/sql/src/reads/views",
+      "packages/sql/src/engine/views/task",
+      "packages/sql/src/engine/epochs",
+      "packages/sql/src/serving/reads/views",
       "packages/streams/src/application/whole",
       "packages/client/src/progress",
       "packages/connect/src/tasks/boundaries",

@@ -111,7 +111,11 @@ export const connectSuites: readonly Suite[] = [
     ],
   ),
   ...covering(
-    ["packages/sql/src/views/stages", "packages/connect/src/connectors/postgresql-sink", "packages/lake/src/values"],
+    [
+      "packages/sql/src/engine/views/stages",
+      "packages/connect/src/connectors/postgresql-sink",
+      "packages/lake/src/values",
+    ],
     [{ name: "view-readers", needs: ["postgres-server", "tables"] }],
   ),
   ...covering(
@@ -122,7 +126,7 @@ export const connectSuites: readonly Suite[] = [
     ],
   ),
   ...covering(
-    ["packages/sql/src/status", "packages/sql/src/service/schemas"],
+    ["packages/sql/src/engine/status", "packages/sql/src/serving/service/schemas"],
     [
       {
         name: "view-migrations",
@@ -138,7 +142,7 @@ export const connectSuites: readonly Suite[] = [
     [{ name: "database-resets", needs: ["postgres-server"], short: { only: /owner's role|DROP DATABASE/ } }],
   ),
   ...covering(
-    ["packages/client/src/progress", "packages/connect/src/tasks/boundaries", "packages/sql/src/status"],
+    ["packages/client/src/progress", "packages/connect/src/tasks/boundaries", "packages/sql/src/engine/status"],
     [
       {
         name: "view-evidence",
@@ -148,11 +152,15 @@ export const connectSuites: readonly Suite[] = [
     ],
   ),
   ...covering(
-    ["packages/sql/src/service/apply", "packages/sql/src/system-catalog", "packages/commands/src/sql"],
+    ["packages/sql/src/serving/service/apply", "packages/sql/src/engine/system-catalog", "packages/commands/src/sql"],
     [{ name: "sql-apply", needs: ["postgres-server"], core: true }],
   ),
   ...covering(
-    ["packages/sql/src/postgresql/expressions", "packages/sql/src/values", "packages/sql/src/formats"],
+    [
+      "packages/sql/src/language/postgresql/expressions",
+      "packages/sql/src/common/values",
+      "packages/sql/src/storage/formats",
+    ],
     [
       {
         name: "view-types",

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { seedsOf } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
+import { tableReading } from "../../../../packages/sql/src/engine/views/table/table-reader.ts";
+import { slice } from "../../../../packages/sql/src/engine/views/task/whole-circuit.ts";
 import { randomQuery, standardGrammar } from "../../../../packages/sql/src/testing/views/random-queries.ts";
-import { tableReading } from "../../../../packages/sql/src/views/table/table-reader.ts";
-import { slice } from "../../../../packages/sql/src/views/task/whole-circuit.ts";
 import { tableScenario } from "./table-servers.ts";
 
 // So a few rows already take many transactions, which end within the results of one change.

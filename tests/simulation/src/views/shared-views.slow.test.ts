@@ -1,6 +1,6 @@
 /** Views in the task of their stored tables: what they cost, and that none holds up the tables or another view. */
 import assert from "node:assert/strict";
-import { slice } from "../../../../packages/sql/src/views/task/whole-circuit.ts";
+import { slice } from "../../../../packages/sql/src/engine/views/task/whole-circuit.ts";
 import { type TableServers, tableScenario } from "./table-servers.ts";
 
 slice.work = 2000;

@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { sortInSteps } from "../../storage/sort-in-steps.ts";
-import { compareKeys } from "../../storage/sort-keys.ts";
-import type { Row } from "../../values/sql-value.ts";
-import { CommitWork } from "../../views/stages/commit-work.ts";
+import type { Row } from "../../common/values/sql-value.ts";
+import { CommitWork } from "../../engine/views/stages/commit-work.ts";
+import { sortInSteps } from "../../storage/stores/sort-in-steps.ts";
+import { compareKeys } from "../../storage/stores/sort-keys.ts";
 import { TestCircuit } from "./test-circuit.ts";
 
 const tables = ["s", "t"].map((name) => `CREATE TABLE ${name} (id int PRIMARY KEY, a int, pad text);`).join("");

@@ -1,6 +1,6 @@
 /** Views with the clock, and rows and times around the end of a month and a change of daylight saving time. */
 import { createSimulation } from "@samsa/env/simulated";
-import { dayMs, hourMs, timestampOfText } from "../../postgresql/expressions/times.ts";
+import { dayMs, hourMs, timestampOfText } from "../../language/postgresql/expressions/times.ts";
 import { TestCircuit } from "./test-circuit.ts";
 
 const columns = "n int, at timestamptz, due date";

@@ -1,7 +1,7 @@
 /** Views with `now()`. The suite `views-postgres` compares more of them with PostgreSQL. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { dayMs, hourMs, timestampOfText } from "../../postgresql/expressions/times.ts";
+import { dayMs, hourMs, timestampOfText } from "../../language/postgresql/expressions/times.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
 import { runSqlTest } from "../run-test.ts";
 import { clockSources } from "./clock-cases.ts";

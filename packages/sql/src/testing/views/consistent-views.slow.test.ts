@@ -6,11 +6,11 @@ import { json } from "@samsa/client";
 import { fetchCompleteness, SourceBoundaries } from "@samsa/client/internals";
 import { silentLogger } from "@samsa/env";
 import { startTestNodeFixture } from "../../../tools/node-fixture.ts";
-import { openSql } from "../../program/open-sql.ts";
-import { openSqlService } from "../../service/open-service.ts";
-import type { SqlService } from "../../service/sql-service.ts";
-import { countTopicOffsets } from "../../topics/topic-records.ts";
-import { ViewTaskMoved } from "../../views/task/result-snapshot.ts";
+import { countTopicOffsets } from "../../engine/topics/topic-records.ts";
+import { ViewTaskMoved } from "../../engine/views/task/result-snapshot.ts";
+import { openSql } from "../../serving/program/open-sql.ts";
+import { openSqlService } from "../../serving/service/open-service.ts";
+import type { SqlService } from "../../serving/service/sql-service.ts";
 
 after(() => service[Symbol.asyncDispose]());
 const { brokers, kafka, directory } = await startTestNodeFixture();

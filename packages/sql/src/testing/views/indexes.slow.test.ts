@@ -6,10 +6,10 @@ import { json, nullable } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { startTestNodeFixture } from "../../../tools/node-fixture.ts";
-import type { QueryForwarder } from "../../reads/pull/forward-query.ts";
-import { openSqlService } from "../../service/open-service.ts";
-import type { SqlService } from "../../service/sql-service.ts";
-import { LsmStore } from "../../storage/lsm/lsm-store.ts";
+import type { QueryForwarder } from "../../serving/reads/pull/forward-query.ts";
+import { openSqlService } from "../../serving/service/open-service.ts";
+import type { SqlService } from "../../serving/service/sql-service.ts";
+import { LsmStore } from "../../storage/stores/lsm/lsm-store.ts";
 import { randomRead } from "./random-reads.ts";
 
 const servers = new Map<string, SqlService>();

@@ -2,7 +2,7 @@
 
 import type { Random } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { createRowEncoder } from "../../subscriptions/encode-rows.ts";
+import { createRowEncoder } from "../../serving/live-server/encode-rows.ts";
 import { queryFinalRows } from "../final-rows.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
 import { postgresqlGrammar } from "./random-postgresql-queries.ts";

@@ -1,23 +1,23 @@
 /** Runs SELECTs over views whose rows and indexes are lists in memory, and counts the rows that they read. */
 
 import { createSimulation } from "@samsa/env/simulated";
-import { relationOfSource } from "../../planning/read-source.ts";
-import { QueryMemory } from "../../reads/query-memory.ts";
-import type { StoreReader } from "../../reads/select/feed-runner.ts";
-import { printReads } from "../../reads/select/plan-reads.ts";
-import { type PlannedStandardSelect, planStandardSelect } from "../../reads/select/plan-select.ts";
-import { runStandardPull } from "../../reads/select/pull.ts";
-import { syntaxOf } from "../../settings/statement-version.ts";
-import type { DataSource } from "../../sources/source.ts";
-import { parseStatements } from "../../statements/read-statements.ts";
-import type { StandardSelect } from "../../statements/views.ts";
-import { lowerBound } from "../../storage/lsm/layer.ts";
-import type { LsmStore } from "../../storage/lsm/lsm-store.ts";
-import type { StoreEntry } from "../../storage/operator-store.ts";
-import { ascending, compareKeys, orderedKeyOfColumns } from "../../storage/sort-keys.ts";
-import type { Row, SqlValue } from "../../values/sql-value.ts";
-import { indexPrefix, rowsPrefix } from "../../views/task/result-indexes.ts";
-import { ResultSnapshot } from "../../views/task/result-snapshot.ts";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { indexPrefix, rowsPrefix } from "../../engine/views/task/result-indexes.ts";
+import { ResultSnapshot } from "../../engine/views/task/result-snapshot.ts";
+import { relationOfSource } from "../../language/planning/read-source.ts";
+import { syntaxOf } from "../../language/settings/statement-version.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import { parseStatements } from "../../language/statements/read-statements.ts";
+import type { StandardSelect } from "../../language/statements/views.ts";
+import { QueryMemory } from "../../serving/reads/query-memory.ts";
+import type { StoreReader } from "../../serving/reads/select/feed-runner.ts";
+import { printReads } from "../../serving/reads/select/plan-reads.ts";
+import { type PlannedStandardSelect, planStandardSelect } from "../../serving/reads/select/plan-select.ts";
+import { runStandardPull } from "../../serving/reads/select/pull.ts";
+import { lowerBound } from "../../storage/stores/lsm/layer.ts";
+import type { LsmStore } from "../../storage/stores/lsm/lsm-store.ts";
+import type { StoreEntry } from "../../storage/stores/operator-store.ts";
+import { ascending, compareKeys, orderedKeyOfColumns } from "../../storage/stores/sort-keys.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
 
 /** The values by the names of their columns, in lower case. */

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { syntaxOf } from "../../settings/statement-version.ts";
-import { parseStatements } from "../../statements/read-statements.ts";
+import { syntaxOf } from "../../language/settings/statement-version.ts";
+import { parseStatements } from "../../language/statements/read-statements.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
 import type { TestService } from "../test-service.ts";
 import { builderQueries } from "./builder-queries.ts";

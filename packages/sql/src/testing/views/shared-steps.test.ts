@@ -1,9 +1,9 @@
 /** A consistent view computes what it uses twice only once. `runViewCase` checks the rows of random queries. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { buildViewDataflow, type ViewDataflow } from "../../dataflow/build-dataflow.ts";
-import { fingerprintOf } from "../../dataflow/fingerprint.ts";
-import { printDataflow, storeNames } from "../../dataflow/steps.ts";
+import { buildViewDataflow, type ViewDataflow } from "../../engine/dataflow/build-dataflow.ts";
+import { fingerprintOf } from "../../engine/dataflow/fingerprint.ts";
+import { printDataflow, storeNames } from "../../engine/dataflow/steps.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
 import { randomViewCase, runViewCase, viewCaseSources } from "./random-cases.ts";
 import { TestCircuit } from "./test-circuit.ts";

@@ -3,15 +3,15 @@
 import type { Random } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { InMemoryStoreRows, type Operator, type OperatorContext, type StreamRecord } from "@samsa/streams/internals";
-import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
-import { viewFingerprintOf } from "../../catalogue/stored-plan.ts";
-import type { ProcessingError } from "../../records/graph-context.ts";
-import { buildQueryTopology, type QueryTopology } from "../../running/query-graph.ts";
-import { viewTasksProperty } from "../../settings/settings.ts";
-import type { DataSource } from "../../sources/source.ts";
-import { groupPrefixLength, type StoreEntry } from "../../storage/operator-store.ts";
-import { PagedStore } from "../../storage/paged-store.ts";
-import type { Row } from "../../values/sql-value.ts";
+import type { Row } from "../../common/values/sql-value.ts";
+import type { PersistentQuery } from "../../engine/catalogue/persistent-query.ts";
+import { viewFingerprintOf } from "../../engine/catalogue/stored-plan.ts";
+import type { ProcessingError } from "../../engine/records/graph-context.ts";
+import { buildQueryTopology, type QueryTopology } from "../../engine/running/query-graph.ts";
+import { viewTasksProperty } from "../../language/settings/settings.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import { groupPrefixLength, type StoreEntry } from "../../storage/stores/operator-store.ts";
+import { PagedStore } from "../../storage/stores/paged-store.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
 import type { TestService } from "../test-service.ts";
 

@@ -1,13 +1,13 @@
 /** Runs a consistent view without a broker. Each step starts again from the store. */
 
 import { InMemoryStoreRows, type WholeTaskContext } from "@samsa/streams/internals";
-import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
-import { viewFingerprintOf } from "../../catalogue/stored-plan.ts";
-import type { ProcessingError } from "../../records/graph-context.ts";
-import type { DataSource } from "../../sources/source.ts";
-import { sharedStoreDefinition } from "../../views/task/shared-store.ts";
-import { type ViewDefinition, WholeCircuit } from "../../views/task/whole-circuit.ts";
-import { buildWholeTopology } from "../../views/task/whole-topology.ts";
+import type { PersistentQuery } from "../../engine/catalogue/persistent-query.ts";
+import { viewFingerprintOf } from "../../engine/catalogue/stored-plan.ts";
+import type { ProcessingError } from "../../engine/records/graph-context.ts";
+import { sharedStoreDefinition } from "../../engine/views/task/shared-store.ts";
+import { type ViewDefinition, WholeCircuit } from "../../engine/views/task/whole-circuit.ts";
+import { buildWholeTopology } from "../../engine/views/task/whole-topology.ts";
+import type { DataSource } from "../../language/sources/source.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
 import type { TestService } from "../test-service.ts";
 import { type SimulatedInput, type SimulatedOutput, simulatedOutputOf } from "./simulated-view.ts";

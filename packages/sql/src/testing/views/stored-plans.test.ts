@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
-import { fingerprintOf } from "../../dataflow/fingerprint.ts";
-import { printDataflow } from "../../dataflow/steps.ts";
+import { buildViewDataflow } from "../../engine/dataflow/build-dataflow.ts";
+import { fingerprintOf } from "../../engine/dataflow/fingerprint.ts";
+import { printDataflow } from "../../engine/dataflow/steps.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
 import { send, viewOf } from "./case-views.ts";
 import { parseStoredPlans, recordPlan, storedPlanSources } from "./stored-plans.ts";

@@ -1,19 +1,19 @@
 /** The operators of a consistent view, without topics. They start again from their stores after each transaction. */
 
 import { InMemoryStoreRows } from "@samsa/streams/internals";
-import { buildQueryDataflow } from "../../dataflow/build-dataflow.ts";
-import { Circuit } from "../../dataflow/circuit.ts";
-import { pickColumns, requireWeight } from "../../dataflow/operators/operator.ts";
-import type { DataflowStep } from "../../dataflow/steps.ts";
-import { relationOfSource } from "../../planning/read-source.ts";
-import { planStandardQuery } from "../../postgresql/plan-query.ts";
-import { syntaxOf } from "../../settings/statement-version.ts";
-import { parseStatements } from "../../statements/read-statements.ts";
-import type { CreateView } from "../../statements/views.ts";
-import { LsmStore } from "../../storage/lsm/lsm-store.ts";
-import type { OperatorStore } from "../../storage/operator-store.ts";
-import type { Row } from "../../values/sql-value.ts";
-import { createSourceFeeder, scansBySource } from "../../views/stages/source-feeder.ts";
+import type { Row } from "../../common/values/sql-value.ts";
+import { buildQueryDataflow } from "../../engine/dataflow/build-dataflow.ts";
+import { Circuit } from "../../engine/dataflow/circuit.ts";
+import { pickColumns, requireWeight } from "../../engine/dataflow/operators/operator.ts";
+import type { DataflowStep } from "../../engine/dataflow/steps.ts";
+import { createSourceFeeder, scansBySource } from "../../engine/views/stages/source-feeder.ts";
+import { relationOfSource } from "../../language/planning/read-source.ts";
+import { planStandardQuery } from "../../language/postgresql/plan-query.ts";
+import { syntaxOf } from "../../language/settings/statement-version.ts";
+import { parseStatements } from "../../language/statements/read-statements.ts";
+import type { CreateView } from "../../language/statements/views.ts";
+import { LsmStore } from "../../storage/stores/lsm/lsm-store.ts";
+import type { OperatorStore } from "../../storage/stores/operator-store.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
 import type { SimulatedInput } from "./simulated-view.ts";
 

@@ -1,13 +1,13 @@
 /** The plan of a view, without running it. */
-import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
-import { allSteps } from "../../dataflow/steps.ts";
-import { planStandardQuery, type StandardPlan } from "../../postgresql/plan-query.ts";
-import type { Relation } from "../../postgresql/relations/relation.ts";
-import { isEquality } from "../../postgresql/relations/scalar.ts";
-import { inputsOf } from "../../postgresql/relations/traverse.ts";
-import { syntaxOf } from "../../settings/statement-version.ts";
-import { parseStatements } from "../../statements/read-statements.ts";
-import type { CreateView } from "../../statements/views.ts";
+import { buildViewDataflow } from "../../engine/dataflow/build-dataflow.ts";
+import { allSteps } from "../../engine/dataflow/steps.ts";
+import { planStandardQuery, type StandardPlan } from "../../language/postgresql/plan-query.ts";
+import type { Relation } from "../../language/postgresql/relations/relation.ts";
+import { isEquality } from "../../language/postgresql/relations/scalar.ts";
+import { inputsOf } from "../../language/postgresql/relations/traverse.ts";
+import { syntaxOf } from "../../language/settings/statement-version.ts";
+import { parseStatements } from "../../language/statements/read-statements.ts";
+import type { CreateView } from "../../language/statements/views.ts";
 import type { TestService } from "../test-service.ts";
 
 interface ViewPlan {

@@ -6,10 +6,10 @@ import { json } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { rebuild } from "@samsa/streams";
 import { fromBeginningSession, querySortedJsonRows, startTestNodeFixture } from "../../../tools/node-fixture.ts";
-import { openSql } from "../../program/open-sql.ts";
-import { openSqlService } from "../../service/open-service.ts";
-import { terminateCluster } from "../../service/statements/terminate-cluster.ts";
-import { readTopicRecords, type TopicRecord } from "../../topics/topic-records.ts";
+import { readTopicRecords, type TopicRecord } from "../../engine/topics/topic-records.ts";
+import { openSql } from "../../serving/program/open-sql.ts";
+import { openSqlService } from "../../serving/service/open-service.ts";
+import { terminateCluster } from "../../serving/service/statements/terminate-cluster.ts";
 
 after(() => service[Symbol.asyncDispose]());
 const { brokers, kafka, directory } = await startTestNodeFixture();

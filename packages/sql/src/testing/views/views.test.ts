@@ -1,7 +1,7 @@
 /** The rules of views that PostgreSQL cannot judge: keys, errors and time. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { QueryMemory } from "../../reads/query-memory.ts";
+import { QueryMemory } from "../../serving/reads/query-memory.ts";
 import { queryFinalRows } from "../final-rows.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
 import { send, viewOf } from "./case-views.ts";

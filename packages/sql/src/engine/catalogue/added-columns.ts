@@ -1,0 +1,117 @@
+/**
+ * What the existing rows of a table with its own topic have in a new column. A default that is the same for all is
+ * computed once and logged with the statement, and records without the field are read with it. Any other default needs
+ * each row to be written again.
+ */
+
+import type { ColumnDefinition } from "../../common/parser/columns.ts";
+import { printAsWritten } from "../../common/parser/names.ts";
+import { visitExpression } from "../../common/parser/visit.ts";
+import type { PlanContext } from "../../language/planning/plan-context.ts";
+import { compileAssignment } from "../../language/postgresql/binding/row-expressions.ts";
+import { refusingAt } from "../../language/postgresql/expressions/evaluation.ts";
+import { isClockCall } from "../../language/postgresql/expressions/volatile.ts";
+import { fieldNamesOf } from "../../language/sources/record-fields.ts";
+import { type DataSource, hasJsonFields, type SourceColumn } from "../../language/sources/source.ts";
+import { jsonOfValue } from "../../storage/formats/json.ts";
+import { fieldNameOf } from "../../storage/formats/row-format.ts";
+import type { CatalogueStatement, StatementOutcome } from "./apply-statement.ts";
+import { type Catalogue, withMapEntry } from "./catalogue.ts";
+
+/** A new column whose default differs from row to row. */
+export interface FilledColumn {
+  readonly column: SourceColumn;
+  readonly default: NonNullable<ColumnDefinition["default"]>;
+  /** It is among the warnings, and no longer true once the rows are written. */
+  readonly notice: string;
+}
+
+export interface AddedColumns {
+  /** By field, in JSON. */
+  readonly missingFields: Readonly<Record<string, string>>;
+  readonly filledColumns: readonly FilledColumn[];
+}
+
+/** `logged` has the values of a statement that is replayed. Those of 0.11 have none, so their rows keep NULL. */
+export function withAddedDefaults(
+  given: StatementOutcome,
+  before: Catalogue,
+  statement: CatalogueStatement,
+  logged: Readonly<Record<string, string>> | undefined,
+  contextOf: () => PlanContext,
+): StatementOutcome {
+  // Without records, a later column may get the field of a dropped one.
+  if (given.emptyTopic !== undefined) return given;
+  const outcome = withKeptDefaults(given, before);
+  if (statement.type !== "alter table" && statement.type !== "create source") return outcome;
+  const [old, table] = [before, outcome.catalogue].map(({ sources }) => sources.get(statement.name.name));
+  if (old === undefined || table === undefined || old.columns === table.columns) return outcome;
+  const known = new Set(old.columns.flatMap(fieldNamesOf));
+  const missingFields: Record<string, string> = {};
+  const [filledColumns, warnings]: [FilledColumn[], string[]] = [[], []];
+  const takesDefaults = table.ownsTopic && hasJsonFields(table);
+  for (const [at, column] of table.columns.entries()) {
+    const declared = table.declaration?.columns[at];
+    if (column.role !== "value" || declared === undefined || fieldNamesOf(column).some((name) => known.has(name)))
+      continue;
+    const added = statement.type === "alter table" ? addedAs(declared, statement) : takesDefaults && declared;
+    if (!added || !(added.isNotNull || added.default)) continue;
+    const initial = takesDefaults ? added.default : undefined;
+    const isComputed = logged === undefined && typeof initial === "object";
+    const json = isComputed ? commonValueOf(initial, column, contextOf) : logged?.[fieldNameOf(column)];
+    const notice = `Existing rows have NULL in ${printAsWritten(added.name)}, until an UPDATE sets it.`;
+    if (json === undefined) warnings.push(notice);
+    else missingFields[fieldNameOf(column)] = json;
+    if (json === undefined && initial !== undefined) filledColumns.push({ column, default: initial, notice });
+  }
+  const all = [...(table.missingFields ?? []), ...Object.entries(missingFields)];
+  const source: DataSource = all.length > 0 ? { ...table, missingFields: new Map(all) } : table;
+  return {
+    ...outcome,
+    catalogue: { ...outcome.catalogue, sources: withMapEntry(outcome.catalogue.sources, table.name, source) },
+    warnings: [...(outcome.warnings ?? []), ...warnings],
+    addedColumns: { missingFields, filledColumns },
+  };
+}
+
+/** Several kinds of statements define a table again from its declaration. */
+function withKeptDefaults(outcome: StatementOutcome, before: Catalogue): StatementOutcome {
+  let { sources } = outcome.catalogue;
+  for (const [name, { missingFields }] of before.sources) {
+    const source = missingFields && sources.get(name);
+    if (source !== undefined && source.missingFields === undefined)
+      sources = withMapEntry(sources, name, { ...source, missingFields });
+  }
+  return sources === outcome.catalogue.sources ? outcome : { ...outcome, catalogue: { ...outcome.catalogue, sources } };
+}
+
+/** A SET DEFAULT in the same statement is for later rows. */
+function addedAs(
+  { name }: ColumnDefinition,
+  { changes }: Extract<CatalogueStatement, { type: "alter table" }>,
+): ColumnDefinition | undefined {
+  return changes
+    .flatMap((each) => (each.type === "add" && each.column.name.name === name.name ? each.column : []))
+    .at(0);
+}
+
+/** Returns it in JSON, or undefined if each row needs its own. As in PostgreSQL, all have the same `now()`. */
+function commonValueOf(
+  { expression }: Exclude<FilledColumn["default"], string>,
+  column: SourceColumn,
+  contextOf: () => PlanContext,
+): string | undefined {
+  let isVolatile = false;
+  visitExpression(expression, (part) => {
+    isVolatile ||= part.type === "call" && part.arguments.length === 0 && !isClockCall(part);
+    return undefined;
+  });
+  if (isVolatile) return undefined;
+  const { evaluate } = compileAssignment(expression, column.type, [], contextOf());
+  // A user-defined function does not say whether it is volatile.
+  const [one, other] = refusingAt(expression, () => [
+    jsonOfValue(evaluate([]), column),
+    jsonOfValue(evaluate([]), column),
+  ]);
+  return one === other ? one : undefined;
+}

@@ -1,0 +1,334 @@
+/**
+ * Applies a statement to the catalogue. This has no side effects: the caller creates topics and starts queries. Servers
+ * that apply the same statements in the same order have the same catalogue.
+ */
+
+import { StatementError } from "../../common/statement-error.ts";
+import { resolveType } from "../../common/values/resolve-type.ts";
+import { formatSqlType } from "../../common/values/sql-type.ts";
+import type { FunctionRegistry } from "../../language/expressions/calls/registry.ts";
+import type { PlanContext } from "../../language/planning/plan-context.ts";
+import { spelling } from "../../language/postgresql/binding/scope.ts";
+import {
+  defaultSqlSemanticsVersion,
+  isPostgresql,
+  postgresqlVersion,
+  type SqlSemanticsVersion,
+} from "../../language/settings/statement-version.ts";
+import { storedTimeZoneOf, timeZoneOf } from "../../language/settings/time-zone.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import type { SourceProperties } from "../../language/sources/source-properties.ts";
+import type { AlterSource, DropSource } from "../../language/statements/change-source.ts";
+import type { CreateSource } from "../../language/statements/create-source.ts";
+import type { AlterType, CreateType, DropType } from "../../language/statements/custom-types.ts";
+import type { InsertSelect } from "../../language/statements/insert.ts";
+import type { AlterTable } from "../../language/statements/postgresql/alter-table.ts";
+import type { CreateIndex, DropIndex } from "../../language/statements/postgresql/indexes.ts";
+import { printStatement } from "../../language/statements/print-statement.ts";
+import type { QueryControlStatement } from "../../language/statements/running-queries.ts";
+import type { Statement } from "../../language/statements/statement.ts";
+import type { CreatePlainView, CreateView, RefreshView } from "../../language/statements/views.ts";
+import { type AddedColumns, withAddedDefaults } from "./added-columns.ts";
+import { alterTable } from "./alter-table.ts";
+import { alterType, sourcesDeclaredWith } from "./alter-type.ts";
+import { type Catalogue, findColumnEnum, findSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
+import { alterSource } from "./change-source.ts";
+import { applyQueryControl } from "./control-query.ts";
+import { createSource } from "./create-source.ts";
+import { createView } from "./create-view.ts";
+import type { DefaultFormats } from "./define-source.ts";
+import { planInsert } from "./derive-source.ts";
+import { type ForeignKey, withForeignKeys } from "./foreign-keys.ts";
+import { createIndex, dropIndex } from "./indexes.ts";
+import { withKeptFields } from "./migrate-table.ts";
+import { createPersistentQuery } from "./new-query.ts";
+import type { HistoryStart, StartOffsets } from "./persistent-query.ts";
+import { createPlainView, dropWithViews, withValidPlainViews } from "./plain-views.ts";
+import { replaceView } from "./replace-view.ts";
+import { requireReadColumns } from "./replacement-checks.ts";
+import { withCounters } from "./sequences.ts";
+import { requireStorable, withTableCopies } from "./stored-tables.ts";
+
+/** Statements that change the catalogue. All others only read it, or change the session. */
+export type CatalogueStatement =
+  | CreateSource
+  | CreateView
+  | CreatePlainView
+  | RefreshView
+  | AlterSource
+  | AlterTable
+  | AlterType
+  | CreateIndex
+  | DropIndex
+  | DropSource
+  | CreateType
+  | DropType
+  | InsertSelect
+  | QueryControlStatement;
+
+export interface ApplyStatementOptions {
+  readonly functions: FunctionRegistry;
+  /** The offset of the statement in the service's log. Query ids end with it. */
+  readonly number: number;
+  readonly formats: DefaultFormats;
+  /** Settings of the session. */
+  readonly properties: ReadonlyMap<string, string>;
+  readonly starts?: StartOffsets | undefined;
+  readonly topicIds?: ReadonlyMap<string, string> | undefined;
+  readonly historyStart?: HistoryStart | undefined;
+  readonly version?: SqlSemanticsVersion;
+  /** Whether the new topic of a windowed table is only compacted in spite of a retention, as up to 0.8. */
+  readonly keepsAllWindows?: boolean | undefined;
+  /** The new topic of a declared table has the broker's defaults, as up to 0.9. */
+  readonly leavesTablesUncompacted?: boolean | undefined;
+  /** A view without TASKS runs in stages, as up to 0.9. */
+  readonly keepsStages?: boolean | undefined;
+  /** A view has the functions of 0.10. Computed columns always do, because views read them. */
+  readonly keepsFunctions?: boolean | undefined;
+  /** The topic of an altered table has records, which must keep their meaning. */
+  readonly hasRecords?: boolean | undefined;
+  /** Set for a statement from the log: by field, the defaults of its new columns in JSON. */
+  readonly missingFields?: Readonly<Record<string, string>> | undefined;
+  /** Set for a statement from the log. */
+  readonly foreignKeys?: readonly ForeignKey[] | "unchanged";
+  /** Set if the statement only adds columns to a stored table: no record before these offsets has their fields. */
+  readonly endOffsets?: readonly number[] | undefined;
+  /** A view keeps the key that it has among these, if that is still unique. */
+  readonly formerSources?: Catalogue["sources"];
+}
+
+export interface StatementOutcome {
+  readonly catalogue: Catalogue;
+  /** Human-readable. */
+  readonly message: string;
+  readonly queryId?: string;
+  readonly warnings?: readonly string[];
+  /** The topic of a new stream or table, with its WITH properties. */
+  readonly topic?: SourceTopic;
+  /** The topic of a table that will own it. Only an adopted one may have records. */
+  readonly newTopic?: { readonly name: string; readonly isAdopted: boolean };
+  /** The change would give the records of this topic another meaning, so it must have none. */
+  readonly emptyTopic?: string;
+  /** The columns of this topic's table change, and its records stay valid. */
+  readonly migratedTopic?: string;
+  /** The new copy of a table may lack rows that the former one has. */
+  readonly allowsRowLoss?: boolean;
+  /** The table before it got its PRIMARY KEY. Its records need that key before the statement is logged. */
+  readonly rekeyedTable?: DataSource;
+  readonly addedColumns?: AddedColumns;
+  /** Those of the statement's table, if they have changed. */
+  readonly foreignKeys?: readonly ForeignKey[];
+  readonly deletedTopic?: string;
+  /** The topics of the views that CASCADE has dropped. */
+  readonly cascadedTopics?: readonly string[];
+  /** Those of the deleted topic in the registry. */
+  readonly deletedSubjects?: readonly string[];
+}
+
+export interface SourceTopic {
+  readonly name: string;
+  readonly properties: SourceProperties;
+  /** Set if a query writes to the topic: a missing topic is created with as many partitions as this one. */
+  readonly likeTopic?: string;
+  readonly isTable: boolean;
+  /** Its table was declared without a topic. */
+  readonly isOwned?: true;
+  /** Without PARTITIONS it then gets the default of the brokers. */
+  readonly isCreatedIfMissing?: boolean | undefined;
+  /** Further settings of a new topic. */
+  readonly configs?: Readonly<Record<string, string>>;
+  /** A new topic gets the first of these that the cluster allows, or none. */
+  readonly optionalConfigs?: readonly Readonly<Record<string, string>>[];
+}
+
+const types: ReadonlySet<string> = new Set<CatalogueStatement["type"]>([
+  "create source",
+  "create view",
+  "create plain view",
+  "refresh view",
+  "alter source",
+  "alter table",
+  "alter type",
+  "create index",
+  "drop index",
+  "drop source",
+  "create type",
+  "drop type",
+  "insert select",
+  "control query",
+]);
+
+export function isCatalogueStatement(statement: Statement): statement is CatalogueStatement {
+  return types.has(statement.type);
+}
+
+export function createPlanContext(
+  catalogue: Catalogue,
+  functions: FunctionRegistry,
+  version: SqlSemanticsVersion = defaultSqlSemanticsVersion,
+): PlanContext {
+  return {
+    functions,
+    version,
+    source: (name) => findSource(name, catalogue),
+    findPlainView: ({ name }) => (isPostgresql({ version }) ? catalogue.plainViews?.get(name) : undefined),
+    resolveType: (type) => resolveType(type, catalogue.types),
+    findColumnEnum: (name) => (isPostgresql({ version }) ? findColumnEnum(name, catalogue) : undefined),
+  };
+}
+
+/** Throws StatementError if the statement is invalid; the catalogue is unchanged then. */
+export function applyStatement(
+  statement: CatalogueStatement,
+  catalogue: Catalogue,
+  options: ApplyStatementOptions,
+): StatementOutcome {
+  if (statement.type === "create source") requireStorable(statement, options);
+  if (
+    (statement.type === "create source" || statement.type === "create view") &&
+    catalogue.plainViews?.has(statement.name.name)
+  )
+    throw new StatementError(
+      statement.name,
+      `The view ${spelling(statement.name).written} already exists.`,
+      "duplicate_table",
+    );
+  const changed = withAddedDefaults(
+    withKeptFields(
+      withForeignKeys(applyByType(statement, catalogue, options), catalogue, statement, options.foreignKeys),
+      catalogue,
+    ),
+    catalogue,
+    statement,
+    options.missingFields,
+    () => ({ ...contextOfPlainViews(catalogue, options), timeZone: timeZoneOf(options.properties) }),
+  );
+  const outcome = withTableCopies(
+    withCounters(changed, catalogue, statement, options.number),
+    catalogue,
+    statement,
+    options,
+  );
+  requireReadColumns(outcome.catalogue, statement);
+  return withValidPlainViews(outcome, catalogue, statement, (each) => contextOfPlainViews(each, options));
+}
+
+const contextOfPlainViews = (catalogue: Catalogue, { functions }: ApplyStatementOptions): PlanContext =>
+  createPlanContext(catalogue, functions, postgresqlVersion);
+
+function contextOfStatement(
+  catalogue: Catalogue,
+  { functions, version, properties }: ApplyStatementOptions,
+): PlanContext {
+  return {
+    ...createPlanContext(catalogue, functions, version),
+    castZone: storedTimeZoneOf(properties),
+    keepsFunctions: true,
+  };
+}
+
+function applyByType(
+  statement: CatalogueStatement,
+  catalogue: Catalogue,
+  options: ApplyStatementOptions,
+): StatementOutcome {
+  const context = contextOfStatement(catalogue, options);
+  switch (statement.type) {
+    case "create source":
+      return createSource(statement, catalogue, context, options);
+    case "create view":
+      return statement.isReplacing && catalogue.sources.has(statement.name.name)
+        ? replaceView(statement, catalogue, options, contextOfStatement)
+        : createView(statement, catalogue, context, options);
+    case "create plain view":
+      return createPlainView(statement, catalogue, (each) => contextOfPlainViews(each, options));
+    case "refresh view":
+      return replaceView(statement, catalogue, options, contextOfStatement);
+    case "alter source":
+      return alterSource(statement, catalogue, context);
+    case "alter table":
+      return alterTable(statement, catalogue, context, options);
+    case "create index":
+      return createIndex(statement, catalogue, options.number);
+    case "drop index":
+      return dropIndex(statement, catalogue);
+    case "alter type":
+      return alterType(statement, catalogue, context, options.formats);
+    case "drop source":
+      return dropWithViews(statement, catalogue, context);
+    case "insert select":
+      return insertSelect(statement, catalogue, context, options);
+    case "create type":
+      return createType(statement, catalogue);
+    case "drop type":
+      return dropType(statement, catalogue);
+    case "control query":
+      return applyQueryControl(statement, catalogue);
+  }
+}
+
+/** `number`: the offset of the statement in the service's log. */
+export function idOfInsertIntoQuery(number: number): string {
+  return `INSERTQUERY_${number}`;
+}
+
+function insertSelect(
+  statement: InsertSelect,
+  catalogue: Catalogue,
+  context: PlanContext,
+  { number, properties, starts, topicIds }: ApplyStatementOptions,
+): StatementOutcome {
+  const target = findSource(statement.into, catalogue);
+  const planned = planInsert(statement, target, context);
+  const id = idOfInsertIntoQuery(number);
+  const query = createPersistentQuery({
+    id,
+    statement: printStatement(statement),
+    plan: planned,
+    into: target.name,
+    properties,
+    starts,
+    topicIds,
+    version: context.version,
+  });
+  return {
+    catalogue: { ...catalogue, queries: withMapEntry(catalogue.queries, id, query) },
+    message: `Created query with ID ${id}`,
+    queryId: id,
+  };
+}
+
+function createType({ name, dataType, isIfNotExists }: CreateType, catalogue: Catalogue): StatementOutcome {
+  const named = dataType.type === "enum" ? { ...dataType, name: spelling(name).written } : dataType;
+  const type = resolveType(named, catalogue.types);
+  if (catalogue.types.has(name.name)) {
+    const message = `Type ${name.name} already exists.`;
+    if (isIfNotExists) return { catalogue, message };
+    throw new StatementError(name, message, "duplicate_object");
+  }
+  return {
+    catalogue: { ...catalogue, types: withMapEntry(catalogue.types, name.name, type) },
+    message: name.token
+      ? "Type created"
+      : `Registered custom type with name '${name.name}' and SQL type ${formatSqlType(type)}`,
+  };
+}
+
+function dropType({ name, isIfExists }: DropType, catalogue: Catalogue): StatementOutcome {
+  if (!catalogue.types.has(name.name)) {
+    const message = `Type ${name.name} does not exist.`;
+    if (isIfExists) return { catalogue, message };
+    throw new StatementError(name, message, "undefined_object");
+  }
+  const [user] = sourcesDeclaredWith(name, catalogue);
+  if (user !== undefined)
+    throw new StatementError(
+      name,
+      `Type ${name.name} is used by ${user.name}. DROP that first.`,
+      "dependent_objects_still_exist",
+    );
+  return {
+    catalogue: { ...catalogue, types: withoutMapEntry(catalogue.types, name.name) },
+    message: `Dropped type '${name.name}'`,
+  };
+}

@@ -1,0 +1,105 @@
+/**
+ * All streams, tables, own types and queries of a service. Immutable: a statement creates a new catalogue, so a
+ * statement that fails halfway has changed nothing.
+ */
+
+import { defaultSpelling, spelledLike } from "../../common/parser/names.ts";
+import { findClosestName } from "../../common/parser/nearest-name.ts";
+import type { Identifier } from "../../common/parser/tree.ts";
+import { StatementError } from "../../common/statement-error.ts";
+import type { SqlType } from "../../common/values/sql-type.ts";
+import type { PlainView } from "../../language/planning/plan-context.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import type { ForeignKey } from "./foreign-keys.ts";
+import type { PersistentQuery } from "./persistent-query.ts";
+
+export interface Catalogue {
+  readonly sources: ReadonlyMap<string, DataSource>;
+  /** No source has one of their names. */
+  readonly plainViews?: ReadonlyMap<string, PlainView>;
+  /** By the names of their tables. */
+  readonly foreignKeys?: ReadonlyMap<string, readonly ForeignKey[]>;
+  readonly types: ReadonlyMap<string, SqlType>;
+  /** The principal that has created each type; undefined without logins. */
+  readonly typeAuthors?: ReadonlyMap<string, string | undefined>;
+  readonly queries: ReadonlyMap<string, PersistentQuery>;
+}
+
+export const emptyCatalogue: Catalogue = { sources: new Map(), types: new Map(), queries: new Map() };
+
+export function withMapEntry<Value>(map: ReadonlyMap<string, Value>, name: string, value: Value): Map<string, Value> {
+  return new Map(map).set(name, value);
+}
+
+export function withoutMapEntry<Value>(map: ReadonlyMap<string, Value>, name: string): Map<string, Value> {
+  const result = new Map(map);
+  result.delete(name);
+  return result;
+}
+
+/** In the dialect `postgresql`, `orders` is also the name that another dialect has quoted in lower case. */
+export function tryFindSource(
+  { name, written = name, token }: Identifier,
+  { sources }: Pick<Catalogue, "sources">,
+): DataSource | undefined {
+  return sources.get(name) ?? (token === undefined ? undefined : sources.get(written));
+}
+
+/** Throws StatementError that suggests the closest name if there is no such source. */
+export function findSource(name: Identifier, { sources, plainViews }: Catalogue): DataSource {
+  const source = tryFindSource(name, { sources });
+  if (source !== undefined) return source;
+  if (plainViews?.has(name.name))
+    throw new StatementError(
+      name,
+      `${spelledLike(name)} is a plain view, which only supports SELECT in the dialect postgresql, DESCRIBE, CREATE OR REPLACE VIEW and DROP VIEW.`,
+      "wrong_object_type",
+    );
+  let nearest = findClosestName(name.name, sources.keys());
+  if (name.token !== undefined) {
+    const meant = [...sources.keys()].find((each) => each.toUpperCase() === name.name.toUpperCase()) ?? nearest;
+    nearest = meant && `"${defaultSpelling(meant)}"`;
+  }
+  let hint =
+    nearest === undefined ? "SHOW STREAMS and SHOW TABLES list the existing ones." : `Did you mean ${nearest}?`;
+  if (name.token !== undefined && [...sources.values()].some(({ envelope }) => envelope !== undefined))
+    hint += " A database's new table must be added to its connector, and then imported.";
+  throw new StatementError(
+    name,
+    `Stream or table ${name.token ?? name.name} does not exist. ${hint}`,
+    "undefined_table",
+  );
+}
+
+/** Throws StatementError that suggests the closest id if there is no such query. */
+export function findQuery(id: Identifier, { queries }: Catalogue): PersistentQuery {
+  const query = queries.get(id.name);
+  if (query !== undefined) return query;
+  const nearest = findClosestName(id.name, queries.keys());
+  const hint = nearest === undefined ? "SHOW QUERIES lists the running ones." : `Did you mean ${nearest}?`;
+  throw new StatementError(id, `Query ${id.name} does not exist. ${hint}`);
+}
+
+/** The queries that read the source, and those that write to it. */
+export function queriesUsingSource(
+  { name }: DataSource,
+  { queries }: Catalogue,
+): {
+  readonly readers: readonly PersistentQuery[];
+  readonly writers: readonly PersistentQuery[];
+} {
+  const all = [...queries.values()];
+  return {
+    readers: all.filter((query) => query.reads.includes(name)),
+    writers: all.filter((query) => query.into === name),
+  };
+}
+
+/** Undefined if CREATE TYPE has that name. Of several versions of an enum, the newest has the most labels. */
+export function findColumnEnum({ name, written }: Identifier, { sources, types }: Catalogue): SqlType | undefined {
+  if (types.has(name)) return undefined;
+  return [...sources.values()]
+    .flatMap(({ columns }) => columns.map(({ type }) => (type.kind === "ARRAY" ? type.items : type)))
+    .filter((type) => type.variant === "enum" && type.name === written)
+    .sort((one, other) => (other.labels?.length ?? 0) - (one.labels?.length ?? 0))[0];
+}

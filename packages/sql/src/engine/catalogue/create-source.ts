@@ -1,0 +1,208 @@
+/** CREATE STREAM and CREATE TABLE, over a topic or from a query, with OR REPLACE. */
+
+import { spelledLike } from "../../common/parser/names.ts";
+import { StatementError } from "../../common/statement-error.ts";
+import type { SelectStatement } from "../../language/ksqldb/parser/select.ts";
+import { planSelect } from "../../language/ksqldb/plan/plan-select.ts";
+import type { PlanContext } from "../../language/planning/plan-context.ts";
+import { outputTopicPrefixOf } from "../../language/settings/settings.ts";
+import { isPostgresql } from "../../language/settings/statement-version.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import { readOnlyReason } from "../../language/sources/source.ts";
+import type { SourceProperties } from "../../language/sources/source-properties.ts";
+import type { CreateSource } from "../../language/statements/create-source.ts";
+import { printStatement } from "../../language/statements/print-statement.ts";
+import type { ApplyStatementOptions, StatementOutcome } from "./apply-statement.ts";
+import { type Catalogue, queriesUsingSource, withMapEntry } from "./catalogue.ts";
+import { followsDatabase, withFormerColumns } from "./database-columns.ts";
+import { declarationNotices } from "./declared-source.ts";
+import { defineSource } from "./define-source.ts";
+import { deriveSource } from "./derive-source.ts";
+import { createPersistentQuery, sourcesReadByPlan } from "./new-query.ts";
+import { checkReplacedQuery, checkReplacedSource, replacedQueryWarnings } from "./replace.ts";
+import { withKeptRestarts } from "./sequences.ts";
+import { missingGraceWarnings, withWindowRetention } from "./window-results.ts";
+
+export function createSource(
+  create: CreateSource,
+  catalogue: Catalogue,
+  context: PlanContext,
+  options: ApplyStatementOptions,
+): StatementOutcome {
+  const { name, kind, isIfNotExists, isReplacing, query } = create;
+  const old = catalogue.sources.get(name.name);
+  if (old !== undefined && !isReplacing) {
+    const message = `The ${old.kind.toLowerCase()} ${spelledLike(name)} already exists.`;
+    if (isIfNotExists) return { catalogue, message };
+    const hint = old.kind === kind ? `Use CREATE OR REPLACE ${kind} to change it.` : "DROP it, or use another name.";
+    throw new StatementError(name, `${message} ${hint}`, "duplicate_table");
+  }
+  if (isReplacing && (create.isReadOnly || old?.isReadOnly === true))
+    throw new StatementError(
+      name,
+      `${name.name} cannot be replaced, because ${readOnlyReason(old ?? {})}. DROP it first.`,
+    );
+  if (query !== undefined) return createAs(create, query, catalogue, context, options);
+  const subject = `${kind === "STREAM" ? "Stream" : "Table"}${create.isFromDefinition ? ` ${name.written}` : ""}`;
+  const earlier = create.isFromDefinition && old?.declaration;
+  if (earlier && printStatement({ ...earlier, name, isReplacing, isIfNotExists }) === printStatement(create)) {
+    const { connector } = create;
+    const message = `${subject} unchanged`;
+    if (earlier.connector === connector) return { catalogue, message };
+    const sources = withMapEntry(catalogue.sources, old.name, { ...old, declaration: { ...earlier, connector } });
+    return { catalogue: { ...catalogue, sources }, message };
+  }
+  const { source, properties } = defineSource(withKeptRestarts(create, old), context, options.formats);
+  if (source.ownsTopic && [...catalogue.sources.values()].some((each) => each !== old && each.topic === source.topic))
+    throw new StatementError(
+      name,
+      `The topic ${source.topic} is in use. To read it, add WITH (KAFKA_TOPIC = '${source.topic}').`,
+    );
+  if (old !== undefined) {
+    if (queriesUsingSource(old, catalogue).writers.length > 0)
+      throw new StatementError(
+        name,
+        `${name.name} is the result of a query. Use CREATE OR REPLACE ${kind} … AS SELECT.`,
+      );
+    checkReplacedSource(old, source, name, {
+      mayWiden: !["KAFKA", "PROTOBUF_NOSR"].includes(source.valueFormat.name),
+      followsDatabase: followsDatabase(old, catalogue),
+    });
+  }
+  const queries =
+    create.isReadOnly && kind === "TABLE" ? withKeeper(create, source, catalogue, context, options) : undefined;
+  return {
+    catalogue: {
+      ...catalogue,
+      sources: withMapEntry(catalogue.sources, source.name, withFormerColumns(source, old)),
+      ...(queries && { queries }),
+    },
+    message: `${subject} ${earlier ? "changed" : "created"}`,
+    warnings: declarationNotices(source),
+    topic: {
+      name: source.topic,
+      properties: options.leavesTablesUncompacted ? properties : withRowsKept(properties, source, context),
+      isTable: kind === "TABLE",
+      isCreatedIfMissing: source.ownsTopic ?? create.createsTopic,
+      ...(source.ownsTopic && { isOwned: true }),
+    },
+    ...(source.ownsTopic &&
+      !old?.ownsTopic && { newTopic: { name: source.topic, isAdopted: create.adoptsTopic === true } }),
+  };
+}
+
+/** Streams and consumers of a table's topic get each change for as long as with the default retention. */
+export const compactionLagMs: number = 7 * 24 * 60 * 60 * 1000;
+
+/**
+ * Retention would delete the rows of a table that do not change. A database's changes are all kept, since one can lack
+ * a key or a large value. Scripts of the older dialects can delete records by offset, which needs the policy `delete`.
+ */
+function withRowsKept(
+  properties: SourceProperties,
+  { kind, envelope, hasStatedCleanup }: DataSource,
+  context: PlanContext,
+): SourceProperties {
+  if (kind !== "TABLE" || hasStatedCleanup) return properties;
+  if (envelope !== undefined) return { ...properties, retentionMs: -1 };
+  if (isPostgresql(context)) return { ...properties, cleanupPolicy: "compact", compactionLagMs };
+  return { ...properties, cleanupPolicy: "compact,delete", retentionMs: -1, retentionBytes: -1, compactionLagMs };
+}
+
+/** A read-only table has a query that materializes its rows for lookups, as in ksqlDB. */
+function withKeeper(
+  create: CreateSource,
+  source: DataSource,
+  { queries }: Catalogue,
+  context: PlanContext,
+  { number, properties, topicIds }: ApplyStatementOptions,
+): Catalogue["queries"] {
+  const { name, at } = create;
+  const all: SelectStatement = {
+    type: "select",
+    items: [{ type: "all columns", at }],
+    from: { name, at },
+    joins: [],
+    partitionBy: [],
+    groupBy: [],
+    orderBy: [],
+    at,
+  };
+  const id = `CST_${source.name}_${number}`;
+  const planned = planSelect(all, { ...context, source: () => source }, undefined);
+  const query = createPersistentQuery({
+    id,
+    statement: printStatement(create),
+    plan: planned,
+    into: source.name,
+    properties,
+    topicIds,
+    isKeeper: true,
+    version: context.version,
+  });
+  return withMapEntry(queries, id, query);
+}
+
+function createAs(
+  create: CreateSource,
+  select: SelectStatement,
+  catalogue: Catalogue,
+  context: PlanContext,
+  { number, formats, properties: settings, starts, topicIds, keepsAllWindows }: ApplyStatementOptions,
+): StatementOutcome {
+  const { name, kind } = create;
+  const old = catalogue.sources.get(name.name);
+  const [writer, ...others] = old === undefined ? [] : queriesUsingSource(old, catalogue).writers;
+  // A replaced query continues with the state of the old one.
+  const { version } = writer ?? context;
+  const derived = deriveSource(
+    create,
+    select,
+    { ...context, version },
+    { formats, topicPrefix: outputTopicPrefixOf(settings) },
+  );
+  const { source, properties, plan: planned, time } = derived;
+  if (old !== undefined) {
+    if (writer === undefined || others.length > 0 || "relation" in writer.plan)
+      throw new StatementError(
+        name,
+        `${name.name} is not the result of a single query, so it cannot be replaced by one.`,
+      );
+    checkReplacedSource(old, source, name);
+    checkReplacedQuery(writer.plan.step, planned.step, name);
+  }
+  const id = writer?.id ?? `${kind === "STREAM" ? "CSAS" : "CTAS"}_${name.name}_${number}`;
+  const query = createPersistentQuery({
+    id,
+    statement: printStatement(create),
+    plan: planned,
+    into: source.name,
+    properties: settings,
+    starts: writer === undefined ? starts : writer.starts,
+    topicIds: writer === undefined ? topicIds : writer.topicIds,
+    offsetReset: writer?.offsetReset,
+    version,
+    ...(writer && { earlierSources: [...(writer.earlierSources ?? []), sourcesReadByPlan(writer.plan)] }),
+    ...(time === undefined ? {} : { time }),
+  });
+  const [first] = sourcesReadByPlan(planned);
+  return {
+    catalogue: {
+      ...catalogue,
+      sources: withMapEntry(catalogue.sources, source.name, source),
+      queries: withMapEntry(catalogue.queries, id, query),
+    },
+    message: `Created query with ID ${id}`,
+    queryId: id,
+    warnings:
+      writer && old && "step" in writer.plan
+        ? replacedQueryWarnings(writer.plan.step, planned.step, [old, source])
+        : missingGraceWarnings(select),
+    topic: {
+      name: source.topic,
+      properties: keepsAllWindows ? properties : withWindowRetention(properties, source, select),
+      isTable: kind === "TABLE",
+      ...(first === undefined ? {} : { likeTopic: first.topic }),
+    },
+  };
+}

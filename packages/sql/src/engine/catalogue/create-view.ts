@@ -1,0 +1,244 @@
+/** CREATE MATERIALIZED VIEW: a read-only table, and the query that writes its topic. */
+
+import { printLiteral, spelledLike } from "../../common/parser/names.ts";
+import type { WithClauseProperty } from "../../common/parser/tree.ts";
+import { StatementError } from "../../common/statement-error.ts";
+import { varcharType } from "../../common/values/sql-type.ts";
+import type { PlanContext } from "../../language/planning/plan-context.ts";
+import { pseudoColumnNames, relationOfSource } from "../../language/planning/read-source.ts";
+import { planEventTime } from "../../language/postgresql/binding/event-time.ts";
+import { spelling } from "../../language/postgresql/binding/scope.ts";
+import { planStandardQuery, type ResultField, type StandardPlan } from "../../language/postgresql/plan-query.ts";
+import { crossProductWarnings } from "../../language/postgresql/relations/cross-products.ts";
+import { outputTopicPrefixOf, viewTasksOf } from "../../language/settings/settings.ts";
+import { isPostgresql } from "../../language/settings/statement-version.ts";
+import {
+  columnsWithRole,
+  type DataSource,
+  eventTimeColumnOf,
+  generatedKeyName,
+  type SourceColumn,
+} from "../../language/sources/source.ts";
+import { readSourceProperties } from "../../language/sources/source-properties.ts";
+import { printStatement } from "../../language/statements/print-statement.ts";
+import type { CreateView } from "../../language/statements/views.ts";
+import { buildViewDataflow, storesResult } from "../dataflow/build-dataflow.ts";
+import { hasClock, storeNames } from "../dataflow/steps.ts";
+import type { ApplyStatementOptions, StatementOutcome } from "./apply-statement.ts";
+import { type Catalogue, withMapEntry } from "./catalogue.ts";
+import { checkSourceFormats } from "./define-source.ts";
+import { createPersistentQuery } from "./new-query.ts";
+import type { PlannedView } from "./persistent-query.ts";
+import { compactionLagProperty, compactionSettingsOf, isCompactionLagProperty } from "./view-compaction.ts";
+import { compressionProperty, declaredCompressionOf, isCompressionProperty } from "./view-compression.ts";
+import { changedDefinitionWarnings, withoutReplacing } from "./view-definition.ts";
+import { isSharedProperty, sharesTask } from "./view-sharing.ts";
+import { declaredTasksOf, isTasksProperty, withDefaultTasks } from "./view-tasks.ts";
+
+const viewProperties = [
+  "KAFKA_TOPIC",
+  "PARTITIONS",
+  "REPLICAS",
+  "RETENTION_MS",
+  "SHARED",
+  "STORED",
+  "TASKS",
+  compactionLagProperty,
+  compressionProperty,
+];
+/** Each has a changelog, and all may be in one task. */
+const storesMax = 100;
+
+export function createView(
+  given: CreateView,
+  catalogue: Catalogue,
+  context: PlanContext,
+  options: ApplyStatementOptions,
+): StatementOutcome {
+  const create = withoutReplacing(given);
+  const { name } = create;
+  if (catalogue.sources.has(name.name)) {
+    const message = `${spelledLike(name)} already exists.`;
+    if (create.ifNotExists) return { catalogue, message, warnings: changedDefinitionWarnings(create, catalogue) };
+    throw new StatementError(
+      name,
+      `${message} To change a view, use CREATE OR REPLACE MATERIALIZED VIEW.`,
+      "duplicate_table",
+    );
+  }
+  const other = create.properties.find((property) => !viewProperties.includes(property.name.name.toUpperCase()));
+  if (other !== undefined)
+    throw new StatementError(
+      other,
+      `A view does not support ${other.name.name}. Its topic has JSON, and it takes ${viewProperties.join(", ")}.`,
+    );
+  const onlyOfViews = [
+    isTasksProperty,
+    isStoredProperty,
+    isSharedProperty,
+    isCompactionLagProperty,
+    isCompressionProperty,
+  ];
+  const properties = readSourceProperties(create.properties.filter((each) => !onlyOfViews.some((is) => is(each))));
+  const topic = properties.topic ?? outputTopicPrefixOf(options.properties) + spelling(name).written;
+  const former = options.formerSources?.get(name.name);
+  const hasTopicAlready = former?.view !== undefined && former.topic === topic;
+  if (!hasTopicAlready && [...catalogue.sources.values()].some((each) => each.topic === topic))
+    throw new StatementError(
+      name,
+      `The topic ${topic} is in use, but a view needs its own. Add WITH (KAFKA_TOPIC = '…').`,
+    );
+  const plan = planWithKeyOf(former, create, {
+    ...context,
+    keepsFunctions: options.keepsFunctions,
+  });
+  // The limits count each use of a shared step.
+  const { root } = buildViewDataflow({ ...plan, isOneTask: false, isShared: false }, viewTasksOf(options.properties));
+  if (hasClock(root) && declaredTasksOf(options.keepsStages ? create : withDefaultTasks(create)) !== 1)
+    throw new StatementError(
+      name,
+      "A view in stages cannot use now() or CURRENT_DATE. Create it WITH (TASKS = 1).",
+      "feature_not_supported",
+    );
+  if (storeNames(root).size > storesMax)
+    throw new StatementError(
+      name,
+      `A view can have at most ${storesMax} operators with state. Make a part of it another view.`,
+    );
+  if (properties.retentionMs !== undefined && storesResult(plan))
+    throw new StatementError(name, "RETENTION_MS needs a view whose rows never change, such as one with EMIT FINAL.");
+  const source = defineView(create, plan, topic);
+  const id = `VIEW_${name.name}_${options.number}`;
+  const query = createPersistentQuery({
+    id,
+    statement: printStatement(create),
+    plan,
+    into: source.name,
+    properties: options.properties,
+    offsetReset: "earliest",
+    topicIds: options.topicIds,
+    historyStart: options.historyStart,
+    version: context.version,
+  });
+  return {
+    catalogue: {
+      ...catalogue,
+      sources: withMapEntry(catalogue.sources, source.name, source),
+      queries: withMapEntry(catalogue.queries, id, query),
+    },
+    message: `Created query with ID ${id}`,
+    queryId: id,
+    warnings: isPostgresql(context) ? crossProductWarnings(plan.relation) : [],
+    topic: {
+      name: topic,
+      properties: { ...properties, cleanupPolicy: properties.retentionMs === undefined ? "compact" : "compact,delete" },
+      configs: compactionSettingsOf(create.properties),
+      isTable: true,
+      likeTopic: (plan.sources[0] as DataSource).topic,
+    },
+  };
+}
+
+function planWithKeyOf(former: DataSource | undefined, create: CreateView, context: PlanContext): PlannedView {
+  const plan = planView(create, context);
+  if (former === undefined) return plan;
+  const fields = namedFields(create, plan);
+  const keptKey = columnsWithRole(former, "key").map(({ name }) => fields.findIndex((each) => each.name === name));
+  const isSame = fields.every(({ isKey }, index) => isKey === keptKey.includes(index));
+  return isSame || keptKey.includes(-1) ? plan : planView(create, { ...context, keptKey });
+}
+
+function planView(create: CreateView, context: PlanContext): PlannedView {
+  let hasCorrections = false;
+  const onCorrection = (): void => {
+    hasCorrections = true;
+  };
+  const plan = planStandardQuery(create, { ...context, onCorrection }, "view");
+  const timed = plan.sources.filter(({ watermark }) => watermark !== undefined);
+  const eventTimes = timed.flatMap((source) => {
+    const other = plan.sources.find(
+      (each) => each.topic === source.topic && each.watermark?.column !== source.watermark?.column,
+    );
+    if (other !== undefined)
+      throw new StatementError(
+        create.query,
+        `${source.name} and ${other.name} have one topic, so a view can read both only if they have a WATERMARK for the same column.`,
+      );
+    const column = eventTimeColumnOf(source);
+    return column === undefined
+      ? []
+      : [[source, planEventTime(column, relationOfSource(source, source.name), context)] as const];
+  });
+  return {
+    ...plan,
+    hasCorrections,
+    isStored: isDeclaredStored(create),
+    isOneTask: declaredTasksOf(create) === 1,
+    isShared: sharesTask(create, plan.sources, context),
+    eventTimes: new Map(eventTimes),
+  };
+}
+
+function defineView(create: CreateView, plan: StandardPlan, topic: string): DataSource {
+  const fields = namedFields(create, plan);
+  const columns = fields.map(({ name, type, isKey }): SourceColumn => ({ name, type, role: isKey ? "key" : "value" }));
+  const fieldNames = fields.flatMap(({ written, nestedNames = [] }) => [
+    written,
+    ...nestedNames.map((path) => `${written}.${path}`),
+  ]);
+  if (!fields.some(({ isKey }) => isKey)) {
+    columns.push({ name: generatedKeyName, type: varcharType, role: "key" });
+    fieldNames.push(generatedKeyName.toLowerCase());
+  }
+  const format = { name: "JSON", fieldNames } as const;
+  const keyNames = plan.key.map((key) => fields.find(({ column }) => column === key)?.name ?? "");
+  const view = {
+    isAppendOnly: plan.isAppendOnly,
+    isStored: storesResult(plan),
+    hasEpochs: declaredTasksOf(create) === 1,
+    compression: declaredCompressionOf(create.properties),
+    sortedBy: keyNames.slice(0, [...keyNames, ""].indexOf("")),
+  };
+  const source: DataSource = {
+    name: create.name.name,
+    kind: "TABLE",
+    isReadOnly: true,
+    columns,
+    topic,
+    keyFormat: format,
+    valueFormat: format,
+    view,
+  };
+  checkSourceFormats(source, create.name);
+  return source;
+}
+
+function namedFields({ name, columns }: CreateView, plan: StandardPlan): ResultField[] {
+  const surplus = columns[plan.fields.length];
+  if (surplus !== undefined) throw new StatementError(surplus, `The query has only ${plan.fields.length} columns.`);
+  const fields = plan.fields.map((field, index) => ({ ...field, ...spelling(columns[index] ?? field) }));
+  const taken = new Set<string>();
+  for (const { written } of fields) {
+    // Readers of JSON ignore case.
+    const own = written.toUpperCase();
+    if (taken.has(own))
+      throw new StatementError(
+        name,
+        `The view has the column ${written} twice. Rename one with AS.`,
+        "duplicate_column",
+      );
+    if (pseudoColumnNames.has(own) || own === generatedKeyName)
+      throw new StatementError(name, `The name ${written} is reserved. Rename the column with AS.`);
+    taken.add(own);
+  }
+  return fields;
+}
+
+export const isStoredProperty = ({ name }: WithClauseProperty): boolean => name.name.toUpperCase() === "STORED";
+
+function isDeclaredStored({ properties }: CreateView): boolean {
+  const property = properties.find(isStoredProperty);
+  if (property === undefined) return false;
+  if (!/^'?true'?$/i.test(printLiteral(property.value))) throw new StatementError(property, "STORED can only be true.");
+  return true;
+}

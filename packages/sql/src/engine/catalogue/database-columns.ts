@@ -1,0 +1,32 @@
+/** A stream or table over a database's topic follows its migrations. Each view keeps the columns that it was planned with. */
+import type { DataSource } from "../../language/sources/source.ts";
+import { type Catalogue, queriesUsingSource } from "./catalogue.ts";
+
+/** Whether its value columns may change freely. A replaced query of ksqlDB's dialect needs their positions for its state. */
+export function followsDatabase(source: DataSource, catalogue: Catalogue): boolean {
+  return (
+    source.envelope !== undefined &&
+    queriesUsingSource(source, catalogue).readers.every(({ plan }) => "relation" in plan)
+  );
+}
+
+/** Remembers the columns of `old` that `next` lacks. `renames` has their new names, as far as they are known. */
+export function withFormerColumns(
+  next: DataSource,
+  old: DataSource | undefined,
+  renames: ReadonlyMap<string, string> = new Map(),
+): DataSource {
+  if (old?.envelope === undefined) return next;
+  const exists = (name: string | undefined): boolean => next.columns.some((column) => column.name === name);
+  const formerColumns = new Map<string, string | undefined>();
+  for (const former of [
+    ...(old.formerColumns?.keys() ?? []),
+    ...old.columns.map(({ name }) => name),
+    ...renames.keys(),
+  ]) {
+    const last = old.formerColumns?.get(former) ?? former;
+    const current = renames.get(last) ?? last;
+    if (current !== former || !exists(former)) formerColumns.set(former, current === former ? undefined : current);
+  }
+  return formerColumns.size === 0 ? next : { ...next, formerColumns };
+}

@@ -1,0 +1,216 @@
+/** The targets of CREATE STREAM and CREATE TABLE … AS SELECT, and of INSERT INTO … SELECT. */
+
+import type { SyntaxNode } from "../../common/parser/tree.ts";
+import { StatementError } from "../../common/statement-error.ts";
+import { findCast, identityConversion, type ValueConversion } from "../../common/values/casts.ts";
+import { typeOfDecimal } from "../../common/values/decimals.ts";
+import { lossyInsertWarnings } from "../../common/values/insert-losses.ts";
+import { formatSqlType, type SqlType } from "../../common/values/sql-type.ts";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { wideningConversion } from "../../common/values/widening.ts";
+import type { SelectStatement } from "../../language/ksqldb/parser/select.ts";
+import {
+  type PlannedQuery,
+  planSelect,
+  type ResultColumn,
+  readsChangeEvents,
+} from "../../language/ksqldb/plan/plan-select.ts";
+import type { PlanContext } from "../../language/planning/plan-context.ts";
+import { planTimestampColumn } from "../../language/planning/row-time.ts";
+import type { PlannedExpression } from "../../language/planning/steps.ts";
+import { columnsWithRole, type DataSource, readOnlyReason, type SourceColumn } from "../../language/sources/source.ts";
+import { readSourceProperties, type SourceProperties } from "../../language/sources/source-properties.ts";
+import type { CreateSource } from "../../language/statements/create-source.ts";
+import type { InsertSelect } from "../../language/statements/insert.ts";
+import {
+  checkSourceFormats,
+  type DefaultFormats,
+  keyAndValueFormatsOf,
+  resolveValueWrapping,
+  timestampColumnOf,
+  withRegistrySubjects,
+} from "./define-source.ts";
+
+export interface DerivedSource {
+  readonly source: DataSource;
+  readonly properties: SourceProperties;
+  readonly plan: PlannedQuery;
+  readonly time?: PlannedExpression;
+}
+
+export function deriveSource(
+  create: CreateSource,
+  query: SelectStatement,
+  context: PlanContext,
+  { formats, topicPrefix }: { readonly formats: DefaultFormats; readonly topicPrefix: string },
+): DerivedSource {
+  const { name, kind } = create;
+  const plan = planSelect(query, context, name.name);
+  checkKind(create, query, plan);
+  const properties = readSourceProperties(create.properties);
+  if (properties.window !== undefined)
+    throw new StatementError(
+      name,
+      "WINDOW_TYPE is only allowed for existing topics. Here the query defines the window.",
+    );
+  if (properties.envelope !== undefined)
+    throw new StatementError(name, "ENVELOPE is only allowed for existing topics.");
+  const columns: SourceColumn[] = [
+    ...plan.keys.map((column) => ({ ...column, role: "key" as const })),
+    ...plan.columns.map((column) => ({ ...column, role: "value" as const })),
+  ];
+  const topic = properties.topic ?? topicPrefix + name.name;
+  const source: DataSource = {
+    name: name.name,
+    kind,
+    isReadOnly: false,
+    columns,
+    topic,
+    ...withRegistrySubjects(
+      derivedFormats({ ...properties, columns }, plan, [create, query], context, formats),
+      topic,
+      formats,
+    ),
+    ...(readsChangeEvents(query, context) ? { isOfDatabase: true } : {}),
+    ...(plan.window === undefined ? {} : { window: plan.window }),
+    ...timestampColumnOf(properties),
+    ...(properties.cleanupPolicy !== undefined && { hasStatedCleanup: true }),
+  };
+  checkSourceFormats(source, name);
+  return { source, properties, plan, ...timeOf(source, context, name) };
+}
+
+/** Formats that are not specified are inherited from the first source. */
+function derivedFormats(
+  properties: SourceProperties & Pick<DataSource, "columns">,
+  { keys, columns }: PlannedQuery,
+  [{ name }, { from, partitionBy }]: readonly [CreateSource, SelectStatement],
+  context: PlanContext,
+  defaults: DefaultFormats,
+): Pick<DataSource, "keyFormat" | "valueFormat"> {
+  const { source, version } = context;
+  const first = source(from.name);
+  if (properties.isWrapped !== undefined && columns.length > 1)
+    throw new StatementError(name, "WRAP_SINGLE_VALUE requires a value with a single column.");
+  if (
+    keys.length === 0 &&
+    properties.keyFormat !== undefined &&
+    properties.keyFormat !== "NONE" &&
+    properties.keyFormat !== properties.valueFormat
+  )
+    throw new StatementError(name, `${name.name} has no key column, so KEY_FORMAT is not allowed.`);
+  const defaultKey = version === 1 ? "KAFKA" : (defaults.key ?? "KAFKA");
+  const ownKey = first.isOfDatabase === true && keys.length > 0 ? readableKeyFormat(keys) : first.keyFormat.name;
+  const keptKey = ownKey === "NONE" && keys.length > 0 ? defaultKey : ownKey;
+  const inheritedKey = version > 2 && partitionBy.length > 0 && keys.length === 0 ? "NONE" : keptKey;
+  const { keyFormat = inheritedKey, valueFormat = first.valueFormat.name } = properties;
+  const { keyDelimiter = first.keyFormat.delimiter, valueDelimiter = first.valueFormat.delimiter } = properties;
+  return keyAndValueFormatsOf({
+    ...resolveValueWrapping(properties.columns, defaults, valueFormat, context),
+    ...properties,
+    // A source without a key still keeps the key format, for sources derived from it that have a key.
+    keyFormat: keys.length === 0 && version === 1 ? "NONE" : keyFormat,
+    valueFormat,
+    ...(keyDelimiter === undefined || keyFormat !== "DELIMITED" ? {} : { keyDelimiter }),
+    ...(valueDelimiter === undefined || valueFormat !== "DELIMITED" ? {} : { valueDelimiter }),
+  });
+}
+
+/** Results over a database's table have keys that sinks and users can read without a schema: `Oslo`, `7`, `{"A":1,"B":2}`. */
+function readableKeyFormat(keys: readonly ResultColumn[]): "KAFKA" | "JSON" {
+  return keys.length === 1 && keys[0]?.type.kind === "VARCHAR" ? "KAFKA" : "JSON";
+}
+
+function checkKind({ kind, name }: CreateSource, query: SelectStatement, plan: PlannedQuery): void {
+  if (query.orderBy.length > 0 || query.limit !== undefined)
+    throw new StatementError(query, "ORDER BY and LIMIT are only allowed in pull queries.");
+  if (plan.kind === kind) return;
+  if (kind === "STREAM") throw new StatementError(name, "The result of this query is a table. Use CREATE TABLE.");
+  throw new StatementError(name, "The result of this query is a stream. Use CREATE STREAM, or add GROUP BY.");
+}
+
+function timeOf(source: DataSource, context: PlanContext, node: SyntaxNode): Pick<DerivedSource, "time"> {
+  if (source.timestamp === undefined) return {};
+  const columns = [...columnsWithRole(source, "value"), ...columnsWithRole(source, "key")].map(({ name, type }) => ({
+    source: source.name,
+    name,
+    type,
+    isPseudo: false,
+    isKey: false,
+  }));
+  return { time: planTimestampColumn(source.timestamp, { columns }, context, node) };
+}
+
+/** The result must have the columns of the target stream, in the same order. Narrower numeric types are allowed. */
+export function planInsert(insert: InsertSelect, target: DataSource, context: PlanContext): PlannedQuery {
+  const { into, query } = insert;
+  if (target.isReadOnly)
+    throw new StatementError(
+      into,
+      `${target.name} is read-only, because ${readOnlyReason(target)}.`,
+      "wrong_object_type",
+    );
+  if (target.envelope !== undefined)
+    throw new StatementError(into, `${target.name} is read-only, because it has an ENVELOPE.`, "wrong_object_type");
+  if (target.kind === "TABLE")
+    throw new StatementError(into, `INSERT INTO … SELECT requires a stream, but ${target.name} is a table.`);
+  const plan = planSelect(query, context, target.name);
+  if (plan.kind === "TABLE")
+    throw new StatementError(query, `The result of this query is a table, but ${target.name} is a stream.`);
+  const [keys, values] = [columnsWithRole(target, "key"), columnsWithRole(target, "value")];
+  conversionsTo(keys, plan.keys, "key", target, query);
+  const given = plan.columns.map((column, index) => withTypeOfLiteral(column, plan.step.columns[index], values[index]));
+  const conversions = conversionsTo(values, given, "value", target, query);
+  const columns = plan.step.columns.map((column, index): PlannedExpression => {
+    const { type } = values[index] ?? column;
+    const evaluate = (row: Row): SqlValue => {
+      const value = column.evaluate(row);
+      return value === null ? null : (conversions[index] ?? identityConversion)(value);
+    };
+    if (conversions[index] === identityConversion) return column;
+    const lossesOf = (row: Row) =>
+      lossyInsertWarnings(column.evaluate(row), column.type, type, values[index]?.name ?? "");
+    return { ...column, type, evaluate, lossesOf: formatSqlType(type).includes("STRUCT<") ? lossesOf : undefined };
+  });
+  return { ...plan, step: { ...plan.step, columns } };
+}
+
+/** An integer literal for a DECIMAL column has only the digits that are written, as in ksqlDB. */
+function withTypeOfLiteral(
+  column: ResultColumn,
+  value: PlannedExpression | undefined,
+  needed: ResultColumn | undefined,
+): Given {
+  const literal = needed?.type.kind === "DECIMAL" && /^-?\d+$/.test(value?.text ?? "") ? value?.text : undefined;
+  return literal === undefined ? column : { ...column, range: typeOfDecimal({ digits: BigInt(literal), scale: 0 }) };
+}
+
+interface Given extends ResultColumn {
+  /** A narrower type that has all values of the column. */
+  readonly range?: SqlType;
+}
+
+/** Converts each column to the type that the target stream has. */
+function conversionsTo(
+  needed: readonly ResultColumn[],
+  given: readonly Given[],
+  part: "key" | "value",
+  target: DataSource,
+  node: SyntaxNode,
+): readonly ValueConversion[] {
+  const conversions = needed.flatMap(({ name, type }, index): ValueConversion[] => {
+    const column = given[index];
+    const fits = column?.name === name && wideningConversion(column.range ?? column.type, type) !== undefined;
+    const convert = fits ? findCast(column.type, type) : undefined;
+    return convert === undefined ? [] : [convert];
+  });
+  if (given.length === needed.length && conversions.length === needed.length) return conversions;
+  throw new StatementError(
+    node,
+    `The ${part} of ${target.name} has the columns ${columnList(needed)}, but this query returns ${columnList(given)}.`,
+  );
+}
+
+function columnList(columns: readonly ResultColumn[]): string {
+  return columns.length === 0 ? "none" : columns.map(({ name, type }) => `${name} ${formatSqlType(type)}`).join(", ");
+}

@@ -1,0 +1,146 @@
+/** CREATE INDEX and DROP INDEX. The task of a view or stored table builds and removes the entries by itself. */
+
+import { defaultSpelling } from "../../common/parser/names.ts";
+import type { Identifier } from "../../common/parser/tree.ts";
+import { StatementError } from "../../common/statement-error.ts";
+import { formatPostgresqlType } from "../../common/values/postgresql-types.ts";
+import { intType } from "../../common/values/sql-type.ts";
+import { isIndexable } from "../../language/postgresql/binding/condition-bounds.ts";
+import {
+  columnsWithRole,
+  type DataSource,
+  type IndexColumn,
+  indexesOf,
+  isGeneratedKey,
+  kindInWords,
+  type ViewIndex,
+} from "../../language/sources/source.ts";
+import type { CreateIndex, DropIndex } from "../../language/statements/postgresql/indexes.ts";
+import type { StatementOutcome } from "./apply-statement.ts";
+import { type Catalogue, findSource, withMapEntry } from "./catalogue.ts";
+
+/** Each has a copy of all rows. */
+export const indexesMax = 32;
+/** As in PostgreSQL. */
+const indexColumnsMax = 32;
+
+export function createIndex(create: CreateIndex, catalogue: Catalogue, id: number): StatementOutcome {
+  const source = findSource(create.on, catalogue);
+  if (source.view === undefined && source.stored === undefined) {
+    const reason = create.isUnique
+      ? "uniqueness is not enforced"
+      : "only a stored table or a materialized view has indexes. Run ALTER TABLE … SET (STORED = true) first";
+    return withoutEffect(create, catalogue, reason);
+  }
+  // Migrations have such indexes, and must still run after a table is stored.
+  if (source.stored !== undefined && !hasPlainColumns(create, source))
+    return withoutEffect(create, catalogue, "an index takes only columns with an order, and the method btree");
+  const indexes = indexesOf(source);
+  const columns = indexColumnsOf(create, source);
+  // Without a name, a second index of the same columns would only cost.
+  const same = indexes.find((index) => JSON.stringify(index.columns) === JSON.stringify(columns));
+  const name = create.name?.name ?? same?.name ?? unusedName([source, ...columns], catalogue);
+  if (viewOfIndex(name, catalogue) !== undefined) {
+    const message = `The index ${defaultSpelling(name)} already exists.`;
+    if (create.ifNotExists || create.name === undefined) return { catalogue, message };
+    throw new StatementError(create.name, message);
+  }
+  if (indexes.length >= indexesMax)
+    throw new StatementError(create, `A ${kindInWords(source)} can have at most ${indexesMax} indexes.`);
+  const hasKey = columnsWithRole(source, "key").every((key) => columns.some((each) => each.name === key.name));
+  return {
+    catalogue: withIndexes(catalogue, source, [...indexes, { id, name, columns }]),
+    message: "Index created",
+    warnings: [
+      ...(create.isUnique && !hasKey ? ["UNIQUE is not enforced."] : []),
+      ...(create.isPartial ? ["WHERE has no effect: an index has all rows."] : []),
+    ],
+  };
+}
+
+/** It is no part of `createIndex`, because a view gets its default TASKS only when it is logged. */
+export function requireOneTask(create: CreateIndex, catalogue: Catalogue): void {
+  if (findSource(create.on, catalogue).view?.hasEpochs === false)
+    throw new StatementError(
+      create,
+      "A view that runs in stages cannot have an index. CREATE OR REPLACE it WITH (TASKS = 1).",
+    );
+}
+
+/** An unknown name is no error, because it can be that of a table's index. */
+export function dropIndex(drop: DropIndex, before: Catalogue): StatementOutcome {
+  let catalogue = before;
+  for (const { name } of drop.names) {
+    const source = viewOfIndex(name, catalogue);
+    if (source !== undefined)
+      catalogue = withIndexes(
+        catalogue,
+        source,
+        indexesOf(source).filter((index) => index.name !== name),
+      );
+  }
+  return catalogue === before
+    ? withoutEffect(drop, before, "no view has that index")
+    : { catalogue, message: "Index dropped" };
+}
+
+function hasPlainColumns({ columns }: CreateIndex, source: DataSource): boolean {
+  const typeOf = ({ name }: Identifier) =>
+    source.columns.find((each) => each.name.toUpperCase() === name.toUpperCase());
+  return columns?.every(({ name }) => isIndexable(typeOf(name)?.type ?? intType)) === true;
+}
+
+function indexColumnsOf(create: CreateIndex, source: DataSource): IndexColumn[] {
+  const refuse = (reason: string): never => {
+    throw new StatementError(create, reason);
+  };
+  if (source.view?.isStored === false)
+    refuse(
+      "This view keeps its rows only in its topic, so it cannot have an index. CREATE OR REPLACE it WITH (STORED = true).",
+    );
+  const columns =
+    create.columns ??
+    refuse("An index takes only columns and the method btree. Make the expression a column of the view.");
+  if (columns.length > indexColumnsMax) refuse(`An index can have at most ${indexColumnsMax} columns.`);
+  return columns.map(({ name, isDescending, areNullsFirst }) => {
+    const column = source.columns.find((each) => each.name.toUpperCase() === name.name.toUpperCase());
+    if (column === undefined || isGeneratedKey(source, column.name))
+      throw new StatementError(name, `The ${kindInWords(source)} has no column ${defaultSpelling(name.name)}.`);
+    if (!isIndexable(column.type))
+      throw new StatementError(name, `An index cannot have a column of the type ${formatPostgresqlType(column.type)}.`);
+    return { name: column.name, isDescending, areNullsFirst };
+  });
+}
+
+function unusedName(parts: readonly { readonly name: string }[], catalogue: Catalogue): string {
+  const stem = `${parts.map(({ name }) => name.toUpperCase()).join("_")}_IDX`;
+  let name = stem;
+  for (let number = 1; viewOfIndex(name, catalogue) !== undefined; number++) name = stem + number;
+  return name;
+}
+
+function viewOfIndex(name: string, { sources }: Catalogue): DataSource | undefined {
+  return [...sources.values()].find((source) => indexesOf(source).some((index) => index.name === name));
+}
+
+/** For another version of the index's view or table. */
+export function canHaveIndex({ view, stored, columns }: DataSource, index: ViewIndex): boolean {
+  return (
+    (stored !== undefined || view?.isStored === true) &&
+    index.columns.every(({ name }) => columns.some((each) => each.name === name && isIndexable(each.type)))
+  );
+}
+
+export function withIndexes(catalogue: Catalogue, source: DataSource, indexes: readonly ViewIndex[]): Catalogue {
+  const { view, stored } = source;
+  const changed = {
+    ...source,
+    ...(view && { view: { ...view, indexes } }),
+    ...(stored && { stored: { ...stored, indexes } }),
+  };
+  return { ...catalogue, sources: withMapEntry(catalogue.sources, source.name, changed) };
+}
+
+function withoutEffect({ text }: CreateIndex | DropIndex, catalogue: Catalogue, reason: string): StatementOutcome {
+  return { catalogue, message: "Skipped.", warnings: [`${text.replaceAll(/\s+/g, " ")} has no effect: ${reason}.`] };
+}

@@ -1,0 +1,30 @@
+/** A view's state is only read with the plan that wrote it. */
+
+import { viewTasksOf } from "../../language/settings/settings.ts";
+import { buildViewDataflow } from "../dataflow/build-dataflow.ts";
+import { fingerprintOf } from "../dataflow/fingerprint.ts";
+import type { StatementOutcome } from "./apply-statement.ts";
+import { withMapEntry } from "./catalogue.ts";
+import { hasCorrections } from "./persistent-query.ts";
+
+/** Returns undefined unless the statement has created a view. `tasks` replaces the number that it was planned with. */
+export function viewFingerprintOf(
+  { catalogue, queryId = "" }: Pick<StatementOutcome, "catalogue" | "queryId">,
+  tasks?: number,
+): string | undefined {
+  const query = catalogue.queries.get(queryId);
+  if (query === undefined || !("relation" in query.plan)) return undefined;
+  const ofSteps = fingerprintOf(buildViewDataflow(query.plan, tasks ?? viewTasksOf(query.properties)));
+  // 0.10 could not retract the rows of corrected functions, so it must stop such a view.
+  return hasCorrections(query) ? `${ofSteps}+0.11` : ofSteps;
+}
+
+/** Stops the view if its plan differs. Statements of 0.9 have no fingerprint, and stored-plans.test.ts guards theirs. */
+export function checkStoredPlan(outcome: StatementOutcome, fingerprint: string | undefined): StatementOutcome {
+  const { catalogue, queryId = "" } = outcome;
+  const query = catalogue.queries.get(queryId);
+  if (fingerprint === undefined || query === undefined || viewFingerprintOf(outcome) === fingerprint) return outcome;
+  const outdatedBecause = `This server has another plan for ${query.into} than the one that wrote its state, so the view is stopped and keeps its rows. Run the release and the user-defined functions that created it, or REFRESH MATERIALIZED VIEW.`;
+  const queries = withMapEntry(catalogue.queries, queryId, { ...query, outdatedBecause });
+  return { ...outcome, catalogue: { ...catalogue, queries } };
+}

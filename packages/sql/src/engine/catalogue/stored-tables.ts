@@ -1,0 +1,211 @@
+/**
+ * The copies of stored tables follow from the declarations, whichever statement has changed these. A copy keeps its
+ * columns, so a table gets a new one when its records are decoded in another way.
+ */
+
+import { defaultSpelling, spelledLike } from "../../common/parser/names.ts";
+import type { Identifier, SyntaxNode, WithClauseProperty } from "../../common/parser/tree.ts";
+import { StatementError } from "../../common/statement-error.ts";
+import { isPostgresql, postgresqlVersion } from "../../language/settings/statement-version.ts";
+import {
+  columnsWithRole,
+  type DataSource,
+  declaredKeyOf,
+  isStoredTable,
+  type StoredTable,
+  type TableCopy,
+} from "../../language/sources/source.ts";
+import { readSourceProperties, withProperties } from "../../language/sources/source-properties.ts";
+import type { CreateSource } from "../../language/statements/create-source.ts";
+import type { AlterTable } from "../../language/statements/postgresql/alter-table.ts";
+import { fieldNameOf } from "../../storage/formats/row-format.ts";
+import type { ApplyStatementOptions, CatalogueStatement, StatementOutcome } from "./apply-statement.ts";
+import { type Catalogue, withMapEntry } from "./catalogue.ts";
+import { canHaveIndex } from "./indexes.ts";
+import { allowsHistoryLoss } from "./view-definition.ts";
+import { formerCopyWarnings } from "./view-sharing.ts";
+import { isInteger, isText } from "./wider-types.ts";
+
+const storageProperties = ["STORED", "STORED_SET"];
+const defaultSet = "DEFAULT";
+/** A server that starts reads the last step of each from the end of the set's progress topic. */
+export const tablesPerSetMax = 1000;
+/** After more changes during one load, reads wait for the newest copy. */
+const formersMax = 8;
+
+const isStorageProperty = ({ name }: WithClauseProperty): boolean =>
+  storageProperties.includes(name.name.toUpperCase());
+
+export function requireStorable(create: CreateSource, options: Pick<ApplyStatementOptions, "version">): void {
+  const property = create.properties.find(isStorageProperty);
+  const own = property ?? create.properties.find(({ name }) => name.name.toUpperCase() === "OMIT_COLUMNS");
+  if (own && !isPostgresql(options)) throw new StatementError(own, `${own.name.name} needs the dialect postgresql.`);
+  if (property === undefined) return;
+  const isWindowed = readSourceProperties(create.properties).window !== undefined;
+  if (create.kind !== "TABLE" || create.isReadOnly || create.query !== undefined || isWindowed)
+    throw new StatementError(
+      property,
+      "Only a table without SOURCE, AS SELECT and WINDOW_TYPE can be stored. A materialized view can store any rows.",
+      "feature_not_supported",
+    );
+}
+
+/** ALTER TABLE … SET (…). */
+export function withStorageProperties(
+  old: DataSource,
+  changed: readonly WithClauseProperty[],
+  name: Identifier,
+  catalogue: Catalogue,
+): Catalogue {
+  const other = changed.find((property) => !isStorageProperty(property));
+  if (other !== undefined)
+    throw new StatementError(other, `SET can only change ${storageProperties.join(" and ")}.`, "feature_not_supported");
+  if (old.declaration === undefined)
+    throw new StatementError(
+      name,
+      old.view
+        ? `${spelledLike(name)} is a view. Use CREATE OR REPLACE MATERIALIZED VIEW.`
+        : `${spelledLike(name)} was created in another dialect. Declare it with CREATE OR REPLACE TABLE … WITH (STORED = true).`,
+      "wrong_object_type",
+    );
+  const before = readSourceProperties(old.declaration.properties);
+  const { isStored = before.isStored ?? false, storedSet = before.storedSet } = readSourceProperties(changed);
+  if (isStored === (before.isStored ?? false) && storedSet === before.storedSet) return catalogue;
+  const declaration = { ...old.declaration, properties: withProperties(old.declaration.properties, changed) };
+  requireStorable(
+    { ...declaration, properties: withProperties(changed, declaration.properties) },
+    { version: postgresqlVersion },
+  );
+  return { ...catalogue, sources: withMapEntry(catalogue.sources, old.name, { ...old, declaration }) };
+}
+
+/** `withTableCopies` gives it the new copy. */
+export function refreshTable(old: DataSource, statement: AlterTable, catalogue: Catalogue): StatementOutcome {
+  const { name, properties = [] } = statement;
+  if (old.stored === undefined)
+    throw new StatementError(
+      name,
+      `${spelledLike(name)} is ${old.view ? "a view. Use REFRESH MATERIALIZED VIEW" : "not stored, so each SELECT reads its topic"}.`,
+      "wrong_object_type",
+    );
+  return {
+    catalogue: { ...catalogue, sources: withMapEntry(catalogue.sources, old.name, { ...old }) },
+    message: "REFRESH TABLE",
+    allowsRowLoss: allowsHistoryLoss(properties, { isRefresh: true }),
+  };
+}
+
+export function withTableCopies(
+  outcome: StatementOutcome,
+  before: Catalogue,
+  statement: CatalogueStatement,
+  {
+    number,
+    endOffsets,
+    historyStart,
+    topicIds,
+  }: Pick<ApplyStatementOptions, "number" | "endOffsets" | "historyStart" | "topicIds">,
+): StatementOutcome {
+  let { sources } = outcome.catalogue;
+  const warnings: string[] = [];
+  for (const [name, source] of outcome.catalogue.sources) {
+    const old = before.sources.get(name);
+    if (source === old || source.declaration === undefined) continue;
+    const { isStored, storedSet = defaultSet } = readSourceProperties(source.declaration.properties);
+    const known = source.stored ?? old?.stored;
+    if (!isStored && known === undefined) continue;
+    const indexes = known?.indexes.filter((index) => isStored && canHaveIndex({ ...source, stored: known }, index));
+    for (const index of known?.indexes ?? [])
+      if (!indexes?.includes(index)) warnings.push(`The index ${defaultSpelling(index.name)} is dropped too.`);
+    let stored: TableCopy | undefined;
+    if (isStored) {
+      const set = findSet(storedSet, [...before.sources.values()], name, statement) ?? {
+        name: storedSet,
+        id: `TABLES_${storedSet}_${number}`,
+      };
+      const isRefresh = statement.type === "alter table" && statement.isRefresh === true;
+      const startOffsets = historyStart?.offsets[source.topic] ?? [];
+      const origin = { clusterId: historyStart?.clusterId, topicId: topicIds?.get(source.topic) };
+      stored = { ...copyAfter(old, source, { set, number, startOffsets, origin, isRefresh }), indexes: indexes ?? [] };
+      if (endOffsets !== undefined && old?.stored !== undefined && stored.formers[0]?.stored.id === old.stored.id)
+        stored = {
+          ...stored,
+          extendedFormers: withMapEntry(old.stored.extendedFormers ?? new Map(), old.stored.id, endOffsets),
+        };
+    }
+    sources = withMapEntry(sources, name, { ...source, stored });
+  }
+  if (sources === outcome.catalogue.sources) return outcome;
+  const catalogue = { ...outcome.catalogue, sources };
+  warnings.push(...formerCopyWarnings(before, catalogue));
+  return { ...outcome, catalogue, warnings: [...(outcome.warnings ?? []), ...warnings] };
+}
+
+/** The tables whose copy in `after` is new. */
+export function tablesWithNewCopies(before: Catalogue, after: Catalogue): StoredTable[] {
+  return [...after.sources.values()]
+    .filter(isStoredTable)
+    .filter(({ name, stored }) => before.sources.get(name)?.stored?.id !== stored.id);
+}
+
+function findSet(
+  name: string,
+  sources: readonly DataSource[],
+  joining: string,
+  node: SyntaxNode,
+): TableCopy["set"] | undefined {
+  const members = sources.filter(({ stored }) => stored?.set.name === name);
+  if (members.filter((each) => each.name !== joining).length >= tablesPerSetMax)
+    throw new StatementError(node, `A set can have at most ${tablesPerSetMax} tables. Name another with STORED_SET.`);
+  return members[0]?.stored?.set;
+}
+
+function copyAfter(
+  old: DataSource | undefined,
+  source: DataSource,
+  {
+    isRefresh,
+    ...given
+  }: Pick<TableCopy, "set" | "number" | "startOffsets" | "origin"> & { readonly isRefresh: boolean },
+): TableCopy {
+  const copy = { ...given, id: `TABLE_${source.name}_${given.number}`, indexes: [], formers: [] };
+  if (
+    old === undefined ||
+    !isStoredTable(old) ||
+    old.stored.set.id !== copy.set.id ||
+    identityOf(old) !== identityOf(source)
+  )
+    return { ...copy, isConverted: old !== undefined };
+  if (!isRefresh && decodingOf(old) === decodingOf(source)) return old.stored;
+  const { formers, isConverted } = old.stored;
+  const former = { ...old, stored: { ...old.stored, formers: [] } };
+  return { ...copy, formers: [former, ...formers].slice(0, formersMax), isConverted };
+}
+
+/** Copies that agree in this have the same rows under the same keys. */
+function identityOf(source: DataSource): string {
+  return JSON.stringify([
+    source.topic,
+    source.envelope,
+    // A wider key has the same values in the same order.
+    columnsWithRole(source, "key").map((key) => [
+      fieldNameOf(key),
+      isInteger(key.type) ? "integer" : isText(key.type) ? "text" : key.type,
+    ]),
+    declaredKeyOf(source).map((name) => columnsWithRole(source, "key").findIndex((key) => key.name === name)),
+  ]);
+}
+
+function decodingOf({ columns, declaration, keyFormat, valueFormat, formerColumns = new Map() }: DataSource): string {
+  return JSON.stringify([
+    columns.map(({ name, type, role, field }, index) => [
+      name,
+      type,
+      role,
+      field,
+      declaration?.columns[index]?.computed?.text,
+    ]),
+    [keyFormat, valueFormat].map(({ name, delimiter, isWrapped, nullable }) => [name, delimiter, isWrapped, nullable]),
+    [...formerColumns],
+  ]);
+}

@@ -1,0 +1,72 @@
+/** The statement that defines a view, apart from how it was put in place. */
+
+import { scanTokens } from "../../common/parser/lexer.ts";
+import { SqlError } from "../../common/parser/sql-error.ts";
+import type { WithClauseProperty } from "../../common/parser/tree.ts";
+import { StatementError } from "../../common/statement-error.ts";
+import { isPostgresql, syntaxOf } from "../../language/settings/statement-version.ts";
+import { parseStatements } from "../../language/statements/read-statements.ts";
+import type { CreateView } from "../../language/statements/views.ts";
+import type { Catalogue } from "./catalogue.ts";
+import type { PersistentQuery } from "./persistent-query.ts";
+import { versionsOfView } from "./view-versions.ts";
+
+export const historyLossProperty = "ALLOW_HISTORY_LOSS";
+
+const isHistoryLossProperty = ({ name }: WithClauseProperty): boolean =>
+  name.name.toUpperCase() === historyLossProperty;
+
+export function allowsHistoryLoss(
+  properties: readonly WithClauseProperty[],
+  { isRefresh }: { readonly isRefresh: boolean },
+): boolean {
+  const other = properties.find((property) => !isHistoryLossProperty(property));
+  if (isRefresh && other !== undefined) throw new StatementError(other, `REFRESH takes only ${historyLossProperty}.`);
+  const given = properties.findLast(isHistoryLossProperty)?.value;
+  if (given === undefined) return false;
+  const text = "value" in given ? String(given.value).toLowerCase() : "";
+  if (text !== "true" && text !== "false")
+    throw new StatementError(given, `${historyLossProperty} must be true or false.`);
+  return text === "true";
+}
+
+export function withoutReplacing(create: CreateView): CreateView {
+  return {
+    ...create,
+    isReplacing: false,
+    properties: create.properties.filter((each) => !isHistoryLossProperty(each)),
+  };
+}
+
+/** The query must be that of a view. */
+export function storedDefinitionOf(query: PersistentQuery): CreateView {
+  return parseStatements(query.statement, syntaxOf(query))[0] as CreateView;
+}
+
+/** Spaces, comments and the case of keywords do not count. */
+export function hasSameQuery(create: CreateView, query: PersistentQuery): boolean {
+  const textOf = ({ queryText, columns, emit }: CreateView): string =>
+    JSON.stringify([
+      Array.from(
+        scanTokens(queryText, () => isPostgresql(query)),
+        ({ kind, value }) => [kind, value],
+      ),
+      columns.map(({ name }) => name),
+      emit === "FINAL",
+    ]);
+  try {
+    return textOf(create) === textOf(storedDefinitionOf(query));
+  } catch (error) {
+    // The text is of another dialect.
+    if (error instanceof SqlError) return false;
+    throw error;
+  }
+}
+
+export function changedDefinitionWarnings(create: CreateView, catalogue: Catalogue): string[] {
+  const { current, next = current } = versionsOfView(create.name.name, catalogue);
+  if (next === undefined || hasSameQuery(create, next)) return [];
+  return [
+    `${next.into} has another query than this statement, and keeps it. Use CREATE OR REPLACE MATERIALIZED VIEW to change it.`,
+  ];
+}

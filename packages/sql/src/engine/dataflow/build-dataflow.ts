@@ -1,0 +1,184 @@
+/** Turns a plan into steps, from the result down, so that each step has only the columns that are needed above it. */
+
+import type { StandardPlan } from "../../language/postgresql/plan-query.ts";
+import { areFixedByKey, followsClock } from "../../language/postgresql/relations/facts.ts";
+import type { Relation } from "../../language/postgresql/relations/relation.ts";
+import { type Column, distinctColumns } from "../../language/postgresql/relations/scalar.ts";
+import { stepsMax, tooManyStepsError } from "../../language/postgresql/relations/traverse.ts";
+import { aggregateFlow } from "./aggregate-flow.ts";
+import { clockExtendFlow, clockFilterFlow } from "./clock-flow.ts";
+import { timeSignature } from "./fingerprint.ts";
+import {
+  type Demand,
+  type Flow,
+  type FlowContext,
+  indexIn,
+  namesOf,
+  project,
+  timeIndex,
+  together,
+  withOperator,
+  withoutLateRows,
+} from "./flow.ts";
+import { joinFlow } from "./join-flow.ts";
+import { withLookups } from "./lookup-plan.ts";
+import { finalRowsOperator } from "./operators/final-rows.ts";
+import { type ResultKey, resultRowsOperator } from "./operators/result-rows.ts";
+import { orderedFlow } from "./ordered-flow.ts";
+import { expandFlow, extendFlow, filterFlow, renameFlow, scanFlow, unionFlow } from "./row-flows.ts";
+import { SharedFlows } from "./shared-flows.ts";
+import type { RepartitionStep } from "./steps.ts";
+
+export interface ViewDataflow {
+  /** The view's topic. Its rows have the fields, and then the key's columns that are none. */
+  readonly root: RepartitionStep;
+  readonly key: readonly number[];
+  /** Undefined if the rows are only in the topic. */
+  readonly storedBy: ResultKey | undefined;
+}
+
+/** The steps of a query that runs in one process. Its rows have these columns. `flows` gets that of each relation. */
+export function buildQueryDataflow(
+  plan: StandardPlan,
+  columns: readonly Column[],
+  flows?: Map<Relation, Flow>,
+): RepartitionStep {
+  return resultStep(project(buildFlow(plan, { columns, times: [] }, 1, flows).flow, columns));
+}
+
+/** A view whose rows only accumulate needs no store, unless they can be looked up by a key and no window bounds them. */
+export function storesResult({ isAppendOnly, isStored, final, fields }: StandardPlan): boolean {
+  return isStored === true || !isAppendOnly || (final === undefined && fields.some(({ isKey }) => isKey));
+}
+
+export function buildViewDataflow(plan: StandardPlan, partitions: number): ViewDataflow {
+  const { relation, fields, key, final } = plan;
+  const times = final === undefined ? [] : [final];
+  const shown = fields.map(({ column }) => column);
+  const layout = [...shown, ...distinctColumns(key, times).filter((column) => !shown.includes(column))];
+  const indexOf = indexIn({ layout });
+  const { context, flow: rows } = buildFlow(plan, { columns: layout, times }, partitions);
+  let flow = project(rows, layout);
+  let storedBy: ResultKey | undefined;
+  if (final !== undefined && !relation.isAppendOnly) {
+    const closing = timeIndex(flow, relation, final);
+    flow = withOperator(flow.partitionedBy.length > 0 ? flow : together(flow, key, context), layout, {
+      text: "EMIT FINAL",
+      state: { kind: "final", keeps: "all rows until their window closes" },
+      signature: timeSignature(closing),
+      create: (own) => finalRowsOperator(closing, own),
+    });
+  }
+  if (storesResult(plan)) {
+    // A lookup finds the task by the key. Without lookups it is enough that the rows of a key stay in one task.
+    const stays =
+      !fields.some(({ isKey }) => isKey) && flow.partitionedBy.some((by) => areFixedByKey(by, key, relation));
+    if (!stays) flow = together(flow, key, context);
+    const [by = []] = stays ? [] : flow.partitionedBy;
+    const resultKey = {
+      partitionBy: by.map(indexOf),
+      others: key.filter((column) => !by.includes(column)).map(indexOf),
+    };
+    storedBy = resultKey;
+    flow = withOperator(flow, layout, {
+      text: key.length === 0 ? "RESULT" : `RESULT BY ${namesOf(key)}`,
+      state: { kind: "result", keeps: "the view's rows" },
+      signature: [resultKey.partitionBy, resultKey.others],
+      storedBy: [...resultKey.partitionBy, ...resultKey.others],
+      create: (own) => resultRowsOperator(resultKey, own, { reportsDuplicates: plan.keyNeedsConstraint }),
+    });
+  }
+  const root = resultStep(flow);
+  return { root: plan.isShared ? withLookups(root) : root, key: key.map(indexOf), storedBy };
+}
+
+function resultStep({ branches }: Flow): RepartitionStep {
+  return { type: "repartition", text: "", inputs: branches, partitions: 1, groupOf: () => "" };
+}
+
+function buildFlow(
+  plan: StandardPlan,
+  demand: Demand,
+  partitions: number,
+  flows?: Map<Relation, Flow>,
+): { readonly context: FlowContext; readonly flow: Flow } {
+  const shared = plan.isOneTask ? new SharedFlows(plan.twins) : undefined;
+  if (shared !== undefined) {
+    createContext(plan, 1, shared).flowOf(plan.relation, demand);
+    shared.forgetSteps();
+  }
+  const context = createContext(plan, shared ? 1 : partitions, shared, flows);
+  return { context, flow: context.flowOf(plan.relation, demand) };
+}
+
+function createContext(
+  plan: StandardPlan,
+  partitions: number,
+  shared: SharedFlows | undefined,
+  flows?: Map<Relation, Flow>,
+): FlowContext {
+  let count = 0;
+  const ownDemand = (relation: Relation, { columns, times }: Demand): Demand => {
+    if (++count > stepsMax) throw tooManyStepsError(plan);
+    return {
+      columns: distinctColumns(columns).filter((column) => relation.columns.includes(column)),
+      times: distinctColumns(times).filter((column) => relation.times.has(column)),
+    };
+  };
+  const belowLateRows: FlowContext = {
+    partitions,
+    sharesSteps: false,
+    flowOf: (relation, demand) => flowOf(relation, ownDemand(relation, demand), belowLateRows),
+  };
+  const context: FlowContext = {
+    partitions,
+    sharesSteps: shared !== undefined,
+    flowOf(relation, given) {
+      const { columns, times } = ownDemand(relation, given);
+      if (times.length === 0 || !runsWithSource(relation)) {
+        const build = (demand: Demand): Flow => flowOf(relation, demand, context);
+        const own = shared?.flowOf(relation, { columns, times }, build) ?? build({ columns, times });
+        flows?.set(relation, own);
+        return own;
+      }
+      // Only the source's task knows the time of a row's own partition, which is the same in every replay.
+      const flow = belowLateRows.flowOf(relation, { columns: [...columns, ...times], times });
+      return withoutLateRows(
+        flow,
+        times.map((column) => timeIndex(flow, relation, column)),
+        `DROP LATE ROWS BY ${namesOf(times)}`,
+      );
+    },
+  };
+  return context;
+}
+
+function runsWithSource(relation: Relation): boolean {
+  const { type } = relation;
+  return (
+    type === "scan" || ((type === "extend" || type === "filter" || type === "expand") && runsWithSource(relation.input))
+  );
+}
+
+function flowOf(relation: Relation, demand: Demand, context: FlowContext): Flow {
+  switch (relation.type) {
+    case "scan":
+      return scanFlow(relation, demand, context);
+    case "extend":
+      return (followsClock(relation) ? clockExtendFlow : extendFlow)(relation, demand, context);
+    case "rename":
+      return renameFlow(relation, demand, context);
+    case "filter":
+      return (followsClock(relation) ? clockFilterFlow : filterFlow)(relation, demand, context);
+    case "expand":
+      return expandFlow(relation, demand, context);
+    case "union":
+      return unionFlow(relation, demand, context);
+    case "aggregate":
+      return aggregateFlow(relation, demand, context);
+    case "join":
+      return (followsClock(relation) ? clockFilterFlow : joinFlow)(relation, demand, context);
+    case "ordered":
+      return orderedFlow(relation, demand, context);
+  }
+}

@@ -1,0 +1,202 @@
+/** The connected operators of one task, or of a whole query that runs in one process. */
+
+import { Backlog, type TransactionBudget } from "../../storage/stores/backlog.ts";
+import type { OperatorStore } from "../../storage/stores/operator-store.ts";
+import type { ChangeOperator, Emit, RowOrigin, Work } from "./operators/operator.ts";
+import { SmallStateOperator } from "./operators/small-state.ts";
+import type { DataflowStep, OperatorStep, StepContext } from "./steps.ts";
+
+export interface CircuitHost extends Pick<StepContext, "isFinal" | "reportLate" | "partitionCount"> {
+  readonly openStore: (step: OperatorStep) => OperatorStore;
+  /** Whether the inputs of a repartition are in this circuit too. */
+  readonly isWhole: boolean;
+  /** Set for a query that runs once and sorts its results. */
+  readonly startsSmall?: boolean | undefined;
+  /** They also get what a step emits. */
+  readonly observers?: ReadonlyMap<DataflowStep, readonly Emit[]> | undefined;
+  /** The buffered bytes above which a flush is due. */
+  readonly bufferBytesMax: () => number;
+  /** Set if a flush may leave work to the next one. */
+  readonly budget?: TransactionBudget;
+}
+
+/** `rows` is negative if more rows with an error were retracted than inserted. */
+export interface RowErrors {
+  readonly doing: string;
+  reason: string;
+  rows: number;
+  cause?: unknown;
+}
+
+interface FlushedOperator {
+  readonly step: DataflowStep;
+  readonly operator: ChangeOperator;
+  readonly store: OperatorStore | undefined;
+  readonly backlog: Backlog | undefined;
+}
+
+/** No stored job has this id. */
+const withoutJobs = -1;
+
+export class Circuit {
+  /** Where changes enter. */
+  readonly inlets: Map<Exclude<DataflowStep, OperatorStep>, Emit> = new Map();
+  readonly stores: OperatorStore[] = [];
+  readonly origin: RowOrigin = { timestamp: -1 };
+  /** Since the last flush began. */
+  bufferedBytes = 0;
+  /** The value of `now()` in the next flush. */
+  nowMs = 0;
+  readonly #host: CircuitHost;
+  /** Each operator comes after its inputs. */
+  readonly #operators: FlushedOperator[] = [];
+  /** Their positions are the ids of their stored jobs. */
+  readonly #backlogs: Backlog[] = [];
+  readonly #sharedBacklogs: Backlog[] = [];
+  /** Only steps with state are shared. */
+  readonly #readers = new Map<DataflowStep, Emit[]>();
+  readonly #errors = new Map<string, RowErrors>();
+
+  constructor(host: CircuitHost) {
+    this.#host = host;
+  }
+
+  /** Adds a step and its inputs. */
+  add(step: DataflowStep, next: Emit): void {
+    const known = this.#readers.get(step);
+    if (known !== undefined) return void known.push(next);
+    const observe = this.#host.observers?.get(step);
+    const readers = observe === undefined ? [next] : [...observe, next];
+    const canBeShared = this.#host.isWhole && step.type === "operator" && step.state !== undefined;
+    if (canBeShared) this.#readers.set(step, readers);
+    const emit: Emit =
+      observe === undefined && !canBeShared
+        ? next
+        : (row, weight) => {
+            for (const read of readers) read(row, weight);
+          };
+    const { isWhole, openStore, isFinal, reportLate, partitionCount, budget } = this.#host;
+    if (step.type === "operator") {
+      const store = step.state && openStore(step);
+      if (store !== undefined) this.stores.push(store);
+      let backlog: Backlog | undefined;
+      const context: StepContext = {
+        emit,
+        origin: this.origin,
+        store: store as OperatorStore,
+        report: this.report,
+        isFinal,
+        reportLate,
+        partitionCount,
+        buffer: this.#buffer,
+        nowMs: () => this.nowMs,
+        openBacklog: () => {
+          backlog = budget && new Backlog(budget, this.#backlogs.length);
+          if (backlog !== undefined) this.#backlogs.push(backlog);
+          return backlog;
+        },
+        openSharedBacklog: () => {
+          backlog = budget?.isShared ? new Backlog(budget, withoutJobs) : undefined;
+          if (backlog !== undefined) this.#sharedBacklogs.push(backlog);
+          return backlog;
+        },
+      };
+      const small = this.#host.startsSmall ? step.createSmall?.(context) : undefined;
+      const operator = small === undefined ? step.create(context) : new SmallStateOperator(step, small, context);
+      for (const [index, input] of step.inputs.entries()) this.add(input, operator.inputs[index] as Emit);
+      if (operator.flush !== undefined) this.#operators.push({ step, operator, store, backlog });
+    } else if (step.type === "repartition" && isWhole) for (const input of step.inputs) this.add(input, emit);
+    else this.inlets.set(step, emit);
+  }
+
+  get isFull(): boolean {
+    return this.bufferedBytes > this.#host.bufferBytesMax();
+  }
+
+  /** The values of `now()` for which the results of the last flush hold. */
+  get validity(): readonly [fromMs: number, untilMs: number] {
+    const all = this.#operators.flatMap(({ operator: { validity } }) => (validity ? [validity] : []));
+    return [Math.max(0, ...all.map(([fromMs]) => fromMs)), Math.min(...all.map(([, untilMs]) => untilMs))];
+  }
+
+  /** Whether the last flush has left work. No input may be added until that is done. */
+  get hasBacklog(): boolean {
+    return this.#backlogs.some(({ hasWork }) => hasWork) || this.hasSharedBacklog;
+  }
+
+  get hasSharedBacklog(): boolean {
+    return this.#sharedBacklogs.some(({ hasWork }) => hasWork);
+  }
+
+  /** Processes or defers all buffered changes, and releases the state that the watermark has passed. */
+  *flush(watermarkMs?: number): Work {
+    const { budget } = this.#host;
+    if (budget !== undefined) budget.isSpent = false;
+    for (const backlog of [...this.#backlogs, ...this.#sharedBacklogs]) backlog.beginTransaction();
+    // The last backlog comes first, because the earlier ones would add to it.
+    for (let index = this.#operators.length - 1; index > 0; index--)
+      if (this.#operators[index]?.backlog?.hasWork) yield* this.#flushFrom(index);
+    yield* this.#flushFrom(0, watermarkMs);
+    budget?.store.save();
+  }
+
+  /**
+   * A flush for a query that runs once: of some steps with all their inputs, or of all. Stores are only saved when the
+   * buffers are full, so until then `bufferedBytes` also counts what the stores have got.
+   */
+  *advance(steps?: ReadonlySet<DataflowStep>): Work {
+    let wasFull = false;
+    for (const [index, { step, operator }] of this.#operators.entries())
+      if (steps === undefined || steps.has(step))
+        for (const _ of operator.flush?.() ?? []) {
+          wasFull ||= this.isFull;
+          if (this.isFull) yield* this.#flushFrom(index + 1);
+          yield;
+        }
+    if (wasFull) yield* this.flush();
+  }
+
+  *#flushFrom(first: number, watermarkMs?: number): Work {
+    for (const [index, { operator, store }] of this.#operators.entries()) {
+      if (index < first) continue;
+      this.bufferedBytes = 0;
+      for (const work of [
+        operator.flush?.(this.hasBacklog ? undefined : watermarkMs),
+        this.#expire(operator, watermarkMs),
+      ])
+        for (const _ of work ?? []) {
+          // One change can have very many results.
+          if (this.isFull) yield* this.#flushFrom(index + 1);
+          yield;
+        }
+      if (store?.saveInSteps) yield* store.saveInSteps();
+      else store?.save();
+    }
+    this.bufferedBytes = 0;
+  }
+
+  /** Deferred changes still need the state. */
+  *#expire(operator: ChangeOperator, watermarkMs: number | undefined): Work {
+    if (watermarkMs !== undefined && !this.hasBacklog) yield* operator.expire?.(watermarkMs) ?? [];
+  }
+
+  /** Returns the errors since the last call, one for each expression. */
+  takeErrors(): RowErrors[] {
+    if (this.#errors.size === 0) return [];
+    const errors = [...this.#errors.values()].filter(({ rows }) => rows !== 0);
+    this.#errors.clear();
+    return errors;
+  }
+
+  readonly report: StepContext["report"] = (doing, reason, weight, cause) => {
+    const errors = this.#errors.get(doing) ?? { doing, reason, rows: 0 };
+    errors.rows += weight;
+    if (weight > 0) errors.reason = reason;
+    if (cause !== undefined) errors.cause = cause;
+    this.#errors.set(doing, errors);
+  };
+
+  readonly #buffer = (bytes: number): void => {
+    this.bufferedBytes += bytes;
+  };
+}

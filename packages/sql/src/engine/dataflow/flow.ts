@@ -1,0 +1,187 @@
+/** The steps that produce the rows of a relation, and in which tasks these rows are. */
+
+import { messageOf } from "@samsa/env";
+import { takeValueLosses } from "../../common/values/value-losses.ts";
+import type { Relation, RelationFacts } from "../../language/postgresql/relations/relation.ts";
+import {
+  type Column,
+  type IndexOf,
+  isSubset,
+  labelOf,
+  type Scalar,
+} from "../../language/postgresql/relations/scalar.ts";
+import { keyOfColumns } from "../../storage/stores/sort-keys.ts";
+import { layoutSignature, timeSignature } from "./fingerprint.ts";
+import {
+  type ChangeContext,
+  type Emit,
+  type Evaluate,
+  finalAfterMs,
+  pickColumns,
+  type TimeIndex,
+} from "./operators/operator.ts";
+import type { DataflowStep, OperatorStep, RepartitionStep, StepContext } from "./steps.ts";
+
+export interface Flow {
+  /** A union has several until the next repartition. */
+  readonly branches: readonly DataflowStep[];
+  readonly layout: readonly Column[];
+  /**
+   * The hash of each of these lists gives a row's task, and an empty list means a single task. There is none in the
+   * tasks of sources, whose producers chose the partitions. These keep no state, so sources can get more partitions.
+   */
+  readonly partitionedBy: readonly (readonly Column[])[];
+}
+
+/** What the steps above need of a relation. */
+export interface Demand {
+  readonly columns: readonly Column[];
+  /** The columns whose time facts they rely on. */
+  readonly times: readonly Column[];
+}
+
+export interface FlowContext {
+  readonly partitions: number;
+  readonly sharesSteps: boolean;
+  /** Ignores the columns of the demand that the relation does not have. */
+  readonly flowOf: (relation: Relation, demand: Demand) => Flow;
+}
+
+export function indexIn({ layout }: Pick<Flow, "layout">): IndexOf {
+  return (column) => {
+    const index = layout.indexOf(column);
+    if (index < 0) throw new Error(`the query plan has lost the column ${column.name}`);
+    return index;
+  };
+}
+
+export function timeIndex(
+  flow: Pick<Flow, "layout">,
+  { times }: Pick<RelationFacts, "times">,
+  column: Column,
+): TimeIndex {
+  return { index: indexIn(flow)(column), lagMs: times.get(column)?.lagMs ?? Number.POSITIVE_INFINITY };
+}
+
+export function namesOf(columns: readonly Column[]): string {
+  return columns.map(labelOf).join(", ");
+}
+
+export function evaluator(
+  scalar: Scalar,
+  flow: Pick<Flow, "layout">,
+  { report }: Pick<ChangeContext, "report">,
+): Evaluate {
+  const { evaluate } = scalar.compile(indexIn(flow));
+  if (scalar.column !== undefined) return evaluate;
+  const doing = `evaluating ${scalar.text}`;
+  return (row, weight) => {
+    try {
+      takeValueLosses();
+      const value = evaluate(row);
+      const losses = takeValueLosses();
+      if (losses.length > 0) for (const loss of losses) report(doing, loss, weight);
+      return value;
+    } catch (error) {
+      report(doing, messageOf(error), weight, error);
+      return null;
+    }
+  };
+}
+
+export function withOperator(flow: Flow, layout: readonly Column[], step: Omit<OperatorStep, "type" | "inputs">): Flow {
+  const signature = [layoutSignature(layout), step.signature];
+  return {
+    ...flow,
+    layout,
+    branches: flow.branches.map((input) => ({ type: "operator", inputs: [input], ...step, signature })),
+  };
+}
+
+/** Adds an operator that takes one change at a time. EXPLAIN leaves out one without a text. */
+export function withRowStep(
+  flow: Flow,
+  layout: readonly Column[],
+  description: Pick<OperatorStep, "text" | "signature" | "origins">,
+  create: (context: StepContext) => Emit,
+): Flow {
+  return withOperator(flow, layout, { ...description, create: (context) => ({ inputs: [create(context)] }) });
+}
+
+export function project(flow: Flow, layout: readonly Column[]): Flow {
+  if (isSameList(layout, flow.layout)) return flow;
+  const indexes = layout.map(indexIn(flow));
+  return withRowStep(
+    flow,
+    layout,
+    { text: "", signature: indexes, origins: indexes },
+    ({ emit }) =>
+      (row, weight) =>
+        emit(pickColumns(row, indexes), weight),
+  );
+}
+
+/** Keeps only these columns, as far as the flow has them. */
+export function narrow(flow: Flow, columns: readonly Column[]): Flow {
+  return project(
+    flow,
+    flow.layout.filter((column) => columns.includes(column)),
+  );
+}
+
+export function withoutLateRows(flow: Flow, times: readonly TimeIndex[], text = ""): Flow {
+  if (times.length === 0) return flow;
+  return withRowStep(
+    flow,
+    flow.layout,
+    { text, signature: times.map(timeSignature) },
+    ({ emit, isFinal, reportLate }) =>
+      (row, weight) => {
+        for (const time of times) if (isFinal(finalAfterMs(row, time))) return reportLate(finalAfterMs(row, time));
+        emit(row, weight);
+      },
+  );
+}
+
+export interface RepartitionOptions {
+  /** The sources have dropped their late rows. But a partition that was added to one can still bring closed windows. */
+  readonly closing?: readonly TimeIndex[];
+  readonly groupOf?: RepartitionStep["groupOf"];
+}
+
+export function repartition(
+  flow: Flow,
+  by: readonly Column[],
+  context: FlowContext,
+  { closing = [], groupOf }: RepartitionOptions = {},
+): Flow {
+  const partitions = by.length === 0 ? 1 : context.partitions;
+  const indexes = groupOf ? [] : by.map(indexIn(flow));
+  const step: RepartitionStep = {
+    type: "repartition",
+    text: partitions === 1 ? "REPARTITION to one task" : `REPARTITION BY ${namesOf(by)}`,
+    inputs: flow.branches,
+    signature: [partitions, indexes],
+    partitions,
+    groupOf: groupOf ?? ((row) => keyOfColumns(row, indexes)),
+  };
+  return withoutLateRows(
+    { branches: [step], layout: flow.layout, partitionedBy: [partitions === 1 ? [] : by] },
+    closing,
+  );
+}
+
+/** Brings the rows with equal values in these columns into one task, unless they already are. */
+export function together(
+  flow: Flow,
+  columns: readonly Column[],
+  context: FlowContext,
+  options?: RepartitionOptions,
+): Flow {
+  const partitionedBy = flow.partitionedBy.filter((each) => isSubset(each, columns));
+  return partitionedBy.length > 0 ? { ...flow, partitionedBy } : repartition(flow, columns, context, options);
+}
+
+export function isSameList(one: readonly Column[], other: readonly Column[]): boolean {
+  return one.length === other.length && one.every((column, index) => column === other[index]);
+}

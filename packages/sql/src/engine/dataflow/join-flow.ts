@@ -1,0 +1,158 @@
+/** The steps of a join. Its equalities choose the task, and an inequality the order of the stored rows. */
+
+import {
+  completeSides,
+  type JoinRelease,
+  type JoinSide,
+  releaseOf,
+  sidesOf,
+} from "../../language/postgresql/relations/join-facts.ts";
+import type { Join } from "../../language/postgresql/relations/relation.ts";
+import {
+  type Column,
+  columnComparison,
+  isEquality,
+  isSubset,
+  labelOf,
+} from "../../language/postgresql/relations/scalar.ts";
+import { scalarSignature, timeSignature } from "./fingerprint.ts";
+import {
+  type Demand,
+  evaluator,
+  type Flow,
+  type FlowContext,
+  indexIn,
+  isSameList,
+  narrow,
+  repartition,
+} from "./flow.ts";
+import { type JoinBound, type JoinInput, JoinOperator, type JoinOptions, type ReleaseUnit } from "./operators/join.ts";
+import { smallJoin } from "./operators/small-state.ts";
+import type { OperatorStep, Signature, StepContext } from "./steps.ts";
+
+type Pair<Item> = readonly [Item, Item];
+
+const exactKinds: readonly string[] = ["INT", "BIGINT", "DATE", "TIMESTAMP", "VARCHAR"];
+const kindNames = { inner: "JOIN", left: "LEFT JOIN", full: "FULL JOIN", mark: "SEMI JOIN" } as const;
+
+export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow {
+  const { kind, comparisons, mark } = join;
+  const sides = sidesOf(join);
+  const releases = both(sides, releaseOf);
+  const shown = [...demand.columns, ...join.conditions.flatMap(({ inputs }) => inputs)];
+  const columns = [...shown, ...comparisons.flatMap(({ left, right }) => [left, right])];
+  const times = [...demand.times, ...releases.flatMap((release) => release?.reliesOn ?? [])];
+  const keys = both(sides, (side) => side.comparisons.filter(isEquality).map(({ left }) => left));
+  const given = both(sides, ({ own }) => narrow(context.flowOf(own, { columns, times }), columns));
+  const isSingle = context.partitions === 1 || keys[0].length === 0 || given.every((flow) => isPartitionedBy(flow, []));
+  const flows = both(given, (flow, side) => {
+    const by = isSingle ? [] : keys[side];
+    return isPartitionedBy(flow, by) ? flow : repartition(flow, by, context);
+  });
+  const joined = { layout: flows.flatMap(({ layout }) => layout) };
+  const conditions = [...comparisons.filter((each) => !isEquality(each)).map(columnComparison), ...join.conditions];
+  const inputs = both(sides, (side, index) =>
+    joinInput(side, flows[index], releases[index], kind === "inner" ? shown : columns),
+  );
+  const texts = [...comparisons.map(columnComparison), ...join.conditions].map(labelOf);
+  const conditionsFor = (own: Pick<StepContext, "report">) => conditions.map((each) => evaluator(each, joined, own));
+  const optionsOf = (own: StepContext): JoinOptions => ({
+    kind,
+    sides: withSharedWindow(inputs),
+    conditions: conditionsFor(own),
+  });
+  const step: OperatorStep = {
+    type: "operator",
+    text: `${kindNames[kind]} ON ${texts.join(" AND ") || "TRUE"}`,
+    inputs: flows.flatMap(({ branches }) => branches),
+    state: { kind: "join", keeps: keptRows(releases) },
+    signature: [
+      kind,
+      withSharedWindow(inputs).map(inputSignature),
+      conditions.map((each) => scalarSignature(each, indexIn(joined))),
+    ],
+    join: { kind, sides: inputs, conditionsFor },
+    create: (own) => new JoinOperator(optionsOf(own), own),
+    // Only the stored rows are sorted for an inequality.
+    createSmall:
+      kind !== "full" && comparisons.every(isEquality) ? (own) => smallJoin(optionsOf(own), own.emit) : undefined,
+  };
+  return {
+    branches: [step],
+    layout: kind === "mark" ? [...flows[0].layout, mark as Column] : joined.layout,
+    partitionedBy: isSingle ? [[]] : keys.slice(0, completeSides[kind]),
+  };
+}
+
+/** `shown` are the columns that matter beyond the comparisons. */
+function joinInput(
+  { own, comparisons }: JoinSide,
+  flow: Flow,
+  release: JoinRelease | undefined,
+  shown: readonly Column[],
+): JoinInput {
+  const indexOf = indexIn(flow);
+  const ranges = comparisons.filter((each) => !isEquality(each));
+  const [first] = ranges;
+  const boundOf = (sign: "<" | ">"): JoinBound | undefined =>
+    ranges.flatMap(({ operator, left, right }) => {
+      const offset = operator.startsWith(sign) ? distance(right, first?.right as Column) : undefined;
+      return offset === undefined ? [] : [{ index: indexOf(left), offset }];
+    })[0];
+  const moving = ranges.length === 1 && !shown.includes(first?.left as Column) ? first?.left : undefined;
+  const keys = comparisons.filter(isEquality).map(({ left }) => left);
+  const unitOf = (bound: Column): ReleaseUnit =>
+    keys.includes(bound) ? "key" : first !== undefined && distance(first.left, bound) !== undefined ? "range" : "row";
+  const unique = own.isAppendOnly ? own.keys.find((key) => isSubset(key, flow.layout)) : undefined;
+  // Equal values of other types can differ, as 0 and -0 do.
+  const known = [...keys, first?.left].filter((column) => exactKinds.includes(column?.type.kind ?? ""));
+  return {
+    width: flow.layout.length,
+    keys: keys.map(indexOf),
+    required: comparisons
+      .filter(({ operator }) => operator !== "IS NOT DISTINCT FROM")
+      .map(({ left }) => indexOf(left)),
+    sortedBy: first && indexOf(first.left),
+    lowest: boundOf("<"),
+    highest: boundOf(">"),
+    besideBound: moving && flow.layout.filter((column) => column !== moving).map(indexOf),
+    release: release && { index: indexOf(release.bound), lagMs: release.lagMs, unit: unitOf(release.bound) },
+    identity: (unique ?? flow.layout).filter((column) => !known.includes(column)).map(indexOf),
+  };
+}
+
+function inputSignature({ keys, required, sortedBy, identity, release, window }: JoinInput): Signature {
+  return [keys, required, sortedBy, identity, release?.unit, timeSignature(release), timeSignature(window)];
+}
+
+function withSharedWindow(inputs: Pair<JoinInput>): Pair<JoinInput> {
+  const [one, other] = both(inputs, ({ keys, release }) => keys.indexOf(release?.index ?? -1));
+  if (one < 0 || one !== other) return inputs;
+  const lagMs = Math.max(...inputs.map(({ release }) => release?.lagMs ?? 0));
+  return both(inputs, (input) => ({
+    ...input,
+    release: undefined,
+    window: { index: input.keys[one] as number, lagMs },
+  }));
+}
+
+/** Returns `to - from` if that is a constant, as for the two ends of `BETWEEN t - 1 AND t + 1`. */
+function distance(from: Column, to: Column): number | undefined {
+  if (from === to) return 0;
+  const [one, other] = both([from, to], (column) => column.definition?.shift ?? { column, ms: 0 });
+  const isWhole = [from, to].every(({ type }) => type.kind === one.column.type.kind);
+  return isWhole && one.column === other.column ? other.ms - one.ms : undefined;
+}
+
+function keptRows([left, right]: Pair<JoinRelease | undefined>): string {
+  if (left !== undefined && right !== undefined) return "rows until the watermark has passed them";
+  return left === right ? "all rows" : `all rows of its ${left === undefined ? "first" : "second"} input`;
+}
+
+function isPartitionedBy({ partitionedBy }: Flow, columns: readonly Column[]): boolean {
+  return partitionedBy.some((each) => isSameList(each, columns));
+}
+
+function both<Item, Result>(pair: Pair<Item>, map: (item: Item, side: 0 | 1) => Result): Pair<Result> {
+  return [map(pair[0], 0), map(pair[1], 1)];
+}

@@ -1,0 +1,46 @@
+/** A part of a plan without state: stored tables, steps over single rows, and the joins of these. */
+
+import type { ViewIndex } from "../../language/sources/source.ts";
+import type { SortIndex } from "../../storage/stores/sort-keys.ts";
+import type { OperatorStep, ScanStep } from "./steps.ts";
+
+export type LookupNode = TableUse | RowNode | JoinNode;
+
+/** A self-join has two uses of one table. */
+export interface TableUse {
+  readonly type: "table";
+  readonly scan: ScanStep;
+}
+
+export interface RowNode {
+  readonly type: "row";
+  readonly step: OperatorStep;
+  readonly input: LookupNode;
+}
+
+export interface JoinNode {
+  readonly type: "join";
+  readonly step: OperatorStep;
+  readonly join: NonNullable<OperatorStep["join"]>;
+  readonly inputs: readonly [LookupNode, LookupNode];
+  /** How the rows of each input are found by the join's key. */
+  readonly lookups: readonly [Lookup, Lookup];
+}
+
+/** Finds the rows of a node that have the values of a key. */
+export type Lookup =
+  | TableLookup
+  | { readonly type: "row"; readonly node: RowNode; readonly input: Lookup }
+  | { readonly type: "join"; readonly node: JoinNode; readonly side: 0 | 1; readonly input: Lookup };
+
+export interface TableLookup {
+  readonly type: "table";
+  readonly use: TableUse;
+  /** Undefined for the table's key, or its first columns. */
+  readonly index: ViewIndex | undefined;
+  /** The position in the key for each column of the index. */
+  readonly order: readonly SortIndex[];
+  /** The other values of the key, which the found rows must have too. */
+  readonly checks: readonly (readonly [inKey: number, inRow: number])[];
+  readonly isUnique: boolean;
+}

@@ -1,0 +1,165 @@
+/**
+ * Rewrites the steps of a view that shares the task of its stored tables. It keeps no table, and a join keeps nothing if
+ * the rows of both sides can be looked up: those of a table, of a step over single rows, or of another such join.
+ */
+
+import { hash } from "node:crypto";
+import { defaultSpelling } from "../../common/parser/names.ts";
+import { relationOfSource } from "../../language/planning/read-source.ts";
+import { type DataSource, indexesOf, sortedKeyOf, type ViewIndex } from "../../language/sources/source.ts";
+import { ascending, type SortIndex } from "../../storage/stores/sort-keys.ts";
+import type { JoinNode, Lookup, LookupNode, TableLookup, TableUse } from "./lookup-nodes.ts";
+import type { DataflowStep, LookupStep, OperatorStep, RepartitionStep, ScanStep } from "./steps.ts";
+
+type Rewritten = { readonly node: LookupNode } | { readonly step: DataflowStep };
+
+/** The id of any other index is the number of a statement. */
+const firstDerivedId = 2 ** 46;
+
+export function withLookups(root: RepartitionStep): RepartitionStep {
+  const stateful = new Map<DataflowStep, Rewritten>();
+  const stepOf = (each: Rewritten, above: DataflowStep): DataflowStep =>
+    "step" in each ? each.step : lookupStepOf(each.node, above);
+
+  function rewrite(step: DataflowStep): Rewritten {
+    const known = stateful.get(step);
+    if (known !== undefined) return known;
+    if (step.type === "operator" && step.state?.kind === "table")
+      return { node: { type: "table", scan: step.inputs[0]?.inputs[0] as ScanStep } };
+    const inputs = step.inputs.map(rewrite);
+    const nodes = inputs.flatMap((input) => ("node" in input ? input.node : []));
+    const node = nodes.length === inputs.length ? nodeOf(step, nodes) : undefined;
+    if (node !== undefined) return { node };
+    const copy = { step: { ...step, inputs: inputs.map((input) => stepOf(input, step)) } };
+    if (step.type === "operator" && step.state !== undefined) stateful.set(step, copy);
+    return copy;
+  }
+
+  return { ...root, inputs: root.inputs.map((input) => stepOf(rewrite(input), root)) };
+}
+
+/** The lookups in tables that its joins make. Those of lower joins come first. */
+export function tableLookupsOf(node: LookupNode): TableLookup[] {
+  if (node.type !== "join") return node.type === "table" ? [] : tableLookupsOf(node.input);
+  return [...node.inputs.flatMap(tableLookupsOf), ...node.lookups.map(tableLookupIn)];
+}
+
+const tableLookupIn = (lookup: Lookup): TableLookup => (lookup.type === "table" ? lookup : tableLookupIn(lookup.input));
+
+/** From left to right. */
+export function tableUsesOf(node: LookupNode): TableUse[] {
+  if (node.type === "table") return [node];
+  return node.type === "row" ? tableUsesOf(node.input) : node.inputs.flatMap(tableUsesOf);
+}
+
+export function columnNamesOf({ source, columns }: ScanStep): string[] {
+  const layout = relationOfSource(source, source.name).columns;
+  return columns.map((at) => layout[at]?.name ?? "");
+}
+
+function nodeOf(step: DataflowStep, [left, right]: readonly LookupNode[]): LookupNode | undefined {
+  if (left === undefined || step.type !== "operator") return undefined;
+  if (step.origins !== undefined) return { type: "row", step, input: left };
+  return step.join && right && joinOf(step, step.join, left, right);
+}
+
+function joinOf(step: OperatorStep, join: JoinNode["join"], left: LookupNode, right: LookupNode): JoinNode | undefined {
+  const { kind, sides } = join;
+  // Only a stored side is sorted for an inequality.
+  if (kind === "full" || sides.some(({ keys, sortedBy }) => keys.length === 0 || sortedBy !== undefined))
+    return undefined;
+  // A row without a match depends on all changes of its key, which fit into memory only for a single table.
+  if (kind !== "inner" && tableUsesOf(right).length > 1) return undefined;
+  const [one, other] = [lookupOf(left, sides[0].keys), lookupOf(right, sides[1].keys)];
+  return one && other && { type: "join", step, join, inputs: [left, right], lookups: [one, other] };
+}
+
+/** Returns undefined if its rows cannot be found by these columns. */
+function lookupOf(node: LookupNode, key: readonly number[]): Lookup | undefined {
+  if (node.type === "table") return tableLookupOf(node, key);
+  if (node.type === "row") {
+    const below = key.map((at) => node.step.origins?.[at] ?? -1);
+    const input = below.includes(-1) ? undefined : lookupOf(node.input, below);
+    return input && { type: "row", node, input };
+  }
+  const { width } = node.join.sides[0];
+  const side = key.every((at) => at < width) ? 0 : 1;
+  if (side === 1 && (node.join.kind !== "inner" || key.some((at) => at < width))) return undefined;
+  const input = lookupOf(
+    node.inputs[side],
+    key.map((at) => at - side * width),
+  );
+  return input && { type: "join", node, side, input };
+}
+
+function tableLookupOf(use: TableUse, key: readonly number[]): TableLookup | undefined {
+  const { source } = use.scan;
+  const all = columnNamesOf(use.scan);
+  const names = key.map((at) => all[at] as string);
+  const distinct = source.columns.map(({ name }) => name).filter((name) => names.includes(name));
+  if (!names.every((name) => distinct.includes(name))) return undefined;
+  const primary = sortedKeyOf(source).slice(0, distinct.length);
+  const index = primary.every((name) => names.includes(name)) ? undefined : indexOn(source, distinct);
+  const columns = index?.columns ?? primary.map((name) => ({ name, ...ascending }));
+  const order = columns.map((each): SortIndex => ({ ...each, index: names.indexOf(each.name) }));
+  const checks = key.flatMap((column, at) => (order.some(({ index }) => index === at) ? [] : [[at, column] as const]));
+  const isUnique = index === undefined && primary.length === sortedKeyOf(source).length;
+  return { type: "table", use, index, order, checks, isUnique };
+}
+
+/** All views derive the same index from the same columns. */
+function indexOn(source: DataSource, names: readonly string[]): ViewIndex {
+  const declared = indexesOf(source).find(
+    ({ columns }) => columns.length === names.length && names.every((name) => columns.some((own) => own.name === name)),
+  );
+  const id = firstDerivedId + hash("sha256", JSON.stringify(names), "buffer").readUIntBE(0, 5);
+  return declared ?? { id, name: "", columns: names.map((name) => ({ name, ...ascending })) };
+}
+
+/** Its inputs are for EXPLAIN and the fingerprint. */
+function lookupStepOf(root: LookupNode, above: DataflowStep): LookupStep {
+  const lookups = tableLookupsOf(root);
+  const describe = (node: LookupNode): DataflowStep => {
+    if (node.type === "row") return { ...node.step, inputs: [describe(node.input)] };
+    if (node.type === "join") {
+      const { state: _, ...step } = node.step;
+      return { ...step, text: `LOOKUP ${step.text}`, inputs: node.inputs.map(describe) };
+    }
+    const { scan } = node;
+    const own = lookups.filter(({ use }) => use === node);
+    const paths = [...new Set(own.map(pathInWords))].join(" and ");
+    return {
+      ...scan,
+      text: scan.text.replace("READ", "STORED TABLE") + (paths && ` by ${paths}`),
+      signature: [scan.signature, scan.source.stored?.id, own.map(({ index }) => index?.id)],
+    };
+  };
+  return {
+    type: "lookup",
+    text: "",
+    inputs: [describe(root)],
+    root,
+    loadsByKey: isStoredByFirstKey(root, above) && findsSingleRows(root),
+  };
+}
+
+/** A load by that key then writes each row once, at the end of its store. That saves more than ordered lookups do. */
+function isStoredByFirstKey(root: LookupNode, above: DataflowStep): boolean {
+  const [first] = (above.type === "operator" && above.storedBy) || [];
+  const lookup = first === undefined ? undefined : lookupOf(root, [first]);
+  const { use, index } = (lookup && tableLookupIn(lookup)) ?? {};
+  return use === tableUsesOf(root)[0] && index === undefined;
+}
+
+/** Otherwise each chunk of a load that is not in the order of the first join could read all of its other side. */
+function findsSingleRows(node: LookupNode): boolean {
+  if (node.type !== "join") return node.type === "table" || findsSingleRows(node.input);
+  if (tableUsesOf(node.inputs[0]).length > 1) return findsSingleRows(node.inputs[0]);
+  return tableUsesOf(node.inputs[1]).length === 1 && tableLookupIn(node.lookups[1]).isUnique;
+}
+
+function pathInWords({ index }: TableLookup): string {
+  if (index === undefined) return "its key";
+  if (index.name !== "") return `the index ${defaultSpelling(index.name)}`;
+  return `an index on (${index.columns.map(({ name }) => defaultSpelling(name)).join(", ")})`;
+}

@@ -1,0 +1,194 @@
+/** The second half of GROUP BY. It adds the partial results of combine.ts to the stored groups. */
+
+import { messageOf } from "@samsa/env";
+import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
+import {
+  type Accumulator,
+  type CountedValue,
+  type Fold,
+  foldOf,
+  initialState,
+} from "../../../language/postgresql/functions/accumulator.ts";
+import { type Change, ChangeSet } from "../../../storage/stores/change-set.ts";
+import { ExpiryIndex } from "../../../storage/stores/expiry-index.ts";
+import { groupPrefix } from "../../../storage/stores/operator-store.ts";
+import { isIdentical } from "../../../storage/stores/row-map.ts";
+import { sortAtOnce } from "../../../storage/stores/sort-in-steps.ts";
+import { rowId } from "../../../storage/stores/sort-keys.ts";
+import { bufferedInput } from "./buffered-input.ts";
+import { countValue, type ValueCounts } from "./combine.ts";
+import { DeferredChanges } from "./deferred-changes.ts";
+import {
+  type ChangeContext,
+  type ChangeOperator,
+  concatRows,
+  type Emit,
+  finalAfterMs,
+  requireWeight,
+  type TimeIndex,
+  type Work,
+} from "./operator.ts";
+import { clearClosedGroups, groupPrefixFunction } from "./window-groups.ts";
+
+export interface AggregateOptions {
+  readonly keyCount: number;
+  readonly calls: readonly { readonly text: string; readonly accumulator: Accumulator }[];
+  /** Then DISTINCT needs no counts of its values. */
+  readonly isInputAppendOnly: boolean;
+  /** The column of the result by which a group closes. */
+  readonly closing: TimeIndex | undefined;
+}
+
+/** `failed` has the numbers of the calls whose result is NULL because of an error. */
+type StoredGroup = readonly [count: number, states: Row, result: Row, failed: readonly number[]];
+
+const member: Row = [];
+/** Reading a value of a list costs much less than passing on a result. */
+const resultsPerListedValue = 1 / 16;
+
+/** The values of call n follow their group, under the suffix `n:`. */
+export class AggregateOperator implements ChangeOperator {
+  readonly inputs: readonly Emit[];
+  readonly #options: AggregateOptions;
+  readonly #context: ChangeContext;
+  readonly #partials = new ChangeSet();
+  readonly #expiry: ExpiryIndex;
+  /** `closing`, if it is a key. The end of a session is a result instead, and needs `#expiry`. */
+  readonly #window: TimeIndex | undefined;
+  /** Set if a change reads its whole group, and others wait for the transaction. */
+  readonly #deferred: DeferredChanges | undefined;
+  #hasFlushed = false;
+
+  constructor(options: AggregateOptions, context: ChangeContext) {
+    this.#options = options;
+    this.#context = context;
+    this.#expiry = new ExpiryIndex(context.store);
+    this.#window = options.closing && options.closing.index < options.keyCount ? options.closing : undefined;
+    const readsGroups =
+      options.closing === undefined && options.calls.some(({ accumulator }) => accumulator.kind === "list");
+    const backlog = readsGroups ? context.openSharedBacklog() : undefined;
+    this.#deferred = backlog && new DeferredChanges(context.store, backlog);
+    this.inputs = [bufferedInput(this.#partials, context)];
+  }
+
+  *flush(watermarkMs: number = Number.NEGATIVE_INFINITY): Work {
+    const keys = Array.from({ length: this.#options.keyCount }, (_, index) => index);
+    const groups = yield* this.#partials.takeGroups(keys, groupPrefixFunction(this.#context.store, keys, this.#window));
+    // Without GROUP BY the result has a row before any input.
+    if (keys.length === 0 && groups.length === 0 && !this.#hasFlushed) this.#update(groupPrefix(""), []);
+    this.#hasFlushed = true;
+    const window = this.#context.store.layout.isPacked ? this.#window : undefined;
+    const deferred = this.#deferred;
+    for (const { key, changes, row } of groups)
+      if (deferred?.backlog.hasWork || deferred?.backlog.mustDefer) {
+        const keyed = changes.map((change) => ({ ...change, key: key + rowId(change.row) }));
+        yield* deferred.add({ prefix: key, changes: keyed, doneKey: "" });
+      } else yield this.#update(key, changes, window !== undefined && finalAfterMs(row, window) < watermarkMs);
+    while (deferred?.backlog.hasWork && !deferred.backlog.mustDefer) {
+      const group = yield* deferred.first();
+      this.#update(
+        group.prefix,
+        group.changes.flatMap((change) => new Array<Change>(change.weight).fill(change)),
+      );
+      yield* deferred.remove(group, undefined);
+    }
+  }
+
+  *expire(watermarkMs: number): Work {
+    const { store } = this.#context;
+    if (this.#window !== undefined) yield* clearClosedGroups(store, watermarkMs);
+    else
+      for (const prefix of this.#expiry.takeBefore(watermarkMs)) {
+        yield* store.clear(prefix);
+        yield;
+      }
+  }
+
+  #update(prefix: string, partials: readonly Change[], isFinal = false): void {
+    const { keyCount, calls } = this.#options;
+    const { store } = this.#context;
+    const old = store.get(prefix) as StoredGroup | undefined;
+    const added = partials.reduce((sum, { row }) => sum + (row[keyCount] as number), 0);
+    const count = requireWeight((old?.[0] ?? 0) + added);
+    const states = calls.map(({ accumulator }, index) => {
+      const at = keyCount + 1 + index;
+      const state = old === undefined ? initialState(accumulator) : (old[1][index] ?? null);
+      if (accumulator.kind === "fold")
+        return partials.reduce((sum, { row }) => accumulator.merge(sum, row[at] ?? null), state);
+      const parts = partials.map(({ row }) => row[at]);
+      return this.#updateValues(`${prefix}${index}:`, accumulator, state, parts as (readonly CountedValue[])[]);
+    });
+    const keys = (old?.[2] ?? partials[0]?.row ?? []).slice(0, keyCount);
+    for (const index of old?.[3] ?? []) this.#context.report(`evaluating ${calls[index]?.text}`, "", -1);
+    const failed: number[] = [];
+    const result = count === 0 && keyCount > 0 ? undefined : concatRows(keys, this.#resultsOf(prefix, states, failed));
+    if (!isFinal) store.put(prefix, result && [count, states, result, failed]);
+    this.#replace(prefix, old?.[2], result);
+  }
+
+  /** Returns the new state: that of the fold over the distinct values, or the first value. */
+  #updateValues(
+    prefix: string,
+    accumulator: Exclude<Accumulator, Fold>,
+    old: SqlValue,
+    parts: readonly (readonly CountedValue[])[],
+  ): SqlValue {
+    const { store } = this.#context;
+    const changes = sortAtOnce(sumOf(parts), (counted) => ({ key: accumulator.keyOf(counted[0]), counted }));
+    const isSet = accumulator.kind === "distinct" && this.#options.isInputAppendOnly;
+    let state = old;
+    for (const { key: suffix, counted } of changes) {
+      const key = prefix + suffix;
+      const stored = store.get(key) as CountedValue | undefined;
+      if (isSet && stored !== undefined) continue;
+      const [value, change] = counted;
+      const after = requireWeight((stored?.[1] ?? 0) + change);
+      store.put(key, isSet ? member : after === 0 ? undefined : [value, after]);
+      if (accumulator.kind === "distinct" && (stored === undefined || after === 0))
+        state = accumulator.fold.add(state, value, Math.sign(change));
+    }
+    if (accumulator.kind !== "first") return state;
+    const [first] = store.scan(prefix);
+    return first?.[1][0] ?? null;
+  }
+
+  #resultsOf(prefix: string, states: Row, failed: number[]): Row {
+    return this.#options.calls.map(({ text, accumulator }, index) => {
+      const state = states[index] ?? null;
+      try {
+        if (accumulator.kind === "list") return accumulator.result(this.#values(`${prefix}${index}:`));
+        return accumulator.kind === "first" ? state : foldOf(accumulator).result(state);
+      } catch (error) {
+        this.#context.report(`evaluating ${text}`, messageOf(error), 1, error);
+        failed.push(index);
+        return null;
+      }
+    });
+  }
+
+  *#values(prefix: string): Generator<CountedValue, void, undefined> {
+    for (const [, counted] of this.#context.store.scan(prefix)) {
+      this.#deferred?.backlog.countResults(resultsPerListedValue);
+      yield counted as CountedValue;
+    }
+  }
+
+  #replace(prefix: string, old: Row | undefined, result: Row | undefined): void {
+    if (old !== undefined && result !== undefined && isIdentical(old, result)) return;
+    if (old !== undefined) this.#context.emit(old, -1);
+    if (result !== undefined) this.#context.emit(result, 1);
+    const { closing } = this.#options;
+    if (closing === undefined || this.#window !== undefined) return;
+    const [oldMs, newMs] = [old && finalAfterMs(old, closing), result && finalAfterMs(result, closing)];
+    if (oldMs === newMs) return;
+    if (oldMs !== undefined) this.#expiry.remove(oldMs, prefix);
+    if (newMs !== undefined) this.#expiry.add(newMs, prefix);
+  }
+}
+
+function sumOf(parts: readonly (readonly CountedValue[])[]): readonly CountedValue[] {
+  if (parts.length <= 1) return parts[0] ?? [];
+  const counts: ValueCounts = new Map();
+  for (const part of parts) for (const each of part) countValue(counts, each[0], each[1]);
+  return [...counts.values()];
+}

@@ -1,0 +1,12 @@
+/** The input of an operator that processes its changes together. */
+
+import { estimateBytes } from "../../../common/values/value-bytes.ts";
+import type { ChangeSet } from "../../../storage/stores/change-set.ts";
+import type { ChangeContext, Emit } from "./operator.ts";
+
+export function bufferedInput(changes: ChangeSet, { buffer }: Pick<ChangeContext, "buffer">): Emit {
+  return (row, weight) => {
+    changes.add(row, weight);
+    buffer(estimateBytes(row));
+  };
+}

@@ -1,0 +1,99 @@
+/**
+ * An operator turns changes of its inputs into changes of its result.
+ *
+ * Invariants: a row is never retracted before it was inserted, because both changes take the same path; two rows with
+ * the same unique key can exist for a while, because an update's two changes may take different paths.
+ */
+
+import { newRow } from "../../../common/values/new-row.ts";
+import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
+import type { Backlog } from "../../../storage/stores/backlog.ts";
+import type { OperatorStore } from "../../../storage/stores/operator-store.ts";
+
+export type Emit = (row: Row, weight: number) => void;
+
+/** Never throws: an error is reported, and its value is NULL. */
+export type Evaluate = (row: Row, weight: number) => SqlValue;
+
+/** Long work yields, so that its results can be passed on and the event loop can run. */
+export type Work = Generator<void, void, undefined>;
+
+/**
+ * Does one step for each item. Operators that a SELECT creates must not have a generator function of their own: V8 gives
+ * each one a hidden class, which keeps all rows of the SELECT until the next full collection.
+ */
+export function* stepForEach<Item>(items: readonly Item[], work: (item: Item) => void): Work {
+  for (let at = 0; at < items.length; at++) yield work(items[at] as Item);
+}
+
+export interface ChangeOperator {
+  /** One function for each input. */
+  readonly inputs: readonly Emit[];
+  /** Set if it follows the clock: the times for which its results hold. */
+  readonly validity?: readonly [fromMs: number, untilMs: number];
+  /** Processes the changes that it has buffered. It need not store what `expire` releases at this watermark. */
+  flush?(watermarkMs?: number): Work;
+  /** Releases the state that no change after the watermark can need. It follows a flush. */
+  expire?(watermarkMs: number): Work;
+}
+
+/**
+ * The timestamp of the one record that the row being emitted comes from, or else -1. Whoever sets it resets it after
+ * `emit`, so an operator that buffers the row must remember it.
+ */
+export interface RowOrigin {
+  timestamp: number;
+}
+
+/** `newestMs` is the time of the task's newest input, which is not ahead of the clock. */
+export function timestampOfRow({ timestamp }: RowOrigin, newestMs: number): number {
+  return timestamp < 0 ? newestMs : Math.min(timestamp, newestMs);
+}
+
+export interface ChangeContext {
+  readonly emit: Emit;
+  readonly origin: RowOrigin;
+  /** Only for steps that keep something. */
+  readonly store: OperatorStore;
+  /** Counts memory that is kept until the next flush. */
+  readonly buffer: (bytes: number) => void;
+  /** For an operator with many results for one change. Undefined where a flush cannot be continued later. */
+  readonly openBacklog: () => Backlog | undefined;
+  /** The same for one that stores its deferred work itself. Undefined unless others wait for the transaction. */
+  readonly openSharedBacklog: () => Backlog | undefined;
+  /** The retraction of a row has the same error as its insertion, and withdraws it. */
+  readonly report: (doing: string, reason: string, weight: number, cause?: unknown) => void;
+}
+
+/** A column whose values follow the watermark: no row changes once the watermark is above its value plus `lagMs`. */
+export interface TimeIndex {
+  readonly index: number;
+  readonly lagMs: number;
+}
+
+/** Returns the watermark above which the row is final. A row without a time never is. */
+export function finalAfterMs(row: Row, { index, lagMs }: TimeIndex): number {
+  return Number(row[index] ?? Number.POSITIVE_INFINITY) + lagMs;
+}
+
+/** Returns how often a row exists after a change. Throws if a row was retracted that the state does not have. */
+export function requireWeight(weight: number): number {
+  if (weight >= 0) return weight;
+  throw new Error(
+    "The query's state lacks a row that a change retracts. Either the state is damaged, or a function has returned different results for the same arguments. REFRESH MATERIALIZED VIEW computes a view again.",
+  );
+}
+
+/** Every row passes these functions. Their loops take a third of the time of `map`, `concat` and spreading. */
+export function pickColumns(row: Row, indexes: readonly number[]): SqlValue[] {
+  const picked = newRow(indexes.length);
+  for (let at = 0; at < indexes.length; at++) picked[at] = row[indexes[at] as number] ?? null;
+  return picked;
+}
+
+export function concatRows(first: Row, second: Row): SqlValue[] {
+  const row = newRow(first.length + second.length);
+  for (let at = 0; at < first.length; at++) row[at] = first[at] as SqlValue;
+  for (let at = 0; at < second.length; at++) row[first.length + at] = second[at] as SqlValue;
+  return row;
+}

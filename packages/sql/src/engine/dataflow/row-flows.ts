@@ -1,0 +1,178 @@
+/** The steps of sources, and of the relations that take one row at a time. */
+
+import type { Row } from "../../common/values/sql-value.ts";
+import type {
+  Expand,
+  Extend,
+  Filter,
+  Relation,
+  RelationFacts,
+  Rename,
+  Scan,
+  Union,
+} from "../../language/postgresql/relations/relation.ts";
+import { type Column, labelOf, type Scalar } from "../../language/postgresql/relations/scalar.ts";
+import { sortKey } from "../../storage/stores/sort-keys.ts";
+import { layoutSignature, scalarSignature } from "./fingerprint.ts";
+import {
+  type Demand,
+  evaluator,
+  type Flow,
+  type FlowContext,
+  indexIn,
+  namesOf,
+  project,
+  repartition,
+  withOperator,
+  withRowStep,
+} from "./flow.ts";
+import { ExpandOperator } from "./operators/expand.ts";
+import { latestRowsOperator, type TableRecord } from "./operators/latest-rows.ts";
+import { concatRows } from "./operators/operator.ts";
+import type { ScanStep } from "./steps.ts";
+
+const oneColumn: Row = [null];
+
+/** `conditions` are those directly above the scan. */
+export function scanFlow(scan: Scan, demand: Demand, context: FlowContext, conditions: readonly Scalar[] = []): Flow {
+  const {
+    source,
+    isAppendOnly,
+    keys: [key],
+  } = scan;
+  const layout = scan.columns.filter((column) => demand.columns.includes(column));
+  const indexOf = indexIn({ layout: scan.columns });
+  const step: ScanStep = {
+    type: "scan",
+    text: `READ ${source.name} (${namesOf(layout)})`,
+    inputs: [],
+    signature: [source.name, layoutSignature(layout), layoutSignature(key)],
+    source,
+    columns: layout.map(indexOf),
+    key: isAppendOnly ? undefined : key.map(indexOf),
+    restrictionOf: (index) => restrictedValues(scan.columns[index] as Column, conditions),
+    isTimed: demand.times.length > 0,
+  };
+  const read: Flow = { branches: [step], layout, partitionedBy: [] };
+  if (isAppendOnly) return read;
+  const groupOf = (record: Row): string | undefined => (record as TableRecord)[0]?.map(sortKey).join("");
+  return withOperator(repartition(read, key, context, { groupOf }), layout, {
+    text: `TABLE ${source.name}`,
+    state: { kind: "table", keeps: "all rows" },
+    create: (own) => latestRowsOperator({ table: source.name, keepsDeletions: source.view === undefined }, own),
+  });
+}
+
+function restrictedValues(column: Column, conditions: readonly Scalar[]): Row | undefined {
+  const constants = conditions.findLast(({ restriction }) => restriction?.column === column)?.restriction?.values;
+  if (constants !== undefined || column.type.kind === "DOUBLE" || column.type.kind === "BYTES") return constants;
+  const bounds = conditions.find((each) => (each.bounds?.kinds.get(column) ?? "range") !== "range")?.bounds;
+  const values = bounds
+    ?.alternatives()
+    .map((all) => all.find((each) => each.column === column && each.operator === "=")?.value ?? null);
+  // A lookup by key does not find NULL.
+  return values === undefined || values.includes(null) ? undefined : [...new Set(values)];
+}
+
+export function extendFlow({ input, column, definition }: Extend, demand: Demand, { flowOf }: FlowContext): Flow {
+  const times = withBaseTime(demand.times, [column], definition);
+  if (!demand.columns.includes(column)) return flowOf(input, { ...demand, times });
+  const flow = flowOf(input, { columns: [...demand.columns, ...definition.inputs], times });
+  const signature = scalarSignature(definition, indexIn(flow));
+  const origins = [...flow.layout.keys(), -1];
+  return withRowStep(flow, [...flow.layout, column], { text: "", signature, origins }, (context) => {
+    const evaluate = evaluator(definition, flow, context);
+    return (row, weight) => {
+      const extended = concatRows(row, oneColumn);
+      extended[row.length] = evaluate(row, weight);
+      context.emit(extended, weight);
+    };
+  });
+}
+
+export function renameFlow({ input, renamed }: Rename, { columns, times }: Demand, { flowOf }: FlowContext): Flow {
+  const own = (column: Column): Column => renamed.get(column) ?? column;
+  const before = (some: readonly Column[]): Column[] => input.columns.filter((column) => some.includes(own(column)));
+  const flow = flowOf(input, { columns: before(columns), times: before(times) });
+  return { ...flow, layout: flow.layout.map(own), partitionedBy: flow.partitionedBy.map((by) => by.map(own)) };
+}
+
+export function filterFlow({ input, conditions }: Filter, { columns, times }: Demand, context: FlowContext): Flow {
+  const demand = { columns: [...columns, ...conditions.flatMap(({ inputs }) => inputs)], times };
+  const isOwnScan = input.type === "scan" && (input.isAppendOnly || !context.sharesSteps);
+  const flow = isOwnScan ? scanFlow(input, demand, context, conditions) : context.flowOf(input, demand);
+  return withRowStep(
+    flow,
+    flow.layout,
+    {
+      text: `FILTER ${[...new Set(conditions.map(labelOf))].join(" AND ")}`,
+      signature: conditions.map((condition) => scalarSignature(condition, indexIn(flow))),
+      origins: [...flow.layout.keys()],
+    },
+    (own) => {
+      const evaluators = conditions.map((condition) => evaluator(condition, flow, own));
+      return (row, weight) => {
+        for (const holds of evaluators) if (holds(row, weight) !== true) return;
+        own.emit(row, weight);
+      };
+    },
+  );
+}
+
+export function expandFlow(
+  { input, tuples, added, window, times: facts }: Expand & RelationFacts,
+  { columns, times }: Demand,
+  { flowOf }: FlowContext,
+): Flow {
+  const flow = flowOf(input, {
+    columns: [...columns, ...tuples.inputs],
+    times: withBaseTime(times, added, window?.time),
+  });
+  const signature = scalarSignature(tuples, indexIn(flow));
+  // Whether a row is late is only known while its record is read.
+  if (window === undefined && times.length === 0)
+    return withOperator(flow, [...flow.layout, ...added], {
+      text: labelOf(tuples),
+      signature,
+      create: (own) => new ExpandOperator(evaluator(tuples, flow, own), expansionsOf(input), own),
+    });
+  return withRowStep(flow, [...flow.layout, ...added], { text: labelOf(tuples), signature }, (context) => {
+    const evaluate = evaluator(tuples, flow, context);
+    const lagMs = facts.get(added[1] as Column)?.lagMs ?? Number.POSITIVE_INFINITY;
+    /** A row that is late for some of its windows goes to each alone. The first window is the last of the list. */
+    const asPanes = (windows: readonly Row[]): Row[] => {
+      const first = windows.at(-1);
+      if (first === undefined || context.isFinal((first[1] as number) + lagMs))
+        return windows.map((each) => [...each, 1]);
+      return [concatRows(first, [windows.length])];
+    };
+    return (row, weight) => {
+      const all = (evaluate(row, weight) ?? []) as readonly Row[];
+      for (const tuple of window?.hasPanes ? asPanes(all) : all) context.emit(concatRows(row, tuple), weight);
+    };
+  });
+}
+
+function expansionsOf(node: Relation): number {
+  return "input" in node ? Number(node.type === "expand") + expansionsOf(node.input) : 0;
+}
+
+export function unionFlow(union: Union, demand: Demand, { flowOf }: FlowContext): Flow {
+  const branches = union.branches.flatMap(({ input, columns }) => {
+    const own = (column: Column): Column => columns[union.columns.indexOf(column)] as Column;
+    const layout = demand.columns.map(own);
+    return project(flowOf(input, { columns: layout, times: demand.times.map(own) }), layout).branches;
+  });
+  return { branches, layout: demand.columns, partitionedBy: [] };
+}
+
+/** A time that is computed relies on the one that it comes from. */
+function withBaseTime(
+  times: readonly Column[],
+  computed: readonly Column[],
+  from: Scalar | undefined,
+): readonly Column[] {
+  return from?.shift !== undefined && computed.some((column) => times.includes(column))
+    ? [...times, from.shift.column]
+    : times;
+}

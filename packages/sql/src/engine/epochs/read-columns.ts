@@ -1,0 +1,52 @@
+/** Which columns of a database's tables a view reads, so that it can continue while a snapshot renews others. */
+
+import { relationOfSource } from "../../language/planning/read-source.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import { allSteps, type DataflowStep, type ScanStep } from "../dataflow/steps.ts";
+import { timeColumnsOf } from "../records/source-changes.ts";
+
+/** Columns match in any case, and Avro and Protobuf replace some characters. So similar names count as equal. */
+const comparableName = (name: string): string => name.toUpperCase().replaceAll(/[^A-Z0-9]/g, "");
+
+/** Returns a test of whether the dataflow reads one of these columns of a topic. */
+export function createColumnTest(root: DataflowStep): (topic: string, columns: readonly string[]) => boolean {
+  const scans = allSteps(root).flatMap((step) =>
+    step.type === "scan" ? { topic: step.source.topic, names: namesReadBy(step) } : [],
+  );
+  return (topic, columns) =>
+    scans.some(
+      ({ topic: own, names }) =>
+        own === topic && (names === "all" || columns.some((name) => names.has(comparableName(name)))),
+    );
+}
+
+export interface ReadColumn {
+  readonly source: DataSource;
+  readonly name: string;
+}
+
+/** Whether it is one of these columns of the topic's table, in any case. */
+export const isAmong = ({ source, name }: ReadColumn, topic: string, names: readonly string[]): boolean =>
+  source.topic === topic && names.some((each) => each.toUpperCase() === name.toUpperCase());
+
+/** Those that it reads from the tables of databases, without keys. */
+export function listReadColumns(root: DataflowStep): ReadColumn[] {
+  return allSteps(root).flatMap((step) => {
+    if (step.type !== "scan" || step.source.envelope !== "DEBEZIUM" || step.source.kind !== "TABLE") return [];
+    const { source, columns } = step;
+    const read = relationOfSource(source, source.name).columns.filter((_, index) => columns.includes(index));
+    return source.columns
+      .filter(({ name, role }) => role === "value" && read.some((each) => each.name === name))
+      .map(({ name }) => ({ source, name }));
+  });
+}
+
+function namesReadBy({ source, columns, key = [] }: ScanStep): ReadonlySet<string> | "all" {
+  // Without the envelope, one column has the whole row. A computed column can depend on any other.
+  if (source.envelope !== "DEBEZIUM" || source.columns.some(({ role }) => role === "computed")) return "all";
+  const indexes = [...columns, ...key, ...timeColumnsOf(source)];
+  const read = relationOfSource(source, source.name).columns.filter((_, index) => indexes.includes(index));
+  const names = read.map(({ name }) => name);
+  const former = [...(source.formerColumns ?? [])].flatMap(([name, now]) => (now && names.includes(now) ? name : []));
+  return new Set([...names, ...former].map(comparableName));
+}

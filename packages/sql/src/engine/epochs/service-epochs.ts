@@ -1,0 +1,316 @@
+/** The consistent views of a service as one server sees them, and when it samples their sources. */
+
+import type { Kafka } from "@samsa/client";
+import { Deadline, SourceBoundaries, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
+import { type Clock, type Logger, messageOf } from "@samsa/env";
+import { type DataSource, kindInWords } from "../../language/sources/source.ts";
+import type { RunningQuery } from "../running/running-query.ts";
+import { Turns } from "../topics/turns.ts";
+import { type Epoch, fitsEpoch, stepsAt } from "../views/task/cuts.ts";
+import { ReadTurns } from "../views/task/read-turns.ts";
+import { ViewTaskMoved } from "../views/task/result-snapshot.ts";
+import type { CommitParts } from "./commit-log.ts";
+import { EpochLog } from "./epoch-log.ts";
+import { EpochPacing, epochIntervalMs } from "./epoch-pacing.ts";
+import { isLoaded, LogTails } from "./log-tails.ts";
+import type { TrackedView } from "./tracked-view.ts";
+import { type ClockSample, sampleClock } from "./view-clock.ts";
+
+/** Tasks report new records. These samples find added partitions, and confirm that quiet sources are quiet. */
+const quietIntervalMs = 1000;
+const sampleIntervalMsMin = 20;
+/** It covers the failover of a broker, and is below the timeout of the transaction. */
+const listTimeoutMs = 15_000;
+
+export class ServiceEpochs {
+  /** By `viewKeyOf`. It includes the copies of stored tables that are read. */
+  readonly views: Map<string, TrackedView> = new Map();
+  /** Also those that are being built, or have just been replaced. */
+  readonly versions: Set<TrackedView> = new Set();
+  /** Also those in stages, which can be between a view and its original sources. */
+  readonly queries: Set<RunningQuery> = new Set();
+  /** Those of the consistent views without a query. */
+  terminatedTopics: ReadonlySet<string> = new Set();
+  readonly kafka: Kafka;
+  /** The clock of `now()`. */
+  readonly nowMs: () => number;
+  readonly tails: LogTails;
+  readonly boundaries: SourceBoundaries;
+  /** By topic, the connectors from which the catalogue's tables were imported. */
+  importedFrom: ReadonlyMap<string, string> = new Map();
+  /** Those of the catalogue. A running query has them as they were when it was planned. */
+  sources: ReadonlyMap<string, DataSource> = new Map();
+  /** A commit of SQL's writes takes a turn, so that no sample of this server falls between its markers. */
+  readonly sampling: Turns = new Turns();
+  readonly pacing: EpochPacing;
+  readonly readTurns: ReadTurns;
+  /** That of the epochs. */
+  readonly topic: string;
+  readonly #commitsTopic: string;
+  readonly #logger: Logger;
+  readonly #clock: Clock;
+  readonly #closing = new AbortController();
+  readonly #waiters = new Set<() => void>();
+  #log: EpochLog | undefined;
+  /** The shortest interval that was requested since the last sample began. */
+  #requestedMs = Number.POSITIVE_INFINITY;
+  #begunCount = 0;
+  /** The number of the last sample that the newest epoch includes. */
+  #confirmedCount = 0;
+  /** The number of the last sample that must have the current time. */
+  #timedCount = 0;
+  /** The number of the last sample that must be for all views. */
+  #fullCount = 0;
+  #problem: string | undefined;
+  #hasUnlistedCommit = false;
+
+  /** `prefix` is that of the service's topics. */
+  constructor(kafka: Kafka, prefix: string, logger: Logger, nowMs: () => number) {
+    this.nowMs = nowMs;
+    this.kafka = kafka;
+    this.topic = `${prefix}epochs`;
+    this.#commitsTopic = `${prefix}commits`;
+    this.#logger = logger;
+    this.#clock = kafka.cluster.world.clock;
+    this.pacing = new EpochPacing(this.#clock, this.views);
+    this.readTurns = new ReadTurns(this.#clock);
+    this.tails = new LogTails(kafka, logger, this.#closing.signal, () => this.notify());
+    this.boundaries = new SourceBoundaries(kafka, {
+      logger,
+      changed: () => this.request(epochIntervalMs),
+      importedFrom: (topic) => this.importedFrom.get(topic),
+    });
+  }
+
+  /** It is opened for the first view, so a service without one has no such topic. */
+  get log(): EpochLog {
+    if (this.#log === undefined) {
+      this.#log = new EpochLog(this.kafka, this.topic, this.#commitsTopic, this.tails, this.boundaries, this.sampling);
+      this.#log.onEpoch = this.pacing.arrived;
+      this.#log.onCommitsDenied = () =>
+        this.#logger.warn(
+          `A view can take a commit in two steps while the server's own user may not read the topic ${this.#commitsTopic}.`,
+        );
+      this.#log.isNeeded = (epoch) =>
+        this.hasLaggingView((last) => last.epoch <= epoch.number && fitsEpoch(last, epoch));
+      void this.#run(this.#log);
+    }
+    return this.#log;
+  }
+
+  /** Returns undefined unless it is a consistent view, or a stored table that is read from its copy. */
+  viewOf(source: Pick<DataSource, "topic"> & Partial<DataSource>): TrackedView | undefined {
+    const view = this.views.get(viewKeyOf(source));
+    // A plan can be older than a table with the same name.
+    return view?.running.target.topic === source.topic ? view : undefined;
+  }
+
+  /** Why there are no new epochs. */
+  get problem(): string | undefined {
+    return this.#log?.tail.problem ?? this.#problem;
+  }
+
+  /** Whether the last sample has found one. Only the sources of consistent views are sampled. */
+  hasOpenTransaction(topic: string): boolean {
+    return this.#log?.sample?.withOpenTransaction.has(topic) === true;
+  }
+
+  /** Samples the sources once the newest epoch has this age. */
+  request(intervalMs: number): void {
+    if (intervalMs >= this.#requestedMs) return;
+    this.#requestedMs = intervalMs;
+    this.#wakeWaiters();
+  }
+
+  /** Returns the number of an epoch that has all stable records and boundaries from before the call, and with `needsClock` its time. */
+  async sampleNow(deadline: Deadline, needsClock = false): Promise<number> {
+    const { log } = this;
+    const needed = this.#begunCount + 1;
+    this.#fullCount = needed;
+    if (needsClock) this.#timedCount = needed;
+    this.request(0);
+    const epoch = await this.until(() => (this.#confirmedCount >= needed ? log.recent.at(-1) : undefined), deadline);
+    if (epoch === undefined) throw deadline.endError(`waiting for an epoch${this.problem ? ` (${this.problem})` : ""}`);
+    return epoch.number;
+  }
+
+  /** Keeps epochs from splitting a commit whose transaction is about to end. Never rejects, because the write matters more. */
+  async listCommit(all: CommitParts, recordCount: number): Promise<void> {
+    // In a shared table, another transaction can begin between the records of one partition.
+    const partsMin = all.reduce((sum, [, , first, end]) => sum + end - first, 0) > recordCount ? 1 : 2;
+    if (all.length < partsMin) return;
+    const topics = this.#sourceTopics;
+    const parts = all.filter(([topic]) => topics.has(topic));
+    if (parts.length < partsMin) return;
+    const listing = this.log.listCommit(parts).then(() => {
+      this.#hasUnlistedCommit = false;
+    });
+    try {
+      // While the topic fails, only the first commit waits for it.
+      const deadline = new Deadline(this.#clock, this.#hasUnlistedCommit ? 0 : listTimeoutMs, this.#closing.signal);
+      await deadline.within(listing, "no broker responded");
+    } catch (error) {
+      if (!this.#hasUnlistedCommit && !this.#closing.signal.aborted)
+        this.#logger.warn(
+          `A view can take a commit in two steps while the topic ${this.#commitsTopic} is not written: ${messageOf(error)}`,
+        );
+      this.#hasUnlistedCommit = true;
+    }
+  }
+
+  /** Returns the steps of the newest epoch that all views have published. */
+  commonSteps(views: readonly TrackedView[]): readonly ViewProgress[] | undefined {
+    if (views.some(({ steps }) => steps.length === 0)) return undefined;
+    const lastSteps = views.map(({ steps }) => steps.at(-1) as ViewProgress);
+    if (views.length <= 1) return lastSteps;
+    const { recent } = this.log;
+    for (let at = recent.length - 1; at >= 0; at--) {
+      const epoch = recent[at] as Epoch;
+      // The earlier steps of a view that has not reached the epoch need no search.
+      if (lastSteps.some((last) => last.epoch < epoch.number && !fitsEpoch(last, epoch))) continue;
+      const steps = stepsAt(epoch, views);
+      if (steps !== undefined) return steps;
+    }
+    return undefined;
+  }
+
+  /** Returns the first and the last remembered epoch that all these steps fit; undefined if there is none. */
+  rangeOf(steps: readonly ViewProgress[]): readonly [from: number, to: number] | undefined {
+    const { recent } = this.log;
+    const fits = (epoch: Epoch | undefined): boolean =>
+      epoch !== undefined && steps.every((step) => !step.hasPausedInput && fitsEpoch(step, epoch));
+    const last = recent.findLastIndex(fits);
+    if (last < 0) return undefined;
+    let first = last;
+    while (fits(recent[first - 1])) first--;
+    return [(recent[first] as Epoch).number, (recent[last] as Epoch).number];
+  }
+
+  /** Whether a running view with such a last step lacks the newest epoch. */
+  hasLaggingView(matches: (last: ViewProgress) => boolean): boolean {
+    const newest = this.log.recent.at(-1);
+    for (const view of this.views.values()) {
+      const last = view.steps.at(-1);
+      if (last && newest && matches(last) && !fitsEpoch(last, newest) && !view.isStopped) return true;
+    }
+    return false;
+  }
+
+  /** Calls `find` after each change until it has a result. Returns undefined at the deadline. Rejects if a view is dropped. */
+  async until<Result>(
+    find: () => Result | undefined,
+    deadline: Deadline,
+    views: readonly TrackedView[] = [],
+  ): Promise<Result | undefined> {
+    for (;;) {
+      const found = find();
+      if (found !== undefined || deadline.hasEnded || this.#closing.signal.aborted) return found;
+      const dropped = views.find((view) => this.views.get(view.topic) !== view);
+      if (dropped?.running.target.stored || (dropped?.running.query.retirement && this.views.has(dropped.topic)))
+        throw viewReplacedError(dropped.running.target);
+      if (dropped !== undefined)
+        throw new Error(`The view ${dropped.running.target.name} was dropped, or this server is stopping.`);
+      await this.#nextChange(deadline);
+    }
+  }
+
+  notify(sampled?: TopicEnds): void {
+    for (const view of this.versions) view.notify(sampled);
+    this.#wakeWaiters();
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort();
+    this.boundaries.close();
+    this.#wakeWaiters();
+    await this.#log?.close();
+  }
+
+  get #sourceTopics(): Set<string> {
+    return new Set([...this.versions].flatMap(({ sourceTopics }) => sourceTopics));
+  }
+
+  #wakeWaiters(): void {
+    for (const wake of this.#waiters) wake();
+  }
+
+  async #nextChange(deadline: Deadline): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#waiters.add(resolve);
+    await deadline.wait(promise);
+    this.#waiters.delete(resolve);
+  }
+
+  async #run(log: EpochLog): Promise<void> {
+    const clock = this.#clock;
+    for (let lastMs = 0, retryAtMs = 0; !this.#closing.signal.aborted; ) {
+      const dueMs = Math.max(retryAtMs, this.#nextSampleMs(log, lastMs));
+      const waitMs = isLoaded(log.tail) && this.versions.size > 0 ? dueMs - clock.monotonicMs() : quietIntervalMs;
+      if (waitMs > 0) await this.#nextChange(new Deadline(clock, Math.ceil(waitMs)));
+      else {
+        lastMs = clock.monotonicMs();
+        const backoffMs = await this.#sample(log);
+        retryAtMs = clock.monotonicMs() + backoffMs;
+      }
+    }
+  }
+
+  #nextSampleMs(log: EpochLog, lastMs: number): number {
+    if (this.#requestedMs === 0) return 0;
+    const { pauseEndMs } = this.pacing;
+    if (lastMs < pauseEndMs) {
+      // No task may report new records: those here do not fetch, and that of an urgent view can be on another server.
+      const intervalMs = Math.max(sampleIntervalMsMin, Math.min(this.#requestedMs, epochIntervalMs));
+      return this.pacing.urgentTopics.length === 0 ? pauseEndMs : Math.min(pauseEndMs, lastMs + intervalMs);
+    }
+    const requestedAtMs = Math.max(log.arrivedMs + this.#requestedMs, lastMs + sampleIntervalMsMin);
+    const clockAtMs = Math.max(
+      this.#clock.monotonicMs() + this.#sampleClock(log).dueInMs,
+      Math.max(lastMs, log.arrivedMs) + epochIntervalMs,
+    );
+    return Math.min(requestedAtMs, clockAtMs, lastMs + quietIntervalMs);
+  }
+
+  #sampleClock({ recent }: EpochLog): ClockSample {
+    const sample = sampleClock(this.nowMs(), recent.at(-1), this.views.values());
+    return this.#confirmedCount < this.#timedCount ? { ...sample, isDue: true } : sample;
+  }
+
+  /** Returns the least time until the next one. */
+  async #sample(log: EpochLog): Promise<number> {
+    const [number, requestedMs] = [++this.#begunCount, this.#requestedMs];
+    const topics = this.#sourceTopics;
+    this.#requestedMs = Number.POSITIVE_INFINITY;
+    const urgent = this.pacing.isPausing && this.#confirmedCount >= this.#fullCount ? this.pacing.urgentTopics : [];
+    const only = urgent.length === 0 ? undefined : urgent;
+    try {
+      const isCurrent = await log.update([...topics], this.#sampleClock(log), this.#closing.signal, only);
+      this.#problem = undefined;
+      if (isCurrent) this.#confirmedCount = number;
+      // The other server's epoch can lack the urgent views of this one.
+      else this.request(only ? 0 : Math.min(requestedMs, epochIntervalMs));
+      // No task reports the records of that commit again.
+      if (log.sample?.isHeldBack) this.request(Math.max(sampleIntervalMsMin, Math.min(requestedMs, epochIntervalMs)));
+      this.notify(log.sample?.ends);
+      // Two servers that retry in step would invalidate each other's records again.
+      return isCurrent ? 0 : this.kafka.cluster.world.random.integer(sampleIntervalMsMin);
+    } catch (error) {
+      if (this.#problem === undefined && !this.#closing.signal.aborted)
+        this.#logger.warn(`Views cannot advance: ${messageOf(error)}`);
+      this.#problem = messageOf(error);
+      if (this.kafka.cluster.metadata.errors.has(this.topic)) this.tails.restart(log.tail);
+      return quietIntervalMs;
+    }
+  }
+}
+
+/** A read that has returned no row starts again after it. */
+export function viewReplacedError(source: DataSource): ViewTaskMoved {
+  const message = `The ${kindInWords(source)} ${source.name} was replaced during the query. Try again.`;
+  return new ViewTaskMoved("REBALANCE_IN_PROGRESS", message, { retriable: true });
+}
+
+/** No topic has a space in its name. */
+export function viewKeyOf({ name, topic, stored }: Pick<DataSource, "topic"> & Partial<DataSource>): string {
+  return stored === undefined ? topic : `table ${name}`;
+}

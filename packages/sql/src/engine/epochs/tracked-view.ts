@@ -1,0 +1,450 @@
+/** A consistent view, or a copy of a stored table, on one server: its published steps, and its task if that runs here. */
+
+import {
+  coversEnds,
+  Deadline,
+  decodeViewProgress,
+  progressTopicSuffix,
+  type TopicEnds,
+  type ViewProgress,
+} from "@samsa/client/internals";
+import type { InternalRunOptions, WholeTaskContext } from "@samsa/streams/internals";
+import { settingValueOf, watermarkOptionsOf } from "../../language/settings/settings.ts";
+import { isPostgresql } from "../../language/settings/statement-version.ts";
+import type { DataSource, ViewIndex } from "../../language/sources/source.ts";
+import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import { sharedTablesOf } from "../catalogue/view-sharing.ts";
+import { tableLookupsOf } from "../dataflow/lookup-plan.ts";
+import { allSteps, hasClock } from "../dataflow/steps.ts";
+import type { RunningQuery } from "../running/running-query.ts";
+import { offsetsBetween } from "../topics/offsets-between.ts";
+import { fetchRowBytesMax } from "../topics/topic-settings.ts";
+import type { SharedTables } from "../views/table/table-reader.ts";
+import { buildTableTopology } from "../views/table/table-topology.ts";
+import {
+  type Cut,
+  cutAt,
+  fitsEpoch,
+  heldAt,
+  holdsAt,
+  isPartOf,
+  type OutdatedColumns,
+  rankOf,
+  type StepProgress,
+} from "../views/task/cuts.ts";
+import { smallSegments } from "../views/task/shared-store.ts";
+import type { MemberProcessor } from "../views/task/shared-task.ts";
+import { type CutSource, ViewTask } from "../views/task/view-task.ts";
+import { buildWholeTopology } from "../views/task/whole-topology.ts";
+import { ensureInternalTopic } from "./epoch-log.ts";
+import { epochIntervalMs } from "./epoch-pacing.ts";
+import { isLoaded, type LogTail } from "./log-tails.ts";
+import { OwnerWait } from "./owner-wait.ts";
+import { createColumnTest, listReadColumns, type ReadColumn } from "./read-columns.ts";
+import { type ServiceEpochs, viewKeyOf } from "./service-epochs.ts";
+import type { SetProgress } from "./set-progress.ts";
+import { SilentOwner } from "./silent-owner.ts";
+import { StepLease } from "./step-lease.ts";
+import { createSuccession, type ViewVersionLog, withRetirement } from "./succession.ts";
+
+/** Beyond `max`, only the `recent` steps and those of remembered epochs are kept. */
+const keptSteps = { recent: 32, max: 256 };
+const openTimeoutMs = 10_000;
+export const idleFetchWaitMs = 5000;
+
+export class TrackedView implements CutSource {
+  readonly running: RunningQuery;
+  /** Its key in the service's `views`. That of a stored table is no topic, since views can read the table's own. */
+  readonly topic: string;
+  readonly graph: ReturnType<typeof buildWholeTopology>;
+  readonly tail: LogTail;
+  /** The SELECTs that read it now. They can end although the view is replaced. */
+  readonly reads: Set<object> = new Set();
+  /** In the order of their offsets. */
+  steps: (StepProgress & { readonly offset: number })[] = [];
+  task: ViewTask | undefined;
+  /** Those of the catalogue, which can be newer than the query's target. */
+  indexes: readonly ViewIndex[] = [];
+  /** Its rows have all that the original sources had committed at this time; undefined during the first read. */
+  completeMs: number | undefined;
+  /** By the monotonic clock: when `completeMs` last advanced. */
+  advancedMs: number;
+  readonly lease: StepLease;
+  readonly readColumns: readonly ReadColumn[];
+  readonly ownerWait: OwnerWait;
+  readonly silentOwner: SilentOwner;
+  /** Its `commit.interval.ms`. */
+  readonly intervalMs: number;
+  readonly #epochs: ServiceEpochs;
+  readonly #versions: ViewVersionLog;
+  readonly #hasClock: boolean;
+  readonly #readsOwnColumns: ReturnType<typeof createColumnTest>;
+  readonly #isTable: boolean;
+  /** The ids of the copies whose task it shares. */
+  readonly #copyIds: readonly string[];
+  /** The views that share the task of this copy. */
+  #readers: readonly TrackedView[] = [];
+  #topicId: string | undefined;
+  /** Reads wait for a step with these ends of a table's topic. */
+  #floor: readonly number[] | "unknown" | undefined;
+  /** The newest epoch and steps at the last `notify`. */
+  #news: readonly unknown[] = [];
+
+  /** A stored table has the `shared` progress of its set, which passes it its steps, and decides whether it is read. */
+  constructor(
+    running: RunningQuery,
+    query: PersistentQuery,
+    epochs: ServiceEpochs,
+    versions: ViewVersionLog,
+    shared?: SetProgress,
+  ) {
+    const { target, problems } = running;
+    const progressTopic =
+      shared?.tail.topic ??
+      running.applicationIdOf(query.lineage?.progressOwnerId ?? query.id) + progressTopicSuffix(target.topic);
+    this.running = running;
+    this.#isTable = shared !== undefined;
+    this.#copyIds = sharedTablesOf(query).map(({ stored }) => stored.id);
+    this.topic = viewKeyOf(target);
+    this.graph = (shared ? buildTableTopology : buildWholeTopology)(query, target, progressTopic, problems.note);
+    this.#versions = versions;
+    this.intervalMs = Number(settingValueOf(query.properties, "commit.interval.ms"));
+    this.#epochs = epochs;
+    this.advancedMs = epochs.kafka.cluster.world.clock.monotonicMs();
+    this.#hasClock = hasClock(this.graph.view.dataflow.root);
+    this.#readsOwnColumns = createColumnTest(this.graph.view.dataflow.root);
+    this.readColumns = shared ? [] : listReadColumns(this.graph.view.dataflow.root);
+    this.tail =
+      shared?.tail ??
+      epochs.tails.follow(progressTopic, {
+        prepare: async () => {
+          await this.createProgressTopic();
+          this.#topicId = (await epochs.kafka.admin().topics.describe([this.topic]))[0]?.id;
+          this.steps = [];
+        },
+        take: ({ value, offset }) => {
+          const progress = decodeViewProgress(value);
+          // All versions of a view share the topic. The first one does not name itself.
+          if (progress !== undefined && JSON.parse(String(value)).writer !== (query.lineage && query.id)) return true;
+          // The offsets in a restored backup are those of the original.
+          if (progress !== undefined && (isLoaded(this.tail) || progress.topicId === this.#topicId))
+            this.add(progress, offset);
+          return progress !== undefined;
+        },
+      });
+    this.lease = shared?.lease ?? new StepLease(this.tail, epochs);
+    this.silentOwner = new SilentOwner(epochs.kafka.cluster.world.clock);
+    this.ownerWait = new OwnerWait(epochs.kafka.cluster.world.clock);
+    epochs.versions.add(this);
+    if (query.properties.has("commit.interval.ms") && this.intervalMs <= epochIntervalMs)
+      running.closing.addEventListener("abort", epochs.pacing.hurry([this]));
+    if (query.replacement === undefined && !shared) epochs.views.set(this.topic, this);
+  }
+
+  /** The topics that it reads directly, without those of consistent views. */
+  get sourceTopics(): string[] {
+    return this.graph.view.plan.sources.filter((source) => !this.#isConsistent(source)).map(({ topic }) => topic);
+  }
+
+  get #viewTopics(): string[] {
+    return this.graph.view.plan.sources.filter((source) => this.#isConsistent(source)).map(({ topic }) => topic);
+  }
+
+  /** A replacement can have made it consistent since this view was planned. */
+  #isConsistent({ topic, view }: DataSource): boolean {
+    if (this.#takesLastRows && this.#epochs.terminatedTopics.has(topic)) return false;
+    return view !== undefined && (view.hasEpochs || this.#epochs.views.has(topic));
+  }
+
+  /** Whether it goes on with the last rows of a paused or terminated input, as a view in stages does. */
+  get #takesLastRows(): boolean {
+    return !isPostgresql(this.running.query);
+  }
+
+  #holds(input: TrackedView): boolean {
+    return this.#takesLastRows && input.isPaused && input.steps.length > 0;
+  }
+
+  /** Directly, or through other views. */
+  get #readsPausedView(): boolean {
+    return this.inputViews.some((view) => view.isPaused || view.#readsPausedView);
+  }
+
+  /** An input of an older dialect can have gone on with such rows. Its states then belong to no single epoch. */
+  #hasLastRows({ hasPausedInput, sources }: Cut): boolean {
+    return hasPausedInput === true || [...sources.keys()].some((topic) => this.#epochs.terminatedTopics.has(topic));
+  }
+
+  /** False until it is known whether the view has a step. Around a replacement it has one, if of the other version. */
+  get isKnown(): boolean {
+    const { lineage, retirement } = this.running.query;
+    if (this.#floor === "unknown" || (this.#floor && !coversEnds(this.steps.at(-1)?.ends, this.#floor))) return false;
+    this.#floor = undefined;
+    return isLoaded(this.tail) && (this.steps.length > 0 || (lineage ?? retirement) === undefined);
+  }
+
+  /** Reads of a table's topic have had all its records, so the first one of the copy must not go back. */
+  async skipStepsBeforeNow(): Promise<void> {
+    const { kafka, log } = this.#epochs;
+    const { target, closing } = this.running;
+    this.#floor = "unknown";
+    await this.#epochs.sampleNow(new Deadline(kafka.cluster.world.clock, openTimeoutMs, closing)).catch(() => {});
+    this.#floor = log.recent.at(-1)?.ends.get(target.topic);
+    this.#epochs.notify();
+  }
+
+  /** Whether it, or a view that it reads, takes no steps. */
+  get isStopped(): boolean {
+    const { failure, stopReason, query } = this.running;
+    return (
+      (failure ?? stopReason) !== undefined ||
+      query.isPaused ||
+      (!this.#takesLastRows && this.#readsPausedView) ||
+      this.inputViews.some((view) => view.isStopped && !this.#holds(view))
+    );
+  }
+
+  get isPaused(): boolean {
+    return this.running.query.isPaused;
+  }
+
+  /** The offsets of its sources between its last step and the newest epoch. */
+  get lag(): number {
+    const [newest, read] = [this.#epochs.log.recent.at(-1)?.ends, this.steps.at(-1)?.sources];
+    let lag = 0;
+    for (const topic of new Set(this.sourceTopics))
+      lag += offsetsBetween(read?.get(topic) ?? [], newest?.get(topic) ?? []);
+    return lag;
+  }
+
+  get isUrgent(): boolean {
+    return this.#epochs.pacing.urgentTopics.includes(this.topic);
+  }
+
+  /** Called when its query has changed in the catalogue. */
+  follow(): void {
+    if (this.running.query.replacement === undefined) this.#epochs.views.set(this.topic, this);
+    this.#epochs.notify();
+  }
+
+  /** The consistent views that it reads directly. */
+  get inputViews(): TrackedView[] {
+    return this.#viewTopics.flatMap((topic) => this.#epochs.views.get(topic) ?? []);
+  }
+
+  /** Those whose task it shares. */
+  get copies(): RunningQuery[] {
+    return this.#copyIds.flatMap((id) => this.running.set?.copyOf(id) ?? []);
+  }
+
+  /** Those at a migration that it waits for, which can include itself. */
+  get stoppedViews(): TrackedView[] {
+    const upstream = this.inputViews.flatMap((view) => view.stoppedViews);
+    return this.running.stopReason === undefined ? upstream : [...upstream, this];
+  }
+
+  /** Also those of the views that it reads. */
+  get allSourceTopics(): string[] {
+    return [...new Set([...this.sourceTopics, ...this.inputViews.flatMap((view) => view.allSourceTopics)])];
+  }
+
+  /** Whether it, or a view that it reads, uses one of these columns of a database's table. */
+  readsColumns(topic: string, columns: readonly string[]): boolean {
+    return this.#readsOwnColumns(topic, columns) || this.inputViews.some((view) => view.readsColumns(topic, columns));
+  }
+
+  #readsAny(outdated: OutdatedColumns | undefined): boolean {
+    for (const [topic, columns] of outdated ?? []) if (this.readsColumns(topic, columns)) return true;
+    return false;
+  }
+
+  createProgressTopic(): Promise<void> {
+    return ensureInternalTopic(this.#epochs.kafka, this.tail.topic, { "cleanup.policy": "compact", ...smallSegments });
+  }
+
+  get runOptions(): Pick<InternalRunOptions, "openWholeTask" | "fetchWaitMsMax"> {
+    const isTimed = allSteps(this.graph.view.dataflow.root).some((step) => step.type === "scan" && step.isTimed);
+    return {
+      openWholeTask: this.openTask,
+      // An open transaction holds back the watermark, and only the end of a fetch reports it.
+      fetchWaitMsMax: isTimed ? undefined : idleFetchWaitMs,
+    };
+  }
+
+  readonly openTask = async (context: WholeTaskContext, tables?: SharedTables): Promise<MemberProcessor> => {
+    const deadline = new Deadline(context.kafka.cluster.world.clock, openTimeoutMs, context.signal);
+    const { format } = this.graph.view;
+    await this.running.watch?.sources.confirmStop(deadline);
+    const [firstEpoch, rowBytesMax] = await Promise.all([
+      this.#epochs.sampleNow(deadline, this.#hasClock),
+      format && fetchRowBytesMax(context.kafka, this.topic, deadline.remaining),
+      this.#versions.catchUp(deadline),
+    ]);
+    context.signal.throwIfAborted();
+    const succession = this.running.query.lineage && createSuccession(this, this.#epochs, this.#versions);
+    const watermarks = watermarkOptionsOf(this.running.query.properties);
+    const stepIntervalMs = this.intervalMs > epochIntervalMs ? this.intervalMs : 0;
+    const currentOf = ({ name }: DataSource): DataSource | undefined => this.#epochs.sources.get(name);
+    this.task = await ViewTask.open(
+      {
+        ...this.graph.view,
+        format: format && { ...format, rowBytesMax },
+        cuts: this,
+        currentTable: () => currentOf(this.running.target),
+        readTurns: this.#epochs.readTurns,
+        // A table keeps its bad values by column. No member may abort the transaction of its set when it closes.
+        ...(!this.#isTable && { guard: this.running.watch?.migrations }),
+        ...(tables === undefined && { closing: this.running.closing }),
+        ...(tables && !this.#isTable && { shared: { ...tables, id: this.running.query.id, currentOf } }),
+        watermarks,
+        stepIntervalMs,
+        firstEpoch,
+        succession,
+      },
+      context,
+    );
+    this.#configureTask();
+    this.ownerWait.reset();
+    return this.#isTable ? this.task : withRetirement(this.task, context, this.running, this.#versions);
+  };
+
+  setIndexes(indexes: readonly ViewIndex[]): void {
+    this.indexes = indexes;
+    this.#configureTask();
+  }
+
+  /** A copy keeps its history and their indexes for these views. */
+  setReaders(readers: readonly TrackedView[]): void {
+    this.#readers = readers;
+    this.#configureTask();
+  }
+
+  #configureTask(): void {
+    const { task } = this;
+    if (task === undefined) return;
+    const ofReaders = this.#readers
+      .flatMap(({ graph }) => allSteps(graph.view.dataflow.root))
+      .flatMap((step) => (step.type === "lookup" ? tableLookupsOf(step.root) : []))
+      .flatMap(({ use, index }) => (index && use.scan.source.stored?.id === this.running.query.id ? index : []));
+    task.setIndexes([...this.indexes, ...ofReaders]);
+    task.history?.setReaders(this.#readers.map(({ running }) => running.query.id));
+  }
+
+  cutsFrom(first: number): Cut[] {
+    const { inputViews, sourceTopics } = this;
+    if (inputViews.length < this.#viewTopics.length) return [];
+    const sources = this.running.watch?.sources;
+    if (sources?.lacksColumn) return [];
+    const stops = (topic: string): boolean => sources?.stopsAt(topic) === true;
+    return this.#epochs.log.recent
+      .filter(({ number, unread }) => number >= first && !unread?.some(stops))
+      .filter(({ outdatedColumns }) => !this.#readsAny(outdatedColumns))
+      .flatMap((epoch) => {
+        const inputs = inputViews.map((view) => (this.#holds(view) ? heldAt(epoch, view) : view));
+        return cutAt(epoch, sourceTopics, inputs, this.#hasClock) ?? [];
+      })
+      .filter((cut) => this.#takesLastRows || !this.#hasLastRows(cut));
+  }
+
+  rankOf(cut: Cut): number {
+    const epoch = this.#epochs.log.recent.findLast(({ number }) => number === cut.epoch);
+    return epoch === undefined || epoch.only?.includes(this.topic) === false ? 0 : rankOf(epoch);
+  }
+
+  isNewest({ sources }: Cut): boolean {
+    const newest = this.#epochs.log.recent.at(-1);
+    return this.running.set !== undefined && !this.#hasClock && newest !== undefined && isPartOf(sources, newest.ends);
+  }
+
+  pausesAfter({ epoch }: Cut): boolean {
+    return this.#epochs.pacing.pausesAfter(epoch, this);
+  }
+
+  isReachable({ sources, views }: Cut): boolean {
+    const newest = this.#epochs.log.recent.at(-1)?.ends;
+    const has = (current: readonly number[] | undefined, ends: readonly number[] = []): boolean =>
+      current === undefined || (current.length >= ends.length && coversEnds(current, ends));
+    return (
+      this.running.watch?.migrations.allows(sources) !== false &&
+      this.sourceTopics.every((topic) => has(newest?.get(topic), sources.get(topic))) &&
+      this.inputViews.every(({ topic, steps }) => has(steps.at(-1)?.ends, views.get(topic)))
+    );
+  }
+
+  acceptsFirstStep({ sources }: Cut): boolean {
+    return this.running.watch?.migrations.acceptsFirstStep(sources) !== false;
+  }
+
+  doubtsStored(): Promise<void> | undefined {
+    return this.running.watch?.input.stored();
+  }
+
+  hasSlowerView(step: number): boolean {
+    const nextEpoch = this.steps.find((each) => each.step > step)?.epoch ?? Number.POSITIVE_INFINITY;
+    return this.#epochs.hasLaggingView((last) => last.epoch < nextEpoch && last !== this.steps.at(-1));
+  }
+
+  connectorsOf({ sources }: Cut): ViewProgress["connectors"] {
+    return new Map([...this.#epochs.importedFrom].filter(([topic]) => sources.has(topic)));
+  }
+
+  requestEpoch(): void {
+    if (this.sourceTopics.length > 0) this.#epochs.request(Math.min(this.intervalMs, epochIntervalMs));
+  }
+
+  published(progress: ViewProgress, offset: number): void {
+    this.add(progress, offset);
+    this.#epochs.notify();
+  }
+
+  closed(task: ViewTask): void {
+    if (this.task === task) this.task = undefined;
+  }
+
+  notify(sampled: TopicEnds | undefined): void {
+    // Without this, each step of a view would wake the tasks of all others.
+    const news = [
+      this.#epochs.log.recent.at(-1),
+      this.steps.at(-1),
+      ...this.inputViews.map(({ steps }) => steps.at(-1)),
+    ];
+    if (sampled === undefined && news.every((each, index) => each === this.#news[index])) return;
+    this.#news = news;
+    const { sample } = this.#epochs.log;
+    if (sample !== undefined) this.running.watch?.migrations.noteBoundaries(sample.boundaries);
+    this.task?.notify(sampled);
+    const step = this.steps.at(-1);
+    if (step === undefined) return;
+    const times = Array.from(step.sources, ([topic, ends]) =>
+      sample?.ends.has(topic) && coversEnds(ends, sample.ends.get(topic))
+        ? (sample.completeMs.get(topic) ?? 0)
+        : step.completeMs,
+    );
+    if (step.hasPausedInput || !holdsAt(step, this.#epochs.nowMs()) || this.#readsAny(sample?.outdatedColumns))
+      times.push(step.completeMs);
+    const completeMs = Math.max(step.completeMs, Math.min(...times));
+    if (this.completeMs !== undefined && completeMs <= this.completeMs) return;
+    this.completeMs = completeMs;
+    this.advancedMs = this.#epochs.kafka.cluster.world.clock.monotonicMs();
+  }
+
+  close(): void {
+    if (!this.#isTable) this.#epochs.tails.remove(this.tail);
+    this.#epochs.versions.delete(this);
+    if (this.#epochs.views.get(this.topic) === this) this.#epochs.views.delete(this.topic);
+    this.#epochs.notify();
+  }
+
+  /** A step of this server's task arrives twice. */
+  add(progress: StepProgress, offset: number): void {
+    if (progress.topicId !== this.#topicId) this.steps = [];
+    this.#topicId = progress.topicId;
+    const { steps } = this;
+    if (steps.length === 0 && this.running.query.lineage) void this.#versions.advance(this.running.query, "complete");
+    const before = steps.findLastIndex((step) => step.offset <= offset);
+    if (steps[before]?.offset !== offset) steps.splice(before + 1, 0, { ...progress, offset });
+    if (steps.length <= keptSteps.max) return;
+    const needed = new Set(this.#epochs.log.recent.map((epoch) => steps.findLast((step) => fitsEpoch(step, epoch))));
+    this.steps = steps.filter((step, index) => needed.has(step) || index >= steps.length - keptSteps.recent);
+  }
+}

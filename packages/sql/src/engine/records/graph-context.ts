@@ -1,0 +1,89 @@
+/** What the steps of a graph share. */
+
+import { messageOf } from "@samsa/env";
+import type { ProblemCode } from "@samsa/health/problems";
+import type { Builder } from "@samsa/streams";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { takeValueLosses } from "../../common/values/value-losses.ts";
+import { nullOperandError } from "../../language/expressions/compiled.ts";
+import type { PlannedExpression } from "../../language/planning/steps.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import type { FormatSettings } from "../../storage/formats/row-format.ts";
+import type { PartitionSample } from "../topology/partition-samples.ts";
+
+export interface TopologyContext {
+  readonly builder: Builder;
+  /** The format of keys that the query creates. */
+  readonly keyFormat: FormatSettings;
+  /** Keys keep their original bytes, as in queries of the first release. */
+  readonly hasRawKeys?: boolean;
+  /** Where the first start reads a source topic from. Tables are always read from the beginning. */
+  readonly from: (topic: string) => "earliest" | "latest" | readonly number[];
+  /** The first offset of a stream in each partition, if its topic is read from the beginning for a table. */
+  readonly firstOffsets?: ReadonlyMap<string, readonly number[]>;
+  /** See `QueryTopology`. Push queries have all partitions in one task. */
+  readonly hashedTopics?: Map<string, number | undefined>;
+  readonly partitionSamples?: ReadonlyMap<string, PartitionSample>;
+  /** Called when a table takes an unchanged large value from its previous row. */
+  readonly onUnchangedValue?: ((topic: string) => void) | undefined;
+  /** The record cache for windows with EMIT FINAL. Push queries have none, because they commit after each row. */
+  readonly cacheBytes?: number;
+  /** See `PersistentQuery`. */
+  readonly earlierSources?: readonly (readonly DataSource[])[] | undefined;
+  readonly log: ProcessingLog;
+  /** Returns what is appended to the reason of a late row. */
+  readonly lateRowsHint?: () => string;
+  /**
+   * Returns a name for a store or a topic. It is stable across restarts, and across changes of the query that keep its
+   * steps.
+   */
+  readonly nameOf: (what: string) => string;
+}
+
+/** Called for rows and expressions that could not be read or evaluated. */
+export interface ProcessingLog {
+  (problem: ProcessingError): void;
+  /** Whether it throws the error of an expression. A SELECT then passes only those that its result needs. */
+  readonly failsAtErrors?: boolean;
+}
+
+export interface ProcessingError {
+  /** `row-errors` by default. */
+  readonly code?: ProblemCode;
+  /** What was attempted. */
+  readonly doing: string;
+  readonly reason: string;
+  /** One by default. Negative if a view has retracted rows with that error. */
+  readonly rows?: number;
+  /** What an expression in standard SQL has thrown. */
+  readonly cause?: unknown;
+}
+
+export function processorNameGenerator(): TopologyContext["nameOf"] {
+  const counts = new Map<string, number>();
+  return (what) => {
+    const count = (counts.get(what) ?? 0) + 1;
+    counts.set(what, count);
+    return count === 1 ? what : `${what}-${count}`;
+  };
+}
+
+/** Evaluates an expression, and logs its losses. Returns null and logs the problem if it fails. */
+export function evaluateOrLog({ evaluate, lossesOf, text }: PlannedExpression, row: Row, log: ProcessingLog): SqlValue {
+  let value: SqlValue = null;
+  takeValueLosses();
+  try {
+    if (lossesOf !== undefined) for (const reason of lossesOf(row)) log({ doing: `evaluating ${text}`, reason });
+    value = evaluate(row);
+  } catch (error) {
+    if (error !== nullOperandError) log({ doing: `evaluating ${text}`, reason: messageOf(error) });
+  }
+  logValueLosses(text, log);
+  return value;
+}
+
+/** Logs the losses since the last `takeValueLosses`, as those of the expression `text`. */
+export function logValueLosses(text: string, log: ProcessingLog): void {
+  const losses = takeValueLosses();
+  if (losses.length > 0) for (const reason of losses) log({ doing: `evaluating ${text}`, reason });
+}

@@ -1,0 +1,300 @@
+/**
+ * Turns the records of a source into rows and deletions, for all kinds of queries. Whatever cannot be read is reported
+ * in the processing log.
+ */
+
+import { messageOf } from "@samsa/env";
+import { nullKeyHeaderName, supersededHeaderName } from "@samsa/values";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { takeValueLosses } from "../../common/values/value-losses.ts";
+import type { ReadStep } from "../../language/planning/steps.ts";
+import { columnsWithRole, type DataSource, eventTimeColumnOf } from "../../language/sources/source.ts";
+import type { FormatColumn } from "../../storage/formats/row-format.ts";
+import { type FieldMeanings, isTypeChangeWarning } from "../../storage/formats/typed/changed-types.ts";
+import { isBlankText } from "../../storage/formats/utf8-text.ts";
+import type { SerializedKey } from "./flow.ts";
+import { logValueLosses, type ProcessingError, type ProcessingLog } from "./graph-context.ts";
+import { createKeyWriter } from "./key-writer.ts";
+import {
+  createRowReader,
+  keyWithoutWindow,
+  type RecordHeader,
+  type RecordPosition,
+  type RowReader,
+} from "./row-reader.ts";
+import {
+  createKeyNormalizer,
+  hasIrreproducibleKeyBytes,
+  type KeyNormalizer,
+  sourceKeyFormatAndColumns,
+} from "./source-keys.ts";
+
+/** The transform `unwrap` marks a truncate record with this header. */
+const truncateHeader = "__samsa.truncate";
+/** Connect adds this header to a truncate record if its topic also has the rows of other tables. */
+const mergedHeader = "__samsa.merged";
+/** Marks a key change. A stored row with the new key is another one, whose deletion was dropped or rewritten. */
+const oldKeyHeader = "__debezium.oldkey";
+
+export const keylessRowWarning = "The record has no key, so it is not a row of the table.";
+
+export interface SourceRecord {
+  readonly key: SerializedKey | null;
+  readonly value: Uint8Array | null;
+  readonly timestamp: number;
+  readonly headers: readonly RecordHeader[];
+}
+
+export type RowChange =
+  | {
+      /** In the format of `sourceKeyFormatAndColumns`. */
+      readonly key: SerializedKey | null;
+      /** Null for a deletion, and for a record of a stream without a value. */
+      readonly row: Row | null;
+    }
+  | "truncate";
+
+/** Where and when a record was written. */
+export interface PartitionAndTimestamp {
+  readonly partition: number;
+  readonly timestamp: number;
+}
+
+/**
+ * Whether a truncate record deletes a row that was read before it. Only timestamps order the records of different
+ * partitions, so a row with the same one may be newer, and remains.
+ */
+export function isRowDeletedByTruncate(row: PartitionAndTimestamp, truncate: PartitionAndTimestamp): boolean {
+  return row.partition === truncate.partition || row.timestamp < truncate.timestamp;
+}
+
+/** A superseded row is reported too, because a join can copy its NULL into results that stay. */
+function missingValueReason(headers: readonly RecordHeader[]): string {
+  return headers.some(({ key }) => key === supersededHeaderName)
+    ? "the row was gone when the source queried this large value. A later record deletes the row, so only results until then lack it."
+    : "the change event omits this unchanged large value, and no earlier row has it.";
+}
+
+/** What an error has done to its record. */
+type Outcome = "skipped" | "changed";
+
+interface DecodedSource extends Pick<ReadStep, "source" | "time"> {
+  /** The positions of the columns that are read; all by default. */
+  readonly used?: readonly number[];
+  readonly isWatched?: boolean;
+  /** The caller only asks whether the key of a change is null, so it is not converted. */
+  readonly ignoresKeyBytes?: boolean;
+}
+
+/** The position of the value column with the time of a row; none if another column or the record has it. */
+export function timeColumnsOf(source: DataSource): number[] {
+  const name = eventTimeColumnOf(source)?.column;
+  return columnsWithRole(source, "value").flatMap((column, index) => (column.name === name ? [index] : []));
+}
+
+export class SourceChangeDecoder {
+  /** The row of the last change. That of a deletion has the key columns. */
+  lastRow: Row = [];
+  readonly #source: DataSource;
+  readonly #time: ReadStep["time"];
+  readonly #log: ProcessingLog;
+  readonly #reader: RowReader;
+  /** Times are read ahead of the rows. With one reader, losses that are reported only once would be lost. */
+  readonly #timeReader: RowReader;
+  readonly #columns: readonly FormatColumn[];
+  readonly #keyCount: number;
+  readonly #ignoresKeyBytes: boolean;
+  readonly #hasRawKeys: boolean;
+  /** Undefined if records keep their keys. */
+  readonly #writeKey: ((values: Row) => Uint8Array | null) | undefined;
+  readonly #normalizeKey: KeyNormalizer | undefined;
+  /** The errors of the records with another key since the last one with the table's. Only a view can withdraw them. */
+  readonly #ofOtherKeys: Record<Outcome, number> | undefined;
+  readonly #addLoss = (loss: string): void => void this.#reader.notes.losses.add(loss);
+
+  /** With `hasRawKeys`, keys are not normalized. */
+  constructor(
+    { source, time, used, isWatched, ignoresKeyBytes = false }: DecodedSource,
+    log: ProcessingLog,
+    hasRawKeys = false,
+  ) {
+    this.#normalizeKey = hasRawKeys ? undefined : createKeyNormalizer(source);
+    this.#hasRawKeys = hasRawKeys;
+    this.#source = source;
+    this.#time = time;
+    this.#ignoresKeyBytes = ignoresKeyBytes;
+    this.#log = log;
+    this.#ofOtherKeys = isWatched && source.envelope ? { skipped: 0, changed: 0 } : undefined;
+    this.#reader = createRowReader(source, used, isWatched);
+    this.#timeReader = time === undefined ? this.#reader : createRowReader(source, timeColumnsOf(source));
+    this.#columns = columnsWithRole(source, "value");
+    this.#keyCount = columnsWithRole(source, "key").length;
+    if (hasIrreproducibleKeyBytes(source))
+      this.#writeKey = this.#keyCount === 0 ? () => null : createKeyWriter(sourceKeyFormatAndColumns(source));
+  }
+
+  /** How the last record has the columns that are read. It needs `isWatched`, and a database's new row. */
+  get fits(): RowReader["notes"]["fits"] {
+    return this.#reader.notes.fits;
+  }
+
+  /** The positions of the value columns that the last record of a database has, but that could not be read. */
+  get failedColumns(): readonly number[] {
+    return this.#reader.notes.failed;
+  }
+
+  /** Whether the header of the last record names other key columns than its table. */
+  get hasOtherKey(): boolean {
+    return this.#reader.notes.hasOtherKey === true;
+  }
+
+  get firstMeanings(): FieldMeanings {
+    return this.#reader.notes.firstMeanings;
+  }
+
+  /** The time of the record's row; negative if the record is skipped. */
+  timeOf({ key, value, timestamp, headers }: SourceRecord): number {
+    const recordTimeMs = Math.max(timestamp, 0);
+    if (this.#time === undefined || value === null) return recordTimeMs;
+    const doing = `reading the time of a record of ${this.#source.topic}`;
+    try {
+      const row = this.#timeReader.read(key, value, headers);
+      const { operation, isTombstone } = this.#timeReader.notes;
+      // These changes usually have no columns but the key.
+      if (isTombstone || operation === "d" || operation === "t") return recordTimeMs;
+      takeValueLosses();
+      const timeMs = Number(this.#time.evaluate(row));
+      logValueLosses(this.#time.text, this.#log);
+      if (timeMs < 0) this.#log({ doing, reason: `${this.#time.text} is NULL or before 1970` });
+      return timeMs;
+    } catch (error) {
+      if (!this.#isBlankLine(key, value) && !this.#isFormerKey(key)) this.#log({ doing, reason: messageOf(error) });
+      return -1;
+    }
+  }
+
+  /**
+   * Returns undefined if the record is skipped. `previous` returns the row that a table has for the key, for values that
+   * an update has not sent.
+   */
+  changeOf(
+    record: SourceRecord,
+    origin: Pick<RecordPosition, "partition" | "offset"> | undefined,
+    previous?: (key: SerializedKey) => Row | undefined,
+  ): RowChange | undefined {
+    const { key, value, headers } = record;
+    try {
+      const row = this.#reader.read(key, value ?? undefined, headers);
+      this.lastRow = row;
+      this.complete(row, record, origin);
+      if (this.#source.envelope !== undefined) return this.#ofDatabase(record, row, previous);
+      const ownKey = key && (this.#normalizeKey?.(key, headers, this.#addLoss) ?? this.#keyOf(key, row));
+      this.#reportLosses();
+      const { isTombstone } = this.#reader.notes;
+      if (ownKey === null && !isTombstone && this.#source.kind === "TABLE") this.#report(keylessRowWarning);
+      return { key: ownKey, row: isTombstone ? null : row };
+    } catch (error) {
+      if (this.#isBlankLine(key, value) || this.#isFormerKey(key)) return undefined;
+      this.#reportLosses();
+      this.#report(messageOf(error), "skipped");
+      return undefined;
+    }
+  }
+
+  /** Sets the columns for the timestamp, headers, partition and offset. */
+  complete(
+    row: SqlValue[],
+    { timestamp, headers }: SourceRecord,
+    origin: Pick<RecordPosition, "partition" | "offset"> | undefined,
+  ): void {
+    this.#reader.complete(row, { timestamp, headers, partition: origin?.partition, offset: origin?.offset });
+  }
+
+  #ofDatabase(
+    { key: given, headers }: SourceRecord,
+    row: SqlValue[],
+    previous: ((key: SerializedKey) => Row | undefined) | undefined,
+  ): RowChange | undefined {
+    const { kind, envelope } = this.#source;
+    const { notes } = this.#reader;
+    const allowsNull = headers.some((header) => header.key === nullKeyHeaderName);
+    const key = this.#keyOf(given, row) ?? (allowsNull ? given : null);
+    if (kind === "TABLE") {
+      if (notes.operation === "t" || headers.some((header) => header.key === truncateHeader)) {
+        if (!headers.some((header) => header.key === mergedHeader)) return "truncate";
+        throw new Error("A table was truncated, but its rows remain, because several tables write to the topic.");
+      }
+      if (key === null || (!allowsNull && this.#hasNullInKey(row)))
+        throw new Error("The record's key has no value for a column of the PRIMARY KEY.");
+      if (!notes.hasOtherKey) this.#withdrawFormerKeys();
+      if (notes.isTombstone || notes.operation === "d") {
+        // The values of a deleted row do not matter, but its types can show that earlier rows were misread.
+        for (const loss of notes.losses) if (isTypeChangeWarning(loss)) this.#report(loss);
+        return { key, row: null };
+      }
+    }
+    // In an envelope, the tombstone repeats the deletion before it.
+    if (notes.isTombstone) return envelope === "DEBEZIUM" ? undefined : { key, row: null };
+    const usesPrevious = notes.unchanged.length > 0 && !headers.some((header) => header.key === oldKeyHeader);
+    const before = key !== null && usesPrevious ? previous?.(key) : undefined;
+    for (const index of notes.unchanged) {
+      row[index] = before?.[index] ?? null;
+      if (row[index] === null) this.#report(`${this.#columns[index]?.name} is NULL: ${missingValueReason(headers)}`);
+    }
+    this.#reportLosses();
+    return { key, row };
+  }
+
+  #hasNullInKey(row: Row): boolean {
+    const { keysAt } = this.#reader;
+    for (let at = keysAt; at < keysAt + this.#keyCount; at++) if (row[at] === null) return true;
+    return false;
+  }
+
+  #keyOf(key: SerializedKey | null, row: Row): SerializedKey | null {
+    if (key === null || this.#writeKey === undefined) return key;
+    const { keysAt } = this.#reader;
+    if (this.#ignoresKeyBytes && this.#keyCount > 0 && row[keysAt] !== null) return key;
+    const inner = this.#writeKey(row.slice(keysAt, keysAt + this.#keyCount));
+    return inner !== null && "startMs" in key ? { ...key, key: inner } : inner;
+  }
+
+  /** In the dialect `postgresql`, a blank line of JSON Lines is no lost row. */
+  #isBlankLine(key: SerializedKey | null, value: Uint8Array | null): boolean {
+    const { declaration, valueFormat } = this.#source;
+    return (
+      declaration !== undefined && valueFormat.name === "JSON" && key === null && value !== null && isBlankText(value)
+    );
+  }
+
+  /** Raw keys are those of current rows, so one of them is never skipped silently. */
+  #isFormerKey(key: SerializedKey | null): boolean {
+    if (!this.#source.hadGeneratedKey || this.#hasRawKeys || key === null) return false;
+    return /^"[\da-f-]{36}"$/.test(Buffer.from(keyWithoutWindow(key)).toString());
+  }
+
+  #reportLosses(): void {
+    const { losses } = this.#reader.notes;
+    if (losses.size > 0) for (const loss of losses) this.#report(loss);
+  }
+
+  #report(reason: string, outcome: Outcome = "changed"): void {
+    if (this.#ofOtherKeys && this.#reader.notes.hasOtherKey) this.#ofOtherKeys[outcome]++;
+    this.#log(this.#errorOf(reason, outcome));
+  }
+
+  /** Our connectors, which write the header, replace the rows of a former key, or report that they do not. */
+  #withdrawFormerKeys(): void {
+    const counts = this.#ofOtherKeys;
+    if (counts === undefined || counts.skipped + counts.changed === 0) return;
+    for (const outcome of ["skipped", "changed"] as const) {
+      if (counts[outcome] > 0) this.#log({ ...this.#errorOf("", outcome), rows: -counts[outcome] });
+      counts[outcome] = 0;
+    }
+  }
+
+  #errorOf(reason: string, outcome: Outcome): ProcessingError {
+    const doing = `reading a record of ${this.#source.topic}`;
+    return outcome === "skipped" ? { code: "records-skipped", doing, reason } : { doing, reason };
+  }
+}

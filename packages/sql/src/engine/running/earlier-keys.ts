@@ -1,0 +1,29 @@
+/** Samples the keys of a joined table from its topic, because a restarted query has its rows and does not read them. */
+import type { Kafka } from "@samsa/client";
+import { readTopicRecords } from "../topics/topic-records.ts";
+import type { PartitionSample } from "../topology/partition-samples.ts";
+
+const offsetsPerPartition = 50;
+
+/** Returns the warnings. Only the newest record of a key counts, because the table may have been produced again. */
+export async function sampleNewestKeys(
+  kafka: Kafka,
+  topic: string,
+  sample: PartitionSample,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const partitionsByKey = new Map<string, number>();
+  const starts = new Map([[topic, { last: offsetsPerPartition }]]);
+  for await (const batch of readTopicRecords(kafka, starts, { endsWithLast: true, signal }))
+    for (const { key, value, partition } of batch) {
+      if (key === null) continue;
+      const text = key.toString("latin1");
+      if (value !== null) partitionsByKey.set(text, partition);
+      else if (partitionsByKey.get(text) === partition) partitionsByKey.delete(text);
+    }
+  if (signal.aborted) return [];
+  return [...partitionsByKey].flatMap(([text, partition]) => {
+    const key = Buffer.from(text, "latin1");
+    return sample.add(key, key, partition) ?? [];
+  });
+}

@@ -1,0 +1,135 @@
+/** The graph of a persistent query: from its source topics to its result topic. */
+import { Builder, type ValueAndTimestamp, type View } from "@samsa/streams";
+import type { Row } from "../../common/values/sql-value.ts";
+import { isTypesHeaderEnabled, lateRowsTopicOf, watermarksSetting } from "../../language/settings/settings.ts";
+import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
+import { formatHasSchema } from "../../storage/formats/create-format.ts";
+import { sourcesReadByStep } from "../catalogue/new-query.ts";
+import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import type { MaterializedStore, RowTable, SerializedKey } from "../records/flow.ts";
+import { type ProcessingLog, processorNameGenerator, type TopologyContext } from "../records/graph-context.ts";
+import { createKeyReader, createKeyWriter } from "../records/key-writer.ts";
+import { keyWithoutWindow } from "../records/row-reader.ts";
+import { buildTopologyOfStep } from "../topology/build-graph.ts";
+import { PartitionSample } from "../topology/partition-samples.ts";
+import { buildResultTypesHeader } from "../topology/result-types.ts";
+import { writeRows } from "../topology/write-rows.ts";
+import type { MigrationGuard } from "../views/stages/source-feeder.ts";
+import type { ViewHost } from "../views/stages/stage-operator.ts";
+import { buildViewTopology } from "../views/stages/view-graph.ts";
+
+export interface QueryTopology {
+  readonly builder: Builder;
+  /** Where the rows of the resulting table can be looked up. */
+  readonly rows: MaterializedRows | undefined;
+  /** The topics whose keys a join expects in the partition of their hash. The start sets their partition counts. */
+  readonly hashedTopics: Map<string, number | undefined>;
+  /** See `TopologyContext`. The query removes a topic that was recreated. */
+  readonly firstOffsets: Map<string, readonly number[]>;
+  /** By topic. The start sets the partition counts of those that are joined without repartitioning. */
+  readonly partitionSamples: ReadonlyMap<string, PartitionSample>;
+}
+
+/** The materialized rows of a query's table, laid out as in `ReadStep`, as if they came from its topic. */
+export interface MaterializedRows extends Omit<MaterializedStore, "rowOf"> {
+  readonly view: View<SerializedKey, Row>;
+  /** Returns null if there is no such row. */
+  readonly rowOf: (key: SerializedKey, stored: ValueAndTimestamp<Row>) => Row | null;
+  /**
+   * Serializes the values of the key columns; returns null if no row can have that key. Undefined if rows cannot be
+   * looked up by key.
+   */
+  readonly keyOf: ((values: Row) => Uint8Array | null) | undefined;
+}
+
+/** Of each query. */
+const cacheBytes = 4 * 1024 * 1024;
+
+export function buildQueryTopology(
+  query: PersistentQuery,
+  target: DataSource,
+  log: ProcessingLog,
+  {
+    guard,
+    ...listeners
+  }: Pick<TopologyContext, "onUnchangedValue"> & { readonly guard?: MigrationGuard | undefined } = {},
+  host: ViewHost = {},
+): QueryTopology {
+  const { plan, time, properties, starts, isKeeper, version } = query;
+  if ("relation" in plan) return buildViewTopology(query, plan, target, log, host, guard);
+  const isOfFirstRelease = version === 1;
+  const lateRecordsTopic = lateRowsTopicOf(properties, target.topic);
+  const builder = new Builder(
+    isKeeper
+      ? {}
+      : { watermarks: watermarksSetting(properties), ...(lateRecordsTopic !== undefined && { lateRecordsTopic }) },
+  );
+  builder.topologyBuilder.keepsOriginals = lateRecordsTopic !== undefined;
+  // A stream and a table over the same topic share one source, and the table needs all records.
+  const tableTopics = new Set(
+    sourcesReadByStep(plan.step).flatMap(({ kind, topic }) => (kind === "TABLE" ? [topic] : [])),
+  );
+  const firstOffsets = new Map([...(starts ?? [])].filter(([topic]) => tableTopics.has(topic)));
+  const hashedTopics = new Map<string, number | undefined>();
+  const partitionSamples = new Map(
+    sourcesReadByStep(plan.step).map(({ topic }) => [topic, new PartitionSample(topic)]),
+  );
+  const context: TopologyContext = {
+    builder,
+    keyFormat: innerKeyFormat(target, isOfFirstRelease),
+    hasRawKeys: isOfFirstRelease,
+    from: (topic) => (firstOffsets.has(topic) ? "earliest" : (starts?.get(topic) ?? query.offsetReset)),
+    firstOffsets,
+    hashedTopics,
+    partitionSamples,
+    cacheBytes,
+    ...listeners,
+    earlierSources: query.earlierSources,
+    lateRowsHint: () => lateRowsHintOf(builder),
+    log,
+    nameOf: processorNameGenerator(),
+  };
+  const flow = buildTopologyOfStep(isKeeper ? plan.step.from : plan.step, context);
+  const header = version > 2 && isTypesHeaderEnabled(properties) ? buildResultTypesHeader(target) : undefined;
+  if (!isKeeper) writeRows(target, flow, { time, header }, context);
+  return {
+    builder,
+    firstOffsets,
+    hashedTopics,
+    partitionSamples,
+    rows: flow.kind === "table" && flow.rows ? keptRows(flow, flow.rows, isKeeper) : undefined,
+  };
+}
+
+function lateRowsHintOf({ topology }: Builder): string {
+  if (topology.watermarks !== undefined || topology.repartitionTopics.size === 0) return "";
+  return ". A query that is created after SET 'samsa.watermarks' = 'true' waits for its slowest partition";
+}
+
+function keptRows(
+  { key, window: keyWindow }: RowTable,
+  { rowOf, ...rows }: MaterializedStore,
+  isWhole = false,
+): MaterializedRows {
+  const read = createKeyReader(key);
+  const areSame = rows.hasOwnKeys === true || key.format.name === "KAFKA";
+  return {
+    ...rows,
+    hasOwnKeys: areSame,
+    keyOf: keyWindow === undefined || rows.hasWindows ? createKeyWriter(key) : undefined,
+    rowOf(recordKey, { value, timestamp }) {
+      const row = rowOf(recordKey, value);
+      if (row === null || isWhole) return row;
+      const window = "startMs" in recordKey ? [recordKey.startMs, recordKey.endMs] : [];
+      // The partition and the offset in the topic are unknown.
+      return [...row, timestamp, null, null, ...read(keyWithoutWindow(recordKey)), ...window];
+    },
+  };
+}
+
+/** A result without a key may still need keys inside the graph, of any type. Keys with a schema get it at the end. */
+function innerKeyFormat(target: DataSource, isOfFirstRelease: boolean): TopologyContext["keyFormat"] {
+  const { keyFormat } = target;
+  const hasNone = isOfFirstRelease ? keyFormat.name === "NONE" : columnsWithRole(target, "key").length === 0;
+  return hasNone || formatHasSchema(keyFormat.name) ? { name: "JSON" } : keyFormat;
+}

@@ -1,0 +1,102 @@
+/** Problems that a query raises from their real causes, and what ends them. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { createRealWorld, FileSystemError, silentLogger, type World } from "@samsa/env";
+import { stalledMsMin } from "@samsa/health/problems";
+import { fromBeginningSession, startTestNodeFixture, waitUntil } from "../../../tools/node-fixture.ts";
+import { openSqlService } from "../../serving/service/open-service.ts";
+import type { SqlService } from "../../serving/service/sql-service.ts";
+import { diskFailureMs } from "./disk-failure.ts";
+
+const { brokers, kafka, directory } = await startTestNodeFixture();
+const open = (serviceId: string, world = createRealWorld({ logger: silentLogger })) =>
+  openSqlService({ brokers, serviceId, world, stateDirectory: directory, logger: silentLogger });
+const codesOf = async ({ problems }: SqlService) => (await problems.list()).map(({ code }) => code).join();
+const createStream = (name: string): string =>
+  `CREATE STREAM ${name} (n INT) WITH (KAFKA_TOPIC='${name}', VALUE_FORMAT='JSON', PARTITIONS=1);`;
+
+test("a division by zero is row-errors until the query is replaced, also while such rows arrive", async () => {
+  await using service = await open("errors");
+  const execute = (statements: string) => service.execute(statements, fromBeginningSession);
+  await execute(`${createStream("counts")} CREATE STREAM shares AS SELECT 100 / n AS share FROM counts;`);
+  await using producer = kafka.producer();
+  const untilCodes = (expected: string) =>
+    waitUntil(async () => {
+      await producer.send("counts", { value: '{"n":0}' });
+      const isRunning = /RUNNING/.test(JSON.stringify(await execute("SHOW QUERIES;")));
+      return isRunning && (await codesOf(service)) === expected;
+    });
+  await untilCodes("row-errors");
+  const replacing = execute("CREATE OR REPLACE STREAM shares AS SELECT 100 / (n + 1) AS share FROM counts;");
+  await untilCodes("");
+  await replacing;
+});
+
+/** Replaces some methods of an object that has private members. */
+const overriding = <Target extends object>(target: Target, methods: Partial<Target>): Target =>
+  new Proxy(target, {
+    get(_, name) {
+      const member = Reflect.get(methods, name) ?? Reflect.get(target, name);
+      return typeof member === "function" ? member.bind(target) : member;
+    },
+  });
+
+test("a query whose disk does not respond for a minute is query-stalled until it does", async () => {
+  const real = createRealWorld({ logger: silentLogger });
+  const disk = Promise.withResolvers<void>();
+  let skippedMs = 0;
+  const status: World["files"]["status"] = async (path) => {
+    if (path.includes("CSAS_COPIED")) await disk.promise;
+    return real.files.status(path);
+  };
+  const clock = overriding(real.clock, { monotonicMs: () => real.clock.monotonicMs() + skippedMs });
+  await using service = await open("stalled", overriding(real, { clock, files: overriding(real.files, { status }) }));
+  try {
+    await service.execute(createStream("clicks"), fromBeginningSession);
+    await service.execute("CREATE STREAM copied AS SELECT * FROM clicks;", fromBeginningSession);
+    assert.equal(await codesOf(service), "");
+    skippedMs = stalledMsMin;
+    assert.equal(await codesOf(service), "query-stalled");
+  } finally {
+    skippedMs = 0;
+    disk.resolve();
+  }
+  await waitUntil(async () =>
+    /RUNNING/.test(JSON.stringify(await service.execute("SHOW QUERIES;", fromBeginningSession))),
+  );
+  skippedMs = stalledMsMin;
+  await waitUntil(async () => (await codesOf(service)) === "");
+});
+
+test("a stored table and a view whose disk has failed name it beyond their restarts, and while it is full", async () => {
+  const real = createRealWorld({ logger: silentLogger });
+  const disk = { isFailing: true, usableBytes: 0 };
+  let skippedMs = 0;
+  const files = overriding(real.files, {
+    space: async () => ({ totalBytes: 2 ** 30, usableBytes: disk.usableBytes }),
+    async lock(path) {
+      if (disk.isFailing && path.endsWith("/lock")) throw new FileSystemError({ code: "EIO", operation: "open", path });
+      return real.files.lock(path);
+    },
+  });
+  const clock = overriding(real.clock, { monotonicMs: () => real.clock.monotonicMs() + skippedMs });
+  await using service = await open("full", overriding(real, { clock, files }));
+  const session = () => ({ properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() });
+  const details = async () =>
+    (await service.problems.list()).flatMap(({ code, details }) => (code === "state-disk-failed" ? details : []));
+  const creating = service.execute(
+    `CREATE TABLE notes (id int PRIMARY KEY) WITH (STORED = true);
+    CREATE MATERIALIZED VIEW note_count WITH (SHARED = false) AS SELECT count(*) FROM notes;`,
+    session(),
+  );
+  await waitUntil(async () => (await details()).length === 2);
+  disk.isFailing = false;
+  await creating;
+  await waitUntil(async () => !/query-failed/.test(await codesOf(service)));
+  disk.usableBytes = 2 ** 29;
+  assert.match(`${await details()}`, /has failed: .*EIO/);
+  [disk.usableBytes, skippedMs] = [0, diskFailureMs];
+  assert.equal((await details())[0], `The disk of the state directory ${directory} is full.`);
+  disk.usableBytes = 2 ** 29;
+  assert.deepEqual(await details(), []);
+});

@@ -1,0 +1,611 @@
+/**
+ * A running persistent query: a streams application that is restarted after a failure. The copy of a stored table joins
+ * the application of its set instead, and so does a view that shares its task.
+ */
+
+import type { CompressionName, Kafka, KafkaOptions } from "@samsa/client";
+import { KafkaError } from "@samsa/client";
+import { missingTopicOperations } from "@samsa/client/internals";
+import { backoffMs, type Logger, messageOf, sleep, type Timer, type World } from "@samsa/env";
+import { mergeProblems, type Problem, problemIfAny } from "@samsa/health/problems";
+import type { Application, TaskStatus } from "@samsa/streams";
+import {
+  changelogTopicName,
+  type InternalRunOptions,
+  RefusedStateError,
+  runWithStateStorage,
+  type StateStorage,
+} from "@samsa/streams/internals";
+import { hasAmbiguousJsonForm } from "../../common/values/sql-type.ts";
+import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
+import { fetchWriterSchemas } from "../../language/sources/writer-schemas.ts";
+import { LostStateError } from "../../storage/stores/lsm/lsm-rows.ts";
+import { sourcesReadByPlan } from "../catalogue/new-query.ts";
+import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import { historyLossProperty } from "../catalogue/view-definition.ts";
+import type { ServiceEpochs } from "../epochs/service-epochs.ts";
+import type { ViewVersionLog } from "../epochs/succession.ts";
+import { TrackedView } from "../epochs/tracked-view.ts";
+import type { ProcessingError } from "../records/graph-context.ts";
+import { refreshStatementOf } from "../status/remedies.ts";
+import type { StatusTopic } from "../status/status-topic.ts";
+import { type ViewWatch, watchView } from "../status/view-watch.ts";
+import { createCompactionCheck } from "../topics/compacted-topics.ts";
+import {
+  deletedRecordsError,
+  lateStartErrors,
+  lostOffsetsError,
+  mayRepeatOrSkipRecords,
+  recreatedTopicError,
+} from "../topics/deleted-records.ts";
+import { createViewChangelog, raiseTopicLimits } from "../topics/topic-settings.ts";
+import { topicsAccessedByQuery } from "../users/authorship.ts";
+import type { AclLoader, TopicAccessAuthorizer } from "../users/user.ts";
+import { sharedStoreName } from "../views/task/shared-store.ts";
+import type { LongWork } from "../views/task/view-task.ts";
+import { applicationIdOf, skipInitialRebalanceDelay } from "./application-id.ts";
+import { DiskFailure } from "./disk-failure.ts";
+import { sampleNewestKeys } from "./earlier-keys.ts";
+import { ProblemFile } from "./problem-file.ts";
+import { ProgressCheck, progressSampleIntervalMs } from "./progress-check.ts";
+import { QueryCompleteness } from "./query-completeness.ts";
+import { QueryErrorLog } from "./query-error-log.ts";
+import { buildQueryTopology, type QueryTopology } from "./query-graph.ts";
+import { toStreamsRunOptions } from "./run-settings.ts";
+import type { TableSet } from "./table-set.ts";
+import { type ViewStatistics, viewStatistics } from "./view-statistics.ts";
+
+export interface QueryEnvironment {
+  /** Each application opens its own connections with these options. */
+  readonly kafka: KafkaOptions;
+  /** A client that all queries share. */
+  readonly admin: Kafka;
+  readonly epochs: ServiceEpochs;
+  readonly statusTopic: StatusTopic;
+  readonly world: World;
+  readonly logger: Logger;
+  /** The prefix of application ids. */
+  readonly prefix: string;
+  readonly stateDirectory: string;
+  /** Replaces the directory in simulations, where LMDB cannot run. */
+  readonly openStorage?: ((applicationId: string) => StateStorage) | undefined;
+  /** `host:port` at which other servers request rows from this one. */
+  readonly endpoint: string | undefined;
+  /** The same for consistent views. A server has one by default, because their indexes are only in the store. */
+  readonly viewEndpoint?: string | undefined;
+  /** Undefined if this server does not run queries of authenticated users. */
+  readonly readRules: AclLoader | undefined;
+}
+
+export interface QueryFailure {
+  readonly reason: string;
+  readonly timeMs: number;
+}
+
+export type QueryState = "RUNNING" | "PAUSED" | "ERROR" | "STARTING";
+
+/** The delay of the first restart after a failure; it doubles with each further one. */
+export const restartMs: { readonly min: number; readonly max: number } = { min: 1000, max: 60_000 };
+/**
+ * How long a start waits for its topics. It is short because the query is restarted anyway, and because closing it
+ * waits for the start.
+ */
+export const startTimeoutMs = 10_000;
+
+/** The time that the brokers get to learn of a topic's new settings. */
+const settingsDelayMs = 250;
+
+/** A retiring view that is not sealed after this time leaves its group, which also lets the next version write. */
+const sealWaitMs = 5000;
+/** It first works on for the SELECTs that only it can answer. Later ones wait for the switch. */
+const retirementGraceMs = 500;
+
+export class RunningQuery {
+  #query: PersistentQuery;
+  /** The stream or table that the query writes to. */
+  target: DataSource;
+  /** Aborts when the next version of its view has taken its place. */
+  readonly replaced: AbortController = new AbortController();
+  readonly graph: QueryTopology;
+  /** Set for a consistent view. */
+  readonly view: TrackedView | undefined;
+  /** Set for any view. */
+  readonly watch: ViewWatch | undefined;
+  readonly set: TableSet | undefined;
+  readonly problems: QueryErrorLog;
+  readonly completeness: QueryCompleteness;
+  /** The members of a set share one. */
+  readonly diskFailure: DiskFailure;
+  /** True if the query is not new, so that its group should have offsets. */
+  expectsOffsets = false;
+  /** How far this server has followed `query.retirement`. */
+  duty: "writing" | "serving" | "left" = "writing";
+  readonly #environment: QueryEnvironment;
+  readonly #versions: ViewVersionLog;
+  readonly #problemFile: ProblemFile;
+  readonly #progress = new ProgressCheck();
+  #sampling: Timer | undefined;
+  #application: Application | undefined;
+  #failure: QueryFailure | undefined;
+  #restarts = 0;
+  #startedMs = 0;
+  #restart: Timer | undefined;
+  readonly #closing = new AbortController();
+  #work: Promise<void>;
+
+  constructor(
+    query: PersistentQuery,
+    target: DataSource,
+    environment: QueryEnvironment,
+    before: Promise<void>,
+    versions: ViewVersionLog,
+    set?: TableSet,
+  ) {
+    this.set = set;
+    this.#versions = versions;
+    this.#query = query;
+    this.target = target;
+    this.#environment = environment;
+    this.diskFailure = set?.diskFailure ?? new DiskFailure(environment.world, environment.stateDirectory);
+    this.problems = new QueryErrorLog(query.id, { clock: environment.world.clock, logger: environment.logger });
+    this.watch = watchView(this, environment, this.#closing.signal);
+    this.view =
+      target.view?.hasEpochs || set
+        ? new TrackedView(this, query, environment.epochs, versions, target.stored && set?.progress)
+        : undefined;
+    this.graph =
+      this.view?.graph ??
+      buildQueryTopology(
+        query,
+        target,
+        this.problems.note,
+        {
+          guard: this.watch?.migrations,
+          onUnchangedValue: createCompactionCheck(environment.admin, this.problems.note),
+        },
+        { closing: this.closing },
+      );
+    this.completeness = new QueryCompleteness(this, environment.epochs, this.#closing.signal);
+    const directory = `${environment.stateDirectory}/${this.applicationId}`;
+    this.#problemFile = new ProblemFile(environment.world.files, environment.logger, directory);
+    this.#work = before.then(() => this.#restoreProblems()).then(() => this.#start());
+    if (set === undefined) this.#sampleProgress();
+    if (query.retirement) void this.#retire();
+  }
+
+  get application(): Application | undefined {
+    return this.set?.application ?? this.#application;
+  }
+
+  /** Aborts when the query is terminated, or this server stops. */
+  get closing(): AbortSignal {
+    return this.#closing.signal;
+  }
+
+  get applicationId(): string {
+    return this.applicationIdOf(this.#query.id);
+  }
+
+  applicationIdOf(queryId: string): string {
+    return applicationIdOf(this.#environment.prefix, queryId);
+  }
+
+  get state(): QueryState {
+    if (this.failure !== undefined) return "ERROR";
+    if (this.set !== undefined && this.#query.isPaused) return "PAUSED";
+    if (this.set !== undefined && this.tasks.length > 0 && this.view?.task === undefined) return "STARTING";
+    const state = this.application?.state;
+    if (state === undefined || state === "starting") return "STARTING";
+    return state === "paused" ? "PAUSED" : "RUNNING";
+  }
+
+  /** The tasks on this server. */
+  get tasks(): readonly TaskStatus[] {
+    // The tasks of a consistent view's sources do nothing.
+    const tasks = this.application?.tasks.filter(({ name }) => this.view === undefined || name === "0_0") ?? [];
+    // The task of a set has the lag of all its tables.
+    return this.set === undefined ? tasks : tasks.map(({ name }) => ({ name, lag: this.view?.lag ?? 0 }));
+  }
+
+  /** Why the query is not running. */
+  get failure(): QueryFailure | undefined {
+    return this.#failure ?? this.set?.failure;
+  }
+
+  /** Why a view keeps its last state until it is replaced, or until a table is read again. */
+  get stopReason(): string | undefined {
+    return this.watch?.status.get("stop") ?? this.watch?.sources.stopReason;
+  }
+
+  /** Why a view is stopped or may be wrong. */
+  get viewProblems(): Problem[] {
+    return this.watch === undefined
+      ? []
+      : [...this.watch.status.problems, ...this.#doubtsOfCopies, ...this.watch.sources.problems];
+  }
+
+  get #doubtsOfCopies(): Problem[] {
+    return (this.view?.copies ?? []).flatMap(({ watch, query }) => {
+      const withRemedy = (detail: string): string => {
+        const refresh = refreshStatementOf(this.target, { allowsHistoryLoss: detail.includes(historyLossProperty) });
+        return `${detail} Then run ${refresh} Or acknowledge it for the query ${query.id}.`;
+      };
+      const doubts = watch?.status.problems ?? [];
+      return doubts.map((doubt) => ({ ...doubt, details: doubt.details.map(withRemedy) }));
+    });
+  }
+
+  /** Those on this server, the worst first. */
+  listProblems(): Problem[] {
+    return mergeProblems([
+      ...problemIfAny("query-failed", "", [this.failure?.reason]),
+      ...problemIfAny("query-stalled", "", this.#progress.reasonsAt(this.#environment.world.clock.monotonicMs())),
+      ...this.viewProblems,
+      ...(this.watch?.sources.columnProblems ?? []),
+      ...this.problems.unacknowledged,
+    ]);
+  }
+
+  get query(): PersistentQuery {
+    return this.#query;
+  }
+
+  /** That of a member of a set, on whichever server it runs. */
+  get longWork(): LongWork | undefined {
+    return this.set?.progress.longWorkOf(this.#query.id);
+  }
+
+  describeView(): Promise<ViewStatistics> {
+    return viewStatistics(this, this.#environment.admin);
+  }
+
+  /** Takes a change in the catalogue that keeps the plan, such as PAUSE. */
+  follow(query: PersistentQuery, target: DataSource): void {
+    const before = this.#query;
+    if (target.view !== undefined) this.target = target;
+    if (query === before) return;
+    this.#query = query;
+    if (query.isPaused) this.#application?.pause();
+    else if (before.isPaused) this.#application?.resume();
+    if (query.retirement && !before.retirement) void this.#retire();
+    this.view?.follow();
+    this.set?.follow();
+  }
+
+  async #retire(): Promise<void> {
+    if (this.#application !== undefined || this.set?.has(this))
+      await sleep(this.#environment.world.clock, retirementGraceMs, { signal: this.#closing.signal });
+    this.duty = "serving";
+    this.view?.task?.notify();
+    if (this.set !== undefined) {
+      this.#restart?.cancel();
+      this.#work = this.#work.then(() => this.#start());
+      return;
+    }
+    if (this.view !== undefined && !this.#query.isPaused && this.#failure === undefined)
+      await sleep(this.#environment.world.clock, sealWaitMs, { signal: this.#closing.signal });
+    if (this.#isClosed || this.#query.retirement === "sealed") return;
+    this.duty = "left";
+    this.#work = this.#work.then(() => {
+      const application = this.#application;
+      this.#application = undefined;
+      return application && this.#end(application);
+    });
+  }
+
+  /** Stops the query if its author lacks a permission. It is retried like after any failure. */
+  checkAccess(authorize: TopicAccessAuthorizer): void {
+    const application = this.#application;
+    const refusal = this.#refusalBy(authorize);
+    if (refusal !== undefined && !this.#query.retirement) this.set?.fail(this, new Error(refusal));
+    if (application === undefined || refusal === undefined || this.#isClosed) return;
+    this.#work = this.#end(application);
+    this.#failed(new Error(refusal));
+  }
+
+  /** Leaves the query's group, and joins it again when `wait` has ended. */
+  async leaveUntil(wait: () => Promise<void>): Promise<void> {
+    const application = this.#application;
+    if (application === undefined || this.#isClosed) return;
+    this.#environment.logger.info(`${this.#query.id} moves to another server`);
+    this.#application = undefined;
+    this.#work = this.#end(application);
+    try {
+      await this.#work;
+      await wait();
+    } finally {
+      this.#work = this.#start();
+    }
+  }
+
+  /** Resolves when the application has stopped, even if that failed. */
+  async close(): Promise<void> {
+    this.#closing.abort();
+    this.view?.close();
+    this.set?.leave(this);
+    this.#restart?.cancel();
+    this.#sampling?.cancel();
+    await this.#work;
+    if (this.#application !== undefined) await this.#end(this.#application);
+    await this.#problemFile.written;
+  }
+
+  async #restoreProblems(): Promise<void> {
+    const earlier = await this.#problemFile.read(
+      this.#environment.admin.cluster.metadata.clusterId,
+      this.#query.statement,
+    );
+    this.problems.restore(earlier, (problems) => this.#problemFile.write(problems));
+  }
+
+  #sampleProgress(): void {
+    const { clock } = this.#environment.world;
+    const starting = this.state === "STARTING" ? ({ state: "starting", taskPositions: [] } as const) : undefined;
+    this.#progress.sample(starting ?? this.#application, clock.monotonicMs(), this.view?.task?.isReading === false);
+    this.#sampling = clock.setTimer(progressSampleIntervalMs, () => this.#sampleProgress(), { background: true });
+  }
+
+  get #isClosed(): boolean {
+    return this.#closing.signal.aborted;
+  }
+
+  async #end(application: Application): Promise<void> {
+    await application.close().catch((error: unknown) => {
+      this.#environment.logger.warn(`${this.#query.id} was not shut down cleanly`, { error });
+    });
+  }
+
+  #refusalBy(authorize: TopicAccessAuthorizer): string | undefined {
+    const { author } = this.#query;
+    return author && authorize(author, topicsAccessedByQuery(this.#query, this.target));
+  }
+
+  /** What is written has the newest schema of its topic. */
+  async #readySchema(): Promise<void> {
+    if (this.#query.isKeeper !== true) await fetchWriterSchemas(this.target);
+  }
+
+  /** The application reports missing topics. */
+  async #fetchPartitionCounts(): Promise<void> {
+    const { hashedTopics, partitionSamples } = this.graph;
+    const names = [...partitionSamples].flatMap(([name, { isJoined }]) =>
+      isJoined || hashedTopics.has(name) ? [name] : [],
+    );
+    if (names.length === 0) return;
+    for (const topic of await this.#environment.admin.admin().topics.describe(names)) {
+      if (topic.error !== undefined) continue;
+      if (hashedTopics.has(topic.name)) hashedTopics.set(topic.name, topic.partitions.length);
+      const sample = partitionSamples.get(topic.name);
+      if (sample?.isJoined) sample.partitionCount = topic.partitions.length;
+    }
+  }
+
+  /** Runs beside the query, which does not wait for it. */
+  async #sampleJoinedTables(): Promise<void> {
+    const { admin, logger } = this.#environment;
+    for (const { kind, topic, window } of sourcesReadByPlan(this.#query.plan)) {
+      const sample = this.graph.partitionSamples.get(topic);
+      if (kind !== "TABLE" || window !== undefined || !sample?.isJoined || sample.partitionCount === 1) continue;
+      try {
+        for (const reason of await sampleNewestKeys(admin, topic, sample, this.#closing.signal))
+          this.problems.note({ doing: `joining ${topic}`, reason });
+      } catch (error) {
+        if (this.#isClosed) return;
+        logger.warn(`${this.#query.id} could not check how ${topic} is partitioned: ${messageOf(error)}`);
+      }
+    }
+  }
+
+  async #reportLostOffsets(group: string): Promise<void> {
+    const { admin } = this.#environment;
+    const options = { timeoutMs: startTimeoutMs };
+    try {
+      for (const error of await lateStartErrors(admin, { applicationId: group, query: this.#query }, options))
+        this.problems.note(error);
+      // A consistent view has its positions in its state.
+      if (!this.expectsOffsets || this.view !== undefined) return;
+      const committed = await admin.admin().groups.offsets(group, options);
+      const restarted = { applicationId: group, query: this.#query, targetTopic: this.target.topic };
+      for (const { topic } of sourcesReadByPlan(this.#query.plan)) {
+        if (committed.some((each) => each.topic === topic)) continue;
+        if (!(await mayRepeatOrSkipRecords(admin, restarted, topic, options))) continue;
+        this.problems.note(lostOffsetsError(topic));
+        // With other offsets, another server may be in its first read.
+        if (committed.length === 0) this.watch?.input.doubt(topic, `The view has lost its offsets in ${topic}.`);
+      }
+    } catch (error) {
+      if (!this.#isClosed)
+        this.#environment.logger.warn(
+          `${this.#query.id} could not check whether its offsets were lost: ${messageOf(error)}`,
+        );
+    }
+  }
+
+  /** Rejects if the author lacks a permission. */
+  async #requirePermissions(): Promise<void> {
+    if (this.#query.author === undefined) return;
+    const { admin, readRules } = this.#environment;
+    if (readRules === undefined)
+      throw new Error(
+        `The query cannot run, because this server cannot read the permissions of its author ${this.#query.author.principal}.`,
+      );
+    const refusal = this.#refusalBy(await readRules(admin));
+    if (refusal !== undefined) throw new Error(refusal);
+  }
+
+  async #start(): Promise<void> {
+    if (this.#isClosed || this.duty === "left") return;
+    if (this.set && this.#query.retirement) return this.#enter(this.set);
+    const { logger, world } = this.#environment;
+    try {
+      await this.#requirePermissions();
+      if (this.#query.outdatedBecause !== undefined) throw new Error(this.#query.outdatedBecause);
+      for (const source of sourcesReadByPlan(this.#query.plan)) requireRegistry(source, this.#query);
+      await this.set?.started;
+      if (!this.target.stored) await this.view?.createProgressTopic();
+      await this.watch?.input.start();
+      if (this.set !== undefined) return await this.#join(this.set);
+      await this.#readySchema();
+      await this.#fetchPartitionCounts();
+      const options = this.#options();
+      if (this.view !== undefined) {
+        const changelog = changelogTopicName(options.applicationId, sharedStoreName);
+        await createViewChangelog(this.#environment.admin, changelog, { timeoutMs: startTimeoutMs });
+      }
+      await skipInitialRebalanceDelay(this.#environment, options.applicationId);
+      await this.#reportLostOffsets(options.applicationId);
+      const application = await runWithStateStorage(
+        this.graph.builder,
+        {
+          ...options,
+          isFromInPast: true,
+          ...this.view?.runOptions,
+          topicIds: this.#query.topicIds,
+          onFromObsolete: (topic) => void this.graph.firstOffsets.delete(topic),
+          ...this.lossListeners,
+        },
+        this.#environment.openStorage?.(options.applicationId),
+      );
+      this.#application = application;
+      this.#startedMs = world.clock.monotonicMs();
+      this.#failure = undefined;
+      if (this.#query.isPaused) application.pause();
+      if (!this.#isClosed) void this.#sampleJoinedTables();
+      application.running().then(
+        () => {
+          this.expectsOffsets = true;
+        },
+        () => {},
+      );
+      application.ended.then(
+        () => {},
+        (error: unknown) => {
+          if (this.#application !== application) return;
+          if (error instanceof RefusedStateError) this.#work = this.#work.then(() => this.#raiseLimitsAndStart(error));
+          else this.#failed(error);
+        },
+      );
+    } catch (error) {
+      this.#failed(error);
+    }
+    logger.debug(`${this.#query.id} is ${this.state}`);
+  }
+
+  /** Undefined for other topics than that of its view. */
+  compressionOf(topic: string): CompressionName | undefined {
+    return topic === this.target.topic ? this.target.view?.compression : undefined;
+  }
+
+  get lossListeners(): Pick<InternalRunOptions, "onRecreated" | "onDeleted" | "onCompacted"> {
+    return {
+      onRecreated: (topic) => {
+        this.#reportLoss(recreatedTopicError(topic));
+        this.watch?.input.recreated(topic);
+      },
+      onDeleted: (records) => {
+        const error = deletedRecordsError(records);
+        this.#reportLoss(error);
+        this.watch?.input.lostRecords(records.topic, error.reason);
+      },
+      onCompacted: this.watch?.input.compacted,
+    };
+  }
+
+  /** Each server looks for the topic, so that all report if it is missing. */
+  async #join(set: TableSet): Promise<void> {
+    const { admin } = this.#environment;
+    const options = { timeoutMs: startTimeoutMs, signal: this.closing };
+    const [topic] = await admin.admin().topics.describe([this.target.topic], options);
+    if (topic?.error !== undefined) throw topic.error;
+    // A refused record would fail the transaction of the whole set.
+    if (!this.target.stored && (await missingTopicOperations(admin, [this.target.topic], ["WRITE"])).size > 0)
+      throw new Error(`The server's own user lacks WRITE on the topic ${this.target.topic}.`);
+    if (!this.#isClosed) this.#enter(set);
+  }
+
+  #enter(set: TableSet): void {
+    if (set.has(this)) return;
+    const { world } = this.#environment;
+    this.#failure = undefined;
+    const joinedMs = world.clock.monotonicMs();
+    set.join(this, (error) => {
+      if (world.clock.monotonicMs() - joinedMs > restartMs.max) this.#restarts = 0;
+      this.#failed(error);
+    });
+  }
+
+  /** The query repeats its work since the last commit. */
+  async #raiseLimitsAndStart(error: RefusedStateError): Promise<void> {
+    const { admin, logger, world } = this.#environment;
+    const signal = this.#closing.signal;
+    this.#application = undefined;
+    const isRaised = await raiseTopicLimits(admin, error.topic, { timeoutMs: startTimeoutMs, signal }).catch(
+      () => false,
+    );
+    if (!isRaised) return this.#failed(error);
+    logger.info(`${this.#query.id} has raised the limits of ${error.topic}, which refused a record`);
+    await sleep(world.clock, settingsDelayMs, { signal });
+    await this.#start();
+  }
+
+  #options(): InternalRunOptions {
+    const { kafka, stateDirectory, viewEndpoint } = this.#environment;
+    const endpoint = this.view === undefined ? this.#environment.endpoint : viewEndpoint;
+    return {
+      ...kafka,
+      ...toStreamsRunOptions(this.#query, this.view !== undefined),
+      applicationId: this.applicationId,
+      stateDirectory,
+      startTimeoutMs,
+      compressionOf: (topic) => this.compressionOf(topic),
+      onBadRecord: ({ message }) => {
+        this.problems.note({ code: "records-skipped", doing: "processing a record", reason: message });
+        return "skip";
+      },
+      ...(endpoint === undefined ? {} : { endpoint }),
+    };
+  }
+
+  #reportLoss(error: ProcessingError): void {
+    this.problems.note(error);
+    if (this.#query.replacement?.allowsHistoryLoss === false)
+      void this.#versions.advance(this.#query, "cancel", error.reason);
+  }
+
+  #failed(error: unknown): void {
+    if (this.#isClosed) return;
+    const { world, logger } = this.#environment;
+    const { clock } = world;
+    // After a long run without failures, the restart delay starts again at its minimum.
+    if (this.#application !== undefined && clock.monotonicMs() - this.#startedMs > restartMs.max) this.#restarts = 0;
+    const delayMs = Math.min(backoffMs(restartMs, this.#restarts++), this.diskFailure.note(error));
+    this.#application = undefined;
+    const remedy = error instanceof LostStateError ? ` Run ${refreshStatementOf(this.target)}` : "";
+    const reason = messageOf(error) + remedy;
+    this.#failure = { reason, timeMs: clock.nowMs() };
+    logger.error(`${this.#query.id} failed and restarts in ${delayMs / 1000} s: ${reason}`);
+    const isPassing = KafkaError.is(error) && (error.retriable || error.code === "TIMED_OUT");
+    if (this.#query.replacement && this.#restarts > 1 && !isPassing)
+      void this.#versions.advance(this.#query, "cancel", reason);
+    this.#restart = clock.setTimer(delayMs, () => {
+      this.#work = this.#work.then(() => this.#start());
+    });
+  }
+}
+
+/**
+ * Without a registry, records would be skipped as invalid, or times read in the wrong unit. Earlier releases read
+ * JSON_SR without its schema, so their queries still run if no column depends on an encoding.
+ */
+function requireRegistry(source: DataSource, { version }: PersistentQuery): void {
+  const isEncoded = source.columns.some(({ type }) => hasAmbiguousJsonForm(type));
+  const readsPlainJson = version < 3 && source.envelope === undefined && !isEncoded;
+  const formats = [source.valueFormat, ...(columnsWithRole(source, "key").length > 0 ? [source.keyFormat] : [])];
+  const format = formats.find(
+    ({ name, schemas }) => schemas?.registry.isConfigured === false && !(name === "JSON_SR" && readsPlainJson),
+  );
+  if (format !== undefined)
+    throw new Error(
+      `${source.name} has the format ${format.name}, but this server has no schema registry. Start it with --registry.`,
+    );
+}

@@ -1,0 +1,241 @@
+/**
+ * Runs the copies of the catalogue's stored tables, and decides which one of each table is read. All servers decide that
+ * from the steps in the progress topic, so it needs no statement.
+ *
+ *     new table         reads wait           ─▶ its copy has a step
+ *     converted table   its topic is read    ─▶ its copy has caught up with the topic
+ *     changed table     a former copy is read ─▶ its copy has caught up with that one, which is then removed
+ *
+ * A copy also runs while a view shares its task, even if its table has another one or none.
+ */
+
+import { coversEnds, Deadline } from "@samsa/client/internals";
+import { sleep } from "@samsa/env";
+import { defaultSpelling } from "../../common/parser/names.ts";
+import { indexesIn } from "../../language/sources/record-fields.ts";
+import { type DataSource, isStoredTable, type StoredTable } from "../../language/sources/source.ts";
+import type { Catalogue } from "../catalogue/catalogue.ts";
+import { sharedTablesOf } from "../catalogue/view-sharing.ts";
+import { isLoaded } from "../epochs/log-tails.ts";
+import { viewKeyOf } from "../epochs/service-epochs.ts";
+import type { LoggedStep } from "../epochs/set-progress.ts";
+import type { ViewVersionLog } from "../epochs/succession.ts";
+import type { TrackedView } from "../epochs/tracked-view.ts";
+import { queryOfCopy } from "./copy-query.ts";
+import { type QueryEnvironment, RunningQuery } from "./running-query.ts";
+import { TableSet } from "./table-set.ts";
+
+export interface StoredTablesOptions {
+  readonly environment: QueryEnvironment;
+  readonly versions: ViewVersionLog;
+  readonly lastStatement: () => number;
+  /** Called for a copy or a set that is no longer needed. `closed` resolves when it has stopped here. */
+  readonly ended: (id: string, closed: Promise<void>) => void;
+}
+
+/** How long a former copy is kept for the SELECTs that have begun to read it, also on other servers. */
+const drainMs = { poll: 1000, max: 30_000 };
+
+export class StoredTables {
+  readonly #options: StoredTablesOptions;
+  readonly #sets = new Map<string, TableSet>();
+  /** By their ids. */
+  readonly #copies = new Map<string, RunningQuery>();
+  readonly #draining = new Set<RunningQuery>();
+  /** The tables whose topics are read. */
+  readonly #converting = new Set<string>();
+  /** The ids of the copies that have taken over the reads of their tables. */
+  readonly #wasRead = new Set<string>();
+  readonly #endings = new Set<Promise<void>>();
+  #tables: ReadonlyMap<string, StoredTable> = new Map();
+  /** The copies that views read, by their ids. */
+  #shared: ReadonlyMap<string, StoredTable> = new Map();
+  #queries: Catalogue["queries"] = new Map();
+
+  constructor(options: StoredTablesOptions) {
+    this.#options = options;
+  }
+
+  /** By their ids. A table has two while it is built again. */
+  get copies(): ReadonlyMap<string, RunningQuery> {
+    return this.#copies;
+  }
+
+  /** Returns the copy that is read, or else the one that is built. */
+  copyOf(source: DataSource): RunningQuery | undefined {
+    const { stored } = source;
+    return stored && (this.#options.environment.epochs.viewOf(source)?.running ?? this.#copies.get(stored.id));
+  }
+
+  /** Resolves when reads use the newest copy of the table. Returns the reason if they do not yet, and have waited enough. */
+  async awaitCopy(name: string, deadline: Deadline): Promise<string | undefined> {
+    const { epochs } = this.#options.environment;
+    const isRead = (): boolean => {
+      const table = this.#tables.get(name);
+      const view = table && epochs.viewOf(table);
+      return table === undefined || (view?.running.query.id === table.stored.id && view.steps.length > 0);
+    };
+    const failure = (): string | undefined =>
+      this.#copies.get(this.#tables.get(name)?.stored.id ?? "")?.failure?.reason;
+    await epochs.until(() => isRead() || failure(), deadline);
+    if (isRead()) return undefined;
+    return `The copy of ${defaultSpelling(name)} is still being built. ${failure() ?? "DESCRIBE shows its progress."}`;
+  }
+
+  /** `views` are those of the catalogue's queries. */
+  follow({ sources, queries }: Catalogue, views: readonly RunningQuery[]): void {
+    const tables = [...sources.values()].filter(isStoredTable);
+    const before = this.#tables;
+    const shared = new Map([...queries.values()].flatMap(sharedTablesOf).map((table) => [table.stored.id, table]));
+    const released = [...this.#shared].flatMap(([id, { name }]) => (shared.has(id) ? [] : name));
+    [this.#shared, this.#queries] = [shared, queries];
+    this.#tables = new Map(tables.map((table) => [table.name, table]));
+    for (const [id, running] of this.#copies)
+      if (!shared.has(id) && !hasCopy(this.#tables.get(running.target.name), id)) this.#end(running);
+    for (const table of before.values())
+      if (!this.#tables.has(table.name)) this.#options.environment.epochs.views.delete(viewKeyOf(table));
+    for (const name of this.#converting) if (!this.#tables.has(name)) this.#converting.delete(name);
+    for (const table of tables)
+      if (table !== before.get(table.name) || released.includes(table.name)) this.#followTable(table);
+    for (const table of shared.values()) this.#run(table, this.setOf(table));
+    for (const [id, { view }] of this.#copies)
+      view?.setReaders(
+        views.flatMap((each) => (sharedTablesOf(each.query).some(({ stored }) => stored.id === id) && each.view) || []),
+      );
+    for (const [id, set] of this.#sets)
+      if ([...tables, ...shared.values()].some(({ stored }) => stored.set.id === id)) set.follow();
+      else {
+        this.#sets.delete(id);
+        this.#track(id, set.close());
+      }
+  }
+
+  async close(): Promise<void> {
+    const all = [...this.#copies.values(), ...this.#sets.values()];
+    await Promise.all([...this.#endings, ...all.map((each) => each.close())]);
+  }
+
+  #followTable(table: StoredTable): void {
+    const { epochs } = this.#options.environment;
+    const set = this.setOf(table);
+    const newest = this.#run(table, set);
+    const published = isLoaded(set.progress.tail) ? this.#publishedVersionOf(table, set) : table;
+    const read = published === undefined ? newest : this.#run(published, set);
+    const view = read.view as TrackedView;
+    for (const running of this.#copies.values())
+      if (running.target.name !== table.name) continue;
+      else if (running === newest || running === read)
+        running.view?.setIndexes(indexesIn(running.target, table.stored.indexes, table));
+      else if (this.#shared.has(running.query.id)) running.view?.setIndexes([]);
+      else if (!this.#draining.has(running)) void this.#drain(running);
+    if (published === undefined && table.stored.isConverted) this.#converting.add(table.name);
+    else if (this.#converting.has(table.name) && hasCaughtUp(view)) {
+      this.#converting.delete(table.name);
+      void view.skipStepsBeforeNow();
+    }
+    if (this.#converting.has(table.name)) epochs.views.delete(viewKeyOf(table));
+    else epochs.views.set(viewKeyOf(table), view);
+    epochs.notify();
+  }
+
+  /** Returns the version whose copy is read; undefined if none has a step. It never returns to an older one. */
+  #publishedVersionOf(table: StoredTable, { progress }: TableSet): StoredTable | undefined {
+    let found: { readonly version: StoredTable; readonly last: LoggedStep } | undefined;
+    for (const version of [table, ...table.stored.formers].reverse()) {
+      const { id } = version.stored;
+      const last = progress.lastStepOf(id);
+      if (last !== undefined && (found === undefined || this.#wasRead.has(id) || !isBehind(last, found.last)))
+        found = { version, last };
+    }
+    if (found !== undefined) this.#wasRead.add(found.version.stored.id);
+    return found?.version;
+  }
+
+  setOf({ stored: { set } }: StoredTable): TableSet {
+    const { environment, lastStatement, versions } = this.#options;
+    const tables = (): StoredTable[] => [...this.#tables.values()].filter(({ stored }) => stored.set.id === set.id);
+    const copies = (): RunningQuery[] =>
+      [...this.#copies.values()].filter(({ target }) => target.stored?.set.id === set.id);
+    const found: TableSet =
+      this.#sets.get(set.id) ??
+      new TableSet(set.id, environment, {
+        topics: () => copies().map(({ target }) => target.topic),
+        versions,
+        copyOf: (id) => this.#copies.get(id),
+        copyIds: () => copies().map(({ query }) => query.id),
+        isObsolete: (id, number) => number <= lastStatement() && !this.#copies.has(id) && !this.#queries.has(id),
+        loaded: () => {
+          for (const running of copies()) loadLastStep(running, found);
+          for (const table of tables()) this.#followTable(table);
+          found.follow();
+        },
+        stepped: (id, step) => this.#takeStep(id, step),
+      });
+    this.#sets.set(set.id, found);
+    return found;
+  }
+
+  #takeStep(id: string, { progress, offset }: LoggedStep): void {
+    const running = this.#copies.get(id);
+    const table = running
+      ? this.#tables.get(running.target.name)
+      : [...this.#tables.values()].find((each) => hasCopy(each, id));
+    running?.view?.add(progress, offset);
+    if (table && (!this.#wasRead.has(table.stored.id) || this.#converting.has(table.name))) this.#followTable(table);
+  }
+
+  #run(version: StoredTable, set: TableSet): RunningQuery {
+    const { environment, versions } = this.#options;
+    const known = this.#copies.get(version.stored.id);
+    if (known !== undefined) return known;
+    const running = new RunningQuery(queryOfCopy(version), version, environment, Promise.resolve(), versions, set);
+    this.#copies.set(version.stored.id, running);
+    if (isLoaded(set.progress.tail)) loadLastStep(running, set);
+    return running;
+  }
+
+  async #drain(running: RunningQuery): Promise<void> {
+    const { world, epochs } = this.#options.environment;
+    const { closing: signal, view, target } = running;
+    const deadline = new Deadline(world.clock, drainMs.max, signal);
+    this.#draining.add(running);
+    do await sleep(world.clock, drainMs.poll, { signal });
+    while (!deadline.hasEnded && view?.reads.size);
+    this.#draining.delete(running);
+    // A step that was on its way can have made it the one that is read.
+    if (!signal.aborted && epochs.viewOf(target) !== view && !this.#shared.has(running.query.id)) this.#end(running);
+  }
+
+  #end(running: RunningQuery): void {
+    const { id } = running.query;
+    this.#copies.delete(id);
+    this.#wasRead.delete(id);
+    this.#track(id, running.close());
+  }
+
+  #track(id: string, closing: Promise<void>): void {
+    const closed = closing.finally(() => this.#endings.delete(closed));
+    this.#endings.add(closed);
+    this.#options.ended(id, closed);
+  }
+}
+
+function loadLastStep({ view, query }: RunningQuery, { progress }: TableSet): void {
+  const last = progress.lastStepOf(query.id);
+  if (view !== undefined) view.steps = [];
+  if (last?.isValid) view?.add(last.progress, last.offset);
+}
+
+function isBehind({ progress: own }: LoggedStep, { progress: other }: LoggedStep): boolean {
+  return own.topicId === other.topicId && !coversEnds(own.ends, other.ends);
+}
+
+/** The first step ends where the topic did when it began. The second one has what was written meanwhile. */
+function hasCaughtUp(view: TrackedView): boolean {
+  const last = view.steps.at(-1);
+  return last !== undefined && (last.step > 1 || view.isNewest(last));
+}
+
+function hasCopy(table: StoredTable | undefined, id: string): boolean {
+  return table !== undefined && [table, ...table.stored.formers].some(({ stored }) => stored.id === id);
+}

@@ -1,0 +1,134 @@
+/** What DESCRIBE shows of a materialized view: how far it has read, and the sizes of its state. */
+
+import type { Kafka } from "@samsa/client";
+import { completenessWaitMs, eventTimeOfOffset } from "@samsa/client/internals";
+import { messageOf } from "@samsa/env";
+import { defaultSpelling } from "../../common/parser/names.ts";
+import { formatTimestamp } from "../../common/values/time-text.ts";
+import { isPostgresql } from "../../language/settings/statement-version.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import { sourcesReadByPlan } from "../catalogue/new-query.ts";
+import { storeNames } from "../dataflow/steps.ts";
+import { expiredStartNotices } from "../status/expired-starts.ts";
+import { partitionRangesOf } from "../topics/topic-records.ts";
+import type { RunningQuery } from "./running-query.ts";
+
+export interface ViewStatistics {
+  readonly progress: readonly string[];
+  /** By store, such as `3 rows`. */
+  readonly sizes: ReadonlyMap<string, string>;
+  readonly completeMs: number | undefined;
+  readonly silentConnectors: readonly string[];
+}
+
+/** `kafka` is the server's client, because users need no permission for a query's group. */
+export async function viewStatistics(running: RunningQuery, kafka: Kafka): Promise<ViewStatistics> {
+  const { query, completeness } = running;
+  const progress = await progressLines(running, kafka).catch((error: unknown) => [
+    `progress unknown: ${messageOf(error)}`,
+  ]);
+  if (query.replacement !== undefined)
+    return { progress, sizes: new Map(), completeMs: undefined, silentConnectors: [] };
+  const [sizes, completeMs, silentConnectors] = await Promise.all([
+    storeSizes(running),
+    completeness.completeMs(completenessWaitMs.single),
+    completeness.silentConnectors(),
+  ]);
+  return { progress: [...progress, ...expiredStartNotices(query)], sizes, completeMs, silentConnectors };
+}
+
+export async function progressLines(running: RunningQuery, kafka: Kafka): Promise<string[]> {
+  if (running.target.stored) return tableProgressLines(running, kafka);
+  if (running.set !== undefined) return sharedProgressLines(running, kafka);
+  const { query, applicationId, graph } = running;
+  const committed = await kafka.admin().groups.offsets(applicationId);
+  const sources = sourcesReadByPlan(query.plan);
+  // The group creates its topics before its first commit.
+  const internal =
+    committed.length === 0
+      ? []
+      : [...graph.builder.topology.repartitionTopics].map((name) => `${applicationId}-${name}`);
+  const topics = [...sources.map(({ topic }) => topic), ...internal];
+  const ranges = await partitionRangesOf(kafka, new Map(topics.map((topic) => [topic, "earliest"])));
+  const offsets = new Map(committed.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]));
+  const countsOf = (names: readonly string[]): [all: number, left: number] => {
+    let [all, left] = [0, 0];
+    for (const { topic, partition, startOffset, endOffset } of ranges.filter((range) => names.includes(range.topic))) {
+      all += endOffset - startOffset;
+      left += Math.max(0, endOffset - Math.max(startOffset, offsets.get(`${topic}-${partition}`) ?? 0));
+    }
+    return [all, left];
+  };
+  const lines = sources.map(({ name, topic }) =>
+    readLine(isPostgresql(query) ? defaultSpelling(name) : name, ...countsOf([topic])),
+  );
+  if (internal.length > 0) lines.push(`batches between its steps: ${countsOf(internal)[1]}`);
+  const times = committed.map(({ metadata }) => eventTimeOfOffset(metadata));
+  const watermarkMs = Math.min(...times.flatMap((each) => each.watermarkMs ?? []));
+  const late = times.reduce((sum, { lateRecords }) => sum + lateRecords, 0);
+  if (Number.isFinite(watermarkMs))
+    lines.push(`event time: ${watermarkMs < 0 ? "none yet" : `${formatTimestamp(watermarkMs)}Z`}   late rows: ${late}`);
+  return lines;
+}
+
+function readLine(name: string, all: number, left: number): string {
+  return `read of ${name}: ${left === 0 ? 100 : Math.floor((100 * (all - left)) / all)} % (${all - left} of ${all} offsets)`;
+}
+
+/** A view has nothing to read before its tables have their rows and its indexes. */
+async function sharedProgressLines({ view, longWork }: RunningQuery, kafka: Kafka): Promise<string[]> {
+  const { copies = [], steps = [] } = view ?? {};
+  const last = steps.at(-1);
+  if (last !== undefined) {
+    const isNewest = view?.isNewest(last) === true;
+    return Promise.all(
+      copies.map(({ target }) => topicLine(target, isNewest ? "end" : sumOf(last.sources.get(target.topic)), kafka)),
+    );
+  }
+  const lines = (await Promise.all(copies.map((copy) => tableProgressLines(copy, kafka)))).flat();
+  const { position = 0, rows = 0 } = longWork ?? {};
+  const share = Math.min(99, Math.floor((100 * position) / Math.max(1, rows)));
+  return [...lines, `load from its stored tables: ${share} % (${position} of ${rows} rows)`];
+}
+
+const sumOf = (offsets: readonly number[] = []): number => offsets.reduce((sum, offset) => sum + offset, 0);
+
+/** `position` is the sum of the offsets in all partitions. Only the marker of a transaction follows the newest epoch. */
+async function topicLine({ name, topic }: DataSource, position: number | "end", kafka: Kafka): Promise<string> {
+  const ranges = await partitionRangesOf(kafka, new Map([[topic, "earliest"]]));
+  const [start, end] = [sumOf(ranges.map((each) => each.startOffset)), sumOf(ranges.map((each) => each.endOffset))];
+  const left = position === "end" ? 0 : Math.max(0, end - Math.max(start, position));
+  return readLine(defaultSpelling(name), end - start, left);
+}
+
+/** The group of a set has no offsets of its tables. */
+async function tableProgressLines({ target, view, longWork }: RunningQuery, kafka: Kafka): Promise<string[]> {
+  const last = view?.steps.at(-1);
+  const position = last && view?.isNewest(last) ? "end" : Math.max(longWork?.position ?? 0, sumOf(last?.ends));
+  const ofIndexes = (longWork?.indexes ?? []).map(([id, built]) => {
+    const name = view?.indexes.find((index) => index.id === id)?.name;
+    const share = Math.min(99, Math.floor((100 * built) / Math.max(1, longWork?.rows ?? 0)));
+    return `index ${name === undefined ? "for a view" : defaultSpelling(name)}: ${share} % built`;
+  });
+  return [await topicLine(target, position, kafka), ...ofIndexes];
+}
+
+async function storeSizes({ application, graph, view }: RunningQuery): Promise<Map<string, string>> {
+  const rowsText = (count: number | undefined): string =>
+    count === undefined ? "not open" : `${count} ${count === 1 ? "row" : "rows"}`;
+  const sizes = new Map<string, string>();
+  if (view !== undefined) {
+    for (const store of storeNames(view.graph.view.dataflow.root).values())
+      sizes.set(store, `${rowsText(view.task?.circuit.stores.get(store)?.size)}${view.task ? "" : " on this server"}`);
+    return sizes;
+  }
+  for (const store of graph.builder.topology.stores.keys()) {
+    const count = await application
+      ?.read({ store })
+      .approximateCount()
+      .catch(() => undefined);
+    const part = application?.hasRows({ store }) ? "" : " on this server";
+    sizes.set(store, `${rowsText(count)}${part}`);
+  }
+  return sizes;
+}

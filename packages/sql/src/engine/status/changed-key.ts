@@ -1,0 +1,30 @@
+/** A database's table with another key than its declaration. Its new records would merge rows here, or match none. */
+import type { KeyColumn } from "@samsa/client/internals";
+import type { SqlType } from "../../common/values/sql-type.ts";
+import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
+import { isExactNumber } from "../catalogue/wider-types.ts";
+import type { ServiceEpochs } from "../epochs/service-epochs.ts";
+import { haveSameNames } from "../records/row-reader.ts";
+import { statementNameOf } from "./remedies.ts";
+
+/** Whole sentences with the remedy. Fields are read by their names, so another order is no change. */
+export function changedKeyReasonOf(source: DataSource, boundaries: ServiceEpochs["boundaries"]): string | undefined {
+  const key = source.kind === "TABLE" && source.envelope ? boundaries.newKeyOf(source.topic) : undefined;
+  if (key === undefined) return undefined;
+  const declared = columnsWithRole(source, "key");
+  const isRetyped = ([name, sqlType]: KeyColumn): boolean =>
+    declared.some((each) => each.name.toUpperCase() === name.toUpperCase() && isOtherKind(each.type, sqlType));
+  const fields = key.map(([name]) => ({ name }));
+  if (haveSameNames(fields, declared) && !key.some(isRetyped)) return undefined;
+  const name = statementNameOf(source);
+  const columns = key.map((column) => (isRetyped(column) ? column.join(" ") : column[0]));
+  return key.length === 0
+    ? `The table ${name} has lost its primary key in the database. Give it one, and import it again.`
+    : `The key of ${name} has changed to (${columns.join(", ")}) in the database. Import the table again.`;
+}
+
+/** Whether the declared type cannot read the database's keys. A text reads all, and a wider number has its own check. */
+function isOtherKind(declared: SqlType, sqlType: string): boolean {
+  if (isExactNumber(declared)) return /^(uuid|text|varchar|char)/.test(sqlType);
+  return declared.variant === "uuid" && /^(smallint|integer|bigint)$/.test(sqlType);
+}

@@ -1,0 +1,170 @@
+/** Finds the losses of a view's input that no offset out of range shows: removed deletions, and replaced topics. */
+
+import { type Kafka, KafkaError } from "@samsa/client";
+import { Deadline, fetchAvailableEnds } from "@samsa/client/internals";
+import { type Logger, messageOf, sleep } from "@samsa/env";
+import { type DataSource, kindInWords } from "../../language/sources/source.ts";
+import type { RunningQuery } from "../running/running-query.ts";
+import { refreshStatementOf } from "./remedies.ts";
+import type { ViewStatus } from "./view-status.ts";
+
+export interface WatchOptions {
+  readonly running: RunningQuery;
+  readonly sources: readonly DataSource[];
+  readonly status: ViewStatus;
+  readonly kafka: Kafka;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+}
+
+const checkpointIntervalMs = 5 * 60_000;
+const timeoutMs = 10_000;
+/** Kafka's default, for a topic whose settings the server may not read. */
+const defaultDeleteRetentionMs = 24 * 60 * 60 * 1000;
+
+export class InputWatch {
+  readonly #options: WatchOptions;
+  /** `delete.retention.ms` by topic, since the last checkpoint. */
+  readonly #retentions = new Map<string, Promise<number>>();
+  #checking: Promise<void> = Promise.resolve();
+
+  constructor(options: WatchOptions) {
+    this.#options = options;
+    void this.#keepCheckpoints();
+  }
+
+  /** Must end before the view reads. */
+  async start(): Promise<void> {
+    const { status, running, kafka, signal } = this.#options;
+    try {
+      const deadline = new Deadline(kafka.cluster.world.clock, timeoutMs, signal);
+      await deadline.within(status.topic.load(), "the status of the views was not read");
+      if (status.get("start") === undefined) await this.#storeStart(deadline);
+      await this.#checkpoint();
+    } catch (error) {
+      // Views in stages ran without this topic in 0.9.
+      if (running.view !== undefined || (KafkaError.is(error) && error.code === "TIMED_OUT")) throw error;
+      this.#warn(error);
+    }
+  }
+
+  /** Resolves when the doubts about all fetched records are stored. */
+  async stored(): Promise<void> {
+    await this.#checking;
+    await this.#options.status.topic.stored();
+  }
+
+  doubt(subject: string, cause: string): void {
+    const { status, running } = this.#options;
+    status.raise(`doubt:${subject}`, `${cause} To compute it again, run ${refreshStatementOf(running.target)}`);
+  }
+
+  /** For a source that lacks records, after which a plain REFRESH is refused. */
+  lostRecords(topic: string, cause: string): void {
+    const { status, running } = this.#options;
+    const refresh = refreshStatementOf(running.target, { allowsHistoryLoss: true });
+    status.raise(`doubt:${topic}`, `${cause} To compute it from only what the topic has now, run ${refresh}`);
+  }
+
+  recreated(topic: string): void {
+    const { status, sources } = this.#options;
+    const checkpoint = status.get("checkpoint");
+    const { [topic]: formerId, ...topicIds } = checkpoint?.topicIds ?? {};
+    const cause = `The topic ${topic} was deleted, and then created again or restored.`;
+    if (sources.some((source) => source.topic === topic)) this.lostRecords(topic, cause);
+    else this.doubt(topic, cause);
+    // Otherwise the next checkpoint would repeat an acknowledged doubt.
+    if (formerId !== undefined) status.set("checkpoint", { ...checkpoint, topicIds });
+  }
+
+  /**
+   * Called when compaction has removed unread records. They were written after the view was last complete, and a
+   * deletion stays for `delete.retention.ms`. So only a view that is further behind can have missed one.
+   */
+  readonly compacted = ({ topic }: { readonly topic: string }): void => {
+    const { sources, status, running } = this.#options;
+    if (!sources.some((each) => each.topic === topic && each.kind === "TABLE" && !each.view?.isAppendOnly)) return;
+    const completeMs = Math.max(status.get("checkpoint")?.completeMs ?? this.#nowMs, running.view?.completeMs ?? 0);
+    const behindMs = this.#nowMs - completeMs;
+    const retention = this.#retentions.get(topic) ?? this.#fetchDeleteRetentionMs(topic);
+    this.#retentions.set(topic, retention);
+    this.#checking = this.#checking.then(async () => {
+      if (behindMs <= (await retention)) return;
+      const cause = `The ${kindInWords(running.target)} was behind for longer than delete.retention.ms of ${topic}, which was compacted meanwhile. So it can keep deleted rows.`;
+      this.doubt(topic, cause);
+    });
+  };
+
+  get #nowMs(): number {
+    return Math.floor(this.#options.kafka.cluster.world.clock.nowMs());
+  }
+
+  get #callOptions(): { readonly timeoutMs: number; readonly signal: AbortSignal } {
+    return { timeoutMs, signal: this.#options.signal };
+  }
+
+  async #keepCheckpoints(): Promise<void> {
+    const { kafka, signal, status, running } = this.#options;
+    for (;;) {
+      await sleep(kafka.cluster.world.clock, checkpointIntervalMs, { signal, background: true });
+      if (signal.aborted) return;
+      this.#retentions.clear();
+      if (status.get("checkpoint") === undefined || running.tasks.length === 0) continue;
+      await running.completeness
+        .completeMs(timeoutMs)
+        .then((completeMs) => this.#checkpoint(completeMs))
+        .catch((error: unknown) => this.#warn(error));
+    }
+  }
+
+  async #storeStart(deadline: Deadline): Promise<void> {
+    const { kafka, sources, status } = this.#options;
+    const topics = sources.flatMap(({ topic, envelope }) => (envelope === undefined ? [] : [topic]));
+    if (topics.length === 0) return;
+    const ends = await fetchAvailableEnds(kafka.cluster, topics, { isReadCommitted: false, deadline });
+    if (status.get("start") === undefined) status.set("start", { ends: Object.fromEntries(ends) });
+  }
+
+  async #checkpoint(givenMs = 0): Promise<void> {
+    const { kafka, sources, status, running } = this.#options;
+    // A table writes no topic. That of its progress tells whether all topics were replaced.
+    const own = running.target.stored && running.view ? running.view.tail : running.target;
+    const names = [...new Set([...sources, own].map(({ topic }) => topic))];
+    const described = await kafka.admin().topics.describe(names, this.#callOptions);
+    const ids = described.flatMap((topic) => (topic.error === undefined ? [[topic.name, topic.id] as const] : []));
+    const last = status.get("checkpoint");
+    const before = new Map(last === undefined ? running.query.topicIds : Object.entries(last.topicIds ?? {}));
+    const replaced = ids.flatMap(([name, id]) => ((before.get(name) ?? id) === id ? [] : [name]));
+    if (await this.#wasPromotedByForce(replaced))
+      this.doubt(
+        "",
+        "A standby was promoted with --force, so the view's state and its sources can be from different moments.",
+      );
+    // A whole backup and a planned promotion replace all topics at one moment.
+    else if (last !== undefined && replaced.length < before.size) for (const topic of replaced) this.recreated(topic);
+    const completeMs = Math.min(this.#nowMs, Math.max(last?.completeMs ?? this.#nowMs, givenMs));
+    const next = { completeMs, topicIds: Object.fromEntries([...before, ...ids]) };
+    if (JSON.stringify(next) !== JSON.stringify(last)) status.set("checkpoint", next);
+  }
+
+  async #wasPromotedByForce(topics: readonly string[]): Promise<boolean> {
+    return (await this.#fetchSetting(topics, "samsa.standby.state")).some((json) => json.includes('"isForced":true'));
+  }
+
+  async #fetchDeleteRetentionMs(topic: string): Promise<number> {
+    const [value] = await this.#fetchSetting([topic], "delete.retention.ms").catch(() => []);
+    return Number(value ?? defaultDeleteRetentionMs);
+  }
+
+  async #fetchSetting(topics: readonly string[], key: string): Promise<string[]> {
+    if (topics.length === 0) return [];
+    const resources = topics.map((name) => ({ type: "topic", name }) as const);
+    const found = await this.#options.kafka.admin().configs.describe(resources, { keys: [key], ...this.#callOptions });
+    return found.flatMap(({ configs = [] }) => configs.find(({ name }) => name === key)?.value ?? []);
+  }
+
+  #warn(error: unknown): void {
+    const { signal, logger, running } = this.#options;
+    if (!signal.aborted) logger.warn(`${running.query.id} could not check its input for losses: ${messageOf(error)}`);
+  }
+}

@@ -1,0 +1,202 @@
+/**
+ * Notices that a database no longer has a column as a view reads it. A record also lacks a column that was added after
+ * it, so the order decides:
+ *
+ *     missing ─▶ present              the column is new
+ *     present ─▶ missing              it was dropped or renamed
+ *     present ─▶ missing ─▶ present   harmless among the records from before the view, where only the end counts, and
+ *                                     where the connector has reported the absence (`ReturnedColumns`)
+ */
+import { coversEnds, Deadline, type SourceBoundary, type TopicEnds } from "@samsa/client/internals";
+import { sleep } from "@samsa/env";
+import { isPostgresql } from "../../language/settings/statement-version.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import type { ColumnFit } from "../../storage/formats/column-fits.ts";
+import type { ServiceEpochs } from "../epochs/service-epochs.ts";
+import type { RetypedColumn } from "../records/wider-types.ts";
+import type { MigrationGuard, RecordPlace } from "../views/stages/source-feeder.ts";
+import type { WatchOptions } from "./input-watch.ts";
+import {
+  columnNameOf,
+  migrationRemedyOf,
+  missingColumnCause,
+  statementNameOf,
+  widerValueReasonOf,
+} from "./remedies.ts";
+import { ReturnedColumns } from "./returned-columns.ts";
+
+interface WatchedColumn {
+  readonly source: DataSource;
+  readonly name: string;
+  /** The newest timestamp of a record that has it; undefined if none is known. */
+  presentMs: number | undefined;
+  /** The newest timestamp of a record that has it with its declared type. */
+  declaredMs: number;
+  /** By partition, the offset of the last record that has it. */
+  readonly presentOffsets: number[];
+  /** By partition, the last record that lacks it or does not fit, unless a later one has repaired that. */
+  readonly faults: Map<number, Fault>;
+}
+
+type Fault = ColumnFit & RecordPlace;
+
+/** A first result waits at these ends for the snapshot that may follow a migration. Then it needs those of the connector. */
+type SnapshotWait = { readonly name: "held" | "ended"; readonly ends: TopicEnds };
+
+/** A PostgreSQL source looks for altered tables every five seconds. */
+const alterationFoundMs = 6000;
+const freshTimeoutMs = 5000;
+
+export class MigrationWatch implements MigrationGuard {
+  readonly #options: WatchOptions;
+  readonly #epochs: ServiceEpochs;
+  readonly #columns = new Map<DataSource, WatchedColumn[]>();
+  readonly #returned = new ReturnedColumns();
+  #wait: SnapshotWait | undefined;
+
+  constructor(options: WatchOptions, epochs: ServiceEpochs) {
+    this.#options = options;
+    this.#epochs = epochs;
+  }
+
+  get isStopped(): boolean {
+    return this.#options.status.get("stop") !== undefined;
+  }
+
+  observe(source: DataSource, fits: readonly ColumnFit[], place: RecordPlace): void {
+    const { partition, offset, timestamp } = place;
+    const columns = this.#columns.get(source) ?? this.#watch(source, fits);
+    for (let index = 0; index < fits.length; index++) {
+      const [fit, column] = [fits[index] as ColumnFit, columns[index] as WatchedColumn];
+      if (fit.state !== "missing") {
+        if (column.presentOffsets.length === 0)
+          this.#options.status.set(`seen:${source.name}.${column.name}`, timestamp);
+        column.presentMs = Math.max(column.presentMs ?? timestamp, timestamp);
+        column.presentOffsets[partition] = offset;
+        if (fit.state === "declared") column.declaredMs = Math.max(column.declaredMs, timestamp);
+        if (column.faults.size > 0 && (fit.state === "declared" || column.faults.get(partition)?.state === "missing"))
+          column.faults.delete(partition);
+        if (fit.state !== "unfit") continue;
+      }
+      if (fit.state === "missing" && this.#returned.explains(column, place)) continue;
+      const fault = { ...fit, ...place };
+      column.faults.set(partition, fault);
+      if (this.#isHistory(source, place)) continue;
+      if (fit.state === "unfit" || followsColumn(fault, column) || isCurrent(fault, column))
+        this.#report(column, fault);
+    }
+  }
+
+  currentOf({ name }: DataSource): DataSource | undefined {
+    return this.#epochs.sources.get(name);
+  }
+
+  stopAtWiderValue(source: DataSource, retyped: RetypedColumn, place: RecordPlace): void {
+    // A database's key can also have been wider before the view began.
+    if (source.envelope !== undefined && this.#isHistory(source, place)) return;
+    const { status, running } = this.#options;
+    const name = columnNameOf({ source, name: retyped.column.name });
+    const reason = widerValueReasonOf(source, retyped, running.target);
+    status.raise(isPostgresql(running.query) ? "stop" : `doubt:${name}`, reason);
+  }
+
+  /** Call it for each sample of a consistent view's sources. */
+  noteBoundaries(boundaries: ReadonlyMap<string, SourceBoundary>): void {
+    const { view, query } = this.#options.running;
+    if (view !== undefined && isPostgresql(query)) this.#returned.note(boundaries, view.readColumns);
+  }
+
+  /** Whether a consistent view may read up to these ends. */
+  allows(ends: TopicEnds): boolean {
+    if (this.isStopped || !this.#returned.allows(ends)) return false;
+    if (this.#wait === undefined) return true;
+    const { name, ends: own } = this.#wait;
+    return name === "held" ? !covers(own, ends) : covers(ends, own);
+  }
+
+  /** Called when a consistent view has read up to the ends of its first step. Returns whether it may publish that. */
+  acceptsFirstStep(ends: TopicEnds): boolean {
+    const suspects = [...this.#columns.values()]
+      .flat()
+      .filter((column) => column.presentMs === undefined || currentFaultOf(column) !== undefined);
+    const topics = suspects
+      .map(({ source }) => source.topic)
+      .filter((topic) => this.#epochs.log.sample?.boundaries.has(topic));
+    if (topics.length > 0 && this.#wait?.name !== "ended") {
+      if (this.#wait === undefined) void this.#awaitSnapshots(topics);
+      this.#wait = { name: "held", ends };
+      return false;
+    }
+    if (!this.allows(ends)) return false;
+    // A replacement asks again, and must not wait twice.
+    this.#wait &&= { name: "ended", ends: new Map() };
+    for (const column of suspects) {
+      const fault = currentFaultOf(column);
+      if (fault !== undefined) this.#report(column, fault);
+    }
+    return !this.isStopped;
+  }
+
+  #watch(source: DataSource, fits: readonly ColumnFit[]): WatchedColumn[] {
+    const { status, running } = this.#options;
+    // Compaction can have removed all records with a column that the replaced version has read.
+    const replacedId = running.query.lineage?.predecessorIds[0];
+    // The definition of an empty table is older than all its records.
+    const wasEmpty = source.declaration && status.get("start")?.ends?.[source.topic]?.every((end) => end === 0);
+    const columns = fits.map(({ name, isKey }): WatchedColumn => {
+      const entry = `seen:${source.name}.${name}` as const;
+      const presentMs = status.get(entry) ?? status.get(entry, replacedId) ?? (wasEmpty && !isKey ? -1 : undefined);
+      return { source, name, presentMs, declaredMs: -1, presentOffsets: [], faults: new Map() };
+    });
+    this.#columns.set(source, columns);
+    return columns;
+  }
+
+  #isHistory({ topic }: DataSource, { partition, offset }: RecordPlace): boolean {
+    const { running, status } = this.#options;
+    return running.view?.task?.isInFirstStep ?? offset < (status.get("start")?.ends?.[topic]?.[partition] ?? 0);
+  }
+
+  /** The rows have a renamed column, or a new one with a default, only after the connector has read them again. */
+  async #awaitSnapshots(topics: readonly string[]): Promise<void> {
+    const { kafka, signal } = this.#options;
+    const { clock } = kafka.cluster.world;
+    const { boundaries } = this.#epochs;
+    const isHeld = (): boolean => this.#wait?.name === "held" && !signal.aborted;
+    let ends: TopicEnds | undefined;
+    do {
+      await sleep(clock, alterationFoundMs, { signal });
+      if (!isHeld()) return;
+      ends = await boundaries.fresh(topics, new Deadline(clock, freshTimeoutMs, signal)).catch(() => undefined);
+    } while (ends === undefined && boundaries.silentConnectorsOf(topics).length === 0);
+    if (isHeld()) this.#wait = { name: "ended", ends: ends ?? new Map() };
+    this.#epochs.request(0);
+  }
+
+  #report(column: WatchedColumn, { state, isKey, change }: Fault): void {
+    const { status, running } = this.#options;
+    const { source } = column;
+    const name = columnNameOf(column);
+    const cause = state === "missing" ? missingColumnCause : `${change}, and a value does not fit`;
+    const remedy = isKey
+      ? `DROP ${statementNameOf(source)} and its views, and declare them again.`
+      : migrationRemedyOf(source, running.target);
+    status.raise(isPostgresql(running.query) ? "stop" : `doubt:${name}`, `The column ${name} ${cause}. ${remedy}`);
+  }
+}
+
+const covers = (ends: TopicEnds, needed: TopicEnds): boolean =>
+  [...needed].every(([topic, offsets]) => coversEnds(ends.get(topic), offsets));
+
+const followsColumn = ({ partition, offset }: Fault, { presentOffsets }: WatchedColumn): boolean =>
+  (presentOffsets[partition] ?? offset) < offset;
+
+/** Whether the fault shows the newest definition. Only timestamps order the records of different partitions. */
+function isCurrent(fault: Fault, column: WatchedColumn): boolean {
+  const { presentMs = Number.POSITIVE_INFINITY, declaredMs } = column;
+  if (fault.state === "unfit") return fault.timestamp >= declaredMs;
+  return fault.timestamp > presentMs || (fault.timestamp === presentMs && followsColumn(fault, column));
+}
+
+const currentFaultOf = (column: WatchedColumn): Fault | undefined =>
+  [...column.faults.values()].find((fault) => isCurrent(fault, column));

@@ -1,0 +1,33 @@
+/** The statements that make a view right again. */
+
+import { defaultSpelling } from "../../common/parser/names.ts";
+import { formatPostgresqlType } from "../../common/values/postgresql-types.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import { historyLossProperty } from "../catalogue/view-definition.ts";
+import type { RetypedColumn } from "../records/wider-types.ts";
+
+/** Backticks keep the case in all dialects. */
+export function statementNameOf({ name }: Pick<DataSource, "name">): string {
+  return /^[A-Z_][A-Z0-9_]*$/.test(name) ? defaultSpelling(name) : `\`${name.replaceAll("`", "``")}\``;
+}
+
+export const columnNameOf = (column: { readonly source: DataSource; readonly name: string }): string =>
+  `${statementNameOf(column.source)}.${statementNameOf(column)}`;
+
+export const missingColumnCause = "was renamed or dropped in the database";
+
+export function refreshStatementOf(view: DataSource, { allowsHistoryLoss = false } = {}): string {
+  const properties = allowsHistoryLoss ? ` WITH (${historyLossProperty} = true)` : "";
+  return `REFRESH ${view.stored ? "TABLE" : "MATERIALIZED VIEW"} ${statementNameOf(view)}${properties};`;
+}
+
+export function migrationRemedyOf(source: DataSource, view: DataSource): string {
+  const declare = `CREATE OR REPLACE ${source.kind} ${statementNameOf(source)} WITH (KAFKA_TOPIC = '${source.topic}');`;
+  return `Run ${declare} and then CREATE OR REPLACE MATERIALIZED VIEW ${statementNameOf(view)} with the new columns, or, if its query still fits, ${refreshStatementOf(view)}`;
+}
+
+export function widerValueReasonOf(source: DataSource, { column, type }: RetypedColumn, view: DataSource): string {
+  const cause = `is ${formatPostgresqlType(column.type)} in the view, but ${formatPostgresqlType(type)} in the table, and a value does not fit`;
+  const remedy = source.envelope ? migrationRemedyOf(source, view) : `Run ${refreshStatementOf(view)}`;
+  return `The column ${columnNameOf({ source, name: column.name })} ${cause}. ${remedy}`;
+}

@@ -1,0 +1,140 @@
+/** What the connectors know of a view's tables. Nothing is stored, so the view continues when a table or a column is back. */
+import { type Deadline, isUnread } from "@samsa/client/internals";
+import { createProblem, type Problem, problemIfAny } from "@samsa/health/problems";
+import { isPostgresql } from "../../language/settings/statement-version.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import { allSteps } from "../dataflow/steps.ts";
+import { isAmong } from "../epochs/read-columns.ts";
+import type { ServiceEpochs } from "../epochs/service-epochs.ts";
+import { badColumnsReadBy, findMigratedColumn } from "../views/table/migrated-columns.ts";
+import { changedKeyReasonOf } from "./changed-key.ts";
+import type { WatchOptions } from "./input-watch.ts";
+import {
+  columnNameOf,
+  migrationRemedyOf,
+  missingColumnCause,
+  refreshStatementOf,
+  statementNameOf,
+  widerValueReasonOf,
+} from "./remedies.ts";
+
+const confirmMsMax = 3000;
+
+/** A copy counts both in the same way. */
+const badValuesCauseOf = ({ envelope }: DataSource): string =>
+  `${envelope === undefined ? "" : `${missingColumnCause}, or `}has values that do not fit its type`;
+
+export class SourceWatch {
+  readonly #boundaries: ServiceEpochs["boundaries"];
+  readonly #epochs: ServiceEpochs;
+  readonly #running: WatchOptions["running"];
+  readonly #topics: readonly string[];
+  /** A stream is a history, which stays true. Other views than consistent ones of `postgresql` continue in doubt. */
+  readonly #stopping: readonly string[];
+  readonly #sources: readonly DataSource[];
+  /** A stored table stops for another key too, since it would lose or merge its rows. */
+  readonly #stopsAtKeys: boolean;
+
+  constructor({ running, sources }: WatchOptions, epochs: ServiceEpochs) {
+    const stored = sources.filter(({ view }) => view === undefined);
+    const canStop = isPostgresql(running.query) && running.target.view?.hasEpochs === true;
+    this.#boundaries = epochs.boundaries;
+    this.#epochs = epochs;
+    this.#running = running;
+    this.#topics = [...new Set(stored.map(({ topic }) => topic))];
+    this.#stopping = stored.flatMap(({ kind, topic }) => (canStop && kind === "TABLE" ? topic : []));
+    this.#sources = stored;
+    this.#stopsAtKeys = canStop || running.target.stored !== undefined;
+  }
+
+  /** Whether the view takes no step while this topic is not read. */
+  stopsAt(topic: string): boolean {
+    return this.#stopping.includes(topic);
+  }
+
+  get stopReason(): string | undefined {
+    return this.#stopping.map((topic) => this.#boundaries.faultOf(topic)).find(isUnread)?.reason ?? this.#columnReason;
+  }
+
+  /** Whether the view takes no step, because a table has another key or has lost a column that it reads. */
+  get lacksColumn(): boolean {
+    return this.#columnReason !== undefined;
+  }
+
+  get #keyReason(): string | undefined {
+    for (const source of this.#sources) {
+      const reason = changedKeyReasonOf(source, this.#boundaries);
+      if (reason === undefined) continue;
+      const { target } = this.#running;
+      const current = this.#epochs.sources.get(source.name) ?? source;
+      if (target.stored || changedKeyReasonOf(current, this.#boundaries)) return reason;
+      return `The view reads ${statementNameOf(source)} by its former key. Run ${refreshStatementOf(target)}`;
+    }
+    return undefined;
+  }
+
+  get #columnReason(): string | undefined {
+    const { view, target } = this.#running;
+    const keyReason = this.#stopsAtKeys ? this.#keyReason : undefined;
+    if (keyReason !== undefined) return keyReason;
+    for (const topic of this.#stopping) {
+      const dropped = this.#boundaries.droppedColumnsOf(topic);
+      const lost = view?.readColumns.find((column) => isAmong(column, topic, dropped));
+      if (lost !== undefined)
+        return `The column ${columnNameOf(lost)} ${missingColumnCause}. ${migrationRemedyOf(lost.source, target)}`;
+    }
+    for (const { target: table, view: copy } of view?.copies ?? []) {
+      const badValues = copy?.steps.at(-1)?.badValues;
+      if (badValues === undefined || view === undefined) continue;
+      const scans = allSteps(view.graph.view.dataflow.root).filter((step) => step.type === "scan");
+      const bad = badColumnsReadBy(scans, table, badValues);
+      const { name, retyped } = findMigratedColumn(bad, table, this.#epochs.sources.get(table.name)) ?? {};
+      if (retyped !== undefined) return widerValueReasonOf(table, retyped, target);
+      if (name !== undefined)
+        return `The column ${columnNameOf({ source: table, name })} ${badValuesCauseOf(table)}. ${migrationRemedyOf(table, target)}`;
+    }
+    return undefined;
+  }
+
+  get problems(): Problem[] {
+    const ofTables = this.#topics.flatMap((topic) => {
+      const fault = this.#boundaries.faultOf(topic);
+      if (fault === undefined || fault.kind === "unknown") return [];
+      return createProblem(
+        isUnread(fault) && this.stopsAt(topic) ? "view-stopped" : "source-differs",
+        topic,
+        fault.reason,
+      );
+    });
+    // A record without the column can have stopped the view already.
+    const reason = this.#running.watch?.migrations.isStopped ? undefined : this.#columnReason;
+    return [
+      ...ofTables,
+      ...problemIfAny("view-stopped", "", [reason]),
+      ...problemIfAny("source-differs", "", [this.#stopsAtKeys ? undefined : this.#keyReason]),
+    ];
+  }
+
+  /** Those of a stored table. They are not among `problems`, which also the readers of other columns get. */
+  get columnProblems(): Problem[] {
+    const { target: source, view } = this.#running;
+    // A copy that only views read has the columns of an earlier declaration.
+    if (source.stored === undefined || this.#epochs.viewOf(source) !== view) return [];
+    const dropped = source.envelope ? this.#boundaries.droppedColumnsOf(source.topic) : [];
+    const lost = source.columns.filter(({ name }) => dropped.some((each) => each.toUpperCase() === name.toUpperCase()));
+    const bad = view?.steps.at(-1)?.badValues?.filter(([name]) => !lost.some((each) => each.name === name)) ?? [];
+    return problemIfAny("column-unreadable", "", [
+      ...lost.map(({ name }) => `The column ${columnNameOf({ source, name })} ${missingColumnCause}.`),
+      ...bad.map(([name]) => `The column ${columnNameOf({ source, name })} ${badValuesCauseOf(source)}.`),
+    ]);
+  }
+
+  /** A stop cancels a new version of a view, so the connector first looks whether the table is back. */
+  async confirmStop(deadline: Deadline): Promise<void> {
+    if (this.stopReason === undefined) return;
+    await deadline.wait(
+      this.#boundaries.fresh(this.#stopping, deadline).catch(() => {}),
+      confirmMsMax,
+    );
+  }
+}

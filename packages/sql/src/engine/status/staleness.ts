@@ -1,0 +1,70 @@
+/** Why the rows that a reader gets are not known to be current. */
+import type { SourceFault } from "@samsa/client/internals";
+import { defaultSpelling } from "../../common/parser/names.ts";
+import { formatTimestamp } from "../../common/values/time-text.ts";
+import { type DataSource, kindInWords } from "../../language/sources/source.ts";
+import type { ServiceEpochs } from "../epochs/service-epochs.ts";
+import type { ProcessingError } from "../records/graph-context.ts";
+import type { RunningQuery } from "../running/running-query.ts";
+
+/** For a read that has not waited. */
+export function findStaleness(sources: readonly DataSource[], epochs: ServiceEpochs): ProcessingError[] {
+  return sources.flatMap((source) => {
+    const { name, topic, view } = source;
+    const running = view === undefined ? source.stored && epochs.viewOf(source)?.running : writerOf(topic, epochs);
+    const reason = running === undefined ? tableFaultOf(topic, epochs) : viewStalenessOf(running, epochs);
+    return reason === undefined ? [] : { doing: `reading ${defaultSpelling(name)}`, reason };
+  });
+}
+
+/** For a fresh read: the faults that its wait has found, unless the `known` warnings name them. */
+export function warningsOfFaults(faults: readonly SourceFault[], known: readonly ProcessingError[]): ProcessingError[] {
+  const reasons = new Set(faults.map(({ reason }) => reason));
+  const missing = [...reasons].filter((each) => !known.some(({ reason }) => reason.includes(each)));
+  if (missing.length === 0) return [];
+  return [{ doing: "waiting for earlier commits", reason: `The rows may not be current. ${missing.join(" ")}` }];
+}
+
+/** Whole sentences; none if this server knows no cause. */
+function causesOfStaleness({ completeness, query, target, failure }: RunningQuery, epochs: ServiceEpochs): string[] {
+  const { boundaries, problem } = epochs;
+  const topics = completeness.upstreamTopics;
+  const faults = topics.flatMap((topic) => boundaries.faultOf(topic) ?? []);
+  const unknown = new Set(faults.flatMap(({ kind, reason }) => (kind === "unknown" ? reason : [])));
+  if (query.isPaused) return ["It is paused."];
+  if (target.stored && failure !== undefined) return [failure.reason];
+  if (problem !== undefined) return [`This server cannot read its sources: ${problem}`];
+  if (unknown.size > 0) return [...unknown];
+  return [
+    ...boundaries.silentConnectorsOf(topics).map((name) => `It waits for the connector ${name}.`),
+    ...topics
+      .filter((topic) => epochs.hasOpenTransaction(topic))
+      .map((topic) => `The topic ${topic} has an open transaction, which samsa health names.`),
+  ];
+}
+
+function viewStalenessOf(running: RunningQuery, epochs: ServiceEpochs): string | undefined {
+  const { completeness } = running;
+  // A statement does not wait for the commits of a table that has failed.
+  const hasFailed = running.target.stored !== undefined && running.failure !== undefined;
+  if (!(completeness.isStale || hasFailed) || running.stopReason !== undefined) return undefined;
+  const { lastCompleteMs } = completeness;
+  const fact =
+    lastCompleteMs === 0
+      ? `The ${kindInWords(running.target)} is not known to be current.`
+      : `The ${kindInWords(running.target)} is only complete up to ${formatTimestamp(lastCompleteMs)}Z.`;
+  return [fact, ...causesOfStaleness(running, epochs)].join(" ");
+}
+
+/** A server without views of the table looks for its connector only in a fresh read. */
+function tableFaultOf(topic: string, { boundaries }: ServiceEpochs): string | undefined {
+  const fault = boundaries.faultOf(topic);
+  return fault && fault.kind !== "unknown" ? `It may differ from its database. ${fault.reason}` : undefined;
+}
+
+function writerOf(topic: string, { views, queries }: ServiceEpochs): RunningQuery | undefined {
+  return (
+    views.get(topic)?.running ??
+    [...queries].find(({ target, query }) => target.topic === topic && !query.isKeeper && !query.replacement)
+  );
+}

@@ -1,0 +1,135 @@
+/** The streams, tables, views and indexes of a catalogue, as the classes of `pg_class`. */
+
+import { defaultSpelling } from "../../common/parser/names.ts";
+import { bigintType, type SqlType } from "../../common/values/sql-type.ts";
+import type { PlainView } from "../../language/planning/plan-context.ts";
+import { relationOfSource, windowColumnNames } from "../../language/planning/read-source.ts";
+import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
+import { notNullColumns } from "../../language/postgresql/relations/not-null.ts";
+import { syntaxOf } from "../../language/settings/statement-version.ts";
+import { type DataSource, declaredKeyOf, type IndexColumn, isGeneratedKey } from "../../language/sources/source.ts";
+import { parseStatements } from "../../language/statements/read-statements.ts";
+import type { Catalogue } from "../catalogue/catalogue.ts";
+import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+
+export interface Class {
+  readonly schema: string;
+  readonly name: string;
+  /** A table or stream, a materialized view, an index, or a plain view. */
+  readonly kind: "r" | "m" | "i" | "v";
+  readonly attributes: readonly Attribute[];
+  readonly source?: DataSource;
+  readonly plainView?: PlainView;
+  readonly query?: PersistentQuery | undefined;
+  readonly index?: { readonly table: Class; readonly kind: "primary" | "unique" | "plain" };
+}
+
+export interface Attribute {
+  readonly name: string;
+  readonly type: SqlType;
+  readonly isNotNull?: boolean;
+  readonly isIdentity?: boolean;
+  readonly isComputed?: boolean;
+  /** That of DEFAULT, or of a computed column. */
+  readonly expression?: string | undefined;
+  /** In an index, such as ` DESC`. */
+  readonly order?: string;
+}
+
+/** The query of a view of either kind. */
+export function definitionOf({ query, plainView }: Partial<Class> = {}): string | undefined {
+  if (plainView !== undefined) return ` ${plainView.create.queryText};`;
+  const [create] = query === undefined ? [] : parseStatements(query.statement, syntaxOf(query));
+  return create?.type === "create view" ? ` ${create.queryText};` : undefined;
+}
+
+export function classesOf({ sources, queries, plainViews }: Catalogue): Class[] {
+  const writers = new Map(
+    [...queries.values()].filter(({ replacement }) => !replacement).map((query) => [query.into, query]),
+  );
+  const known = new Map<string, readonly string[]>();
+  const notNullNamesOf = (name: string): readonly string[] => {
+    const source = sources.get(name);
+    const names = known.get(name) ?? (source ? findNotNullNames(source, writers.get(name), notNullNamesOf) : []);
+    known.set(name, names);
+    return names;
+  };
+  const views = Array.from(plainViews ?? [], ([name, plainView]): Class => {
+    return { schema: "public", name: defaultSpelling(name), kind: "v", attributes: plainView.columns, plainView };
+  });
+  const tables = [...sources.values()].flatMap((source) => {
+    const table: Class = {
+      schema: "public",
+      name: defaultSpelling(source.name),
+      kind: source.view === undefined ? "r" : "m",
+      attributes: attributesOf(source, notNullNamesOf(source.name)),
+      source,
+      query: source.view && writers.get(source.name),
+    };
+    return [table, ...indexesOf(table, source)];
+  });
+  return [...tables, ...views];
+}
+
+function findNotNullNames(
+  { kind, view, columns }: DataSource,
+  query: PersistentQuery | undefined,
+  namesOf: (source: string) => readonly string[],
+): string[] {
+  if (view === undefined)
+    return columns
+      .filter(({ isNotNull, role }) => isNotNull || (role === "key" && kind === "TABLE"))
+      .map(({ name }) => name);
+  if (query === undefined || !("fields" in query.plan)) return [];
+  const found = notNullColumns(query.plan.relation, ({ source, columns: scanned }) => {
+    const layout = relationOfSource(source, source.name).columns;
+    return scanned.filter((_, at) => namesOf(source.name).includes(layout[at]?.name ?? ""));
+  });
+  return query.plan.fields.flatMap(({ column }, at) => (found.includes(column) ? (columns[at]?.name ?? []) : []));
+}
+
+function attributesOf(source: DataSource, notNullNames: readonly string[]): Attribute[] {
+  const own = source.columns
+    .filter(({ name }) => !isGeneratedKey(source, name))
+    .map(({ name, type, role, default: initial }) => {
+      const computed = source.declaration?.columns.find((each) => each.name.name === name)?.computed;
+      return {
+        name: spellingOfColumn(source, name),
+        type,
+        isNotNull: notNullNames.includes(name),
+        isIdentity: initial === "identity",
+        isComputed: role === "computed",
+        expression: initial === "identity" ? undefined : (computed ?? initial)?.text,
+      };
+    });
+  const bounds = windowNamesOf(source).map((name) => ({ name: name.toLowerCase(), type: bigintType, isNotNull: true }));
+  return [...own, ...bounds];
+}
+
+const windowNamesOf = ({ window }: DataSource): readonly string[] => (window === undefined ? [] : windowColumnNames);
+
+/** The key of a view can have NULL, so it is no primary key. */
+function indexesOf(table: Class, source: DataSource): Class[] {
+  const attributeOf = (column: string, order = ""): Attribute[] =>
+    table.attributes.flatMap(({ name, type }) =>
+      name === spellingOfColumn(source, column) ? { name, type, order } : [],
+    );
+  const index = (name: string, kind: "primary" | "unique" | "plain", attributes: Attribute[]): Class[] =>
+    attributes.length === 0 ? [] : [{ schema: "public", name, kind: "i", attributes, source, index: { table, kind } }];
+  if (source.kind === "STREAM") return [];
+  const key = [...declaredKeyOf(source), ...windowNamesOf(source)].flatMap((name) => attributeOf(name));
+  const created = ((source.view ?? source.stored)?.indexes ?? []).flatMap(({ name, columns }) =>
+    index(
+      defaultSpelling(name),
+      "plain",
+      columns.flatMap((each) => attributeOf(each.name, orderOf(each))),
+    ),
+  );
+  if (source.view === undefined) return [...index(`${table.name}_pkey`, "primary", key), ...created];
+  return [...index(`${table.name}_key`, "unique", key), ...created];
+}
+
+function orderOf({ isDescending, areNullsFirst }: IndexColumn): string {
+  const nulls = isDescending === areNullsFirst ? "" : ` NULLS ${areNullsFirst ? "FIRST" : "LAST"}`;
+  return (isDescending ? " DESC" : "") + nulls;
+}

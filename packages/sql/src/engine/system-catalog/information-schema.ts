@@ -1,0 +1,112 @@
+/** The relations of `information_schema`. Unlike PostgreSQL's they have the materialized views, as views. */
+
+import type { SqlType } from "../../common/values/sql-type.ts";
+import { driverTypeOf, modifierOfType } from "../../common/values/type-oids.ts";
+import { type Class, definitionOf } from "./classes.ts";
+import { defineRelation, type SystemClass } from "./define-relation.ts";
+import { databaseName, formatType, type SystemObjects, schemaOids } from "./system-objects.ts";
+
+const yesIf = (isSo: boolean | undefined): string => (isSo ? "YES" : "NO");
+const tablesIn = ({ classes }: SystemObjects): Class[] => [...classes.values()].filter(({ kind }) => kind !== "i");
+/** Metabase adds the columns of materialized views from `pg_attribute`, and would have each twice. */
+const hasColumnsIn = ({ kind }: Class, properties: ReadonlyMap<string, string>): boolean =>
+  kind !== "m" || !properties.get("application_name")?.startsWith("Metabase");
+const namesOf = ({ schema, name }: Class) => ({ table_catalog: databaseName, table_schema: schema, table_name: name });
+export const isWritable = ({ source }: Class): boolean => source?.isReadOnly === false && source.envelope === undefined;
+
+const keyColumns = "constraint_catalog constraint_schema constraint_name table_catalog table_schema table_name";
+const primaryKeysIn = ({ classes }: SystemObjects) =>
+  [...classes.values()].flatMap(({ schema, name, index, attributes }) => {
+    if (index?.kind !== "primary") return [];
+    const own = { constraint_catalog: databaseName, constraint_schema: schema, constraint_name: name };
+    return { names: { ...own, ...namesOf(index.table) }, attributes };
+  });
+
+export const informationSchema: readonly SystemClass[] = [
+  defineRelation("information_schema.schemata", "catalog_name schema_name", () =>
+    [...schemaOids.keys()].map((name) => ({ catalog_name: databaseName, schema_name: name })),
+  ),
+  defineRelation(
+    "information_schema.tables",
+    "table_catalog table_schema table_name table_type is_insertable_into",
+    (objects) =>
+      tablesIn(objects).map((table) => ({
+        ...namesOf(table),
+        table_type: table.kind === "r" ? "BASE TABLE" : "VIEW",
+        is_insertable_into: yesIf(isWritable(table)),
+      })),
+  ),
+  defineRelation(
+    "information_schema.columns",
+    `table_catalog table_schema table_name column_name ordinal_position:int4 column_default is_nullable data_type
+    character_maximum_length:int4 numeric_precision:int4 numeric_scale:int4 datetime_precision:int4 collation_name
+    udt_catalog udt_schema udt_name is_identity identity_generation is_generated generation_expression is_updatable`,
+    (objects, properties) =>
+      tablesIn(objects)
+        .filter((table) => hasColumnsIn(table, properties))
+        .flatMap((table) =>
+          table.attributes.map((column, at) => {
+            const type = objects.typeOf(column.type);
+            return {
+              ...namesOf(table),
+              ...sizesOf(column.type),
+              column_name: column.name,
+              ordinal_position: at + 1,
+              [column.isComputed ? "generation_expression" : "column_default"]: column.expression,
+              is_nullable: yesIf(!column.isNotNull),
+              data_type: type.item ? "ARRAY" : type.labels ? "USER-DEFINED" : formatType(type),
+              udt_catalog: databaseName,
+              udt_schema: type.schema,
+              udt_name: type.name,
+              is_identity: yesIf(column.isIdentity),
+              identity_generation: column.isIdentity ? "BY DEFAULT" : null,
+              is_generated: column.isComputed ? "ALWAYS" : "NEVER",
+              is_updatable: yesIf(isWritable(table)),
+            };
+          }),
+        ),
+  ),
+  defineRelation(
+    "information_schema.views",
+    "table_catalog table_schema table_name view_definition check_option is_updatable is_insertable_into",
+    (objects) =>
+      tablesIn(objects)
+        .filter(({ kind }) => kind !== "r")
+        .map((view) => ({
+          ...namesOf(view),
+          view_definition: definitionOf(view),
+          check_option: "NONE",
+          is_updatable: "NO",
+          is_insertable_into: "NO",
+        })),
+  ),
+  defineRelation("information_schema.table_constraints", `${keyColumns} constraint_type`, (objects) =>
+    primaryKeysIn(objects).map(({ names }) => ({ ...names, constraint_type: "PRIMARY KEY" })),
+  ),
+  defineRelation("information_schema.key_column_usage", `${keyColumns} column_name ordinal_position:int4`, (objects) =>
+    primaryKeysIn(objects).flatMap(({ names, attributes }) =>
+      attributes.map(({ name }, at) => ({ ...names, column_name: name, ordinal_position: at + 1 })),
+    ),
+  ),
+];
+
+function sizesOf(type: SqlType): Record<string, number | undefined> {
+  const { name, sizeBytes } = driverTypeOf(type);
+  switch (type.kind) {
+    case "VARCHAR":
+      return { character_maximum_length: type.modifier };
+    case "INT":
+    case "BIGINT":
+      return { numeric_precision: sizeBytes * 8, numeric_scale: 0 };
+    case "DOUBLE":
+      return { numeric_precision: name === "float4" ? 24 : 53 };
+    case "DECIMAL":
+      return modifierOfType(type) < 0 ? {} : { numeric_precision: type.precision, numeric_scale: type.scale };
+    case "DATE":
+      return { datetime_precision: 0 };
+    default:
+      return type.kind.startsWith("TIME") || type.variant === "interval"
+        ? { datetime_precision: type.modifier ?? 6 }
+        : {};
+  }
+}

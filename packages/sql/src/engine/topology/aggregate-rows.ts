@@ -1,0 +1,151 @@
+/** GROUP BY: one row for each group, or for each window of a group. */
+import { messageOf } from "@samsa/env";
+import { bytes, hopping, session, type Table, type ValueType, type Windowed } from "@samsa/streams";
+import type { Row } from "../../common/values/sql-value.ts";
+import { type AggregateStep, toKeyWindow } from "../../language/planning/steps.ts";
+import { rowValueType } from "../../storage/formats/row-bytes.ts";
+import {
+  type KeyFormatAndColumns,
+  type MaterializedStore,
+  type RowStream,
+  type RowStreamOrTable,
+  type RowTable,
+  type SerializedKey,
+  tombstoneRow,
+} from "../records/flow.ts";
+import { evaluateOrLog, type ProcessingLog, type TopologyContext } from "../records/graph-context.ts";
+import { createKeyReader, createKeyWriter } from "../records/key-writer.ts";
+import { keyWithoutWindow } from "../records/row-reader.ts";
+import { createGroupAggregator, type GroupAggregator, nullGroupKeyReason } from "./group-aggregator.ts";
+
+export function aggregateRows(step: AggregateStep, flow: RowStreamOrTable, context: TopologyContext): RowStreamOrTable {
+  const { groupBy, window } = step;
+  const columns = groupBy.map(({ type }, index) => ({ name: `KEY_${index}`, type }));
+  const key = step.isKey ? flow.key : { format: context.keyFormat, columns };
+  const totals = createGroupAggregator(step.calls, context.log);
+  const stored =
+    flow.kind === "stream" ? ofStream(step, flow, key, totals, context) : ofTable(step, flow, key, totals, context);
+  const rowOf = rowMaker(totals, key, context.log);
+  return {
+    kind: "table",
+    table: stored.mapValues((states, recordKey) => rowOf(recordKey, states) ?? tombstoneRow, { value: rowValueType }),
+    key,
+    window: toKeyWindow(window),
+    // The store also has results that are not final yet, which must not be visible.
+    rows: step.isFinal
+      ? undefined
+      : { view: stored.view, rowOf, hasOwnKeys: !step.isKey, hasWindows: window !== undefined },
+  };
+}
+
+/** The group key of a row, and the arguments of the aggregate functions. A null key excludes the row. */
+function grouping(
+  { groupBy, calls }: AggregateStep,
+  key: KeyFormatAndColumns,
+  log: ProcessingLog,
+): { readonly keyOf: (row: Row) => Uint8Array | null; readonly valuesOf: (row: Row) => Row } {
+  const doing = `grouping by ${groupBy.map(({ text }) => text).join(", ")}`;
+  const write = createKeyWriter(key, (reason) => log({ doing, reason }));
+  const parameters = calls.flatMap((call) => call.arguments);
+  return {
+    keyOf(row) {
+      const values = groupBy.map((each) => evaluateOrLog(each, row, log));
+      if (!values.includes(null)) return write(values);
+      log({ doing, reason: nullGroupKeyReason });
+      return null;
+    },
+    valuesOf: (row) => parameters.map((each) => evaluateOrLog(each, row, log)),
+  };
+}
+
+type StoredTotals = Table<SerializedKey, Row>;
+
+function ofStream(
+  step: AggregateStep,
+  { stream }: RowStream,
+  key: KeyFormatAndColumns,
+  { initial, add, merge }: GroupAggregator,
+  { log, nameOf, builder, cacheBytes = 0 }: TopologyContext,
+): StoredTotals {
+  const { keyOf, valuesOf } = grouping(step, key, log);
+  const doing = `grouping by ${step.groupBy.map(({ text }) => text).join(", ")}`;
+  const rows = stream.filter((row, ownKey) => {
+    // Records of a stream may have no key, although the type does not show it.
+    if (row === null || ownKey !== null || !step.isKey) return row !== null;
+    log({ doing, reason: nullGroupKeyReason });
+    return false;
+  });
+  const keyType = bytes as ValueType<Uint8Array>;
+  const keyed = step.isKey
+    ? (rows.mapValues(valuesOf, { value: rowValueType }) as unknown as ReturnType<typeof withNewKey>)
+    : withNewKey();
+  function withNewKey() {
+    return rows
+      .map((row) => [keyOf(row), valuesOf(row)] as const, {
+        key: keyType as ValueType<Uint8Array | null>,
+        value: rowValueType,
+      })
+      .filter((_values, newKey) => newKey !== null);
+  }
+  const store = nameOf("aggregate");
+  const grouped = keyed.groupByKey({ name: store });
+  const options = { store, value: rowValueType };
+  const { window, isFinal } = step;
+  if (window === undefined) return grouped.aggregate(initial, add, options) as unknown as StoredTotals;
+  const kept = { ...(window.retentionMs === undefined ? {} : { retentionMs: window.retentionMs }) };
+  const how = { ...kept, emit: isFinal ? "close" : "update" } as const;
+  const { graceMs } = window;
+  if (window.type === "SESSION")
+    return grouped
+      .window(session({ gapMs: window.gapMs, graceMs }), how)
+      .aggregate(initial, add, merge, options) as unknown as StoredTotals;
+  // Nobody sees these updates. The other tables of such a query are joined with a stream, so they stay uncached.
+  if (isFinal) builder.topologyBuilder.cacheBytes = cacheBytes;
+  const { sizeMs, advanceMs } = window;
+  return grouped
+    .window(hopping({ sizeMs, advanceMs, graceMs }), how)
+    .aggregate(initial, add, options) as unknown as StoredTotals;
+}
+
+function ofTable(
+  step: AggregateStep,
+  { table }: RowTable,
+  key: KeyFormatAndColumns,
+  { initial, add, subtract }: GroupAggregator,
+  { log, nameOf }: TopologyContext,
+): StoredTotals {
+  const { keyOf, valuesOf } = grouping(step, key, log);
+  const store = nameOf("aggregate");
+  const keyType = bytes as ValueType<Uint8Array>;
+  const grouped = table.groupBy((row) => [keyOf(row), valuesOf(row)], {
+    name: store,
+    key: keyType,
+    value: rowValueType,
+  });
+  return grouped.aggregate(initial, add, subtract, { store, value: rowValueType }) as unknown as StoredTotals;
+}
+
+/**
+ * A row has the GROUP BY values, the results of the aggregate functions, and the window. A group whose key does not fit
+ * its type has no row.
+ */
+function rowMaker(
+  { results }: GroupAggregator,
+  key: KeyFormatAndColumns,
+  log: ProcessingLog,
+): MaterializedStore["rowOf"] {
+  const read = createKeyReader(key);
+  return (recordKey, states) => {
+    try {
+      const row = [...read(keyWithoutWindow(recordKey)), ...results(states)];
+      return isWindowed(recordKey) ? [...row, recordKey.startMs, recordKey.endMs] : row;
+    } catch (error) {
+      log({ doing: "reading the key of a group", reason: messageOf(error) });
+      return null;
+    }
+  };
+}
+
+function isWindowed(key: SerializedKey): key is Windowed<Uint8Array> {
+  return "startMs" in key;
+}

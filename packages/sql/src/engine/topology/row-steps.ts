@@ -1,0 +1,115 @@
+/** Stateless steps, which work on one row at a time. */
+
+import { messageOf } from "@samsa/env";
+import { bytes, type ValueType } from "@samsa/streams";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { takeValueLosses } from "../../common/values/value-losses.ts";
+import type {
+  ExplodeStep,
+  FilterStep,
+  KeyExpression,
+  PlannedExpression,
+  ProjectStep,
+  RekeyStep,
+} from "../../language/planning/steps.ts";
+import { rowValueType } from "../../storage/formats/row-bytes.ts";
+import {
+  type KeyFormatAndColumns,
+  type MaterializedStore,
+  type RowStream,
+  type RowStreamOrTable,
+  type SerializedKey,
+  tombstoneRow,
+} from "../records/flow.ts";
+import { evaluateOrLog, logValueLosses, type ProcessingLog, type TopologyContext } from "../records/graph-context.ts";
+import { createKeyWriter } from "../records/key-writer.ts";
+
+export function filterRows(
+  { condition }: FilterStep,
+  flow: RowStreamOrTable,
+  { log }: TopologyContext,
+): RowStreamOrTable {
+  const isKept = (row: Row): boolean => evaluateOrLog(condition, row, log) === true;
+  if (flow.kind === "stream") return { ...flow, stream: flow.stream.filter((row) => row !== null && isKept(row)) };
+  const { rows } = flow;
+  return {
+    ...flow,
+    table: flow.table.filter(isKept),
+    rows: rows && throughRows(rows, (row) => (isKept(row) ? row : null)),
+  };
+}
+
+export function projectRows(
+  { columns }: ProjectStep,
+  flow: RowStreamOrTable,
+  { log }: TopologyContext,
+): RowStreamOrTable {
+  const project = (row: Row): Row => columns.map((column) => evaluateOrLog(column, row, log));
+  if (flow.kind === "stream")
+    return {
+      ...flow,
+      stream: flow.stream.mapValues((row) => (row === null ? tombstoneRow : project(row)), { value: rowValueType }),
+    };
+  const { rows } = flow;
+  return {
+    ...flow,
+    table: flow.table.mapValues(project, { value: rowValueType }),
+    rows: rows && throughRows(rows, project),
+  };
+}
+
+function throughRows({ rowOf, ...stores }: MaterializedStore, next: (row: Row) => Row | null): MaterializedStore {
+  return {
+    ...stores,
+    rowOf(key, stored) {
+      const row = rowOf(key, stored);
+      return row === null ? null : next(row);
+    },
+  };
+}
+
+export function explodeRows(step: ExplodeStep, flow: RowStream, { log }: TopologyContext): RowStream {
+  const explode = (row: Row): Row[] => (row === null ? [] : expandTableFunctionRows(step, row, log));
+  return { ...flow, stream: flow.stream.flatMapValues(explode, { value: rowValueType }) };
+}
+
+/** Returns as many rows as the longest array has items; shorter arrays are padded with null. */
+export function expandTableFunctionRows({ calls }: ExplodeStep, row: Row, log: ProcessingLog): Row[] {
+  const lists = calls.map((call): readonly SqlValue[] => {
+    takeValueLosses();
+    try {
+      return call.call(...(call.arguments.map(({ evaluate }) => evaluate(row)) as never[])) ?? [];
+    } catch (error) {
+      log({ doing: `evaluating ${call.text}`, reason: messageOf(error) });
+      return [];
+    } finally {
+      logValueLosses(call.text, log);
+    }
+  });
+  const length = Math.max(...lists.map((items) => items.length));
+  return Array.from({ length }, (_, index) => [...row, ...lists.map((items) => items[index] ?? null)]);
+}
+
+export function rekeyRows({ by }: RekeyStep, flow: RowStream, context: TopologyContext): RowStream {
+  const columns = by.map(({ type }, index) => ({ name: `KEY_${index}`, type }));
+  return rekeyStream(by, { format: context.keyFormat, columns }, flow, context.log);
+}
+
+export function rekeyStream(
+  by: readonly PlannedExpression[],
+  key: KeyFormatAndColumns,
+  flow: RowStream,
+  log: ProcessingLog,
+): RowStream {
+  const doing = `partitioning by ${by.map(({ text }) => text).join(", ")}`;
+  const write = by.length === 0 ? () => null : createKeyWriter(key, (reason) => log({ doing, reason }));
+  const partOf = (part: PlannedExpression & Partial<KeyExpression>, row: Row, old: SerializedKey): SqlValue => {
+    if (row !== null) return evaluateOrLog(part, row, log);
+    return part.isOfKey ? evaluateOrLog(part, flow.rowOfKey(old), log) : null;
+  };
+  // The key is null for records without one, although the type does not show it.
+  const newKey = (row: Row, old: SerializedKey): SerializedKey =>
+    write(by.map((part) => partOf(part, row, old))) as SerializedKey;
+  const stream = flow.stream.rekey(newKey, { key: bytes as ValueType<SerializedKey> });
+  return { ...flow, stream, key, window: undefined, partitionedLike: undefined };
+}

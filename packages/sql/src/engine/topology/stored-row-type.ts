@@ -1,0 +1,44 @@
+/** A replaced query keeps its stores and repartition topics, whose rows lack the columns that sources have got since. */
+import type { ValueType } from "@samsa/streams";
+import type { Row } from "../../common/values/sql-value.ts";
+import { relationOfSource } from "../../language/planning/read-source.ts";
+import type { JoinStep, PlanStep, ReadStep } from "../../language/planning/steps.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import { rowValueType } from "../../storage/formats/row-bytes.ts";
+import type { TopologyContext } from "../records/graph-context.ts";
+
+/** The type of the step's rows. It recognizes an earlier layout by its width, because columns are only added. */
+export function storedRowType(step: ReadStep | JoinStep, { earlierSources = [] }: TopologyContext): ValueType<Row> {
+  const names = columnPathsOf(step, []);
+  const indexesByWidth = new Map<number, readonly number[]>();
+  for (const sources of earlierSources) {
+    const earlier = columnPathsOf(step, sources);
+    const indexes = names.map((name) => earlier.indexOf(name));
+    if (earlier.length !== names.length) indexesByWidth.set(earlier.length, indexes);
+  }
+  if (indexesByWidth.size === 0) return rowValueType;
+  // A foreign-key join compares the hash of a row's bytes with the one in its subscription, so they must not change.
+  const originals = new WeakMap<Row, Row>();
+  return {
+    encode: (row) => rowValueType.encode(originals.get(row) ?? row),
+    decode(bytes) {
+      const stored = rowValueType.decode(bytes);
+      const row = indexesByWidth.get(stored.length)?.map((index) => stored[index] ?? null);
+      if (row !== undefined) originals.set(row, stored);
+      return row ?? stored;
+    },
+  };
+}
+
+/** A unique text for each column of the step's rows, if it reads these definitions of its sources. */
+function columnPathsOf(step: PlanStep, sources: readonly DataSource[], path = ""): string[] {
+  if (step.type === "join")
+    return [
+      ...columnPathsOf(step.left.step, sources, `${path}left `),
+      ...columnPathsOf(step.right.step, sources, `${path}right `),
+      ...(step.hasKeyColumn ? [`${path}key`] : []),
+    ];
+  if (step.type !== "read") throw new Error(`the query plan joins the step ${step.type}, which is not supported`);
+  const source = sources.find(({ name }) => name === step.source.name) ?? step.source;
+  return relationOfSource(source, source.name).columns.map(({ name }) => `${path}.${name}`);
+}

@@ -1,0 +1,81 @@
+/**
+ * The state of a service as an authenticated user sees it: without streams and tables over topics that the user may not
+ * describe, and without their schemas.
+ */
+import { permittedTopics } from "@samsa/client/internals";
+import type { SqlServiceState } from "../../serving/service/service-state.ts";
+import type { Catalogue } from "../catalogue/catalogue.ts";
+import { withSchemaAuthorization } from "./readable-schemas.ts";
+import type { AuthenticatedUser } from "./user.ts";
+
+/** The parts of the state that statements use. */
+export type CatalogueAndQueries = Pick<SqlServiceState, "catalogue" | "queries" | "applyOptions" | "change"> & {
+  readonly replacements?: SqlServiceState["replacements"];
+  readonly tables?: SqlServiceState["tables"];
+  readonly mayReadInputOf?: (queryId: string) => boolean;
+};
+
+/** The permission for a topic counts also after the topic is deleted. */
+export async function stateVisibleToUser(
+  state: SqlServiceState,
+  user: AuthenticatedUser,
+): Promise<CatalogueAndQueries> {
+  const visible = new Set((await user.kafka.admin().topics.list()).map(({ name }) => name));
+  const unseen = Array.from(state.catalogue.sources.values(), ({ topic }) => topic).filter(
+    (name) => !visible.has(name),
+  );
+  for (const name of await permittedTopics(user.kafka, unseen, "DESCRIBE", { includeMissing: true })) visible.add(name);
+  const readable = await readableTopics(state, user);
+  return {
+    mayReadInputOf(queryId) {
+      const { queries, sources } = state.catalogue;
+      const query = queries.get(queryId) ?? state.tables.copies.get(queryId)?.query;
+      return query?.reads.every((name) => readable.has(sources.get(name)?.topic ?? "")) === true;
+    },
+    get catalogue() {
+      return visibleCatalogue(state.catalogue, visible, user.principal);
+    },
+    get queries() {
+      return state.queries;
+    },
+    applyOptions(properties) {
+      const options = state.applyOptions(properties);
+      const { registry } = options.formats;
+      if (registry === undefined) return options;
+      return { ...options, formats: { ...options.formats, registry: withSchemaAuthorization(registry, user) } };
+    },
+    replacements: state.replacements,
+    tables: state.tables,
+    change: (statement, properties) => state.change(statement, properties, user),
+  };
+}
+
+/** Checks only the input of queries with problems, so most statements need no request for it. */
+async function readableTopics(
+  { catalogue, queries, tables }: SqlServiceState,
+  user: AuthenticatedUser,
+): Promise<ReadonlySet<string>> {
+  const topics = [...queries.values(), ...tables.copies.values()]
+    .filter(({ problems, viewProblems }) => problems.count + viewProblems.length > 0)
+    .flatMap(({ query }) => query.reads.flatMap((name) => catalogue.sources.get(name)?.topic ?? []));
+  return permittedTopics(user.kafka, topics, "READ");
+}
+
+/** Users always see what they have created, so they can find out why a query has stopped. */
+function visibleCatalogue(all: Catalogue, visible: ReadonlySet<string>, principal: string): Catalogue {
+  const isOwn = ({ author }: { readonly author?: { readonly principal: string } }) => author?.principal === principal;
+  const own = new Set([...all.queries.values()].filter(isOwn).map(({ into }) => into));
+  const sources = new Map(
+    [...all.sources].filter(([name, source]) => visible.has(source.topic) || isOwn(source) || own.has(name)),
+  );
+  if (sources.size === all.sources.size) return all;
+  const queries = [...all.queries].filter(
+    ([, query]) => isOwn(query) || [query.into, ...query.reads].every((name) => sources.has(name)),
+  );
+  const plainViews = new Map(all.plainViews);
+  const hidden = new Set([...all.sources.keys()].filter((name) => !sources.has(name)));
+  for (const each of hidden)
+    for (const [name, view] of plainViews)
+      if (view.reads.has(each) && view.principal !== principal && hidden.add(name)) plainViews.delete(name);
+  return { ...all, sources, plainViews, queries: new Map(queries) };
+}

@@ -1,0 +1,201 @@
+/** Decodes each record of a source once, and passes it to all scans of that source. */
+
+import { messageOf } from "@samsa/env";
+import type { ExtractedRecord } from "@samsa/streams/internals";
+import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
+import type { PlannedExpression } from "../../../language/planning/steps.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
+import type { ColumnFit } from "../../../storage/formats/column-fits.ts";
+import type { Circuit } from "../../dataflow/circuit.ts";
+import type { TableRecord } from "../../dataflow/operators/latest-rows.ts";
+import { type Emit, pickColumns, type RowOrigin } from "../../dataflow/operators/operator.ts";
+import type { ScanStep } from "../../dataflow/steps.ts";
+import type { ProcessingLog } from "../../records/graph-context.ts";
+import { serializedKeyType } from "../../records/row-reader.ts";
+import { SourceChangeDecoder, type SourceRecord, timeColumnsOf } from "../../records/source-changes.ts";
+import { keepsValue, type RetypedColumn, retypedColumnsOf, withTypes } from "../../records/wider-types.ts";
+
+export interface FedRecord extends Omit<SourceRecord, "key"> {
+  readonly key: Buffer | null;
+}
+
+export type SourceFeeder = (record: FedRecord, origin: FedOrigin) => void;
+
+export interface FedOrigin {
+  readonly partition: number;
+  readonly offset: number;
+  /** From `createTimeExtractor`. Its row lacks the position, and is null if the record is skipped. */
+  readonly decoded?: DecodedRecord | undefined;
+}
+
+interface DecodedRecord {
+  readonly source: DataSource;
+  readonly row: SqlValue[] | null;
+  readonly fits: readonly ColumnFit[] | undefined;
+  /** The record's own, which the time of its row replaces. */
+  readonly timestamp: number;
+}
+
+export type RecordPlace = Readonly<Record<"partition" | "offset" | "timestamp", number>>;
+
+/** Stops a view before the first record that a database's migration has made unreadable. */
+export interface MigrationGuard {
+  readonly isStopped: boolean;
+  observe(source: DataSource, fits: readonly ColumnFit[], place: RecordPlace): void;
+  /** The table as the catalogue has it now. */
+  currentOf(source: DataSource): DataSource | undefined;
+  stopAtWiderValue(source: DataSource, retyped: RetypedColumn, place: RecordPlace): void;
+}
+
+export interface ScanInlet {
+  readonly step: ScanStep;
+  readonly emit: Emit;
+  readonly origin: RowOrigin;
+}
+
+/** Stands for a large value that a database's update has not sent. The task with the previous row fills it in. */
+export const unchanged: SqlValue = [];
+
+export function scansBySource({ inlets, origin }: Circuit): Map<DataSource, ScanInlet[]> {
+  const scans = [...inlets].flatMap(([step, emit]) => (step.type === "scan" ? [{ step, emit, origin }] : []));
+  return Map.groupBy(scans, ({ step }) => step.source);
+}
+
+function decoderOf(
+  source: DataSource,
+  scans: readonly ScanStep[],
+  log: ProcessingLog,
+  isWatched = true,
+): SourceChangeDecoder {
+  const used = [...scans.flatMap(({ columns }) => columns), ...timeColumnsOf(source)];
+  // Keys are compared by their values, so only a table's need the checks that come with normalizing.
+  return new SourceChangeDecoder(
+    { source, used, isWatched, ignoresKeyBytes: true },
+    log,
+    source.kind === "STREAM" || source.view !== undefined,
+  );
+}
+
+/** The time of a stream's record is needed before its turn, so its row is decoded then, and is kept for the feeder. */
+export function createTimeExtractor(
+  source: DataSource,
+  scans: readonly ScanStep[],
+  time: PlannedExpression,
+  log: ProcessingLog,
+): (record: ExtractedRecord, partitionTimeMs: number) => number {
+  const decoder = decoderOf(source, scans, log);
+  const timeOf = (row: Row): number => {
+    try {
+      return Number(time.evaluate(row));
+    } catch {
+      // The step that needs the time reports this.
+      return -1;
+    }
+  };
+  return (record, partitionTimeMs) => {
+    const change = decoder.changeOf(record as SourceRecord, undefined);
+    const row = typeof change === "object" ? (change.row as SqlValue[] | null) : null;
+    record.decoded = { source, row, fits: decoder.fits, timestamp: record.timestamp } satisfies DecodedRecord;
+    const timeMs = row === null ? -1 : timeOf(row);
+    return Number.isSafeInteger(timeMs) && timeMs >= 0 ? timeMs : Math.max(partitionTimeMs, 0);
+  };
+}
+
+export function createSourceFeeder(
+  source: DataSource,
+  scans: readonly ScanInlet[],
+  log: ProcessingLog,
+  guard?: MigrationGuard,
+): SourceFeeder {
+  const steps = scans.map(({ step }) => step);
+  const planned = decoderOf(source, steps, log, guard !== undefined);
+  const wideningNow = followWidening(source, steps, log, guard);
+  const stopsAt = (fits: DecodedRecord["fits"], { partition, offset }: FedOrigin, timestamp: number): boolean => {
+    if (fits === undefined || guard === undefined) return false;
+    guard.observe(source, fits, { partition, offset, timestamp });
+    return guard.isStopped;
+  };
+  const windowedKeys = source.window && serializedKeyType(source.window);
+  const previous = source.kind === "TABLE" ? (): Row => source.columns.map(() => unchanged) : undefined;
+  const decodeAndFeed: SourceFeeder = (given, origin) => {
+    let record: SourceRecord = given;
+    try {
+      if (windowedKeys !== undefined && given.key !== null) record = { ...given, key: windowedKeys.decode(given.key) };
+    } catch (error) {
+      log({ code: "records-skipped", doing: `reading a record of ${source.topic}`, reason: messageOf(error) });
+      return;
+    }
+    const widening = wideningNow();
+    const decoder = widening?.decoder ?? planned;
+    const change = decoder.changeOf(record, origin, previous);
+    widening?.check(record, origin, change && decoder.lastRow);
+    if (guard?.isStopped) return;
+    if (stopsAt(decoder.fits, origin, record.timestamp) || change === undefined) return;
+    const { partition } = origin;
+    for (const scan of scans) {
+      const { step, emit } = scan;
+      const { columns, key } = step;
+      const row = change === "truncate" ? null : change.row && pickColumns(change.row, columns);
+      if (key === undefined) {
+        if (row !== null) emitAt(scan, row, record.timestamp);
+      } else if (change === "truncate") emit([null, partition, record.timestamp, null, []] satisfies TableRecord, 1);
+      else if (change.key !== null) {
+        const kept = row?.includes(unchanged) ? [...row.keys()].filter((index) => row[index] === unchanged) : [];
+        emit([pickColumns(decoder.lastRow, key), partition, record.timestamp, row, kept] satisfies TableRecord, 1);
+      }
+    }
+  };
+  return (record, origin) => {
+    if (guard?.isStopped) return;
+    if (origin.decoded?.source !== source) return decodeAndFeed(record, origin);
+    const { row, fits, timestamp } = origin.decoded;
+    if (stopsAt(fits, origin, timestamp) || row === null) return;
+    planned.complete(row, record, origin);
+    for (const scan of scans) emitAt(scan, pickColumns(row, scan.step.columns), record.timestamp);
+  };
+}
+
+interface Widening {
+  /** It has the new types of the columns that the view does not read, so that these cost no row. */
+  readonly decoder: SourceChangeDecoder | undefined;
+  /** Stops the view if only the wider type has a value that it reads. `row` is undefined for a skipped record. */
+  check(record: SourceRecord, origin: FedOrigin, row: Row | undefined): void;
+}
+
+/** The function returns undefined while the table has the types of the plan. */
+function followWidening(
+  source: DataSource,
+  scans: readonly ScanStep[],
+  log: ProcessingLog,
+  guard: MigrationGuard | undefined,
+): () => Widening | undefined {
+  if (guard === undefined || source.kind !== "TABLE" || !(source.ownsTopic || source.envelope)) return () => undefined;
+  const positions = scans.flatMap(({ columns, key = [] }) => [...columns, ...key]);
+  const wideningTo = (current: DataSource | undefined): Widening | undefined => {
+    const all = retypedColumnsOf(source, current);
+    if (all.length === 0) return undefined;
+    const read = all.filter(({ at }) => positions.includes(at));
+    const unread = all.filter((each) => !read.includes(each));
+    const wide = decoderOf(withTypes(source, all), scans, () => {}, false);
+    return {
+      decoder: unread.length === 0 ? undefined : decoderOf(withTypes(source, unread), scans, log),
+      check(record, origin, row) {
+        if (read.length === 0 || (source.envelope && row) || wide.changeOf(record, origin) === undefined) return;
+        const unfit = read.find((each) => row === undefined || !keepsValue(each, row, wide.lastRow));
+        if (unfit) guard.stopAtWiderValue(source, unfit, { ...origin, timestamp: record.timestamp });
+      },
+    };
+  };
+  let last: { readonly current: DataSource | undefined; readonly widening: Widening | undefined } | undefined;
+  return () => {
+    const current = guard.currentOf(source);
+    if (last === undefined || last.current !== current) last = { current, widening: wideningTo(current) };
+    return last.widening;
+  };
+}
+
+function emitAt({ emit, origin }: ScanInlet, row: Row, timestamp: number): void {
+  origin.timestamp = timestamp;
+  emit(row, 1);
+  origin.timestamp = -1;
+}

@@ -1,0 +1,168 @@
+/**
+ * One task of a view's stage. Its operators buffer the changes of all records, and process them before the commit. So a
+ * busy key is read and written once in each commit, and a failure of a store ends the transaction.
+ */
+import type { Operator, OperatorContext, StreamRecord } from "@samsa/streams/internals";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { Circuit } from "../../dataflow/circuit.ts";
+import { type Emit, timestampOfRow, type Work } from "../../dataflow/operators/operator.ts";
+import type { DataflowStep } from "../../dataflow/steps.ts";
+import type { ProcessingLog } from "../../records/graph-context.ts";
+import { batchingOperator, receiveBatch } from "./change-batches.ts";
+import { CommitWork } from "./commit-work.ts";
+import {
+  createSourceFeeder,
+  type FedRecord,
+  type MigrationGuard,
+  type SourceFeeder,
+  scansBySource,
+} from "./source-feeder.ts";
+import { inletsOf, type Stage } from "./stages.ts";
+import { encodeViewRecord, type ViewRecordFormat } from "./view-records.ts";
+import type { ViewStore } from "./view-store.ts";
+
+/** What a view gets from the service that runs it. */
+export interface ViewHost {
+  /** Aborts when the view is dropped, or its server stops. */
+  readonly closing?: AbortSignal;
+  /** Only a test runs a view with `now()` in stages. */
+  readonly nowMs?: () => number;
+}
+
+export interface ViewParts extends ViewHost {
+  readonly stages: readonly Stage[];
+  readonly storeNames: ReadonlyMap<DataflowStep, string>;
+  readonly format: ViewRecordFormat;
+  readonly log: ProcessingLog;
+  readonly guard: MigrationGuard | undefined;
+}
+
+/** A task that has buffered this much commits early. */
+const bufferBytesMax = 8 * 1024 * 1024;
+
+/** The sink of a stage to another one, or without one to the view's topic. */
+export function sinkName(from: Stage, to: Stage | undefined): string {
+  return `${from.name}-to-${to?.name ?? "view"}`;
+}
+
+export class StageOperator implements Operator {
+  readonly #parts: ViewParts;
+  readonly #context: OperatorContext;
+  readonly #circuit: Circuit;
+  readonly #stage: Stage;
+  #feeders: readonly SourceFeeder[] = [];
+  #inlets: readonly Emit[] = [];
+  /** A new task flushes without input too, because an aggregate without GROUP BY has a row then. */
+  #needsFlush = true;
+  #flush: { readonly steps: Work; readonly pacing: CommitWork } | undefined;
+  #watermarkMs: number | undefined;
+  /** The last reading of the clock, which a backlog does not need for each row. */
+  #nowMs = 0;
+
+  constructor(stage: Stage, parts: ViewParts, context: OperatorContext) {
+    this.#stage = stage;
+    this.#parts = parts;
+    this.#context = context;
+    this.#circuit = new Circuit({
+      isWhole: false,
+      bufferBytesMax: () => bufferBytesMax,
+      openStore: (step) => context.store<ViewStore>(parts.storeNames.get(step) as string).state,
+      isFinal: (finalAfterMs) => finalAfterMs < this.#rowWatermarkMs,
+      reportLate: (finalAfterMs) =>
+        context.reportLate(
+          `the delay of its WATERMARK would have to be ${this.#rowWatermarkMs - finalAfterMs} ms longer`,
+        ),
+    });
+  }
+
+  start(): void {
+    const [circuit, stage] = [this.#circuit, this.#stage];
+    for (const { step, to } of stage.outlets) {
+      const next = this.#parts.stages.find(({ steps }) => steps.includes(to));
+      const sink = sinkName(stage, next);
+      if (next === undefined) circuit.add(step, (row, weight) => this.#write(sink, row, weight));
+      else {
+        const send = (batch: unknown): void =>
+          this.#context.forwardTo(sink, { key: null, value: batch, timestamp: this.#timestamp, headers: [] });
+        const options = { inlet: inletsOf(next).indexOf(to), isAppendOnly: inletsOf(stage).length === 0, send };
+        circuit.add(
+          { type: "operator", text: "", inputs: [step], create: (own) => batchingOperator(to, options, own) },
+          () => {},
+        );
+      }
+    }
+    this.#feeders = Array.from(scansBySource(circuit), ([source, scans]) =>
+      createSourceFeeder(source, scans, this.#parts.log, this.#parts.guard),
+    );
+    this.#inlets = inletsOf(stage).map((step) => circuit.inlets.get(step) as Emit);
+  }
+
+  get isFull(): boolean {
+    return this.#circuit.isFull;
+  }
+
+  process(record: StreamRecord): void {
+    this.#needsFlush = true;
+    if (this.#inlets.length > 0) receiveBatch(record.value as Buffer, this.#inlets);
+    for (const feed of this.#feeders) feed(record as FedRecord, this.#context.origin as Parameters<SourceFeeder>[1]);
+    if (this.#circuit.isFull) this.#context.requestCommit();
+  }
+
+  advanceWatermark(watermarkMs: number): void {
+    this.#watermarkMs = watermarkMs;
+    this.#needsFlush = true;
+  }
+
+  /** After a pause it is called again. */
+  beforeCommit(): void {
+    if (this.#parts.nowMs !== undefined && this.#flush === undefined) {
+      this.#circuit.nowMs = this.#parts.nowMs();
+      this.#needsFlush ||= this.#circuit.nowMs >= this.#circuit.validity[1];
+    }
+    if (this.#flush === undefined && !this.#needsFlush) return;
+    const { clock, outputRoom, hold } = this.#context;
+    const { log, closing } = this.#parts;
+    this.#flush ??= { steps: this.#flushAll(), pacing: new CommitWork({ clock, outputRoom, log, closing }) };
+    while (!this.#flush.steps.next().done) {
+      const pause = this.#flush.pacing.afterStep();
+      if (pause === undefined) continue;
+      const resume = hold();
+      // The commit reports a failure of the output.
+      const proceed = (): void => resume(() => {});
+      void pause.then(proceed, proceed);
+      return;
+    }
+    this.#flush = undefined;
+  }
+
+  *#flushAll(): Work {
+    const { stores } = this.#circuit;
+    for (const store of stores) store.timestamp = this.#timestamp;
+    while (this.#needsFlush) {
+      this.#needsFlush = false;
+      yield* this.#circuit.flush(this.#watermarkMs);
+    }
+    for (const errors of this.#circuit.takeErrors()) this.#parts.log(errors);
+  }
+
+  /** That of the newest input. Brokers refuse one that is far ahead of their clock. */
+  get #timestamp(): number {
+    const { streamTimeMs } = this.#context;
+    if (streamTimeMs < 0 || streamTimeMs > this.#nowMs) this.#nowMs = this.#context.nowMs;
+    const nowMs = this.#nowMs;
+    return streamTimeMs < 0 ? nowMs : Math.min(streamTimeMs, nowMs);
+  }
+
+  get #rowWatermarkMs(): number {
+    const timeMs = Math.max(this.#context.watermarkMs, this.#inlets.length > 0 ? -1 : this.#context.inputTimeMs);
+    return timeMs < 0 ? Number.NEGATIVE_INFINITY : timeMs;
+  }
+
+  #write(sink: string, row: Row, weight: number): void {
+    const record = encodeViewRecord(this.#parts.format, row, weight, this.#parts.log);
+    if (record === undefined) return;
+    const { key, value, headers } = record;
+    const timestamp = timestampOfRow(this.#circuit.origin, this.#timestamp);
+    this.#context.forwardTo(sink, { key, value, timestamp, headers });
+  }
+}

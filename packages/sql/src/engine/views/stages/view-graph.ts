@@ -1,0 +1,135 @@
+/** The topology of a materialized view: a source, a processor and some sinks for each stage. */
+import { Builder, bytes, type ValueType } from "@samsa/streams";
+import { addLateRecordListener } from "@samsa/streams/internals";
+import type { SqlValue } from "../../../common/values/sql-value.ts";
+import {
+  isTypesHeaderEnabled,
+  lateRowsTopicOf,
+  viewTasksOf,
+  watermarkOptionsOf,
+} from "../../../language/settings/settings.ts";
+import { type DataSource, generatedKeyName } from "../../../language/sources/source.ts";
+import { keyBytes } from "../../../storage/stores/operator-store.ts";
+import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-query.ts";
+import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
+import { pickColumns } from "../../dataflow/operators/operator.ts";
+import { type ResultKey, resultStoreKey } from "../../dataflow/operators/result-rows.ts";
+import { storeNames } from "../../dataflow/steps.ts";
+import type { ProcessingLog } from "../../records/graph-context.ts";
+import { rawBytesValueType } from "../../records/row-reader.ts";
+import type { MaterializedRows, QueryTopology } from "../../running/query-graph.ts";
+import type { ChangeBatch } from "./change-batches.ts";
+import { createTimeExtractor } from "./source-feeder.ts";
+import { StageOperator, sinkName, type ViewHost, type ViewParts } from "./stage-operator.ts";
+import { inletsOf, type Stage, scansOf, stagesOf } from "./stages.ts";
+import { viewRecordFormat } from "./view-records.ts";
+import { viewStoreDefinition } from "./view-store.ts";
+
+const batchType = { ...bytes, encode: (batch: ChangeBatch) => batch.bytes } as ValueType<unknown>;
+
+export function buildViewTopology(
+  { properties }: PersistentQuery,
+  plan: PlannedView,
+  target: DataSource,
+  log: ProcessingLog,
+  host: ViewHost,
+  guard?: ViewParts["guard"],
+): QueryTopology {
+  const { root, key, storedBy } = buildViewDataflow({ ...plan, isOneTask: false }, viewTasksOf(properties));
+  const stages = stagesOf(root);
+  const format = viewRecordFormat(target, key, isTypesHeaderEnabled(properties));
+  const parts: ViewParts = { ...host, stages, storeNames: storeNames(root), format, log, guard };
+  const lateRecordsTopic = lateRowsTopicOf(properties, target.topic);
+  const isTimed = stages.flatMap(scansOf).some((scan) => scan.isTimed);
+  const builder = new Builder(
+    isTimed ? { watermarks: watermarkOptionsOf(properties), ...(lateRecordsTopic && { lateRecordsTopic }) } : {},
+  );
+  addLateRecordListener(builder, (reason) => log({ doing: "leaving out a late row", reason }));
+  const topology = builder.topologyBuilder;
+  for (const stage of stages) {
+    const source = `${stage.name}-input`;
+    if (scansOf(stage).length > 0) addSourceTopic(builder, source, stage, plan, log);
+    else {
+      topology.repartitionTopics.add(stage.topic);
+      topology.repartitionPartitions.set(stage.topic, inletsOf(stage)[0]?.partitions ?? 1);
+      topology.addSource(source, [stage.topic], { key: bytes, value: bytes });
+    }
+    const stores = stage.steps.flatMap((step) => parts.storeNames.get(step) ?? []);
+    for (const store of stores) topology.addStore(store, viewStoreDefinition);
+    topology.addProcessor(stage.name, [source], (context) => new StageOperator(stage, parts, context), ...stores);
+    for (const next of receiversOf(stage, stages))
+      if (next === undefined)
+        topology.addSink(sinkName(stage, next), stage.name, target.topic, { key: bytes, value: bytes });
+      else
+        topology.addSink(
+          sinkName(stage, next),
+          stage.name,
+          next.topic,
+          { key: bytes, value: batchType },
+          ({ value }) => (value as ChangeBatch).partition,
+        );
+  }
+  const rows = storedBy && materializedRows(target, storedBy, [...parts.storeNames.values()].at(-1) as string, format);
+  return { builder, rows, hashedTopics: new Map(), firstOffsets: new Map(), partitionSamples: new Map() };
+}
+
+/** Undefined stands for the view's topic. */
+function receiversOf(stage: Stage, stages: readonly Stage[]): Set<Stage | undefined> {
+  const receivers = stage.outlets.map(({ to }) => stages.find(({ steps }) => steps.includes(to)));
+  // The stage of VALUES gets no rows, but brokers create only repartition topics that have a writer.
+  const unwritten = stages.filter(
+    (each) => scansOf(each).length === 0 && inletsOf(each).every(({ inputs }) => inputs.length === 0),
+  );
+  return new Set([...receivers, ...(stage === stages[0] ? unwritten : [])]);
+}
+
+function addSourceTopic(
+  { topologyBuilder: topology }: Builder,
+  name: string,
+  stage: Stage,
+  { eventTimes }: PlannedView,
+  log: ProcessingLog,
+): void {
+  const sources = scansOf(stage).map(({ source }) => source);
+  const keyFormat = sources.find(
+    (each) => each.keyFormat.schemas && each.columns.some(({ role }) => role === "key"),
+  )?.keyFormat;
+  const valueFormat = sources.find((each) => each.valueFormat.schemas)?.valueFormat;
+  topology.addSource(name, [stage.topic], {
+    key: keyFormat ? rawBytesValueType(keyFormat) : bytes,
+    value: valueFormat ? rawBytesValueType(valueFormat) : bytes,
+  });
+  const source = scansOf(stage).find(({ isTimed }) => isTimed)?.source;
+  const time = source && eventTimes.get(source);
+  if (source === undefined) topology.untimedSources.add(name);
+  else if (time !== undefined) {
+    const scans = scansOf(stage).filter((scan) => scan.source === source);
+    topology.times.set(name, createTimeExtractor(source, scans, time, log));
+  }
+}
+
+export function materializedRows(
+  { columns }: DataSource,
+  storedBy: ResultKey,
+  store: string,
+  format: ViewParts["format"],
+): MaterializedRows {
+  const indexesOf = (role: "key" | "value"): number[] =>
+    [...columns.keys()].filter((index) => columns[index]?.role === role);
+  const [keys, values] = [indexesOf("key"), indexesOf("value")];
+  const storeKeyOf = (key: readonly SqlValue[]): Uint8Array =>
+    keyBytes(
+      resultStoreKey(
+        columns.map((_, index) => key[keys.indexOf(index)] ?? null),
+        storedBy,
+      ),
+    );
+  return {
+    view: { store },
+    hasOwnKeys: true,
+    keyOf: columns.at(-1)?.name === generatedKeyName ? undefined : storeKeyOf,
+    rowOf(_key, { value: row, timestamp }) {
+      return [...pickColumns(row, values), timestamp, null, null, ...format.keyValuesOf(row)];
+    },
+  };
+}

@@ -1,0 +1,48 @@
+/**
+ * The entries that the views of a set have looked up in the steps of a table. These never change, so one view decodes
+ * them for all. A full cache keeps what it has: with random keys, replacing entries would only make garbage.
+ */
+import type { Row } from "../../../common/values/sql-value.ts";
+import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
+
+/** Null stands for more than one lookup reads at once. */
+export type FoundEntries = readonly Row[] | null;
+
+interface StepLookups {
+  /** By the name of their path, and the id of their key. One joined text would cost as much as the lookup. */
+  readonly found: Map<string, Map<unknown, FoundEntries>>;
+  bytes: number;
+}
+
+/** So a long load leaves room for the steps of other views. */
+const bytesMax = { step: 16 * 1024 * 1024, all: 24 * 1024 * 1024 };
+
+export class LookupCache {
+  readonly #steps = new Map<number, StepLookups>();
+  #bytes = 0;
+
+  get(step: number, path: string, id: unknown): FoundEntries | undefined {
+    return this.#steps.get(step)?.found.get(path)?.get(id);
+  }
+
+  hasRoom(step: number): boolean {
+    return this.#bytes < bytesMax.all && (this.#steps.get(step)?.bytes ?? 0) < bytesMax.step;
+  }
+
+  set(step: number, path: string, id: unknown, entries: FoundEntries): void {
+    const own = this.#steps.get(step) ?? { found: new Map(), bytes: 0 };
+    const bytes = entryBytes + (typeof id === "string" ? id.length : 0) + estimateBytes(entries);
+    own.found.set(path, (own.found.get(path) ?? new Map()).set(id, entries));
+    this.#steps.set(step, own);
+    own.bytes += bytes;
+    this.#bytes += bytes;
+  }
+
+  keepOnly(steps: readonly number[]): void {
+    for (const [step, { bytes }] of this.#steps) {
+      if (steps.includes(step)) continue;
+      this.#steps.delete(step);
+      this.#bytes -= bytes;
+    }
+  }
+}

@@ -1,0 +1,26 @@
+/** The bad values of a copy that a migration explains. A view stops at these, and leaves out the rows with others. */
+
+import type { DataSource } from "../../../language/sources/source.ts";
+import { columnNamesOf } from "../../dataflow/lookup-plan.ts";
+import type { ScanStep } from "../../dataflow/steps.ts";
+import { type RetypedColumn, retypedColumnsOf } from "../../records/wider-types.ts";
+import type { BadValues } from "../task/cuts.ts";
+
+export function badColumnsReadBy(scans: readonly ScanStep[], copy: DataSource, badValues: BadValues = []): string[] {
+  const isRead = (name: string): boolean =>
+    scans.some((scan) => scan.source.stored?.id === copy.stored?.id && columnNamesOf(scan).includes(name));
+  return badValues.map(([name]) => name).filter(isRead);
+}
+
+/** `current` is the table as the catalogue has it now. Only a database's column has no `retyped`. */
+export function findMigratedColumn(
+  bad: readonly string[],
+  copy: DataSource,
+  current: DataSource | undefined,
+): { readonly name: string; readonly retyped?: RetypedColumn } | undefined {
+  const [name] = bad;
+  if (name === undefined) return undefined;
+  if (copy.envelope === "DEBEZIUM") return { name };
+  const retyped = retypedColumnsOf(copy, current).find(({ column }) => bad.includes(column.name));
+  return retyped && { name: retyped.column.name, retyped };
+}

@@ -1,0 +1,159 @@
+/**
+ * Decodes the records of a stored table. A value that does not fit or is lost is NULL, and its row remembers the column.
+ * One that no type of SQL has, such as the time `infinity`, is only NULL with a warning, since no statement repairs it.
+ */
+
+import { BoundedMap } from "@samsa/env";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { sameColumnIn } from "../../../language/sources/record-fields.ts";
+import { columnsWithRole, type DataSource } from "../../../language/sources/source.ts";
+import type { TableRecord } from "../../dataflow/operators/latest-rows.ts";
+import { pickColumns } from "../../dataflow/operators/operator.ts";
+import type { ProcessingError, ProcessingLog } from "../../records/graph-context.ts";
+import { type RowChange, SourceChangeDecoder } from "../../records/source-changes.ts";
+import { keepsValue, type RetypedColumn, retypedColumnsOf, withTypes } from "../../records/wider-types.ts";
+import {
+  type FedOrigin,
+  type FedRecord,
+  type ScanInlet,
+  type SourceFeeder,
+  unchanged,
+} from "../stages/source-feeder.ts";
+import type { SeenColumns } from "./seen-columns.ts";
+import { outdatedPositionOf } from "./table-rows.ts";
+
+interface DecodedRecord {
+  readonly change: RowChange;
+  readonly row: Row;
+  /** The names of the columns with a bad value, and of those that the database has lost. */
+  readonly bad: readonly string[];
+  /** Set if the row of a database lacks the field of a column. */
+  readonly lacksColumn?: boolean | undefined;
+  /** Set if a value is NULL because SQL lacks it. */
+  readonly hasUnsupported?: boolean;
+}
+
+const none: readonly never[] = [];
+
+/**
+ * The step's columns are those of the table, and then the offset. `defer` gets the errors of a row that lacks a column,
+ * as from before a rename. They count only if no later record replaces such rows.
+ */
+export function createTableFeeder(
+  { step, emit }: ScanInlet,
+  log: ProcessingLog,
+  defer: ProcessingLog,
+  seen: SeenColumns,
+  currentTable: () => DataSource | undefined = () => undefined,
+): SourceFeeder {
+  const { source, columns, key = [] } = step;
+  const errors: ProcessingError[] = [];
+  const decode = createDecoder(source, seen, currentTable, (error) =>
+    (error.rows ?? 1) < 0 ? log(error) : void errors.push(error),
+  );
+  return (record, origin) => {
+    const decoded = decode(record, origin);
+    const isOutdated = decoded?.lacksColumn === true && errors.length + decoded.bad.length > 0;
+    // A bad value is reported by the reads of its column, and only while its row exists.
+    if (errors.length > 0)
+      for (const error of errors.splice(0))
+        if (!decoded?.bad.length || decoded.hasUnsupported) (isOutdated ? defer : log)(error);
+    if (decoded === undefined) return;
+    const { change, bad } = decoded;
+    const [{ partition }, { timestamp }] = [origin, record];
+    if (change === "truncate") return emit([null, partition, timestamp, null, none] satisfies TableRecord, 1);
+    if (change.key === null) return;
+    const row = change.row && pickColumns(change.row, columns);
+    const kept = row?.includes(unchanged) ? [...row.keys()].filter((index) => row[index] === unchanged) : none;
+    const marks = bad.length > 0 ? positionsOf(bad, source) : none;
+    row?.push(isOutdated ? [...marks, outdatedPositionOf(source)] : marks.length > 0 ? marks : null);
+    emit([pickColumns(decoded.row, key), partition, timestamp, row, kept] satisfies TableRecord, 1);
+  };
+}
+
+/** A computed column can depend on any other. */
+function positionsOf(bad: readonly string[], { columns }: DataSource): number[] {
+  return columns.flatMap(({ name, role }, index) => (role === "computed" || bad.includes(name) ? index : []));
+}
+
+function createDecoder(
+  source: DataSource,
+  seen: SeenColumns,
+  currentTable: () => DataSource | undefined,
+  log: ProcessingLog,
+): (record: FedRecord, origin: FedOrigin) => DecodedRecord | undefined {
+  const decoderOf = (wider: readonly RetypedColumn[], own: ProcessingLog): SourceChangeDecoder =>
+    new SourceChangeDecoder({ source: withTypes(source, wider), isWatched: true, ignoresKeyBytes: true }, own);
+  const decodersOf = (table: DataSource | undefined) => {
+    const all = retypedColumnsOf(source, table);
+    // This copy is read until the next one is built, so it must take the wider integers that are written meanwhile.
+    const taken = all.filter(
+      ({ column, type }) => type.kind === "BIGINT" && sameColumnIn(table ?? source, column)?.type.kind === "BIGINT",
+    );
+    const checked = all.filter((each) => each.column.role === "value" && !taken.includes(each));
+    return {
+      table,
+      own: decoderOf(taken, log),
+      checked,
+      wide: checked.length > 0 ? decoderOf(all, () => {}) : undefined,
+    };
+  };
+  let decoders = decodersOf(currentTable());
+  const names = columnsWithRole(source, "value").map(({ name }) => name);
+  const previous = (): Row => source.columns.map(() => unchanged);
+  const salvage = createSalvage(source, names);
+  const decode = (record: FedRecord, origin: FedOrigin): DecodedRecord | undefined => {
+    const decoder = decoders.own;
+    const change = decoder.changeOf(record, origin, previous);
+    if (change === undefined) return source.envelope === undefined ? salvage(record, origin) : undefined;
+    const { fits, failedColumns, lastRow: row } = decoder;
+    if (change === "truncate" || change.row === null) return { change, row, bad: none };
+    const lost = fits === undefined ? none : seen.lostIn(fits, origin.partition);
+    if (failedColumns.length === 0 && !fits?.some(({ state }) => state === "unfit"))
+      return { change, row, bad: lost, lacksColumn: fits?.some(({ state, isKey }) => state === "missing" && !isKey) };
+    const unfit = fits?.flatMap(({ name, isKey, state }) => (state === "unfit" && !isKey ? name : [])) ?? [];
+    const unsupported = fits?.flatMap(({ name, isUnsupported }) => (isUnsupported ? name : [])) ?? [];
+    const failed = failedColumns.map((index) => names[index] as string).filter((name) => !unsupported.includes(name));
+    return { change, row, bad: [...lost, ...unfit, ...failed], hasUnsupported: unsupported.length > 0 };
+  };
+  return (record, origin) => {
+    if (decoders.table?.columns !== currentTable()?.columns) decoders = decodersOf(currentTable());
+    const [decoded, { checked, wide }] = [decode(record, origin), decoders];
+    if (decoded === undefined || wide?.changeOf(record, origin) === undefined) return decoded;
+    // The earlier type would change a value of the wider one, as 0.5 to 0.
+    const changed = checked.filter((each) => !keepsValue(each, decoded.row, wide.lastRow));
+    return { ...decoded, bad: [...decoded.bad, ...changed.map(({ column }) => column.name)] };
+  };
+}
+
+/**
+ * The formats of other topics refuse a whole record. So it is read again with some columns under names that no field
+ * has. The function returns undefined if it is invalid even without all of them.
+ */
+function createSalvage(
+  source: DataSource,
+  names: readonly string[],
+): (record: FedRecord, origin: FedOrigin) => DecodedRecord | undefined {
+  const decoders = new BoundedMap<string, SourceChangeDecoder>(2 * names.length + 2);
+  const decodeWithout = (bad: readonly string[], record: FedRecord, origin: FedOrigin): DecodedRecord | undefined => {
+    const id = JSON.stringify(bad);
+    let decoder = decoders.get(id);
+    if (decoder === undefined) {
+      const columns = source.columns.map((each, index) =>
+        bad.includes(each.name)
+          ? { ...each, name: `__SAMSA_UNREAD_${index}`, field: undefined, formerFields: undefined }
+          : each,
+      );
+      decoder = new SourceChangeDecoder({ source: { ...source, columns }, ignoresKeyBytes: true }, () => {});
+      decoders.set(id, decoder);
+    }
+    const change = decoder.changeOf(record, origin);
+    return change && { change, row: decoder.lastRow, bad };
+  };
+  return (record, origin) => {
+    if (record.key === null || decodeWithout(names, record, origin) === undefined) return undefined;
+    const othersOf = (name: string): string[] => names.filter((each) => each !== name);
+    const bad = names.filter((name) => decodeWithout(othersOf(name), record, origin) === undefined);
+    return decodeWithout(bad, record, origin);
+  };
+}

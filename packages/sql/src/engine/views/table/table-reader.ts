@@ -1,0 +1,417 @@
+/**
+ * Feeds a view from the stored tables in its task. A *passage* takes it from one step of each table to a later one, and
+ * can span any number of transactions. The uses of the tables move one after the other, each in the order of its keys:
+ *
+ *     earlier uses: `to`        the current use: `to` before the cursor, and `from` after it        later uses: `from`
+ *
+ * The first passage is the load. All uses are at `to` then, and only the leftmost table of each tree is scanned.
+ */
+
+import assert from "node:assert";
+import { areSameEnds } from "@samsa/client/internals";
+import { defaultSpelling } from "../../../common/parser/names.ts";
+import { newRow } from "../../../common/values/new-row.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { unfinishedWindowNote } from "../../../compat/unfinished-window.ts";
+import type { DataSource, StoredTable } from "../../../language/sources/source.ts";
+import type { DecodeValue } from "../../../storage/stores/lsm/entry.ts";
+import { isIdentical } from "../../../storage/stores/row-map.ts";
+import { afterAllKeys, orderedKeyOfColumns } from "../../../storage/stores/sort-keys.ts";
+import type { Circuit } from "../../dataflow/circuit.ts";
+import type { LookupNode, TableLookup, TableUse } from "../../dataflow/lookup-nodes.ts";
+import { columnNamesOf, tableLookupsOf, tableUsesOf } from "../../dataflow/lookup-plan.ts";
+import {
+  LookupJoins,
+  type Moment,
+  mapBatch,
+  type Rows,
+  type TableFinder,
+  type TimedChange,
+} from "../../dataflow/operators/lookup-joins.ts";
+import type { Emit, Work } from "../../dataflow/operators/operator.ts";
+import type { LookupStep } from "../../dataflow/steps.ts";
+import type { ProcessingLog } from "../../records/graph-context.ts";
+import type { BadValues, Cut } from "../task/cuts.ts";
+import { indexPrefix, rowsPrefix } from "../task/result-indexes.ts";
+import type { StoredPositions } from "../task/stored-positions.ts";
+import { badColumnsReadBy, findMigratedColumn } from "./migrated-columns.ts";
+import type { KeyPath, TableHistory, TableStep } from "./table-history.ts";
+import { badColumnsOf, decoderOfColumns, type TableEntry } from "./table-rows.ts";
+
+/** What a view gets from the task that it shares. */
+export interface SharedTables {
+  /** Returns undefined unless that copy is open. */
+  readonly historyOf: (id: string) => TableHistory | undefined;
+  /** The action is dropped if the view fails while it prepares this commit. */
+  readonly whenPrepared: (action: () => void) => void;
+}
+
+export interface SharingView extends SharedTables {
+  /** That of its query. */
+  readonly id: string;
+  /** The table as the catalogue has it now. */
+  readonly currentOf: (table: DataSource) => DataSource | undefined;
+}
+
+interface Use {
+  readonly node: TableUse;
+  readonly root: LookupNode;
+  readonly emit: Emit;
+  readonly number: number;
+  /** Its position in `#tables`. */
+  readonly table: number;
+  /** The keys that a load scans; undefined unless it is the leftmost use. */
+  readonly loadPrefix: string | undefined;
+  /** Returns undefined if a column has a bad value. */
+  readonly rowOf: (entry: Row) => Row | undefined;
+  /** For an entry that only `rowOf` gets. */
+  readonly decode: DecodeValue;
+}
+
+/** While the results of the changes before `chunkEnd` are emitted, `emitted` counts them. */
+interface Passage {
+  from: readonly number[] | null;
+  to: readonly (readonly [step: number, ends: readonly number[]])[];
+  timeMs: number;
+  use: number;
+  cursor: string;
+  chunkEnd: string | null;
+  emitted: number;
+  readRows: number;
+}
+
+/** The changes that pass the joins together, and the rows of one key that are read at once. Tests shorten them. */
+export const tableReading = { chunkRows: 4096, lookupRows: 256 };
+const partsPerChunkMax = 16;
+/** About the work of a chunk in two joins, for each row. */
+const workPerChunkRow = 10;
+const passageKey = "tables";
+
+export class TableReader {
+  readonly #circuit: Circuit;
+  readonly #shared: SharingView;
+  readonly #positions: StoredPositions;
+  readonly #log: ProcessingLog;
+  readonly #joins: LookupJoins;
+  readonly #tables: StoredTable[] = [];
+  readonly #uses = new Map<TableUse, Use>();
+  readonly #lookups: TableLookup[] = [];
+  /** A load makes these in the order of their keys, and each once. So caching them would not pay. */
+  readonly #orderedLookups = new Set<TableLookup>();
+  #passage: Passage | undefined;
+  #histories: readonly TableHistory[] = [];
+  #running: Work | undefined;
+
+  constructor(circuit: Circuit, shared: SharingView, positions: StoredPositions, log: ProcessingLog) {
+    this.#circuit = circuit;
+    this.#shared = shared;
+    this.#positions = positions;
+    this.#log = log;
+    const isLoading = (): boolean => this.#passage?.from === null;
+    this.#joins = new LookupJoins({ open: this.#open, report: circuit.report, isLoading });
+    for (const [step, emit] of circuit.inlets) if (step.type === "lookup") this.#addTree(step, emit);
+    const stored = positions.get(passageKey)?.at(-1);
+    this.#passage = stored === undefined ? undefined : JSON.parse(stored as string);
+  }
+
+  /** That of the newest record of its tables; -1 if there is none. */
+  get timeMs(): number {
+    return this.#passage?.timeMs ?? -1;
+  }
+
+  /** Counts the rows that were read, looked up and joined. */
+  get work(): number {
+    return this.#joins.work;
+  }
+
+  get isInPassage(): boolean {
+    return this.#passage !== undefined && this.#passage.use < this.#uses.size;
+  }
+
+  get areTablesOpen(): boolean {
+    return this.#tables.every(({ stored }) => this.#shared.historyOf(stored.id)?.hasSteps);
+  }
+
+  /** The rows that the load has read, and about how many it must. */
+  get loadedRows(): readonly [read: number, all: number] {
+    const scanned = [...this.#uses.values()].filter(({ loadPrefix }) => loadPrefix !== undefined);
+    const all = scanned.reduce((sum, { table }) => sum + (this.#histories[table]?.rows.size ?? 0), 0);
+    return [this.#passage?.readRows ?? 0, all];
+  }
+
+  /** Whether it has read its tables up to the cut. */
+  isAt({ sources }: Cut): boolean {
+    const fits = ({ topic }: StoredTable, at: number): boolean =>
+      this.#passage !== undefined && areSameEnds(this.#passage.to[at]?.[1] ?? [], sources.get(topic));
+    return !this.isInPassage && this.#tables.every(fits);
+  }
+
+  canReach(cut: Cut): boolean {
+    return this.#stepsAt(cut) !== undefined;
+  }
+
+  /**
+   * Emits changes towards the cut until `isOver`. A passage that has begun is finished first. A usual chunk should be
+   * finished too, because its rows would otherwise outlive the young generation of the heap.
+   */
+  *read(cut: Cut | undefined, isOver: (isInUsualChunk: boolean) => boolean): Work {
+    this.#histories = this.#tables.map(({ stored }) => this.#shared.historyOf(stored.id) as TableHistory);
+    const { chunkRows } = tableReading;
+    let [usualWorkMax, isInUsualChunk] = [0, false];
+    do {
+      if (this.#running === undefined && !this.isInPassage && !(cut && this.#begin(cut))) break;
+      const passage = this.#passage as Passage;
+      if (passage.chunkEnd === null) usualWorkMax = this.work + workPerChunkRow * chunkRows;
+      this.#running ??= this.#pass(passage);
+      if (this.#running.next().done) this.#running = undefined;
+      isInUsualChunk = passage.chunkEnd !== null && this.work < usualWorkMax && passage.emitted <= chunkRows;
+      yield;
+    } while (!isOver(isInUsualChunk));
+  }
+
+  /** Must be called after each flush. */
+  storePassage(timestamp: number): void {
+    if (this.#passage === undefined) return;
+    const notes = this.#circuit.hasSharedBacklog ? [unfinishedWindowNote] : [];
+    this.#positions.set(passageKey, [...notes, JSON.stringify(this.#passage)], timestamp);
+  }
+
+  /** Must be called after `read`. */
+  pinSteps(): void {
+    const passage = this.#passage;
+    if (passage === undefined) return;
+    const { isInPassage } = this;
+    const from = isInPassage ? passage.from : null;
+    this.#shared.whenPrepared(() => {
+      for (const [at, [to]] of passage.to.entries())
+        this.#histories[at]?.pin(this.#shared.id, [from?.[at] ?? to, to], !isInPassage);
+    });
+  }
+
+  #addTree({ root, loadsByKey }: LookupStep, emit: Emit): void {
+    const lookups = tableLookupsOf(root);
+    this.#lookups.push(...lookups);
+    const [leftmost] = tableUsesOf(root);
+    const [own, other] = lookups.slice(lookups.findIndex(({ use }) => use === leftmost));
+    if (other !== undefined && !(loadsByKey && own?.index)) this.#orderedLookups.add(other);
+    for (const node of tableUsesOf(root)) {
+      const source = node.scan.source as StoredTable;
+      const known = this.#tables.findIndex(({ stored }) => stored.id === source.stored.id);
+      const table = known < 0 ? this.#tables.push(source) - 1 : known;
+      const loadPrefix = node === leftmost ? prefixOf(loadsByKey ? undefined : own) : undefined;
+      this.#uses.set(node, { node, root, emit, number: this.#uses.size, table, loadPrefix, ...readerOf(node) });
+    }
+  }
+
+  #stepsAt({ sources }: Cut): TableStep[] | undefined {
+    const steps: TableStep[] = [];
+    for (const [at, table] of this.#tables.entries()) {
+      const history = this.#shared.historyOf(table.stored.id);
+      const [step = 0, ends] = this.#passage?.to[at] ?? [];
+      const found = history?.stepAt(sources.get(table.topic));
+      if (history && found && found.step >= step && this.#canRead(table, history, found)) steps.push(found);
+      else if (ends && areSameEnds(ends, sources.get(table.topic)))
+        steps.push({ step, ends, badValues: undefined, timeMs: -1 });
+      else return undefined;
+    }
+    return steps;
+  }
+
+  #canRead(table: StoredTable, { rows }: TableHistory, { step, badValues }: TableStep): boolean {
+    const isOwn = ({ scan }: TableUse): boolean => scan.source.stored?.id === table.stored.id;
+    if (findMigratedColumn(this.#badColumnsOf(table, badValues), table, this.#shared.currentOf(table))) return false;
+    if (this.#passage !== undefined) return true;
+    const ready = rows.indexes.readyAt(step);
+    return this.#lookups.every(({ use, index }) => index === undefined || !isOwn(use) || ready.includes(index.id));
+  }
+
+  #badColumnsOf(table: StoredTable, badValues: BadValues | undefined): string[] {
+    if (badValues === undefined) return [];
+    const scans = Array.from(this.#uses.keys(), ({ scan }) => scan);
+    return badColumnsReadBy(scans, table, badValues);
+  }
+
+  #reportBadRow({ name }: DataSource): void {
+    this.#log({
+      code: "records-skipped",
+      doing: `reading ${defaultSpelling(name)}`,
+      reason: "A row is left out, because a value does not fit its column. Write that row again.",
+    });
+  }
+
+  /** Returns false if there is nothing to read. */
+  #begin(cut: Cut): boolean {
+    const steps = this.#stepsAt(cut);
+    const from = this.#passage?.to.map(([step]) => step) ?? null;
+    if (steps === undefined || steps.every(({ step }, at) => step === from?.[at])) return false;
+    // A load scans only the leftmost tables.
+    for (const [at, table] of from === null ? this.#tables.entries() : [])
+      if (this.#badColumnsOf(table, steps[at]?.badValues).length > 0) this.#reportBadRow(table);
+    const to = steps.map(({ step, ends }) => [step, ends] as const);
+    const timeMs = Math.max(this.timeMs, ...steps.map((step) => step.timeMs));
+    this.#passage = { from, to, timeMs, use: 0, cursor: "", chunkEnd: null, emitted: 0, readRows: 0 };
+    return true;
+  }
+
+  *#pass(passage: Passage): Work {
+    for (const use of [...this.#uses.values()].slice(passage.use)) {
+      const { from, to } = passage;
+      const isChanged = from?.[use.table] !== to[use.table]?.[0];
+      const prefix = from === null ? use.loadPrefix : isChanged ? rowsPrefix : undefined;
+      passage.cursor ||= prefix ?? "";
+      assert(passage.cursor.startsWith(prefix ?? ""), "The view's load has begun in another order. REFRESH the view.");
+      while (prefix !== undefined && passage.cursor < prefix + afterAllKeys) {
+        const changes = this.#readChunk(use, passage, prefix + afterAllKeys);
+        yield* this.#emitResults(use, passage, changes);
+        Object.assign(passage, { cursor: passage.chunkEnd, chunkEnd: null, emitted: 0 });
+        passage.readRows += changes.length;
+        if (passage.cursor < prefix + afterAllKeys) yield;
+      }
+      Object.assign(passage, { use: use.number + 1, cursor: "" });
+    }
+  }
+
+  /** After a restart it reads the same changes again. */
+  #readChunk(use: Use, passage: Passage, end: string): TimedChange[] {
+    const history = this.#histories[use.table] as TableHistory;
+    const [from, [to]] = [passage.from?.[use.table], passage.to[use.table] as Passage["to"][number]];
+    const { chunkRows } = tableReading;
+    const changes: TimedChange[] = [];
+    let [next, rows] = [passage.cursor, 0];
+    const add = (before: Row | undefined, after: Row | undefined): void => {
+      rows++;
+      this.#addChange(use, before, after, changes);
+    };
+    const visit = (entry: Row): void => add(undefined, entry);
+    const last = passage.chunkEnd ?? end;
+    for (let parts = 0; next < last; parts++) {
+      if (passage.chunkEnd === null && (rows >= chunkRows || parts >= partsPerChunkMax)) break;
+      if (from === undefined) {
+        const countMax = passage.chunkEnd === null ? chunkRows - rows : chunkRows;
+        next = history.visit([next, last], to, { countMax, decode: use.decode, visit }) ?? last;
+      } else {
+        const part = history.changes(next, from, to, chunkRows);
+        for (const [key, before, after] of part.items) if (key < last) add(before, after);
+        next = part.next ?? end;
+      }
+    }
+    this.#joins.work += next < end ? Math.max(rows, chunkRows) : rows;
+    passage.chunkEnd ??= next;
+    return changes;
+  }
+
+  #addChange({ node, rowOf }: Use, before: Row | undefined, after: Row | undefined, changes: TimedChange[]): void {
+    const [old, row] = [before && rowOf(before), after && rowOf(after)];
+    if (after !== undefined && row === undefined && this.#passage?.from !== null) this.#reportBadRow(node.scan.source);
+    if (old !== undefined && row !== undefined && isIdentical(old, row)) return;
+    if (old !== undefined) changes.push({ row: old, weight: -1, timestamp: -1 });
+    if (row !== undefined) changes.push({ row, weight: 1, timestamp: (after as TableEntry)[0] });
+  }
+
+  *#emitResults({ root, node, emit }: Use, passage: Passage, changes: readonly TimedChange[]): Work {
+    const { origin } = this.#circuit;
+    let [count, isFirst] = [0, true];
+    for (const batch of this.#joins.changesOf(root, node, changes) ?? []) {
+      if (!isFirst) yield;
+      isFirst = false;
+      for (const { row, weight, timestamp } of batch) {
+        if (++count <= passage.emitted) continue;
+        origin.timestamp = timestamp;
+        emit(row, weight);
+      }
+      origin.timestamp = -1;
+      passage.emitted = Math.max(passage.emitted, count);
+    }
+    assert(count === passage.emitted, "The view's joins have other results than before its restart. REFRESH the view.");
+  }
+
+  readonly #open = (lookup: TableLookup): TableFinder => {
+    const use = this.#uses.get(lookup.use) as Use;
+    const [prefix, { order, isUnique }] = [prefixOf(lookup), lookup];
+    const path = { name: prefix + order.length, prefix, order, isUnique };
+    const isOrdered = this.#orderedLookups.has(lookup);
+    return (key, moment) =>
+      moment === undefined ? this.#find(use, path, key, isOrdered) : this.#findAt(use, path, key, moment);
+  };
+
+  #find(use: Use, path: KeyPath, key: Row, isOrdered: boolean): Rows {
+    const { number, table, rowOf, decode } = use;
+    const passage = this.#passage as Passage;
+    const to = (passage.to[table] as Passage["to"][number])[0];
+    const step = number < passage.use ? to : (passage.from?.[table] ?? to);
+    const history = this.#histories[table] as TableHistory;
+    const isShared = !isOrdered || passage.from !== null;
+    const entries = isShared ? history.lookUp(path, key, step, tableReading.lookupRows) : undefined;
+    if (entries !== undefined) return [mapBatch(entries.slice(), key, rowOf)];
+    const first = path.prefix + orderedKeyOfColumns(key, path.order);
+    if (!path.isUnique) return this.#scan(use, [[first, first + afterAllKeys, step]]);
+    const entry = history.get(first, step, decode);
+    const row = entry && rowOf(entry);
+    return [row === undefined ? [] : [row]];
+  }
+
+  #findAt(use: Use, path: KeyPath, key: Row, moment: Moment): Rows {
+    const passage = this.#passage as Passage;
+    const [to] = passage.to[use.table] as Passage["to"][number];
+    const from = passage.from?.[use.table] ?? to;
+    const first = path.prefix + orderedKeyOfColumns(key, path.order);
+    const end = first + afterAllKeys;
+    const cursor = moment === "before" ? passage.cursor : (passage.chunkEnd as string);
+    const split = path.prefix === rowsPrefix ? cursor : first + cursor.slice(rowsPrefix.length);
+    const ranges = [
+      [first, split < end ? split : end, to],
+      [split > first ? split : first, end, from],
+    ] as const;
+    // The first range of each order is the one that a bulk INSERT or DELETE has left rows in.
+    return this.#scan(use, moment === "before" ? ranges : ranges.toReversed());
+  }
+
+  *#scan(
+    { table, rowOf, decode }: Use,
+    ranges: readonly (readonly [first: string, end: string, step: number])[],
+  ): Generator<Row[]> {
+    for (const [first, end, step] of ranges)
+      for (let next: string | undefined = first; next !== undefined && next < end; ) {
+        const rows: Row[] = [];
+        const visit = (entry: Row): void => {
+          const row = rowOf(entry);
+          if (row !== undefined) rows.push(row);
+        };
+        const countMax = tableReading.lookupRows;
+        // The table can have been opened again since the last part.
+        next = (this.#histories[table] as TableHistory).visit([next, end], step, { countMax, decode, visit });
+        if (next !== undefined) this.#joins.work += countMax;
+        yield rows;
+      }
+  }
+}
+
+const prefixOf = (lookup: TableLookup | undefined): string =>
+  lookup?.index ? indexPrefix(lookup.index.id) : rowsPrefix;
+
+function readerOf({ scan }: TableUse): Pick<Use, "rowOf" | "decode"> {
+  const stored = [...scan.source.columns.map(({ name }) => name), "ROWOFFSET"];
+  const names = columnNamesOf(scan);
+  const positions = names.map((name) => stored.indexOf(name));
+  const ofEntry = names.map((name) => ["ROWTIME", "ROWPARTITION"].indexOf(name));
+  const integers = names.flatMap((_, at) =>
+    scan.source.columns[positions[at] as number]?.type.kind === "INT" ? at : [],
+  );
+  const rowOf: Use["rowOf"] = (entry) => {
+    const values = (entry as TableEntry)[3];
+    if (badColumnsOf(values)?.some((index) => positions.includes(index))) return undefined;
+    const row = newRow(positions.length);
+    for (let at = 0; at < positions.length; at++) {
+      const position = positions[at] as number;
+      row[at] = (position < 0 ? entry[ofEntry[at] as number] : values[position]) ?? null;
+    }
+    // A former copy takes the values of a column that has become bigint.
+    for (const at of integers)
+      if (Number(row[at]) !== (Number(row[at]) | 0))
+        throw new Error(
+          `The column ${defaultSpelling(scan.source.name)}.${defaultSpelling(names[at] as string)} is integer in the view, but bigint in the table, and a value does not fit. REFRESH the view.`,
+        );
+    return row;
+  };
+  return { rowOf, decode: decoderOfColumns(positions) };
+}

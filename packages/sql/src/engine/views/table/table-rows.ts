@@ -1,0 +1,120 @@
+/**
+ * How a stored table keeps its rows. It has one store, which is both the state of `latestRowsOperator` and the result.
+ * Beside the rows and indexes of `result-indexes.ts`, that has:
+ *
+ *     3  the key's columns      the versions of a key whose last one is a deletion
+ *     4                         the number of bad values in each column
+ */
+
+import { newRow } from "../../../common/values/new-row.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
+import type { DecodeValue } from "../../../storage/stores/lsm/entry.ts";
+import type { OperatorStore, StoreEntry } from "../../../storage/stores/operator-store.ts";
+import { sortKey } from "../../../storage/stores/sort-keys.ts";
+import type { StoreLayout } from "../../../storage/stores/store-layout.ts";
+import type { Version, VersionStore } from "../../dataflow/operators/latest-rows.ts";
+import { rowsPrefix } from "../task/result-indexes.ts";
+
+/**
+ * It begins and ends like the entry of a view. The row has the table's columns, the record's offset, and the positions
+ * of the columns with a bad value or null.
+ */
+export type TableEntry = readonly [timestamp: number, partition: number, older: readonly Version[] | null, row: Row];
+
+const deletionsPrefix = "\x03";
+const badCountsKey = "\x04";
+
+export const badColumnsOf = (row: Row): readonly number[] | null => row.at(-1) as readonly number[] | null;
+
+/** A row that lacks a column, and has an error for that, lists this as a bad column, and so is counted. No read has that position. */
+export const outdatedPositionOf = ({ columns }: Pick<DataSource, "columns">): number => columns.length + 1;
+
+/** By the position of the column. */
+export const badCountsIn = (store: Pick<OperatorStore, "get">): readonly number[] =>
+  (store.get(badCountsKey) ?? []) as readonly number[];
+
+/** Its entries have these columns and the bad ones' positions, but no older versions. Each is valid until the next call. */
+export function decoderOfColumns(positions: readonly number[]): DecodeValue {
+  const isRead = Array.from({ length: Math.max(0, ...positions) + 1 }, (_, at) => positions.includes(at));
+  const entry = newRow(4);
+  let row = newRow(0);
+  return (reader) => {
+    reader.enterArray();
+    entry[0] = reader.value();
+    entry[1] = reader.value();
+    reader.skipValue();
+    const length = reader.enterArray();
+    if (row.length !== length) entry[3] = row = newRow(length);
+    for (let at = 0; at < length; at++)
+      if (at === length - 1 || (at < isRead.length && isRead[at])) row[at] = reader.value();
+      else reader.skipValue();
+    return entry;
+  };
+}
+
+export class TableRows implements VersionStore {
+  /** Reads need the order of the keys. */
+  readonly layout: StoreLayout = { isPacked: true, keyOf: sortKey };
+  readonly #store: OperatorStore;
+  readonly #hasOnePartition: () => boolean;
+  /** Without deletions, a new key needs no second search. */
+  #hasDeletions: boolean;
+
+  constructor(store: OperatorStore, hasOnePartition: () => boolean) {
+    this.#store = store;
+    this.#hasOnePartition = hasOnePartition;
+    this.#hasDeletions = store.scan(deletionsPrefix).next().done !== true;
+  }
+
+  get(key: string): Row | undefined {
+    const entry = this.#store.get(key);
+    if (!key.startsWith(rowsPrefix)) return entry;
+    if (entry !== undefined) return versionsOf(entry);
+    return this.#hasDeletions ? this.#store.get(deletionKeyOf(key)) : undefined;
+  }
+
+  put(given: string, value: Row | undefined): void {
+    const [store, key] = [this.#store, given.startsWith(rowsPrefix) ? given : rowsPrefix + given.slice(1)];
+    const versions = (value ?? []) as readonly Version[];
+    const [partition = 0, timestamp = 0, row = null] = versions.at(-1) ?? [];
+    const old = store.get(key) as TableEntry | undefined;
+    const older = versions.length > 1 ? versions.slice(0, -1) : null;
+    if (old !== undefined) this.#countBadValues(old[3], -1);
+    if (row !== null) this.#countBadValues(row, 1);
+    if (old !== undefined || row !== null)
+      store.put(key, row === null ? undefined : [timestamp, partition, older, row]);
+    // Only a record of another partition can be older than a deletion, and arrive after it.
+    if (row === null && value !== undefined && !this.#hasOnePartition()) {
+      this.#hasDeletions = true;
+      store.write(deletionKeyOf(key), value);
+    } else if (old === undefined && this.#hasDeletions && store.get(deletionKeyOf(key)) !== undefined)
+      store.write(deletionKeyOf(key), undefined);
+  }
+
+  write(key: string, value: Row | undefined): void {
+    this.#store.write(key, value);
+  }
+
+  /** Yields the rows from this key on, and then the deletions under their own keys, which `put` also takes. */
+  *scan(first: string): Generator<StoreEntry, void, undefined> {
+    const isOfRow = first.startsWith(rowsPrefix);
+    if (isOfRow) for (const [key, entry] of this.#store.scan(first, rowsPrefix)) yield [key, versionsOf(entry)];
+    yield* this.#store.scan(isOfRow ? deletionsPrefix : first, deletionsPrefix);
+  }
+
+  #countBadValues(row: Row, change: 1 | -1): void {
+    const bad = badColumnsOf(row);
+    if (bad === null) return;
+    const before = badCountsIn(this.#store);
+    const counts = row.map((_, index) => (before[index] ?? 0) + (bad.includes(index) ? change : 0));
+    this.#store.write(badCountsKey, counts.some(Boolean) ? counts : undefined);
+  }
+}
+
+const deletionKeyOf = (key: string): string => deletionsPrefix + key.slice(1);
+
+function versionsOf(entry: Row): readonly Version[] {
+  const [timestamp, partition, older, row] = entry as TableEntry;
+  return older === null ? [[partition, timestamp, row]] : [...older, [partition, timestamp, row]];
+}

@@ -1,0 +1,65 @@
+/** A stored table as a consistent view with one operator and no topic, and what its set declares to their group. */
+
+import { Builder, bytes } from "@samsa/streams";
+import { relationOfSource } from "../../../language/planning/read-source.ts";
+import { type DataSource, sortedKeyOf } from "../../../language/sources/source.ts";
+import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-query.ts";
+import { latestRowsOperator } from "../../dataflow/operators/latest-rows.ts";
+import type { OperatorStep, ScanStep } from "../../dataflow/steps.ts";
+import type { ProcessingLog } from "../../records/graph-context.ts";
+import { memberStoreDefinition, sharedStoreName, smallSegments } from "../task/shared-store.ts";
+import { type buildWholeTopology, unreachable } from "../task/whole-topology.ts";
+import { TableRows } from "./table-rows.ts";
+
+/** It names no table, so it stays the same while these come and go. */
+export function buildSetTopology(progressTopic: string): Builder {
+  const builder = new Builder();
+  const topology = builder.topologyBuilder;
+  topology.addSource("progress", [progressTopic], { key: bytes, value: bytes });
+  topology.addStore(sharedStoreName, memberStoreDefinition, { changelog: smallSegments });
+  topology.addProcessor("tables", ["progress"], unreachable, sharedStoreName);
+  return builder;
+}
+
+export function buildTableTopology(
+  query: PersistentQuery,
+  target: DataSource,
+  progressTopic: string,
+  log: ProcessingLog,
+): ReturnType<typeof buildWholeTopology> {
+  const layout = relationOfSource(target, target.name).columns.map(({ name }) => name);
+  const scan: ScanStep = {
+    type: "scan",
+    text: `READ ${target.name}`,
+    inputs: [],
+    source: target,
+    columns: [...target.columns, { name: "ROWOFFSET" }].map(({ name }) => layout.indexOf(name)),
+    key: sortedKeyOf(target).map((name) => layout.indexOf(name)),
+    restrictionOf: () => undefined,
+    isTimed: false,
+  };
+  const table: OperatorStep = {
+    type: "operator",
+    text: `TABLE ${target.name}`,
+    inputs: [scan],
+    state: { kind: "table", keeps: "all rows" },
+    create: (context) => {
+      const store = new TableRows(context.store, () => context.partitionCount?.() === 1);
+      return latestRowsOperator(
+        { table: target.name, keepsDeletions: true, backlog: context.openBacklog() },
+        { ...context, store },
+      );
+    },
+  };
+  const key = sortedKeyOf(target).map((name) => target.columns.findIndex((column) => column.name === name));
+  const root = { type: "repartition", text: "", inputs: [table], partitions: 1, groupOf: () => undefined } as const;
+  const dataflow = { root, key, storedBy: { partitionBy: [], others: key } };
+  return {
+    builder: buildSetTopology(progressTopic),
+    view: { plan: query.plan as PlannedView, dataflow, target, format: undefined, log },
+    rows: undefined,
+    hashedTopics: new Map(),
+    firstOffsets: new Map(),
+    partitionSamples: new Map(),
+  };
+}

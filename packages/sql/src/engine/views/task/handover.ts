@@ -1,0 +1,195 @@
+/**
+ * The first step of a view's next version. It compares with the topic, not with the old state, which may be damaged or
+ * in stages. A task that starts again begins at `following`, with what it has compared so far:
+ *
+ *     following the sources and the topic ─▶ caught up ─▶ waiting for the old writer's end ─▶ owning the topic
+ */
+
+import assert from "node:assert";
+import { Deadline } from "@samsa/client/internals";
+import type { StoreContext, WholeTaskContext } from "@samsa/streams/internals";
+import { LsmStore } from "../../../storage/stores/lsm/lsm-store.ts";
+import type { OperatorStore } from "../../../storage/stores/operator-store.ts";
+import type { Work } from "../../dataflow/operators/operator.ts";
+import { encodeViewRecord } from "../stages/view-records.ts";
+import { type ComparedRecord, RowDifference } from "./row-difference.ts";
+import { openSection, sections, sharedStoreName } from "./shared-store.ts";
+import type { ViewDefinition, WholeCircuit } from "./whole-circuit.ts";
+
+/** What the old versions have left. */
+export interface Inheritance {
+  readonly ends: readonly number[];
+  readonly step: number;
+  /** It includes all that they have read. */
+  readonly epoch: number;
+}
+
+export interface Succession {
+  readonly queryId: string;
+  /** Called before the first record of the sources is read. */
+  begin(): Promise<void>;
+  /** Yields the records of the view's topic. Without `ends` it reads up to the stable ones. */
+  readPublished(
+    starts: readonly number[],
+    ends: readonly number[] | undefined,
+    signal: AbortSignal,
+  ): AsyncIterable<readonly (ComparedRecord & { readonly partition: number; readonly offset: number })[]>;
+  /** Resolves when no old version can write any more. Resolves with undefined if it is too early for that. */
+  takeOver(signal: AbortSignal): Promise<Inheritance | undefined>;
+}
+
+type Stage =
+  | { readonly name: "following" | "caught up" | "waiting" }
+  | { readonly name: "owning"; readonly inheritance: Inheritance }
+  | { readonly name: "failed"; readonly error: unknown };
+
+type StoredHandover = readonly [topicId: string, positions: readonly number[], lastStep: number];
+
+/** It sorts before the keys of `RowDifference`. */
+const ownKey = "\0";
+/** The view stands still for the round after the last. So that begins after a short one, or when rounds do not shrink. */
+const rounds = { shortMs: 1000, max: 5 };
+const readTimeoutMs = 30_000;
+
+export class Handover {
+  readonly #topic: string;
+  readonly #succession: Succession;
+  readonly #circuit: WholeCircuit;
+  readonly #context: WholeTaskContext;
+  readonly #store: OperatorStore;
+  readonly #difference: RowDifference;
+  readonly #closing = new AbortController();
+  #stage: Stage = { name: "following" };
+  #roundCount = 0;
+  #roundStartMs: number;
+
+  constructor(
+    { target, format, log }: ViewDefinition,
+    succession: Succession,
+    circuit: WholeCircuit,
+    context: WholeTaskContext,
+  ) {
+    assert(format !== undefined, "only a view with a topic hands it over");
+    this.#topic = target.topic;
+    this.#succession = succession;
+    this.#circuit = circuit;
+    this.#context = context;
+    this.#store = new LsmStore(openSection(context.store<StoreContext>(sharedStoreName), sections.handover));
+    this.#store.timestamp = circuit.timestamp;
+    this.#difference = new RowDifference(this.#store, format);
+    this.#roundStartMs = context.kafka.cluster.world.clock.monotonicMs();
+    circuit.divert = (row, weight, timestamp) => {
+      const record = encodeViewRecord(format, row, weight, log);
+      if (record !== undefined) this.#difference.addComputed(record, timestamp);
+    };
+  }
+
+  get isWaiting(): boolean {
+    if (this.#stage.name === "failed") throw this.#stage.error;
+    return this.#stage.name === "waiting";
+  }
+
+  get ownsTopic(): boolean {
+    return this.#stage.name === "owning";
+  }
+
+  get firstEpoch(): number {
+    return this.#stage.name === "owning" ? this.#stage.inheritance.epoch : 0;
+  }
+
+  /** Called when the sources are read up to a cut. Returns true if the difference can be published at that cut. */
+  async catchUp(): Promise<boolean> {
+    const stage = this.#stage;
+    if (!(await this.#readTopic(stage.name === "owning" ? stage.inheritance : undefined))) return false;
+    if (stage.name === "owning") return true;
+    const nowMs = this.#context.kafka.cluster.world.clock.monotonicMs();
+    if (++this.#roundCount >= rounds.max || nowMs - this.#roundStartMs < rounds.shortMs)
+      this.#stage = { name: "caught up" };
+    this.#roundStartMs = nowMs;
+    return false;
+  }
+
+  /** Must be called after each flush of the circuit. */
+  save(): Work {
+    return this.#difference.save();
+  }
+
+  /** The old version stops only after this one has shown that it can commit its result. */
+  committed(): void {
+    if (this.#stage.name !== "caught up") return;
+    this.#stage = { name: "waiting" };
+    void this.#succession
+      .takeOver(this.#closing.signal)
+      .then(
+        (inheritance): Stage => (inheritance ? { name: "owning", inheritance } : { name: "following" }),
+        (error: unknown): Stage => ({ name: "failed", error }),
+      )
+      .then((stage) => {
+        this.#stage = stage;
+        this.#context.wake();
+      });
+  }
+
+  /** Like that of the circuit. It needs no key to continue, because it removes what it has sent. */
+  *publish(): Generator<void, string | undefined, undefined> {
+    const { publishing } = this.#circuit;
+    let [rows, bytes] = [0, 0];
+    for (const record of this.#difference.take(this.#circuit.timestamp)) {
+      if (record !== undefined) this.#context.send({ ...record, topic: this.#topic, partition: undefined });
+      bytes += record?.value?.length ?? 0;
+      if (++rows >= publishing.rowsMax || bytes > publishing.bytesMax) break;
+      yield;
+    }
+    this.#store.save();
+    return this.#store.size > 0 ? "" : undefined;
+  }
+
+  /** Returns the number of the old version's last step. */
+  end(): number {
+    this.#circuit.divert = undefined;
+    return this.#stored[2];
+  }
+
+  close(): void {
+    this.#closing.abort();
+  }
+
+  get #stored(): StoredHandover {
+    return (this.#store.get(ownKey) ?? ["", [], 0]) as StoredHandover;
+  }
+
+  /** Reads what fits into one transaction. Returns true at the end. */
+  async #readTopic(inheritance: Inheritance | undefined): Promise<boolean> {
+    const { cluster } = this.#context.kafka;
+    const { clock } = cluster.world;
+    const deadline = new Deadline(clock, readTimeoutMs);
+    const { id } = await cluster.topic(this.#topic, deadline);
+    const [storedId, stored] = this.#stored;
+    // A restored copy of the topic has other offsets.
+    const positions = storedId === id ? [...stored] : [];
+    const timeout = new AbortController();
+    const timer = clock.setTimer(readTimeoutMs, () => timeout.abort());
+    let [rows, bytes] = [0, 0];
+    const { publishing } = this.#circuit;
+    const isOver = (): boolean => rows >= publishing.rowsMax || bytes > publishing.bytesMax || timeout.signal.aborted;
+    try {
+      for await (const records of this.#succession.readPublished([...positions], inheritance?.ends, timeout.signal)) {
+        for (const record of records) {
+          this.#difference.addPublished(record);
+          positions[record.partition] = record.offset + 1;
+          bytes += record.value?.length ?? 0;
+        }
+        rows += records.length;
+        if (isOver()) break;
+      }
+    } finally {
+      timer.cancel();
+    }
+    this.#store.write(ownKey, [
+      id,
+      Array.from(positions, (each) => each ?? 0),
+      inheritance?.step ?? 0,
+    ] satisfies StoredHandover);
+    return !isOver();
+  }
+}

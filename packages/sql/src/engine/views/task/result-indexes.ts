@@ -1,0 +1,159 @@
+/**
+ * The indexes of a view. An entry is a copy of its row, so a range needs no lookups. Entries are in the store of the
+ * rows, and so share their undo log and their snapshots. The first character of a key tells them apart:
+ *
+ *     0  the key's columns                      a row
+ *     1  index id, its columns, the key's       a copy of the row
+ *     2  index id                               `IndexState`
+ */
+
+import type { Row } from "../../../common/values/sql-value.ts";
+import { estimateBytes } from "../../../common/values/value-bytes.ts";
+import type { DataSource, ViewIndex } from "../../../language/sources/source.ts";
+import type { LsmStore } from "../../../storage/stores/lsm/lsm-store.ts";
+import { sortAtOnce } from "../../../storage/stores/sort-in-steps.ts";
+import { orderedKeyOfColumns, type SortIndex, sortKey } from "../../../storage/stores/sort-keys.ts";
+import type { Work } from "../../dataflow/operators/operator.ts";
+import { currentResult } from "../../dataflow/operators/result-rows.ts";
+
+export const rowsPrefix = "\0";
+const statesPrefix = "\x02";
+export const indexPrefix = (id: number): string => `\x01${sortKey(id)}`;
+
+type IndexState =
+  | readonly [id: number, name: "building", nextKey: string, ...builtRows: number[]]
+  | readonly [id: number, name: "ready", firstStep: number]
+  | readonly [id: number, name: "dropping"];
+
+type EntryChange = readonly [key: string, entry: Row | undefined, before?: Row | undefined];
+
+/** Changes are sorted in runs of this size, because the store is quickest in order. */
+const pendingBytesMax = 4 * 1024 * 1024;
+/** What one transaction builds or removes. The view's next step waits for it. */
+const chunk = { entriesMax: 10_000, bytesMax: 8 * 1024 * 1024 };
+
+export class ResultIndexes {
+  readonly #store: LsmStore;
+  readonly #change: (...change: EntryChange) => void;
+  readonly #states = new Map<number, IndexState>();
+  /** The order of each index in the catalogue, by its id. */
+  #wanted = new Map<number, readonly SortIndex[]>();
+  /** Those that have missed changes. They must be removed, even if they are wanted again. */
+  readonly #outdated = new Set<number>();
+  #pending: EntryChange[] = [];
+  #pendingBytes = 0;
+
+  /** `change` writes an entry through the undo log. */
+  constructor(store: LsmStore, change: (...change: EntryChange) => void) {
+    this.#store = store;
+    this.#change = change;
+    for (const [, state] of store.scan(statesPrefix)) this.#states.set(state[0] as number, state as IndexState);
+  }
+
+  get hasWork(): boolean {
+    return this.#outdated.size > 0 || [...this.#wanted.keys()].some((id) => this.#states.get(id)?.[1] !== "ready");
+  }
+
+  /** Must be called before the first change. Another version of the view can lack the columns of an index. */
+  want(indexes: readonly ViewIndex[], view: Pick<DataSource, "columns">): void {
+    this.#wanted = new Map();
+    for (const { id, columns } of indexes) {
+      const order = columns.map((each) => ({
+        ...each,
+        index: view.columns.findIndex(({ name }) => name === each.name),
+      }));
+      if (order.every(({ index }) => index >= 0)) this.#wanted.set(id, order);
+    }
+    for (const [id, name] of this.#states.values())
+      if (name === "dropping" || !this.#wanted.has(id)) this.#outdated.add(id);
+  }
+
+  /** The ids of the indexes that have all rows of the step. */
+  readyAt(step: number): number[] {
+    const ids: number[] = [];
+    for (const state of this.#states.values())
+      if (state[1] === "ready" && state[2] <= step && !this.#outdated.has(state[0])) ids.push(state[0]);
+    return ids;
+  }
+
+  /** The id of each index that is being built, and about how many rows it has. */
+  get builtRows(): (readonly [id: number, rows: number])[] {
+    return [...this.#states.values()].flatMap((state) =>
+      state[1] === "building" ? [[state[0], state[3] ?? 0] as const] : [],
+    );
+  }
+
+  /** Called before the row is written. */
+  rowChanges(key: string, after: Row | undefined): void {
+    if (this.#states.size === 0) return;
+    const before = this.#store.get(key);
+    for (const id of this.#states.keys()) {
+      if (this.#outdated.has(id)) continue;
+      const [oldKey, newKey] = [before && this.#keyOf(id, key, before), after && this.#keyOf(id, key, after)];
+      if (oldKey !== undefined && oldKey !== newKey) this.#pending.push([oldKey, undefined, before]);
+      if (newKey !== undefined) this.#pending.push([newKey, after, oldKey === newKey ? before : undefined]);
+      this.#pendingBytes += estimateBytes(after ?? before ?? null);
+    }
+    if (this.#pendingBytes > pendingBytesMax) for (const change of this.#takePending()) this.#change(...change);
+  }
+
+  /** Must be called before each commit. It also builds or removes a part of an index. */
+  *update(step: number): Work {
+    for (const change of this.#takePending()) yield this.#change(...change);
+    for (const id of [...this.#outdated]) yield* this.#remove(id);
+    for (const id of [...this.#wanted.keys()]) {
+      const state = this.#states.get(id) ?? [id, "building", rowsPrefix];
+      if (state[1] === "building" && this.#wanted.has(id) && !this.#outdated.has(id))
+        yield* this.#build(id, state[2], state[3] ?? 0, step);
+    }
+    yield* this.#store.saveInSteps();
+  }
+
+  #keyOf(id: number, rowKey: string, entry: Row): string {
+    return (
+      indexPrefix(id) + orderedKeyOfColumns(currentResult(entry).value, this.#wanted.get(id) ?? []) + rowKey.slice(1)
+    );
+  }
+
+  #takePending(): EntryChange[] {
+    this.#pendingBytes = 0;
+    return sortedByKey(this.#pending.splice(0));
+  }
+
+  /** No snapshot reads an index before it is ready, so these entries need no undo log. */
+  *#build(id: number, firstKey: string, builtRows: number, step: number): Work {
+    const entries: EntryChange[] = [];
+    let [bytes, next] = [0, [id, "ready", step] as IndexState];
+    this.#states.set(id, [id, "building", firstKey]);
+    for (const [key, entry] of this.#store.scan(firstKey, rowsPrefix)) {
+      if (entries.length >= chunk.entriesMax || bytes > chunk.bytesMax) {
+        next = [id, "building", key, builtRows + entries.length];
+        break;
+      }
+      bytes += estimateBytes(entry);
+      yield void entries.push([this.#keyOf(id, key, entry), entry]);
+    }
+    for (const [key, entry] of sortedByKey(entries)) yield void this.#store.write(key, entry);
+    this.#setState(id, this.#outdated.has(id) ? [id, "dropping"] : next);
+  }
+
+  *#remove(id: number): Work {
+    let left = chunk.entriesMax;
+    for (const [key] of this.#store.scan(indexPrefix(id))) {
+      if (left-- === 0) return this.#setState(id, [id, "dropping"]);
+      yield void this.#store.write(key, undefined);
+    }
+    this.#outdated.delete(id);
+    this.#setState(id, undefined);
+  }
+
+  #setState(id: number, state: IndexState | undefined): void {
+    this.#store.write(statesPrefix + sortKey(id), state);
+    if (state === undefined) this.#states.delete(id);
+    else this.#states.set(id, state);
+  }
+}
+
+function sortedByKey(changes: EntryChange[]): EntryChange[] {
+  return sortAtOnce(changes, (change) => ({ key: change[0], change })).map(({ change }) => change);
+}

@@ -1,0 +1,195 @@
+/** The rows of a view as of one step, while later steps change them. */
+
+import { KafkaError } from "@samsa/client";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { estimateBytes } from "../../../common/values/value-bytes.ts";
+import { type KeyRange, rangeBeyond } from "../../../storage/stores/key-ranges.ts";
+import { lowerBound } from "../../../storage/stores/lsm/layer.ts";
+import type { LsmStore } from "../../../storage/stores/lsm/lsm-store.ts";
+import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
+import { compareKeys } from "../../../storage/stores/sort-keys.ts";
+
+/** Entries of `resultRowsOperator`; undefined if the key has no row. */
+export interface ResultChange {
+  readonly before: Row | undefined;
+  readonly after: Row | undefined;
+}
+
+/** What a committed step has changed. All snapshots of earlier steps share it. */
+export class CommittedStep {
+  readonly bytes: number;
+  readonly #changes: ReadonlyMap<string, ResultChange>;
+  #sortedKeys: readonly string[] | undefined;
+
+  constructor(changes: ReadonlyMap<string, ResultChange>, bytes: number) {
+    this.#changes = changes;
+    this.bytes = bytes;
+  }
+
+  /** Sets the entries that it has replaced in the range. */
+  undo([first, end]: KeyRange, entries: Map<string, Row | undefined>): void {
+    this.#sortedKeys ??= [...this.#changes.keys()].sort();
+    const keys = this.#sortedKeys;
+    for (const key of keys.slice(lowerBound(keys, first, 0), lowerBound(keys, end, 0)))
+      entries.set(key, this.#changes.get(key)?.before);
+  }
+}
+
+export interface SnapshotMemory {
+  /** Throws if the query needs too much. */
+  add(bytes: number): void;
+}
+
+export interface SnapshotSource {
+  /** The first one that has a key has its oldest entry. They are valid until the event loop runs. */
+  readonly layers: () => {
+    readonly undo: LsmStore | undefined;
+    readonly changes: ReadonlyMap<string, ResultChange>;
+    readonly rows: Pick<LsmStore, "take">;
+  };
+  readonly readyIndexes: () => readonly number[];
+  readonly closed: () => void;
+}
+
+export interface RangeRequest {
+  /** The id of an index; undefined for the view's key. */
+  readonly index: number | undefined;
+  /** Ascending, without overlaps, and with the prefix of the index. */
+  readonly ranges: readonly KeyRange[];
+  readonly isBackward: boolean;
+  /** Set if the reader will probably stop after so many entries. */
+  readonly count: number | undefined;
+}
+
+type Layers = ReturnType<SnapshotSource["layers"]>;
+
+/** The query can start again: the view's task has moved, or an index was dropped. */
+export class ViewTaskMoved extends KafkaError {}
+
+const batchLength = 500;
+
+export class ResultSnapshot {
+  readonly step: number;
+  readonly #memory: SnapshotMemory;
+  readonly #source: SnapshotSource;
+  /** Those that were committed when it was taken. The newest comes first. */
+  #laterSteps: readonly CommittedStep[] = [];
+  /** The entries that steps have replaced since then. */
+  readonly #preserved = new Map<string, Row | undefined>();
+  #failure: { readonly error: unknown } | undefined;
+
+  constructor(step: number, memory: SnapshotMemory, source: SnapshotSource) {
+    this.step = step;
+    this.#memory = memory;
+    this.#source = source;
+  }
+
+  get readyIndexes(): readonly number[] {
+    return this.#source.readyIndexes();
+  }
+
+  /** Yields the entries in the requested order. */
+  *read({ index, ranges, isBackward, count = batchLength }: RangeRequest): Generator<StoreEntry[], void, undefined> {
+    let [layers, batch, length] = [this.#layers(index), [] as StoreEntry[], Math.max(1, Math.min(count, batchLength))];
+    let reads = 0;
+    for (const range of isBackward ? ranges.toReversed() : ranges)
+      for (let rest: KeyRange | undefined = range; rest !== undefined; ) {
+        rest = this.#readPart(layers, rest, isBackward, length, batch);
+        if (rest === undefined && batch.length < length && ++reads % batchLength > 0) continue;
+        yield batch;
+        [layers, batch] = [this.#layers(index), []];
+        // Each part looks at all keys in memory, so it grows with them.
+        length = Math.min(2 * length, Math.max(batchLength, (layers.changes.size + this.#preserved.size) >>> 4));
+      }
+    if (batch.length > 0) yield batch;
+  }
+
+  /** Goes back through these steps. Like `preserve`, it never throws. */
+  undo(laterSteps: readonly CommittedStep[]): void {
+    this.#laterSteps = laterSteps;
+    this.#account(bytesOfSteps(laterSteps));
+  }
+
+  /** Called by the writer, so it never throws. */
+  preserve(key: string, entry: Row | undefined): void {
+    if (this.#preserved.has(key) || this.#failure !== undefined) return;
+    this.#preserved.set(key, entry);
+    this.#account(bytesOf(key, entry));
+  }
+
+  fail(error: unknown): void {
+    this.#failure = { error };
+    this.close();
+  }
+
+  close(): void {
+    this.#source.closed();
+    for (const [key, entry] of this.#preserved) this.#memory.add(-bytesOf(key, entry));
+    if (this.#preserved.size > 0) this.#preserved.clear();
+    if (this.#laterSteps.length > 0) this.#memory.add(-bytesOfSteps(this.#laterSteps));
+    this.#laterSteps = [];
+  }
+
+  #account(bytes: number): void {
+    try {
+      this.#memory.add(bytes);
+    } catch (error) {
+      this.fail(error);
+    }
+  }
+
+  #layers(index: number | undefined): Layers {
+    if (this.#failure !== undefined) throw this.#failure.error;
+    if (index !== undefined && !this.readyIndexes.includes(index))
+      throw new ViewTaskMoved("REBALANCE_IN_PROGRESS", "An index was dropped during the query. Try again.", {
+        retriable: true,
+      });
+    return this.#source.layers();
+  }
+
+  /** Appends entries from one end of the range. Returns the rest of the range, if it may have more. */
+  #readPart(
+    { undo, changes, rows }: Layers,
+    range: KeyRange,
+    isBackward: boolean,
+    length: number,
+    batch: StoreEntry[],
+  ): KeyRange | undefined {
+    const [current, undone] = [rows.take(range, isBackward, length), undo?.take(range, isBackward, length)];
+    let [first, end] = range;
+    let rest: KeyRange | undefined;
+    const isInside = (key: string): boolean => key >= first && key < end;
+    for (const taken of [current, undone]) {
+      const key = taken?.isAll ? undefined : taken?.entries.at(-1)?.[0];
+      if (key === undefined || !isInside(key)) continue;
+      rest = rangeBeyond(range, key, isBackward);
+      [first, end] = isBackward ? [key, end] : [first, rest[0]];
+    }
+    const older = new Map<string, Row | undefined>();
+    for (const key of changes.keys()) if (isInside(key)) older.set(key, changes.get(key)?.before);
+    for (const [key, [before]] of undone?.entries ?? [])
+      if (isInside(key)) older.set(key, (before as Row | null) ?? undefined);
+    for (const key of this.#preserved.keys()) if (isInside(key)) older.set(key, this.#preserved.get(key));
+    for (const step of this.#laterSteps) step.undo([first, end], older);
+    for (const entry of older.size === 0 ? current.entries : withOlder(current.entries, older, isBackward))
+      if (isInside(entry[0])) batch.push(entry);
+    return rest;
+  }
+}
+
+function withOlder(
+  current: readonly StoreEntry[],
+  older: ReadonlyMap<string, Row | undefined>,
+  isBackward: boolean,
+): StoreEntry[] {
+  const entries = [...new Map([...current, ...older])].filter((each): each is [string, Row] => each[1] !== undefined);
+  return entries.sort((one, other) => compareKeys(one[0], other[0]) * (isBackward ? -1 : 1));
+}
+
+function bytesOfSteps(steps: readonly CommittedStep[]): number {
+  return steps.reduce((sum, { bytes }) => sum + bytes, 0);
+}
+
+function bytesOf(key: string, entry: Row | undefined): number {
+  return estimateBytes([key, entry ?? null]);
+}

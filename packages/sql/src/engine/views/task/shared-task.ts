@@ -1,0 +1,383 @@
+/**
+ * Runs several `ViewTask`s as the members of one task, with one store, changelog and transaction. Each has its own
+ * inputs, phase and steps. It writes only while it prepares a commit, and takes part only in those that it requests. So
+ * a member that waits costs the others nothing, and one that fails leaves between two commits.
+ *
+ * In a commit the tables come first, so their views can take the same step. Then each view gets one slice of its work,
+ * until the commit's budget is spent. At last all write their progress side by side, so that they share the requests.
+ */
+
+import { hash } from "node:crypto";
+import { KafkaError } from "@samsa/client";
+import { progressKeys } from "@samsa/client/internals";
+import { sleep } from "@samsa/env";
+import type { StoreContext, WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
+import type { PageStorage } from "../../../storage/stores/operator-store.ts";
+import type { TableHistory } from "../table/table-history.ts";
+import type { SharedTables } from "../table/table-reader.ts";
+import { memberPrefixBytes, openSection, sharedStoreName } from "./shared-store.ts";
+import { StagedWrites } from "./staged-writes.ts";
+import { StoredPositions } from "./stored-positions.ts";
+
+export type MemberProcessor = WholeTaskProcessor & { readonly history?: TableHistory | undefined };
+
+export interface TaskMember {
+  /** The key of its progress records. */
+  readonly id: string;
+  /** That of its statement. */
+  readonly number: number;
+  readonly topics: readonly string[];
+  /** Set for a view: the topics of its rows and of its progress. */
+  readonly outputs?: { readonly rows: string; readonly progress: string } | undefined;
+  readonly open: (context: WholeTaskContext, tables: SharedTables) => Promise<MemberProcessor>;
+  /** For other servers. It is written with each of its commits in which it has changed. */
+  readonly describeWork: () => string;
+  /** Whether it is paused, or waits for a repair. */
+  readonly isStopped: () => boolean;
+  /** It must leave the `members`. It can join again as another object. */
+  readonly failed: (error: unknown) => void;
+}
+
+export interface SharedTaskOptions {
+  readonly members: ReadonlySet<TaskMember>;
+  /** Whether nobody needs the state of this former member. */
+  readonly isObsolete: (id: string, number: number) => boolean;
+  /** Returns the progress records that must be written again before further ones, given those that this task wrote. */
+  readonly repeatedRecords: (written: ReadonlyMap<string, string>) => Iterable<readonly [key: string, value: string]>;
+}
+
+interface Slot {
+  readonly member: TaskMember;
+  readonly inputs: WholeTaskContext["inputs"];
+  readonly closing: AbortController;
+  /** Undefined while it is being opened. */
+  processor: MemberProcessor | undefined;
+  /** Set for a view. */
+  readonly staged: StagedWrites | undefined;
+  /** Set while it computes its part of a commit. */
+  computed?: (() => void) | undefined;
+  /** The commits that its step has taken so far, and the number of its last one. */
+  slices: number;
+  lastCommit: number;
+  work?: string;
+}
+
+interface Preparation {
+  /** Rejects if the member fails before that. */
+  readonly computed: Promise<void>;
+  readonly ended: Promise<void>;
+}
+
+/** The id of a member follows. */
+export const workKeyPrefix = "work ";
+/** The same for one that will write nothing more, so that its topics can be deleted. */
+export const leftKeyPrefix = "left ";
+/** Its value lists the id and the number of each member with state. */
+const directoryKey = "members";
+/** It replaces the number. A member that returns then waits for the end, and starts without state. */
+const partlyRemoved = -1;
+/** Most are blocks of 8 KB. */
+const removedRowsMax = 1000;
+
+/** No further view begins in a commit after this time, or after so many have left work. */
+const viewBudget = { ms: 400, unfinished: 12 };
+
+const outputCheckMs = 300;
+
+/** The task can start again at once. */
+export class MemberLeftError extends Error {}
+
+export class SharedTask implements WholeTaskProcessor {
+  readonly #options: SharedTaskOptions;
+  readonly #context: WholeTaskContext;
+  readonly #store: PageStorage;
+  readonly #positions: StoredPositions;
+  readonly #directory: Map<string, number>;
+  readonly #slots = new Map<TaskMember, Slot>();
+  /** The last progress record of each member. */
+  readonly #written = new Map<string, string>();
+  readonly #slotsById = new Map<string, Slot>();
+  /** The keys of its records about members that have left. */
+  readonly #announced = new Set<string>();
+  #busy: Slot[] = [];
+  /** Those that have requested the next commit. */
+  readonly #due = new Set<Slot>();
+  /** Set from the preparation of a commit to its end. */
+  #committing: readonly Slot[] | undefined;
+  #commitCount = 0;
+  /** Resolves when all members have computed their parts of the commit. */
+  #allComputed = Promise.resolve();
+  #hasNewMembers = true;
+  #obsoleteIds: string[] = [];
+
+  constructor(options: SharedTaskOptions, context: WholeTaskContext) {
+    this.#options = options;
+    this.#context = context;
+    this.#store = context.store<StoreContext>(sharedStoreName);
+    this.#positions = new StoredPositions(openSection(this.#store, Buffer.alloc(memberPrefixBytes)));
+    this.#directory = new Map((this.#positions.get(directoryKey) ?? []) as [string, number][]);
+  }
+
+  /** Called when the `members` or the results of `isObsolete` have changed. */
+  follow(): void {
+    this.#hasNewMembers = true;
+    this.#context.wake();
+  }
+
+  get hasWork(): boolean {
+    if (this.#committing !== undefined) return false;
+    if (this.#hasNewMembers) this.#followMembers();
+    this.#busy = [];
+    for (const slot of this.#slots.values())
+      try {
+        slot.inputs.throwIfFailed();
+        if (slot.processor?.hasWork) this.#busy.push(slot);
+      } catch (error) {
+        this.#fail(slot, error);
+      }
+    return this.#busy.length > 0 || this.#obsoleteIds.length > 0;
+  }
+
+  process(): boolean {
+    if (this.#obsoleteIds.length > 0) this.#context.requestCommit();
+    this.#busy = this.#busy.filter((slot) => {
+      try {
+        return slot.processor?.process();
+      } catch (error) {
+        return this.#fail(slot, error);
+      }
+    });
+    return this.#busy.length > 0;
+  }
+
+  async prepareCommit(): Promise<void> {
+    const due = [...this.#due].filter(({ staged }) => staged === undefined);
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#committing = due;
+    this.#allComputed = promise;
+    const timestamp = Math.floor(this.#context.kafka.cluster.world.clock.nowMs());
+    const left = this.#obsoleteIds
+      .map((id) => [leftKeyPrefix + id, ""] as const)
+      .filter(([key]) => !this.#announced.has(key));
+    const preparations = due.map((slot) => this.#prepare(slot));
+    try {
+      const tables = await Promise.allSettled(preparations.map(({ computed }) => computed));
+      if (tables.every(({ status }) => status === "fulfilled")) {
+        for (const [slot, preparation] of await this.#computeViews(timestamp)) {
+          due.push(slot);
+          preparations.push(preparation);
+        }
+        for (const { processor } of this.#slots.values()) processor?.history?.save(timestamp, this.#isRunning);
+      }
+      this.#updateDirectory(due, timestamp);
+    } finally {
+      this.#due.clear();
+      resolve();
+    }
+    const repeated = due.length === 0 ? [] : this.#options.repeatedRecords(this.#written);
+    const announcing = [...repeated, ...left].map(([key, value]) => this.#context.announce(key, value, true));
+    for (const [key] of left) this.#announced.add(key);
+    const writing = Promise.allSettled([...preparations.map(({ ended }) => ended), ...announcing]);
+    if (due.some(({ staged }) => staged)) await this.#watchOutputs(due, writing);
+    const outcomes = await writing;
+    const index = outcomes.findIndex(({ status }) => status === "rejected");
+    if (index < 0) return;
+    const { reason } = outcomes[index] as PromiseRejectedResult;
+    // The task starts again. Without this, a member with damaged state would fail each of its commits.
+    if (!KafkaError.is(reason)) due[index]?.member.failed(reason);
+    throw reason;
+  }
+
+  committed(): void {
+    for (const { processor } of this.#committing ?? []) processor?.committed();
+    this.#committing = undefined;
+  }
+
+  close(): void {
+    for (const slot of this.#slots.values()) this.#close(slot);
+  }
+
+  /** Views with short steps come first. The one that has waited longest precedes them, so that none starves. */
+  async #computeViews(timestamp: number): Promise<Map<Slot, Preparation>> {
+    const { clock } = this.#context.kafka.cluster.world;
+    const views = [...this.#slots.values()].filter((slot) => slot.staged && this.#isDue(slot));
+    const [longest, ...others] = views.sort((one, other) => one.lastCommit - other.lastCommit);
+    const prepared = new Map<Slot, Preparation>();
+    const endMs = clock.monotonicMs() + viewBudget.ms;
+    let unfinished = 0;
+    this.#commitCount++;
+    for (const slot of longest ? [longest, ...others.sort((one, other) => one.slices - other.slices)] : []) {
+      if (unfinished >= viewBudget.unfinished || clock.monotonicMs() > endMs) break;
+      slot.slices++;
+      slot.lastCommit = this.#commitCount;
+      const preparation = this.#prepare(slot);
+      try {
+        await preparation.computed;
+        slot.staged?.apply();
+        prepared.set(slot, preparation);
+        if (slot.slices > 0) unfinished++;
+      } catch (error) {
+        slot.staged?.undo(timestamp);
+        this.#fail(slot, error);
+      }
+    }
+    return prepared;
+  }
+
+  /** The producer would wait for a deleted topic until its timeout. So this aborts the transaction, without that view. */
+  async #watchOutputs(slots: readonly Slot[], writing: Promise<unknown>): Promise<void> {
+    const { kafka } = this.#context;
+    const written = new AbortController();
+    const { signal } = written;
+    const topicsOf = ({ member }: Slot): string[] => Object.values(member.outputs ?? {});
+    void writing.then(() => written.abort());
+    for (;;) {
+      await sleep(kafka.cluster.world.clock, outputCheckMs, { signal });
+      if (signal.aborted) return;
+      const described = await kafka
+        .admin()
+        .topics.describe(slots.flatMap(topicsOf), { signal })
+        .catch(() => []);
+      const lost = described.find(({ error }) => error?.code === "UNKNOWN_TOPIC_OR_PARTITION");
+      if (lost === undefined) continue;
+      for (const slot of slots) if (topicsOf(slot).includes(lost.name)) slot.member.failed(lost.error);
+      throw new MemberLeftError(`The transaction is aborted, because the topic ${lost.name} was deleted.`);
+    }
+  }
+
+  readonly #isRunning = (id: string): boolean => this.#slotsById.get(id)?.member.isStopped() === false;
+
+  /** A view can have got work from the tables of this commit. */
+  #isDue(slot: Slot): boolean {
+    try {
+      this.#due.delete(slot);
+      if (slot.processor?.hasWork) slot.processor.process();
+    } catch (error) {
+      this.#fail(slot, error);
+    }
+    return this.#due.has(slot);
+  }
+
+  #prepare(slot: Slot): Preparation {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    slot.computed = resolve;
+    const ended = this.#prepareAndDescribe(slot);
+    return { computed: Promise.race([promise, ended]), ended };
+  }
+
+  /** A member needs the brokers only after its last write. */
+  #afterComputing(slot: Slot, endsStep: boolean): Promise<void> {
+    if (endsStep) slot.slices = 0;
+    slot.computed?.();
+    return this.#allComputed;
+  }
+
+  async #prepareAndDescribe(slot: Slot): Promise<void> {
+    await slot.processor?.prepareCommit();
+    await this.#afterComputing(slot, false);
+    const [before, work] = [slot.work, slot.member.describeWork()];
+    slot.work = work;
+    // It also waits for the records of an unfinished view.
+    if (work !== before || slot.slices > 0) await this.#context.announce(workKeyPrefix + slot.member.id, work, true);
+  }
+
+  #followMembers(): void {
+    const { members, isObsolete } = this.#options;
+    this.#hasNewMembers = false;
+    for (const slot of this.#slots.values()) if (!members.has(slot.member)) this.#close(slot);
+    for (const member of members)
+      if (!this.#slots.has(member) && this.#directory.get(member.id) !== partlyRemoved) void this.#open(member);
+    const open = new Set(Array.from(members, ({ id }) => id));
+    this.#obsoleteIds = [...this.#directory].flatMap(([id, number]) =>
+      number === partlyRemoved || (!open.has(id) && isObsolete(id, number)) ? id : [],
+    );
+  }
+
+  async #open(member: TaskMember): Promise<void> {
+    const context = this.#context;
+    const inputs = context.createInputs(member.topics);
+    const section = this.#sectionOf(member.id);
+    const staged = member.outputs === undefined ? undefined : new StagedWrites(section);
+    const closing = new AbortController();
+    const slot: Slot = { member, inputs, closing, processor: undefined, staged, slices: 0, lastCommit: 0 };
+    const signal = AbortSignal.any([context.signal, slot.closing.signal]);
+    const store = staged?.store ?? section;
+    const tables: SharedTables = {
+      historyOf: (id) => this.#slotsById.get(id)?.processor?.history,
+      whenPrepared: (action) => staged?.defer(action),
+    };
+    this.#slots.set(member, slot);
+    this.#slotsById.set(member.id, slot);
+    try {
+      slot.processor = await member.open(
+        {
+          ...context,
+          inputs,
+          signal,
+          store: <Store>() => store as Store,
+          requestCommit: () => {
+            this.#due.add(slot);
+            if (this.#committing === undefined) context.requestCommit();
+          },
+          send: (record) => staged?.defer(() => context.send(record)),
+          endsOf: (topic) => this.#afterComputing(slot, true).then(() => context.endsOf(topic)),
+          announce: async (key, value, isFinal) => {
+            await this.#afterComputing(slot, key === progressKeys.step);
+            if (member.outputs !== undefined) return context.announce(key, value, isFinal, member.outputs.progress);
+            if (key !== progressKeys.step) return undefined;
+            this.#written.set(member.id, value);
+            return context.announce(member.id, value, true);
+          },
+        },
+        tables,
+      );
+      if (signal.aborted) slot.processor.close();
+      else context.wake();
+    } catch (error) {
+      if (!signal.aborted) this.#fail(slot, error);
+    }
+  }
+
+  #fail(slot: Slot, error: unknown): void {
+    this.#close(slot);
+    slot.member.failed(error);
+  }
+
+  #close(slot: Slot): void {
+    this.#slots.delete(slot.member);
+    if (this.#slotsById.get(slot.member.id) === slot) this.#slotsById.delete(slot.member.id);
+    this.#due.delete(slot);
+    slot.closing.abort();
+    slot.processor?.close();
+    slot.inputs.close();
+    if (slot.member.outputs !== undefined) this.#context.forgetEnds(slot.member.outputs.rows);
+  }
+
+  #sectionOf(id: string): PageStorage {
+    return openSection(this.#store, hash("sha256", id, "buffer").subarray(0, memberPrefixBytes));
+  }
+
+  /** It also removes a part of the obsolete state. */
+  #updateDirectory(due: readonly Slot[], timestamp: number): void {
+    const directory = this.#directory;
+    const added = due.filter(({ member }) => !directory.has(member.id));
+    for (const { member } of added) directory.set(member.id, member.number);
+    const [id] = this.#obsoleteIds;
+    if (id !== undefined) {
+      directory.set(id, partlyRemoved);
+      if (removeSomeRows(this.#sectionOf(id), timestamp)) for (const ids of [directory, this.#written]) ids.delete(id);
+      this.#hasNewMembers = true;
+    }
+    if (id !== undefined || added.length > 0) this.#positions.set(directoryKey, [...directory], timestamp);
+  }
+}
+
+/** Returns true if none is left. */
+function removeSomeRows({ rows, writeChange }: PageStorage, timestamp: number): boolean {
+  const found = rows.between(Buffer.of(0), Buffer.of(0xff), removedRowsMax);
+  for (const [key] of found) {
+    writeChange(key, null, timestamp);
+    rows.set(key, null);
+  }
+  return found.length < removedRowsMax;
+}

@@ -1,0 +1,30 @@
+/** The phase of a view and its position in each partition of its sources. A commit writes those that have changed. */
+
+import type { Row } from "../../../common/values/sql-value.ts";
+import { decodeRowBytes } from "../../../storage/formats/read-row.ts";
+import { encodeRowBytes } from "../../../storage/formats/write-row.ts";
+import { keyBytes, type PageStorage } from "../../../storage/stores/operator-store.ts";
+import { isIdentical } from "../../../storage/stores/row-map.ts";
+
+export class StoredPositions {
+  readonly #storage: PageStorage;
+  /** A task does not outlive a failed commit, so these equal the store. */
+  readonly #rows = new Map<string, Row>();
+
+  constructor(storage: PageStorage) {
+    this.#storage = storage;
+  }
+
+  get(name: string): Row | undefined {
+    const stored = this.#storage.rows.get(keyBytes(name));
+    return stored && decodeRowBytes(stored.value);
+  }
+
+  set(name: string, row: Row, timestamp: number): void {
+    if (isIdentical(this.#rows.get(name) ?? null, row)) return;
+    const [key, value] = [keyBytes(name), encodeRowBytes(row) as Buffer];
+    this.#storage.writeChange(key, value, timestamp);
+    this.#storage.rows.set(key, { value, timestamp });
+    this.#rows.set(name, row);
+  }
+}

@@ -1,0 +1,397 @@
+/**
+ * Takes a consistent view from one epoch to a later one. A small step is one transaction. A large one can commit in any
+ * phase, and continues there after a crash:
+ *
+ *     published ─▶ reading: up to a cut ─▶ publishing: the changed rows, then the progress ─▶ published
+ */
+
+import {
+  decodeViewProgress,
+  encodeViewProgress,
+  progressKeys,
+  type TopicEnds,
+  type ViewProgress,
+} from "@samsa/client/internals";
+import type { WatermarkOptions } from "@samsa/streams";
+import type { StoreContext, StoredInput, WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
+import type { Row } from "../../../common/values/sql-value.ts";
+import type { ViewIndex } from "../../../language/sources/source.ts";
+import type { TableHistory } from "../table/table-history.ts";
+import { type Cut, endsOf, isSameCut } from "./cuts.ts";
+import { Handover, type Succession } from "./handover.ts";
+import { assertFollows, type Phase } from "./phases.ts";
+import { type BacklogKind, type ReadTurns, turnRecordsMin } from "./read-turns.ts";
+import { ViewTaskMoved } from "./result-snapshot.ts";
+import { openSection, sections, sharedStoreName } from "./shared-store.ts";
+import { StoredPositions } from "./stored-positions.ts";
+import { type ViewDefinition, WholeCircuit } from "./whole-circuit.ts";
+
+/** What the server knows of the epochs, and of the views that this one reads. */
+export interface CutSource {
+  /** Whether a reader waits for the view's next step. */
+  readonly isUrgent: boolean;
+  readonly isPaused: boolean;
+  /** The oldest comes first. */
+  cutsFrom(epoch: number): Cut[];
+  /** A view prefers the highest rank. It is 0 if the epoch is only for other views. */
+  rankOf(cut: Cut): number;
+  /** Whether no later cut can differ. It spares the search for one. */
+  isNewest(cut: Cut): boolean;
+  /** Whether the next cut is not due yet. The task is notified when that ends. */
+  pausesAfter(cut: Cut): boolean;
+  /** False if a source has lost records of the cut. */
+  isReachable(cut: Cut): boolean;
+  /** Called when the first step is read. If it returns false, the cut is no longer reachable. */
+  acceptsFirstStep(cut: Cut): boolean;
+  /** Resolves when all servers can know the doubts about the records so far. */
+  doubtsStored(): Promise<void> | undefined;
+  /** Whether a SELECT that also reads another view can need this step, or an earlier one. */
+  hasSlowerView(step: number): boolean;
+  /** By topic, the connectors from which the cut's sources were imported. */
+  connectorsOf(cut: Cut): ViewProgress["connectors"];
+  /** Called when a source has new records. */
+  requestEpoch(): void;
+  /** Called for each committed step, with the offset of its progress. */
+  published(progress: ViewProgress, offset: number): void;
+  closed(task: ViewTask): void;
+}
+
+export interface ViewTaskOptions extends ViewDefinition {
+  readonly cuts: CutSource;
+  readonly readTurns: ReadTurns;
+  readonly watermarks: WatermarkOptions;
+  /** If above 0, the view takes at most two steps in this time: to an epoch that others also take, and to the newest. */
+  readonly stepIntervalMs: number;
+  /** It includes all that was committed when the task was opened. */
+  readonly firstEpoch: number;
+  /** Set for each version of a view but the first. */
+  readonly succession?: Succession | undefined;
+}
+
+/** `cut` is a progress without the view's ends. */
+type StoredPhase = readonly [step: number, watermarkMs: number, name: Phase["name"], cut: string, afterKey: string];
+
+export interface LongWork {
+  /** The sum of its offsets in all partitions. A view that shares its task has the rows that it has read of `rows`. */
+  readonly position: number;
+  readonly rows: number;
+  /** See `ResultIndexes.builtRows`. */
+  readonly indexes: readonly (readonly [id: number, rows: number])[];
+}
+
+type TopicPosition = Pick<ViewProgress, "topicId" | "ends">;
+
+/** No name of a partition has this character. */
+const phaseKey = "!";
+
+export class ViewTask implements WholeTaskProcessor {
+  readonly circuit: WholeCircuit;
+  readonly #options: ViewTaskOptions;
+  readonly #context: WholeTaskContext;
+  readonly #positions: StoredPositions;
+  /** Set until the first step of a version that replaces another. */
+  #handover: Handover | undefined;
+  #phase: Phase;
+  #step: number;
+  #epoch: number;
+  #nextStepMs = 0;
+  /** See `stepIntervalMs`. */
+  #aim: "shared" | "newest" = "shared";
+  #endsSum = 0;
+  /** The step that has its record `pending`. */
+  #announcedStep = 0;
+  /** Undefined until this task has published. So each start publishes ends that are valid, also in a restored topic. */
+  #last: { readonly progress: ViewProgress; readonly writtenBytes: number } | undefined;
+  /** Set while the last transaction of a step is committed. */
+  #committing: { readonly offset: number; readonly ended: PromiseWithResolvers<void> } | undefined;
+
+  private constructor(options: ViewTaskOptions, context: WholeTaskContext) {
+    this.#options = options;
+    this.#context = context;
+    this.#positions = new StoredPositions(
+      openSection(context.store<StoreContext>(sharedStoreName), sections.positions),
+    );
+    const [step, watermarkMs, name, cut, afterKey] = (this.#positions.get(phaseKey) ?? [
+      0,
+      -1,
+      "published",
+      "",
+      "",
+    ]) as StoredPhase;
+    this.#step = step;
+    this.#epoch = options.firstEpoch;
+    this.#phase =
+      name === "publishing" ? { name, cut: decodeViewProgress(cut) as Cut, afterKey } : { name, cut: undefined };
+    this.circuit = new WholeCircuit(options, context, { step, watermarkMs, isInStep: name !== "published" });
+    if (this.circuit.result) this.circuit.result.hasSlowerView = (own) => options.cuts.hasSlowerView(own);
+    if (step === 0 && options.succession)
+      this.#handover = new Handover(options, options.succession, this.circuit, context);
+  }
+
+  static async open(options: ViewTaskOptions, context: WholeTaskContext): Promise<ViewTask> {
+    const task = new ViewTask(options, context);
+    const load = (name: string): StoredInput | undefined => task.#positions.get(name) as StoredInput | undefined;
+    if (options.shared === undefined)
+      await context.inputs.open({ sources: task.circuit.createSources(), watermarks: options.watermarks, load });
+    if (task.#positions.get(phaseKey) === undefined) await options.succession?.begin();
+    return task;
+  }
+
+  get history(): TableHistory | undefined {
+    return this.circuit.history;
+  }
+
+  get isInFirstStep(): boolean {
+    return this.#step === 0;
+  }
+
+  get isStopped(): boolean {
+    return this.#options.cuts.isPaused || this.#options.guard?.isStopped === true;
+  }
+
+  /** Whether it has records to read, and waits neither for an epoch nor for another view. */
+  get isReading(): boolean {
+    if (this.#options.readTurns.isWaiting(this)) return false;
+    return this.#phase.name === "reading" && this.#phase.cut !== undefined && !this.#options.guard?.isStopped;
+  }
+
+  /** Undefined unless a step or an index takes several transactions. */
+  get longWork(): LongWork | undefined {
+    const { result, tables } = this.circuit;
+    const indexes = result?.indexes.builtRows ?? [];
+    if (this.#phase.name === "published" && indexes.length === 0) return undefined;
+    const [position, rows] = tables?.loadedRows ?? [this.#context.inputs.position, result?.size ?? 0];
+    return { position, rows, indexes };
+  }
+
+  /** The group's offsets can show a step before this server has the response to its commit. */
+  get commitEnded(): Promise<void> | undefined {
+    return this.#committing?.ended.promise;
+  }
+
+  get hasWork(): boolean {
+    if (this.#options.guard?.isStopped || this.#handover?.isWaiting) return false;
+    const { tables } = this.circuit;
+    if (tables !== undefined && (this.#options.cuts.isPaused || !tables.areTablesOpen)) return false;
+    const { inputs } = this.#context;
+    if (inputs.endsSum !== this.#endsSum) this.#options.cuts.requestEpoch();
+    this.#endsSum = inputs.endsSum;
+    this.#chooseCut();
+    this.#paceFetches();
+    return this.#needsCommit || this.#buildsIndexes || this.#takeTurn();
+  }
+
+  /** Called for new epochs and steps, and with the ends of each sample of the sources. */
+  notify(sampled?: TopicEnds): void {
+    if (sampled !== undefined) this.#context.inputs.confirm(sampled);
+    this.#paceFetches();
+    this.#context.wake();
+  }
+
+  setIndexes(indexes: readonly ViewIndex[]): void {
+    this.circuit.result?.indexes.want(indexes, this.#options.target);
+    this.#context.wake();
+  }
+
+  process(): boolean {
+    if (this.#options.guard?.isStopped) return false;
+    const { inputs, requestCommit } = this.#context;
+    if (!this.#needsCommit && !this.#buildsIndexes) return this.#takeTurn() && inputs.processSome(this.circuit.isFull);
+    this.#paceFetches();
+    requestCommit();
+    return false;
+  }
+
+  async prepareCommit(): Promise<void> {
+    this.#options.readTurns.committing(this);
+    await this.#options.cuts.doubtsStored();
+    // The step stays unfinished, so readers keep the last one.
+    if (this.#options.guard?.isStopped || this.circuit.tables?.areTablesOpen === false) return;
+    const { circuit } = this;
+    const { inputs, announce } = this.#context;
+    // An index of an empty view is complete at once.
+    if (this.isInFirstStep) await circuit.run(circuit.updateIndexes(1));
+    if (circuit.result?.needsClearing) await circuit.run(circuit.clearUndoLog());
+    if (this.#phase.name === "reading") {
+      const { cut } = this.#phase;
+      if (circuit.tables !== undefined) await circuit.readTables(cut);
+      const isComplete =
+        cut !== undefined && inputs.isAtEnd && inputs.isWithin(endsOf(cut)) && circuit.tables?.isAt(cut) !== false;
+      const isAccepted = isComplete && (!this.isInFirstStep || this.#options.cuts.acceptsFirstStep(cut));
+      if (isAccepted) this.#enter({ name: "publishing", cut, afterKey: "" });
+      await circuit.flush(cut?.clock?.[0]);
+      if (isComplete && circuit.hasBacklog) this.#enter({ name: "reading", cut });
+      else if (isAccepted && this.#handover !== undefined && !(await this.#handover.catchUp()))
+        this.#enter({ name: "reading", cut: undefined });
+      if (this.#handover !== undefined) await circuit.run(this.#handover.save());
+    }
+    await circuit.run(circuit.updateIndexes(this.#step + Number(this.#phase.name !== "published")));
+    if (this.#phase.name === "publishing") {
+      const { cut } = this.#phase;
+      const afterKey = await circuit.run((this.#handover ?? circuit).publish(this.#phase.afterKey));
+      if (afterKey === undefined) return this.#endStep(cut);
+      this.#enter({ name: "publishing", cut, afterKey });
+    }
+    circuit.result?.storeUndoLog();
+    this.#save();
+    if (this.#phase.name === "published" || this.#announcedStep > this.#step) return;
+    if (this.#handover !== undefined && this.#phase.name === "reading") return;
+    this.#announcedStep = this.#step + 1;
+    await announce(progressKeys.pending, String(this.#announcedStep), false);
+  }
+
+  committed(): void {
+    this.#options.readTurns.committed(this);
+    this.#handover?.committed();
+    if (this.#committing === undefined || this.#last === undefined) return;
+    this.circuit.result?.published(this.#step);
+    this.#options.cuts.published(this.#last.progress, this.#committing.offset);
+    this.#committing.ended.resolve();
+    this.#committing = undefined;
+  }
+
+  close(): void {
+    const message = `The task of ${this.#options.target.name} has moved or restarted during the query. Try again.`;
+    this.circuit.result?.close(new ViewTaskMoved("REBALANCE_IN_PROGRESS", message, { retriable: true }));
+    this.#handover?.close();
+    this.#options.readTurns.remove(this);
+    this.#options.cuts.closed(this);
+    this.#committing?.ended.resolve();
+  }
+
+  /** A busy view does that work with its steps. */
+  get #buildsIndexes(): boolean {
+    return this.#phase.name === "published" && this.circuit.result?.indexes.hasWork === true;
+  }
+
+  get #needsCommit(): boolean {
+    const { name } = this.#phase;
+    if (name === "published") return this.circuit.result?.needsClearing === true;
+    return name === "publishing" || this.circuit.isFull() || this.circuit.hasBacklog || this.#context.inputs.isAtEnd;
+  }
+
+  /** Returns whether a record can be read now. A view that waits for an epoch has a lag, but must not hold a turn. */
+  #takeTurn(): boolean {
+    return this.#context.inputs.hasRecord && this.#options.readTurns.request(this, this.#backlogKind);
+  }
+
+  /** Undefined if it needs no turn. A version that has stopped the old one must not wait. */
+  get #backlogKind(): BacklogKind | undefined {
+    if (this.#handover?.ownsTopic || this.#context.inputs.lag < turnRecordsMin) return undefined;
+    if (this.isInFirstStep) return "firstLoad";
+    return this.#options.cuts.isUrgent ? undefined : "laterStep";
+  }
+
+  #enter(phase: Phase): void {
+    assertFollows(this.#phase, phase);
+    this.#phase = phase;
+    const cut = phase.name === "reading" ? phase.cut : undefined;
+    this.#epoch = Math.max(this.#epoch, cut?.epoch ?? 0);
+    this.#context.inputs.readUpTo(cut && endsOf(cut));
+  }
+
+  /** One fetch at the next cut replaces one for each commit of the sources. */
+  #paceFetches(): void {
+    const [{ inputs }, phase] = [this.#context, this.#phase];
+    const cut = phase.name === "published" ? this.#last?.progress : phase.cut;
+    const isRead = cut !== undefined && (phase.name !== "reading" || inputs.isAtEnd);
+    inputs.suspendFetches(isRead && this.#options.cuts.pausesAfter(cut));
+  }
+
+  #chooseCut(): void {
+    const { inputs, kafka } = this.#context;
+    const { cuts, stepIntervalMs } = this.#options;
+    const phase = this.#phase;
+    const nowMs = kafka.cluster.world.clock.monotonicMs();
+    if (phase.name === "reading") {
+      if (phase.cut && this.#isReachable(phase.cut) && (!inputs.isAtEnd || inputs.isWithin(endsOf(phase.cut)))) return;
+      this.#enter({ name: "reading", cut: this.#possibleCuts().at(-1) });
+    } else if (!this.#needsCommit && nowMs >= this.#nextStepMs) {
+      const cut = this.#nextCut();
+      if (cut === undefined) return;
+      // The records of a longer interval must not wait for a second one.
+      const needsSecondStep =
+        stepIntervalMs > 0 &&
+        this.#aim === "shared" &&
+        !isSameCut(cut, this.#possibleCuts().findLast((each) => cuts.rankOf(each) > 0) ?? cut);
+      this.#aim = needsSecondStep ? "newest" : "shared";
+      if (!needsSecondStep) this.#nextStepMs = nowMs + stepIntervalMs;
+      this.#enter({ name: "reading", cut });
+    }
+  }
+
+  #possibleCuts(): Cut[] {
+    const { cuts } = this.#options;
+    return cuts
+      .cutsFrom(Math.max(this.#epoch, this.#handover?.firstEpoch ?? 0))
+      .filter((cut) => this.#isReachable(cut) && this.#context.inputs.isWithin(endsOf(cut)));
+  }
+
+  #isReachable(cut: Cut): boolean {
+    return this.circuit.tables?.canReach(cut) !== false && this.#options.cuts.isReachable(cut);
+  }
+
+  #nextCut(): Cut | undefined {
+    const last = this.#last?.progress;
+    if (last && this.#options.cuts.isNewest(last) && !this.#context.inputs.isBefore(last.sources)) return undefined;
+    const possible = this.#possibleCuts();
+    if (last === undefined) return possible.at(-1);
+    const sameIndex = possible.findLastIndex((cut) => isSameCut(cut, last));
+    this.#epoch = possible[sameIndex]?.epoch ?? this.#epoch;
+    const { cuts } = this.#options;
+    const later = possible.slice(sameIndex + 1).filter((cut) => cuts.rankOf(cut) > 0);
+    if (this.#aim === "shared") later.sort((one, other) => cuts.rankOf(one) - cuts.rankOf(other));
+    const { inputs } = this.#context;
+    const hasChanges = inputs.watermarkMs > this.circuit.watermarkMs || inputs.isBefore(endsOf(last));
+    return later.at(-1) ?? (hasChanges ? possible[sameIndex] : undefined);
+  }
+
+  async #endStep(cut: Cut): Promise<void> {
+    const { epoch, completeMs, sources, views, hasPausedInput } = cut;
+    const clock = this.circuit.validityAt(cut);
+    const { writtenBytes } = this.circuit;
+    this.#step = (this.#handover?.end() ?? this.#step) + 1;
+    this.#handover = undefined;
+    this.#enter({ name: "published" });
+    this.#save();
+    const { topicId, ends } = await this.#endsOfTopic(cut);
+    const writer = this.#options.succession?.queryId;
+    const connectors = this.#options.cuts.connectorsOf(cut);
+    const progress = {
+      writer,
+      step: this.#step,
+      epoch,
+      completeMs,
+      topicId,
+      ends,
+      sources,
+      views,
+      connectors,
+      clock,
+      hasPausedInput,
+      badValues: this.circuit.badValues,
+    };
+    this.history?.stepEnded({ ...progress, timeMs: this.#context.inputs.streamTimeMs });
+    const offset = await this.#context.announce(progressKeys.step, encodeViewProgress(progress), true);
+    this.#last = { progress, writtenBytes };
+    if (offset !== undefined) this.#committing = { offset, ended: Promise.withResolvers() };
+  }
+
+  #endsOfTopic({ sources }: Cut): TopicPosition | Promise<TopicPosition> {
+    const { topic, stored } = this.#options.target;
+    const { inputs, endsOf } = this.#context;
+    if (stored) return { topicId: inputs.savedOffsets[0]?.topicId ?? "", ends: sources.get(topic) ?? [] };
+    return this.#last?.writtenBytes === this.circuit.writtenBytes ? this.#last.progress : endsOf(topic);
+  }
+
+  #save(): void {
+    const phase = this.#phase;
+    const write = (name: string, row: Row): void => this.#positions.set(name, row, this.circuit.timestamp);
+    const [cut, afterKey] =
+      phase.name === "publishing"
+        ? [encodeViewProgress({ ...phase.cut, step: 0, topicId: "", ends: [] }), phase.afterKey]
+        : ["", ""];
+    write(phaseKey, [this.#step, this.circuit.watermarkMs, phase.name, cut, afterKey] satisfies StoredPhase);
+    this.#context.inputs.save(write);
+  }
+}

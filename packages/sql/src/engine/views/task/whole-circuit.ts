@@ -1,0 +1,342 @@
+/** All operators of a consistent view, from the records of its sources to those of its topic. */
+
+import { messageOf } from "@samsa/env";
+import type { StoreContext, WholeSource, WholeTaskContext } from "@samsa/streams/internals";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { timestampText } from "../../../language/postgresql/expressions/times.ts";
+import { columnsWithRole, type DataSource } from "../../../language/sources/source.ts";
+import type { TransactionBudget } from "../../../storage/stores/backlog.ts";
+import { LostStateError } from "../../../storage/stores/lsm/lsm-rows.ts";
+import { LsmStore } from "../../../storage/stores/lsm/lsm-store.ts";
+import type { OperatorStore } from "../../../storage/stores/operator-store.ts";
+import { PagedStore } from "../../../storage/stores/paged-store.ts";
+import { isIdentical } from "../../../storage/stores/row-map.ts";
+import type { PlannedView } from "../../catalogue/persistent-query.ts";
+import type { ViewDataflow } from "../../dataflow/build-dataflow.ts";
+import { Circuit } from "../../dataflow/circuit.ts";
+import { timestampOfRow, type Work } from "../../dataflow/operators/operator.ts";
+import { currentResult } from "../../dataflow/operators/result-rows.ts";
+import { storeNames } from "../../dataflow/steps.ts";
+import type { ProcessingError, ProcessingLog } from "../../records/graph-context.ts";
+import { loadRecordSchemas } from "../../records/row-reader.ts";
+import { CommitWork } from "../stages/commit-work.ts";
+import {
+  createSourceFeeder,
+  createTimeExtractor,
+  type FedOrigin,
+  type FedRecord,
+  type MigrationGuard,
+  type ScanInlet,
+  scansBySource,
+} from "../stages/source-feeder.ts";
+import type { ViewHost } from "../stages/stage-operator.ts";
+import { encodeViewRecord, type ViewRecordFormat } from "../stages/view-records.ts";
+import { SeenColumns } from "../table/seen-columns.ts";
+import { createTableFeeder } from "../table/table-feeder.ts";
+import { TableHistory } from "../table/table-history.ts";
+import { type SharingView, TableReader } from "../table/table-reader.ts";
+import { badCountsIn, outdatedPositionOf } from "../table/table-rows.ts";
+import { type BadValues, type Cut, clockSkewMsMax } from "./cuts.ts";
+import { ResultStore } from "./result-store.ts";
+import { openSection, sections, sharedStoreName } from "./shared-store.ts";
+import { StoredPositions } from "./stored-positions.ts";
+
+export interface ViewDefinition extends Pick<ViewHost, "closing"> {
+  readonly plan: PlannedView;
+  readonly dataflow: ViewDataflow;
+  readonly target: DataSource;
+  /** Undefined for a stored table, which writes no topic. */
+  readonly format: ViewRecordFormat | undefined;
+  readonly log: ProcessingLog;
+  readonly guard?: MigrationGuard | undefined;
+  /** For a copy: its table as the catalogue has it now. */
+  readonly currentTable?: () => DataSource | undefined;
+  /** Set if it runs in the task of its stored tables. */
+  readonly shared?: SharingView | undefined;
+}
+
+export interface CircuitStart {
+  readonly step: number;
+  readonly isInStep: boolean;
+  readonly watermarkMs: number;
+}
+
+/** A task that has buffered this much commits. */
+const bufferBytesMax = 16 * 1024 * 1024;
+/** The other members of a set wait for that commit. */
+const memberBufferBytesMax = 4 * 1024 * 1024;
+/** What one transaction publishes of a large step. */
+export const publishing: { readonly rowsMax: number; readonly bytesMax: number } = {
+  rowsMax: 50_000,
+  bytesMax: 16 * 1024 * 1024,
+};
+/** What one transaction computes of a large step. The rows are those of one operator. */
+const computing = { rowsMax: 250_000, msMax: 5000 };
+
+/** The same for a view that shares its task. `work` is that of `TableReader`. Tests shorten them. */
+export const slice = { work: 200_000, rowsMax: 10_000, bytesMax: 4 * 1024 * 1024, msMax: 150 };
+const deferredErrorsMax = 10;
+
+export class WholeCircuit {
+  /** Undefined if the rows never change. They are written to the topic at once then. */
+  readonly result: ResultStore | undefined;
+  /** Set for a stored table. */
+  readonly history: TableHistory | undefined;
+  /** Set for a view that shares the task of its stored tables. */
+  readonly tables: TableReader | undefined;
+  /** What one transaction publishes. */
+  readonly publishing: typeof publishing;
+  readonly stores: Map<string, OperatorStore> = new Map();
+  /** That of the last flush. */
+  watermarkMs: number;
+  /** The bytes that were sent to the view's topic. */
+  writtenBytes = 0;
+  /** Gets the changes of the result while another version of the view has the topic. */
+  divert: ((row: Row, weight: number, timestamp: number) => void) | undefined;
+  readonly #view: ViewDefinition;
+  readonly #context: WholeTaskContext;
+  readonly #circuit: Circuit;
+  readonly #budget: TransactionBudget;
+  /** Those of a stored table's rows in this step, by their reasons. */
+  readonly #deferredErrors = new Map<string, ProcessingError>();
+  /** Set for a stored table. */
+  readonly #seenColumns: SeenColumns | undefined;
+  /** The last reading of the clock, which a backlog does not need for each row. */
+  #nowMs = 0;
+
+  constructor(view: ViewDefinition, context: WholeTaskContext, { step, isInStep, watermarkMs }: CircuitStart) {
+    const { root, storedBy } = view.dataflow;
+    const shared = context.store<StoreContext>(sharedStoreName);
+    const names = storeNames(root);
+    this.#view = view;
+    this.#context = context;
+    this.watermarkMs = watermarkMs;
+    for (const [index, name] of [...names.values()].entries()) {
+      const section = openSection(shared, sections.firstOperator + index);
+      if (storedBy !== undefined && index === names.size - 1)
+        this.result = new ResultStore(section, openSection(shared, sections.undo), step, isInStep);
+      this.stores.set(name, this.result ?? new LsmStore(section));
+    }
+    const store = new PagedStore(openSection(shared, sections.backlogs));
+    const isShared = view.shared !== undefined;
+    this.#budget = { store, rowsMax: (isShared ? slice : computing).rowsMax, isShared, isSpent: false };
+    this.publishing = view.shared ? slice : publishing;
+    this.#circuit = new Circuit({
+      budget: this.#budget,
+      isWhole: true,
+      bufferBytesMax: () => (view.target.stored || view.shared ? memberBufferBytesMax : bufferBytesMax),
+      partitionCount: () => context.inputs.partitionCount,
+      openStore: (operator) => this.stores.get(names.get(operator) as string) as OperatorStore,
+      isFinal: (finalAfterMs) => finalAfterMs < this.#rowWatermarkMs,
+      reportLate: (finalAfterMs) =>
+        context.inputs.reportLate(
+          view.target.name,
+          `the delay of its WATERMARK would have to be ${this.#rowWatermarkMs - finalAfterMs} ms longer`,
+        ),
+    });
+    this.#circuit.add(root, (row, weight) => {
+      if (this.divert === undefined && storedBy !== undefined) return;
+      const timestamp = timestampOfRow(this.#circuit.origin, this.timestamp);
+      if (this.divert === undefined) this.#write(row, weight, timestamp);
+      else this.divert(row, weight, timestamp);
+    });
+    const positions = new StoredPositions(openSection(shared, sections.positions));
+    if (view.shared) this.tables = new TableReader(this.#circuit, view.shared, positions, view.log);
+    if (view.target.stored) this.#seenColumns = new SeenColumns(positions);
+    if (view.target.stored && this.result)
+      this.history = new TableHistory(
+        this.result,
+        openSection(shared, sections.history),
+        positions,
+        step + Number(isInStep),
+      );
+  }
+
+  readonly isFull = (): boolean => this.#circuit.isFull;
+
+  /** Whether the last flush has left work to the next one. */
+  get hasBacklog(): boolean {
+    return this.#circuit.hasBacklog || this.tables?.isInPassage === true;
+  }
+
+  /** By column, how many rows of a stored table have a bad value; undefined if none has. */
+  get badValues(): BadValues | undefined {
+    const { stored, columns } = this.#view.target;
+    const counts = stored && this.result ? badCountsIn(this.result) : [];
+    const entries = columns.flatMap(({ name }, index) => (counts[index] ? [[name, counts[index]] as const] : []));
+    return entries.length === 0 ? undefined : entries;
+  }
+
+  /** That of the newest input. Brokers refuse one that is far ahead of their clock. */
+  get timestamp(): number {
+    const { inputs, kafka } = this.#context;
+    const streamTimeMs = this.tables?.timeMs ?? inputs.streamTimeMs;
+    if (streamTimeMs < 0 || streamTimeMs > this.#nowMs) this.#nowMs = Math.floor(kafka.cluster.world.clock.nowMs());
+    return streamTimeMs < 0 ? this.#nowMs : Math.min(streamTimeMs, this.#nowMs);
+  }
+
+  createSources(): WholeSource[] {
+    const byTopic = Map.groupBy(scansBySource(this.#circuit), ([{ topic }]) => topic);
+    return Array.from(byTopic, ([topic, sources]) => this.#createSource(topic, sources));
+  }
+
+  /** Narrows the times of a cut that was flushed to those for which the rows hold. */
+  validityAt({ clock }: Cut): Cut["clock"] {
+    if (clock === undefined) return undefined;
+    const [fromMs, untilMs] = this.#circuit.validity;
+    if (fromMs > clock[0] + clockSkewMsMax)
+      this.#view.log({
+        doing: "following the clock",
+        reason: `The clock has gone back, but now() stays at ${timestampText(fromMs)} UTC. REFRESH MATERIALIZED VIEW computes the view again.`,
+      });
+    return [clock[0], Math.min(clock[1], untilMs)];
+  }
+
+  /** Takes the changes of its stored tables up to the cut, as far as one transaction allows. A flush must follow. */
+  async readTables(cut: Cut | undefined): Promise<void> {
+    const { tables } = this;
+    if (tables === undefined || this.#circuit.hasBacklog) return;
+    const { clock } = this.#context.kafka.cluster.world;
+    const [workMax, endMs] = [tables.work + slice.work, clock.monotonicMs() + slice.msMax];
+    const isOver = (isInUsualChunk: boolean): boolean =>
+      isInUsualChunk
+        ? clock.monotonicMs() > endMs + slice.msMax
+        : this.isFull() || tables.work > workMax || clock.monotonicMs() > endMs;
+    await this.run(tables.read(cut, isOver));
+    tables.pinSteps();
+  }
+
+  /** `nowMs` is the value of `now()`, by default that of the last flush. */
+  async flush(nowMs: number = this.#circuit.nowMs): Promise<void> {
+    this.#circuit.nowMs = nowMs;
+    const watermarkMs = Math.max(this.watermarkMs, this.#context.inputs.watermarkMs);
+    for (const store of [...this.stores.values(), this.#budget.store]) store.timestamp = this.timestamp;
+    this.#seenColumns?.save(this.timestamp);
+    await this.run(this.#circuit.flush(watermarkMs < 0 ? undefined : watermarkMs));
+    this.tables?.storePassage(this.timestamp);
+    if (!this.hasBacklog) this.watermarkMs = watermarkMs;
+    for (const errors of this.#circuit.takeErrors()) this.#view.log(errors);
+  }
+
+  /** Sends changed rows. Returns the key after which the next transaction continues; undefined if all are sent. */
+  *publish(afterKey: string): Generator<void, string | undefined, undefined> {
+    const { result } = this;
+    const bytesMax = this.writtenBytes + this.publishing.bytesMax;
+    let rows = 0;
+    this.#logDeferredErrors();
+    if (this.#view.format === undefined && result?.areChangesStored) result.storeUndoLog();
+    for (const [key, change] of (this.#view.format && result?.changes(afterKey)) ?? []) {
+      const [before, after] = [
+        change.before && currentResult(change.before),
+        change.after && currentResult(change.after),
+      ];
+      if (after === undefined) {
+        if (before !== undefined) this.#write(before.value, -1, this.timestamp);
+      } else if (!isIdentical(before?.value ?? null, after.value)) this.#write(after.value, 1, after.timestamp);
+      if ((++rows >= this.publishing.rowsMax || this.writtenBytes > bytesMax) && result?.areChangesStored) return key;
+      yield;
+    }
+    result?.endStep();
+    return undefined;
+  }
+
+  /** `step` is the one that the stored rows belong to. */
+  *updateIndexes(step: number): Work {
+    if (this.result === undefined) return;
+    this.result.timestamp = this.timestamp;
+    yield* this.result.indexes.update(step);
+  }
+
+  *clearUndoLog(): Work {
+    if (this.result === undefined) return;
+    this.result.timestamp = this.timestamp;
+    yield* this.result.clearUndoLog(this.publishing.rowsMax);
+  }
+
+  /** Lets the event loop run in between, and waits for room in the output. */
+  async run<Result>(work: Generator<void, Result, undefined>): Promise<Result> {
+    const { kafka, outputRoom } = this.#context;
+    const { log, closing } = this.#view;
+    const pacing = new CommitWork({ clock: kafka.cluster.world.clock, outputRoom, log, closing });
+    for (;;) {
+      const { done, value } = work.next();
+      if (done) return value;
+      const pause = pacing.afterStep();
+      if (pause === undefined) continue;
+      await pause;
+      if (pacing.elapsedMs > (this.tables ? slice : computing).msMax) this.#budget.isSpent = true;
+    }
+  }
+
+  #defer(error: ProcessingError): void {
+    const known = this.#deferredErrors.get(error.reason);
+    if (known !== undefined || this.#deferredErrors.size < deferredErrorsMax)
+      this.#deferredErrors.set(error.reason, { ...error, rows: (known?.rows ?? 0) + 1 });
+  }
+
+  #logDeferredErrors(): void {
+    if (this.#deferredErrors.size === 0 || this.result === undefined) return;
+    const { target, log } = this.#view;
+    if (badCountsIn(this.result)[outdatedPositionOf(target)])
+      for (const error of this.#deferredErrors.values()) log(error);
+    this.#deferredErrors.clear();
+  }
+
+  get #rowWatermarkMs(): number {
+    const timeMs = Math.max(this.watermarkMs, this.#context.inputs.recordWatermarkMs);
+    return timeMs < 0 ? Number.NEGATIVE_INFINITY : timeMs;
+  }
+
+  #createSource(topic: string, sources: readonly (readonly [DataSource, ScanInlet[]])[]): WholeSource {
+    const { plan, log, currentTable } = this.#view;
+    const feeders = sources.map(([source, scans]) =>
+      this.#seenColumns
+        ? createTableFeeder(scans[0] as ScanInlet, log, (error) => this.#defer(error), this.#seenColumns, currentTable)
+        : createSourceFeeder(source, scans, log, this.#view.guard),
+    );
+    const [timed, scans = []] = sources.find(([, all]) => all.some(({ step }) => step.isTimed)) ?? [];
+    const time = timed && plan.eventTimes.get(timed);
+    const withSchemas = sources.flatMap(([source]) =>
+      source.keyFormat.schemas || source.valueFormat.schemas ? [source] : [],
+    );
+    return {
+      topic,
+      timeOf:
+        timed &&
+        (time
+          ? createTimeExtractor(
+              timed,
+              scans.map(({ step }) => step),
+              time,
+              log,
+            )
+          : ({ timestamp }) => timestamp),
+      prepare: withSchemas.length === 0 ? undefined : (record) => loadSchemas(withSchemas, record as FedRecord),
+      process(record) {
+        try {
+          for (const feed of feeders) feed(record as FedRecord, record as FedOrigin);
+        } catch (error) {
+          if (error instanceof LostStateError) throw error;
+          log({ code: "records-skipped", doing: "processing a record", reason: messageOf(error) });
+        }
+      },
+    };
+  }
+
+  #write(row: Row, weight: number, timestamp: number): void {
+    const { format, target, log } = this.#view;
+    const record = format && encodeViewRecord(format, row, weight, log);
+    if (record === undefined) return;
+    const { key, value, headers } = record;
+    this.writtenBytes += key.length + (value?.length ?? 0);
+    this.#context.send({ topic: target.topic, partition: undefined, key, value, timestamp, headers });
+  }
+}
+
+function loadSchemas(sources: readonly DataSource[], record: FedRecord): Promise<unknown> | undefined {
+  const loading = sources.flatMap((source) => {
+    const key = columnsWithRole(source, "key").length > 0 ? record.key : null;
+    return loadRecordSchemas(source, { key, value: record.value as Buffer | null, headers: record.headers }) ?? [];
+  });
+  return loading.length === 0 ? undefined : Promise.all(loading);
+}

@@ -1,0 +1,51 @@
+/** What a consistent view declares to its group. Its records take no step of this topology: see `WholeTask`. */
+import { Builder, bytes } from "@samsa/streams";
+import { addLateRecordListener, type Operator } from "@samsa/streams/internals";
+import { isTypesHeaderEnabled, lateRowsTopicOf } from "../../../language/settings/settings.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
+import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-query.ts";
+import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
+import { allSteps } from "../../dataflow/steps.ts";
+import type { ProcessingLog } from "../../records/graph-context.ts";
+import type { QueryTopology } from "../../running/query-graph.ts";
+import { materializedRows } from "../stages/view-graph.ts";
+import { viewRecordFormat } from "../stages/view-records.ts";
+import { sharedStoreDefinition, sharedStoreName, smallSegments } from "./shared-store.ts";
+import type { ViewDefinition } from "./whole-circuit.ts";
+
+const types = { key: bytes, value: bytes };
+export const unreachable = (): Operator => ({
+  process() {
+    throw new Error("a consistent view reads its sources by itself");
+  },
+});
+
+export function buildWholeTopology(
+  query: PersistentQuery,
+  target: DataSource,
+  progressTopic: string,
+  log: ProcessingLog,
+): QueryTopology & { readonly view: ViewDefinition } {
+  const { properties } = query;
+  const plan = query.plan as PlannedView;
+  const dataflow = buildViewDataflow(plan, 1);
+  const format = viewRecordFormat(target, dataflow.key, isTypesHeaderEnabled(properties));
+  const scans = allSteps(dataflow.root).filter((step) => step.type === "scan");
+  const lateRecordsTopic = scans.some(({ isTimed }) => isTimed) && lateRowsTopicOf(properties, target.topic);
+  const builder = new Builder(lateRecordsTopic ? { lateRecordsTopic } : {});
+  addLateRecordListener(builder, (reason) => log({ doing: "leaving out a late row", reason }));
+  const topology = builder.topologyBuilder;
+  topology.addSource("progress", [progressTopic], types);
+  topology.addStore(sharedStoreName, sharedStoreDefinition, { changelog: smallSegments });
+  topology.addProcessor("operators", ["progress"], unreachable, sharedStoreName);
+  topology.addSink("view", "operators", target.topic, types);
+  if (scans.length > 0) topology.addSource("sources", [...new Set(scans.map(({ source }) => source.topic))], types);
+  return {
+    builder,
+    view: { plan, dataflow, target, format, log },
+    rows: dataflow.storedBy && materializedRows(target, dataflow.storedBy, sharedStoreName, format),
+    hashedTopics: new Map(),
+    firstOffsets: new Map(),
+    partitionSamples: new Map(),
+  };
+}

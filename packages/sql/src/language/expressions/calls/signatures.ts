@@ -1,0 +1,149 @@
+/**
+ * Whether the arguments of a call match a signature, and how well: exactly, by widening, or only as variable arguments.
+ * NULL matches every type.
+ */
+
+import type { LambdaExpression } from "../../../common/parser/expression-tree.ts";
+import { isSameType, type SqlType } from "../../../common/values/sql-type.ts";
+import { asDecimalType, isNumericType, wideningConversion } from "../../../common/values/widening.ts";
+import type { SqlFunction } from "../../functions/sql-function.ts";
+import { commonSupertype } from "../coerce.ts";
+import type { CompiledExpression } from "../compiled.ts";
+import { formatTypePattern, parseTypePattern, type TypeBindings, type TypePattern } from "./type-pattern.ts";
+
+export type CallArgument = CompiledExpression | LambdaExpression;
+
+const unitMs: ReadonlyMap<string, number> = new Map([
+  ["MILLISECOND", 1],
+  ["SECOND", 1_000],
+  ["MINUTE", 60_000],
+  ["HOUR", 3_600_000],
+  ["DAY", 86_400_000],
+]);
+
+export interface FunctionSignature {
+  readonly definition: SqlFunction;
+  readonly parameters: readonly TypePattern[];
+  /** The index of the variadic parameter. */
+  readonly repeated: number | undefined;
+  /** Undefined if the function derives its result type from the argument types. */
+  readonly result: TypePattern | undefined;
+}
+
+export interface SignatureMatch {
+  readonly signature: FunctionSignature;
+  /** One for each argument. */
+  readonly parameters: readonly TypePattern[];
+  readonly bindings: TypeBindings;
+  /** Lower is better. */
+  readonly cost: number;
+}
+
+/** The cost of each kind of conversion. The sum of cheaper ones must stay below the next. */
+const costs = { letter: 1, step: 100, textToMoment: 10_000, repeated: 1_000_000 };
+
+export function parseFunctionSignature(definition: SqlFunction): FunctionSignature {
+  const repeated = definition.parameters.findIndex((parameter) => parameter.endsWith("..."));
+  const { result } = definition;
+  return {
+    // Unquoted names are upper case in every call.
+    definition: { ...definition, name: definition.name.toUpperCase() },
+    parameters: definition.parameters.map((parameter) => parseTypePattern(parameter.replace("...", ""))),
+    repeated: repeated === -1 ? undefined : repeated,
+    result: typeof result === "string" ? parseTypePattern(result) : undefined,
+  };
+}
+
+export function formatSignature({ definition, parameters, repeated, result }: FunctionSignature): string {
+  const texts = parameters.map(
+    (parameter, index) => `${formatTypePattern(parameter)}${index === repeated ? "..." : ""}`,
+  );
+  return `${definition.name}(${texts.join(", ")})${result === undefined ? "" : ` => ${formatTypePattern(result)}`}`;
+}
+
+/** Returns undefined if the arguments do not match. */
+export function matchSignature(
+  signature: FunctionSignature,
+  given: readonly CallArgument[],
+): SignatureMatch | undefined {
+  const parameters = spread(signature, given.length);
+  if (parameters === undefined) return undefined;
+  const bindings: TypeBindings = new Map();
+  let cost = signature.repeated === undefined ? 0 : costs.repeated;
+  for (const [index, argument] of given.entries()) {
+    const parameter = parameters[index];
+    const added = parameter && costOf(parameter, argument, bindings);
+    if (added === undefined) return undefined;
+    cost += added;
+  }
+  return { signature, parameters, bindings, cost };
+}
+
+/** Expands the variadic parameter, so that each of `count` arguments has a parameter. */
+function spread({ parameters, repeated }: FunctionSignature, count: number): readonly TypePattern[] | undefined {
+  const more = count - parameters.length;
+  if (repeated === undefined || more === 0) return more === 0 ? parameters : undefined;
+  const again = parameters[repeated];
+  if (more < 0 || again === undefined) return undefined;
+  return [...parameters.slice(0, repeated), ...Array<TypePattern>(more).fill(again), ...parameters.slice(repeated)];
+}
+
+/** Returns the milliseconds of DAY, DAYS and the like; undefined if the word is not a unit of time. */
+export function timeUnitMs(word: string): number | undefined {
+  return unitMs.get(word) ?? (word.endsWith("S") ? unitMs.get(word.slice(0, -1)) : undefined);
+}
+
+function costOf(parameter: TypePattern, argument: CallArgument, bindings: TypeBindings): number | undefined {
+  if (argument.type === "lambda") {
+    return parameter.kind === "lambda" && parameter.parameters.length === argument.parameters.length ? 0 : undefined;
+  }
+  if (parameter.kind === "lambda") return undefined;
+  if (argument.type === null) return 0;
+  if (parameter.kind !== "any") return costOfType(parameter, argument.type, bindings);
+  const bound = bindings.get(parameter.name) ?? null;
+  const joined = commonSupertype(bound, argument);
+  return joined ? bind(parameter.name, joined, bindings) : undefined;
+}
+
+function bind(name: string, type: SqlType, bindings: TypeBindings): number {
+  const bound = bindings.get(name);
+  bindings.set(name, type);
+  return bound === undefined || isSameType(bound, type) ? costs.letter : costs.step;
+}
+
+function costOfType(parameter: TypePattern, type: SqlType, bindings: TypeBindings): number | undefined {
+  switch (parameter.kind) {
+    case "type":
+      return costOfWidening(type, parameter.type);
+    case "unit":
+      return 0;
+    case "any": {
+      const joined = commonSupertype(bindings.get(parameter.name) ?? null, { type, evaluate: () => null });
+      return joined ? bind(parameter.name, joined, bindings) : undefined;
+    }
+    case "any DECIMAL": {
+      const decimal = asDecimalType(type);
+      return decimal && costOfWidening(type, decimal);
+    }
+    case "array":
+      return type.kind === "ARRAY" ? costOfType(parameter.items, type.items, bindings) : undefined;
+    case "map": {
+      if (type.kind !== "MAP") return undefined;
+      const keys = costOfType(parameter.keys, type.keys, bindings);
+      const values = costOfType(parameter.values, type.values, bindings);
+      return keys === undefined || values === undefined ? undefined : keys + values;
+    }
+    default:
+      return undefined;
+  }
+}
+
+const numbers: readonly SqlType["kind"][] = ["INT", "BIGINT", "DECIMAL", "DOUBLE"];
+
+function costOfWidening(from: SqlType, to: SqlType): number | undefined {
+  if (isSameType(from, to)) return 0;
+  if (from.kind === "VARCHAR" && ["DATE", "TIME", "TIMESTAMP"].includes(to.kind)) return costs.textToMoment;
+  if (wideningConversion(from, to) === undefined) return undefined;
+  const steps = isNumericType(from) ? numbers.indexOf(to.kind) - numbers.indexOf(from.kind) : 0;
+  return Math.max(steps, 1) * costs.step;
+}

@@ -1,0 +1,149 @@
+/** The constructors ARRAY[…], MAP(…) and STRUCT(…), and access with `[…]` and `->`. */
+
+import type {
+  ArrayConstructor,
+  MapConstructor,
+  StructConstructor,
+  StructFieldAccess,
+  SubscriptExpression,
+} from "../../common/parser/expression-tree.ts";
+import { findClosestName } from "../../common/parser/nearest-name.ts";
+import type { SyntaxNode } from "../../common/parser/tree.ts";
+import { StatementError } from "../../common/statement-error.ts";
+import { createSqlMap, findEqualMapKey } from "../../common/values/maps.ts";
+import { bigintType, formatSqlType, type SqlType } from "../../common/values/sql-type.ts";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { reportValueLoss } from "../../common/values/value-losses.ts";
+import { coerceToType, commonTypeOfValues } from "./coerce.ts";
+import { type CompiledExpression, composeExpression } from "./compiled.ts";
+
+export function compileArray(node: ArrayConstructor, items: readonly CompiledExpression[]): CompiledExpression {
+  const { type, values } = alike(node, "items", items, node.items);
+  return composeExpression({ kind: "ARRAY", items: type }, values, (row) =>
+    values.map(({ evaluate }) => evaluate(row)),
+  );
+}
+
+/** Converts all to one type. */
+function alike(
+  node: SyntaxNode,
+  what: string,
+  values: readonly CompiledExpression[],
+  nodes: readonly SyntaxNode[],
+): { readonly type: SqlType; readonly values: readonly CompiledExpression[] } {
+  const type = commonTypeOfValues(values, nodes);
+  if (type === null) {
+    const reason = values.length === 0 ? `There are no ${what}` : `All ${what} are NULL`;
+    throw new StatementError(node, `${reason}, so their type is unknown. Use CAST(NULL AS …).`);
+  }
+  return { type, values: values.map((value, index) => coerceToType(value, type, nodes[index] ?? node)) };
+}
+
+/** A NULL key becomes the text `null`, as in ksqlDB. */
+export function compileMap(
+  node: MapConstructor,
+  keys: readonly CompiledExpression[],
+  items: readonly CompiledExpression[],
+): CompiledExpression {
+  const key = alike(
+    node,
+    "keys",
+    keys,
+    node.entries.map((entry) => entry.key),
+  );
+  const item = alike(
+    node,
+    "values",
+    items,
+    node.entries.map((entry) => entry.value),
+  );
+  const nullKey = (): SqlValue => {
+    if (key.type.kind !== "VARCHAR") return null;
+    reportValueLoss("A key of the MAP is NULL, so it is the text 'null'.");
+    return "null";
+  };
+  return composeExpression({ kind: "MAP", keys: key.type, values: item.type }, [...key.values, ...item.values], (row) =>
+    createSqlMap(
+      key.values.map(({ evaluate }, index) => [evaluate(row) ?? nullKey(), item.values[index]?.evaluate(row) ?? null]),
+    ),
+  );
+}
+
+export function compileStruct(node: StructConstructor, values: readonly CompiledExpression[]): CompiledExpression {
+  const fields = node.fields.map((field, index) => {
+    const type = values[index]?.type ?? null;
+    if (type === null) throw new StatementError(field, "The type of this NULL is unknown. Use CAST(NULL AS …).");
+    const first = node.fields.find(({ name }) => name.name === field.name.name);
+    if (first !== field) throw new StatementError(field, `Field ${field.name.name} is specified twice.`);
+    return { name: field.name.name, type };
+  });
+  return composeExpression({ kind: "STRUCT", fields }, values, (row) => values.map(({ evaluate }) => evaluate(row)));
+}
+
+export function compileStructFieldAccess(node: StructFieldAccess, struct: CompiledExpression): CompiledExpression {
+  const { type, evaluate } = struct;
+  if (type?.kind !== "STRUCT") {
+    throw new StatementError(
+      node,
+      `-> accesses a field of a STRUCT, but this is ${type === null ? "NULL" : formatSqlType(type)}.`,
+    );
+  }
+  const { name } = node.name;
+  const index = type.fields.findIndex((field) => field.name === name);
+  const field = type.fields[index];
+  if (field === undefined)
+    throw new StatementError(
+      node.name,
+      unknownField(
+        name,
+        type.fields.map((each) => each.name),
+      ),
+    );
+  return {
+    type: field.type,
+    evaluate: (row) => {
+      const value = evaluate(row);
+      return value === null ? null : ((value as Row)[index] ?? null);
+    },
+  };
+}
+
+function unknownField(name: string, names: readonly string[]): string {
+  const nearest = findClosestName(name, names);
+  return `Field ${name} does not exist. ${nearest === undefined ? `Expected one of ${names.join(", ")}` : `Did you mean ${nearest}?`}`;
+}
+
+export function compileSubscript(
+  node: SubscriptExpression,
+  of: CompiledExpression,
+  index: CompiledExpression,
+): CompiledExpression {
+  if (of.type?.kind === "ARRAY") return compileItem(of, of.type.items, coerceToType(index, bigintType, node.index));
+  if (of.type?.kind === "MAP") return compileEntry(of, of.type.values, coerceToType(index, of.type.keys, node.index));
+  const found = of.type === null ? "NULL" : formatSqlType(of.type);
+  throw new StatementError(node, `[…] accesses an item of an ARRAY or a MAP, but this is ${found}.`);
+}
+
+/** Indexes start at 1; negative ones count from the end. */
+function compileItem(array: CompiledExpression, type: SqlType, index: CompiledExpression): CompiledExpression {
+  return {
+    type,
+    evaluate: (row) => {
+      const items = array.evaluate(row) as Row | null;
+      const position = index.evaluate(row);
+      if (items === null || position === null) return null;
+      const number = Number(position);
+      return items[number < 0 ? items.length + number : number - 1] ?? null;
+    },
+  };
+}
+
+function compileEntry(map: CompiledExpression, type: SqlType, key: CompiledExpression): CompiledExpression {
+  return {
+    type,
+    evaluate: (row) => {
+      const entries = map.evaluate(row) as ReadonlyMap<SqlValue, SqlValue> | null;
+      return entries?.get(findEqualMapKey(entries, key.evaluate(row))) ?? null;
+    },
+  };
+}

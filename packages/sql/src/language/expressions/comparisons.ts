@@ -1,0 +1,193 @@
+/** `=`, `<` and the like, IS DISTINCT FROM, BETWEEN and IN. A comparison with NULL is false, not NULL. */
+
+import { messageOf } from "@samsa/env";
+import type { BetweenPredicate, Expression, InPredicate } from "../../common/parser/expression-tree.ts";
+import type { SyntaxNode } from "../../common/parser/tree.ts";
+import { StatementError } from "../../common/statement-error.ts";
+import { findCast } from "../../common/values/casts.ts";
+import { compareValues, isSameValue } from "../../common/values/comparing.ts";
+import { bigintType, booleanType, formatSqlType, type SqlType, timestampType } from "../../common/values/sql-type.ts";
+import type { SqlValue } from "../../common/values/sql-value.ts";
+import { parseTimestamp } from "../../common/values/time-text.ts";
+import { takeValueLosses } from "../../common/values/value-losses.ts";
+import { isNumericType, widerType } from "../../common/values/widening.ts";
+import { createCachedOperand } from "./cached-operand.ts";
+import { coerceToType, commonTypeOfValues, withConversion } from "./coerce.ts";
+import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
+
+type Operator = "=" | "<>" | "<" | "<=" | ">" | ">=";
+
+/** An operand and its node, for errors. */
+export interface ComparisonOperand {
+  readonly node: Expression;
+  readonly value: CompiledExpression;
+}
+
+const orders: Readonly<Record<Operator, (order: number) => boolean>> = {
+  "=": (order) => order === 0,
+  "<>": (order) => order !== 0,
+  "<": (order) => order < 0,
+  "<=": (order) => order <= 0,
+  ">": (order) => order > 0,
+  ">=": (order) => order >= 0,
+};
+
+/** For types whose values JavaScript's operators compare correctly. */
+const plainTests: Readonly<Record<Operator, (left: never, right: never) => boolean>> = {
+  "=": (left, right) => left === right,
+  "<>": (left, right) => left !== right,
+  "<": (left, right) => left < right,
+  "<=": (left, right) => left <= right,
+  ">": (left, right) => left > right,
+  ">=": (left, right) => left >= right,
+};
+
+export function compileComparison(
+  node: SyntaxNode,
+  operator: Operator,
+  one: ComparisonOperand,
+  other: ComparisonOperand,
+): CompiledExpression {
+  const { left, right, type } = aligned(node, one, other);
+  const test = testOf(node, operator, type);
+  return {
+    type: booleanType,
+    evaluate: (row) => {
+      const leftValue = left.evaluate(row);
+      const rightValue = right.evaluate(row);
+      return leftValue !== null && rightValue !== null && test(leftValue as never, rightValue as never);
+    },
+  };
+}
+
+function testOf(node: SyntaxNode, operator: Operator, type: SqlType): (left: never, right: never) => boolean {
+  const isNested = type.kind === "ARRAY" || type.kind === "MAP" || type.kind === "STRUCT";
+  if (operator === "=" && (isNested || type.kind === "BYTES")) return isSameValue;
+  if (operator === "<>" && (isNested || type.kind === "BYTES")) return (left, right) => !isSameValue(left, right);
+  if (isNested || (type.kind === "BOOLEAN" && operator !== "=" && operator !== "<>")) {
+    throw new StatementError(node, `Values of ${formatSqlType(type)} are not ordered; only = and <> can compare them.`);
+  }
+  return type.kind === "BYTES" ? (left, right) => orders[operator](compareValues(left, right)) : plainTests[operator];
+}
+
+export function compileIsDistinct(
+  node: SyntaxNode,
+  one: ComparisonOperand,
+  other: ComparisonOperand,
+): CompiledExpression {
+  const { left, right } = aligned(node, one, other, "NULL too");
+  return { type: booleanType, evaluate: (row) => !isSameValue(left.evaluate(row), right.evaluate(row)) };
+}
+
+/** Converts both sides to one type. */
+function aligned(
+  node: SyntaxNode,
+  left: ComparisonOperand,
+  right: ComparisonOperand,
+  allowed?: "NULL too",
+): { readonly left: CompiledExpression; readonly right: CompiledExpression; readonly type: SqlType } {
+  const type = comparedType(left, right);
+  if (type !== undefined) return { left: as(left, type), right: as(right, type), type };
+  const known = left.value.type ?? right.value.type;
+  if (left.value.type !== null && right.value.type !== null) {
+    const types = `${formatSqlType(left.value.type)} and ${formatSqlType(right.value.type)}`;
+    throw new StatementError(node, `${types} cannot be compared. Try CAST.`);
+  }
+  if (allowed === undefined) throw new StatementError(node, "A comparison with NULL is never true. Use IS NULL.");
+  return { left: left.value, right: right.value, type: known ?? booleanType };
+}
+
+function as({ node, value }: ComparisonOperand, type: SqlType): CompiledExpression {
+  if (value.type?.kind === "VARCHAR" && type.kind === "BIGINT") return momentOf(node, value);
+  const cast = value.type !== null && isMoment(type) && !value.isLiteral ? findCast(value.type, type) : undefined;
+  return cast === undefined ? coerceToType(value, type, node) : withConversion(value, type, cast);
+}
+
+function isMoment(type: SqlType): boolean {
+  return type.kind === "DATE" || type.kind === "TIME" || type.kind === "TIMESTAMP";
+}
+
+function comparedType(left: ComparisonOperand, right: ComparisonOperand): SqlType | undefined {
+  const [one, other] = [left.value.type, right.value.type];
+  if (one === null || other === null) return undefined;
+  if (isMoment(one) && other.kind === "VARCHAR") return one;
+  if (isMoment(other) && one.kind === "VARCHAR") return other;
+  if (isSystemTime(left.node) && isTextLiteral(right)) return bigintType;
+  if (isSystemTime(right.node) && isTextLiteral(left)) return bigintType;
+  const days = [one.kind, other.kind].sort();
+  return days[0] === "DATE" && days[1] === "TIMESTAMP" ? timestampType : widerType(one, other);
+}
+
+/** These BIGINT columns can also be compared with texts like `'2021-03-17T08:00'`. */
+const systemTimes: ReadonlySet<string> = new Set(["ROWTIME", "WINDOWSTART", "WINDOWEND"]);
+
+function isSystemTime(node: Expression): boolean {
+  return node.type === "column" && systemTimes.has(node.name.name);
+}
+
+function isTextLiteral({ node }: ComparisonOperand): boolean {
+  return node.type === "text";
+}
+
+function momentOf(node: SyntaxNode, { evaluate }: CompiledExpression): CompiledExpression {
+  try {
+    return compiledLiteral(bigintType, parseTimestamp(evaluate([]) as string));
+  } catch (error) {
+    throw new StatementError(node, messageOf(error));
+  }
+}
+
+export function compileBetween(
+  node: BetweenPredicate,
+  value: CompiledExpression,
+  low: CompiledExpression,
+  high: CompiledExpression,
+): CompiledExpression {
+  const subject = createCachedOperand(value);
+  const operand = { node: node.value, value: subject.value };
+  const isAbove = compileComparison(node, ">=", operand, { node: node.low, value: low });
+  const isBelow = compileComparison(node, "<=", operand, { node: node.high, value: high });
+  return {
+    type: booleanType,
+    evaluate: (row) => {
+      subject.take(row);
+      return isAbove.evaluate(row) === true && isBelow.evaluate(row) === true;
+    },
+  };
+}
+
+export function compileIn(
+  node: InPredicate,
+  value: CompiledExpression,
+  list: readonly CompiledExpression[],
+): CompiledExpression {
+  const type = commonTypeOfValues([value, ...list], [node.value, ...node.list]);
+  if (value.type === null || type === null) throw new StatementError(node.value, "IN never matches NULL. Use IS NULL.");
+  const subject = coerceToType(value, type, node.value);
+  const items = list.map((item, index) => coerceToType(item, type, node.list[index] ?? node));
+  return { type: booleanType, evaluate: isConstant(items, type) ? inSet(subject, items) : inList(subject, items) };
+}
+
+function isConstant(items: readonly CompiledExpression[], type: SqlType): boolean {
+  const isPlain = isNumericType(type) || isMoment(type) || type.kind === "VARCHAR" || type.kind === "BOOLEAN";
+  if (!isPlain || !items.every((item) => item.isLiteral)) return false;
+  // An item that overflows is evaluated for each row, which reports it.
+  takeValueLosses();
+  for (const { evaluate } of items) evaluate([]);
+  return takeValueLosses().length === 0;
+}
+
+function inSet(subject: CompiledExpression, items: readonly CompiledExpression[]): CompiledExpression["evaluate"] {
+  const values = new Set<SqlValue>(items.map((item) => item.evaluate([])));
+  return (row) => {
+    const value = subject.evaluate(row);
+    return value !== null && values.has(value);
+  };
+}
+
+function inList(subject: CompiledExpression, items: readonly CompiledExpression[]): CompiledExpression["evaluate"] {
+  return (row) => {
+    const value = subject.evaluate(row);
+    return value !== null && items.some((item) => isSameValue(value, item.evaluate(row)));
+  };
+}

@@ -1,0 +1,209 @@
+/**
+ * Compiles expressions to closures, once for each query; SQL text never becomes JavaScript code. Operands are compiled
+ * before their node, because their types determine what it does.
+ */
+
+import type {
+  ColumnReference,
+  Expression,
+  InfixExpression,
+  PrefixExpression,
+} from "../../common/parser/expression-tree.ts";
+import { StatementError } from "../../common/statement-error.ts";
+import { findCast } from "../../common/values/casts.ts";
+import { formatSqlType, varcharType } from "../../common/values/sql-type.ts";
+import { compileArithmetic, compileUnarySign } from "./arithmetic.ts";
+import { compileCall } from "./calls/compile-call.ts";
+import { compileCase } from "./cases.ts";
+import { withConversion } from "./coerce.ts";
+import { compileArray, compileMap, compileStruct, compileStructFieldAccess, compileSubscript } from "./collections.ts";
+import { referencesColumn } from "./column-references.ts";
+import {
+  type ComparisonOperand,
+  compileBetween,
+  compileComparison,
+  compileIn,
+  compileIsDistinct,
+} from "./comparisons.ts";
+import { asPlainOperand, type CompiledExpression, compiledLiteral, reportingTextOrder } from "./compiled.ts";
+import type { CompilerContext, ExpressionCompiler, LambdaVariable } from "./compiler.ts";
+import { compileLike } from "./like.ts";
+import { compileLiteral, compileNumber } from "./literals.ts";
+import { compileAnd, compileCondition, compileNot, compileOr } from "./logic.ts";
+import { toleratesNullOperands, withNullOperandReporting } from "./null-operands.ts";
+import type { ColumnScope } from "./scope.ts";
+
+export function compileExpression(
+  expression: Expression,
+  scope: ColumnScope,
+  context: CompilerContext,
+): CompiledExpression {
+  return new ScopedCompiler(scope, context, new Map()).compileWhole(expression);
+}
+
+/** For callers that compile a call's arguments themselves, as plans do for aggregate functions. */
+export function createExpressionCompiler(scope: ColumnScope, context: CompilerContext): ExpressionCompiler {
+  return new ScopedCompiler(scope, context, new Map());
+}
+
+class ScopedCompiler implements ExpressionCompiler {
+  readonly context: CompilerContext;
+  readonly #scope: ColumnScope;
+  readonly #variables: ReadonlyMap<string, LambdaVariable>;
+
+  constructor(scope: ColumnScope, context: CompilerContext, variables: ReadonlyMap<string, LambdaVariable>) {
+    this.#scope = scope;
+    this.context = context;
+    this.#variables = variables;
+  }
+
+  withVariables(variables: readonly LambdaVariable[]): ExpressionCompiler {
+    const all = new Map([...this.#variables, ...variables.map((variable) => [variable.name, variable] as const)]);
+    return new ScopedCompiler(this.#scope, this.context, all);
+  }
+
+  compile(expression: Expression): CompiledExpression {
+    return asPlainOperand(this.compileWhole(expression));
+  }
+
+  /** A column of the dialect `postgresql` keeps its type if it is the whole expression. */
+  compileWhole(expression: Expression): CompiledExpression {
+    // An expression that uses a lambda parameter cannot be precomputed in the row.
+    const slot = referencesColumn(expression, this.#variables) ? undefined : this.#scope.known(expression);
+    if (slot === undefined) {
+      const compiled = this.#compileParts(expression);
+      return toleratesNullOperands(expression) ? withNullOperandReporting(compiled) : compiled;
+    }
+    const { index, type } = slot;
+    return { type, evaluate: (row) => row[index] ?? null };
+  }
+
+  #compileParts(node: Expression): CompiledExpression {
+    switch (node.type) {
+      case "column":
+        return this.#compileColumn(node);
+      case "prefix":
+        return this.#compilePrefix(node);
+      case "infix":
+        return this.#compileInfix(node);
+      case "is null": {
+        const { evaluate } = this.compile(node.value);
+        return { type: { kind: "BOOLEAN" }, evaluate: (row) => evaluate(row) === null };
+      }
+      case "is distinct":
+        return compileIsDistinct(node, this.#operand(node.value), this.#operand(node.from));
+      case "between":
+        return compileBetween(
+          node,
+          this.#compileOperand("<", node.value),
+          this.compile(node.low),
+          this.compile(node.high),
+        );
+      case "like":
+        return compileLike(node, this.compile(node.value), this.compile(node.pattern));
+      case "in":
+        return compileIn(node, this.compile(node.value), this.#compileAll(node.list).map(withNullOperandReporting));
+      case "field":
+        return compileStructFieldAccess(node, this.compile(node.of));
+      case "subscript":
+        return compileSubscript(node, this.compile(node.of), this.compile(node.index));
+      case "call":
+        return compileCall(node, this);
+      case "cast":
+        return this.#compileCast(node);
+      case "case":
+        return compileCase(node, {
+          subject: node.subject && withNullOperandReporting(this.compile(node.subject)),
+          whens: node.branches.map(({ when }) => withNullOperandReporting(this.compile(when))),
+          results: node.branches.map(({ result }) => this.compile(result)),
+          otherwise: node.otherwise && this.compile(node.otherwise),
+        });
+      case "array":
+        return compileArray(node, this.#compileAll(node.items));
+      case "map": {
+        const keys = node.entries.map(({ key }) => this.compile(key));
+        return compileMap(
+          node,
+          keys,
+          node.entries.map(({ value }) => this.compile(value)),
+        );
+      }
+      case "struct":
+        return compileStruct(
+          node,
+          node.fields.map(({ value }) => this.compile(value)),
+        );
+      case "lambda":
+        throw new StatementError(node, "A lambda is only allowed as an argument of functions such as TRANSFORM.");
+      case "subquery":
+        throw new StatementError(node, "A subquery is not allowed here.");
+      default:
+        return compileLiteral(node);
+    }
+  }
+
+  #compileOperand(operator: string, node: Expression): CompiledExpression {
+    const value = this.compileWhole(node);
+    const comparisons = value.type?.variant === "enum" ? /^[<>]=?$/ : /^[<>=]/;
+    return asPlainOperand(comparisons.test(operator) ? reportingTextOrder(value) : value);
+  }
+
+  #compileAll(nodes: readonly Expression[]): CompiledExpression[] {
+    return nodes.map((node) => this.compile(node));
+  }
+
+  #operand(node: Expression): ComparisonOperand {
+    return { node, value: this.compile(node) };
+  }
+
+  #compileColumn(node: ColumnReference): CompiledExpression {
+    const variable = node.source === undefined ? this.#variables.get(node.name.name) : undefined;
+    if (variable !== undefined) return { type: variable.type, evaluate: () => variable.value };
+    const { index, type } = this.#scope.column(node);
+    return { type, evaluate: (row) => row[index] ?? null };
+  }
+
+  #compilePrefix(node: PrefixExpression): CompiledExpression {
+    const { operator, operand } = node;
+    if (operator === "NOT") return compileNot(compileCondition(operand, this.compile(operand), "NOT"));
+    if (operator === "-" && operand.type === "number") return compileNumber(operand, "-");
+    return compileUnarySign(node, this.compile(operand));
+  }
+
+  #compileInfix(node: InfixExpression): CompiledExpression {
+    const { operator } = node;
+    const [left, right] = [this.#compileOperand(operator, node.left), this.#compileOperand(operator, node.right)];
+    switch (operator) {
+      case "AND":
+        return compileAnd(compileCondition(node.left, left, "AND"), compileCondition(node.right, right, "AND"));
+      case "OR":
+        return compileOr(compileCondition(node.left, left, "OR"), compileCondition(node.right, right, "OR"));
+      case "+":
+      case "-":
+      case "*":
+      case "/":
+      case "%":
+        return compileArithmetic(node, operator, left, right);
+      case "||":
+        return compileArithmetic(node, "+", this.#text(node.left, left), this.#text(node.right, right));
+      default:
+        return compileComparison(node, operator, { node: node.left, value: left }, { node: node.right, value: right });
+    }
+  }
+
+  #text(node: Expression, value: CompiledExpression): CompiledExpression {
+    if (value.type?.kind === "VARCHAR") return value;
+    const found = value.type === null ? "NULL" : formatSqlType(value.type);
+    throw new StatementError(node, `|| concatenates texts, but this is ${found}. Use CAST(… AS VARCHAR).`);
+  }
+
+  #compileCast(node: Extract<Expression, { type: "cast" }>): CompiledExpression {
+    const value = this.compile(node.value);
+    const to = this.context.resolveType(node.to);
+    if (value.type === null) return compiledLiteral(to, null);
+    const cast = findCast(value.type, to);
+    if (cast !== undefined) return withConversion(value, to, cast);
+    const hint = value.type.kind === "BYTES" && to.kind === varcharType.kind ? " Use FROM_BYTES." : "";
+    throw new StatementError(node, `${formatSqlType(value.type)} cannot be cast to ${formatSqlType(to)}.${hint}`);
+  }
+}

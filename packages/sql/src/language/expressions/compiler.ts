@@ -1,0 +1,58 @@
+/** What all parts of the compiler share: how names are resolved, and how nested expressions are compiled. */
+
+import type { DataType } from "../../common/parser/data-types.ts";
+import type { Expression } from "../../common/parser/expression-tree.ts";
+import type { Identifier, SyntaxNode } from "../../common/parser/tree.ts";
+import type { SqlType } from "../../common/values/sql-type.ts";
+import type { SqlValue } from "../../common/values/sql-value.ts";
+import type { Overload } from "../postgresql/expressions/overloads.ts";
+import type { SqlSemanticsVersion } from "../settings/statement-version.ts";
+import type { FunctionRegistry } from "./calls/registry.ts";
+import type { CompiledExpression } from "./compiled.ts";
+import type { QueryParameters } from "./parameters.ts";
+
+export interface CompilerContext {
+  readonly functions: FunctionRegistry;
+  /** Resolves own types from the catalogue. */
+  readonly resolveType: (dataType: DataType) => SqlType;
+  /** Finds an enum that only the columns of a database's tables have. */
+  readonly findColumnEnum?: (name: Identifier) => SqlType | undefined;
+  /** Set for a prepared statement. */
+  readonly parameters?: QueryParameters | undefined;
+  readonly findSystemFunction?: (name: string) => Overload | undefined;
+  /** The session's TimeZone, unless it is UTC. */
+  readonly timeZone?: string | undefined;
+  /** Replaces `timeZone` in a stored statement: see `stored-zone.ts`. */
+  readonly castZone?: string | undefined;
+  /** Set for a stored statement that has the functions of 0.10. A view retracts a row by computing it again. */
+  readonly keepsFunctions?: boolean | undefined;
+  /** Called for an expression whose result can differ from that of 0.10. */
+  readonly onCorrection?: () => void;
+  readonly observer?: PlanObserver;
+  readonly version?: SqlSemanticsVersion;
+  /** Replaces the clock in a test. */
+  readonly nowMs?: number | undefined;
+}
+
+/** Learns the types of a query's parts while it is planned. */
+export interface PlanObserver {
+  expression(node: Expression, operands: ReadonlyMap<Expression, CompiledExpression>, result: CompiledExpression): void;
+  /** For a part whose value the row has. */
+  slot(node: Expression, type: SqlType): void;
+  /** For an item of ORDER BY in a query or a window. */
+  sort(node: SyntaxNode, type: SqlType): void;
+}
+
+/** A lambda parameter. Its value changes with each call. */
+export interface LambdaVariable {
+  readonly name: string;
+  readonly type: SqlType;
+  value: SqlValue;
+}
+
+export interface ExpressionCompiler {
+  readonly context: CompilerContext;
+  readonly compile: (expression: Expression) => CompiledExpression;
+  /** Returns a compiler for the body of a lambda with these parameters. */
+  readonly withVariables: (variables: readonly LambdaVariable[]) => ExpressionCompiler;
+}

@@ -1,0 +1,66 @@
+/** The values that a plan gets for each run: `$1`, `$2` and so on, and the time. One run at a time can use a plan. */
+
+import { withZone } from "../../common/values/postgresql-types.ts";
+import type { SqlType } from "../../common/values/sql-type.ts";
+import { varcharType } from "../../common/values/sql-type.ts";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
+
+export class QueryParameters {
+  /** Set if the run is in a transaction. With `isNow`, its start is also the value of `now()`. */
+  transactionClock: { readonly startMs: number; readonly isNow: boolean } | undefined;
+  /** The statement calls `transaction_timestamp()`, which its `now()` must equal. */
+  readsTransactionTime = false;
+  /** `$1` comes first. An undefined type is inferred from the parameter's first use. */
+  readonly #types: (SqlType | undefined)[];
+  readonly #tentativeTypes = new Map<number, SqlType>();
+  /** The values that have become a part of the plan. */
+  readonly #planned = new Map<number, SqlValue>();
+  readonly #ofRun = new Map<string, SqlValue>();
+  #values: Row;
+
+  /** Without values, the plan only serves to find types. */
+  constructor(types: readonly (SqlType | undefined)[], values: Row = []) {
+    this.#types = [...types];
+    this.#values = values;
+  }
+
+  get types(): SqlType[] {
+    return Array.from(this.#types, (type, index) => type ?? this.#tentativeTypes.get(index) ?? varcharType);
+  }
+
+  /** Begins a run. Returns false if these values need another plan. */
+  bind(values: Row): boolean {
+    for (const [index, value] of this.#planned) if ((values[index] ?? null) !== value) return false;
+    this.#values = values;
+    if (this.#ofRun.size > 0) this.#ofRun.clear();
+    return true;
+  }
+
+  compile(index: number): CompiledExpression {
+    const type = this.#types[index];
+    if (type !== undefined) return { type, evaluate: () => this.#values[index] ?? null };
+    this.#types[index] = undefined;
+    const infer: CompiledExpression["infer"] = (used, certainty) => {
+      // A prepared statement keeps its types when its session changes the zone.
+      const found = withZone(used, undefined);
+      if (certainty === "tentative") this.#tentativeTypes.set(index, found);
+      else this.#types[index] ??= found;
+    };
+    return { ...compiledLiteral(null, null), infer };
+  }
+
+  /** Makes the plan depend on the parameter's value. */
+  pin(index: number): void {
+    this.#planned.set(index, this.#values[index] ?? null);
+  }
+
+  /** The value is computed once in each run. */
+  perRun(name: string, type: SqlType, compute: () => SqlValue): CompiledExpression {
+    const evaluate = (): SqlValue => {
+      if (!this.#ofRun.has(name)) this.#ofRun.set(name, compute());
+      return this.#ofRun.get(name) ?? null;
+    };
+    return { type, evaluate };
+  }
+}

@@ -1,0 +1,10 @@
+/** The literal arguments of aggregate functions. */
+import type { SqlValue } from "../../../common/values/sql-value.ts";
+
+/** Upper bound of the number of values that a literal requests. */
+const countMax = 1_000;
+
+export function requireCountArgument(constant: SqlValue | undefined): number {
+  if (typeof constant === "number" && constant >= 1 && constant <= countMax) return constant;
+  throw new Error(`The number of values must be from 1 to ${countMax}, not ${constant}.`);
+}

@@ -1,0 +1,36 @@
+/** Date arithmetic: DATEADD(DAYS, 10, day) and the like. */
+import { reportInexactTimestamp } from "../../../common/values/value-losses.ts";
+import { type SqlFunction, scalar } from "../sql-function.ts";
+
+const dayMs = 86_400_000;
+
+export const timeUnitFunctions: readonly SqlFunction[] = [
+  ...addAndSubtract("DATE", (days, ms) => days + Math.floor(ms / dayMs)),
+  // Wraps around at midnight.
+  ...addAndSubtract("TIME", (time, ms) => (time + (ms % dayMs) + dayMs) % dayMs),
+  ...addAndSubtract("TIMESTAMP", (timestamp, ms) => reportInexactTimestamp(timestamp + ms)),
+];
+
+function addAndSubtract(type: string, add: (moment: number, ms: number) => number): readonly SqlFunction[] {
+  const parameters = ["UNIT", "INT", type];
+  return [
+    scalar(
+      `${type}ADD`,
+      parameters,
+      type,
+      (unitMs: number, count: number, moment: number) => add(moment, count * unitMs),
+      {
+        description: `Adds a number of DAYS, HOURS, MINUTES, SECONDS or MILLISECONDS to a ${type}.`,
+      },
+    ),
+    scalar(
+      `${type}SUB`,
+      parameters,
+      type,
+      (unitMs: number, count: number, moment: number) => add(moment, -count * unitMs),
+      {
+        description: `Subtracts a number of DAYS, HOURS, MINUTES, SECONDS or MILLISECONDS from a ${type}.`,
+      },
+    ),
+  ];
+}

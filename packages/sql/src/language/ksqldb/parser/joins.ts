@@ -1,0 +1,64 @@
+/** The FROM clause: a stream or table, and others joined to it. */
+import type { Expression } from "../../../common/parser/expression-tree.ts";
+import { readExpression } from "../../../common/parser/expressions.ts";
+import { printIdentifier } from "../../../common/parser/names.ts";
+import { printExpression } from "../../../common/parser/print-expression.ts";
+import type { TokenReader } from "../../../common/parser/token-reader.ts";
+import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
+import { printWithinClause, tryReadWithinClause, type WithinClause } from "../../../common/parser/windows.ts";
+
+export interface AliasedSource extends SyntaxNode {
+  readonly name: Identifier;
+  readonly alias?: Identifier;
+}
+
+export interface JoinClause extends SyntaxNode {
+  readonly kind: "INNER" | "LEFT" | "RIGHT" | "FULL";
+  readonly source: AliasedSource;
+  readonly within?: WithinClause;
+  readonly on: Expression;
+}
+
+export function readAliasedSource(reader: TokenReader): AliasedSource {
+  const name = reader.readName();
+  const alias = reader.takeAlias();
+  return { name, ...(alias === undefined ? {} : { alias }), at: reader.since(name.at.start) };
+}
+
+export function readJoins(reader: TokenReader): JoinClause[] {
+  const joins: JoinClause[] = [];
+  for (let join = takeJoin(reader); join !== undefined; join = takeJoin(reader)) joins.push(join);
+  return joins;
+}
+
+/** `[INNER | LEFT | RIGHT | FULL [OUTER]] JOIN source [WITHIN …] ON condition`. */
+function takeJoin(reader: TokenReader): JoinClause | undefined {
+  const { start } = reader.next;
+  const kind = takeKind(reader);
+  if (kind === undefined) return undefined;
+  const source = readAliasedSource(reader);
+  const within = tryReadWithinClause(reader);
+  reader.expectWord("ON");
+  const on = readExpression(reader);
+  return { kind, source, ...(within === undefined ? {} : { within }), on, at: reader.since(start) };
+}
+
+function takeKind(reader: TokenReader): JoinClause["kind"] | undefined {
+  if (reader.takeWord("JOIN") || reader.takeWord("INNER", "JOIN")) return "INNER";
+  for (const kind of ["LEFT", "RIGHT", "FULL"] as const) {
+    if (!reader.takeWord(kind)) continue;
+    reader.takeWord("OUTER");
+    reader.expectWord("JOIN");
+    return kind;
+  }
+  return undefined;
+}
+
+export function printAliasedSource({ name, alias }: AliasedSource): string {
+  return alias === undefined ? printIdentifier(name) : `${printIdentifier(name)} AS ${printIdentifier(alias)}`;
+}
+
+export function printJoin({ kind, source, within, on }: JoinClause): string {
+  const span = within === undefined ? "" : ` ${printWithinClause(within)}`;
+  return `${kind === "INNER" ? "" : `${kind} `}JOIN ${printAliasedSource(source)}${span} ON ${printExpression(on)}`;
+}

@@ -1,0 +1,150 @@
+/** GROUP BY, its windows, and the aggregate functions of a query. */
+
+import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
+import { printExpression } from "../../../common/parser/print-expression.ts";
+import type { Duration, WindowClause } from "../../../common/parser/windows.ts";
+import { StatementError } from "../../../common/statement-error.ts";
+import { durationToMs } from "../../../common/values/durations.ts";
+import { bigintType } from "../../../common/values/sql-type.ts";
+import type { ColumnIndexAndType } from "../../expressions/scope.ts";
+import { canonicalExpressionText } from "../../planning/expression-text.ts";
+import { callResultColumns, planAggregateCall } from "../../planning/plan-calls.ts";
+import { type PlanContext, planExpression } from "../../planning/plan-context.ts";
+import { windowColumnNames } from "../../planning/read-source.ts";
+import type { KeyColumn, Relation, RelationColumn } from "../../planning/relation.ts";
+import type { PlanStage } from "../../planning/stage.ts";
+import { type AggregateCall, type AggregateStep, type AggregationWindow, toKeyWindow } from "../../planning/steps.ts";
+import type { SelectStatement } from "../parser/select.ts";
+import { defaultColumnName } from "./default-name.ts";
+
+/**
+ * A window and its default grace period together last a day, as once in Kafka Streams. With EMIT FINAL the period is
+ * zero, since results would otherwise be a day late.
+ */
+export const defaultGraceMs = 86_400_000;
+
+/** Windows that a row may belong to. Each has its own aggregate, which every row updates. */
+const windowsOfRowMax = 100_000;
+
+export function planGroupBy(
+  stage: PlanStage,
+  { groupBy, window, emit }: Pick<SelectStatement, "groupBy" | "window" | "emit">,
+  calls: ReadonlyMap<string, FunctionCall>,
+  context: PlanContext,
+): PlanStage {
+  const { relation, scope } = stage;
+  const by = groupBy.map((expression) => planExpression(expression, scope, context));
+  const texts = groupBy.map((expression) => canonicalExpressionText(expression, relation));
+  const aggregates = [...calls.values()].map((call) => checkedCall(call, stage, context));
+  const groupWindow = window === undefined ? {} : { window: windowOf(window, emit === "FINAL") };
+  const isKey =
+    texts.length > 0 &&
+    texts.length === relation.keys.length &&
+    relation.keys.every((key, index) => isEqual(key, texts[index]));
+  const step: AggregateStep = {
+    type: "aggregate",
+    from: stage.step,
+    groupBy: by,
+    isKey: isKey && relation.window === undefined,
+    calls: aggregates,
+    isFinal: emit === "FINAL",
+    ...groupWindow,
+  };
+  // Expressions can still use the columns of the input rows; those of the window follow them.
+  const [source = "", ...others] = new Set(relation.columns.map((column) => column.source));
+  const windowSource = others.length === 0 ? source : "";
+  const windowed = window === undefined ? [] : windowColumnNames.map((name) => windowColumn(name, windowSource));
+  const named: Relation = {
+    kind: "TABLE",
+    columns: [...relation.columns, ...windowed],
+    keys: groupBy.map((expression, index): KeyColumn => {
+      const type = by[index]?.type ?? bigintType;
+      return { type, name: defaultColumnName(expression), texts: [texts[index] ?? ""], expression };
+    }),
+    window: toKeyWindow(step.window),
+  };
+  const windowTexts = windowed.map(({ name }) => canonicalExpressionText(columnNamed(name), named));
+  const known = new Map<string, ColumnIndexAndType>([
+    ...callResultColumns(texts, by, 0),
+    ...callResultColumns(calls.keys(), aggregates, by.length),
+    ...callResultColumns(windowTexts, windowed, by.length + aggregates.length),
+  ]);
+  return {
+    step,
+    relation: named,
+    scope: {
+      known: (expression) => known.get(canonicalExpressionText(expression, named)),
+      column(node) {
+        throw new StatementError(node, `${printExpression(node)} must be in GROUP BY or inside an aggregate function.`);
+      },
+    },
+  };
+}
+
+function isEqual({ texts, equalTexts = [] }: KeyColumn, text: string | undefined): boolean {
+  return text !== undefined && (texts.includes(text) || equalTexts.includes(text));
+}
+
+function columnNamed(name: string): Expression {
+  const at = { start: 0, end: 0 };
+  return { type: "column", name: { name, at }, at };
+}
+
+function windowColumn(name: string, source: string): RelationColumn {
+  return { source, name, type: bigintType, isPseudo: true, isKey: false };
+}
+
+function checkedCall(call: FunctionCall, { relation, scope }: PlanStage, context: PlanContext): AggregateCall {
+  const result = planAggregateCall(call, scope, context);
+  if (relation.kind === "STREAM" || result.aggregator.subtract !== undefined) return result;
+  throw new StatementError(
+    call,
+    `${call.name.name} does not support tables, because it cannot remove updated rows from its result. It needs a stream.`,
+  );
+}
+
+function windowOf(window: WindowClause, isFinal: boolean): AggregationWindow {
+  const retention = window.retention === undefined ? {} : { retentionMs: durationToMs(window.retention) };
+  const graceFor = (spanMs: number): number =>
+    window.grace === undefined ? (isFinal ? 0 : Math.max(0, defaultGraceMs - spanMs)) : durationToMs(window.grace);
+  if (window.type === "SESSION") {
+    const gapMs = spanOf(window.gap);
+    return checkRetention(window, gapMs, { type: "SESSION", gapMs, graceMs: graceFor(gapMs), ...retention });
+  }
+  const sizeMs = spanOf(window.size);
+  const advanceMs = window.type === "HOPPING" ? spanOf(window.advanceBy) : sizeMs;
+  if (window.type === "HOPPING" && advanceMs > sizeMs)
+    throw new StatementError(
+      window.advanceBy,
+      "ADVANCE BY must not be longer than SIZE, because some rows would be in no window.",
+    );
+  if (sizeMs / advanceMs > windowsOfRowMax)
+    throw new StatementError(
+      window,
+      `Each row would be in more than ${windowsOfRowMax} windows. ADVANCE BY must be longer.`,
+    );
+  return checkRetention(window, sizeMs, {
+    type: window.type,
+    sizeMs,
+    advanceMs,
+    graceMs: graceFor(sizeMs),
+    ...retention,
+  });
+}
+
+function spanOf(duration: Duration): number {
+  const spanMs = durationToMs(duration);
+  if (spanMs > 0) return spanMs;
+  throw new StatementError(duration, "A window needs a length of at least one millisecond.");
+}
+
+/** The retention must cover the window and its grace period. */
+function checkRetention({ retention }: WindowClause, spanMs: number, window: AggregationWindow): AggregationWindow {
+  const { graceMs, retentionMs } = window;
+  const neededMs = spanMs + graceMs;
+  if (retention === undefined || retentionMs === undefined || retentionMs >= neededMs) return window;
+  throw new StatementError(
+    retention,
+    `RETENTION must be at least as long as the window with its GRACE PERIOD, which is ${neededMs} MILLISECONDS.`,
+  );
+}

@@ -1,0 +1,217 @@
+/** FROM and JOIN: the sources of a query. */
+
+import type { Expression, InfixExpression } from "../../../common/parser/expression-tree.ts";
+import { printExpression } from "../../../common/parser/print-expression.ts";
+import type { Identifier } from "../../../common/parser/tree.ts";
+import { visitExpression } from "../../../common/parser/visit.ts";
+import type { WithinClause } from "../../../common/parser/windows.ts";
+import { StatementError } from "../../../common/statement-error.ts";
+import { durationToMs } from "../../../common/values/durations.ts";
+import { haveSameJson } from "../../../common/values/postgresql-types.ts";
+import { formatSqlType, isSameType } from "../../../common/values/sql-type.ts";
+import { canonicalColumnText, canonicalExpressionText } from "../../planning/expression-text.ts";
+import { type PlanContext, planExpression } from "../../planning/plan-context.ts";
+import { relationOfSource } from "../../planning/read-source.ts";
+import { type KeyColumn, type Relation, type RelationColumn, requireColumnIndex } from "../../planning/relation.ts";
+import { planTimestampColumn } from "../../planning/row-time.ts";
+import { type PlanStage, scopeOfRelation } from "../../planning/stage.ts";
+import type { JoinKind, JoinSide, JoinStep } from "../../planning/steps.ts";
+import type { JoinClause, AliasedSource as SourceClause } from "../parser/joins.ts";
+
+const kinds: Readonly<Record<JoinClause["kind"], JoinKind>> = {
+  INNER: "inner",
+  LEFT: "left",
+  RIGHT: "right",
+  FULL: "outer",
+};
+
+export function planFromClause(from: SourceClause, joins: readonly JoinClause[], context: PlanContext): PlanStage {
+  return joins.reduce((stage, join) => planJoin(stage, join, context), planSource(from, context));
+}
+
+function planSource({ name, alias = name }: SourceClause, context: PlanContext): PlanStage {
+  const source = context.source(name);
+  const relation = relationOfSource(source, alias.name);
+  const time = source.timestamp === undefined ? {} : { time: planTimestampColumn(source.timestamp, relation, context) };
+  return { step: { type: "read", source, ...time }, relation, scope: scopeOfRelation(relation) };
+}
+
+function planJoin(left: PlanStage, clause: JoinClause, context: PlanContext): PlanStage {
+  const { source, on } = clause;
+  const right = planSource(source, context);
+  refuseTwice(left.relation, source.alias ?? source.name);
+  // The key column of an earlier join can no longer be named.
+  const earlier = left.relation.columns.map((column) => (column.source === "" ? { ...column, name: "" } : column));
+  const both = [...earlier, ...right.relation.columns];
+  const [leftOn, rightOn] = sidesOf(on, both, left.relation.columns.length);
+  const leftSide = joinSide(left, leftOn, context);
+  const rightSide = joinSide(right, rightOn, context);
+  if (!isSameType(leftSide.on.type, rightSide.on.type))
+    throw new StatementError(
+      on,
+      `Both sides of a join need the same type, but ${leftSide.on.text} is ${formatSqlType(leftSide.on.type)} and ${rightSide.on.text} is ${formatSqlType(rightSide.on.type)}.`,
+    );
+  if (!haveSameJson(leftSide.on.type, rightSide.on.type))
+    throw new StatementError(
+      on,
+      `${leftSide.on.text} and ${rightSide.on.text} have different forms as keys, because of a type of the dialect postgresql. CAST both, or join them in a view.`,
+    );
+  const kind = kinds[clause.kind];
+  const isForeign = leftSide.isTable && !leftSide.isKey;
+  checkKinds(clause, left.relation, right.relation, { leftSide, rightSide });
+  const width = both.length;
+  const keyColumn = isForeign ? undefined : joinedKey([left, right], [leftOn, rightOn], both, kind, leftSide.on.type);
+  const hasKeyColumn = keyColumn?.texts[0] === canonicalColumnText(width);
+  const synthetic: RelationColumn = {
+    source: "",
+    name: keyColumn?.name ?? "",
+    type: leftSide.on.type,
+    isPseudo: true,
+    isKey: false,
+  };
+  const relation: Relation = {
+    kind: leftSide.isTable ? "TABLE" : "STREAM",
+    columns: hasKeyColumn ? [...both, synthetic] : both,
+    keys: keyColumn === undefined ? left.relation.keys : [keyColumn],
+    window: left.relation.window,
+  };
+  const within = clause.within === undefined ? {} : { within: withinOf(clause.within) };
+  const step: JoinStep = { type: "join", kind, left: leftSide, right: rightSide, hasKeyColumn, isForeign, ...within };
+  return { step, relation, scope: scopeOfRelation(relation) };
+}
+
+function refuseTwice({ columns }: Relation, name: Identifier): void {
+  if (columns.some(({ source }) => source === name.name))
+    throw new StatementError(name, `${name.name} is already used in this query. Add an alias with AS.`);
+}
+
+/** The operand of the join condition for the left side, and the one for the right side. */
+function sidesOf(on: Expression, columns: readonly RelationColumn[], leftWidth: number): [Expression, Expression] {
+  if (on.type !== "infix" || on.operator !== "=")
+    throw new StatementError(on, "A join needs exactly one equality, for example ON a.id = b.id.");
+  const [one, other] = [sideOf(on.left, on, columns, leftWidth), sideOf(on.right, on, columns, leftWidth)];
+  if (one === other)
+    throw new StatementError(on, "Each side of the equality must refer to a different source of the join.");
+  return one === "left" ? [on.left, on.right] : [on.right, on.left];
+}
+
+function sideOf(
+  expression: Expression,
+  on: InfixExpression,
+  columns: readonly RelationColumn[],
+  leftWidth: number,
+): "left" | "right" {
+  const sources = new Set<string>();
+  const sides = new Set<"left" | "right">();
+  visitExpression(expression, (part) => {
+    if (part.type !== "column") return undefined;
+    const index = requireColumnIndex({ columns }, part);
+    sources.add(columns[index]?.source ?? "");
+    sides.add(index < leftWidth ? "left" : "right");
+    return undefined;
+  });
+  const [side] = sides;
+  if (side === undefined || sources.size > 1)
+    throw new StatementError(
+      expression,
+      `${printExpression(expression)} in ${printExpression(on)} must refer to exactly one source.`,
+    );
+  return side;
+}
+
+function joinSide({ step, relation, scope }: PlanStage, on: Expression, context: PlanContext): JoinSide {
+  const text = canonicalExpressionText(on, relation);
+  const [key, ...others] = relation.keys;
+  const isKey = others.length === 0 && key !== undefined && textsOf(key).includes(text);
+  const side = { step, width: relation.columns.length, isTable: relation.kind === "TABLE" };
+  const result = { ...side, on: planExpression(on, scope, context), isKey };
+  if (!isKey && relation.window !== undefined)
+    throw new StatementError(on, "A source with windowed keys can only be joined by its key.");
+  return result;
+}
+
+function textsOf({ texts, equalTexts = [] }: KeyColumn): readonly string[] {
+  return [...texts, ...equalTexts];
+}
+
+function checkKinds(
+  clause: JoinClause,
+  left: Relation,
+  right: Relation,
+  { leftSide, rightSide }: { leftSide: JoinSide; rightSide: JoinSide },
+): void {
+  const { kind, source, within, on } = clause;
+  const areStreams = !leftSide.isTable && !rightSide.isTable;
+  if (areStreams && within === undefined)
+    throw new StatementError(source, "A join of two streams needs WITHIN, the maximum time between their rows.");
+  if (!areStreams && within !== undefined)
+    throw new StatementError(within, "WITHIN is only allowed in joins of two streams.");
+  if (leftSide.isTable && !rightSide.isTable)
+    throw new StatementError(source, "A table cannot be joined with a stream. Put the stream on the left of JOIN.");
+  if (!leftSide.isTable && rightSide.isTable && (kind === "RIGHT" || kind === "FULL"))
+    throw new StatementError(source, `A stream can be joined with a table by JOIN or LEFT JOIN, not by ${kind} JOIN.`);
+  if (rightSide.isTable && !rightSide.isKey)
+    throw new StatementError(on, `A table can only be joined by its primary key, but not by ${rightSide.on.text}.`);
+  if (leftSide.isTable && !leftSide.isKey && (kind === "RIGHT" || kind === "FULL"))
+    throw new StatementError(source, `A foreign-key join must be a JOIN or LEFT JOIN, not a ${kind} JOIN.`);
+  if (JSON.stringify(left.window) !== JSON.stringify(right.window))
+    throw new StatementError(
+      source,
+      "A source with windowed keys can only be joined with one that has the same windows.",
+    );
+}
+
+/** Determines which columns have the value of the key. If none always has it, a column is appended for it. */
+function joinedKey(
+  [left, right]: readonly [PlanStage, PlanStage],
+  [leftOn, rightOn]: readonly [Expression, Expression],
+  columns: readonly RelationColumn[],
+  kind: JoinKind,
+  type: KeyColumn["type"],
+): KeyColumn {
+  const leftWidth = left.relation.columns.length;
+  const leftText = canonicalExpressionText(leftOn, left.relation);
+  const earlier = left.relation.keys.find((key) => textsOf(key).includes(leftText));
+  const rightText = canonicalExpressionText(rightOn, { columns: moved(right.relation.columns, leftWidth) });
+  const all = [...(earlier === undefined ? [leftText] : textsOf(earlier)), rightText];
+  const selectable =
+    kind === "outer" ? [] : all.filter((text) => isColumn(text, leftWidth + right.relation.columns.length));
+  if (selectable.length > 0) {
+    const equalTexts = all.filter((text) => !selectable.includes(text));
+    return { type, name: undefined, texts: selectable, equalTexts };
+  }
+  const name = freeName(columns);
+  const expression: Expression = { type: "column", name: { name, at: leftOn.at }, at: leftOn.at };
+  return {
+    type,
+    name,
+    texts: [canonicalColumnText(columns.length)],
+    equalTexts: kind === "outer" ? [] : all,
+    expression,
+  };
+}
+
+/** Shifts the columns to their indexes after those of the left side. */
+function moved(columns: readonly RelationColumn[], by: number): RelationColumn[] {
+  const filler: RelationColumn = { source: "", name: "", type: { kind: "INT" }, isPseudo: true, isKey: false };
+  return [...Array.from({ length: by }, () => filler), ...columns];
+}
+
+function isColumn(text: string, width: number): boolean {
+  for (let index = 0; index < width; index++) if (text === canonicalColumnText(index)) return true;
+  return false;
+}
+
+/** ROWKEY; ROWKEY_1 and so on if that name is taken. */
+function freeName(columns: readonly RelationColumn[]): string {
+  const names = new Set(columns.map(({ name }) => name));
+  for (let number = 0; ; number++) {
+    const name = number === 0 ? "ROWKEY" : `ROWKEY_${number}`;
+    if (!names.has(name)) return name;
+  }
+}
+
+function withinOf({ before, after, grace }: WithinClause): NonNullable<JoinStep["within"]> {
+  const graceMs = grace === undefined ? {} : { graceMs: durationToMs(grace) };
+  return { beforeMs: durationToMs(before), afterMs: durationToMs(after), ...graceMs };
+}

@@ -1,0 +1,98 @@
+/** What the planner needs besides the statement, and how it compiles expressions. */
+
+import type { DataType } from "../../common/parser/data-types.ts";
+import type { Expression } from "../../common/parser/expression-tree.ts";
+import { printExpression } from "../../common/parser/print-expression.ts";
+import type { Identifier } from "../../common/parser/tree.ts";
+import { StatementError } from "../../common/statement-error.ts";
+import type { SqlType, StructField } from "../../common/values/sql-type.ts";
+import type { Row } from "../../common/values/sql-value.ts";
+import type { FunctionRegistry } from "../expressions/calls/registry.ts";
+import { compileExpression } from "../expressions/compile.ts";
+import type { CompiledExpression } from "../expressions/compiled.ts";
+import type { CompilerContext } from "../expressions/compiler.ts";
+import type { ColumnScope } from "../expressions/scope.ts";
+import type { ExpressionUse, withDifferenceWarning } from "../ksqldb/differences.ts";
+import type { Overload } from "../postgresql/expressions/overloads.ts";
+import type { SqlSemanticsVersion } from "../settings/statement-version.ts";
+import type { DataSource } from "../sources/source.ts";
+import type { CreatePlainView } from "../statements/views.ts";
+import type { PlannedExpression } from "./steps.ts";
+
+export interface KnownColumn {
+  /** The name that it has in its table now. */
+  readonly name: string;
+  /** The name that the view's query has for it. */
+  readonly inView: { readonly name: string; readonly written: string };
+}
+
+/** A named query, which is bound like a WITH query in each use. */
+export interface PlainView {
+  /** It is one object until the view is replaced. */
+  readonly create: CreatePlainView;
+  /** The names that it has in FROM, with their columns at its creation. Later columns do not exist for it. */
+  readonly reads: Map<string, readonly KnownColumn[]>;
+  readonly columns: readonly StructField[];
+  readonly principal?: string | undefined;
+}
+
+export interface PlanContext
+  extends Pick<CompilerContext, "timeZone" | "castZone" | "keepsFunctions" | "onCorrection" | "observer"> {
+  /** Such a column is no part of `*`. */
+  readonly isPendingColumn?: ((source: DataSource, name: string) => boolean) | undefined;
+  /** Throws StatementError if there is no such stream or table. */
+  readonly source: (name: Identifier) => DataSource;
+  readonly findPlainView?: (name: Identifier) => PlainView | undefined;
+  readonly functions: FunctionRegistry;
+  readonly resolveType: (type: DataType) => SqlType;
+  /** Finds an enum that only the columns of a database's tables have. */
+  readonly findColumnEnum?: (name: Identifier) => SqlType | undefined;
+  /** Only a one-off SELECT in the dialect `postgresql` has these two. */
+  readonly findSystemFunction?: (name: string) => Overload | undefined;
+  readonly findSystemRelation?: (
+    name: Identifier,
+    schema: string | undefined,
+  ) => { readonly columns: readonly StructField[]; readonly rows: readonly Row[] } | undefined;
+  /** For the next version of a view: the positions of its key's columns. They stay its key if they are unique. */
+  readonly keptKey?: readonly number[];
+  readonly version: SqlSemanticsVersion;
+  /** The types whose SUM is wider than its argument. By default none is, as in ksqlDB. */
+  readonly wideSums?: readonly ("INT" | "DECIMAL")[];
+  /** Reports the results that differ in standard SQL. */
+  readonly withDifferenceWarning?: typeof withDifferenceWarning;
+}
+
+export function compileForPlan(
+  expression: Expression,
+  scope: ColumnScope,
+  context: PlanContext,
+  use: ExpressionUse = "value",
+): CompiledExpression {
+  const compiled = compileExpression(expression, scope, context);
+  return context.withDifferenceWarning?.(compiled, expression, scope, context, use) ?? compiled;
+}
+
+/** Compiles an expression. Throws StatementError if it is invalid. */
+export function planExpression(
+  expression: Expression,
+  scope: ColumnScope,
+  context: PlanContext,
+  use?: ExpressionUse,
+): PlannedExpression {
+  const { type, evaluate } = compileForPlan(expression, scope, context, use);
+  const text = printExpression(expression);
+  if (type === null) throw new StatementError(expression, `The type of ${text} is unknown. Use CAST(${text} AS …).`);
+  return { text, type, evaluate };
+}
+
+export function planCondition(
+  expression: Expression,
+  scope: ColumnScope,
+  context: PlanContext,
+  clause: string,
+): PlannedExpression {
+  const result = planExpression(expression, scope, context, "condition");
+  if (result.type.kind !== "BOOLEAN")
+    throw new StatementError(expression, `${clause} needs a condition, but ${result.text} is not a BOOLEAN.`);
+  return result;
+}

@@ -1,0 +1,131 @@
+/**
+ * The plan of a query: a tree of steps whose leaves read topics. `print-steps.ts` prints it, and `graph/` builds a
+ * streams graph from it.
+ */
+
+import type { SqlType } from "../../common/values/sql-type.ts";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import type { Aggregator, TableFunction } from "../functions/sql-function.ts";
+import type { DataSource, KeyWindow } from "../sources/source.ts";
+
+/** A compiled expression. */
+export interface PlannedExpression {
+  /** As SQL. */
+  readonly text: string;
+  readonly type: SqlType;
+  /** Throws an Error if the expression has no value for the row. */
+  readonly evaluate: (row: Row) => SqlValue;
+  /** What the value loses in the column that it is inserted into. */
+  readonly lossesOf?: ((row: Row) => Iterable<string>) | undefined;
+}
+
+export type PlanStep = ReadStep | JoinStep | FilterStep | ExplodeStep | RekeyStep | AggregateStep | ProjectStep;
+
+/** The columns of a row: the value, headers, ROWTIME, ROWPARTITION, ROWOFFSET, the key, and its window. */
+export interface ReadStep {
+  readonly type: "read";
+  readonly source: DataSource;
+  /** The timestamp of a row; by default that of the record. */
+  readonly time?: PlannedExpression;
+}
+
+/** The columns of a row: those of the left side, those of the right side, and the key if `hasKeyColumn`. */
+export interface JoinStep {
+  readonly type: "join";
+  readonly kind: JoinKind;
+  readonly left: JoinSide;
+  readonly right: JoinSide;
+  readonly hasKeyColumn: boolean;
+  /** A foreign-key join of two tables: the rows keep the key of the left table. */
+  readonly isForeign: boolean;
+  /** For two streams. Without `graceMs`, rows without a match are emitted immediately. */
+  readonly within?: { readonly beforeMs: number; readonly afterMs: number; readonly graceMs?: number };
+}
+
+export type JoinKind = "inner" | "left" | "right" | "outer";
+
+export interface JoinSide {
+  readonly step: PlanStep;
+  /** The number of columns. */
+  readonly width: number;
+  readonly isTable: boolean;
+  readonly on: PlannedExpression;
+  /** The records are already keyed by `on`. */
+  readonly isKey: boolean;
+}
+
+export interface FilterStep {
+  readonly type: "filter";
+  readonly from: PlanStep;
+  readonly condition: PlannedExpression;
+}
+
+/** Turns a row into several: each has one more column for each of these calls. */
+export interface ExplodeStep {
+  readonly type: "explode";
+  readonly from: PlanStep;
+  readonly calls: readonly TableFunctionCall[];
+}
+
+export interface TableFunctionCall {
+  readonly text: string;
+  readonly type: SqlType;
+  readonly arguments: readonly PlannedExpression[];
+  readonly call: ReturnType<TableFunction["create"]>;
+}
+
+export interface KeyExpression extends PlannedExpression {
+  /** Derives from the old key only, so it is also known for a record without a value. */
+  readonly isOfKey: boolean;
+}
+
+/** Changes the key of the records; removes it if `by` is empty. The row stays the same. */
+export interface RekeyStep {
+  readonly type: "rekey";
+  readonly from: PlanStep;
+  readonly by: readonly KeyExpression[];
+}
+
+/** The columns of a row: the GROUP BY values, the results of the aggregate functions, and the window. */
+export interface AggregateStep {
+  readonly type: "aggregate";
+  readonly from: PlanStep;
+  readonly groupBy: readonly PlannedExpression[];
+  /** The records are already keyed by the GROUP BY values. */
+  readonly isKey: boolean;
+  readonly calls: readonly AggregateCall[];
+  readonly window?: AggregationWindow;
+  /** Each result is emitted once, when its window closes. */
+  readonly isFinal: boolean;
+}
+
+export interface AggregateCall {
+  readonly text: string;
+  readonly type: SqlType;
+  readonly arguments: readonly PlannedExpression[];
+  readonly aggregator: Aggregator<SqlValue, SqlValue[]>;
+  /** That of the function. */
+  readonly name: string;
+}
+
+export type AggregationWindow =
+  | ({ readonly type: "TUMBLING" | "HOPPING"; readonly sizeMs: number; readonly advanceMs: number } & WindowTimes)
+  | ({ readonly type: "SESSION"; readonly gapMs: number } & WindowTimes);
+
+interface WindowTimes {
+  readonly graceMs: number;
+  readonly retentionMs?: number;
+}
+
+/** The window in the keys of the aggregation's result. */
+export function toKeyWindow(window: AggregationWindow | undefined): KeyWindow | undefined {
+  if (window === undefined) return undefined;
+  return window.type === "SESSION" ? { type: "SESSION" } : { type: window.type, sizeMs: window.sizeMs };
+}
+
+/** Replaces the columns of a row. The key stays the same. */
+export interface ProjectStep {
+  readonly type: "project";
+  readonly from: PlanStep;
+  readonly columns: readonly PlannedExpression[];
+}

@@ -1,0 +1,79 @@
+/** Prepares values for the operators, which compare them without their types. */
+import type { SyntaxNode } from "../../../common/parser/tree.ts";
+import type { ValueConversion } from "../../../common/values/casts.ts";
+import type { SqlType } from "../../../common/values/sql-type.ts";
+import { type ComparisonUse, comparisonKeyOf } from "../expressions/comparison-keys.ts";
+import { comparedType } from "../expressions/conversions.ts";
+import { refusingAt } from "../expressions/evaluation.ts";
+import { isCitext } from "../expressions/types.ts";
+import { aggregate, firstRows, withColumn } from "../relations/build.ts";
+import type { Relation } from "../relations/relation.ts";
+import {
+  type Column,
+  columnScalar,
+  computedScalar,
+  convertScalar,
+  type Scalar,
+  tupleType,
+  withoutRow,
+} from "../relations/scalar.ts";
+
+/** Throws StatementError if the type cannot be compared. */
+export function keyFunctionOf(node: SyntaxNode, type: SqlType, use: ComparisonUse): ValueConversion | undefined {
+  return refusingAt(node, () => comparisonKeyOf(type, use));
+}
+
+/** For the columns of GROUP BY, DISTINCT, PARTITION BY and set operations. */
+export function requireComparable(node: SyntaxNode, values: readonly { readonly type: SqlType }[]): void {
+  for (const { type } of values) keyFunctionOf(node, type, "grouping");
+}
+
+/** Values of `citext` are grouped in lower case. Other columns are their own keys. */
+export function withGroupingKeys(node: SyntaxNode, input: Relation, columns: readonly Column[]): [Relation, Column[]] {
+  let relation = input;
+  const keys = columns.map((column) => {
+    if (!isCitext(column.type)) return column;
+    const [next, key] = withColumn(relation, keyScalar(node, columnScalar(column), "equality"));
+    relation = next;
+    return key;
+  });
+  return [relation, keys];
+}
+
+/** One of each set of equal rows. Of the spellings of a `citext`, the first by code points remains. */
+export function distinctRows(
+  node: SyntaxNode,
+  input: Relation,
+  columns: readonly Column[],
+  outerKeys: readonly Column[] = [],
+): Relation {
+  const [relation, keys] = withGroupingKeys(node, input, columns);
+  const order = columns
+    .filter((column) => !keys.includes(column))
+    .map((column) => ({ column, isDescending: false, areNullsFirst: false }));
+  const all = [...outerKeys, ...keys];
+  return order.length === 0 ? aggregate(relation, all) : firstRows(relation, all, order, 1)[0];
+}
+
+/** Returns the value itself if it is its own key. */
+export function keyScalar(node: SyntaxNode, value: Scalar, use: ComparisonUse): Scalar {
+  const keyOf = keyFunctionOf(node, value.type, use);
+  if (keyOf === undefined) return value;
+  return { ...computedScalar(value.text, tupleType, [value], ([own = null]) => keyOf(own)), strictIn: value.strictIn };
+}
+
+/** The keys of both sides of a comparison. */
+export function comparedScalars(
+  node: SyntaxNode,
+  sides: readonly [Scalar, Scalar],
+  use: ComparisonUse,
+): [Scalar, Scalar] {
+  const type = refusingAt(node, () => comparedType(sides.map(withoutRow)));
+  return sides.map((side) => keyScalar(node, convertScalar(node, side, type), use)) as [Scalar, Scalar];
+}
+
+/** A value without a sort key fails here, where that costs only its row, and not in an accumulator. */
+export function sortableScalar(node: SyntaxNode, value: Scalar): Scalar {
+  const key = keyScalar(node, value, "order");
+  return key === value ? value : computedScalar(value.text, value.type, [value, key], ([own = null]) => own);
+}

@@ -1,0 +1,204 @@
+/** Finds the comparisons of columns with constants and parameters in a condition, by which an index can be read. */
+
+import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
+import { identityConversion } from "../../../common/values/casts.ts";
+import { addMs } from "../../../common/values/microseconds.ts";
+import type { SqlType, Zone } from "../../../common/values/sql-type.ts";
+import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
+import type { CompiledExpression } from "../../expressions/compiled.ts";
+import { standardFunctions } from "../expressions/calls.ts";
+import { findStandardCast } from "../expressions/casts.ts";
+import { cast, comparedType, withoutModifiers } from "../expressions/conversions.ts";
+import { dayMs } from "../expressions/times.ts";
+import { isClockCall } from "../expressions/volatile.ts";
+import { allNodes, conjunctsOf, disjunctsOf, isLongPlainList, parameterIndexOf, rowItems } from "../parser/nodes.ts";
+import { allBounds, anyBounds, type Bound, type BoundKind, type Bounds, unbounded } from "../relations/bounds.ts";
+import { type Column, type Scalar, withoutRow } from "../relations/scalar.ts";
+
+type Bind = (node: Expression) => Scalar;
+type Operator = Exclude<Bound["operator"], "begins with">;
+
+const mirrors: Readonly<Record<string, Operator>> = { "=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<=" };
+const exactNumbers: readonly string[] = ["INT", "BIGINT", "DECIMAL"];
+
+/** Whether equal values have equal keys. */
+export function isIndexable({ kind, variant = "varchar", modifier }: SqlType): boolean {
+  if (variant === "char") return modifier !== undefined;
+  return !["ARRAY", "MAP", "STRUCT"].includes(kind) && !["json", "jsonb", "opaque"].includes(variant);
+}
+
+/** The condition has no subquery. */
+export function conditionBounds(node: Expression, bind: Bind): Bounds {
+  // Such a list is bound once, as an array. Its items have one kind, so the array changes none of their values.
+  if (node.type === "in" && isLongPlainList(node.list)) {
+    const { value, list: items, at } = node;
+    return callBounds("ANY", [value, { type: "array", items, at }, { type: "text", value: "=", at }], bind);
+  }
+  const [conjuncts, disjuncts] = [conjunctsOf(node), disjunctsOf(node)];
+  if (conjuncts.length > 1) return allBounds(conjuncts.map((part) => conditionBounds(part, bind)));
+  if (disjuncts[0] !== node) return anyBounds(disjuncts.map((part) => conditionBounds(part, bind)));
+  switch (node.type) {
+    case "infix":
+      return node.operator in mirrors
+        ? rowBounds(node.operator as Operator, rowItems(node.left), rowItems(node.right), bind)
+        : unbounded;
+    case "column":
+      return fixed(node, true, bind);
+    case "prefix":
+      return fixed(node.operand, false, bind);
+    case "is null":
+      return fixed(node.value, null, bind);
+    case "call":
+      return node.arguments === "*" ? unbounded : callBounds(node.name.name, node.arguments, bind);
+    default:
+      return unbounded;
+  }
+}
+
+function fixed(node: Expression, value: SqlValue, bind: Bind): Bounds {
+  const column = columnOf(node, bind)?.column;
+  return column ? boundsOf(column, "value", () => [[{ column, operator: "=", value }]]) : unbounded;
+}
+
+/** `(a, b) < (1, 2)` means `a < 1 OR a = 1 AND b < 2`. */
+function rowBounds(
+  operator: Operator,
+  lefts: readonly Expression[],
+  rights: readonly Expression[],
+  bind: Bind,
+): Bounds {
+  const pair = (own: Operator, at: number): Bounds => {
+    const [left, right] = [lefts[at], rights[at]] as [Expression, Expression];
+    return (
+      comparisonBounds(left, own, right, bind) ??
+      comparisonBounds(right, mirrors[own] as Operator, left, bind) ??
+      unbounded
+    );
+  };
+  const strict = operator[0] as Operator;
+  return anyBounds(
+    lefts.map((_, last) =>
+      allBounds([
+        ...lefts.slice(0, last).map((_, at) => pair("=", at)),
+        pair(last === lefts.length - 1 ? operator : strict, last),
+      ]),
+    ),
+  );
+}
+
+function comparisonBounds(left: Expression, operator: Operator, right: Expression, bind: Bind): Bounds | undefined {
+  const subject = columnOf(left, bind);
+  const value = subject && constantOperand(right, bind);
+  const alternatives = subject && value && comparedWith(subject, operator, value);
+  return alternatives && boundsOf(subject.column, operator === "=" ? "value" : "range", () => alternatives([]));
+}
+
+function callBounds(name: string, [first, second, third]: readonly Expression[], bind: Bind): Bounds {
+  if (first && (name === "IS TRUE" || name === "IS FALSE")) return fixed(first, name === "IS TRUE", bind);
+  const subject = first && ["ANY", "LIKE"].includes(name) ? columnOf(first, bind) : undefined;
+  const operand = subject && second && constantOperand(second, bind);
+  if (!subject || !operand?.type) return unbounded;
+  const { column, type } = subject;
+  if (name === "LIKE") {
+    if (
+      third !== undefined ||
+      type.kind !== "VARCHAR" ||
+      (type.variant ?? "varchar") !== "varchar" ||
+      operand.type.variant === "char"
+    )
+      return unbounded;
+    const prefix = (): string => String(operand.evaluate([])).split(/[%_\\]/, 1)[0] ?? "";
+    if (operand.isLiteral && prefix() === "") return unbounded;
+    return boundsOf(column, "range", () => [[{ column, operator: "begins with", value: prefix() }]]);
+  }
+  if (third?.type !== "text" || third.value !== "=") return unbounded;
+  const hasTexts =
+    operand.isLiteral && (operand.type.kind === "ARRAY" ? operand.type.items : operand.type).kind === "VARCHAR";
+  const array = hasTexts ? tryCast(operand, () => ({ kind: "ARRAY", items: withoutModifiers(type) })) : operand;
+  const ofItem =
+    array?.type?.kind === "ARRAY" &&
+    comparedWith(subject, "=", { type: array.type.items, evaluate: ([item = null]) => item });
+  return ofItem
+    ? boundsOf(column, "list", () => ((array.evaluate([]) ?? []) as Row).flatMap((item) => ofItem([item])))
+    : unbounded;
+}
+
+/** A value of a wider type is rounded to that of the column, so its bound includes it. */
+function comparedWith(
+  subject: Scalar & { readonly column: Column },
+  given: Operator,
+  operand: CompiledExpression,
+): ((row: Row) => Bound[][]) | undefined {
+  const { column, type } = subject;
+  const value = tryCast(operand, () => comparedType([withoutRow(subject), operand]));
+  const compared = value?.type;
+  if (!compared || (given !== "=" && (compared.collation || type.variant === "enum" || type.variant === "char")))
+    return undefined;
+  if (type.variant === "local" && compared.zone !== undefined) return localBounds(column, given, value, compared.zone);
+  const isExact = type.variant !== "char" && findStandardCast(type, compared) === identityConversion;
+  const isWider =
+    [type, compared].every(({ kind }) => exactNumbers.includes(kind)) ||
+    (type.kind === "DATE" && compared.kind === "TIMESTAMP") ||
+    type.variant === "char";
+  const narrow = isExact ? identityConversion : isWider && findStandardCast(compared, type);
+  if (!narrow || (compared.variant === "char" && type.variant !== "char")) return undefined;
+  const operator = isExact || given === "=" ? given : (`${given[0]}=` as Operator);
+  return (row) => {
+    const own = value.evaluate(row);
+    try {
+      return own === null ? [] : [[{ column, operator, value: narrow(own) }]];
+    } catch {
+      // The value is beyond the range of the column's type.
+      return operator === "=" ? [] : [[]];
+    }
+  };
+}
+
+/** Around a change of the clocks, the local times of an instant can have either offset. */
+function localBounds(
+  column: Column,
+  given: Operator,
+  instant: CompiledExpression,
+  zone: Zone,
+): (row: Row) => Bound[][] {
+  return (row) => {
+    const ms = instant.evaluate(row) as number | null;
+    if (ms === null) return [];
+    const times = [...new Set([ms - dayMs, ms + dayMs].map((near) => addMs(ms, zone(near))))];
+    const operator = given === "=" ? given : (`${given[0]}=` as Operator);
+    return times.map((value) => [{ column, operator, value }]);
+  };
+}
+
+/** The items of a list can fit their common type, but not the column's. */
+function tryCast(value: CompiledExpression, typeOf: () => SqlType): CompiledExpression | undefined {
+  try {
+    return cast(value, typeOf());
+  } catch {
+    return undefined;
+  }
+}
+
+function columnOf(node: Expression, bind: Bind): (Scalar & { readonly column: Column }) | undefined {
+  const scalar = node.type === "column" ? bind(node) : undefined;
+  return scalar?.column && isIndexable(scalar.type) ? { ...scalar, column: scalar.column } : undefined;
+}
+
+/** Returns undefined unless the value is the same for all rows of a run. */
+function constantOperand(node: Expression, bind: Bind): CompiledExpression | undefined {
+  const scalar = bind(node);
+  const value = scalar.inputs.length === 0 ? withoutRow(scalar) : undefined;
+  if (value === undefined || value.isLiteral) return value;
+  if (node.type === "array" && isLongPlainList(node.items) && node.items.some(isParameter)) return value;
+  const calls = allNodes(node).filter((part) => part.type === "call");
+  const isOfRun = (call: FunctionCall): boolean => parameterIndexOf(call) !== undefined || isClockCall(call);
+  return calls.some(isOfRun) && calls.every((call) => isOfRun(call) || standardFunctions.has(call.name.name))
+    ? value
+    : undefined;
+}
+
+const isParameter = (node: Expression): boolean => parameterIndexOf(node) !== undefined;
+
+function boundsOf(column: Column, kind: BoundKind, alternatives: Bounds["alternatives"]): Bounds {
+  return { kinds: new Map([[column, kind]]), alternatives };
+}

@@ -1,0 +1,35 @@
+/** The time of a source's row. A text is read as windows read it, or else they would never close. */
+
+import type { Expression } from "../../../common/parser/expression-tree.ts";
+import type { PlanContext } from "../../planning/plan-context.ts";
+import type { Relation } from "../../planning/relation.ts";
+import { planTimestampColumn } from "../../planning/row-time.ts";
+import { scopeOfRelation } from "../../planning/stage.ts";
+import type { PlannedExpression } from "../../planning/steps.ts";
+import type { TimestampColumn } from "../../sources/source.ts";
+import { compileStandardExpression } from "../expressions/compile.ts";
+
+/** The offset in a text counts. */
+export function asInstant(value: Expression): Expression {
+  const { at } = value;
+  return { type: "cast", value, to: { type: "own", name: { name: "timestamptz", at }, at }, at };
+}
+
+/** The result is negative for a row without a time. */
+export function planEventTime(
+  timestamp: TimestampColumn,
+  { columns }: Pick<Relation, "columns">,
+  context: PlanContext,
+): PlannedExpression {
+  const planned = planTimestampColumn(timestamp, { columns }, context);
+  const isText = columns.some(({ name, type }) => name === timestamp.column && type.kind === "VARCHAR");
+  if (!isText || timestamp.format !== undefined) return planned;
+  const at = { start: 0, end: 0 };
+  const instant = asInstant({ type: "column", name: { name: timestamp.column, at }, at });
+  const { evaluate } = compileStandardExpression(
+    instant,
+    scopeOfRelation({ kind: "STREAM", keys: [], columns }),
+    context,
+  );
+  return { ...planned, evaluate: (row) => Math.floor((evaluate(row) ?? -1) as number) };
+}

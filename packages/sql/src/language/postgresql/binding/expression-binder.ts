@@ -1,0 +1,481 @@
+/** Binds the expressions of one SELECT to columns. Its relation grows with the subqueries and columns that they need. */
+
+import type { DataType } from "../../../common/parser/data-types.ts";
+import type { ColumnReference, Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
+import type { SyntaxNode } from "../../../common/parser/tree.ts";
+import { replaceSubexpressions, visitExpression } from "../../../common/parser/visit.ts";
+import { StatementError } from "../../../common/statement-error.ts";
+import { exactType } from "../../../common/values/postgresql-types.ts";
+import { booleanType, varcharType } from "../../../common/values/sql-type.ts";
+import type { CompiledExpression } from "../../expressions/compiled.ts";
+import type { CompilerContext } from "../../expressions/compiler.ts";
+import type { ColumnScope } from "../../expressions/scope.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
+import { clockColumns } from "../clock/clock-columns.ts";
+import { continuousClockError, withClockUse } from "../clock/clock-use.ts";
+import { withImplicitClock } from "../expressions/calls.ts";
+import { compileStandardExpression, constantInterval } from "../expressions/compile.ts";
+import { cast } from "../expressions/conversions.ts";
+import { clockTypeOf, isVolatile } from "../expressions/volatile.ts";
+import { conjunctsOf, disjunctsOf, isLongPlainList, isRow, operatorCall, simpleValueKindOf } from "../parser/nodes.ts";
+import type { Query, SortItem } from "../parser/query-tree.ts";
+import { withColumn } from "../relations/build.ts";
+import { nullProofOf } from "../relations/not-null.ts";
+import type { Relation, SortColumn } from "../relations/relation.ts";
+import {
+  type Column,
+  columnScalar,
+  comparisonScalar,
+  convertScalar,
+  type IndexOf,
+  isComparisonOperator,
+  isSubset,
+  type Scalar,
+  unifyScalars,
+  withoutRow,
+} from "../relations/scalar.ts";
+import { factorDisjunction } from "../rules/factor-disjunction.ts";
+import { branchesMax } from "../rules/split-disjunction.ts";
+import { isAggregateCall } from "./aggregate-calls.ts";
+import { comparedScalars, keyFunctionOf, keyScalar } from "./comparable.ts";
+import { conditionBounds } from "./condition-bounds.ts";
+import { isGroupingCall } from "./groups.ts";
+import { findOuterAggregates } from "./outer-aggregates.ts";
+import { compileOverRow } from "./row-expressions.ts";
+import {
+  type BindContext,
+  type BoundTable,
+  type Field,
+  fieldsOfTable,
+  findField,
+  unknownColumnError,
+} from "./scope.ts";
+import { bindSubquery } from "./subqueries.ts";
+import { resolveRow } from "./whole-rows.ts";
+
+const dayMs = 86_400_000;
+/** The types whose equal values have equal keys in every format. */
+const lookupKinds: ReadonlySet<string> = new Set([
+  "BOOLEAN",
+  "INT",
+  "BIGINT",
+  "DECIMAL",
+  "VARCHAR",
+  "DATE",
+  "TIME",
+  "TIMESTAMP",
+]);
+
+export class ExpressionBinder {
+  relation: Relation;
+  readonly fields: readonly Field[];
+  readonly context: BindContext;
+  /** That of the table, until its rows are grouped. */
+  order: readonly SortColumn[];
+  /** After GROUP BY, for each grouped `citext` the column with one of its spellings. */
+  readonly spellings: Map<Column, Column> = new Map();
+  /** The expressions that the relation has as columns, by `idOf`. */
+  readonly #known = new Map<string, Column>();
+
+  constructor({ relation, fields, order = [] }: BoundTable, context: BindContext) {
+    this.relation = relation;
+    this.fields = fields;
+    this.order = order;
+    this.context = context;
+  }
+
+  forTable(table: BoundTable): ExpressionBinder {
+    return new ExpressionBinder(table, this.context);
+  }
+
+  bind(expression: Expression): Scalar {
+    const node = this.resolveNames(expression);
+    const scalar = this.requireOwn(this.#withClockUse(this.#bind(node), node), expression);
+    if (scalar.clock === undefined) return scalar;
+    const column = this.add(scalar);
+    this.remember(expression, column);
+    return this.#scalarOf(column);
+  }
+
+  /** Returns a column with the value. */
+  column(expression: Expression): Column {
+    const column = this.add(this.bind(expression));
+    // A literal stays one, because its type depends on where it is used.
+    if (column.definition?.inputs.length !== 0) this.remember(expression, column);
+    return column;
+  }
+
+  add(scalar: Scalar): Column {
+    const [relation, column] = withColumn(this.relation, scalar);
+    this.relation = relation;
+    return column;
+  }
+
+  sortColumn({ value, isDescending, areNullsFirst }: SortItem): SortColumn {
+    return { column: this.sortKeyOf(value, this.column(value)), isDescending, areNullsFirst };
+  }
+
+  /** Returns a column whose values sort as those of the given one do in its type. */
+  sortKeyOf(node: SyntaxNode, column: Column): Column {
+    this.context.plan.observer?.sort(node, column.type);
+    return this.add(keyScalar(node, this.#scalarOf(column), "order"));
+  }
+
+  #scalarOf(column: Column): Scalar {
+    const scalar = columnScalar(column);
+    return isPostgresql(this.context.plan) ? { ...scalar, type: exactType(column.type) } : scalar;
+  }
+
+  remember(expression: Expression, column: Column): void {
+    this.#known.set(this.idOf(this.resolveNames(expression)), column);
+  }
+
+  /** Yields the operands of AND, which may refer to the outer query. */
+  *conditions(condition: Expression | undefined): Generator<Scalar, void, undefined> {
+    for (const node of condition === undefined ? [] : this.#conjunctsOf(this.resolveNames(condition))) {
+      const scalar = node.type === "subquery" ? columnScalar(bindSubquery(node, this, "false")) : this.#bind(node);
+      if (scalar.type.kind !== "BOOLEAN" && scalar.inputs.length > 0)
+        throw new StatementError(node, `${scalar.text} is not a condition.`, "datatype_mismatch");
+      const isNotNull = node.type === "prefix" && node.operand.type === "is null";
+      const strictIn = isNotNull ? this.#bind(node.operand.value).strictIn : scalar.strictIn;
+      const bound = this.#withClockUse({ ...convertScalar(node, scalar, booleanType), strictIn }, node);
+      yield bound.clock !== undefined
+        ? bound
+        : {
+            ...bound,
+            comparison: this.#comparisonOf(node),
+            restriction: this.#restrictionOf(node),
+            bounds:
+              this.context.kind === "pull" && !hasSubquery(node)
+                ? conditionBounds(node, (part) => this.#bind(part))
+                : undefined,
+            branches: isPostgresql(this.context.plan) ? this.#branchesOf(node) : undefined,
+          };
+    }
+  }
+
+  /** Throws StatementError if the expression needs a column that the relation does not have. */
+  requireOwn(scalar: Scalar, node: Pick<Expression, "at">, others: readonly Column[] = []): Scalar {
+    const missing = scalar.inputs.find(
+      (column) => !this.relation.columns.includes(column) && !others.includes(column) && !this.isOuter(column),
+    );
+    if (missing === undefined) return scalar;
+    const field = this.fields.find(({ column }) => column === missing);
+    if (field !== undefined)
+      throw new StatementError(
+        node,
+        `The column ${field.written} must be in GROUP BY or in an aggregate function.`,
+        "grouping_error",
+      );
+    throw new StatementError(
+      node,
+      `A reference to the outer query, such as ${missing.name}, is only supported in the WHERE of a direct subquery.`,
+      "feature_not_supported",
+    );
+  }
+
+  /** Only the dialect `postgresql` lets any step read the columns of enclosing queries. */
+  isOuter(column: Column): boolean {
+    const { plan, outer, outerAggregates } = this.context;
+    if ([...outerAggregates.values()].includes(column)) return true;
+    return isPostgresql(plan) && outer.some((fields) => fields.some((field) => field.column === column));
+  }
+
+  contextOfSubquery(query: Query): BindContext {
+    const { context, fields } = this;
+    const outerAggregates = new Map(context.outerAggregates);
+    for (const call of isPostgresql(context.plan) ? findOuterAggregates(query, this) : []) {
+      const column = this.#known.get(this.idOf(this.resolveNames(call)));
+      if (column !== undefined) outerAggregates.set(call.at, column);
+    }
+    return { ...context, outer: [fields, ...context.outer], outerAggregates };
+  }
+
+  fieldOf(node: ColumnReference): Field | undefined {
+    return findField([this.fields, ...this.context.outer], node);
+  }
+
+  /** A text that is equal for parts of the query that mean the same. */
+  idOf(part: object): string {
+    const all = [this.fields, ...this.context.outer].flat();
+    return JSON.stringify(part, (key, value: Expression | undefined) => {
+      if (key === "at" || key === "written" || key === "token") return undefined;
+      if (value?.type === "subquery") return value.at;
+      const column = value?.type === "column" ? this.fieldOf(value)?.column : undefined;
+      return column === undefined ? value : all.findIndex((field) => field.column === column);
+    });
+  }
+
+  #bind(expression: Expression): Scalar {
+    const { plan, textOf } = this.context;
+    const columns = new Map<Expression, Column>();
+    const scopeOf = (find: (node: Expression) => Column | undefined, indexOf: IndexOf): ColumnScope => ({
+      known(node) {
+        const column = find(node);
+        if (column !== undefined) columns.set(node, column);
+        return column && { index: indexOf(column), type: column.type };
+      },
+      column: (node) => {
+        throw unknownColumnError(this.fields, node);
+      },
+    });
+    const first = compileStandardExpression(
+      expression,
+      scopeOf(
+        (node) => this.#columnOf(node),
+        () => 0,
+      ),
+      plan,
+    );
+    const { type } = first;
+    const whole = columns.get(expression);
+    if (whole !== undefined) return this.#scalarOf(whole);
+    const inputs = [...new Set(columns.values())];
+    const isLiteral = ["number", "text"].includes(simpleValueKindOf(expression) ?? "");
+    const isReusable = isLiteral || (expression.type === "array" && isLongPlainList(expression.items));
+    let last: { readonly positions: string | undefined; readonly compiled: CompiledExpression } | undefined;
+    return {
+      text: textOf(expression),
+      label: this.context.labelOf(expression),
+      type: type ?? varcharType,
+      inputs,
+      compile(indexOf) {
+        if (isReusable && inputs.length === 0) return first;
+        // Each run of a prepared statement has new operators.
+        const positions = (plan as CompilerContext).parameters && inputs.map(indexOf).join();
+        if (last === undefined || positions === undefined || positions !== last.positions)
+          last = {
+            positions,
+            compiled: compileStandardExpression(
+              expression,
+              scopeOf((node) => columns.get(node), indexOf),
+              plan,
+            ),
+          };
+        return last.compiled;
+      },
+      shift: ["TIMESTAMP", "BIGINT", "INT"].includes(type?.kind ?? "")
+        ? shiftOf(expression, columns, plan.timeZone === undefined)
+        : undefined,
+      isNotNull: nullProofOf(expression, columns),
+      strictIn: strictColumnsOf(expression, columns),
+    };
+  }
+
+  #withClockUse(scalar: Scalar, node: Expression): Scalar {
+    return withClockUse(scalar, node, { bind: (part) => this.#bind(part), columnOf: (part) => this.#columnOf(part) });
+  }
+
+  #columnOf(node: Expression): Column | undefined {
+    if (node.type === "column") {
+      const column = this.fieldOf(node)?.column;
+      return column && (this.spellings.get(column) ?? column);
+    }
+    const known = this.#known.size === 0 ? undefined : this.#known.get(this.idOf(node));
+    if (known !== undefined && isSubset([known], this.relation.columns)) return known;
+    const aggregated = node.type === "call" ? this.context.outerAggregates.get(node.at) : undefined;
+    if (aggregated !== undefined) return aggregated;
+    if (node.type === "call") this.#requireScalarCall(node);
+    const clockType = node.type === "call" && this.context.kind === "view" ? clockTypeOf(node) : undefined;
+    if (clockType !== undefined) {
+      const clock = clockColumns.find(({ type }) => type === clockType);
+      if (clock === undefined) throw continuousClockError(node, this.context.textOf(node));
+      return clock;
+    }
+    if (node.type !== "subquery") return undefined;
+    const column = bindSubquery(node, this, "null");
+    this.remember(node, column);
+    return column;
+  }
+
+  #requireScalarCall(call: FunctionCall): void {
+    const { kind, plan, textOf } = this.context;
+    if (call.over !== undefined)
+      throw new StatementError(
+        call,
+        "A window function is only allowed in SELECT and ORDER BY. Filter its result in an outer query.",
+        "windowing_error",
+      );
+    if (isAggregateCall(call, plan) || isGroupingCall(call, this))
+      throw new StatementError(
+        call,
+        "An aggregate function is only allowed in SELECT, HAVING and ORDER BY, and not inside another one.",
+        "grouping_error",
+      );
+    if (kind !== "pull" && call.name.name === "COLLATE" && isPostgresql(plan))
+      throw new StatementError(
+        call,
+        "COLLATE with a language is not supported in a query that keeps running. Use it in the SELECT that reads a view.",
+        "feature_not_supported",
+      );
+    if (kind === "push" && clockTypeOf(call) !== undefined)
+      throw new StatementError(
+        call,
+        `${textOf(call)} is not supported with EMIT CHANGES. Use it in a materialized view, and follow that view.`,
+        "feature_not_supported",
+      );
+    if (kind !== "pull" && isVolatile(call) && clockTypeOf(call) === undefined)
+      throw new StatementError(
+        call,
+        `${textOf(call)} is not supported in a query that keeps running, because its value changes without new input. Use it in the SELECT that reads a view.`,
+        "feature_not_supported",
+      );
+  }
+
+  /** Conditions with subqueries come last, so that their joins get only the rows that the others leave. */
+  #conjunctsOf(condition: Expression): Expression[] {
+    const written = conjunctsOf(condition);
+    // A one-off SELECT has no stored plan to keep.
+    if (!isPostgresql(this.context.plan) && this.context.kind !== "pull") return written;
+    const all = written.flatMap((node) => factorDisjunction(node, (part) => this.idOf(part)));
+    if (!isPostgresql(this.context.plan)) return all;
+    return [...all.filter((node) => !hasSubquery(node)), ...all.filter(hasSubquery)];
+  }
+
+  #branchesOf(node: Expression): Scalar["branches"] {
+    if (node.type === "in" && node.list.length > branchesMax) return undefined;
+    const branches = disjunctsOf(node);
+    if (branches[0] === node || branches.length > branchesMax) return undefined;
+    // A literal links no tables, and in a list its type depends on the other items.
+    const isLink = (part: Expression): boolean =>
+      part.type === "infix" && part.operator === "=" && part.left.type !== "text" && part.right.type !== "text";
+    return branches.map((branch) =>
+      conjunctsOf(branch)
+        .filter(isLink)
+        .flatMap((part) => this.#comparisonOf(part) ?? [])
+        .map(comparisonScalar),
+    );
+  }
+
+  #comparisonOf(node: Expression): Scalar["comparison"] {
+    const isNullSafe = node.type === "prefix" && node.operand.type === "is distinct";
+    const parts = isNullSafe
+      ? { operator: "IS NOT DISTINCT FROM", left: node.operand.value, right: node.operand.from }
+      : node;
+    if (!("left" in parts) || !isComparisonOperator(parts.operator) || isRow(parts.left)) return undefined;
+    const operands = [this.#bind(parts.left), this.#bind(parts.right)] as const;
+    // Equal values of these types can have different keys, such as one month and thirty days.
+    if (operands.some(({ type }) => type.kind === "STRUCT" && !type.isExact)) return undefined;
+    const [left, right] = comparedScalars(node, operands, /^[<>]/.test(parts.operator) ? "order" : "equality");
+    return { operator: parts.operator, left, right };
+  }
+
+  #restrictionOf(node: Expression): Scalar["restriction"] {
+    if (node.type === "in" && isRow(node.value)) return undefined;
+    const equal = node.type === "infix" && node.operator === "=" ? [node.left, node.right] : [];
+    if (node.type === "in" && node.list.some((item) => this.#isKnownParameter(item))) return undefined;
+    const integers = node.type === "in" && node.list.length > 1 ? smallIntegersOf(node.list) : undefined;
+    if (node.type === "in" && integers !== undefined) {
+      // They have one type, so the first one stands for all.
+      const { column } = this.#restrictionOf({ ...node, list: node.list.slice(0, 1) }) ?? {};
+      if (column?.type.kind === "INT" || column?.type.kind === "BIGINT")
+        return { column, values: [...new Set(integers)] };
+    }
+    const operands =
+      node.type === "in"
+        ? [this.#bind(node.value), ...node.list.map((item) => this.#bindItem(item))]
+        : equal.map((each) => this.#bind(each));
+    if (equal[0]?.type !== "column" && equal[1]?.type === "column") operands.reverse();
+    if (operands[0]?.column === undefined || !lookupKinds.has(operands[0].type.kind)) return undefined;
+    const [first, ...others] = unifyScalars(node, operands);
+    const { type } = operands[0];
+    // Equal values of a char(n) are identical once they are padded.
+    const isPadded = type.variant === "char" && type.modifier !== undefined;
+    if (!isPadded && keyFunctionOf(node, type, "equality") !== undefined) return undefined;
+    const constants = others.map(withoutRow).map((each) => (isPadded ? cast(each, type) : each));
+    if (
+      first?.type.kind !== operands[0].type.kind ||
+      first.column === undefined ||
+      !constants.every(({ isLiteral }) => isLiteral)
+    )
+      return undefined;
+    return {
+      column: first.column,
+      values: [...new Set(constants.map(({ evaluate }) => evaluate([])))].filter((value) => value !== null),
+    };
+  }
+
+  /** It is no literal, unless its type is still unknown. */
+  #isKnownParameter(node: Expression): boolean {
+    return simpleValueKindOf(node) === "parameter" && !withoutRow(this.#bind(node)).isLiteral;
+  }
+
+  /** A list can have many thousands of literals, of which a restriction needs only the types and values. */
+  #bindItem(node: Expression): Scalar {
+    if (simpleValueKindOf(node) === undefined || this.#known.size > 0) return this.#bind(node);
+    const compiled = compileOverRow(node, [], this.context.plan);
+    return { text: "", type: compiled.type ?? varcharType, inputs: [], compile: () => compiled };
+  }
+
+  /** `address.city` is a field of a column if no table has that name, and `users` a row if no column has. */
+  resolveNames(expression: Expression): Expression {
+    if (simpleValueKindOf(expression) !== undefined) return expression;
+    const all = [this.fields, ...this.context.outer].flat();
+    return replaceSubexpressions(expression, (part) => {
+      const row = isPostgresql(this.context.plan) ? resolveRow(part, this) : undefined;
+      if (row !== undefined) return row;
+      const call = part.type === "call" ? withImplicitClock(part, this.context.plan) : part;
+      if (call !== part) return this.resolveNames(call);
+      // The word is not reserved here, so a column of that name comes first.
+      const isUser = part.type === "column" && !part.source && part.name.token?.toUpperCase() === "USER";
+      if (isUser && this.context.plan.findSystemFunction && !this.fieldOf(part))
+        return operatorCall("CURRENT_USER", [], part.at);
+      if (part.type !== "column" || part.source === undefined || fieldsOfTable(all, part.source).length > 0)
+        return undefined;
+      const of: ColumnReference = { type: "column", name: part.source, at: part.source.at };
+      return this.fieldOf(of) && { type: "field", of, name: part.name, at: part.at };
+    });
+  }
+}
+
+/** Returns the length of an interval of days and less; undefined for any other expression. */
+export function intervalMsOf(expression: Expression): number | undefined {
+  const interval = constantInterval(expression);
+  return interval?.months === 0 ? interval.days * dayMs + interval.ms : undefined;
+}
+
+export function hasSubquery(node: Expression): boolean {
+  let isFound = false;
+  visitExpression(node, ({ type }) => {
+    isFound ||= type === "subquery";
+    return !isFound;
+  });
+  return isFound;
+}
+
+/** Outside UTC neither a cast nor a day moves a time by a constant. */
+function shiftOf(node: Expression, columns: ReadonlyMap<Expression, Column>, isUtc: boolean): Scalar["shift"] {
+  const column = columns.get(node);
+  if (column !== undefined) return { column, ms: 0 };
+  if (node.type === "cast")
+    return isUtc && columns.has(node.value) && node.to.type !== "DATE" && !isRounding(node.to)
+      ? shiftOf(node.value, columns, isUtc)
+      : undefined;
+  if (node.type !== "infix" || (node.operator !== "+" && node.operator !== "-")) return undefined;
+  const base = shiftOf(node.left, columns, isUtc);
+  if (base?.column.type.zone !== undefined && constantInterval(node.right)?.days !== 0) return undefined;
+  const ms = node.right.type === "number" ? Number(node.right.digits) : intervalMsOf(node.right);
+  return base === undefined || ms === undefined
+    ? undefined
+    : { ...base, ms: base.ms + (node.operator === "+" ? ms : -ms) };
+}
+
+const isRounding = (to: DataType): boolean => to.type === "postgresql" && to.modifiers.length > 0;
+
+function strictColumnsOf(node: Expression, columns: ReadonlyMap<Expression, Column>): Column[] {
+  const column = columns.get(node);
+  if (column !== undefined) return [column];
+  if (node.type === "cast") return strictColumnsOf(node.value, columns);
+  if (node.type !== "infix" || ["AND", "OR", "||"].includes(node.operator)) return [];
+  return [...strictColumnsOf(node.left, columns), ...strictColumnsOf(node.right, columns)];
+}
+
+/** Returns undefined unless all are literals of the type `integer`. */
+function smallIntegersOf(nodes: readonly Expression[]): number[] | undefined {
+  const integers: number[] = [];
+  for (const node of nodes) {
+    if (node.type !== "number" || !/^\d{1,9}$/.test(node.digits)) return undefined;
+    integers.push(Number(node.digits));
+  }
+  return integers;
+}

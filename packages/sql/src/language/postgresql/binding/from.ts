@@ -1,0 +1,215 @@
+/** The tables in FROM, and their joins. */
+
+import type { ColumnReference } from "../../../common/parser/expression-tree.ts";
+import type { Identifier } from "../../../common/parser/tree.ts";
+import { StatementError } from "../../../common/statement-error.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
+import type { DerivedTable, FromItem, JoinedTable, NamedTable, WindowTable } from "../parser/query-tree.ts";
+import { singleRow, withColumns } from "../relations/build.ts";
+import type { Relation } from "../relations/relation.ts";
+import {
+  type Column,
+  columnScalar,
+  comparisonScalar,
+  computedScalar,
+  type Scalar,
+  unifyScalars,
+} from "../relations/scalar.ts";
+import { dependsOn, requireFewSteps } from "../relations/traverse.ts";
+import { join } from "../rules/place-join-condition.ts";
+import { filter } from "../rules/push-down-filter.ts";
+import { unnestLateralJoin } from "../rules/unnest-lateral-join.ts";
+import { comparedScalars } from "./comparable.ts";
+import { ExpressionBinder, hasSubquery } from "./expression-binder.ts";
+import { tryBindPlainView, withKnownColumns } from "./plain-views.ts";
+import {
+  type BindContext,
+  type BoundTable,
+  type Field,
+  findField,
+  matchingName,
+  requireUncorrelated,
+  spelling,
+  unknownColumnError,
+  withAlias,
+} from "./scope.ts";
+import { bindFunctionTable } from "./set-functions.ts";
+import { bindSource } from "./sources.ts";
+import { tryBindSystemRelation } from "./system-relations.ts";
+import { withWholeRow } from "./whole-rows.ts";
+import { bindWindowTable } from "./window-tables.ts";
+
+/** `preceding` are the fields to the left, which functions and LATERAL subqueries can use. */
+export function bindFrom(
+  node: FromItem | undefined,
+  context: BindContext,
+  preceding: readonly Field[] = [],
+): BoundTable {
+  if (node === undefined) return { relation: singleRow(), fields: [] };
+  switch (node.type) {
+    case "function":
+      return bindFunctionTable(node, new ExpressionBinder(bindFrom(undefined, context), lateralTo(preceding, context)));
+    case "join":
+      return bindJoin(node, context, preceding);
+    default:
+      return withWholeRow(withAlias(bindTable(node, context, preceding), node.alias), context);
+  }
+}
+
+function bindTable(
+  node: NamedTable | DerivedTable | WindowTable,
+  context: BindContext,
+  preceding: readonly Field[],
+): BoundTable {
+  if (node.type === "named") return bindNamed(node, context);
+  if (node.type === "window") return bindWindowTable(node, bindFrom(node.source, context), context);
+  const bound = context.bindQuery(node.query, node.isLateral ? lateralTo(preceding, context) : context);
+  return requireUncorrelated(bound, node, "a subquery in FROM");
+}
+
+function lateralTo(preceding: readonly Field[], context: BindContext): BindContext {
+  return isPostgresql(context.plan) ? { ...context, outer: [preceding, ...context.outer] } : context;
+}
+
+function bindNamed(node: NamedTable, context: BindContext): BoundTable {
+  const { name, schema } = node;
+  const [common] = matchingName(context.commonTables, name);
+  if (common === undefined || schema !== undefined)
+    return (
+      tryBindSystemRelation(node, context) ??
+      tryBindPlainView(node, context) ??
+      withKnownColumns(bindSource(name, context), context)
+    );
+  context.countTable(name);
+  // Each reference gets its own relations, so that its conditions can move into them.
+  const bound = requireUncorrelated(context.bindQuery(common.query, common.context), common, "WITH");
+  context.twins.addUse(common, bound.relation);
+  return withAlias(bound, common.alias);
+}
+
+function startsWithFunction(node: FromItem): boolean {
+  if (node.type !== "join") return node.type === "function";
+  return node.kind !== "RIGHT" && node.kind !== "FULL" && startsWithFunction(node.left);
+}
+
+function bindJoin(node: JoinedTable, context: BindContext, preceding: readonly Field[]): BoundTable {
+  const { kind, on, using } = node;
+  const isInner = kind === "INNER" || kind === "CROSS";
+  // In `a, unnest(a.items) JOIN b` the JOIN binds first, but the function needs `a`.
+  if (kind === "CROSS" && node.right.type === "join" && startsWithFunction(node.right))
+    return bindJoin({ ...node.right, left: { ...node, right: node.right.left } }, context, preceding);
+  const left = bindFrom(node.left, context, preceding);
+  const isOnTrue = on?.type === "boolean" && on.value;
+  const canExpand = using === undefined && (isInner || isOnTrue);
+  if (node.right.type === "function" && (isInner || kind === "LEFT") && (canExpand || !isPostgresql(context.plan))) {
+    if (!canExpand)
+      throw new StatementError(
+        node.right,
+        "A function is not supported with USING, and in a LEFT JOIN only with ON TRUE.",
+        "feature_not_supported",
+      );
+    const expanded = bindFunctionTable(node.right, new ExpressionBinder(left, lateralTo(preceding, context)), !isInner);
+    return filteredBy(node, new ExpressionBinder(expanded, context));
+  }
+  const right = bindFrom(node.right, context, [...preceding, ...left.fields]);
+  const twice = right.fields.find(
+    ({ table }) => table !== undefined && left.fields.some((field) => field.table === table),
+  );
+  if (twice !== undefined)
+    throw new StatementError(
+      node.right,
+      `FROM has ${twice.table} twice. Give one of them an alias.`,
+      "duplicate_alias",
+    );
+  if (using !== undefined) return joinUsing(node, left, right);
+  const fields = [...left.fields, ...right.fields];
+  // PostgreSQL runs a LATERAL subquery for each left row in turn, and query builders rely on that order.
+  const order = dependsOn(right.relation, left.relation) ? (left.order ?? []) : [];
+  if (isOnTrue && isPostgresql(context.plan))
+    return { relation: joinAs(node, left.relation, right.relation, []), fields, order };
+  if (!isInner) return { relation: outerJoin(node, left, right, context), fields, order };
+  return filteredBy(
+    node,
+    new ExpressionBinder({ relation: joinAs(node, left.relation, right.relation, []), fields, order }, context),
+  );
+}
+
+function outerJoin(node: JoinedTable, left: BoundTable, right: BoundTable, context: BindContext): Relation {
+  const { kind, on } = node;
+  const fields = [...left.fields, ...right.fields];
+  if (isPostgresql(context.plan) && kind !== "FULL" && on !== undefined && hasSubquery(on)) {
+    // The condition filters the padded side, as in a LATERAL subquery.
+    requireLateralKind(node, left.relation, right.relation);
+    const [kept, padded] = kind === "LEFT" ? [left, right] : [right, left];
+    const binder = new ExpressionBinder({ relation: padded.relation, fields }, lateralTo(kept.fields, context));
+    return joinAs({ ...node, kind: "LEFT" }, kept.relation, filteredBy(node, binder).relation, []);
+  }
+  const cross = join("inner", left.relation, right.relation, []);
+  const binder = new ExpressionBinder({ relation: cross, fields }, context);
+  const conditions = [...binder.conditions(on)].map((condition) => binder.requireOwn(condition, on ?? node));
+  if (binder.relation !== cross)
+    throw new StatementError(
+      on ?? node,
+      `A subquery in the ON of ${isPostgresql(context.plan) ? "a FULL" : "an outer"} join is not supported. Move it into a subquery in FROM.`,
+      "feature_not_supported",
+    );
+  return joinAs(node, left.relation, right.relation, conditions);
+}
+
+function filteredBy(node: JoinedTable, binder: ExpressionBinder): BoundTable {
+  for (const condition of binder.conditions(node.on))
+    binder.relation = filter(binder.relation, binder.requireOwn(condition, node.on ?? node));
+  return binder;
+}
+
+function joinAs(node: JoinedTable, left: Relation, right: Relation, conditions: readonly Scalar[]): Relation {
+  requireLateralKind(node, left, right);
+  if (node.kind === "RIGHT") return join("left", right, left, conditions);
+  if (node.kind === "FULL") return join("full", left, right, conditions);
+  if (dependsOn(right, left)) for (const side of [left, right]) requireFewSteps(side, node);
+  return unnestLateralJoin(node.kind === "LEFT" ? "left" : "inner", left, right, conditions);
+}
+
+function requireLateralKind(node: JoinedTable, left: Relation, right: Relation): void {
+  if ((node.kind === "RIGHT" || node.kind === "FULL") && dependsOn(right, left))
+    throw new StatementError(
+      node.right,
+      `The right side of a ${node.kind} JOIN cannot refer to its left side.`,
+      "invalid_column_reference",
+    );
+}
+
+function joinUsing(node: JoinedTable, left: BoundTable, right: BoundTable): BoundTable {
+  const { kind, using = [], at } = node;
+  const shownOf = ({ fields }: BoundTable): Field[] => fields.filter(({ visibility }) => visibility === undefined);
+  const names =
+    using === "natural" ? shownOf(left).filter((field) => matchingName(shownOf(right), field).length > 0) : using;
+  const pairs = names.map(
+    (name) => [left, right].map(({ fields }) => requireField(fields, { ...spelling(name), at })) as [Field, Field],
+  );
+  const operands = pairs.map(([one, other]) =>
+    unifyScalars(node, [columnScalar(one.column), columnScalar(other.column)]),
+  );
+  const conditions = operands
+    .map((sides) => comparedScalars(node, sides, "equality"))
+    .map(([one, other]) => comparisonScalar({ operator: "=", left: one, right: other }));
+  const merged = operands.map(([one, other]) => {
+    if (kind !== "FULL") return kind === "RIGHT" ? other : one;
+    return computedScalar(one.text, one.type, [one, other], (values) => values[0] ?? values[1] ?? null);
+  });
+  const { input, columns } = withColumns(joinAs(node, left.relation, right.relation, conditions), merged);
+  const others = [...left.fields, ...right.fields].map(
+    (field): Field => (pairs.flat().includes(field) ? { ...field, visibility: "qualified" } : field),
+  );
+  return {
+    relation: input,
+    fields: [...pairs.map(([field], index) => ({ ...spelling(field), column: columns[index] as Column })), ...others],
+  };
+}
+
+function requireField(fields: readonly Field[], name: Identifier): Field {
+  const reference: ColumnReference = { type: "column", name, at: name.at };
+  const field = findField([fields], reference);
+  if (field === undefined) throw unknownColumnError(fields, reference);
+  return field;
+}

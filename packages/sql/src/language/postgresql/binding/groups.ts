@@ -1,0 +1,102 @@
+/** GROUP BY, and the aggregate functions of a SELECT. */
+
+import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
+import { visitExpression } from "../../../common/parser/visit.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
+import { withFacts } from "../relations/facts.ts";
+import type { Aggregate, AggregateCall } from "../relations/relation.ts";
+import { type Column, columnScalar, computedScalar, distinctColumns, isSubset } from "../relations/scalar.ts";
+import { bindAggregateCall, bindAggregateCalls, isAggregateCall } from "./aggregate-calls.ts";
+import type { ExpressionBinder } from "./expression-binder.ts";
+import { aggregateSets, bindGroupingCall, type GroupingSets } from "./grouping-sets.ts";
+import { findOuterAggregates, requireOwnAggregate } from "./outer-aggregates.ts";
+import { overWholeSessions } from "./session-groups.ts";
+
+/** Returns the different calls of aggregate functions and GROUPING, or of window functions. */
+export function findCalls(
+  kind: "aggregate" | "window",
+  expressions: readonly Expression[],
+  binder: ExpressionBinder,
+): FunctionCall[] {
+  const calls = new Map<string, FunctionCall>();
+  for (const expression of expressions)
+    visitExpression(expression, (part) => {
+      if (part.type === "subquery" && kind === "aggregate" && isPostgresql(binder.context.plan))
+        for (const call of findOuterAggregates(part.query, binder)) calls.set(binder.idOf(call), call);
+      if (part.type !== "call") return undefined;
+      if (binder.context.outerAggregates.has(part.at)) return false;
+      const isMeant =
+        kind === "window"
+          ? part.over !== undefined
+          : part.over === undefined && (isAggregateCall(part, binder.context.plan) || isGroupingCall(part, binder));
+      if (isMeant) calls.set(binder.idOf(part), part);
+      return !isMeant;
+    });
+  return [...calls.values()];
+}
+
+export function isGroupingCall({ name }: FunctionCall, { context }: ExpressionBinder): boolean {
+  return name.name === "GROUPING" && isPostgresql(context.plan);
+}
+
+/** A `citext` of GROUP BY. The sets have its lower case instead. */
+interface CaselessKey {
+  readonly value: Expression;
+  readonly column: Column;
+}
+
+/** Afterwards the binder's relation has a row for each group. */
+export function bindGroups(
+  sets: GroupingSets,
+  calls: readonly FunctionCall[],
+  binder: ExpressionBinder,
+  caseless: readonly CaselessKey[] = [],
+): void {
+  const all = [...calls, ...caseless.map(({ value }) => firstSpellingOf(value))];
+  bindCalls(sets, caseless.length === 0 ? calls : findCalls("aggregate", all, binder), binder);
+  for (const { value, column } of caseless) {
+    const text = columnScalar(binder.column(firstSpellingOf(value)));
+    const shown = binder.add(computedScalar(column.name, column.type, [text], ([own = null]) => own));
+    binder.remember(value, shown);
+    binder.spellings.set(column, shown);
+  }
+}
+
+/** By code points, so that a view does not depend on the order of its input. */
+function firstSpellingOf(value: Expression): FunctionCall {
+  const { at } = value;
+  const text: Expression = { type: "cast", value, to: { type: "postgresql", name: "text", modifiers: [], at }, at };
+  return { type: "call", name: { name: "MIN", written: "min", at }, arguments: [text], at };
+}
+
+function bindCalls(sets: GroupingSets, all: readonly FunctionCall[], binder: ExpressionBinder): void {
+  const anyKeys = distinctColumns(...sets);
+  const keys = anyKeys.filter((key) => sets.every((set) => set.includes(key)));
+  const nodes = all.filter((call) => !isGroupingCall(call, binder));
+  const calls = bindAggregateCalls(nodes, binder);
+  for (const node of nodes) requireOwnAggregate(node, binder);
+  const { relation: input } = binder;
+  for (const [index, node] of nodes.entries()) binder.remember(node, (calls[index] as AggregateCall).column);
+  const ends = keys.flatMap(({ windowEnd }) =>
+    windowEnd !== undefined && input.columns.includes(windowEnd) && !anyKeys.includes(windowEnd) ? [windowEnd] : [],
+  );
+  // As in PostgreSQL, a table's primary key stands for all its columns.
+  const dependent = binder.fields
+    .filter(({ tableKey, column }) => tableKey !== undefined && isSubset(tableKey, keys) && !anyKeys.includes(column))
+    .map(({ column }) => column);
+  const node: Aggregate = {
+    type: "aggregate",
+    input,
+    groupBy: distinctColumns(keys, ends, dependent),
+    dependent,
+    calls,
+  };
+  binder.order = [];
+  const appendOnlyCalls = (): AggregateCall[] =>
+    calls.map(({ column }, index) => ({ ...bindAggregateCall(nodes[index] as FunctionCall, binder, true), column }));
+  const [relation, number] =
+    sets.length > 1 ? aggregateSets(node, sets) : [overWholeSessions(node, appendOnlyCalls) ?? withFacts(node)];
+  binder.relation = relation;
+  for (const call of all.filter((each) => isGroupingCall(each, binder)))
+    binder.remember(call, binder.add(bindGroupingCall(call, sets, number, binder)));
+}

@@ -1,0 +1,175 @@
+/** The names that a part of a query can use, and what it is bound to. */
+import type { ColumnReference } from "../../../common/parser/expression-tree.ts";
+import { findClosestName } from "../../../common/parser/nearest-name.ts";
+import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
+import { StatementError } from "../../../common/statement-error.ts";
+import type { PlainView, PlanContext } from "../../planning/plan-context.ts";
+import type { DataSource } from "../../sources/source.ts";
+import type { CommonTable, Query, TableAlias } from "../parser/query-tree.ts";
+import type { Relation, SortColumn } from "../relations/relation.ts";
+import type { Column, Scalar } from "../relations/scalar.ts";
+import type { Twins } from "../relations/twins.ts";
+
+export interface Field {
+  /** In upper case, unless it was quoted. */
+  readonly name: string;
+  readonly written: string;
+  readonly column: Column;
+  readonly table?: string | undefined;
+  /** A pseudocolumn is not part of `*`. A column in USING is only reached through its table. */
+  readonly visibility?: "pseudo" | "qualified";
+  /** Set for a result that is just NULL or a text, whose type is still open. */
+  readonly literal?: Scalar | undefined;
+  /** The primary key of the field's table. */
+  readonly tableKey?: readonly Column[] | undefined;
+  /** The spelling of the fields inside a STRUCT, such as `address.city`. */
+  readonly nestedNames?: readonly string[] | undefined;
+}
+
+export interface BoundTable {
+  readonly relation: Relation;
+  readonly fields: readonly Field[];
+  /** The ORDER BY of a subquery. As in PostgreSQL, it holds in a query that reads only this table and has no other. */
+  readonly order?: readonly SortColumn[];
+}
+
+export interface BoundQuery extends BoundTable {
+  readonly order: readonly SortColumn[];
+  readonly correlation: Correlation;
+}
+
+/** How a subquery depends on the query around it. In the dialect `postgresql`, rules find that in the bound plan. */
+export interface Correlation {
+  /** The conditions of the join between the two. */
+  readonly conditions: readonly Scalar[];
+  /** The subquery's columns that equal outer values. It is evaluated for each of their combinations. */
+  readonly keys: readonly Column[];
+  /** The subquery has aggregates but no GROUP BY, so it has a row also for outer values that match nothing. */
+  readonly hasEmptyGroup?: true;
+}
+
+export const uncorrelated: Correlation = { conditions: [], keys: [] };
+
+/** A view and a push query follow the changes of their sources. A pull query reads their current rows. */
+export type QueryKind = "view" | "push" | "pull";
+
+export interface BindContext {
+  readonly plan: PlanContext;
+  readonly kind: QueryKind;
+  /** Returns the beginning of a part of the query. Fingerprints hash it, so it never changes. */
+  readonly textOf: (node: SyntaxNode) => string;
+  /** Returns that part as EXPLAIN shows it. */
+  readonly labelOf: (node: SyntaxNode) => string;
+  /** Is called for each table in FROM, with its source if it is one. */
+  readonly countTable: (node: SyntaxNode, source?: DataSource) => void;
+  /** Returns the context of the view's query. */
+  readonly enterView: (view: PlainView) => BindContext;
+  /** The innermost view that is being bound. */
+  readonly view?: PlainView | undefined;
+  readonly bindQuery: (query: Query, context: BindContext) => BoundQuery;
+  readonly twins: Twins;
+  /** See `possibleRowNames`. */
+  readonly rowNames: ReadonlySet<string>;
+  /** The innermost is first. */
+  readonly commonTables: readonly (CommonTable & { readonly name: string; readonly context: BindContext })[];
+  /** The results of the calls that enclosing queries have aggregated, by their positions. */
+  readonly outerAggregates: ReadonlyMap<SyntaxNode["at"], Column>;
+  /** The fields of the enclosing queries, the innermost first. */
+  readonly outer: readonly (readonly Field[])[];
+}
+
+/** Case only decides between names that are otherwise equal, because PostgreSQL folds to lower case and ksqlDB to upper. */
+export function matchingName<Item extends { readonly name: string }>(
+  items: readonly Item[],
+  { name, written, token }: Omit<Identifier, "at">,
+): Item[] {
+  const asSpelled = token === undefined ? [] : items.filter((item) => item.name === written);
+  if (asSpelled.length > 0) return asSpelled;
+  const exact = items.filter((item) => item.name === name);
+  return exact.length > 0 ? exact : items.filter((item) => item.name.toUpperCase() === name.toUpperCase());
+}
+
+export function fieldsOfTable(fields: readonly Field[], table: Identifier | undefined): Field[] {
+  if (table === undefined) return fields.filter(({ visibility }) => visibility !== "qualified");
+  return fields.filter((field) => field.table?.toUpperCase() === table.name.toUpperCase());
+}
+
+/** Throws StatementError if the name is ambiguous. */
+export function findField(levels: readonly (readonly Field[])[], node: ColumnReference): Field | undefined {
+  for (const fields of levels) {
+    const candidates = fieldsOfTable(fields, node.source);
+    const [field, ...others] = matchingName(candidates, node.name);
+    if (others.some(({ column }) => column !== field?.column))
+      throw new StatementError(
+        node,
+        `The column ${spelling(node.name).written} is ambiguous. Add the name of its table.`,
+        "ambiguous_column",
+      );
+    if (field !== undefined || (node.source !== undefined && candidates.length > 0)) return field;
+  }
+  return undefined;
+}
+
+export function unknownColumnError(fields: readonly Field[], node: ColumnReference): StatementError {
+  const candidates = fieldsOfTable(fields, node.source);
+  if (node.source !== undefined && candidates.length === 0) return unknownTableError(node.source);
+  const nearest = findClosestName(
+    node.name.name,
+    candidates.map(({ name }) => name),
+  );
+  const hint =
+    nearest === undefined ? "" : ` Did you mean ${candidates.find(({ name }) => name === nearest)?.written}?`;
+  return new StatementError(
+    node,
+    `The column ${spelling(node.name).written} does not exist.${hint}`,
+    "undefined_column",
+  );
+}
+
+export function unknownTableError(table: Identifier): StatementError {
+  return new StatementError(table, `FROM has no table ${spelling(table).written}.`, "undefined_table");
+}
+
+export function spelling({
+  name,
+  written = name,
+}: Pick<Identifier, "name" | "written">): Pick<Field, "name" | "written"> {
+  return { name, written };
+}
+
+export function withAlias({ relation, fields, order = [] }: BoundTable, alias: TableAlias | undefined): BoundTable {
+  if (alias === undefined) return { relation, fields, order };
+  const shown = fields.filter(({ visibility }) => visibility === undefined);
+  const surplus = alias.columns[shown.length];
+  if (surplus !== undefined)
+    throw new StatementError(
+      surplus,
+      `${spelling(alias.name).written} has only ${shown.length} columns.`,
+      "invalid_column_reference",
+    );
+  const renamed = (field: Field): Field => ({
+    ...field,
+    table: alias.name.name,
+    ...spelling(alias.columns[shown.indexOf(field)] ?? field),
+  });
+  return { relation, fields: fields.map(renamed), order };
+}
+
+export function requireUncorrelated(bound: BoundQuery, node: SyntaxNode, where: string): BoundQuery {
+  if (bound.correlation.conditions.length === 0) return bound;
+  throw new StatementError(
+    node,
+    `A reference to the outer query is not supported in ${where}.`,
+    "feature_not_supported",
+  );
+}
+
+/** Returns the keys by which a step that works on several rows must be partitioned in a correlated subquery. */
+export function correlationKeys({ conditions, keys }: Correlation, node: SyntaxNode): readonly Column[] {
+  if (conditions.length === keys.length) return keys;
+  throw new StatementError(
+    node,
+    "A subquery that groups, ranks or limits its rows, or returns one value, can only be correlated by equalities. Use a join.",
+    "feature_not_supported",
+  );
+}

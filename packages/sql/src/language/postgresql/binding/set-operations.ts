@@ -1,0 +1,110 @@
+/** UNION, INTERSECT, EXCEPT and VALUES. INTERSECT and EXCEPT count each row on both sides of a union. */
+
+import { StatementError } from "../../../common/statement-error.ts";
+import { bigintType, booleanType } from "../../../common/values/sql-type.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { isCitext } from "../expressions/types.ts";
+import { countFold } from "../functions/folds.ts";
+import type { SetOperation, ValuesList } from "../parser/query-tree.ts";
+import { aggregate, singleRow, unionAll } from "../relations/build.ts";
+import { withFacts } from "../relations/facts.ts";
+import {
+  type Column,
+  columnScalar,
+  computedScalar,
+  constantScalar,
+  type Scalar,
+  tupleScalar,
+  tupleType,
+  unifyScalars,
+} from "../relations/scalar.ts";
+import { distinctRows, requireComparable } from "./comparable.ts";
+import { ExpressionBinder } from "./expression-binder.ts";
+import type { BindContext, BoundTable, Field } from "./scope.ts";
+
+export function bindSetOperation(node: SetOperation, left: BoundTable, right: BoundTable): BoundTable {
+  const { operator, isAll } = node;
+  if (left.fields.length !== right.fields.length)
+    throw new StatementError(
+      node.right,
+      `The queries of ${operator} have ${left.fields.length} and ${right.fields.length} columns.`,
+      "syntax_error",
+    );
+  const pairs = left.fields.map((field, index) =>
+    unifyScalars(node, [valueOfField(field), valueOfField(right.fields[index] as Field)]),
+  );
+  const union = unionAll(
+    [left, right].map(({ relation }, side) => {
+      const marks = [0, 1].map((each) => constantScalar(booleanType, each === side || null));
+      return { input: relation, values: [...pairs.map((pair) => pair[side] as Scalar), ...marks] };
+    }),
+  );
+  const columns = union.columns.slice(0, -2);
+  const fields = left.fields.map(({ name, written, nestedNames }, index) => ({
+    name,
+    written,
+    nestedNames,
+    column: columns[index] as Column,
+  }));
+  if (operator !== "UNION" || !isAll)
+    requireComparable(
+      node,
+      columns.filter(({ type }) => operator !== "UNION" || !isCitext(type)),
+    );
+  if (operator === "UNION") return { relation: isAll ? union.input : distinctRows(node, union.input, columns), fields };
+
+  const calls = union.columns.slice(-2).map((mark) => ({
+    column: { name: "count(*)", type: bigintType },
+    value: columnScalar(mark),
+    accumulator: countFold,
+  }));
+  const tuples = computedScalar(
+    operator,
+    tupleType,
+    calls.map(({ column }) => columnScalar(column)),
+    (counts) => {
+      const [one = 0, other = 0] = (counts as number[]).map((count) => (isAll ? count : Math.sign(count)));
+      return Array.from({ length: operator === "INTERSECT" ? Math.min(one, other) : one - other }, (_, index) => [
+        index,
+      ]);
+    },
+  );
+  const added = [{ name: "copy", type: bigintType }];
+  const input = aggregate(union.input, columns, calls);
+  return { relation: withFacts({ type: "expand", input, tuples, added, addedKey: isAll ? added : [] }), fields };
+}
+
+/** NULL and a text literal take the type of the other side. */
+function valueOfField({ column, literal }: Field): Scalar {
+  return literal ?? columnScalar(column);
+}
+
+export function bindValues(node: ValuesList, context: BindContext): BoundTable {
+  const binder = new ExpressionBinder({ relation: singleRow(), fields: [] }, context);
+  const [first = []] = node.rows;
+  const uneven = node.rows.find((row) => row.length !== first.length);
+  if (uneven !== undefined)
+    throw new StatementError(uneven[0] ?? node, "All rows of VALUES must have the same length.", "syntax_error");
+  const rows = node.rows.map((row) => row.map((value) => binder.bind(value)));
+  const lists = first.map((_, index) =>
+    unifyScalars(
+      node,
+      rows.map((row) => row[index] as Scalar),
+    ),
+  );
+  const columns = lists.map((list, index): Column => ({ name: `column${index + 1}`, type: (list[0] as Scalar).type }));
+  const position: Column = { name: "position", type: bigintType };
+  const tuples = computedScalar("VALUES", tupleType, lists.map(tupleScalar), (values) =>
+    rows.map((_, index) => [...values.map((list) => (list as Row)[index] ?? null), index]),
+  );
+  return {
+    relation: withFacts({
+      type: "expand",
+      input: binder.relation,
+      tuples,
+      added: [...columns, position],
+      addedKey: [position],
+    }),
+    fields: columns.map((column) => ({ name: column.name.toUpperCase(), written: column.name, column })),
+  };
+}

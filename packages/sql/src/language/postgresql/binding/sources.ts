@@ -1,0 +1,113 @@
+/** A stream, table or view in FROM. */
+
+import { defaultSpelling } from "../../../common/parser/names.ts";
+import type { Identifier } from "../../../common/parser/tree.ts";
+import { withZone } from "../../../common/values/postgresql-types.ts";
+import { bigintType, type SqlType } from "../../../common/values/sql-type.ts";
+import type { PlanContext } from "../../planning/plan-context.ts";
+import { relationOfSource, windowColumnNames } from "../../planning/read-source.ts";
+import { type DataSource, eventTimeColumnOf, isGeneratedKey } from "../../sources/source.ts";
+import { zoneOfSession } from "../expressions/times.ts";
+import { extend } from "../relations/build.ts";
+import type { Relation } from "../relations/relation.ts";
+import { type Column, columnScalar, computedScalar, type Scalar } from "../relations/scalar.ts";
+import { planEventTime } from "./event-time.ts";
+import type { BindContext, BoundTable, Field } from "./scope.ts";
+
+export function bindSource(name: Identifier, { plan, kind, countTable }: BindContext): BoundTable {
+  const source = findSourceIgnoringCase(name, plan);
+  countTable(name, source);
+  const { watermark, view } = source;
+  const spellings = [...(source.valueFormat.fieldNames ?? []), ...(source.keyFormat.fieldNames ?? [])];
+  const writtenOf = (own: string): string => spellingOfColumn(source, own);
+  const layout = relationOfSource(source, source.name).columns;
+  const columns = new Map(
+    layout.map((each): [string, Column] => [
+      each.name,
+      { name: writtenOf(each.name), type: withZone(each.type, zoneOfSession(plan)) },
+    ]),
+  );
+  const columnOf = (own: string): Column => columns.get(own) as Column;
+  const windowNames = source.window === undefined ? [] : windowColumnNames;
+  const keyNames = [...layout.filter(({ isKey }) => isKey).map((each) => each.name), ...windowNames];
+  const tableKey = source.kind === "TABLE" ? keyNames.map(columnOf) : undefined;
+  let relation: Relation = {
+    type: "scan",
+    source,
+    columns: [...columns.values()],
+    keys: [tableKey ?? ["ROWPARTITION", "ROWOFFSET"].map(columnOf)],
+    constraints: (source.declaration?.uniqueKeys ?? [])
+      .filter((names) => names.every(({ name }) => columns.has(name)))
+      .map((names) => names.map(({ name }) => columnOf(name))),
+    isAppendOnly: kind === "pull" || source.kind === "STREAM" || view?.isAppendOnly === true,
+    times: new Map(
+      kind === "view" && watermark ? [[columnOf(watermark.column), { lagMs: watermark.delayMs, isWindow: false }]] : [],
+    ),
+  };
+  const rowTime = rowTimeOf(source, columnOf, plan);
+  if (rowTime !== undefined) {
+    const extended = extend(relation, rowTime);
+    relation = extended[0];
+    columns.set("ROWTIME", extended[1]);
+  }
+  const shown = [...source.columns.map((each) => each.name), ...windowNames].filter(
+    (own) => !isGeneratedKey(source, own) && !plan.isPendingColumn?.(source, own),
+  );
+  const fieldOf = (own: string): Field => ({
+    name: own,
+    written: writtenOf(own),
+    column: columnOf(own),
+    table: source.name,
+    tableKey,
+    nestedNames:
+      spellings.length === 0
+        ? nestedPaths(columnOf(own).type)
+        : spellings
+            .filter((path) => path.toUpperCase().startsWith(`${own}.`))
+            .map((path) => path.slice(own.length + 1)),
+    ...(!shown.includes(own) && { visibility: "pseudo" }),
+  });
+  return { relation, fields: [...new Set([...shown, ...columns.keys()])].map(fieldOf) };
+}
+
+export function spellingOfColumn({ valueFormat, keyFormat }: DataSource, name: string): string {
+  const isOwn = (each: string): boolean => each.toUpperCase() === name;
+  return valueFormat.fieldNames?.find(isOwn) ?? keyFormat.fieldNames?.find(isOwn) ?? defaultSpelling(name);
+}
+
+export function nestedPaths(type: SqlType): string[] {
+  if (type.kind === "ARRAY") return nestedPaths(type.items);
+  if (type.kind === "MAP") return nestedPaths(type.values);
+  return (type.kind === "STRUCT" && type.variant !== "interval" ? type.fields : []).flatMap((field) => {
+    const name = defaultSpelling(field.name);
+    return [name, ...nestedPaths(field.type).map((path) => `${name}.${path}`)];
+  });
+}
+
+/** In PostgreSQL `"orders"` and `orders` are the same name. */
+function findSourceIgnoringCase(name: Identifier, { source }: PlanContext): DataSource {
+  try {
+    return source(name);
+  } catch (error) {
+    for (const other of [name.name.toUpperCase(), name.name.toLowerCase()])
+      try {
+        return source({ ...name, name: other });
+      } catch {
+        // The first error has the name as it was written.
+      }
+    throw error;
+  }
+}
+
+/** Undefined if ROWTIME is the record's timestamp. */
+function rowTimeOf(source: DataSource, columnOf: (name: string) => Column, plan: PlanContext): Scalar | undefined {
+  const timestamp = eventTimeColumnOf(source);
+  if (timestamp === undefined) return undefined;
+  const column = columnOf(timestamp.column);
+  const only = { source: source.name, name: timestamp.column, type: column.type, isPseudo: false, isKey: false };
+  const { evaluate } = planEventTime(timestamp, { columns: [only] }, plan);
+  const time = computedScalar("rowtime", bigintType, [columnScalar(column)], (row) =>
+    row[0] === null ? null : evaluate(row),
+  );
+  return { ...time, shift: { column, ms: 0 } };
+}

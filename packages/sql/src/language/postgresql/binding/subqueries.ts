@@ -1,0 +1,204 @@
+/** A subquery in an expression becomes a join, and its value a column of that join. */
+
+import { conditionError } from "../../../common/parser/sql-state.ts";
+import { StatementError } from "../../../common/statement-error.ts";
+import { booleanType } from "../../../common/values/sql-type.ts";
+import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
+import { sortKey } from "../../../storage/stores/sort-keys.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
+import type { CountedValues } from "../functions/accumulator.ts";
+import { emptyResult } from "../functions/accumulator.ts";
+import type { SubqueryExpression } from "../parser/query-tree.ts";
+import { aggregate, extend, withColumns } from "../relations/build.ts";
+import type { Relation } from "../relations/relation.ts";
+import {
+  type Column,
+  columnScalar,
+  comparisonAcross,
+  comparisonScalar,
+  computedScalar,
+  constantScalar,
+  isEquality,
+  isSubset,
+  type Scalar,
+  tupleScalar,
+  tupleType,
+} from "../relations/scalar.ts";
+import { outerColumnsOf, requireFewSteps } from "../relations/traverse.ts";
+import { join } from "../rules/place-join-condition.ts";
+import { decorrelate, unnestLateralJoin } from "../rules/unnest-lateral-join.ts";
+import { comparedScalars } from "./comparable.ts";
+import type { ExpressionBinder } from "./expression-binder.ts";
+import { type BoundQuery, correlationKeys } from "./scope.ts";
+import { anyNullCall, arrayOfRows, holdsForAny } from "./summarized-subqueries.ts";
+
+/** `unknown` is the result of IN if only NULL could match. A filter drops the row either way, and false is cheaper. */
+export function bindSubquery(node: SubqueryExpression, binder: ExpressionBinder, unknown: "null" | "false"): Column {
+  const { context } = binder;
+  const values = node.values.map((value) => binder.bind(value));
+  const { limit, ...unlimited } = node.query;
+  const query = node.kind === "exists" && limit !== 0 ? unlimited : node.query;
+  const bound = context.bindQuery(query, binder.contextOfSubquery(query));
+  const isUnnested = isPostgresql(context.plan);
+  if (isUnnested) {
+    requireFewSteps(binder.relation, node);
+    for (const column of outerColumnsOf(requireFewSteps(bound.relation, node)))
+      binder.requireOwn(columnScalar(column), node);
+  }
+  const inner =
+    isUnnested && (node.kind === "exists" || node.kind === "in") ? withCorrelation(bound, binder.relation) : bound;
+  const { relation, fields, correlation } = inner;
+  for (const condition of correlation.conditions) binder.requireOwn(condition, node, relation.columns);
+  const width = Math.max(values.length, 1);
+  if (node.kind !== "exists" && fields.length !== width)
+    throw new StatementError(
+      node,
+      `This subquery must return ${width === 1 ? "one column" : `${width} columns`}, not ${fields.length}.`,
+      "syntax_error",
+    );
+  if (node.kind === "scalar") return (isUnnested ? lateralValue : scalarValue)(node, inner, binder);
+  if (node.kind === "array") return arrayOfRows(node, inner, binder);
+  if (node.kind === "any") return holdsForAny(node, values[0] as Scalar, inner, binder);
+  if (correlation.hasEmptyGroup)
+    throw new StatementError(
+      node,
+      "EXISTS and IN over a correlated aggregate without GROUP BY are not supported. Compare its value instead.",
+      "feature_not_supported",
+    );
+  if (node.kind === "exists") return hasMatch(binder, relation, correlation.conditions);
+  const pairs = values.map((value, index) =>
+    comparedScalars(node, [value, columnScalar(fields[index]?.column as Column)], "equality"),
+  );
+  const { input, columns } = withColumns(
+    relation,
+    pairs.map((pair) => pair[1]),
+  );
+  const equalities = pairs.map(([left], index) =>
+    comparisonScalar({ operator: "=", left, right: columnScalar(columns[index] as Column) }),
+  );
+  const isIn = hasMatch(binder, input, [...correlation.conditions, ...equalities]);
+  if (unknown === "false") return isIn;
+  const parts = [columnScalar(isIn), mayMatch(binder, { ...inner, relation: input }, equalities)];
+  return binder.add(
+    computedScalar(context.textOf(node), booleanType, parts, ([is, may]) => (is || (may ? null : false)) ?? null),
+  );
+}
+
+function withCorrelation(bound: BoundQuery, outer: Relation): BoundQuery {
+  const { relation, conditions } = decorrelate(bound.relation, outer);
+  const keys = conditions.flatMap((condition) => {
+    const across = comparisonAcross(condition, relation.columns);
+    return across !== undefined && isEquality(across) ? (across.left.column ?? []) : [];
+  });
+  return { ...bound, relation, correlation: { conditions, keys } };
+}
+
+function hasMatch(binder: ExpressionBinder, inner: Relation, conditions: readonly Scalar[]): Column {
+  const mark: Column = { name: "EXISTS", type: booleanType };
+  const used = inner.columns.filter((column) => conditions.some(({ inputs }) => inputs.includes(column)));
+  // Only the first and the last of equal inner rows change a result, so the others do not reach the join.
+  const [input, constant] = extend(inner, constantScalar(booleanType, true));
+  // The join can release rows by their time, but their groups would stay.
+  const isTimed = used.some((column) => inner.times.get(column)?.isWindow === false);
+  const distinct =
+    isTimed || inner.keys.some((key) => isSubset(key, used))
+      ? inner
+      : aggregate(input, used.length > 0 ? used : [constant]);
+  binder.relation = join("mark", binder.relation, distinct, conditions, mark);
+  return mark;
+}
+
+/** True if an inner row would match with other values in place of NULL. */
+function mayMatch(
+  binder: ExpressionBinder,
+  { relation, correlation: { conditions, keys } }: BoundQuery,
+  equalities: readonly Scalar[],
+): Scalar {
+  const single = equalities.length === 1 && conditions.length === keys.length ? equalities[0]?.comparison : undefined;
+  if (single === undefined) {
+    const isNotFalse = computedScalar("IS NOT FALSE", booleanType, equalities, (results) => !results.includes(false));
+    return columnScalar(hasMatch(binder, relation, [...conditions, isNotFalse]));
+  }
+  const nulls = anyNullCall(single.right);
+  const { column } = nulls;
+  const summary = aggregate(relation, keys, [nulls]);
+  binder.relation = join("left", binder.relation, summary, conditions);
+  const parts = [single.left, columnScalar(column)];
+  return computedScalar(
+    column.name,
+    booleanType,
+    parts,
+    ([own, hasNull]) => hasNull === true || (hasNull === false && own === null),
+  );
+}
+
+/** A second row is an error only for the outer rows that it belongs to. */
+function lateralValue(node: SubqueryExpression, { relation, fields }: BoundQuery, binder: ExpressionBinder): Column {
+  const outer = binder.relation;
+  const given = fields[0]?.column as Column;
+  binder.relation = unnestLateralJoin("left", outer, relation);
+  if (binder.relation.keys.some((key) => isSubset(key, outer.columns))) return given;
+  const column: Column = { name: binder.context.textOf(node), type: tupleType };
+  const firstTwo = ([first, second]: CountedValues): Row => [first, second].filter((each) => each !== undefined);
+  const accumulator = { kind: "list", keyOf: sortKey, result: firstTwo } as const;
+  const rows = aggregate(relation, [], [{ column, value: tupleScalar([columnScalar(given)]), accumulator }]);
+  binder.relation = unnestLateralJoin("left", outer, rows);
+  return binder.add(
+    computedScalar(column.name, given.type, [columnScalar(column)], ([values]) =>
+      onlyValue((values ?? []) as CountedValues),
+    ),
+  );
+}
+
+/** The plan of statements before the dialect `postgresql`. */
+function scalarValue(node: SubqueryExpression, inner: BoundQuery, binder: ExpressionBinder): Column {
+  const { relation, correlation } = inner;
+  const given = inner.fields[0]?.column as Column;
+  const keys = correlationKeys(correlation, node);
+  const joinWith = (right: Relation): void => {
+    binder.relation = join("left", binder.relation, right, correlation.conditions);
+  };
+  if (!relation.keys.some((key) => isSubset(key, keys))) {
+    const column: Column = { name: binder.context.textOf(node), type: given.type };
+    const accumulator = { kind: "list", keyOf: sortKey, result: onlyValue } as const;
+    joinWith(aggregate(relation, keys, [{ column, value: tupleScalar([columnScalar(given)]), accumulator }]));
+    return column;
+  }
+  const ofEmpty = correlation.hasEmptyGroup
+    ? (emptyGroupRow(relation, node)[relation.columns.indexOf(given)] ?? null)
+    : null;
+  const [marked, mark] = extend(relation, constantScalar(booleanType, true));
+  joinWith(marked);
+  if (ofEmpty === null) return given;
+  const parts = [given, mark].map(columnScalar);
+  return binder.add(
+    computedScalar(given.name, given.type, parts, ([value = null, exists]) => (exists ? value : ofEmpty)),
+  );
+}
+
+function onlyValue([first, second]: CountedValues): SqlValue {
+  if (first === undefined) return null;
+  if (second !== undefined || first[1] > 1)
+    throw conditionError("cardinality_violation", "The subquery returns more than one row.");
+  return (first[0] as Row)[0] ?? null;
+}
+
+/** The row of an aggregate query over no rows, in which COUNT is 0. */
+function emptyGroupRow(relation: Relation, node: SubqueryExpression): Row {
+  if (relation.type === "aggregate")
+    return [...relation.groupBy.map(() => null), ...relation.calls.map(({ accumulator }) => emptyResult(accumulator))];
+  if (relation.type !== "extend" || relation.definition.clock !== undefined)
+    throw new StatementError(
+      node,
+      "A correlated aggregate without GROUP BY is not supported with HAVING, LIMIT, OVER, the clock or a further subquery.",
+      "feature_not_supported",
+    );
+  const row = emptyGroupRow(relation.input, node);
+  const { evaluate } = relation.definition.compile((column) => relation.columns.indexOf(column));
+  try {
+    return [...row, evaluate(row)];
+  } catch {
+    // An error, such as a division by the count, is NULL as in any other row.
+    return [...row, null];
+  }
+}

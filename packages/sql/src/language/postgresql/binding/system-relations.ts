@@ -1,0 +1,32 @@
+/** A relation of `pg_catalog` or `information_schema` in FROM. Its rows are part of the plan, like those of VALUES. */
+
+import { StatementError } from "../../../common/statement-error.ts";
+import { bigintType } from "../../../common/values/sql-type.ts";
+import type { NamedTable } from "../parser/query-tree.ts";
+import { singleRow } from "../relations/build.ts";
+import { withFacts } from "../relations/facts.ts";
+import { type Column, computedScalar, tupleType } from "../relations/scalar.ts";
+import type { BindContext, BoundTable } from "./scope.ts";
+
+export function tryBindSystemRelation(node: NamedTable, { plan, countTable }: BindContext): BoundTable | undefined {
+  const { name, schema } = node;
+  if (schema === "public") return undefined;
+  const found = plan.findSystemRelation?.(name, schema);
+  if (found === undefined && schema === undefined) return undefined;
+  if (found === undefined)
+    throw new StatementError(node, `${schema} is only supported in a SELECT that runs once.`, "feature_not_supported");
+  countTable(name);
+  const columns = found.columns.map((each): Column => ({ name: each.name, type: each.type }));
+  const position: Column = { name: "position", type: bigintType };
+  const tuples = computedScalar(name.name, tupleType, [], () => found.rows.map((row, at) => [...row, at]));
+  const added = [...columns, position];
+  return {
+    relation: withFacts({ type: "expand", input: singleRow(), tuples, added, addedKey: [position] }),
+    fields: columns.map((column) => ({
+      name: column.name.toUpperCase(),
+      written: column.name,
+      column,
+      table: name.name,
+    })),
+  };
+}

@@ -1,0 +1,238 @@
+/** Calls with OVER. Those with the same partitions and order share one step. */
+
+import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
+import { StatementError } from "../../../common/statement-error.ts";
+import { bigintType, doubleType, intType } from "../../../common/values/sql-type.ts";
+import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
+import { withoutModifiers } from "../expressions/conversions.ts";
+import type { Fold } from "../functions/accumulator.ts";
+import { cumulativeDistribution, ntile, percentRank } from "../functions/distributions.ts";
+import { listFold } from "../functions/lists.ts";
+import {
+  denseRank,
+  type FrameFold,
+  frameAggregate,
+  nthValue,
+  type RowRelation,
+  rank,
+  rowNumber,
+  shiftedValue,
+  type WindowFunction,
+} from "../functions/window-function.ts";
+import type { OverClause } from "../parser/query-tree.ts";
+import { aggregate, extend, withColumns } from "../relations/build.ts";
+import { withFacts } from "../relations/facts.ts";
+import type { AggregateCall, SortColumn, WindowCall } from "../relations/relation.ts";
+import {
+  type Column,
+  columnScalar,
+  comparisonScalar,
+  convertScalar,
+  distinctColumns,
+  type Scalar,
+  tupleScalar,
+  unifyScalars,
+} from "../relations/scalar.ts";
+import { join } from "../rules/place-join-condition.ts";
+import {
+  argumentsOf,
+  bindAggregateCall,
+  bindAggregateCalls,
+  constantNumber,
+  isAggregateCall,
+} from "./aggregate-calls.ts";
+import { keyScalar } from "./comparable.ts";
+import type { ExpressionBinder } from "./expression-binder.ts";
+import { bindFrame, peersOf } from "./window-frames.ts";
+
+type OverCall = FunctionCall & { readonly over: OverClause };
+
+const rankings: ReadonlyMap<string, (arePeers: RowRelation) => WindowFunction> = new Map<
+  string,
+  (arePeers: RowRelation) => WindowFunction
+>([
+  ["ROW_NUMBER", () => rowNumber],
+  ["RANK", rank],
+  ["DENSE_RANK", denseRank],
+]);
+
+const edgeValues: ReadonlyMap<string, (one: SqlValue, other: SqlValue) => SqlValue> = new Map([
+  ["FIRST_VALUE", (one: SqlValue, other: SqlValue) => one ?? other],
+  ["LAST_VALUE", (one: SqlValue, other: SqlValue) => other ?? one],
+]);
+
+/** The functions that the older dialects lack. */
+const postgresqlCalls: ReadonlyMap<string, typeof bindWindowCall> = new Map([
+  ["PERCENT_RANK", bindRelativeRank],
+  ["CUME_DIST", bindRelativeRank],
+  ["NTILE", bindNtile],
+  ["NTH_VALUE", bindNthValue],
+]);
+
+/** In this order: a filter on a rank reaches only the last step. */
+const stepKinds = ["whole partition", "neighbours", "ranking"] as const;
+
+/** `outerKeys` partition the rows of a correlated subquery. */
+export function bindWindowCalls(
+  nodes: readonly FunctionCall[],
+  outerKeys: readonly Column[],
+  binder: ExpressionBinder,
+): void {
+  const kindOf = (call: OverCall): (typeof stepKinds)[number] => {
+    if (rankings.has(call.name.name)) return "ranking";
+    const isWhole = call.over.orderBy.length === 0 && call.over.frame === undefined;
+    return isWhole && isAggregateCall(call, binder.context.plan) ? "whole partition" : "neighbours";
+  };
+  for (const kind of stepKinds) {
+    const ofKind = (nodes as readonly OverCall[]).filter((call) => kindOf(call) === kind);
+    for (const group of Map.groupBy(ofKind, ({ over }) => binder.idOf([over.partitionBy, over.orderBy])).values()) {
+      const { over } = group[0] as OverCall;
+      const partitionBy = distinctColumns(
+        outerKeys,
+        over.partitionBy.map((each) => binder.add(keyScalar(each, columnScalar(binder.column(each)), "equality"))),
+      );
+      const calls =
+        kind === "whole partition"
+          ? joinWithTotals(group, partitionBy, binder)
+          : addOrderedStep(group, partitionBy, binder);
+      for (const [index, node] of group.entries()) binder.remember(node, calls[index]?.column as Column);
+    }
+  }
+}
+
+/** As a join with an aggregate, a row that leaves the result as it is does not touch the other rows. */
+function joinWithTotals(
+  nodes: readonly OverCall[],
+  partitionBy: readonly Column[],
+  binder: ExpressionBinder,
+): AggregateCall[] {
+  const calls = bindAggregateCalls(nodes, binder);
+  const own = partitionBy.map(columnScalar);
+  const { input, columns } = withColumns(binder.relation, own, extend);
+  const conditions = columns.map((copy, index) =>
+    comparisonScalar({ operator: "IS NOT DISTINCT FROM", left: own[index] as Scalar, right: columnScalar(copy) }),
+  );
+  binder.relation = join("inner", binder.relation, aggregate(input, columns, calls), conditions);
+  return calls;
+}
+
+function addOrderedStep(
+  nodes: readonly OverCall[],
+  partitionBy: readonly Column[],
+  binder: ExpressionBinder,
+): WindowCall[] {
+  const order = (nodes[0] as OverCall).over.orderBy.map((item) => binder.sortColumn(item));
+  const calls = nodes.map((node) => bindWindowCall(node, order, binder));
+  binder.relation = withFacts({
+    type: "ordered",
+    input: binder.relation,
+    partitionBy,
+    order: order.length > 0 ? order : binder.order,
+    calls,
+  });
+  return calls;
+}
+
+function bindWindowCall(call: OverCall, order: readonly SortColumn[], binder: ExpressionBinder): WindowCall {
+  const { name } = call.name;
+  const text = binder.context.textOf(call);
+  if (call.isDistinct || call.orderBy !== undefined || call.withinGroup !== undefined)
+    throw new StatementError(
+      call,
+      "DISTINCT and ORDER BY among the arguments are not supported over an ordered window.",
+      "feature_not_supported",
+    );
+  const ranking = rankings.get(name);
+  if (ranking !== undefined) {
+    argumentsOf(call, 0);
+    const create: WindowCall["create"] = (indexOf) => ranking(peersOf(order, indexOf));
+    return {
+      column: { name: text, type: bigintType },
+      inputs: [],
+      create,
+      ranking: name === "ROW_NUMBER" ? "unique" : name === "RANK" ? "with ties" : "dense",
+    };
+  }
+  if (name === "LAG" || name === "LEAD") return bindShiftedValue(call, binder);
+  const added = isPostgresql(binder.context.plan) ? postgresqlCalls.get(name) : undefined;
+  if (added !== undefined) return added(call, order, binder);
+  const { column, value, accumulator } = bindFrameFunction(call, binder);
+  const fold = accumulator.kind === "list" ? listFold(accumulator.result) : (accumulator as Fold);
+  return overFrame({ column, value, fold }, call, order, binder);
+}
+
+function overFrame(
+  { column, value, fold }: Pick<AggregateCall, "column" | "value"> & { readonly fold: FrameFold },
+  call: OverCall,
+  order: readonly SortColumn[],
+  binder: ExpressionBinder,
+): WindowCall {
+  const [input, frame] = [binder.add(value), bindFrame(call.over, order, binder)];
+  return {
+    column,
+    inputs: [input, ...frame.inputs],
+    create: (indexOf) => frameAggregate(fold, indexOf(input), frame.create(indexOf)),
+  };
+}
+
+function bindRelativeRank(call: OverCall, order: readonly SortColumn[], binder: ExpressionBinder): WindowCall {
+  argumentsOf(call, 0);
+  const create = call.name.name === "CUME_DIST" ? cumulativeDistribution : percentRank;
+  const column = { name: binder.context.textOf(call), type: doubleType };
+  return { column, inputs: [], create: (indexOf) => create(peersOf(order, indexOf)) };
+}
+
+function bindNtile(call: OverCall, _order: readonly SortColumn[], binder: ExpressionBinder): WindowCall {
+  const count = binder.add(convertScalar(call, binder.bind(argumentsOf(call, 1)[0] as Expression), intType));
+  const column = { name: binder.context.textOf(call), type: intType };
+  return { column, inputs: [count], create: (indexOf) => ntile(indexOf(count)) };
+}
+
+function bindNthValue(call: OverCall, order: readonly SortColumn[], binder: ExpressionBinder): WindowCall {
+  const [first, second] = argumentsOf(call, 2) as [Expression, Expression];
+  const position = constantNumber(second, binder);
+  if (!Number.isInteger(position) || position < 1)
+    throw new StatementError(
+      second,
+      "The position in nth_value must be a whole number from 1 on.",
+      "invalid_argument_for_nth_value_function",
+    );
+  const value = binder.bind(first);
+  const column = { name: binder.context.textOf(call), type: withoutModifiers(value.type) };
+  return overFrame({ column, value: tupleScalar([value]), fold: nthValue(position) }, call, order, binder);
+}
+
+function bindShiftedValue(call: OverCall, binder: ExpressionBinder): WindowCall {
+  const [first, distance, otherwise] = argumentsOf(call, 1, 3) as [Expression, Expression?, Expression?];
+  const offset =
+    (distance === undefined ? 1 : Math.round(constantNumber(distance, binder))) * (call.name.name === "LAG" ? -1 : 1);
+  const scalars = unifyScalars(call, [
+    binder.bind(first),
+    ...(otherwise === undefined ? [] : [binder.bind(otherwise)]),
+  ]);
+  const inputs = scalars.map((scalar) => binder.add(scalar));
+  const [value, fallback] = inputs as [Column, Column?];
+  const column = { name: binder.context.textOf(call), type: withoutModifiers(scalars[0].type) };
+  return { column, inputs, create: (indexOf) => shiftedValue(offset, indexOf(value), fallback && indexOf(fallback)) };
+}
+
+function bindFrameFunction(call: OverCall, binder: ExpressionBinder): AggregateCall {
+  // A frame is folded from its start, so nothing is retracted.
+  if (isAggregateCall(call, binder.context.plan)) return bindAggregateCall(call, binder, true);
+  const merge = edgeValues.get(call.name.name);
+  if (merge === undefined)
+    throw new StatementError(call, `${call.name.name} is not supported as a window function.`, "feature_not_supported");
+  const value = binder.bind(argumentsOf(call, 1)[0] as Expression);
+  return {
+    column: { name: binder.context.textOf(call), type: withoutModifiers(value.type) },
+    value: tupleScalar([value]),
+    accumulator: {
+      kind: "fold",
+      initial: null,
+      add: merge,
+      merge,
+      result: (tuple) => (tuple as Row | null)?.[0] ?? null,
+    },
+  };
+}

@@ -1,0 +1,173 @@
+/** Finds the expressions that move in one direction with the clock, and those that change only at whole hours or days. */
+import type { Expression, FunctionCall, InfixExpression } from "../../../common/parser/expression-tree.ts";
+import { partsOf } from "../../../common/values/intervals.ts";
+import type { SqlType } from "../../../common/values/sql-type.ts";
+import type { SqlValue } from "../../../common/values/sql-value.ts";
+import { cast } from "../expressions/conversions.ts";
+import { constantOf } from "../expressions/evaluation.ts";
+import { unitName } from "../expressions/functions/time-fields.ts";
+import { dayMs, hourMs } from "../expressions/times.ts";
+import { isInterval, types } from "../expressions/types.ts";
+import type { Scalar } from "../relations/scalar.ts";
+
+export interface ClockScope {
+  readonly bind: (node: Expression) => Scalar;
+  readonly readsClock: (node: Expression) => boolean;
+}
+
+/**
+ * A monotonic function of the clock, apart from short setbacks: local time repeats an hour, and a month before 28 to
+ * 31 March is four times 28 February.
+ */
+export interface Motion {
+  /** All times at which it passes one value are within this span. */
+  readonly setbackMs: number;
+  /** It goes back only at multiples of this. */
+  readonly setbackGridMs: number;
+  /** Its days begin at multiples of this; 0 if that is unknown. */
+  readonly alignmentMs: number;
+  readonly isMidnight: boolean;
+}
+
+/** The offsets of all zones are multiples of it. */
+const quarterHourMs = hourMs / 4;
+const numberKinds = ["INT", "BIGINT", "DECIMAL", "DOUBLE"];
+const shortUnits = ["minute", "second", "millisecond", "microsecond", "epoch"];
+
+const isNumber = ({ kind }: SqlType): boolean => numberKinds.includes(kind);
+const isTime = ({ kind }: SqlType): boolean => kind === "TIMESTAMP" || kind === "DATE";
+const unaligned = (motion: Motion): Motion => ({ ...motion, alignmentMs: 0, isMidnight: false });
+
+/** Returns undefined unless the expression is monotonic for each row. It must read the clock. */
+export function motionOf(node: Expression, scope: ClockScope): Motion | undefined {
+  const { type, column } = scope.bind(node);
+  if (column !== undefined)
+    return { setbackMs: 0, setbackGridMs: dayMs, alignmentMs: dayMs, isMidnight: type.kind === "DATE" };
+  if (!isTime(type) && !isNumber(type) && !isInterval(type)) return undefined;
+  const operand = movingOperandOf(node, scope);
+  const inner = operand && motionOf(operand, scope);
+  if (operand === undefined || inner === undefined) return undefined;
+  if (node.type === "infix") return throughOperator(node, operand, inner, scope);
+  if (node.type === "call") return throughCall(node, operand, inner, scope);
+  if (type.kind === "DATE") return { ...inner, isMidnight: true };
+  const rounds = node.type === "cast" && node.to.type === "postgresql" && node.to.modifiers.length > 0;
+  return rounds && !inner.isMidnight ? unaligned(inner) : inner;
+}
+
+/** Returns a time at whose multiples alone the value changes, if this node drops the minutes of a time. */
+export function periodOf(node: Expression, scope: ClockScope): number | undefined {
+  if (scope.bind(node).type.kind === "DATE") return motionOf(node, scope)?.alignmentMs || undefined;
+  const operand = movingOperandOf(node, scope);
+  if (node.type !== "call" || operand === undefined) return undefined;
+  const { name } = node.name;
+  const timed = name === "DATE_TRUNC" ? node : operand;
+  const unitMs = unitMsOf(node, scope);
+  return (unitMs && Math.min(unitMs, motionOf(timed, scope)?.alignmentMs ?? 0)) || undefined;
+}
+
+function operandsOf(node: Expression): readonly Expression[] {
+  if (node.type === "call") return node.arguments === "*" ? [] : node.arguments;
+  if (node.type === "infix") return [node.left, node.right];
+  if (node.type === "prefix") return [node.operand];
+  return node.type === "cast" ? [node.value] : [];
+}
+
+/** Two of them could move against each other. */
+function movingOperandOf(node: Expression, { readsClock }: ClockScope): Expression | undefined {
+  const [operand, second] = operandsOf(node).filter(readsClock);
+  return second === undefined ? operand : undefined;
+}
+
+function constantAs(type: SqlType, node: Expression | undefined, { bind }: ClockScope): SqlValue | undefined {
+  return (
+    node &&
+    constantOf(
+      cast(
+        bind(node).compile(() => 0),
+        type,
+      ),
+    )
+  );
+}
+
+function unitOf(call: FunctionCall, scope: ClockScope): string {
+  return unitName(String(constantAs(types.text, operandsOf(call)[0], scope) ?? "microsecond"));
+}
+
+/** Whether a call keeps only the hour or only the day of its time. */
+function unitMsOf(call: FunctionCall, scope: ClockScope): number | undefined {
+  if (call.name.name === "TO_CHAR") {
+    const format = constantAs(types.text, operandsOf(call)[1], scope);
+    if (typeof format !== "string" || /MI|[SMU]S|FF/i.test(format)) return undefined;
+    return /HH|[AP]\.?M/i.test(format) ? hourMs : dayMs;
+  }
+  if (!["DATE_TRUNC", "DATE_PART", "EXTRACT"].includes(call.name.name)) return undefined;
+  const unit = unitOf(call, scope);
+  if (shortUnits.includes(unit)) return undefined;
+  return unit === "hour" ? hourMs : dayMs;
+}
+
+function throughOperator(
+  node: InfixExpression,
+  operand: Expression,
+  inner: Motion,
+  scope: ClockScope,
+): Motion | undefined {
+  const { operator, left, right } = node;
+  const { type } = scope.bind(node);
+  if (operator === "*" || (operator === "/" && operand === left)) return isNumber(type) ? inner : undefined;
+  if (operator !== "+" && operator !== "-") return undefined;
+  if (!isTime(type) || !isTime(scope.bind(operand).type)) return unaligned(inner);
+  if (type.kind === "DATE") return inner;
+  const other = operand === left ? right : left;
+  if (scope.bind(other).type.kind === "TIME") return unaligned(inner);
+  const interval = constantAs(types.interval, other, scope);
+  // The interval of a row can have any parts.
+  const { months, ms } = interval ? partsOf(interval) : { months: 1, ms: 1 };
+  const moved = months === 0 ? inner : withSetback(inner, 4 * dayMs, inner.alignmentMs);
+  if (moved === undefined || ms % dayMs === 0) return moved;
+  return ms % quarterHourMs === 0 ? offMidnight(moved) : unaligned(moved);
+}
+
+function throughCall(call: FunctionCall, operand: Expression, inner: Motion, scope: ClockScope): Motion | undefined {
+  const operands = operandsOf(call);
+  const { type } = scope.bind(operand);
+  switch (call.name.name) {
+    case "DATE":
+      return { ...inner, isMidnight: true };
+    case "TIMEZONE":
+      return /^utc$/i.test(String(constantAs(types.text, operands[0], scope))) ? inner : inZone(inner);
+    case "DATE_TRUNC":
+      if (operands.length > 2) return inZone(inner);
+      return isTime(type) && unitMsOf(call, scope) === dayMs ? { ...inner, isMidnight: true } : inner;
+    case "EXTRACT":
+    case "DATE_PART":
+      return ["epoch", isTime(type) ? "year" : "day"].includes(unitOf(call, scope)) ? unaligned(inner) : undefined;
+    case "DATE_BIN":
+      return operand === operands[1] ? unaligned(inner) : undefined;
+    case "COALESCE":
+    case "GREATEST":
+    case "LEAST":
+      return unaligned(inner);
+    default:
+      return /^(?:::|FLOOR|CEIL|CEILING|ROUND|TRUNC|TO_TIMESTAMP)$/.test(call.name.name) && operand === operands[0]
+        ? unaligned(inner)
+        : undefined;
+  }
+}
+
+function offMidnight(motion: Motion): Motion {
+  return { ...motion, alignmentMs: Math.min(motion.alignmentMs, quarterHourMs), isMidnight: false };
+}
+
+function inZone(inner: Motion): Motion | undefined {
+  const moved = withSetback(inner, 2 * hourMs, Math.min(inner.alignmentMs, quarterHourMs));
+  return moved && offMidnight(moved);
+}
+
+/** Midnights keep their order in any month and zone. */
+function withSetback(motion: Motion, spanMs: number, gridMs: number): Motion | undefined {
+  if (motion.isMidnight) return motion;
+  if (gridMs === 0) return undefined;
+  return { ...motion, setbackMs: motion.setbackMs + spanMs, setbackGridMs: Math.min(motion.setbackGridMs, gridMs) };
+}

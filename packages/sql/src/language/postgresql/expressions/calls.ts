@@ -1,0 +1,170 @@
+/** Compiles calls and operators. PostgreSQL's functions come first, then those of the registry. */
+
+import { messageOf } from "@samsa/env";
+import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
+import { findClosestName } from "../../../common/parser/nearest-name.ts";
+import { conditionError, conditionOf } from "../../../common/parser/sql-state.ts";
+import type { SqlValue } from "../../../common/values/sql-value.ts";
+import { applyFunction } from "../../expressions/calls/apply-function.ts";
+import { resolveCall } from "../../expressions/calls/compile-call.ts";
+import { asPlainOperand, type CompiledExpression } from "../../expressions/compiled.ts";
+import type { CompilerContext, ExpressionCompiler } from "../../expressions/compiler.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
+import { operatorCall, parameterIndexOf } from "../parser/nodes.ts";
+import { callOnCitext } from "./citext.ts";
+import { collated } from "./collation.ts";
+import { withExactPowers } from "./exact-powers.ts";
+import { arrayFunctions } from "./functions/arrays.ts";
+import { bitOperators } from "./functions/bits.ts";
+import { conditionalFunctions } from "./functions/conditionals.ts";
+import { formattingFunctions } from "./functions/formatting.ts";
+import { jsonFunctions } from "./functions/json.ts";
+import { jsonPathFunctions } from "./functions/json-paths.ts";
+import { numberFunctions } from "./functions/numbers.ts";
+import { patternFunctions } from "./functions/patterns.ts";
+import { recordFunctions } from "./functions/records.ts";
+import { setFunctions } from "./functions/sets.ts";
+import { textFunctions } from "./functions/text.ts";
+import { textSearchFunctions } from "./functions/text-search.ts";
+import { timeFunctions } from "./functions/time.ts";
+import { applyOverloads, argumentsMax, type Overload } from "./overloads.ts";
+import { typeName } from "./types.ts";
+import { compileVolatile, isVolatile } from "./volatile.ts";
+
+export const standardFunctions: Map<string, Overload[]> = new Map<string, Overload[]>();
+for (const overload of [
+  numberFunctions,
+  textFunctions,
+  patternFunctions,
+  timeFunctions,
+  formattingFunctions,
+  jsonFunctions,
+  jsonPathFunctions,
+  arrayFunctions,
+  conditionalFunctions,
+  setFunctions,
+  recordFunctions,
+  bitOperators,
+  textSearchFunctions,
+].flat())
+  for (const name of overload.names) standardFunctions.set(name, [...(standardFunctions.get(name) ?? []), overload]);
+
+export function isSetFunction(
+  name: string,
+  context: Pick<CompilerContext, "version" | "functions" | "findSystemFunction">,
+): boolean {
+  if (context.findSystemFunction?.(`SETOF ${name}`) !== undefined) return true;
+  const applies = (each: Overload): boolean =>
+    (isPostgresql(context) || !each.isPostgresql) && !(each.isAdded && context.functions.find(name).length > 0);
+  return standardFunctions.get(`SETOF ${name}`)?.some(applies) ?? false;
+}
+
+/** `age(time)` is `age(current_date, time)`, which a view follows like any other use of the clock. */
+export function withImplicitClock(
+  call: FunctionCall,
+  context: Pick<CompilerContext, "version" | "functions">,
+): FunctionCall {
+  const { name, arguments: given, at } = call;
+  if (name.name !== "AGE" || given === "*" || given.length !== 1) return call;
+  if (!isPostgresql(context) || context.functions.find(name.name).length > 0) return call;
+  return { ...call, arguments: [operatorCall("CURRENT_DATE", [], at), ...given] };
+}
+
+function tryApply(
+  name: string,
+  values: readonly CompiledExpression[],
+  context: CompilerContext,
+  overloads: readonly Overload[],
+): CompiledExpression | undefined {
+  const plain = applyOverloads(overloads, values, context);
+  return plain && withExactPowers(plain, { name, overloads, values }, context);
+}
+
+export function applyOperator(
+  name: string,
+  values: readonly CompiledExpression[],
+  context: CompilerContext,
+  overloads: readonly Overload[] = standardFunctions.get(name) ?? [],
+): CompiledExpression {
+  const result = tryApply(name, values, context, overloads);
+  if (result !== undefined) return result;
+  const ofTexts = callOnCitext(name, values);
+  if (ofTexts !== undefined) return applyOperator(ofTexts.name, ofTexts.values, context);
+  const shown = overloads
+    .filter((overload) => isPostgresql(context) || !overload.isPostgresql)
+    .map(({ parameters }) => `(${parameters.join(", ")})`);
+  const hint = /^\w/.test(name) ? `It accepts ${[...new Set(shown)].join(", ")}` : "Use a CAST";
+  throw conditionError(
+    "undefined_function",
+    `${name} does not accept (${values.map(({ type }) => typeName(type)).join(", ")}). ${hint}.`,
+  );
+}
+
+export function compileStandardCall(written: FunctionCall, compiler: ExpressionCompiler): CompiledExpression {
+  const call = withImplicitClock(written, compiler.context);
+  const { name } = call.name;
+  const { functions } = compiler.context;
+  const overloads = standardFunctions.get(name);
+  const nodes = call.arguments === "*" ? [] : call.arguments;
+  if (call.over ?? call.filter ?? call.isDistinct ?? call.orderBy ?? call.withinGroup)
+    throw conditionError("wrong_object_type", `${name} cannot be used as an aggregate or window function here.`);
+  if (nodes.length > argumentsMax)
+    throw conditionError("too_many_arguments", `A function can have at most ${argumentsMax} arguments.`);
+  const parameter = parameterIndexOf(call);
+  if (parameter !== undefined) {
+    if (compiler.context.parameters === undefined)
+      throw conditionError("undefined_parameter", `There is no parameter ${name}.`);
+    return compiler.context.parameters.compile(parameter);
+  }
+  if (isVolatile(call)) return compileVolatile(call, compiler);
+  const compileArguments = (): CompiledExpression[] => nodes.map((node) => compiler.compile(node));
+  if (name === "COLLATE" && isPostgresql(compiler.context) && nodes[1]?.type === "text")
+    return collated(compiler.compile(nodes[0] as Expression), nodes[1].value, compiler.context);
+  if (functions.find(name).length > 0) {
+    const earlier = overloads?.filter(({ isAdded }) => !isAdded) ?? [];
+    const standard = earlier.length > 0 ? tryApply(name, compileArguments(), compiler.context, earlier) : undefined;
+    return standard ?? compileRegistered(call, compiler);
+  }
+  if (overloads?.some((each) => isPostgresql(compiler.context) || !each.isAdded))
+    return applyOperator(name, compileArguments(), compiler.context);
+  const system = compiler.context.findSystemFunction?.(name);
+  if (system !== undefined) return applyOperator(name, compileArguments(), compiler.context, [system]);
+  if (isSetFunction(name, compiler.context))
+    throw conditionError("feature_not_supported", `${name} returns several rows. Call it in FROM.`);
+  if (name.startsWith("TS_") && isPostgresql(compiler.context))
+    throw conditionError("feature_not_supported", `${name} is not supported.`);
+  if (name === "ROW")
+    throw conditionError("feature_not_supported", "A row is only supported in comparisons. Use STRUCT(a := …).");
+  const nearest = findClosestName(name, [...standardFunctions.keys(), ...functions.names()]);
+  throw conditionError(
+    "undefined_function",
+    `Function ${name} does not exist.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`,
+  );
+}
+
+function compileRegistered(call: FunctionCall, compiler: ExpressionCompiler): CompiledExpression {
+  const { definition, types, arguments: values } = resolveCall(call, withPlainOperands(compiler));
+  if (definition.kind === "aggregate")
+    throw conditionError("grouping_error", `The aggregate function ${definition.name} is not allowed here.`);
+  if (definition.kind !== "scalar")
+    throw conditionError("feature_not_supported", `${definition.name} returns several rows. Use UNNEST in FROM.`);
+  const fail = (cause: unknown): never => {
+    throw conditionError(conditionOf(cause) ?? "data_exception", `${definition.name} failed: ${messageOf(cause)}`, {
+      cause,
+    });
+  };
+  const implementation = definition.create(types) as (...values: SqlValue[]) => SqlValue;
+  return {
+    type: types.result,
+    evaluate: applyFunction({ call: implementation, takesNull: definition.takesNull, fail }, values),
+  };
+}
+
+/** The registry's functions know only ksqlDB's types. */
+function withPlainOperands(compiler: ExpressionCompiler): ExpressionCompiler {
+  return {
+    context: compiler.context,
+    compile: (node) => asPlainOperand(compiler.compile(node)),
+    withVariables: (variables) => withPlainOperands(compiler.withVariables(variables)),
+  };
+}

@@ -1,0 +1,95 @@
+/** Stores and operators compare values without their types. A type with another order gives them a key for each value. */
+
+import { conditionError } from "../../../common/parser/sql-state.ts";
+import { decimalOfText, type ValueConversion } from "../../../common/values/casts.ts";
+import { rescaleDecimal } from "../../../common/values/decimals.ts";
+import type { Interval } from "../../../common/values/intervals.ts";
+import { splitJsonArray, splitJsonObject } from "../../../common/values/json-parts.ts";
+import { formatPostgresqlType, isInterval, numericType } from "../../../common/values/postgresql-types.ts";
+import type { SqlType } from "../../../common/values/sql-type.ts";
+import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
+import { withoutPadding } from "../../../common/values/variant-values.ts";
+import { lower } from "./texts.ts";
+import { isCitext } from "./types.ts";
+
+/** Grouping compares the values themselves, whatever their keys are. */
+export type ComparisonUse = "equality" | "order" | "grouping";
+
+/** Undefined if the values are their own keys. Throws if the type cannot be compared. NULL stays NULL. */
+export function comparisonKeyOf(type: SqlType, use: ComparisonUse): ValueConversion | undefined {
+  const keyOf = nonNullKeyOf(type, use);
+  return keyOf && ((value) => (value === null ? null : keyOf(value as never)));
+}
+
+function nonNullKeyOf(type: SqlType, use: ComparisonUse): ((value: never) => SqlValue) | undefined {
+  if (type.kind === "ARRAY") {
+    const ofItem = comparisonKeyOf(type.items, use);
+    return ofItem && ((items: Row) => items.map(ofItem));
+  }
+  if (type.kind === "STRUCT" && !isInterval(type)) {
+    const ofFields = type.fields.map((field) => comparisonKeyOf(field.type, use));
+    return ofFields.some(Boolean) ? (row: Row) => row.map((value, at) => ofFields[at]?.(value) ?? value) : undefined;
+  }
+  if (use === "order" && type.collation !== undefined) return type.collation;
+  if (isCitext(type)) {
+    if (use !== "grouping") return lower;
+    throw conditionError(
+      "feature_not_supported",
+      "A citext cannot be grouped in an array, a row, grouping sets, INTERSECT or EXCEPT. Use lower(…).",
+    );
+  }
+  switch (type.isExact && type.variant) {
+    case "opaque":
+      throw conditionError(
+        "feature_not_supported",
+        `Values of the type ${type.name} are passed through, and cannot be compared, sorted or grouped. For their texts, use ::text.`,
+      );
+    case "json":
+      throw conditionError(
+        "undefined_function",
+        "Values of the type json cannot be compared, sorted or grouped. Use ::jsonb or ->>.",
+      );
+    case "jsonb":
+      // PostgreSQL has an empty array before all scalars, but only at the top.
+      return (json: string) => (json === "[]" ? [] : jsonbKey(json));
+    case "enum":
+      return use === "order" ? enumKeyOf(type) : undefined;
+    case "char":
+      return withoutPadding;
+    case "interval":
+      return ([totalMs]: Interval) => totalMs;
+    default:
+      return undefined;
+  }
+}
+
+/** A label that the database has added later is passed through and grouped, but its position is unknown. */
+function enumKeyOf(type: SqlType): (label: string) => number {
+  const [name, positions] = [formatPostgresqlType(type), new Map(type.labels?.map((label, at) => [label, at]))];
+  if (positions.size === 0)
+    throw conditionError(
+      "feature_not_supported",
+      `The order of the enum ${name} is unknown. Declare it with its labels.`,
+    );
+  return (label) => {
+    const position = positions.get(label);
+    if (position !== undefined) return position;
+    throw conditionError(
+      "invalid_text_representation",
+      `The enum ${name} was declared without '${label}', so its order is unknown. Declare the table again, and REFRESH its views.`,
+    );
+  };
+}
+
+/** The kinds have this order: null, string, number, boolean, array, object. A longer array or object is greater. */
+function jsonbKey(json: string): Row {
+  if (json === "null") return [0];
+  if (json.startsWith('"')) return [1, JSON.parse(json)];
+  if (json === "true" || json === "false") return [3, json];
+  const items = splitJsonArray(json);
+  if (items !== undefined) return [4, items.length, items.map(jsonbKey)];
+  const fields = splitJsonObject(json);
+  if (fields !== undefined) return [5, fields.size, Array.from(fields, ([key, item]) => [key, jsonbKey(item)])];
+  const { digits, scale } = decimalOfText(json);
+  return [2, Number(json), rescaleDecimal(digits, scale, numericType.scale)];
+}

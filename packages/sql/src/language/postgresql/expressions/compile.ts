@@ -1,0 +1,275 @@
+/** Compiles expressions to closures with PostgreSQL's results. `evaluate` throws where PostgreSQL raises an error. */
+
+import type { DataType } from "../../../common/parser/data-types.ts";
+import type {
+  CaseExpression,
+  CastExpression,
+  Expression,
+  InfixExpression,
+  PrefixExpression,
+} from "../../../common/parser/expression-tree.ts";
+import type { NumberLiteral } from "../../../common/parser/tree.ts";
+import { visitExpression } from "../../../common/parser/visit.ts";
+import { StatementError } from "../../../common/statement-error.ts";
+import { decimalOfText } from "../../../common/values/casts.ts";
+import { typeOfDecimal } from "../../../common/values/decimals.ts";
+import type { IntervalParts } from "../../../common/values/interval-text.ts";
+import { partsOf } from "../../../common/values/intervals.ts";
+import { exactType, numericType, withZone } from "../../../common/values/postgresql-types.ts";
+import { resolveType } from "../../../common/values/resolve-type.ts";
+import { intType, type SqlType } from "../../../common/values/sql-type.ts";
+import { FunctionRegistry } from "../../expressions/calls/registry.ts";
+import { typeOfIntegerLiteral } from "../../expressions/coerce.ts";
+import { compileMap, compileStruct } from "../../expressions/collections.ts";
+import { referencesColumn } from "../../expressions/column-references.ts";
+import { type CompiledExpression, compiledLiteral } from "../../expressions/compiled.ts";
+import type { CompilerContext, ExpressionCompiler, LambdaVariable } from "../../expressions/compiler.ts";
+import { compileLiteral } from "../../expressions/literals.ts";
+import { compileAnd, compileCondition, compileNot, compileOr } from "../../expressions/logic.ts";
+import type { ColumnIndexAndType, ColumnScope } from "../../expressions/scope.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
+import { rowItems } from "../parser/nodes.ts";
+import { applyOperator, compileStandardCall } from "./calls.ts";
+import { combine, compareRows, holding, isComparison, isDistinct, isIn } from "./comparisons.ts";
+import { cast, inZone, isUntyped, numericTypeOf, unify } from "./conversions.ts";
+import { computed, constantOf, lenient, refusingAt } from "./evaluation.ts";
+import { fieldOf } from "./functions/json.ts";
+import { like } from "./functions/patterns.ts";
+import { requireZoneIndependence, shiftedFor } from "./stored-zone.ts";
+import { zoneOfSession } from "./times.ts";
+import { types, typesByName } from "./types.ts";
+
+export function compileStandardExpression(
+  expression: Expression,
+  scope: ColumnScope,
+  context: CompilerContext,
+): CompiledExpression {
+  return new StandardCompiler(scope, context, new Map()).compile(expression);
+}
+
+/** The value of `INTERVAL '1' HOUR`, `2 * INTERVAL '1 day'` or `'5 minutes'`; undefined for anything but such a constant. */
+export function constantInterval(expression: Expression): IntervalParts | undefined {
+  const scope: ColumnScope = { known: () => undefined, column: () => ({ index: 0, type: types.text }) };
+  const context: CompilerContext = {
+    functions: new FunctionRegistry([]),
+    resolveType: (type) => resolveType(type, new Map()),
+  };
+  try {
+    const value = refusingAt(expression, () =>
+      constantOf(cast(compileStandardExpression(expression, scope, context), types.interval)),
+    );
+    return value ? partsOf(value) : undefined;
+  } catch (error) {
+    if (error instanceof StatementError) return undefined;
+    throw error;
+  }
+}
+
+class StandardCompiler implements ExpressionCompiler {
+  readonly context: CompilerContext;
+  readonly #scope: ColumnScope;
+  readonly #variables: ReadonlyMap<string, LambdaVariable>;
+  /** The arguments of a call are needed again if none of PostgreSQL's overloads takes them. */
+  readonly #compiled = new Map<Expression, CompiledExpression>();
+
+  constructor(scope: ColumnScope, context: CompilerContext, variables: ReadonlyMap<string, LambdaVariable>) {
+    this.#scope = scope;
+    this.context = context;
+    this.#variables = variables;
+  }
+
+  withVariables(variables: readonly LambdaVariable[]): ExpressionCompiler {
+    const all = new Map([...this.#variables, ...variables.map((variable) => [variable.name, variable] as const)]);
+    return new StandardCompiler(this.#scope, this.context, all);
+  }
+
+  compile(node: Expression): CompiledExpression {
+    // A chain of operators is compiled in a loop, since it can be deeper than the stack.
+    const chain: Expression[] = [];
+    for (
+      let part: Expression | undefined = node;
+      part !== undefined && !this.#compiled.has(part);
+      part = firstOperand(part)
+    ) {
+      const slot = referencesColumn(part, this.#variables) ? undefined : this.#scope.known(part);
+      if (slot !== undefined) {
+        this.#compiled.set(part, this.#inDialect(readSlot(slot)));
+        this.context.observer?.slot(part, slot.type);
+        break;
+      }
+      chain.push(part);
+    }
+    for (const part of chain.reverse())
+      this.#compiled.set(
+        part,
+        refusingAt(part, () => this.#inspect(part, this.#inDialect(this.#compileParts(part)))),
+      );
+    return this.#compiled.get(node) as CompiledExpression;
+  }
+
+  #inspect(node: Expression, result: CompiledExpression): CompiledExpression {
+    const { castZone, observer } = this.context;
+    if (castZone === undefined && observer === undefined) return result;
+    const operands = new Map<Expression, CompiledExpression>();
+    visitExpression(node, (part) => {
+      const operand = this.#compiled.get(part);
+      if (operand !== undefined) operands.set(part, operand);
+      return operand === undefined;
+    });
+    observer?.expression(node, operands, result);
+    if (castZone !== undefined) requireZoneIndependence(node, [...operands.values()], result.type, castZone);
+    return result;
+  }
+
+  #inDialect(value: CompiledExpression): CompiledExpression {
+    if (!isPostgresql(this.context) || value.type === null) return value;
+    const type = exactType(value.type);
+    return inZone(type === value.type ? value : { ...value, type }, zoneOfSession(this.context));
+  }
+
+  #compileParts(node: Expression): CompiledExpression {
+    switch (node.type) {
+      case "column": {
+        const variable = node.source === undefined ? this.#variables.get(node.name.name) : undefined;
+        return variable === undefined
+          ? readSlot(this.#scope.column(node))
+          : { type: variable.type, evaluate: () => variable.value };
+      }
+      case "prefix":
+        return this.#compilePrefix(node);
+      case "infix":
+        return this.#compileInfix(node);
+      case "is null": {
+        const value = this.compile(node.value);
+        return computed(types.boolean, [value], (row) => value.evaluate(row) === null);
+      }
+      case "is distinct":
+        return isDistinct(this.#row(node.value), this.#row(node.from));
+      case "between":
+        return holding(this.#row(node.value), (held) =>
+          combine("ALL", [compareRows(">=", held, this.#row(node.low)), compareRows("<=", held, this.#row(node.high))]),
+        );
+      case "in":
+        return isIn(
+          this.#row(node.value),
+          node.list.map((item) => this.#row(item)),
+        );
+      case "field":
+        return fieldOf(this.compile(node.of), node.name.name);
+      case "subscript":
+        return applyOperator("[]", this.#all([node.of, node.index]), this.context);
+      case "call":
+        return compileStandardCall(node, this);
+      case "cast":
+        return this.#compileCast(node);
+      case "case":
+        return holding(node.subject === undefined ? [] : this.#row(node.subject), (held) =>
+          this.#compileCase(node, held),
+        );
+      case "array": {
+        const { type, values } = unify(this.#all(node.items));
+        return lenient({ kind: "ARRAY", items: type }, values, (items) => items);
+      }
+      case "map":
+        return compileMap(
+          node,
+          this.#all(node.entries.map(({ key }) => key)),
+          this.#all(node.entries.map(({ value }) => value)),
+        );
+      case "struct":
+        return compileStruct(node, this.#all(node.fields.map(({ value }) => value)));
+      case "like":
+        return like("LIKE", this.compile(node.value), this.compile(node.pattern), node.escape);
+      case "lambda":
+      case "subquery":
+        throw new StatementError(
+          node,
+          `A ${node.type}${node.type === "lambda" && isPostgresql(this.context) ? " or a named argument" : ""} is not allowed here.`,
+          "feature_not_supported",
+        );
+      case "number":
+        return numberOf(node, "");
+      default:
+        return compileLiteral(node);
+    }
+  }
+
+  #all(nodes: readonly Expression[]): CompiledExpression[] {
+    return nodes.map((node) => this.compile(node));
+  }
+
+  #row(node: Expression): CompiledExpression[] {
+    return this.#all(rowItems(node));
+  }
+
+  #condition(node: Expression, word: string): CompiledExpression {
+    const value = this.compile(node);
+    return isUntyped(value) ? cast(value, types.boolean) : compileCondition(node, value, word);
+  }
+
+  #compilePrefix({ operator, operand }: PrefixExpression): CompiledExpression {
+    if (operator === "NOT") return compileNot(this.#condition(operand, operator));
+    return operand.type === "number"
+      ? numberOf(operand, operator)
+      : applyOperator(operator, [this.compile(operand)], this.context);
+  }
+
+  #compileInfix({ operator, left, right }: InfixExpression): CompiledExpression {
+    if (isComparison(operator)) return compareRows(operator, this.#row(left), this.#row(right));
+    if (operator !== "AND" && operator !== "OR") return applyOperator(operator, this.#all([left, right]), this.context);
+    return (operator === "AND" ? compileAnd : compileOr)(
+      this.#condition(left, operator),
+      this.#condition(right, operator),
+    );
+  }
+
+  #compileCast(node: CastExpression): CompiledExpression {
+    const value = { ...this.compile(node.value), exact: undefined };
+    const type = this.#resolveType(node.to);
+    if (type === types.numeric || type === numericType) return cast(value, numericTypeOf(value, type.isExact));
+    if (!isPostgresql(this.context)) return cast(value, type);
+    const target = withZone(exactType(type), zoneOfSession(this.context));
+    return { ...cast(shiftedFor(value, type, this.context.castZone), target), isCast: true };
+  }
+
+  #resolveType(type: DataType): SqlType {
+    if (type.type === "ARRAY") return { kind: "ARRAY", items: this.#resolveType(type.items) };
+    if (type.type === "TIMESTAMP") return types.local;
+    return (
+      (type.type === "own" && (typesByName.get(type.name.name) ?? this.context.findColumnEnum?.(type.name))) ||
+      this.context.resolveType(type)
+    );
+  }
+
+  #compileCase({ branches, otherwise }: CaseExpression, subject: readonly CompiledExpression[]): CompiledExpression {
+    const conditions = branches.map(({ when }) =>
+      subject.length === 0 ? this.#condition(when, "WHEN") : compareRows("=", subject, this.#row(when)),
+    );
+    const { type, values } = unify(
+      this.#all([...branches.map(({ result }) => result), ...(otherwise ? [otherwise] : [])]),
+    );
+    return computed(type, [...conditions, ...values], (row) => {
+      let index = 0;
+      while (index < conditions.length && conditions[index]?.evaluate(row) !== true) index++;
+      return values[index]?.evaluate(row) ?? null;
+    });
+  }
+}
+
+/** The left side of an operator, unless it is a row, which is no value. */
+function firstOperand(node: Expression): Expression | undefined {
+  return node.type === "infix" && rowItems(node.left)[0] === node.left ? node.left : undefined;
+}
+
+function readSlot({ index, type }: ColumnIndexAndType): CompiledExpression {
+  return { type, evaluate: (row) => row[index] ?? null };
+}
+
+/** A number with an exponent is exact too. */
+function numberOf({ digits }: NumberLiteral, sign: string): CompiledExpression {
+  // An integer has no negative zero.
+  if (/^\d{1,9}$/.test(digits)) return compiledLiteral(intType, Number(sign + digits) || 0);
+  const decimal = decimalOfText(sign + digits);
+  const exact = compiledLiteral(typeOfDecimal(decimal), decimal.digits);
+  return /^\d+$/.test(digits) ? cast(exact, typeOfIntegerLiteral(decimal.digits)) : exact;
+}

@@ -1,0 +1,226 @@
+/** Converts compiled expressions to other types. Numbers and dates widen, and a constant text becomes what is needed. */
+
+import { conditionError, conditionOf, withCondition } from "../../../common/parser/sql-state.ts";
+import type { SyntaxNode } from "../../../common/parser/tree.ts";
+import { decimalOfText, findCast, identityConversion } from "../../../common/values/casts.ts";
+import { typeOfDecimal } from "../../../common/values/decimals.ts";
+import { plainConversion, plainType } from "../../../common/values/plain-types.ts";
+import {
+  exactType,
+  formatPostgresqlType,
+  hasExactType,
+  isJsonType,
+  mapScalarSqlTypes,
+  numericType,
+  postgresqlTypes,
+  withZone,
+} from "../../../common/values/postgresql-types.ts";
+import { isSameType, type SqlType, type Zone } from "../../../common/values/sql-type.ts";
+import { withoutPadding } from "../../../common/values/variant-values.ts";
+import { asDecimalType, widerType } from "../../../common/values/widening.ts";
+import { type CompiledExpression, compiledLiteral } from "../../expressions/compiled.ts";
+import { findStandardCast } from "./casts.ts";
+import { constantOf, refusingAt, strict } from "./evaluation.ts";
+import { isCitext, isInterval, typeName, types, variantOf } from "./types.ts";
+
+/** Whether the value takes its type from its use. */
+export function isUntyped({ type, isLiteral }: CompiledExpression): boolean {
+  return type === null || (isLiteral === true && type.kind === "VARCHAR" && variantOf(type) === undefined);
+}
+
+export function cast(value: CompiledExpression, type: SqlType): CompiledExpression {
+  value.infer?.(typeOfParameter(type), "certain");
+  if (value.type === null || value.infer !== undefined) return compiledLiteral(type, null);
+  const convert = findStandardCast(value.type, type);
+  if (convert === undefined)
+    throw conditionError("cannot_coerce", `The type ${typeName(value.type)} cannot be cast to ${typeName(type)}.`);
+  if (convert === identityConversion) return { ...value, type };
+  const constant = constantOf(value);
+  return typeof constant === "string" ? compiledLiteral(type, convert(constant)) : strict(type, [value], convert);
+}
+
+/** A parameter is neither rounded nor cut to fit the other operand. */
+function typeOfParameter(used: SqlType): SqlType {
+  return mapScalarSqlTypes(exactType(withoutModifiers(used)), (each) => (each.kind === "DECIMAL" ? numericType : each));
+}
+
+/** The type of `value::numeric`. */
+export function numericTypeOf(value: CompiledExpression, isExact = false): SqlType {
+  const constant = constantOf(value);
+  return typeof constant === "string"
+    ? typeOfDecimal(decimalOfText(constant))
+    : withoutModifiers(asDecimalType(value.type ?? types.integer) ?? (isExact ? numericType : types.numeric));
+}
+
+/** The type of a computed value, which has no declared length or precision. */
+export function withoutModifiers(type: SqlType): SqlType {
+  return mapScalarSqlTypes(type, (each) => {
+    if (each.systemName === "char") return types.text;
+    if (each.variant === "decimal") return { ...each, variant: undefined };
+    return each.modifier === undefined ? each : { ...each, modifier: undefined };
+  });
+}
+
+/** A text that is computed from one with COLLATE has its order. */
+export function withCollationOf(values: readonly CompiledExpression[], type: SqlType): SqlType {
+  const [collation, other] = new Set(values.map((value) => value.type?.collation).filter((each) => each !== undefined));
+  if (other !== undefined) throw conditionError("collation_mismatch", "The texts have different collations.");
+  return collation !== undefined && typeName(type) === "text" ? { ...type, collation } : type;
+}
+
+function mismatch(one: SqlType, other: SqlType): never {
+  throw conditionError(
+    "datatype_mismatch",
+    `The types ${typeName(one)} and ${typeName(other)} do not match. Use a CAST.`,
+  );
+}
+
+function wider(one: SqlType, other: SqlType): SqlType {
+  const [type, zone] = [widerInUtc(one, other), one.zone ?? other.zone];
+  return zone === undefined ? type : withZone(type, zone);
+}
+
+function widerInUtc(one: SqlType, other: SqlType): SqlType {
+  if (!hasExactType(one) && !hasExactType(other)) return widerKind(one, other);
+  if (one.kind === "ARRAY" && other.kind === "ARRAY") return { kind: "ARRAY", items: wider(one.items, other.items) };
+  if ([one, other].some(isCitext) && [one, other].some(isCharacterType)) return types.text;
+  if (one.name !== other.name) return mismatch(one, other);
+  // A table that was declared later can have more labels.
+  if (one.labels && other.labels) return one.labels.length < other.labels.length ? other : one;
+  const both = [one, other];
+  if (one.objectName ?? other.objectName) return both.find(({ kind }) => kind.endsWith("INT")) ?? types.text;
+  if (one.kind !== "DECIMAL" && one.variant !== undefined && one.variant === other.variant) return exactType(one);
+  if (both.every(isJsonType)) return postgresqlTypes.jsonb;
+  if (both.every(isCharacterType)) return one;
+  const type = exactType(widerKind(one, other));
+  const isReal = type.kind === "DOUBLE" && both.every(({ kind, variant }) => kind !== "DOUBLE" || variant === "float4");
+  return isReal ? postgresqlTypes.real : type;
+}
+
+const isCharacterType = ({ kind, variant = "varchar" }: SqlType): boolean =>
+  kind === "VARCHAR" && (variant === "varchar" || variant === "char");
+
+function widerKind(one: SqlType, other: SqlType): SqlType {
+  const names = [typeName(one), typeName(other)];
+  if (names.includes("text") && (names.includes("timestamp") || names.includes("date"))) return types.timestamp;
+  if (one.kind === "DATE" && other.kind === "TIMESTAMP") return other;
+  if (one.kind === "TIMESTAMP" && other.kind === "DATE") return one;
+  const type = isInterval(one) === isInterval(other) ? widerType(one, other) : undefined;
+  if (type === undefined) return mismatch(one, other);
+  return variantOf(one) === variantOf(other) || variantOf(type) === undefined ? type : plainType(type);
+}
+
+/** A length or precision only remains if all values have it. */
+export function sharedType(values: readonly CompiledExpression[]): SqlType {
+  const first = values[0]?.type ?? types.text;
+  const isLikeFirst = ({ type }: CompiledExpression): boolean =>
+    type === first ||
+    (type !== null && isSameType(type, first) && formatPostgresqlType(type) === formatPostgresqlType(first));
+  return withCollationOf(
+    values,
+    hasExactType(first) && values.every(isLikeFirst) ? first : withoutModifiers(widestType(values)),
+  );
+}
+
+/** The type in which two values are compared. A real meets other numbers as a double, and a char a text as a text. */
+export function comparedType(values: readonly CompiledExpression[]): SqlType {
+  let type: SqlType;
+  try {
+    type = sharedType(values);
+  } catch (error) {
+    // PostgreSQL finds no operator for them.
+    throw conditionOf(error) === "datatype_mismatch" ? withCondition("undefined_function", error as Error) : error;
+  }
+  const variants = values.filter((value) => !isUntyped(value)).map((value) => value.type?.variant);
+  if (type.variant === "float4" && variants.some((each) => each !== "float4")) return types.double;
+  if (
+    isCitext(type) &&
+    values.some((value) => value.isCast && typeName(value.type) === "text" && !isCitext(value.type))
+  )
+    return types.text;
+  if (type.variant === "varchar" && values.some(({ infer }) => infer !== undefined)) return types.text;
+  if (!variants.includes("char") || !isCharacterType(type)) return type;
+  return withCollationOf(values, variants.includes(undefined) ? types.text : postgresqlTypes.bpchar);
+}
+
+function widestType(values: readonly CompiledExpression[]): SqlType {
+  const known = values
+    .filter((value) => !isUntyped(value))
+    .map(({ type }) => type as SqlType)
+    // A list can have thousands of items of one type.
+    .filter((type, index, all) => type !== all[index - 1] || type !== all[index - 2]);
+  const type = known.length === 0 ? types.text : known.reduce(wider);
+  return type.kind === "DECIMAL"
+    ? values
+        .filter((value) => !isUntyped(value) || constantOf(value) !== null)
+        .map((value) => numericTypeOf(value))
+        .reduce(wider)
+    : type;
+}
+
+/** Converts all values to their common type. */
+export function unify<const Values extends readonly CompiledExpression[]>(
+  values: Values,
+  typeOf: typeof sharedType = sharedType,
+): { readonly type: SqlType; readonly values: Values } {
+  const type = typeOf(values);
+  return { type, values: values.map((value) => cast(value, type)) as readonly CompiledExpression[] as Values };
+}
+
+/** The type of the values in UNION, CASE and `=`. Throws StatementError if there is none. */
+export function commonType(node: SyntaxNode, values: readonly CompiledExpression[]): SqlType {
+  return refusingAt(node, () => sharedType(values));
+}
+
+/** Gives the instants in a value the zone of the session. */
+export function inZone(value: CompiledExpression, zone: Zone | undefined): CompiledExpression {
+  return zone === undefined || value.type === null ? value : { ...value, type: withZone(value.type, zone) };
+}
+
+/** The time on the clocks of the session. */
+export function asLocalTime(time: CompiledExpression): CompiledExpression {
+  return time.type?.zone === undefined ? time : cast(time, postgresqlTypes.timestamp);
+}
+
+export function asInstant(local: CompiledExpression, zone: Zone): CompiledExpression & { readonly type: SqlType } {
+  const type = withZone(postgresqlTypes.timestamptz, zone);
+  return { ...cast(local, type), type };
+}
+
+/** Converts as an assignment does. Throws StatementError if that needs a CAST, as from a number to a boolean. */
+export function convertTo(node: SyntaxNode, value: CompiledExpression, type: SqlType): CompiledExpression {
+  return refusingAt(node, () => {
+    if (value.type !== null && !isUntyped(value)) wider(type, value.type);
+    return convertAssigned(value, type);
+  });
+}
+
+export function convertAssigned(value: CompiledExpression, type: SqlType): CompiledExpression {
+  return cast(requiringLength(value, type), type);
+}
+
+/** A cast cuts a text, while an assignment only cuts spaces. */
+function requiringLength(value: CompiledExpression, type: SqlType): CompiledExpression {
+  const unlimited = withoutModifiers(type);
+  const check = findCast(unlimited, type, (_, to) => {
+    const { kind, modifier } = to;
+    if (kind !== "VARCHAR" || modifier === undefined) return identityConversion;
+    return (text) => {
+      if ([...withoutPadding(text as string)].length <= modifier) return text;
+      throw conditionError(
+        "string_data_right_truncation",
+        `The value is too long for the type ${formatPostgresqlType(to)}.`,
+      );
+    };
+  });
+  return check === undefined || check === identityConversion
+    ? value
+    : strict(unlimited, [cast(value, unlimited)], check);
+}
+
+/** Converts a column of a result in the standard dialect, whose clients and formats know only ksqlDB's types. */
+export function asResult(value: CompiledExpression): CompiledExpression & { readonly type: SqlType } {
+  const given = value.type ?? types.text;
+  const [type, convert] = [plainType(given), plainConversion(given)];
+  return { ...(convert === identityConversion ? value : strict(type, [value], convert)), type };
+}

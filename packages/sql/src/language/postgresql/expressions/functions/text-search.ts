@@ -1,0 +1,75 @@
+/** Full-text search with the configurations `english`, which is the default, and `simple`. */
+
+import { conditionError } from "../../../../common/parser/sql-state.ts";
+import { opaqueType } from "../../../../common/values/postgresql-types.ts";
+import { type CompiledExpression, compiledLiteral } from "../../../expressions/compiled.ts";
+import { memoizeLast } from "../../../functions/collections/memoize-last.ts";
+import { findSearchConfiguration, type SearchConfiguration } from "../../text-search/lexemes.ts";
+import { matchesSearch } from "../../text-search/match.ts";
+import { parseSearchQuery, parseWebSearch, printSearchQuery, queryOfLexemes } from "../../text-search/tsquery.ts";
+import { parseVector, printVector, vectorOfLexemes } from "../../text-search/tsvector.ts";
+import { strict } from "../evaluation.ts";
+import { type Overload, onlyPostgresql, prepared, simple } from "../overloads.ts";
+import { types } from "../types.ts";
+import { preparing } from "./patterns.ts";
+
+type Conversion = (text: string, configuration: SearchConfiguration) => string;
+
+const english = findSearchConfiguration("english");
+const toVector: Conversion = (text, lexemesOf) => printVector(vectorOfLexemes(lexemesOf(text)));
+const toPlainQuery: Conversion = (text, lexemesOf) => printSearchQuery(queryOfLexemes(lexemesOf(text), "&").query);
+
+function converting(name: string, result: "tsvector" | "tsquery", convert: Conversion): Overload[] {
+  const compile: Overload["compile"] = (configuration, value) => {
+    // A query is mostly a parameter, which is the same for all rows.
+    const converterOf = preparing(configuration, (given) => {
+      const found = findSearchConfiguration(given);
+      return memoizeLast((text: string) => convert(text, found));
+    });
+    return strict(opaqueType(result), [value, configuration], (text: string, given: string) =>
+      converterOf(given)(text),
+    );
+  };
+  const byDefault = { ...compiledLiteral(types.text, "english"), type: types.text };
+  return [prepared(name, "text text", compile), prepared(name, "text", (value) => compile(byDefault, value))].map(
+    (each) => ({ ...each, result }),
+  );
+}
+
+function matching(document: CompiledExpression, search: CompiledExpression): CompiledExpression {
+  const queryOf = preparing(search, (text) => parseSearchQuery(text).query);
+  return strict(types.boolean, [document, search], (vector: string, text: string) => {
+    const query = queryOf(text);
+    return query !== undefined && matchesSearch(parseVector(vector), query);
+  });
+}
+
+const inEnglish = (value: CompiledExpression, convert: Conversion): CompiledExpression =>
+  strict(types.text, [value], (text: string) => convert(text, english));
+
+export const textSearchFunctions: readonly Overload[] = onlyPostgresql([
+  ...converting("to_tsvector", "tsvector", toVector),
+  ...converting("to_tsquery", "tsquery", (text, lexemesOf) =>
+    printSearchQuery(parseSearchQuery(text, lexemesOf).query),
+  ),
+  ...converting("plainto_tsquery", "tsquery", toPlainQuery),
+  ...converting("phraseto_tsquery", "tsquery", (text, lexemesOf) =>
+    printSearchQuery(queryOfLexemes(lexemesOf(text), "<").query),
+  ),
+  ...converting("websearch_to_tsquery", "tsquery", (text, lexemesOf) =>
+    printSearchQuery(parseWebSearch(text, lexemesOf).query),
+  ),
+  prepared("@@", '"tsvector" "tsquery"', matching),
+  prepared("@@", '"tsvector" text', matching),
+  prepared("@@", '"tsquery" "tsvector"', (search, document) => matching(document, search)),
+  prepared("@@", 'text "tsquery"', (text, search) => matching(inEnglish(text, toVector), search)),
+  prepared("@@", "text text", (text, words) => matching(inEnglish(text, toVector), inEnglish(words, toPlainQuery))),
+  simple("||", '"tsvector" "tsvector"', 0, (one: string, other: string) =>
+    printVector(parseVector(other, parseVector(one))),
+  ),
+  simple("setweight", '"tsvector" text', 0, (vector: string, weight: string) => {
+    if (/^[a-d]$/i.test(weight)) return printVector(parseVector(vector), weight.toUpperCase());
+    throw conditionError("invalid_parameter_value", "A weight is A, B, C or D.");
+  }),
+  simple("||", '"tsquery" "tsquery"', 0, (...texts: (string | undefined)[]) => texts.filter(Boolean).join(" | ")),
+]);

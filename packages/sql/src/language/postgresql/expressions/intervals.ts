@@ -1,0 +1,66 @@
+/** The arithmetic of intervals. */
+
+import { wholeParts } from "../../../common/values/interval-text.ts";
+import { type Interval, intervalOf, partsOf } from "../../../common/values/intervals.ts";
+import { addMs, microsOf, roundHalfEven, type SecondDigits, withMicros } from "../../../common/values/microseconds.ts";
+import type { Zone } from "../../../common/values/sql-type.ts";
+import type { SqlValue } from "../../../common/values/sql-value.ts";
+import { addMonths, checkedTimestamp, dayMs, instantOf, localTimeOf } from "./times.ts";
+
+/** Returns `one + weight × other`. The weight is a whole number. */
+export function addIntervals(one: SqlValue, other: SqlValue, weight = 1): Interval {
+  const [first, second] = [partsOf(one), partsOf(other)];
+  return intervalOf({
+    months: first.months + weight * second.months,
+    days: first.days + weight * second.days,
+    ms: addMs(first.ms, withMicros(weight * Math.floor(second.ms), weight * microsOf(second.ms))),
+  });
+}
+
+export const negateInterval = (interval: SqlValue): Interval => addIntervals(intervalOf({}), interval, -1);
+
+export function multiplyInterval(interval: SqlValue, factor: number, digits: SecondDigits): Interval {
+  const { months, days, ms } = partsOf(interval);
+  return intervalOf(
+    wholeParts(
+      months * factor,
+      days * factor,
+      scaled(ms, digits, (units) => units * factor),
+      digits,
+    ),
+  );
+}
+
+export function divideInterval(interval: SqlValue, divisor: number, digits: SecondDigits): Interval {
+  const { months, days, ms } = partsOf(interval);
+  return intervalOf(
+    wholeParts(
+      months / divisor,
+      days / divisor,
+      scaled(ms, digits, (units) => units / divisor),
+      digits,
+    ),
+  );
+}
+
+/** Whole microseconds are exact, so half of one is rounded as in PostgreSQL. */
+function scaled(ms: number, digits: SecondDigits, scale: (units: number) => number): number {
+  return digits === 3 ? scale(ms) : withMicros(0, roundHalfEven(scale(Math.floor(ms) * 1000 + microsOf(ms))));
+}
+
+export function shiftTimestamp(ms: number, interval: Interval, sign: 1 | -1, zone?: Zone): number {
+  if (zone !== undefined) return shiftInZone(ms, interval, sign, zone);
+  const months = interval[1];
+  return checkedTimestamp(
+    addMs(months === 0 ? ms : addMonths(ms, sign * months), sign * (interval[0] - months * 30 * dayMs)),
+  );
+}
+
+/** Months and days keep the local time, so a day can have 23 or 25 hours. */
+function shiftInZone(start: number, interval: Interval, sign: 1 | -1, zone: Zone): number {
+  const { months, days, ms } = partsOf(interval);
+  let time = start;
+  if (months !== 0) time = instantOf(addMonths(localTimeOf(time, zone), sign * months), zone);
+  if (days !== 0) time = instantOf(checkedTimestamp(addMs(localTimeOf(time, zone), sign * days * dayMs)), zone);
+  return checkedTimestamp(addMs(time, sign * ms));
+}

@@ -1,0 +1,175 @@
+/**
+ * Defines PostgreSQL's functions and operators, and chooses among their overloads. They are apart from the registry,
+ * where they would change the calls of ksqlDB's dialect and the users' functions of the same names.
+ */
+
+import { checkValueSize } from "../../../common/values/limits.ts";
+import {
+  exactType,
+  hasExactType,
+  isInstant,
+  postgresqlTypes,
+  withZone,
+} from "../../../common/values/postgresql-types.ts";
+import type { SqlType, Zone } from "../../../common/values/sql-type.ts";
+import type { CompiledExpression } from "../../expressions/compiled.ts";
+import type { CompilerContext } from "../../expressions/compiler.ts";
+import { isPostgresql } from "../../settings/statement-version.ts";
+import { cast, isUntyped, numericTypeOf, withCollationOf, withoutModifiers } from "./conversions.ts";
+import { type Implementation, strict } from "./evaluation.ts";
+import { zoneOfSession } from "./times.ts";
+import { typeName, types, typesByName } from "./types.ts";
+
+/** A value that was converted to its parameter's type. A NULL for `any` is a text. */
+export type Argument = CompiledExpression & { readonly type: SqlType };
+
+export interface Overload {
+  readonly names: readonly string[];
+  /** Names of types, or `any`. One with `?` is optional, and a last one with `*` repeats. */
+  readonly parameters: readonly string[];
+  /** For DESCRIBE FUNCTION. Undefined if it depends on the arguments. */
+  readonly result?: string | undefined;
+  readonly compile: (...values: Argument[]) => CompiledExpression;
+  /** Replaces `compile` in a session outside UTC, if no argument brings the zone. */
+  readonly compileInZone?: (zone: Zone, ...values: Argument[]) => CompiledExpression;
+  /** Set if only the dialect `postgresql` has it. */
+  readonly isPostgresql?: true;
+  /** Set if 0.10 lacked it. */
+  readonly isAdded?: true;
+}
+
+/** A user's function of the same name comes before these, because stored views call it. */
+export function added(overloads: readonly Overload[]): Overload[] {
+  return onlyPostgresql(overloads).map((overload) => ({ ...overload, isAdded: true }));
+}
+
+/** They replace later overloads with the same parameters. */
+export function onlyPostgresql(overloads: readonly Overload[]): Overload[] {
+  return overloads.map((overload) => ({ ...overload, isPostgresql: true }));
+}
+
+/** Commas separate the names, and spaces the parameters. */
+export function prepared(names: string, parameters: string, compile: Overload["compile"]): Overload {
+  return { names: names.toUpperCase().split(","), parameters: parameters.split(" "), compile };
+}
+
+/** A function that returns NULL for NULL. A number as `result` is the index of the argument whose type it has. */
+export function simple(
+  names: string,
+  parameters: string,
+  result: keyof typeof types | number,
+  call: Implementation,
+): Overload {
+  const overload = prepared(names, parameters, (...values) =>
+    strict(typeof result === "number" ? (values[result] as Argument).type : types[result], values, call),
+  );
+  return { ...overload, result: typeof result === "number" ? overload.parameters[result] : result };
+}
+
+/** The implicit conversions, the preferred one first. Counts are bigints, so those also serve as integers. */
+const conversions: Readonly<Record<string, readonly string[]>> = {
+  integer: ["bigint", "double", "numeric"],
+  bigint: ["double", "numeric", "integer"],
+  numeric: ["double"],
+  date: ["timestamp"],
+  // An inferred source has nested values and times as texts.
+  text: ["json", "timestamp"],
+};
+
+/** A value of such a variant prefers the parameter to that of its kind. */
+const variantParameters: readonly string[] = ["int2", "float4", "char", "jsonb"];
+
+function costOf(value: CompiledExpression, parameter: string, given: readonly string[]): number {
+  if (parameter === "any") return 50;
+  if (variantParameters.includes(parameter)) return value.type?.variant === parameter ? -1 : Number.POSITIVE_INFINITY;
+  if (isUntyped(value)) {
+    if (!typesByName.has(parameter)) return parameter === "array" ? 60 : Number.POSITIVE_INFINITY;
+    return parameter === "text" ? 0 : 2 - Number(given.includes(parameter));
+  }
+  const name = typeName(value.type);
+  const rank = conversions[name]?.indexOf(parameter) ?? -1;
+  if (rank >= 0) return 10 + rank;
+  return name === parameter ? 0 : Number.POSITIVE_INFINITY;
+}
+
+function asArgument(value: CompiledExpression, parameter: string, isExact: boolean): Argument {
+  const type = parameterType(value, parameter, isExact);
+  if (value.infer !== undefined && (parameter === "any" || parameter === "array")) {
+    // The function may still adapt it to its other arguments.
+    value.infer(type, "tentative");
+    return { ...value, type };
+  }
+  return (type === value.type ? value : cast(value, isExact ? exactType(type) : type)) as Argument;
+}
+
+function parameterType(value: CompiledExpression, parameter: string, isExact: boolean): SqlType {
+  const { type } = value;
+  if (type !== null && typeName(type) === parameter) {
+    if (!type.isExact && type.systemName === undefined) return type;
+    // A result can have the type of its argument, but neither its length nor its precision.
+    return parameter === "text" || parameter === "double" ? types[parameter] : withoutModifiers(type);
+  }
+  if (parameter === "json" && value.infer !== undefined) return types.jsonb;
+  if (parameter === "numeric") return numericTypeOf(value, isExact);
+  if (parameter === "timestamp") return types.timestamptz;
+  if (parameter === "array") return types["text[]"];
+  return typesByName.get(parameter) ?? type ?? types.text;
+}
+
+/** Compiles the overload that needs the fewest conversions, the first of several; undefined if none takes the values. */
+export function applyOverloads(
+  overloads: readonly Overload[],
+  values: readonly CompiledExpression[],
+  context: Pick<CompilerContext, "version" | "timeZone">,
+): CompiledExpression | undefined {
+  // The standard dialect can read a source of the dialect `postgresql`.
+  const isExact = isPostgresql(context) || values.some(({ type }) => hasExactType(type));
+  const given = values.map(({ type }) => typeName(type));
+  let best: Overload | undefined;
+  let lowest = Number.POSITIVE_INFINITY;
+  for (const overload of overloads.filter(
+    (each) => takesCount(each, values.length) && (isExact || !each.isPostgresql),
+  )) {
+    const cost = values.reduce((sum, value, index) => sum + costOf(value, parameterAt(overload, index), given), 0);
+    if (cost < lowest) [best, lowest] = [overload, cost];
+  }
+  if (best === undefined) return undefined;
+  const zone = zoneOfSession(context);
+  const time = zone && timeTypeOf(values, zone);
+  const converted = values.map((value, at) => {
+    const parameter = parameterAt(best, at);
+    return time && parameter === "timestamp" ? (cast(value, time) as Argument) : asArgument(value, parameter, isExact);
+  });
+  const result = withSizeLimit(
+    zone && best.compileInZone ? best.compileInZone(zone, ...converted) : best.compile(...converted),
+  );
+  return isExact && result.type !== null
+    ? { ...result, type: withCollationOf(values, exactType(result.type)) }
+    : result;
+}
+
+/** Outside UTC the times of one call must all be local, or all be instants. */
+function timeTypeOf(values: readonly CompiledExpression[], zone: Zone): SqlType {
+  const areLocal = values.some(({ type }) => type?.variant === "local") && !values.some(({ type }) => isInstant(type));
+  return areLocal ? postgresqlTypes.timestamp : withZone(postgresqlTypes.timestamptz, zone);
+}
+
+/** Arguments of a function with any number of them. */
+export const argumentsMax = 1_000;
+
+function takesCount({ parameters }: Overload, count: number): boolean {
+  const countMax = parameters.at(-1)?.endsWith("*") ? argumentsMax : parameters.length;
+  return count <= countMax && count >= parameters.filter((parameter) => !/[?*]/.test(parameter)).length;
+}
+
+function parameterAt({ parameters }: Overload, index: number): string {
+  return (parameters[index] ?? parameters.at(-1) ?? "").replace(/[?*]/, "");
+}
+
+function withSizeLimit(result: CompiledExpression): CompiledExpression {
+  const { type, evaluate } = result;
+  if (result.isLiteral) checkValueSize(evaluate([]));
+  else if (type?.kind === "VARCHAR" || type?.kind === "ARRAY")
+    return { type, evaluate: (row) => checkValueSize(evaluate(row)) };
+  return result;
+}

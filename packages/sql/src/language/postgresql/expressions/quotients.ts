@@ -1,0 +1,41 @@
+/** The division of numerics in the dialect `postgresql`. The values decide its places, for at least 16 significant digits. */
+import { type Decimal, powerOfTen } from "@samsa/values";
+import { divideRounded } from "../../../common/values/decimals.ts";
+import { numericType } from "../../../common/values/postgresql-types.ts";
+import type { DecimalSqlType } from "../../../common/values/sql-type.ts";
+import { decimalType } from "./types.ts";
+
+export interface Division {
+  readonly type: DecimalSqlType;
+  /** The divisor is not zero. */
+  readonly divide: (dividend: bigint, divisor: bigint) => bigint;
+}
+
+export function numericDivision(top: DecimalSqlType, bottom: DecimalSqlType): Division {
+  const scale = Math.max(numericType.scale, top.scale, bottom.scale);
+  return {
+    type: { ...numericType, ...decimalType(top.precision - top.scale + bottom.scale, scale) },
+    divide(dividend, divisor) {
+      const [one, other] = [shownDecimal(dividend, top), shownDecimal(divisor, bottom)];
+      const [first, second] = [leadingGroup(one), leadingGroup(other)];
+      const weight = first.weight - second.weight - Number(first.value <= second.value);
+      const places = Math.min(scale, Math.max(16 - 4 * weight, one.scale, other.scale));
+      const digits = divideRounded(one.digits * powerOfTen(places + other.scale - one.scale), other.digits, "half up");
+      return digits * powerOfTen(scale - places);
+    },
+  };
+}
+
+export function shownDecimal(digits: bigint, { scale, variant }: DecimalSqlType): Decimal {
+  if (variant !== "numeric") return { digits, scale };
+  const zeros = Math.min(scale, /0*$/.exec(String(digits))?.[0].length ?? 0);
+  return { digits: digits / powerOfTen(zeros), scale: scale - zeros };
+}
+
+/** PostgreSQL estimates the size of a quotient from the first digit in base 10,000. */
+function leadingGroup({ digits, scale }: Decimal): { readonly weight: number; readonly value: number } {
+  const text = String(digits).replace("-", "");
+  const weight = Math.floor((text.length - 1 - scale) / 4);
+  const length = text.length - scale - 4 * weight;
+  return { weight, value: Number(text.slice(0, length).padEnd(length, "0")) };
+}

@@ -1,0 +1,74 @@
+/**
+ * Views and computed columns that a session outside UTC creates. They compute in UTC. Only their casts use the zone, as
+ * in 0.10, so whatever else depends on it is refused.
+ */
+
+import type { Expression } from "../../../common/parser/expression-tree.ts";
+import { conditionError } from "../../../common/parser/sql-state.ts";
+import { partsOf } from "../../../common/values/intervals.ts";
+import { postgresqlTypes } from "../../../common/values/postgresql-types.ts";
+import type { SqlType } from "../../../common/values/sql-type.ts";
+import type { SqlValue } from "../../../common/values/sql-value.ts";
+import type { CompiledExpression } from "../../expressions/compiled.ts";
+import { cast } from "./conversions.ts";
+import { constantOf, strict } from "./evaluation.ts";
+import { findZone, instantOf, localTimeOf } from "./times.ts";
+import { isLocal, types } from "./types.ts";
+
+const isInstant = (type: SqlType | null): boolean =>
+  type?.kind === "ARRAY" ? isInstant(type.items) : type?.kind === "TIMESTAMP" && type.variant !== "local";
+export const lacksZone = (text: SqlValue | undefined): boolean =>
+  typeof text === "string" && /^ *\d{4}[-/\d]+(?:[T ]+[\d:.]+(?: ?[ap]m)?)? *$/i.test(text);
+
+/** Moves a value between an instant and the zone's local time, if a cast to that type needs it. */
+export function shiftedFor(value: CompiledExpression, to: SqlType, zoneName: string | undefined): CompiledExpression {
+  if (zoneName === undefined || to.kind === "ARRAY") return value;
+  const zone = findZone(zoneName);
+  const { timestamp, timestamptz } = postgresqlTypes;
+  if (isInstant(value.type) && isLocal(to)) return strict(timestamp, [value], (ms: number) => localTimeOf(ms, zone));
+  if (!isInstant(to) || !(isLocal(value.type) || value.type?.kind === "VARCHAR")) return value;
+  return strict(timestamptz, [cast(value, timestamptz), value], (ms: number, given: SqlValue) =>
+    typeof given === "string" && !lacksZone(given) ? ms : instantOf(ms, zone),
+  );
+}
+
+const localClocks = ["CURRENT_DATE", "CURRENT_TIME", "LOCALTIME", "LOCALTIMESTAMP"];
+const calendarFunctions = ["DATE_TRUNC", "EXTRACT", "DATE_PART", "TO_CHAR", "AGE", "DATE"];
+
+export function requireZoneIndependence(
+  node: Expression,
+  operands: readonly CompiledExpression[],
+  result: SqlType | null,
+  zone: string,
+): void {
+  if (!dependsOnZone(node, operands, result)) return;
+  throw conditionError(
+    "feature_not_supported",
+    `This depends on the session's TimeZone ${zone}, but views and computed columns are in UTC. Write (value AT TIME ZONE '${zone}') for the local time of a timestamptz, or SET TIME ZONE 'UTC'.`,
+  );
+}
+
+/** It must not find more than 0.10 did, because stored statements are planned again. */
+export function dependsOnZone(
+  node: Expression,
+  operands: readonly CompiledExpression[],
+  result: SqlType | null,
+): boolean {
+  const name = node.type === "call" ? node.name.name : node.type === "infix" ? node.operator : node.type;
+  const hasInstant = operands.some(({ type }) => isInstant(type));
+  if (localClocks.includes(name)) return true;
+  if (/^(?:cast|struct|JSON.*|CONCAT.*)$/.test(name) || (!hasInstant && !isInstant(result))) return false;
+  if (name === "TIMEZONE") return false;
+  if (name === "MAKE_TIMESTAMPTZ" && result?.variant === "timestamptz" && operands.length === 6) return true;
+  if (name === "TO_TIMESTAMP") return operands.length > 1;
+  if (operands.some((each) => isLocal(each.type) || lacksZone(constantOf(each)))) return true;
+  if (calendarFunctions.includes(name)) return operands.length < 3 && constantOf(operands[0]) !== "epoch";
+  if (!/^[+-]$|GENERATE_SERIES/.test(name) || !isInstant(result)) return false;
+  // A day has 23 or 25 hours when the clocks change.
+  return operands.some((each) => {
+    const interval = isInstant(each.type) ? null : constantOf(cast(each, types.interval));
+    return (
+      interval === undefined || (interval !== null && (partsOf(interval).days !== 0 || partsOf(interval).months !== 0))
+    );
+  });
+}

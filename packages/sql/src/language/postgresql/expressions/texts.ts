@@ -1,0 +1,102 @@
+/** Values as PostgreSQL writes them, as text and as JSON. */
+import { conditionError } from "../../../common/parser/sql-state.ts";
+import { intervalText } from "../../../common/values/intervals.ts";
+import { formatMapKey } from "../../../common/values/json-text.ts";
+import { objectText } from "../../../common/values/jsonb.ts";
+import { checkValueSize } from "../../../common/values/limits.ts";
+import { clockText } from "../../../common/values/microseconds.ts";
+import { openScale } from "../../../common/values/postgresql-types.ts";
+import type { SqlType } from "../../../common/values/sql-type.ts";
+import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
+import { formatSqlValue } from "../../../common/values/value-text.ts";
+import { instantText, timestampText } from "./times.ts";
+import { isInterval, typeName, variantOf } from "./types.ts";
+
+/** The value is not NULL. */
+export function textOf(value: SqlValue, type: SqlType): string {
+  switch (type.kind) {
+    case "BOOLEAN":
+      return value ? "t" : "f";
+    case "DOUBLE":
+      return doubleText(value as number, type.variant === "float4" ? 1e6 : 1e15);
+    case "DECIMAL":
+      return type.scale < openScale || type.isExact
+        ? formatSqlValue(value, type)
+        : formatSqlValue(value, type).replace(/\.?0+$/, "");
+    case "TIME":
+      return clockText(value as number);
+    case "TIMESTAMP":
+      return variantOf(type) === "timestamptz"
+        ? instantText(value as number, type.zone)
+        : timestampText(value as number);
+    case "BYTES":
+      return `\\x${Buffer.from(value as Uint8Array).toString("hex")}`;
+    case "ARRAY":
+      return checkValueSize(`{${(value as Row).map((item) => itemText(item, type.items)).join(",")}}`);
+    case "MAP":
+    case "STRUCT":
+      return isInterval(type) ? intervalText(value) : jsonOf(value, type);
+    default:
+      return formatSqlValue(value, type);
+  }
+}
+
+function doubleText(value: number, exponentFrom: number): string {
+  if (value === 0) return Object.is(value, -0) ? "-0" : "0";
+  return Math.abs(value) >= 1e-4 && Math.abs(value) < exponentFrom
+    ? String(value)
+    : value.toExponential().replace(/(?<=e[+-])\d$/, "0$&");
+}
+
+function itemText(item: SqlValue, type: SqlType): string {
+  if (item === null) return "NULL";
+  const text = textOf(item, type);
+  return type.kind !== "ARRAY" && /^(?:null)?$|[\s{},"\\]/i.test(text)
+    ? `"${text.replaceAll(/["\\]/g, "\\$&")}"`
+    : text;
+}
+
+/** Splits the text of an array with one dimension, such as `{a,"b c",NULL}`. */
+export function itemsOfText(text: string): (string | null)[] {
+  const inner = /^\{(.*)\}$/s.exec(text.trim())?.[1]?.trim();
+  if (inner === "") return [];
+  const items: (string | null)[] = [];
+  let length = -1;
+  for (const [all, quoted, bare = ""] of `${inner},`.matchAll(
+    /\s*(?:"((?:[^"\\]|\\.)*)"\s*|([^\s{}",\\][^{}",\\]*)),/gsy,
+  )) {
+    length += all.length;
+    if (quoted === undefined) items.push(/^null\s*$/i.test(bare) ? null : bare.trim());
+    else items.push(quoted.includes("\\") ? quoted.replaceAll(/\\(.)/gs, "$1") : quoted);
+  }
+  if (length !== inner?.length)
+    throw conditionError("invalid_text_representation", `'${text}' is not an array. Expected for example '{a,b}'.`);
+  return items;
+}
+
+export function jsonOf(value: SqlValue, type: SqlType): string {
+  if (value === null || type.kind === "BOOLEAN" || type.kind === "INT" || typeName(type) === "json")
+    return String(value);
+  if (type.kind === "ARRAY") return `[${(value as Row).map((item) => jsonOf(item, type.items)).join(",")}]`;
+  if (type.kind === "MAP")
+    return objectText(
+      Array.from(value as ReadonlyMap<SqlValue, SqlValue>, ([key, item]) => [
+        formatMapKey(key, type.keys),
+        jsonOf(item, type.values),
+      ]),
+    );
+  if (type.kind === "STRUCT" && !isInterval(type))
+    return objectText(
+      type.fields.map((field, index) => [field.name, jsonOf((value as Row)[index] ?? null, field.type)]),
+    );
+  const text = textOf(value, type);
+  if (type.kind === "TIMESTAMP") return `"${text.replace(" ", "T").replace(/[+-]\d\d$/, "$&:00")}"`;
+  return type.kind !== "VARCHAR" && Number.isFinite(Number(text)) ? text : JSON.stringify(text);
+}
+
+const beyondAscii = /[\u0080-\uffff]/;
+
+/** Each character changes alone and stays one, so ß has no upper case. */
+export function lower(text: string): string {
+  return beyondAscii.test(text) ? Array.from(text, (each) => [...each.toLowerCase()][0]).join("") : text.toLowerCase();
+}

@@ -1,0 +1,39 @@
+/** The tumbling or hopping windows of a time. They are counted from 1970-01-01, in UTC or in a time zone. */
+
+import {
+  parseTimeZone,
+  utcOffsetOfLocalTime,
+  utcOffsetSecondsAt,
+} from "../../../common/values/time-patterns/time-zones.ts";
+import { memoizeLast } from "../../functions/collections/memoize-last.ts";
+
+export type TimeWindow = readonly [startMs: number, endMs: number];
+
+/** Days begin at a whole quarter of an hour in all of today's zones. */
+const quarterHourMs = 900_000;
+
+/** Throws if the zone does not exist. */
+export function timeWindows(
+  slideMs: number,
+  sizeMs: number,
+  zoneName: string | undefined,
+): (timeMs: number) => TimeWindow[] {
+  const windowsOf = (timeMs: number): TimeWindow[] => {
+    const windows: TimeWindow[] = [];
+    for (let start = Math.floor(timeMs / slideMs) * slideMs; start + sizeMs > timeMs; start -= slideMs)
+      windows.push([start, start + sizeMs]);
+    return windows;
+  };
+  if (zoneName === undefined) {
+    if (sizeMs % slideMs > 0) return windowsOf;
+    const ofPane = memoizeLast((pane: number) => windowsOf(pane * slideMs));
+    return (timeMs) => ofPane(Math.floor(timeMs / slideMs));
+  }
+  const zone = parseTimeZone(zoneName);
+  const instantOf = (localMs: number): number => localMs - 1000 * utcOffsetOfLocalTime(zone, localMs);
+  const ofQuarter = memoizeLast((quarterMs: number): TimeWindow[] => {
+    const local = windowsOf(quarterMs + 1000 * utcOffsetSecondsAt(zone, quarterMs));
+    return local.map(([start, end]) => [instantOf(start), instantOf(end)]);
+  });
+  return (timeMs) => ofQuarter(Math.floor(timeMs / quarterHourMs) * quarterHourMs);
+}

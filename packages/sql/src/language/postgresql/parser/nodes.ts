@@ -1,0 +1,86 @@
+/** The nodes for syntax that has none of its own. */
+
+import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
+import type { TextRange } from "../../../common/parser/tree.ts";
+import type { FromItem, QueryBody } from "./query-tree.ts";
+
+/** An operator as a call. Its name has no spelling, so it does not name a column. */
+export function operatorCall(name: string, operands: readonly Expression[], at: TextRange): FunctionCall {
+  return { type: "call", name: { name, at }, arguments: operands, at };
+}
+
+/** `$1` is a call, and has the index 0. */
+export function parameterIndexOf(node: Expression): number | undefined {
+  const isParameter = node.type === "call" && node.name.name.startsWith("$") && node.name.written === undefined;
+  return isParameter ? Number(node.name.name.slice(1)) - 1 : undefined;
+}
+
+export function negatedIf(isNegated: boolean, operand: Expression): Expression {
+  return isNegated ? { type: "prefix", operator: "NOT", operand, at: operand.at } : operand;
+}
+
+/** The items of `(a, b)`, which is a call of ROW. Any other value is its own only item. */
+export function rowItems(value: Expression): readonly Expression[] {
+  const isRow = value.type === "call" && value.name.name === "ROW";
+  return isRow && value.arguments !== "*" && value.arguments.length > 0 ? value.arguments : [value];
+}
+
+/** The operands of AND, also those that BETWEEN and the equality of rows stand for. */
+export function conjunctsOf(node: Expression): Expression[] {
+  if (node.type === "infix" && node.operator === "AND") return [...conjunctsOf(node.left), ...conjunctsOf(node.right)];
+  if (node.type === "infix" && node.operator === "=") {
+    const [lefts, rights] = [rowItems(node.left), rowItems(node.right)];
+    if (lefts.length === rights.length)
+      return lefts.map((left, index) => ({ ...node, left, right: rights[index] as Expression }));
+  }
+  if (node.type !== "between") return [node];
+  const { value: left, at } = node;
+  return [
+    { type: "infix", operator: ">=", left, right: node.low, at },
+    { type: "infix", operator: "<=", left, right: node.high, at },
+  ];
+}
+
+/** The operands of OR, also those that IN stands for. */
+export function disjunctsOf(node: Expression): Expression[] {
+  if (node.type === "infix" && node.operator === "OR") return [...disjunctsOf(node.left), ...disjunctsOf(node.right)];
+  if (node.type !== "in") return [node];
+  return node.list.map((right) => ({ type: "infix", operator: "=", left: node.value, right, at: node.at }));
+}
+
+/** The kind of a literal or a parameter; undefined for any other expression. */
+export function simpleValueKindOf(node: Expression): "number" | "text" | "null" | "parameter" | undefined {
+  if (node.type === "number" || node.type === "text" || node.type === "null") return node.type;
+  if (node.type === "prefix") return node.operator === "-" && node.operand.type === "number" ? "number" : undefined;
+  return parameterIndexOf(node) === undefined ? undefined : "parameter";
+}
+
+const shortListMax = 100;
+
+/** Whether it has many literals of one kind, or many parameters. */
+export function isLongPlainList(list: readonly Expression[]): boolean {
+  const kinds = new Set(list.length > shortListMax ? list.map(simpleValueKindOf) : []);
+  kinds.delete("null");
+  return kinds.size === 1 && !kinds.has(undefined);
+}
+
+export function isRow(node: Expression): boolean {
+  return rowItems(node)[0] !== node;
+}
+
+/** `table.*` as a value is a column of this name. */
+export const wholeRowName = "*";
+
+type QueryNode = Expression | FromItem | QueryBody;
+
+/** The node and all below it, also in subqueries. Callers select them by their `type`. */
+export function allNodes(root: QueryNode): QueryNode[] {
+  const parts = new Set<object>([root]);
+  for (const part of parts) addInnerParts(part, parts);
+  return [...parts].filter((part): part is QueryNode => "type" in part);
+}
+
+function addInnerParts(part: object, parts: Set<object>): void {
+  for (const inner of Array.isArray(part) ? part : Object.values(part))
+    if (typeof inner === "object" && inner !== null && inner !== (part as QueryNode).at) parts.add(inner);
+}

@@ -1,0 +1,35 @@
+/** The reserved words of standard queries, and the refusal of what is not built. */
+import type { TokenReader } from "../../../common/parser/token-reader.ts";
+
+/** PostgreSQL's, as far as queries need them, so that a column may be named `user` or `table`; and EMIT. */
+export const standardReservedWords: ReadonlySet<string> = new Set(
+  `ALL AND ANY AS ASC CASE COLLATE CROSS DESC DISTINCT ELSE EMIT END EXCEPT FALSE FETCH FOR FROM FULL GROUP HAVING ILIKE
+  IN INNER INTERSECT INTO IS ISNULL JOIN LATERAL LEFT LIKE LIMIT NATURAL NOT NOTNULL NULL OFFSET ON OR ORDER OUTER OVERLAPS
+  RIGHT SELECT SIMILAR SOME TABLESAMPLE THEN TRUE UNION USING WHEN WHERE WINDOW WITH WITHIN`.split(/\s+/),
+);
+
+export function quoteName(name: string): string {
+  const isBare = /^[a-z_][a-z\d_]*$/.test(name) && !standardReservedWords.has(name.toUpperCase());
+  return isBare ? name : `"${name.replaceAll('"', '""')}"`;
+}
+
+/** Reads the words if all of them are next. Errors do not list them as expected. */
+export function takePhrase(reader: TokenReader, phrase: string): boolean {
+  const words = phrase.split(" ");
+  return words.every((word, ahead) => reader.wordAhead(ahead) === word) && words.every(() => reader.advance());
+}
+
+/** Throws if one of the phrases is next. */
+export function refuseUnsupported(reader: TokenReader, phrases: readonly string[], detail = ""): void {
+  const { start } = reader.next;
+  const found = phrases.find((phrase) => takePhrase(reader, phrase));
+  if (found !== undefined) reader.refuse(`${found}${detail} is not supported`, start, "feature_not_supported");
+}
+
+export const anySchema: RegExp = /^(?:public|pg_catalog|information_schema)$/i;
+
+/** Skips `public.` or `pg_catalog.`, since all names are in one schema. */
+export function takeSchema(reader: TokenReader, schemas: RegExp = /^(?:public|pg_catalog)$/i): boolean {
+  if (!reader.isPostgresql || reader.symbolAhead(1) !== ".") return false;
+  return schemas.test(reader.next.value) && reader.advance() && reader.advance();
+}

@@ -1,0 +1,201 @@
+/** Plans a query in standard SQL: its relation, the columns of its result, and their key. */
+
+import type { FunctionCall } from "../../common/parser/expression-tree.ts";
+import type { SyntaxNode } from "../../common/parser/tree.ts";
+import { StatementError } from "../../common/statement-error.ts";
+import { identityConversion } from "../../common/values/casts.ts";
+import { plainConversion } from "../../common/values/plain-types.ts";
+import { exactType, isJsonType, withZone } from "../../common/values/postgresql-types.ts";
+import type { SqlType } from "../../common/values/sql-type.ts";
+import type { PlainView, PlanContext } from "../planning/plan-context.ts";
+import { isPostgresql } from "../settings/statement-version.ts";
+import type { DataSource } from "../sources/source.ts";
+import { bindQuery } from "./binding/query.ts";
+import type { BindContext, Field, QueryKind } from "./binding/scope.ts";
+import { possibleRowNames } from "./binding/whole-rows.ts";
+import { asResult } from "./expressions/conversions.ts";
+import { allNodes } from "./parser/nodes.ts";
+import type { Query } from "./parser/query-tree.ts";
+import { withColumns } from "./relations/build.ts";
+import { isUniqueKey } from "./relations/dependencies.ts";
+import { closingColumn } from "./relations/facts.ts";
+import type { Relation, SortColumn, UniqueKey } from "./relations/relation.ts";
+import { type Column, columnScalar, isSubset, type Scalar, withoutRow } from "./relations/scalar.ts";
+import { requireFewSteps } from "./relations/traverse.ts";
+import { Twins } from "./relations/twins.ts";
+import { orderJoins } from "./rules/order-joins.ts";
+import { propagateRestrictions } from "./rules/propagate-restriction.ts";
+import { splitDisjunctions } from "./rules/split-disjunction.ts";
+
+export interface ResultField extends Pick<Field, "name" | "written" | "column" | "nestedNames"> {
+  readonly type: SqlType;
+  readonly isKey: boolean;
+}
+
+export interface StandardPlan extends SyntaxNode {
+  readonly relation: Relation;
+  readonly fields: readonly ResultField[];
+  readonly order: readonly SortColumn[];
+  /** If no field `isKey`, the result does not show all of its columns. */
+  readonly key: UniqueKey;
+  /** The key is unique only while a database has its unique constraint. */
+  readonly keyNeedsConstraint?: true;
+  /** With EMIT FINAL, the column by which a row's window closes, or the time for its matches in a join ends. */
+  readonly final: Column | undefined;
+  /** Each row is emitted once, and never retracted. */
+  readonly isAppendOnly: boolean;
+  /** The view has a store, even if its rows only accumulate. */
+  readonly isStored?: boolean;
+  /** The view is consistent, so its twins can share their steps. */
+  readonly isOneTask?: boolean;
+  /** The view runs in the task of its stored tables. */
+  readonly isShared?: boolean;
+  readonly twins: Twins;
+  readonly sources: readonly DataSource[];
+  /** Those that it reads, also through each other. */
+  readonly plainViews: readonly PlainView[];
+}
+
+export interface QueryToPlan {
+  /** Set if the query is that of a plain view. */
+  readonly view?: PlainView | undefined;
+  readonly query: Query;
+  /** It begins where the query does. */
+  readonly queryText: string;
+  readonly emit?: "CHANGES" | "FINAL";
+}
+
+/** Each use of a WITH query counts with all its tables. */
+const tablesMax = 200;
+/** Stored fingerprints depend on it. */
+const hashedTextLengthMax = 120;
+const shownTextLengthMax = 120;
+
+export function planStandardQuery(given: QueryToPlan, plan: PlanContext, kind: QueryKind): StandardPlan {
+  const { query, emit } = given;
+  const sources = new Set<DataSource>();
+  const plainViews = new Set<PlainView>();
+  const twins = new Twins();
+  let tables = 0;
+  const context: BindContext = {
+    plan,
+    kind,
+    bindQuery,
+    twins,
+    commonTables: [],
+    outer: [],
+    outerAggregates: new Map(),
+    view: given.view,
+    ...contextOfText(given, plan),
+    enterView(view) {
+      plainViews.add(view);
+      // The observer expects positions in the query's own text.
+      const { observer: _, ...unobserved } = plan;
+      return { ...context, ...contextOfText(view.create, plan), plan: unobserved, view };
+    },
+    countTable(node, source) {
+      if (++tables > tablesMax)
+        throw new StatementError(
+          node,
+          `A query can read at most ${tablesMax} tables. Make a part of it a view.`,
+          "program_limit_exceeded",
+        );
+      if (source !== undefined) sources.add(source);
+    },
+  };
+  const bound = bindQuery(query, context);
+  if (kind !== "pull" && sources.size === 0)
+    throw new StatementError(
+      query,
+      "A query that keeps running must read a stream, a table or a view.",
+      "feature_not_supported",
+    );
+  // Clients get instants in UTC.
+  const results = bound.fields.map(({ column }) =>
+    isPostgresql(plan)
+      ? { ...columnScalar(column), type: withZone(exactType(column.type), undefined) }
+      : resultScalar(column),
+  );
+  // A stored view is planned again from its text, so an older version never gets a new rule.
+  const joined = isPostgresql(plan)
+    ? splitDisjunctions(propagateRestrictions(orderJoins(requireFewSteps(bound.relation, query))), query)
+    : bound.relation;
+  const { input: relation, columns } = withColumns(joined, results);
+  // In a record's key, JSON would look like several columns, and its null like NULL.
+  const isNested = (type: SqlType): boolean => ["ARRAY", "MAP", "STRUCT"].includes(type.kind) || isJsonType(type);
+  const plain = columns.filter((_, index) => !isNested((results[index] as Scalar).type));
+  const kept = plan.keptKey?.map((index) => columns[index] as Column);
+  const isKept = kept !== undefined && isUniqueKey(kept, relation, { usesConstraints: true });
+  const keys = isKept ? [kept] : relation.keys;
+  const shownKey = keys.find((key) => key.length > 0 && isSubset(key, plain));
+  const fields = bound.fields.map(({ name, written, nestedNames }, index): ResultField => {
+    const column = columns[index] as Column;
+    const isKey = shownKey?.includes(column) === true && columns.indexOf(column) === index;
+    return { name, written, nestedNames, column, type: (results[index] as Scalar).type, isKey };
+  });
+  const final = emit === "FINAL" ? finalColumn(relation, query, kind) : undefined;
+  const isAppendOnly = relation.isAppendOnly || final !== undefined;
+  return {
+    at: query.at,
+    relation,
+    fields,
+    order: bound.order,
+    key: shownKey ?? relation.keys[0],
+    ...(isKept && !isUniqueKey(kept, relation) && { keyNeedsConstraint: true }),
+    final,
+    isAppendOnly,
+    twins,
+    sources: [...sources],
+    plainViews: [...plainViews],
+  };
+}
+
+/** What depends on the text of a query. */
+function contextOfText(
+  { query, queryText }: QueryToPlan,
+  plan: PlanContext,
+): Pick<BindContext, "rowNames" | "textOf" | "labelOf"> {
+  const writtenAs = ({ at }: SyntaxNode): string => queryText.slice(at.start - query.at.start, at.end - query.at.start);
+  return {
+    rowNames: isPostgresql(plan) ? possibleRowNames(query) : new Set(),
+    textOf: (node) => shortened(writtenAs(node), hashedTextLengthMax).replace(/\s+/g, " "),
+    // Indentation does not count. The first cut bounds the work for the parts of a long expression.
+    labelOf: (node) => shortened(shortened(writtenAs(node), 1000).replace(/\s+/g, " "), shownTextLengthMax),
+  };
+}
+
+/** The calls in a query and in its plain views. */
+export function callsOfPlan(query: Query, { plainViews }: StandardPlan): FunctionCall[] {
+  const queries = [query, ...plainViews.map(({ create }) => create.query)];
+  return queries.flatMap(allNodes).filter((node) => node.type === "call");
+}
+
+function shortened(text: string, lengthMax: number): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
+}
+
+/** The results of the standard dialect have ksqlDB's types. */
+function resultScalar(column: Column): Scalar {
+  const given = columnScalar(column);
+  const type = asResult(withoutRow(given)).type ?? column.type;
+  if (plainConversion(column.type) === identityConversion) return { ...given, type };
+  return { text: column.name, type, inputs: [column], compile: (indexOf) => asResult(given.compile(indexOf)) };
+}
+
+function finalColumn(relation: Relation, node: SyntaxNode, kind: QueryKind): Column {
+  if (kind !== "view")
+    throw new StatementError(
+      node,
+      "In standard SQL only a materialized view can have EMIT FINAL. Follow that view with EMIT CHANGES.",
+      "feature_not_supported",
+    );
+  const column =
+    closingColumn(relation, relation.columns) ??
+    [...relation.times.keys()].find((each) => relation.columns.includes(each));
+  if (column !== undefined) return column;
+  throw new StatementError(
+    node,
+    "EMIT FINAL needs rows that close with a window: TUMBLE, HOP or SESSION by the WATERMARK column of a stream, and window_start or window_end in each GROUP BY and PARTITION BY. An inner or LEFT join of streams that bounds their times closes too. Put other joins and OVER into a second view.",
+    "feature_not_supported",
+  );
+}

@@ -1,0 +1,64 @@
+/** What a condition says about the values of columns. It can let more rows pass than the condition, but never fewer. */
+import type { SqlValue } from "../../../common/values/sql-value.ts";
+import type { Column } from "./scalar.ts";
+
+/** `=` with NULL stands for IS NULL. */
+export interface Bound {
+  readonly column: Column;
+  readonly operator: "=" | "<" | "<=" | ">" | ">=" | "begins with";
+  readonly value: SqlValue;
+}
+
+/** The narrowest comes first. */
+const boundKinds = ["value", "list", "range"] as const;
+export type BoundKind = (typeof boundKinds)[number];
+
+export interface Bounds {
+  /** The columns that all alternatives restrict. */
+  readonly kinds: ReadonlyMap<Column, BoundKind>;
+  /** A row satisfies all bounds of one alternative. They can depend on parameters. */
+  readonly alternatives: () => readonly (readonly Bound[])[];
+  /** Set for an OR over different columns: its alternatives, grouped by the columns that they restrict. */
+  readonly branches?: readonly Bounds[] | undefined;
+}
+
+/** Beyond this many combinations, a further list is left to the filter. */
+const combinationsMax = 10_000;
+const branchesMax = 16;
+
+export const unbounded: Bounds = { kinds: new Map(), alternatives: () => [[]] };
+
+export function allBounds(parts: readonly Bounds[]): Bounds {
+  const kinds = new Map<Column, BoundKind>();
+  for (const [column, kind] of parts.flatMap((part) => [...part.kinds]))
+    if (boundKinds.indexOf(kind) <= boundKinds.indexOf(kinds.get(column) ?? "range")) kinds.set(column, kind);
+  const alternatives: Bounds["alternatives"] = () => {
+    let all = unbounded.alternatives();
+    for (const part of parts) {
+      const own = part.alternatives();
+      if (all.length * own.length <= Math.max(combinationsMax, all.length, own.length))
+        all = all.flatMap((bounds) => own.map((more) => [...bounds, ...more]));
+    }
+    return all;
+  };
+  return (parts.length === 1 && parts[0]) || { kinds, alternatives };
+}
+
+export function anyBounds(parts: readonly Bounds[]): Bounds {
+  const columns = [...new Set(parts.flatMap(({ kinds }) => [...kinds.keys()]))];
+  const groups = [...Map.groupBy(parts, ({ kinds }) => columns.map((column) => kinds.has(column)).join()).values()];
+  const canSplit = groups.length > 1 && groups.length <= branchesMax && parts.every(({ kinds }) => kinds.size > 0);
+  return canSplit ? { ...commonBounds(parts), branches: groups.map(commonBounds) } : commonBounds(parts);
+}
+
+function commonBounds(parts: readonly Bounds[]): Bounds {
+  const kinds = new Map<Column, BoundKind>();
+  for (const column of parts[0]?.kinds.keys() ?? []) {
+    const own = parts.map((part) => part.kinds.get(column));
+    if (!own.includes(undefined)) kinds.set(column, own.includes("range") ? "range" : "list");
+  }
+  if (kinds.size === 0) return unbounded;
+  return (
+    (parts.length === 1 && parts[0]) || { kinds, alternatives: () => parts.flatMap((part) => part.alternatives()) }
+  );
+}

@@ -1,0 +1,71 @@
+/** Splits a text into the tokens of PostgreSQL's default parser, and normalizes them as a configuration does. */
+
+import { stem } from "porter2";
+import { conditionError } from "../../../common/parser/sql-state.ts";
+
+/** Returns one item for each position; undefined for a stop word. */
+export type SearchConfiguration = (text: string) => (string | undefined)[];
+
+/** Longer tokens are ignored, as in PostgreSQL. */
+const tokenBytesMax = 2046;
+
+// Each repetition that can fail has a bound, so the time is linear in the text.
+const word = String.raw`[\p{L}\p{M}\p{Nd}]`;
+const part = String.raw`\d{0,64}\p{L}${word}*`;
+const labels = String.raw`[a-z\d](?:[-_.]?[a-z\d]){0,253}`;
+const host = String.raw`${labels}\.[a-z]{2,64}(?![a-z\d])(?::\d+)?`;
+const directory = String.raw`/(?:\.\.?/){0,64}[.~]?`;
+const tag = String.raw`<(?:/?[a-z_:][\w:.-]{0,64}|!d|\?x)(?:/|(?:\s|(?<=!d|\?x))(?:[\w\s=#/:.&?%~-]|"[^"]{0,2000}"|'[^']{0,2000}'){0,500})?>`;
+const tokenPattern = new RegExp(
+  [
+    String.raw`(?<markup><(?<raw>script|style)[\s>].*?(?:</\k<raw>>|$)|<!--.{0,2000}?-->|${tag}|&(?:[a-z_:][\w:.-]{0,64}|#\d{1,9}|#x[\da-f]{1,9});|[a-z]{1,64}://)`,
+    String.raw`[+-]?\d+(?:\.\d+)?e[+-]?\d+`,
+    `${labels}@${host}`,
+    String.raw`(?<host>${host})(?<path>/[!#-;=?-\[\]_a-z~]+)?`,
+    String.raw`\d+(?:\.\d+)+`,
+    String.raw`(?:\d*[a-z][a-z\d]*|\d+(?=/)|(?:^|(?<=${word}))(?:~[\w-]{0,64}|\.\.?)(?=/)|(?=/))(?:(?:\.|${directory})\w[\w-]*)+`,
+    String.raw`(?<compound>${part}(?:-${part})+)(?:-(?=\d))?`,
+    String.raw`[+-](?!\d+\.\d+\.\d)\d+(?:\.\d+)?`,
+    `${word}+`,
+  ].join("|"),
+  "gisu",
+);
+
+function tokensOf(text: string): string[] {
+  return Array.from(text.toLowerCase().matchAll(tokenPattern), ({ 0: token, groups = {} }) => {
+    const { markup, host = "", path, compound } = groups;
+    if (markup !== undefined) return [];
+    if (compound !== undefined) return [compound, ...compound.split("-")];
+    return path === undefined ? token : [token, host, path];
+  })
+    .flat()
+    .filter((token) => Buffer.byteLength(token) <= tokenBytesMax);
+}
+
+const englishStopWords: ReadonlySet<string> = new Set(
+  `a about above after again against all am an and any are as at be because been before being below between both but
+  by can did do does doing don down during each few for from further had has have having he her here hers herself
+  him himself his how i if in into is it its itself just me more most my myself no nor not now of off on once only
+  or other our ours ourselves out over own s same she should so some such t than that the their theirs them
+  themselves then there these they this those through to too under until up very was we were what when where which
+  while who whom why will with you your yours yourself yourselves`.split(/\s+/),
+);
+
+function englishLexeme(token: string): string | undefined {
+  if (englishStopWords.has(token)) return undefined;
+  return /^[\p{L}\p{M}-]+$/u.test(token) ? stem(token) : token;
+}
+
+export function findSearchConfiguration(given: string): SearchConfiguration {
+  const name = given.toLowerCase().replace("pg_catalog.", "");
+  if (name === "simple") return tokensOf;
+  if (name === "english") return (text) => tokensOf(text).map(englishLexeme);
+  throw conditionError(
+    "feature_not_supported",
+    `The text search configuration ${given} is not supported. Use english or simple.`,
+  );
+}
+
+export const quoteLexeme = (lexeme: string): string => `'${lexeme.replace(/['\\]/g, "$&$&")}'`;
+export const unquoteLexeme = (text: string): string =>
+  text.startsWith("'") ? text.slice(1, -1).replace(/['\\](.)/gs, "$1") : text.replace(/\\(.)/gs, "$1");

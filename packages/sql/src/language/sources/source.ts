@@ -1,0 +1,205 @@
+/** A stream or a table: a topic, and how its records are decoded. */
+
+import type { CompressionName } from "@samsa/client";
+import { type ColumnDefinition, orderedKeyOf } from "../../common/parser/columns.ts";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import type { StatementAuthor } from "../../engine/users/user.ts";
+import type { FormerColumns } from "../../storage/formats/database-format.ts";
+import type { FormatColumn, FormatSettings } from "../../storage/formats/row-format.ts";
+import type { CreateSource, SourceKind } from "../statements/create-source.ts";
+
+/** The numbers that a serial column gives out, through all versions of its table. */
+export interface SerialCounter {
+  /** The number of the statement that has begun it. */
+  readonly since: number;
+  /** That statement was a restart, so the table forgets the numbers of its deleted rows. */
+  readonly isReset: boolean;
+}
+
+export interface DataSource {
+  /** By the fields of the serial columns. */
+  readonly counters?: ReadonlyMap<string, SerialCounter>;
+  readonly name: string;
+  readonly kind: SourceKind;
+  /** CREATE SOURCE STREAM or TABLE: SQL cannot write to it. */
+  readonly isReadOnly: boolean;
+  readonly columns: readonly SourceColumn[];
+  readonly topic: string;
+  readonly keyFormat: FormatSettings;
+  readonly valueFormat: FormatSettings;
+  /** Set if the records are changes of a database's table. SQL cannot write to such a topic. */
+  readonly envelope?: ChangeEnvelopeKind | undefined;
+  /** The columns that its database has renamed or dropped. */
+  readonly formerColumns?: FormerColumns | undefined;
+  /** Those of OMIT_COLUMNS, in upper case. */
+  readonly omittedColumns?: readonly string[];
+  /** The source has an envelope, or is the result of a query over such a source, directly or not. */
+  readonly isOfDatabase?: true;
+  /** Its declaration has RETENTION_MS or CLEANUP_POLICY, so rows that expire are intended. */
+  readonly hasStatedCleanup?: true;
+  /** Set if the keys are windowed. */
+  readonly window?: KeyWindow;
+  /** The column with the timestamp of a row; by default that of the record. */
+  readonly timestamp?: TimestampColumn;
+  /** Views close the windows of this column once it has advanced `delayMs` beyond them. */
+  readonly watermark?: { readonly column: string; readonly delayMs: number };
+  /** Set for a materialized view. `isStored`: its query keeps the rows for lookups. `hasEpochs`: it is one task, and publishes whole steps. */
+  readonly view?: {
+    readonly isAppendOnly: boolean;
+    readonly isStored: boolean;
+    readonly hasEpochs: boolean;
+    readonly compression?: CompressionName;
+    /** The columns by which its stored rows are sorted, as far as it shows them. */
+    readonly sortedBy?: readonly string[];
+    readonly indexes?: readonly ViewIndex[];
+  };
+  /** Set for a table with STORED = true. */
+  readonly stored?: TableCopy | undefined;
+  /** Set if it was declared in the dialect `postgresql`. It includes the changes of ALTER. */
+  readonly declaration?: CreateSource;
+  /** The table was declared without a topic. INSERT enforces its key, and DROP deletes its rows. */
+  readonly ownsTopic?: true;
+  /** Set once ALTER TABLE has migrated its rows: the fields of its dropped columns. See `record-fields.ts`. */
+  readonly droppedFields?: readonly string[];
+  /** By field, the value in JSON of a record without it: the default with which its column was added. */
+  readonly missingFields?: ReadonlyMap<string, string> | undefined;
+  /** It got its PRIMARY KEY later, so its topic can still have deleted rows with generated keys. */
+  readonly hadGeneratedKey?: true;
+  /** Undefined if it was created without authentication. */
+  readonly author?: StatementAuthor;
+}
+
+/** The stored rows of a table. A change of its columns needs a new copy. */
+export interface TableCopy {
+  /** For example `TABLE_ORDERS_5`. */
+  readonly id: string;
+  /** That of the statement that has defined it. */
+  readonly number: number;
+  /** Its id, such as `TABLES_DEFAULT_3`, names the group and the topics. */
+  readonly set: { readonly name: string; readonly id: string };
+  readonly indexes: readonly ViewIndex[];
+  /** The table as it was for its earlier copies, the newest first. One of them is read while this one is built. */
+  readonly formers: readonly StoredTable[];
+  /**
+   * By the ids of the formers that only lack added columns, the topic's end offsets before these. Such a copy and the
+   * records from there on are the table's rows.
+   */
+  readonly extendedFormers?: ReadonlyMap<string, readonly number[]>;
+  /** The table was in use without a copy in this set, so its topic is read until it has one. */
+  readonly isConverted: boolean;
+  /** By partition, where the topic began when this copy did. It is empty if all began at 0. */
+  readonly startOffsets: readonly number[];
+  /** The topic when this copy began. A statement of 0.11 has no id of it. */
+  readonly origin: { readonly clusterId?: string | undefined; readonly topicId?: string | undefined };
+}
+
+export type StoredTable = DataSource & { readonly stored: TableCopy };
+
+export const isStoredTable = (source: DataSource): source is StoredTable => source.stored !== undefined;
+
+/** Undefined unless that copy of the table only lacks added columns. */
+export function extensionOffsetsOf(
+  { stored }: DataSource,
+  copy: DataSource | undefined,
+): readonly number[] | undefined {
+  return stored?.extendedFormers?.get(copy?.stored?.id ?? "");
+}
+
+/** Whether its rows can be read by ranges, at an epoch. */
+export function hasStore({ view, stored }: DataSource): boolean {
+  return stored !== undefined || (view?.hasEpochs === true && view.isStored);
+}
+
+export function indexesOf({ view, stored }: DataSource): readonly ViewIndex[] {
+  return (stored ?? view)?.indexes ?? [];
+}
+
+/** The names of the columns by which its stored rows are sorted. */
+export function sortedKeyOf(source: DataSource): readonly string[] {
+  return source.stored ? declaredKeyOf(source) : (source.view?.sortedBy ?? []);
+}
+
+/** The names of the key's columns, in the order of a stored table's PRIMARY KEY. Records have them as the columns are. */
+export function declaredKeyOf(source: DataSource): readonly string[] {
+  const ordered = orderedKeyOf(source.declaration?.columns ?? []);
+  return ordered?.map(({ name }) => name.name) ?? columnsWithRole(source, "key").map(({ name }) => name);
+}
+
+export const hasJsonFields = ({ keyFormat, valueFormat }: DataSource): boolean =>
+  keyFormat.name === "JSON" && valueFormat.name === "JSON" && valueFormat.isWrapped !== false;
+
+/** For messages about something that follows epochs. */
+export const kindInWords = ({ stored }: DataSource): "table" | "view" => (stored ? "table" : "view");
+
+/** DEBEZIUM: the row is in `before` and `after`. UNWRAPPED: the value is the row. Keys are structs in both. */
+export type ChangeEnvelopeKind = "DEBEZIUM" | "UNWRAPPED";
+
+export interface SourceColumn extends FormatColumn {
+  readonly role: SourceColumnRole;
+  readonly isNotNull?: boolean;
+  /** The lowest number that a serial column gives out, unless that is 1. */
+  readonly firstNumber?: number;
+  readonly default?: ColumnDefinition["default"];
+  /** Set for the role `computed`. The row is laid out as in `ReadStep`. */
+  readonly compute?: (row: Row) => SqlValue;
+  /** The fields of its earlier types, which older records have instead of its own. */
+  readonly formerFields?: readonly FormerField[] | undefined;
+}
+
+export interface FormerField extends FormatColumn {
+  /** Gives a value the column's current type. */
+  readonly convert: (value: SqlValue) => SqlValue;
+}
+
+/** `headers` has all of them; an object the last header with that name. */
+export type SourceColumnRole = "key" | "value" | "headers" | "computed" | { readonly header: string };
+
+export type KeyWindow =
+  | { readonly type: "TUMBLING" | "HOPPING"; readonly sizeMs: number }
+  | { readonly type: "SESSION" };
+
+export interface TimestampColumn {
+  readonly column: string;
+  /** A java.time pattern, if the column is text. */
+  readonly format?: string;
+}
+
+export function columnsWithRole({ columns }: Pick<DataSource, "columns">, role: "key" | "value"): SourceColumn[] {
+  return columns.filter((column) => column.role === role);
+}
+
+/** The last column of a view whose own columns are no unique key. */
+export const generatedKeyName = "_KEY";
+
+/** A table without a PRIMARY KEY has such a column too. It is not part of `*`. */
+export function isGeneratedKey({ view, ownsTopic }: DataSource, name: string): boolean {
+  return name === generatedKeyName && (view ?? ownsTopic) !== undefined;
+}
+
+/** The column with a row's time in standard SQL; undefined if that is the record's timestamp. */
+export function eventTimeColumnOf({ timestamp, watermark }: DataSource): TimestampColumn | undefined {
+  return timestamp ?? (watermark?.column === "ROWTIME" ? undefined : watermark);
+}
+
+/** Why a source with `isReadOnly` cannot be changed, as the end of a sentence. */
+export function readOnlyReason({ view }: Pick<DataSource, "view">): string {
+  return view === undefined ? "it was created with CREATE SOURCE" : "it is a materialized view";
+}
+
+export interface ViewIndex {
+  /** The number of its statement, so that an index with a reused name is built again. */
+  readonly id: number;
+  readonly name: string;
+  readonly columns: readonly IndexColumn[];
+}
+
+export interface IndexColumn {
+  readonly name: string;
+  readonly isDescending: boolean;
+  readonly areNullsFirst: boolean;
+}
+
+/** The topic of such a view has each key once, so its records need not be collected. */
+export function isLogOfRows({ view }: DataSource): boolean {
+  return view?.isAppendOnly === true && !view.isStored;
+}

@@ -1,0 +1,16 @@
+/** Prepares a stream or table for writing. */
+import { hasWrappedColumns } from "../../storage/formats/create-format.ts";
+import { columnsWithRole, type DataSource } from "./source.ts";
+
+/** Fetches the schemas that its keys and values are written with. Rejects if the columns do not fit them. */
+export async function fetchWriterSchemas(source: DataSource): Promise<void> {
+  if (source.envelope !== undefined) return;
+  for (const [part, format] of [
+    ["key", source.keyFormat],
+    ["value", source.valueFormat],
+  ] as const) {
+    const columns = columnsWithRole(source, part);
+    if (part === "value" || columns.length > 0)
+      await format.schemas?.ready(columns, hasWrappedColumns(format, columns, part));
+  }
+}

@@ -1,0 +1,191 @@
+/**
+ * Creates a stream or table, over a topic or from a query:
+ *
+ *     CREATE [OR REPLACE] [SOURCE] STREAM | TABLE [IF NOT EXISTS] name [(columns)] [WITH (…)] [AS SELECT …]
+ */
+
+import {
+  type ColumnDefinition,
+  orderedKeyOf,
+  printColumnDefinition,
+  readColumnDefinition,
+} from "../../common/parser/columns.ts";
+import { printAsWritten, printIdentifier, printProperties, readProperties } from "../../common/parser/names.ts";
+import type { TokenReader } from "../../common/parser/token-reader.ts";
+import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../../common/parser/tree.ts";
+import { printSelect, readSelect, type SelectStatement } from "../ksqldb/parser/select.ts";
+import { refuseUnsupported, takePhrase } from "../postgresql/parser/words.ts";
+import { booleanOf } from "../sources/source-properties.ts";
+import {
+  type ForeignKeyChange,
+  noticesOfUnenforced,
+  printDatabaseUnique,
+  readColumn,
+  tryReadDatabaseUnique,
+  tryReadTableConstraint,
+  type UnenforcedConstraints,
+  withKeyOrder,
+  withPrimaryKey,
+} from "./postgresql/columns.ts";
+import { inOwnDialect, readCatalogueName } from "./postgresql/parts.ts";
+import { storageReason } from "./postgresql/without-effect.ts";
+import { printWatermark, tryReadWatermark, type WatermarkClause } from "./watermark.ts";
+
+export interface CreateSource extends SyntaxNode {
+  readonly type: "create source";
+  readonly kind: SourceKind;
+  readonly isReplacing: boolean;
+  /** CREATE SOURCE STREAM or TABLE: SQL cannot write to it. */
+  readonly isReadOnly: boolean;
+  readonly isIfNotExists: boolean;
+  readonly name: Identifier;
+  readonly columns: readonly ColumnDefinition[];
+  readonly watermark?: WatermarkClause;
+  /** The unique constraints that the table's database enforces. */
+  readonly uniqueKeys?: readonly (readonly Identifier[])[] | undefined;
+  /** The printed statement lacks them. */
+  readonly foreignKeys?: readonly ForeignKeyChange[];
+  readonly properties: readonly WithClauseProperty[];
+  readonly query?: SelectStatement;
+  /** The KAFKA_TOPIC is created if it is missing. */
+  readonly createsTopic?: boolean;
+  /** ADOPT_TOPIC: the table's own topic may have records. The log lacks it, so earlier releases can replay the statement. */
+  readonly adoptsTopic?: true;
+  /** The columns are those of a database's table. Each deploy repeats such a statement, so only a change is logged. */
+  readonly isFromDefinition?: boolean;
+  /** The connector of that table. The log has it beside the text, which earlier releases must be able to parse. */
+  readonly connector?: string | undefined;
+  readonly notices?: readonly string[];
+}
+
+export type SourceKind = "STREAM" | "TABLE";
+
+export function readSourceKind(reader: TokenReader): SourceKind {
+  if (reader.takeWord("STREAM")) return "STREAM";
+  reader.expectWord("TABLE");
+  return "TABLE";
+}
+
+/** Those of PostgreSQL's tables, which a dump has. */
+const storageParameter = /^(?:fillfactor|autovacuum_\w+|toast_tuple_target|parallel_workers)$/i;
+
+/** Parses what follows CREATE. */
+export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSource> {
+  const isReplacing = reader.takeWord("OR", "REPLACE");
+  const isReadOnly = reader.takeWord("SOURCE");
+  const isUnlogged = reader.isPostgresql && takePhrase(reader, "UNLOGGED");
+  const kind = readSourceKind(reader);
+  const isIfNotExists = reader.takeWord("IF", "NOT", "EXISTS");
+  const name = readCatalogueName(reader);
+  const hasElements = reader.isSymbol("(");
+  const { key = [], ...elements }: ReturnType<typeof readElements> = hasElements
+    ? inOwnDialect(reader, (own) => readElements(own, kind))
+    : { columns: [] };
+  if (reader.isPostgresql) refuseUnsupported(reader, ["PARTITION BY", "PARTITION OF", "INHERITS"]);
+  const all = readProperties(reader);
+  const adoption = reader.isPostgresql ? all.find(({ name }) => name.name.toUpperCase() === "ADOPT_TOPIC") : undefined;
+  const given = all.filter((each) => each !== adoption);
+  const properties = given.filter(({ name }) => !reader.isPostgresql || !storageParameter.test(name.name));
+  const notices =
+    isUnlogged || properties.length < given.length
+      ? [`UNLOGGED or a storage parameter has no effect: ${storageReason}.`]
+      : [];
+  const isQuery = !hasElements && !isReadOnly && reader.takeWord("AS");
+  if (isQuery && kind === "TABLE" && reader.isPostgresql) requireEmit(reader);
+  const query = isQuery ? { query: readSelect(reader) } : {};
+  const create: WithoutTextRange<CreateSource> = {
+    type: "create source",
+    kind,
+    isReplacing,
+    isReadOnly,
+    isIfNotExists,
+    name,
+    ...elements,
+    ...(hasStoredProperty(properties) && { columns: withKeyOrder(elements.columns, key) }),
+    ...(notices.length > 0 && { notices: [...(elements.notices ?? []), ...notices] }),
+    ...(adoption && booleanOf(adoption) && { adoptsTopic: true }),
+    properties,
+    ...query,
+  };
+  const complete = reader.isPostgresql && !isQuery ? withDefaultTopic(create) : create;
+  if (adoption && (isQuery || complete.properties.some(({ name }) => name.name.toUpperCase() === "KAFKA_TOPIC")))
+    reader.refuse("only a table with columns and no KAFKA_TOPIC can have ADOPT_TOPIC", adoption.at.start);
+  return complete;
+}
+
+/** Only then does the log have the order of the PRIMARY KEY. Other declarations have the text of 0.10. */
+export const hasStoredProperty = (properties: readonly WithClauseProperty[]): boolean =>
+  properties.some(({ name }) => name.name.toUpperCase() === "STORED");
+
+/** PostgreSQL would copy the rows once. Only EMIT shows that ksqlDB's statement is meant. */
+function requireEmit(reader: TokenReader): void {
+  for (let ahead = 0; reader.wordAhead(ahead) !== "EMIT"; ahead++)
+    if (reader.peek(ahead).kind === "end")
+      reader.refuse("CREATE TABLE … AS is not supported. Use CREATE MATERIALIZED VIEW");
+}
+
+/** A writable table with columns stays without one, which shows that it owns its topic. */
+function withDefaultTopic(create: WithoutTextRange<CreateSource>): WithoutTextRange<CreateSource> {
+  const { kind, columns, isReadOnly, properties } = create;
+  const isDeclared = columns.length > 0 && !isReadOnly;
+  if ((kind === "TABLE" && isDeclared) || properties.some(({ name }) => name.name.toUpperCase() === "KAFKA_TOPIC"))
+    return create;
+  const { name, written: value = name, at } = create.name;
+  const topic: WithClauseProperty = { name: { name: "KAFKA_TOPIC", at }, value: { type: "text", value, at }, at };
+  return { ...create, properties: [topic, ...properties], createsTopic: isDeclared };
+}
+
+function readElements(
+  reader: TokenReader,
+  kind: SourceKind,
+): Pick<CreateSource, "columns" | "watermark" | "uniqueKeys" | "foreignKeys" | "notices"> & {
+  readonly key?: readonly Identifier[];
+} {
+  const unenforced: UnenforcedConstraints = { texts: [], foreignKeys: [] };
+  const readElement = () =>
+    reader.isPostgresql
+      ? (tryReadDatabaseUnique(reader) ?? tryReadTableConstraint(reader, unenforced) ?? readColumn(reader, unenforced))
+      : readColumnDefinition(reader);
+  const elements = reader.inParentheses(() => reader.list(() => tryReadWatermark(reader) ?? readElement()));
+  const [watermark, second] = elements.filter((element) => "delayMs" in element);
+  if (watermark !== undefined && kind === "TABLE")
+    reader.refuse("only a stream can have a WATERMARK", watermark.at.start);
+  if (second !== undefined) reader.refuse("a stream can have only one WATERMARK", second.at.start);
+  let columns = elements.filter((element) => "dataType" in element);
+  const keys = elements.filter((element): element is Identifier[] => Array.isArray(element) && element.length > 0);
+  for (const key of keys) {
+    if (columns.some(({ role }) => role === "PRIMARY KEY"))
+      reader.refuse("a table can have only one PRIMARY KEY", key[0]?.at.start);
+    columns = withPrimaryKey(columns, key, ({ at }, reason) => reader.refuse(reason, at.start));
+  }
+  const uniqueKeys = elements.flatMap((element) => ("unique" in element ? [element.unique] : []));
+  return {
+    columns,
+    key: keys[0] ?? [],
+    ...(watermark && { watermark }),
+    ...(uniqueKeys.length > 0 && { uniqueKeys }),
+    ...(unenforced.foreignKeys.length > 0 && { foreignKeys: unenforced.foreignKeys }),
+    ...(unenforced.texts.length > 0 && { notices: noticesOfUnenforced(unenforced.texts) }),
+  };
+}
+
+export function printCreateSource(create: CreateSource): string {
+  const key = orderedKeyOf(create.columns);
+  const elements = [
+    ...create.columns.map((each) => printColumnDefinition(key?.includes(each) ? { ...each, role: undefined } : each)),
+    ...(key ? [`PRIMARY KEY (${key.map(({ name }) => name.token ?? printIdentifier(name)).join(", ")})`] : []),
+    ...(create.uniqueKeys ?? []).map(printDatabaseUnique),
+  ];
+  if (create.watermark !== undefined) elements.push(printWatermark(create.watermark));
+  return [
+    "CREATE ",
+    create.isReplacing ? "OR REPLACE " : "",
+    create.isReadOnly ? "SOURCE " : "",
+    `${create.kind} `,
+    create.isIfNotExists ? "IF NOT EXISTS " : "",
+    printAsWritten(create.name),
+    elements.length === 0 ? "" : ` (${elements.join(", ")})`,
+    printProperties(create.properties),
+    create.query === undefined ? "" : ` AS ${printSelect(create.query)}`,
+  ].join("");
+}

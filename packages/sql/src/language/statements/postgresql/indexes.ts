@@ -1,0 +1,85 @@
+/**
+ *     CREATE [UNIQUE] INDEX [CONCURRENTLY] [[IF NOT EXISTS] name] ON view [USING btree] (column [DESC] [NULLS LAST], …)
+ *     DROP INDEX [CONCURRENTLY] [IF EXISTS] name, …
+ */
+
+import type { TokenReader } from "../../../common/parser/token-reader.ts";
+import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
+import { takePhrase } from "../../postgresql/parser/words.ts";
+import { isAtStatementEnd, readCatalogueName, skipParentheses } from "./parts.ts";
+import { skipStatement } from "./without-effect.ts";
+
+export interface CreateIndex extends SyntaxNode {
+  readonly type: "create index";
+  readonly name: Identifier | undefined;
+  readonly on: Identifier;
+  readonly isUnique: boolean;
+  readonly ifNotExists: boolean;
+  readonly isPartial: boolean;
+  /** Undefined if it has an expression or another method. Tables accept these, and skip them. */
+  readonly columns: readonly IndexedColumn[] | undefined;
+  /** An import creates it, so it is expected to exist after the first one. */
+  readonly isImported?: true;
+  readonly text: string;
+}
+
+interface IndexedColumn {
+  readonly name: Identifier;
+  readonly isDescending: boolean;
+  readonly areNullsFirst: boolean;
+}
+
+export interface DropIndex extends SyntaxNode {
+  readonly type: "drop index";
+  readonly names: readonly Identifier[];
+  readonly text: string;
+}
+
+export function tryReadIndexStatement(reader: TokenReader): CreateIndex | DropIndex | undefined {
+  const { start } = reader.next;
+  const [parts, text] = reader.withText(() => {
+    if (takePhrase(reader, "DROP INDEX")) return readDrop(reader);
+    const isUnique = takePhrase(reader, "CREATE UNIQUE INDEX");
+    return isUnique || takePhrase(reader, "CREATE INDEX") ? readCreate(reader, isUnique) : undefined;
+  });
+  return parts && { ...parts, text, at: reader.since(start) };
+}
+
+function readDrop(reader: TokenReader): Omit<DropIndex, "text" | "at"> {
+  for (const phrase of ["CONCURRENTLY", "IF EXISTS"]) takePhrase(reader, phrase);
+  const names = reader.list(() => readCatalogueName(reader));
+  if (!takePhrase(reader, "CASCADE")) takePhrase(reader, "RESTRICT");
+  return { type: "drop index", names };
+}
+
+function readCreate(reader: TokenReader, isUnique: boolean): Omit<CreateIndex, "text" | "at"> {
+  takePhrase(reader, "CONCURRENTLY");
+  const ifNotExists = takePhrase(reader, "IF NOT EXISTS");
+  const name = reader.wordAhead(0) === "ON" ? undefined : readCatalogueName(reader);
+  reader.expectWord("ON");
+  takePhrase(reader, "ONLY");
+  const on = readCatalogueName(reader);
+  const method = takePhrase(reader, "USING") ? readCatalogueName(reader).name : "BTREE";
+  const items = reader.inParentheses(() => reader.list(() => readColumn(reader)));
+  if (takePhrase(reader, "INCLUDE")) skipParentheses(reader);
+  if (!takePhrase(reader, "NULLS DISTINCT")) takePhrase(reader, "NULLS NOT DISTINCT");
+  if (takePhrase(reader, "WITH")) skipParentheses(reader);
+  const isPartial = takePhrase(reader, "WHERE");
+  skipStatement(reader);
+  const columns = ["BTREE", "HASH"].includes(method) && items.every((item) => item !== undefined) ? items : undefined;
+  return { type: "create index", name, on, isUnique, ifNotExists, isPartial, columns };
+}
+
+/** Skips an expression. */
+function readColumn(reader: TokenReader): IndexedColumn | undefined {
+  const isAtEnd = (): boolean => isAtStatementEnd(reader) || [",", ")"].includes(reader.symbolAhead(0) ?? "");
+  const name = reader.symbolAhead(0) === "(" ? undefined : readCatalogueName(reader, "a column");
+  if (reader.wordAhead(0).endsWith("_OPS")) reader.advance();
+  const isDescending = !takePhrase(reader, "ASC") && takePhrase(reader, "DESC");
+  const areNullsFirst = !takePhrase(reader, "NULLS LAST") && (takePhrase(reader, "NULLS FIRST") || isDescending);
+  if (name !== undefined && isAtEnd()) return { name, isDescending, areNullsFirst };
+  while (!isAtEnd())
+    if (reader.symbolAhead(0) === "(") skipParentheses(reader);
+    else reader.advance();
+  return undefined;
+}

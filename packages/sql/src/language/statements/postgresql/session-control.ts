@@ -1,0 +1,100 @@
+/**
+ * The statements with which drivers control a session:
+ *
+ *     BEGIN | START TRANSACTION | SET TRANSACTION [ISOLATION LEVEL level] [READ ONLY | READ WRITE]
+ *     COMMIT      ROLLBACK      SAVEPOINT name      RELEASE name      ROLLBACK TO name
+ *     RESET ALL      DISCARD ALL      SHOW name
+ */
+
+import type { TokenReader } from "../../../common/parser/token-reader.ts";
+import { present, type SyntaxNode, type TextLiteral, type WithoutTextRange } from "../../../common/parser/tree.ts";
+import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
+import { postgresqlSettings } from "../../settings/postgresql-settings.ts";
+import { readSettingName } from "../settings.ts";
+import type { Statement } from "../statement.ts";
+import { inOwnDialect, isAtStatementEnd } from "./parts.ts";
+
+export interface SessionControl extends SyntaxNode {
+  readonly type: "session control";
+  readonly command: (typeof commandsWithModes | typeof otherCommands)[number];
+  readonly savepoint?: string;
+  readonly isReadOnly?: boolean;
+  readonly isolation?: "read committed" | "repeatable read";
+  readonly text: string;
+}
+
+export interface ShowSetting extends SyntaxNode {
+  readonly type: "show setting";
+  readonly name: TextLiteral;
+}
+
+const commandsWithModes = ["BEGIN", "START TRANSACTION", "SET TRANSACTION", "SET SESSION CHARACTERISTICS"] as const;
+const otherCommands = [
+  "COMMIT",
+  "END",
+  "ROLLBACK",
+  "ABORT",
+  "SAVEPOINT",
+  "RELEASE",
+  "RESET ALL",
+  "DISCARD ALL",
+  "DISCARD PLANS",
+  "DISCARD TEMP",
+  "DISCARD SEQUENCES",
+  "CLOSE ALL",
+  "UNLISTEN",
+] as const;
+const commands = [...commandsWithModes, ...otherCommands];
+
+export function tryReadSessionControl(reader: TokenReader): WithoutTextRange<SessionControl | ShowSetting> | undefined {
+  if (reader.wordAhead(0) === "SHOW" && isSettingAhead(reader) && reader.advance())
+    return { type: "show setting", name: readSettingName(reader) };
+  const [parts, text] = reader.withText(() => {
+    const command = commands.find((phrase) => takePhrase(reader, phrase));
+    return command && { command, ...readClauses(reader, command) };
+  });
+  return parts && { type: "session control", ...parts, text };
+}
+
+/** Any other word is one of the lists, such as TABLES, or is meant to be. */
+function isSettingAhead(reader: TokenReader): boolean {
+  const word = reader.peek(1).value.toLowerCase();
+  return postgresqlSettings.has(word) || /_|^time$|^transaction$/.test(word) || reader.symbolAhead(2) === ".";
+}
+
+function readClauses(
+  reader: TokenReader,
+  command: SessionControl["command"],
+): Pick<SessionControl, "savepoint" | "isReadOnly" | "isolation"> {
+  if (command === "UNLISTEN") reader.expectSymbol("*");
+  if (command !== "SAVEPOINT" && command !== "RELEASE") {
+    ["WORK", "TRANSACTION", "AS TRANSACTION"].some((phrase) => takePhrase(reader, phrase));
+    refuseUnsupported(reader, ["AND CHAIN", "PREPARED", "SNAPSHOT"]);
+    if (commandsWithModes.some((each) => each === command)) return readModes(reader);
+    if (command !== "ROLLBACK" || !takePhrase(reader, "TO")) return {};
+  }
+  takePhrase(reader, "SAVEPOINT");
+  return { savepoint: inOwnDialect(reader, (own) => own.readLabel()).name };
+}
+
+function readModes(reader: TokenReader): Pick<SessionControl, "isReadOnly" | "isolation"> {
+  let isolation: SessionControl["isolation"];
+  let isReadOnly: boolean | undefined;
+  for (; !isAtStatementEnd(reader); reader.takeSymbol(",")) {
+    refuseUnsupported(reader, ["ISOLATION LEVEL SERIALIZABLE"]);
+    if (takePhrase(reader, "ISOLATION LEVEL REPEATABLE READ")) isolation = "repeatable read";
+    else if (reader.takeWord("ISOLATION", "LEVEL", "READ")) {
+      isolation = "read committed";
+      if (!takePhrase(reader, "UNCOMMITTED")) reader.expectWord("COMMITTED");
+    } else if (reader.takeWord("READ")) {
+      isReadOnly = reader.takeWord("ONLY");
+      if (!isReadOnly) reader.expectWord("WRITE");
+    } else if (!takePhrase(reader, "DEFERRABLE") && !takePhrase(reader, "NOT DEFERRABLE")) reader.expectSymbol(";");
+  }
+  return { ...present("isReadOnly", isReadOnly), ...present("isolation", isolation) };
+}
+
+/** COMMIT or ROLLBACK, also to a savepoint. */
+export function isTransactionEnd(statement: Statement): boolean {
+  return statement.type === "session control" && ["COMMIT", "END", "ROLLBACK", "ABORT"].includes(statement.command);
+}

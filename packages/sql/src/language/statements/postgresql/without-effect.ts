@@ -1,0 +1,109 @@
+/** The statements of migrations that have no effect here. Each gives a notice, so that a schema can be run as it is. */
+
+import type { TokenReader } from "../../../common/parser/token-reader.ts";
+import type { SyntaxNode } from "../../../common/parser/tree.ts";
+import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
+import { isAtStatementEnd } from "./parts.ts";
+import { readRestartNumber, readSequenceName, type SequenceRestart, sequenceReason } from "./sequences.ts";
+
+export interface StatementWithoutEffect extends SyntaxNode {
+  readonly type: "without effect";
+  readonly text: string;
+  readonly notices: readonly string[];
+  /** It fails with this message when its turn comes. An import ends so, after it has changed the tables that it can. */
+  readonly failure?: string;
+  /** That of ALTER SEQUENCE. It has an effect if a serial column has the sequence. */
+  readonly restart?: SequenceRestart;
+}
+
+export const storageReason = "the rows are in a topic";
+
+/** The first words of statements, and why these have no effect. */
+const reasons = Object.entries({
+  "ALTER INDEX": "an index can only be created and dropped",
+  "CREATE EXTENSION": "there are no extensions",
+  "CREATE SCHEMA": "public is the only schema",
+  "CREATE SEQUENCE,ALTER SEQUENCE,DROP SEQUENCE": sequenceReason,
+  "GRANT,ALTER DEFAULT PRIVILEGES,REVOKE USAGE ON SCHEMA,REVOKE ALL ON SCHEMA":
+    "the ACLs of the topics give permissions",
+  "CREATE PUBLICATION,ALTER PUBLICATION,CREATE STATISTICS": storageReason,
+  "COMMENT ON": "comments are not stored",
+}).flatMap(([phrases, reason]) => phrases.split(",").map((phrase) => ({ phrase, reason })));
+
+const unsupported = [
+  ..."LISTEN,NOTIFY,LOCK,DECLARE,REVOKE,MERGE,CALL,PREPARE,CREATE TEMP,CREATE TEMPORARY".split(","),
+  ..."VIEW,FUNCTION,PROCEDURE,AGGREGATE,DOMAIN,DATABASE".split(",").map((kind) => `ALTER ${kind}`),
+  "DROP DATABASE",
+  ...["RECURSIVE VIEW", "AGGREGATE", "RULE", "FUNCTION", "PROCEDURE", "TRIGGER", "POLICY", "ROLE", "DATABASE"].flatMap(
+    (kind) => [`CREATE ${kind}`, `CREATE OR REPLACE ${kind}`],
+  ),
+];
+
+const statementWords: ReadonlySet<string> = new Set([
+  "CREATE",
+  "ALTER",
+  "DROP",
+  "INSERT",
+  "UPDATE",
+  "DELETE",
+  "SELECT",
+]);
+
+export function tryReadWithoutEffect(reader: TokenReader): StatementWithoutEffect | undefined {
+  const { start } = reader.next;
+  let restart: SequenceRestart | undefined;
+  const [reason, text] = reader.withText(() => {
+    const dumped = reasonOfDumped(reader);
+    const match = dumped === undefined ? reasons.find(({ phrase }) => takePhrase(reader, phrase)) : undefined;
+    // These have words such as SELECT in them.
+    if (dumped !== undefined || /GRANT|PRIVILEGES/.test(match?.phrase ?? ""))
+      while (!isAtStatementEnd(reader)) reader.advance();
+    else if (match?.phrase === "ALTER SEQUENCE") restart = readAlterSequence(reader);
+    else if (match) skipStatement(reader);
+    return dumped ?? match?.reason;
+  });
+  if (reason === undefined) {
+    refuseUnsupported(reader, unsupported);
+    return undefined;
+  }
+  const notice = `${text.replaceAll(/\s+/g, " ")} has no effect: ${reason}.`;
+  return { type: "without effect", text, notices: [notice], ...(restart && { restart }), at: reader.since(start) };
+}
+
+function readAlterSequence(reader: TokenReader): SequenceRestart | undefined {
+  takePhrase(reader, "IF EXISTS");
+  const sequence = readSequenceName(reader);
+  skipStatement(reader, "RESTART");
+  const isRestart = reader.peek(1).value !== "." && takePhrase(reader, "RESTART");
+  const restart = isRestart ? { sequence, restartNumber: readRestartNumber(reader) } : undefined;
+  skipStatement(reader);
+  return restart;
+}
+
+/** Statements of a dump that their first words do not tell. In the patterns, `x` is a quoted name or a text. */
+const alteration = String.raw`^ALTER (?:TABLE|(?:MATERIALIZED )?VIEW|TYPE|DOMAIN|SCHEMA) (?:ONLY )?(?:\S+ \. )?\S+`;
+const dumpedForms: readonly (readonly [RegExp, string])[] = [
+  [new RegExp(String.raw`${alteration} OWNER TO \S+ ;`), "objects have no owner"],
+  [
+    new RegExp(
+      String.raw`${alteration} (?:REPLICA IDENTITY|CLUSTER ON|ALTER COLUMN \S+ SET (?:STATISTICS|STORAGE|COMPRESSION)) [^,;]*;`,
+    ),
+    storageReason,
+  ],
+];
+const dumpedTokensMax = 16;
+
+function reasonOfDumped(reader: TokenReader): string | undefined {
+  if (reader.wordAhead(0) !== "ALTER") return undefined;
+  const words = Array.from({ length: dumpedTokensMax }, (_, ahead) => {
+    const { kind, value } = reader.peek(ahead);
+    return kind === "end" ? ";" : kind === "word" || kind === "symbol" ? value : "x";
+  }).join(" ");
+  return dumpedForms.find(([pattern]) => pattern.test(words))?.[1];
+}
+
+/** After a forgotten semicolon, the next statement must not be skipped too. */
+export function skipStatement(reader: TokenReader, untilWord?: string): void {
+  while (!isAtStatementEnd(reader) && reader.wordAhead(0) !== untilWord && !statementWords.has(reader.wordAhead(0)))
+    reader.advance();
+}

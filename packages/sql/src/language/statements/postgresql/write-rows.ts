@@ -1,0 +1,181 @@
+/**
+ * Changes rows in the dialect `postgresql`:
+ *
+ *     INSERT INTO name [(column, …)] VALUES (value | DEFAULT, …), … | DEFAULT VALUES | query
+ *       [ON CONFLICT [(column, …)] DO NOTHING | DO UPDATE SET column = value, … [WHERE condition]]
+ *     UPDATE name SET column = value, … [FROM tables] [WHERE condition]
+ *     DELETE FROM name [USING tables] [WHERE condition]
+ *     TRUNCATE [TABLE] name, … [RESTART | CONTINUE IDENTITY] [CASCADE | RESTRICT]
+ *
+ * The first three can begin with WITH, and end with RETURNING.
+ */
+
+import type { Expression } from "../../../common/parser/expression-tree.ts";
+import { readExpression } from "../../../common/parser/expressions.ts";
+import type { TokenReader } from "../../../common/parser/token-reader.ts";
+import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
+import { present } from "../../../common/parser/tree.ts";
+import { standardDialect } from "../../postgresql/parser/expressions.ts";
+import { readColumnNames, readFrom } from "../../postgresql/parser/from.ts";
+import { isAtSubquery, readCommonTables, readItem, readQuery } from "../../postgresql/parser/query.ts";
+import type { CommonTable, FromItem, Query, QueryItem, QuerySelect } from "../../postgresql/parser/query-tree.ts";
+import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
+import { type InsertSelect, readInsert } from "../insert.ts";
+import { isAtStatementEnd, readCatalogueName } from "./parts.ts";
+
+export interface WriteRows extends SyntaxNode {
+  readonly type: "write rows";
+  readonly into: Identifier;
+  readonly alias: Identifier;
+  readonly action: InsertAction | UpdateAction | DeleteAction | LockAction;
+  readonly with: readonly CommonTable[];
+  readonly returning: readonly QueryItem[] | undefined;
+  readonly text: string;
+}
+
+export type AssignedValue = Expression | "default";
+
+export interface InsertAction {
+  readonly command: "INSERT";
+  readonly columns: readonly Identifier[];
+  readonly rows: readonly (readonly AssignedValue[])[] | Query;
+  /** DO NOTHING has no `update`. */
+  readonly onConflict?: { readonly columns: readonly Identifier[]; readonly update?: UpdateAction };
+}
+
+export interface UpdateAction {
+  readonly command: "UPDATE";
+  readonly assignments: readonly { readonly name: Identifier; readonly value: AssignedValue }[];
+  readonly from: FromItem | undefined;
+  readonly where: Expression | undefined;
+}
+
+export interface DeleteAction {
+  readonly command: "DELETE" | "TRUNCATE";
+  readonly from: FromItem | undefined;
+  readonly where: Expression | undefined;
+  /** The further tables of a TRUNCATE. */
+  readonly others?: readonly Identifier[];
+  readonly restartsIdentity?: boolean;
+  readonly isCascading?: boolean;
+}
+
+export interface LockAction {
+  readonly command: "SELECT";
+  readonly query: Query & { readonly body: QuerySelect };
+}
+
+const commands = ["INSERT", "UPDATE", "DELETE", "TRUNCATE"];
+
+export function startsWriteRows(reader: TokenReader): boolean {
+  if (reader.wordAhead(0) !== "WITH") return commands.includes(reader.wordAhead(0));
+  for (let ahead = 1, depth = 0; reader.peek(ahead).kind !== "end"; ahead++) {
+    if (reader.symbolAhead(ahead) === "(") depth++;
+    if (reader.symbolAhead(ahead) !== ")" || --depth > 0) continue;
+    if (!["AS", ","].includes(reader.peek(ahead + 1).value)) return commands.includes(reader.wordAhead(ahead + 1));
+  }
+  return false;
+}
+
+/** `INSERT INTO name SELECT` is ksqlDB's persistent query for a stream. Only the catalogue knows, so it gets both readings. */
+export function readWrite(reader: TokenReader): WriteRows | InsertSelect {
+  const { start } = reader.next;
+  const oneOff = { dialect: standardDialect, read: readWriteRows };
+  const afterName = reader.wordAhead(reader.symbolAhead(3) === "." ? 5 : 3);
+  if (reader.wordAhead(0) !== "INSERT" || !["SELECT", "WITH"].includes(afterName)) return reader.firstOf(oneOff);
+  let asWrite: WriteRows | undefined;
+  const remember = (own: TokenReader): never => {
+    const write = readWriteRows(own);
+    if (isAtStatementEnd(own)) asWrite = write;
+    return own.fail();
+  };
+  const readPersistent = (own: TokenReader): InsertSelect => {
+    own.advance();
+    const insert = readInsert(own) as InsertSelect;
+    return isAtStatementEnd(own) ? { ...insert, ...present("asWrite", asWrite), at: own.since(start) } : own.fail();
+  };
+  return reader.firstOf<WriteRows | InsertSelect>({ ...oneOff, read: remember }, { read: readPersistent }, oneOff);
+}
+
+function readWriteRows(reader: TokenReader): WriteRows {
+  const { start } = reader.next;
+  const [parts, text] = reader.withText(() => {
+    const tables = readCommonTables(reader);
+    const command = reader.readLabel().name as Exclude<WriteRows["action"], LockAction>["command"];
+    if (command === "TRUNCATE") takePhrase(reader, "TABLE");
+    else if (command !== "UPDATE") reader.expectWord(command === "INSERT" ? "INTO" : "FROM");
+    takePhrase(reader, "ONLY");
+    const into = readCatalogueName(reader);
+    const hasAlias = takePhrase(reader, "AS") || ["SET", "WHERE", "USING", "RETURNING"].includes(reader.wordAhead(1));
+    const alias = hasAlias ? reader.readLabel() : into;
+    const action =
+      command === "INSERT"
+        ? readInsertAction(reader)
+        : command === "UPDATE"
+          ? readUpdate(reader)
+          : { command, ...readSelection(reader, "USING"), ...(command === "TRUNCATE" && readTruncation(reader)) };
+    const returning = reader.takeWord("RETURNING") ? reader.list(() => readItem(reader)) : undefined;
+    return { with: tables, into, alias, action, returning };
+  });
+  return { type: "write rows", ...parts, text, at: reader.since(start) };
+}
+
+function readTruncation(reader: TokenReader): Pick<DeleteAction, "others" | "restartsIdentity" | "isCascading"> {
+  const others: Identifier[] = [];
+  while (reader.takeSymbol(",")) {
+    takePhrase(reader, "ONLY");
+    others.push(readCatalogueName(reader));
+  }
+  const restartsIdentity = !takePhrase(reader, "CONTINUE IDENTITY") && takePhrase(reader, "RESTART IDENTITY");
+  return { others, restartsIdentity, isCascading: !takePhrase(reader, "RESTRICT") && takePhrase(reader, "CASCADE") };
+}
+
+function readInsertedRows(reader: TokenReader): InsertAction["rows"] {
+  takePhrase(reader, "OVERRIDING SYSTEM VALUE");
+  if (takePhrase(reader, "DEFAULT VALUES")) return [[]];
+  if (!reader.takeWord("VALUES")) return readQuery(reader);
+  return reader.longList(readRow);
+}
+
+function readRow(reader: TokenReader): AssignedValue[] {
+  return reader.inParentheses(() => reader.list(() => readValue(reader)));
+}
+
+function readInsertAction(reader: TokenReader): InsertAction {
+  const columns = isAtSubquery(reader) ? [] : readColumnNames(reader);
+  const rows = readInsertedRows(reader);
+  if (!reader.takeWord("ON", "CONFLICT")) return { command: "INSERT", columns, rows };
+  const key = readColumnNames(reader);
+  refuseUnsupported(reader, ["ON CONSTRAINT", "WHERE"], " before DO");
+  reader.expectWord("DO");
+  const update = reader.takeWord("UPDATE") ? readUpdate(reader) : undefined;
+  if (update === undefined) reader.expectWord("NOTHING");
+  return { command: "INSERT", columns, rows, onConflict: { columns: key, ...(update && { update }) } };
+}
+
+function readUpdate(reader: TokenReader): UpdateAction {
+  reader.expectWord("SET");
+  const assignments = reader.list(() => {
+    if (reader.symbolAhead(0) === "(")
+      reader.refuse(
+        "SET (a, b) = … is not supported. Assign each column by itself",
+        undefined,
+        "feature_not_supported",
+      );
+    const name = reader.readLabel();
+    reader.expectSymbol("=");
+    return { name, value: readValue(reader) };
+  });
+  return { ...readSelection(reader, "FROM"), command: "UPDATE", assignments };
+}
+
+function readSelection(reader: TokenReader, word: "FROM" | "USING"): Omit<DeleteAction, "command"> {
+  return {
+    from: reader.takeWord(word) ? readFrom(reader) : undefined,
+    where: reader.takeWord("WHERE") ? readExpression(reader) : undefined,
+  };
+}
+
+function readValue(reader: TokenReader): AssignedValue {
+  return takePhrase(reader, "DEFAULT") ? "default" : readExpression(reader);
+}

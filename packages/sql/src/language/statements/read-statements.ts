@@ -1,0 +1,195 @@
+/** Parses a text into statements. */
+
+import type { Clock } from "@samsa/env";
+import { scanTokens, type Token } from "../../common/parser/lexer.ts";
+import { statementsPerTextMax } from "../../common/parser/limits.ts";
+import { TokenReader, tokensPerStep } from "../../common/parser/token-reader.ts";
+import type { WithoutTextRange } from "../../common/parser/tree.ts";
+import { runAtOnce, runInSlices, type WorkSteps } from "../../common/parser/work-steps.ts";
+import { standardDialect } from "../postgresql/parser/expressions.ts";
+import { takePhrase } from "../postgresql/parser/words.ts";
+import { isDialectSetting } from "../settings/settings.ts";
+import { tryReadAssertValuesOrSource } from "./assert-content.ts";
+import { readAssertTopicOrSchema } from "./assert-existence.ts";
+import { readAlterSource, readDropSource } from "./change-source.ts";
+import { readCreateConnector, readDropConnector } from "./connectors.ts";
+import { readCreateSource } from "./create-source.ts";
+import { readAlterType, readCreateDomain, readCreateType, readDropType } from "./custom-types.ts";
+import { readDescribe } from "./describe.ts";
+import { readRunScript, readSpool } from "./files.ts";
+import { readInsert } from "./insert.ts";
+import { readAlterTable, readRefreshTable } from "./postgresql/alter-table.ts";
+import { readCopy } from "./postgresql/copy.ts";
+import { readImportSchema } from "./postgresql/import-schema.ts";
+import { tryReadIndexStatement } from "./postgresql/indexes.ts";
+import { isLockingSelect, readLockingSelect } from "./postgresql/locking-select.ts";
+import { inOwnDialect, readCatalogueName } from "./postgresql/parts.ts";
+import { tryReadSessionControl } from "./postgresql/session-control.ts";
+import { tryReadWithoutEffect } from "./postgresql/without-effect.ts";
+import { readWrite, startsWriteRows } from "./postgresql/write-rows.ts";
+import { readPrintStatement } from "./print-topic.ts";
+import { readQueryControl } from "./running-queries.ts";
+import { readDefineVariable, readSetProperty, readSettingName } from "./settings.ts";
+import { readShowStatement } from "./show.ts";
+import type { ExplainStatement, Statement } from "./statement.ts";
+import { readRefreshView, readTopLevelQuery, tryReadCreateView } from "./views.ts";
+
+type StatementReader = (reader: TokenReader) => WithoutTextRange<Statement>;
+
+/** The first word of each statement, and the parser of what follows it. */
+const readers: ReadonlyMap<string, StatementReader> = new Map<string, StatementReader>([
+  ["CREATE", readCreate],
+  ["ALTER", readAlter],
+  ["DROP", readDrop],
+  ["REFRESH", readRefreshView],
+  ["INSERT", readInsert],
+  ["SHOW", readShowStatement],
+  ["LIST", readShowStatement],
+  ["DESCRIBE", readDescribe],
+  ["EXPLAIN", readExplain],
+  ["PRINT", readPrintStatement],
+  ["TERMINATE", (reader) => readQueryControl(reader, "TERMINATE")],
+  ["PAUSE", (reader) => readQueryControl(reader, "PAUSE")],
+  ["RESUME", (reader) => readQueryControl(reader, "RESUME")],
+  ["SET", (reader) => readSetProperty(reader, "session")],
+  ["UNSET", (reader) => ({ type: "unset", name: readSettingName(reader) })],
+  ["DEFINE", readDefineVariable],
+  ["UNDEFINE", (reader) => ({ type: "undefine", name: reader.readName() })],
+  ["ASSERT", (reader) => inOwnDialect(reader, tryReadAssertValuesOrSource) ?? readAssertTopicOrSchema(reader)],
+  ["RUN", readRunScript],
+  ["SPOOL", readSpool],
+]);
+
+const firstWords = ["SELECT", ...readers.keys()];
+
+export interface ParseOptions {
+  /** Those of the text, if it is a template. */
+  readonly tokens?: readonly Token[] | undefined;
+  /** The value of `samsa.sql.dialect` where the text begins. */
+  readonly dialect?: string | undefined;
+  /** Its value after UNSET. */
+  readonly defaultDialect?: string | undefined;
+}
+
+/** Parses all statements of a text. The last semicolon is optional. A SET of the dialect applies to those after it. */
+export function parseStatements(text: string, options: ParseOptions = {}): Statement[] {
+  return runAtOnce(parseInSteps(text, options));
+}
+
+/** Like `parseStatements`, but yields to the event loop while it parses a long text. */
+export function parseStatementsInSlices(text: string, clock: Clock, options: ParseOptions = {}): Promise<Statement[]> {
+  return runInSlices(parseInSteps(text, options), clock);
+}
+
+function* parseInSteps(text: string, options: ParseOptions): WorkSteps<Statement[]> {
+  let { dialect } = options;
+  const isPostgresql = (): boolean => dialect === "postgresql";
+  const statements: Statement[] = [];
+  const read = (reader: TokenReader): Statement => {
+    if (statements.length === statementsPerTextMax)
+      reader.refuse(`the SQL text can have at most ${statementsPerTextMax} statements`);
+    const statement = readStatement(reader);
+    if (reader.next.kind !== "end") reader.expectSymbol(";");
+    return statement;
+  };
+  for (const tokens of splitTokens(options.tokens ?? scanTokens(text, isPostgresql))) {
+    if (tokens === undefined || statements.length > 0) yield;
+    if (tokens === undefined) continue;
+    const statement = yield* TokenReader.readInSteps(() => new TokenReader(text, tokens, isPostgresql()), read);
+    statements.push(statement);
+    if ((statement.type === "set" || statement.type === "unset") && isDialectSetting(statement.name.value))
+      dialect = statement.type === "set" ? statement.value.value.trim().toLowerCase() : options.defaultDialect;
+  }
+  return statements;
+}
+
+/** Yields the tokens of each statement, with its semicolon and an end, and undefined between the steps of a long one. */
+function* splitTokens(all: Iterable<Token>): Generator<Token[] | undefined, void, undefined> {
+  let tokens: Token[] = [];
+  for (const token of all) {
+    if (tokens.push(token) % tokensPerStep === 0) yield;
+    if (token.kind !== "end" && (token.kind !== "symbol" || token.value !== ";")) continue;
+    if (tokens.push({ kind: "end", value: "", start: token.end, end: token.end }) > 2) yield tokens;
+    tokens = [];
+  }
+}
+
+function startsQuery(reader: TokenReader): boolean {
+  return ["SELECT", "WITH", "VALUES"].includes(reader.wordAhead(0)) || reader.symbolAhead(0) === "(";
+}
+
+function readStatement(reader: TokenReader): Statement {
+  const { kind, value, start } = reader.next;
+  reader.expecting("a statement", firstWords);
+  if (reader.isPostgresql && startsWriteRows(reader)) return readWrite(reader);
+  if (reader.isPostgresql && startsQuery(reader) && isLockingSelect(reader))
+    return reader.firstOf({ dialect: standardDialect, read: readLockingSelect });
+  if (startsQuery(reader)) return readTopLevelQuery(reader);
+  const own = reader.isPostgresql ? tryReadPostgresqlStatement(reader) : undefined;
+  if (own !== undefined) return { ...own, at: reader.since(start) };
+  if (reader.wordAhead(0) === "IMPORT") reader.refuse("IMPORT FOREIGN SCHEMA needs the dialect postgresql");
+  const read = kind === "word" ? readers.get(value) : undefined;
+  if (read === undefined) return reader.fail();
+  reader.advance();
+  return { ...read(reader), at: reader.since(start) };
+}
+
+function tryReadPostgresqlStatement(reader: TokenReader): WithoutTextRange<Statement> | undefined {
+  const control = tryReadSessionControl(reader);
+  if (control !== undefined) return control;
+  if (reader.wordAhead(0) === "IMPORT") return inOwnDialect(reader, readImportSchema);
+  if (reader.wordAhead(0) === "COPY") return readCopy(reader);
+  if (takePhrase(reader, "CREATE DOMAIN")) return inOwnDialect(reader, readCreateDomain);
+  if (takePhrase(reader, "DROP DOMAIN")) return readDropType(reader);
+  if (takePhrase(reader, "DO")) return readGuardedStatement(reader.readBlock());
+  if (takePhrase(reader, "REFRESH TABLE")) return readRefreshTable(reader);
+  if (takePhrase(reader, "RESET")) return { type: "unset", name: readSettingName(reader) };
+  return tryReadIndexStatement(reader) ?? tryReadWithoutEffect(reader);
+}
+
+/** The only block that is supported is the one with which migrations say IF NOT EXISTS. */
+function readGuardedStatement(block: TokenReader): WithoutTextRange<Statement> {
+  const refuse = (): never =>
+    block.refuse(
+      "DO is not supported, except with one CREATE TYPE or ALTER TABLE and EXCEPTION WHEN duplicate_object THEN null",
+    );
+  if (!takePhrase(block, "BEGIN") || !["CREATE", "ALTER"].includes(block.wordAhead(0))) refuse();
+  const statement = readStatement(block);
+  for (const phrase of ["EXCEPTION WHEN DUPLICATE_OBJECT THEN NULL", "END"])
+    if (!block.takeSymbol(";") || !takePhrase(block, phrase)) refuse();
+  block.takeSymbol(";");
+  if (block.next.kind !== "end") refuse();
+  if (statement.type === "create type") return { ...statement, isIfNotExists: true };
+  return statement.type === "alter table" || statement.type === "without effect" ? statement : refuse();
+}
+
+function readCreate(reader: TokenReader): WithoutTextRange<Statement> {
+  if (reader.takeWord("TYPE")) return inOwnDialect(reader, readCreateType);
+  const isConnector = reader.isWord("SOURCE") && reader.peek(1).value === "CONNECTOR";
+  return isConnector || reader.isWord("SINK")
+    ? readCreateConnector(reader)
+    : (tryReadCreateView(reader) ?? readCreateSource(reader));
+}
+
+function readAlter(reader: TokenReader): WithoutTextRange<Statement> {
+  if (reader.takeWord("SYSTEM")) return readSetProperty(reader, "system");
+  if (!reader.isPostgresql) return readAlterSource(reader);
+  return reader.takeWord("TYPE") ? readAlterType(reader) : inOwnDialect(reader, readAlterTable);
+}
+
+function readDrop(reader: TokenReader): WithoutTextRange<Statement> {
+  if (reader.takeWord("TYPE")) return readDropType(reader);
+  return reader.takeWord("CONNECTOR") ? readDropConnector(reader) : readDropSource(reader);
+}
+
+/** `EXPLAIN statement` or `EXPLAIN id`. A single word is an id, since no statement has only one word. */
+function readExplain(reader: TokenReader): WithoutTextRange<ExplainStatement> {
+  const { kind, value } = reader.next;
+  const isAlone = reader.peek(1).kind === "end" || reader.symbolAhead(1) === ";";
+  if ((startsQuery(reader) || (kind === "word" && firstWords.includes(value))) && !isAlone) {
+    return { type: "explain", what: reader.nested(() => readStatement(reader)) };
+  }
+  reader.expecting("a statement", firstWords);
+  const id = readCatalogueName(reader, "the id of a query");
+  return { type: "explain", what: { type: "query id", id, at: id.at } };
+}

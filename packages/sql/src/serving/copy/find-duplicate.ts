@@ -1,0 +1,181 @@
+/** Finds a duplicate key among more records than fit in memory. */
+
+import type { Row } from "../../common/values/sql-value.ts";
+import { createKeyReader } from "../../engine/records/key-writer.ts";
+import { sourceKeyFormatAndColumns } from "../../engine/records/source-keys.ts";
+import { readTopicRecords } from "../../engine/topics/topic-records.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import { KeyShare } from "../reads/pull/key-share.ts";
+import { LatestByKey } from "../reads/pull/latest-records.ts";
+import { hasCaselessKey, idFolderOf, idOfKey, withAllSpellings } from "../writes/caseless-keys.ts";
+import { type CurrentRowsOptions, hasCurrentCopy } from "../writes/current-copy.ts";
+import { keptPartitionsInTopic } from "../writes/current-rows.ts";
+import type { KeptPartitions } from "../writes/pending-writes.ts";
+import { keyPickerOf, readStoredKeys } from "../writes/stored-rows.ts";
+import { fetchStableEnds, keyIdentifier } from "../writes/table-records.ts";
+import type { RecordSpool, SpooledRecord } from "./record-spool.ts";
+
+export interface DuplicateKey {
+  readonly key: Row;
+  readonly line: number;
+  /** Undefined if the table has the key. */
+  readonly earlierLine?: number;
+}
+
+export interface KeySearch {
+  readonly duplicate: DuplicateKey | undefined;
+  /** Those of deleted rows with the keys of the records. */
+  readonly keptPartitions: KeptPartitions;
+}
+
+type Found = Omit<DuplicateKey, "key"> & { readonly id: string };
+
+/** Each call gets a new deadline and its own memory. */
+type WithRows = <Result>(work: (options: CurrentRowsOptions) => Promise<Result>) => Promise<Result>;
+
+/** Finds a key that two of the records have. */
+export async function findRepeatedKey(
+  records: RecordSpool,
+  source: DataSource,
+  signal: AbortSignal,
+): Promise<DuplicateKey | undefined> {
+  const fold = idFolderOf(source);
+  const withFoldedKey = (record: SpooledRecord): SpooledRecord => keyRecordOf(fold(idOf(record)), record.line);
+  await using folded = hasCaselessKey(source)
+    ? await records.map(async (batch) => batch.map(withFoldedKey))
+    : undefined;
+  return withKey(await findRepeated(folded ?? records, signal), source);
+}
+
+/** Finds a key of the records that a row of the table has. */
+export async function findExistingKey(
+  records: RecordSpool,
+  source: DataSource,
+  withRows: WithRows,
+): Promise<KeySearch> {
+  if (!hasCaselessKey(source)) return findSameBytes(records, source, withRows);
+  const [readKey, fold] = [createKeyReader(sourceKeyFormatAndColumns(source)), idFolderOf(source)];
+  await using spelled = await records.map(async (batch) => {
+    const lines = new Map(batch.map((record) => [fold(idOf(record)), record.line]));
+    const keys = batch.map(({ key }) => readKey(key as Buffer));
+    const all = await withRows((options) => withAllSpellings(source, keys, options));
+    return all.map((key) => idOfKey(key, source)).map((id) => keyRecordOf(id, lines.get(fold(id)) ?? 1));
+  });
+  return await findSameBytes(spelled, source, withRows);
+}
+
+const idOf = ({ key }: SpooledRecord): string => key?.toString("latin1") ?? "";
+
+function keyRecordOf(id: string, line: number): SpooledRecord {
+  return { key: Buffer.from(id, "latin1"), value: null, line, timestamp: undefined };
+}
+
+async function findSameBytes(records: RecordSpool, source: DataSource, withRows: WithRows): Promise<KeySearch> {
+  const { isEmpty, isTruncated } = await withRows(async (options) => {
+    const { pending } = options;
+    // This waits for the open commits of the former owner.
+    const { ends } = await fetchStableEnds(source.topic, options);
+    const isEmpty = !pending?.sources.has(source.topic) && ends.every((end) => end === 0);
+    return { isEmpty, isTruncated: pending?.truncationOf(source.topic) !== undefined };
+  });
+  if (isEmpty) return { duplicate: undefined, keptPartitions: new Map() };
+  const inCopy = hasCurrentCopy(source) && !isTruncated ? await searchCopy(records, source, withRows) : undefined;
+  return (
+    inCopy ??
+    withRows(async (options) => ({
+      keptPartitions: isTruncated ? new Map() : await keptPartitionsInTopic(source, options),
+      duplicate: withKey(await findExistingInPasses(records, source, options), source),
+    }))
+  );
+}
+
+function withKey(found: Found | undefined, source: DataSource): DuplicateKey | undefined {
+  const readKey = createKeyReader(sourceKeyFormatAndColumns(source));
+  return found && { ...found, key: readKey(Buffer.from(found.id, "latin1")) };
+}
+
+/** Returns undefined if the rows must come from the topic. */
+async function searchCopy(
+  records: RecordSpool,
+  source: DataSource,
+  withRows: WithRows,
+): Promise<KeySearch | undefined> {
+  const [readKey, pickKey] = [createKeyReader(sourceKeyFormatAndColumns(source)), keyPickerOf(source)];
+  const keptPartitions = new Map<string, number>();
+  for await (const batch of records.batches()) {
+    const keys = new Map(batch.map(({ key }) => [key?.toString("latin1") ?? "", readKey(key as Buffer)]));
+    const existing = await withRows(async (options) => {
+      const rows = await readStoredKeys(source, keys, { ...options, keptPartitions });
+      if (rows === undefined) return undefined;
+      const ids = new Set(rows.map((row) => idOfKey(pickKey(row), source)));
+      for await (const loaded of options.pending?.loadedRecordsOf(source, keys) ?? [])
+        for (const { key } of loaded) ids.add(key?.toString("latin1") ?? "");
+      return ids;
+    });
+    if (existing === undefined) return undefined;
+    for (const { key, line } of existing.size > 0 ? batch : [])
+      if (existing.has(key?.toString("latin1") ?? ""))
+        return { duplicate: { key: readKey(key as Buffer), line }, keptPartitions };
+  }
+  return { duplicate: undefined, keptPartitions };
+}
+
+/** The keys are Samsa's own, so equal ones have equal bytes. */
+async function findRepeated(records: RecordSpool, signal: AbortSignal): Promise<Found | undefined> {
+  for await (const hashes of (await records.index()).repeatedHashes()) {
+    const lines = new Map<string, number>();
+    for await (const batch of records.withHashes(hashes)) {
+      signal.throwIfAborted();
+      for (const { key, line } of batch) {
+        const id = key?.toString("latin1") ?? "";
+        const earlierLine = lines.get(id);
+        if (earlierLine !== undefined) return { id, line, earlierLine };
+        lines.set(id, line);
+      }
+    }
+  }
+  return undefined;
+}
+
+async function findExistingInPasses(
+  records: RecordSpool,
+  source: DataSource,
+  options: CurrentRowsOptions,
+): Promise<Found | undefined> {
+  const { memory, passBytesMax = Number.POSITIVE_INFINITY } = options;
+  const share = new KeyShare(passBytesMax);
+  do {
+    try {
+      const lines = new LatestByKey<number>(source.name, memory, () => 0, share);
+      for await (const batch of records.batches())
+        for (const { key, line } of batch) lines.set(key?.toString("latin1") ?? "", line);
+      const found = await findExisting(source, lines.items, options);
+      if (found !== undefined) return found;
+    } finally {
+      memory.close();
+    }
+  } while (share.advance());
+  return undefined;
+}
+
+/** Marks the keys that have a row by a negative line, which needs no further memory. */
+async function findExisting(
+  source: DataSource,
+  lines: Map<string, number>,
+  { kafka, pending, signal }: CurrentRowsOptions,
+): Promise<Found | undefined> {
+  const normalize = keyIdentifier(source);
+  const committed = pending?.truncationOf(source.topic)
+    ? []
+    : readTopicRecords(kafka, new Map([[source.topic, "earliest"]]), { endsWithLast: true, signal });
+  for (const batches of [committed, pending?.recordsOf(source.topic, lines) ?? []])
+    for await (const batch of batches)
+      for (const { key, value, headers } of batch) {
+        const id = key === null ? "" : normalize(key, headers?.headers);
+        const line = lines.get(id);
+        if (key !== null && line !== undefined) lines.set(id, value === null ? Math.abs(line) : -Math.abs(line));
+      }
+  signal.throwIfAborted();
+  for (const [id, line] of lines) if (line < 0) return { id, line: -line };
+  return undefined;
+}

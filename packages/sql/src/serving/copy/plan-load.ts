@@ -1,0 +1,125 @@
+/** COPY FROM as an INSERT: the records of its rows, with their defaults and serial numbers, and their duplicate keys. */
+import { messageOf } from "@samsa/env";
+import { defaultSpelling } from "../../common/parser/names.ts";
+import { conditionOf } from "../../common/parser/sql-state.ts";
+import { mapInSteps } from "../../common/parser/work-steps.ts";
+import type { Row } from "../../common/values/sql-value.ts";
+import { formatSqlValue } from "../../common/values/value-text.ts";
+import { compileAssignment, fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
+import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
+import { columnsWithRole, type DataSource, isGeneratedKey, type SourceColumn } from "../../language/sources/source.ts";
+import type { CopyLoad, CopyStatement } from "../../language/statements/postgresql/copy.ts";
+import type { WriteRows } from "../../language/statements/postgresql/write-rows.ts";
+import { rowText } from "../../storage/stores/sort-keys.ts";
+import type { SelectContext } from "../reads/select/plan-select.ts";
+import { keyFolderOf } from "../writes/caseless-keys.ts";
+import { checkSourceWritable, insertedColumns } from "../writes/insert-values.ts";
+import { numberRows } from "../writes/plan-insert.ts";
+import {
+  type ColumnValues,
+  findTargetColumns,
+  primaryKeyOf,
+  requireAssignable,
+  type WriteSteps,
+  type WriteTarget,
+  type WrittenRow,
+  writtenRowOf,
+} from "../writes/write-target.ts";
+import { copyFormatOf } from "./copy-format.ts";
+import type { LoadedRow, LoadPlan } from "./read-rows.ts";
+import { lineError } from "./split-rows.ts";
+
+/** Throws StatementError. */
+export function planLoad(
+  copy: CopyStatement,
+  { into, columns: names }: CopyLoad,
+  selectContext: SelectContext,
+): LoadPlan {
+  const { plan: context } = selectContext;
+  const source = context.source(into);
+  checkSourceWritable(source, into);
+  const statement: WriteRows = {
+    type: "write rows",
+    into,
+    alias: into,
+    action: { command: "INSERT", columns: names, rows: [] },
+    with: [],
+    returning: undefined,
+    text: copy.text,
+    at: copy.at,
+  };
+  const keys = columnsWithRole(source, "key");
+  const target: WriteTarget = { statement, selectContext, source, context, keys, fields: fieldsOfRow(source) };
+  const columns = names.length > 0 ? findTargetColumns(names, target) : insertedColumns(source);
+  for (const column of columns) requireAssignable(column, copy);
+  const spellings = columns.map(({ name }) => spellingOfColumn(source, name));
+  return { target, columns, format: copyFormatOf(copy, spellings) };
+}
+
+/** The serial columns that the data does not have. */
+export function numberedColumnsOf({ target, columns }: LoadPlan): SourceColumn[] {
+  return insertedColumns(target.source).filter((each) => each.default === "identity" && !columns.includes(each));
+}
+
+/** A table over another producer's topic has no unique key: a row replaces the one before. */
+export function enforcesKey(source: DataSource): boolean {
+  return source.ownsTopic === true && !source.columns.some(({ name }) => isGeneratedKey(source, name));
+}
+
+/** The steps can run again. They ask only for serial numbers. */
+export function* encodeLoadedRows(rows: readonly LoadedRow[], plan: LoadPlan): WriteSteps<WrittenRow[]> {
+  const { target, columns } = plan;
+  const { source, context } = target;
+  const defaults = source.columns.flatMap((column) => {
+    const { name, type, role, default: initial } = column;
+    if (columns.includes(column) || initial === "identity") return [];
+    if (initial === undefined) return source.ownsTopic && role !== "computed" ? { name, evaluate: () => null } : [];
+    return { name, evaluate: compileAssignment(initial.expression, type, [], context).evaluate };
+  });
+  const all = yield* mapInSteps(rows, ({ values }) => {
+    const own: ColumnValues = new Map();
+    for (const [index, { name }] of columns.entries()) own.set(name, values[index] ?? null);
+    for (const { name, evaluate } of defaults) own.set(name, evaluate([]));
+    return own;
+  });
+  for (const column of numberedColumnsOf(plan)) yield* numberRows(all, column, target);
+  return yield* mapInSteps(rows, ({ line }, index) => {
+    try {
+      return writtenRowOf(all[index] as ColumnValues, target);
+    } catch (error) {
+      throw lineError(line, messageOf(error), conditionOf(error) ?? "data_exception");
+    }
+  });
+}
+
+/** Like `encodeLoadedRows`, but also refuses duplicate keys. */
+export function* insertLoadedRows(rows: readonly LoadedRow[], plan: LoadPlan): WriteSteps<WrittenRow[]> {
+  const { target } = plan;
+  const written = yield* encodeLoadedRows(rows, plan);
+  if (!enforcesKey(target.source)) return written;
+  const keys = yield* mapInSteps(written, ({ row }) => primaryKeyOf(row, target));
+  const fold = keyFolderOf(target.source);
+  const lines = new Map<string, number | undefined>();
+  yield* mapInSteps(yield { type: "keys", keys }, (row) =>
+    lines.set(rowText(fold(primaryKeyOf(row, target))), undefined),
+  );
+  yield* mapInSteps(rows, ({ line }, index) => {
+    const key = keys[index] as Row;
+    const id = rowText(fold(key));
+    if (lines.has(id)) throw duplicateKeyError(target.source, key, line, lines.get(id));
+    lines.set(id, line);
+  });
+  return written;
+}
+
+export function formatKey(source: DataSource, key: Row): string {
+  return columnsWithRole(source, "key")
+    .map(({ name, type }, index) => `${defaultSpelling(name)} = ${formatSqlValue(key[index] ?? null, type)}`)
+    .join(", ");
+}
+
+/** Without an earlier line, the table has the key. */
+export function duplicateKeyError(source: DataSource, key: Row, line: number, earlierLine: number | undefined): Error {
+  const reason = earlierLine === undefined ? "such a row exists" : `line ${earlierLine} has it too`;
+  return lineError(line, `Duplicate key ${formatKey(source, key)}: ${reason}.`, "unique_violation");
+}

@@ -1,0 +1,53 @@
+/** Gets the keys that steps of a view have changed, from its task on this server or another one. */
+import { areSameEnds, Deadline } from "@samsa/client/internals";
+import type { Clock } from "@samsa/env";
+import type { TrackedView } from "../../engine/epochs/tracked-view.ts";
+import type { KeyChanges } from "../../engine/views/task/changed-keys.ts";
+import type { StepProgress } from "../../engine/views/task/cuts.ts";
+import { isLogOfRows } from "../../language/sources/source.ts";
+import { lowerBound } from "../../storage/stores/lsm/layer.ts";
+import type { QueryForwarder } from "../reads/pull/forward-query.ts";
+import { RemoteView } from "../reads/views/remote-view.ts";
+import type { ReadSet } from "./read-set.ts";
+
+/** `unknown` touches every query. Otherwise the keys ascend. */
+export type ViewChanges = KeyChanges | "none" | "unknown";
+
+const timeoutMs = 2000;
+
+export async function fetchViewChanges(
+  view: TrackedView,
+  [from, to]: readonly [StepProgress, StepProgress],
+  forward: QueryForwarder | undefined,
+  clock: Clock,
+): Promise<ViewChanges> {
+  if (from.step === to.step) return "none";
+  // An index hides the rows with a bad value in its columns, so a SELECT then reads other ranges.
+  if (String(from.badValues?.map(([name]) => name)) !== String(to.badValues?.map(([name]) => name))) return "unknown";
+  if (isLogOfRows(view.running.target)) return areSameEnds(from.ends, to.ends) ? "none" : "unknown";
+  const [deadline, ending] = [new Deadline(clock, timeoutMs), new AbortController()];
+  const { task } = view;
+  let changes = task?.circuit.result?.keyChanges(from.step, to.step);
+  if (changes === undefined && task?.commitEnded !== undefined) {
+    await deadline.wait(task.commitEnded);
+    changes = task.circuit.result?.keyChanges(from.step, to.step);
+  } else if (task === undefined) {
+    const fetching = RemoteView.of(view, to.step, forward, ending.signal)?.fetchKeyChanges(from.step);
+    const take = (fetched: KeyChanges | undefined): void => {
+      changes = fetched;
+    };
+    // The runs that follow a failure report it, if it lasts.
+    if (fetching !== undefined) await deadline.wait(fetching.then(take, () => {}));
+    if (deadline.isOver) ending.abort();
+  }
+  return changes === undefined ? "unknown" : { ...changes, keys: changes.keys.toSorted() };
+}
+
+export function touches(changes: ViewChanges, { ranges, indexes }: ReadSet): boolean {
+  if (typeof changes === "string") return changes === "unknown";
+  const { keys } = changes;
+  return (
+    indexes.some((id) => !changes.indexes.includes(id)) ||
+    ranges.some(([first, end]) => (keys[lowerBound(keys, first, 0)] ?? end) < end)
+  );
+}

@@ -1,0 +1,235 @@
+/**
+ * The live queries of a server that read the same views and tables, and run again when these change. The group follows
+ * their common epochs, and finds the queries whose ranges a step has touched.
+ *
+ *     cut ── changes ─▶ cut ── changes ─▶ cut
+ *      ▲ a run began here                  ▲ the group's
+ *
+ * A run keeps the cut at which it began, and so finds the changes that it has missed when it ends.
+ */
+import { hash } from "node:crypto";
+import { Deadline, type ViewProgress } from "@samsa/client/internals";
+import { type Clock, sleep } from "@samsa/env";
+import type { ServiceEpochs } from "../../engine/epochs/service-epochs.ts";
+import type { TrackedView } from "../../engine/epochs/tracked-view.ts";
+import { Frontier } from "../../live-client/frontier.ts";
+import type { ResultProgress } from "../../live-client/protocol.ts";
+import type { QueryForwarder } from "../reads/pull/forward-query.ts";
+import { explainWait } from "../reads/views/fresh-reads.ts";
+import { fetchViewChanges, touches, type ViewChanges } from "./key-changes.ts";
+import { RangeIndex, type RangeNode } from "./range-index.ts";
+import type { ReadSet } from "./read-set.ts";
+import { type PacedRun, RunLanes } from "./run-lanes.ts";
+import { completeMsOf, progressIntervalMs, requireCurrent } from "./view-progress.ts";
+
+/** All lists are by view. */
+export interface GroupCut {
+  readonly steps: readonly ViewProgress[];
+  next?: { readonly changes: readonly ViewChanges[]; readonly cut: GroupCut };
+}
+
+/** None of its methods throws. */
+export interface GroupMember extends PacedRun<GroupCut> {
+  /** It has a login that may read all views of the group. */
+  readonly forwardQuery: QueryForwarder | undefined;
+  /** A step after its last run has changed one of its ranges. */
+  touch(): void;
+  /** Called every second, with the group's steps and their progress. */
+  reportProgress(steps: readonly ViewProgress[], progress: ResultProgress): void;
+  fail(error: unknown): void;
+}
+
+/** What a member's last run has read. */
+interface Reads {
+  readonly steps: readonly ViewProgress[];
+  readonly nodes: readonly (readonly RangeNode<GroupMember>[])[];
+  /** Those of a view are removed when a step touches any of its ranges. */
+  readonly lookups: ReadSet["lookups"][];
+}
+
+const groups = new WeakMap<TrackedView, Set<QueryGroup>>();
+
+export class QueryGroup {
+  readonly views: readonly TrackedView[];
+  readonly frontier: Frontier = new Frontier();
+  readonly lanes: RunLanes<GroupCut>;
+  /** Undefined until the views have a common epoch. */
+  cut: GroupCut | undefined;
+  readonly #epochs: ServiceEpochs;
+  readonly #clock: Clock;
+  readonly #ending = new AbortController();
+  readonly #members = new Map<GroupMember, Reads | undefined>();
+  /** By view. `indexes` has the ids of those that members have read. */
+  readonly #read: readonly { readonly ranges: RangeIndex<GroupMember>; readonly indexes: Set<number> }[];
+  /** What clients know as `view`. */
+  #id = "";
+
+  static queryCountOf(view: TrackedView): number {
+    return [...(groups.get(view) ?? [])].reduce((sum, group) => sum + group.#members.size, 0);
+  }
+
+  /** Equal sets of views must come in the same order. */
+  static of(views: readonly [TrackedView, ...TrackedView[]], epochs: ServiceEpochs): QueryGroup {
+    for (const group of groups.get(views[0]) ?? [])
+      if (group.views.length === views.length && views.every((view, at) => view === group.views[at])) return group;
+    return new QueryGroup(views, epochs);
+  }
+
+  private constructor(views: readonly TrackedView[], epochs: ServiceEpochs) {
+    this.views = views;
+    this.#epochs = epochs;
+    this.#clock = epochs.kafka.cluster.world.clock;
+    this.#read = views.map(() => ({ ranges: new RangeIndex(), indexes: new Set() }));
+    this.lanes = new RunLanes(this, this.#clock, this.#ending.signal);
+    for (const view of views) groups.set(view, (groups.get(view) ?? new Set()).add(this));
+    this.#ending.signal.addEventListener("abort", epochs.pacing.hurry(views));
+    Promise.all([this.#followEpochs(), this.#reportProgress()]).catch((error: unknown) => {
+      this.#close();
+      for (const member of this.#members.keys()) member.fail(error);
+    });
+  }
+
+  /** Whether this server has the tasks of all views. */
+  get isLocal(): boolean {
+    return this.views.every(({ task }) => task !== undefined);
+  }
+
+  add(member: GroupMember): void {
+    this.#members.set(member, undefined);
+    this.lanes.add(member, "first");
+  }
+
+  delete(member: GroupMember): void {
+    const nodes = this.#members.get(member)?.nodes;
+    for (const [at, { ranges }] of this.#read.entries()) ranges.replace(member, nodes?.[at] ?? [], []);
+    this.#members.delete(member);
+    this.lanes.delete(member);
+  }
+
+  /** Watches what a run has read at these steps. Returns whether a later step has touched that already. */
+  watch(member: GroupMember, sets: readonly ReadSet[], steps: readonly ViewProgress[], start: GroupCut): boolean {
+    const before = this.#members.get(member)?.nodes;
+    const nodes = this.#read.map(({ ranges, indexes }, at) => {
+      const set = sets[at] as ReadSet;
+      for (const id of set.indexes) indexes.add(id);
+      return ranges.replace(member, before?.[at] ?? [], set.ranges);
+    });
+    const areTouched = sets.map((set, at) => {
+      for (let next = start.next; next !== undefined; next = next.cut.next)
+        if (isBefore(steps, next.cut.steps, at) && touches(next.changes[at] as ViewChanges, set)) return true;
+      return false;
+    });
+    const lookups = sets.map((set, at) => (areTouched[at] ? undefined : set.lookups));
+    this.#members.set(member, { steps, nodes, lookups });
+    return areTouched.includes(true);
+  }
+
+  /** Returns what a member's last run has looked up in a view, if that is known to be the same at these steps. */
+  lookupsOf(member: GroupMember, steps: readonly ViewProgress[], at: number): ReadSet["lookups"] {
+    const [reads, { cut }] = [this.#members.get(member), this];
+    if (reads === undefined || cut === undefined) return undefined;
+    return isAtOrAfter(steps, reads.steps) && !isBefore(cut.steps, steps, at) ? reads.lookups[at] : undefined;
+  }
+
+  /** No step of a view goes back from one epoch to the next, so their sum orders the states on all servers. */
+  progressAt(steps: readonly ViewProgress[]): ResultProgress {
+    return {
+      view: this.#id,
+      step: steps.reduce((sum, { step }) => sum + step, 0),
+      completeMs: Math.min(...this.views.map((view, at) => completeMsOf(view, steps[at] as ViewProgress))),
+    };
+  }
+
+  /** Throws unless the server still has these versions of the views. */
+  requireCurrent(): void {
+    for (const view of this.views) requireCurrent(view, this.#epochs);
+  }
+
+  #close(): void {
+    for (const view of this.views) groups.get(view)?.delete(this);
+    this.#ending.abort();
+  }
+
+  async #followEpochs(): Promise<void> {
+    const [epochs, { views }] = [this.#epochs, this];
+    const deadline = new Deadline(this.#clock, Number.POSITIVE_INFINITY, this.#ending.signal);
+    const isNew = (steps: readonly ViewProgress[]): boolean => steps.some((step, at) => step !== this.cut?.steps[at]);
+    let epoch: unknown;
+    const news = (): readonly ViewProgress[] | undefined => {
+      const steps = views.every(({ isKnown }) => isKnown) ? epochs.commonSteps(views) : undefined;
+      return steps && (isNew(steps) || epoch !== epochs.log.recent.at(-1)) ? steps : undefined;
+    };
+    for (;;) {
+      const steps = await epochs.until(news, deadline, views);
+      if (steps === undefined || deadline.hasEnded) throw new Error("This server is stopping.");
+      epoch = epochs.log.recent.at(-1);
+      if (this.cut === undefined) this.#begin(steps);
+      else if (isNew(steps)) await this.#advance(this.cut, steps);
+      this.frontier.advance(epochs.rangeOf(steps));
+    }
+  }
+
+  #begin(steps: readonly ViewProgress[]): void {
+    // Each copy of a table counts its own steps.
+    const ids = this.views.map(({ running }, at) => [steps[at]?.topicId, running.target.stored?.id]);
+    this.#id = hash("sha256", ids.join(), "base64url").slice(0, 22);
+    this.cut = { steps };
+    this.lanes.start();
+  }
+
+  async #advance(last: GroupCut, steps: readonly ViewProgress[]): Promise<void> {
+    if (!isAtOrAfter(steps, last.steps)) throw new Error("A topic was created again, or has lost records.");
+    const forward = this.#members.keys().next().value?.forwardQuery;
+    const changes = await Promise.all(
+      this.views.map((view, at) =>
+        fetchViewChanges(view, [last.steps[at] as ViewProgress, steps[at] as ViewProgress], forward, this.#clock),
+      ),
+    );
+    this.requireCurrent();
+    this.cut = { steps };
+    last.next = { changes, cut: this.cut };
+    const touched = new Set<GroupMember>();
+    for (const [at, { ranges, indexes }] of this.#read.entries()) {
+      const own = changes[at] as ViewChanges;
+      const touch = (member: GroupMember, reads: Reads): void => {
+        reads.lookups[at] = undefined;
+        touched.add(member);
+      };
+      const collect = (member: GroupMember): void => {
+        const reads = this.#members.get(member);
+        if (reads !== undefined && isBefore(reads.steps, steps, at)) touch(member, reads);
+      };
+      if (own === "none") continue;
+      // A dropped index has no changed keys.
+      const lost = own === "unknown" ? [] : [...indexes].filter((id) => !own.indexes.includes(id));
+      if (own !== "unknown" && lost.length === 0) ranges.visit(own.keys, collect);
+      else if (own === "unknown") for (const member of this.#members.keys()) collect(member);
+      else for (const [member, reads] of this.#members) if (reads !== undefined) touch(member, reads);
+      for (const id of lost) indexes.delete(id);
+    }
+    for (const member of touched) member.touch();
+  }
+
+  async #reportProgress(): Promise<void> {
+    const { signal } = this.#ending;
+    for (;;) {
+      await sleep(this.#clock, progressIntervalMs, { signal });
+      if (signal.aborted || this.#members.size === 0) return this.#close();
+      this.requireCurrent();
+      const isStuck = ({ isStopped, tail }: TrackedView): boolean => isStopped || tail.problem !== undefined;
+      if (this.cut === undefined && this.views.some(isStuck))
+        throw new Error(explainWait(this.views, this.#epochs, isStuck));
+      if (this.cut === undefined) continue;
+      const [{ steps }, progress] = [this.cut, this.progressAt(this.cut.steps)];
+      for (const member of this.#members.keys()) member.reportProgress(steps, progress);
+    }
+  }
+}
+
+function isBefore(one: readonly ViewProgress[], other: readonly ViewProgress[], at: number): boolean {
+  return (one[at] as ViewProgress).step < (other[at] as ViewProgress).step;
+}
+
+export function isAtOrAfter(one: readonly ViewProgress[], other: readonly ViewProgress[]): boolean {
+  return one.every(({ topicId }, at) => topicId === other[at]?.topicId && !isBefore(one, other, at));
+}

@@ -1,0 +1,161 @@
+/**
+ * Records the ranges that a run of a live query reads. Its result can only change if a key in one of them does. That
+ * includes ranges without rows, and of a range that a LIMIT has ended only the part that was read.
+ */
+
+import type { RangeRequest } from "../../engine/views/task/result-snapshot.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import { type KeyRange, mergeRanges } from "../../storage/stores/key-ranges.ts";
+import type { StoreEntry } from "../../storage/stores/operator-store.ts";
+import { afterAllKeys } from "../../storage/stores/sort-keys.ts";
+import type { StoreReader } from "../reads/select/feed-runner.ts";
+import type { ScanReader } from "../reads/select/pull.ts";
+import { isLookup, KeptLookups, type Lookup } from "./kept-lookups.ts";
+import type { RunMeter } from "./run-meter.ts";
+
+/** What a run has read of one view or table. */
+export interface ReadSet {
+  /** They ascend, and do not overlap. */
+  readonly ranges: readonly KeyRange[];
+  /** The ids of the indexes among them. */
+  readonly indexes: readonly number[];
+  /** The entries of some of the ranges. */
+  readonly lookups?: readonly Lookup[] | undefined;
+}
+
+type Batches = ReturnType<StoreReader["read"]>;
+
+interface RecordedRead {
+  readonly request: RangeRequest;
+  /** The key up to which it was read; undefined if all of it counts. */
+  lastKey: string | undefined;
+}
+
+export interface SourceReads {
+  readonly source: DataSource;
+  /** Undefined if its rows came from its topic. */
+  readonly store: StoreReader | undefined;
+  readonly reads: RecordedRead[];
+  lookups?: KeptLookups;
+  count: number;
+}
+
+/** The rows and ranges that one run may read. */
+const liveReadsMax = 100_000;
+
+export class ReadLimitExceeded extends Error {
+  readonly sources: ReadonlyMap<string, SourceReads>;
+  /** The source of which it has read most. */
+  readonly largest: SourceReads;
+
+  constructor(sources: ReadonlyMap<string, SourceReads>) {
+    super(`A live query can read ${liveReadsMax} rows in a run.`);
+    this.sources = sources;
+    this.largest = [...sources.values()].reduce((most, each) => (each.count > most.count ? each : most));
+  }
+}
+
+const everything: RangeRequest = {
+  index: undefined,
+  ranges: [["", afterAllKeys]],
+  isBackward: false,
+  count: undefined,
+};
+
+export class ReadRecorder {
+  /** Rows and ranges. */
+  count = 0;
+  /** By their names. */
+  readonly sources: Map<string, SourceReads> = new Map();
+  readonly reader: ScanReader;
+  readonly #meter: RunMeter;
+  readonly #earlierLookupsOf: (source: DataSource) => ReadSet["lookups"];
+
+  /** `earlierLookupsOf` returns those of the last run, if they are still valid at the steps of this one. */
+  constructor(read: ScanReader, meter: RunMeter, earlierLookupsOf: (source: DataSource) => ReadSet["lookups"]) {
+    this.#meter = meter;
+    this.#earlierLookupsOf = earlierLookupsOf;
+    const readsOf = (source: DataSource): SourceReads => {
+      const own = this.sources.get(source.name) ?? { source, store: read.storeOf?.(source), reads: [], count: 0 };
+      this.sources.set(source.name, own);
+      return own;
+    };
+    const rowsOf: ScanReader = (scans) => this.#recordAll(readsOf(scans[0].source), read(scans));
+    this.reader = Object.assign(rowsOf, {
+      storeOf: (source: DataSource): StoreReader | undefined => {
+        const own = readsOf(source);
+        const { store } = own;
+        return (
+          store && {
+            indexes: store.indexes,
+            prefetch: store.prefetch,
+            rowOf: store.rowOf,
+            read: (request) => this.#record(own, request, this.#read(own, store, request)),
+          }
+        );
+      },
+    });
+  }
+
+  readSetOf(name: string, { withLookups = false } = {}): ReadSet {
+    const { reads = [], lookups } = this.sources.get(name) ?? {};
+    const [ranges, indexes]: [KeyRange[], number[]] = [[], []];
+    for (const read of reads) {
+      const { index } = read.request;
+      for (const range of rangesOf(read)) ranges.push(range);
+      if (index !== undefined && !indexes.includes(index)) indexes.push(index);
+    }
+    return { lookups: withLookups ? lookups?.sorted() : undefined, ranges: mergeRanges(ranges), indexes };
+  }
+
+  /** Another server gets all ranges in one request, and only a store on this one is synchronous. */
+  #read(own: SourceReads, store: StoreReader, request: RangeRequest): Batches {
+    if (store.prefetch !== undefined || !isLookup(request)) return store.read(request);
+    own.lookups ??= new KeptLookups(this.#earlierLookupsOf(own.source));
+    return own.lookups.read(request, (part) => store.read(part) as Iterable<readonly StoreEntry[]>);
+  }
+
+  #record(own: SourceReads, request: RangeRequest, batches: Batches): Batches {
+    const read: RecordedRead = { request, lastKey: undefined };
+    own.reads.push(read);
+    this.#count(own, request.ranges.length);
+    const note = (entries: readonly StoreEntry[]): readonly StoreEntry[] => {
+      this.#count(own, entries.length);
+      read.lastKey = entries.at(-1)?.[0] ?? read.lastKey;
+      return entries;
+    };
+    return Symbol.iterator in batches ? recordLocal(batches, note, read) : recordRemote(batches, note, read);
+  }
+
+  async *#recordAll(own: SourceReads, batches: ReturnType<ScanReader>): ReturnType<ScanReader> {
+    own.reads.push({ request: everything, lastKey: undefined });
+    for await (const rows of batches) {
+      this.#count(own, rows.length);
+      yield rows;
+    }
+  }
+
+  #count(own: SourceReads, count: number): void {
+    own.count += count;
+    this.count += count;
+    this.#meter.add("read", count);
+    if (this.count > liveReadsMax) throw new ReadLimitExceeded(this.sources);
+  }
+}
+
+function* recordLocal<Batch>(batches: Iterable<Batch>, note: (batch: Batch) => Batch, read: RecordedRead) {
+  for (const batch of batches) yield note(batch);
+  read.lastKey = undefined;
+}
+
+async function* recordRemote<Batch>(batches: AsyncIterable<Batch>, note: (batch: Batch) => Batch, read: RecordedRead) {
+  for await (const batch of batches) yield note(batch);
+  read.lastKey = undefined;
+}
+
+function rangesOf({ request: { ranges, isBackward }, lastKey }: RecordedRead): readonly KeyRange[] {
+  if (lastKey === undefined) return ranges;
+  return ranges.map(([first, end]) =>
+    isBackward ? [first < lastKey ? lastKey : first, end] : [first, lastKey < end ? `${lastKey}\0` : end],
+  );
+}

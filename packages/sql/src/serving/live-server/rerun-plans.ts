@@ -1,0 +1,208 @@
+/**
+ * The plans of a user's live queries that run again. A plan is much larger than a result, so queries that differ only in
+ * their values share theirs, and only the recently used ones are kept.
+ */
+
+import assert from "node:assert";
+import type { FunctionCall } from "../../common/parser/expression-tree.ts";
+import { SqlError } from "../../common/parser/sql-error.ts";
+import type { SyntaxNode } from "../../common/parser/tree.ts";
+import { StatementError, withSqlErrors } from "../../common/statement-error.ts";
+import { exactType, withZone } from "../../common/values/postgresql-types.ts";
+import { intType, type SqlType, varcharType } from "../../common/values/sql-type.ts";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { allSteps } from "../../engine/dataflow/steps.ts";
+import { QueryParameters } from "../../language/expressions/parameters.ts";
+import type { PlainView } from "../../language/planning/plan-context.ts";
+import { findStandardCast } from "../../language/postgresql/expressions/casts.ts";
+import { withoutModifiers } from "../../language/postgresql/expressions/conversions.ts";
+import { zoneOfSession } from "../../language/postgresql/expressions/times.ts";
+import { isClockCall, isVolatile } from "../../language/postgresql/expressions/volatile.ts";
+import { parameterIndexOf } from "../../language/postgresql/parser/nodes.ts";
+import { callsOfPlan } from "../../language/postgresql/plan-query.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import type { ResultColumn, SqlText } from "../../live-client/protocol.ts";
+import { compareKeys } from "../../storage/stores/sort-keys.ts";
+import { type PlannedStandardSelect, planStandardSelect, type SelectContext } from "../reads/select/plan-select.ts";
+import { createRowEncoder } from "./encode-rows.ts";
+import { parseSelect } from "./parse-select.ts";
+import { refusalOfSource } from "./refusals.ts";
+
+export interface RerunPlan extends Description {
+  /** Nothing else uses the plan until the work has ended. */
+  use(work: (select: PlannedStandardSelect) => Promise<void>): Promise<void>;
+}
+
+interface Description {
+  /** All that the query names. */
+  readonly sources: readonly DataSource[];
+  /** Those that it reads, in the order of their names. */
+  readonly scanned: readonly DataSource[];
+  readonly plainViews: readonly PlainView[];
+  readonly usesClock: boolean;
+  readonly columns: readonly ResultColumn[];
+  readonly encode: (row: Row) => string;
+}
+
+interface BoundPlan {
+  readonly select: PlannedStandardSelect;
+  readonly parameters: QueryParameters;
+}
+
+/** A query in which some values have become `$1`, `$2` and so on. */
+interface Template {
+  readonly key: string;
+  readonly query: SqlText;
+  readonly types: readonly SqlType[];
+  readonly description: Description;
+  readonly context: PlanningContext;
+}
+
+type PlanningContext = Omit<SelectContext, "text">;
+
+const templatesMax = 200;
+/** Elsewhere a literal can mean something else than a parameter, as in `ORDER BY 1`. */
+const endsInComparison = /(?:^|[\w\s)"])(?:=|<>|!=|<=?|>=?) *$/;
+
+export class RerunPlans {
+  /** By their keys. The least recently used one comes first. */
+  readonly #recent = new Map<string, { readonly template: Template; readonly idle: BoundPlan[] }>();
+
+  /** Returns undefined unless a query like this one was planned recently. `version` names the catalogue. */
+  find(query: SqlText, version: number): RerunPlan | undefined {
+    const [shared, texts] = withParameters(query);
+    const template = this.#recent.get(keyOf(shared, version))?.template;
+    const values =
+      template?.types.length === texts.length ? tryParseValues(texts, template.types, template.context) : undefined;
+    return template && values && this.#planOf(template, values);
+  }
+
+  /** Throws SqlError if the query is invalid, or cannot be live. */
+  create(query: SqlText, version: number, context: PlanningContext): RerunPlan {
+    const { text } = parseSelect(query);
+    // Only the query as it was written has the right errors.
+    const literal = plan(query, new QueryParameters([]), context);
+    withSqlErrors(text, () => requireLive(literal));
+    const { own, bound, values } = tryShare(query, context) ?? { own: query, bound: literal, values: [] };
+    const { types } = bound.parameters;
+    const template = { key: keyOf(own, version), query: own, types, description: describe(bound.select), context };
+    // A query that needs its literals is planned here for each subscription.
+    if (!this.#recent.has(template.key)) this.#keep(template, bound);
+    return this.#planOf(template, values);
+  }
+
+  #planOf(template: Template, values: Row): RerunPlan {
+    return { ...template.description, use: (work) => this.#use(template, values, work) };
+  }
+
+  async #use(template: Template, values: Row, work: (select: PlannedStandardSelect) => Promise<void>): Promise<void> {
+    let bound = this.#recent.get(template.key)?.idle.pop();
+    if (!bound?.parameters.bind(values))
+      bound = plan(template.query, new QueryParameters(template.types, values), template.context);
+    await work(bound.select);
+    this.#keep(template, bound);
+  }
+
+  #keep(template: Template, bound: BoundPlan): void {
+    const entry = this.#recent.get(template.key) ?? { template, idle: [] };
+    entry.idle.push(bound);
+    this.#recent.delete(template.key);
+    this.#recent.set(template.key, entry);
+    if (this.#recent.size > templatesMax) this.#recent.delete(this.#recent.keys().next().value as string);
+  }
+}
+
+const keyOf = (query: SqlText, version: number): string =>
+  version + JSON.stringify([query.sql, query.values, query.timeZone]);
+
+function plan(query: SqlText, parameters: QueryParameters, context: PlanningContext): BoundPlan {
+  const { statement, text } = parseSelect(query);
+  const own = { ...context, text, plan: { ...context.plan, parameters }, omitsSystemCatalog: true } as const;
+  return { select: withSqlErrors(text, () => planStandardSelect(statement, own)), parameters };
+}
+
+function callsOf(select: PlannedStandardSelect): FunctionCall[] {
+  return callsOfPlan(select.statement.query, select);
+}
+
+function requireLive({ select }: BoundPlan): void {
+  const refuse = (reason: string, node: SyntaxNode = select.statement.query): never => {
+    throw new StatementError(node, reason);
+  };
+  for (const call of callsOf(select)) {
+    const name = call.name.name.toLowerCase();
+    if (parameterIndexOf(call) !== undefined) refuse(`There is no parameter ${name}.`, call);
+    if (isVolatile(call) && !isClockCall(call))
+      refuse(
+        `A live query cannot call ${name}(), because its value differs in each run. Pass a value instead.`,
+        select.plainViews.length > 0 ? undefined : call,
+      );
+  }
+  for (const reason of select.sources.map(refusalOfSource)) if (reason !== undefined) refuse(reason);
+  if (!allSteps(select.root).some(({ type }) => type === "scan")) refuse("A live query must read a table or a view.");
+}
+
+function describe(select: PlannedStandardSelect): Description {
+  const scanned = new Set(allSteps(select.root).flatMap((step) => (step.type === "scan" ? [step.source] : [])));
+  return {
+    sources: select.sources,
+    scanned: [...scanned].sort((one, other) => compareKeys(one.name, other.name)),
+    plainViews: select.plainViews,
+    usesClock: callsOf(select).some(isClockCall),
+    ...createRowEncoder(select.fields),
+  };
+}
+
+/** Turns the texts and integers that are compared with something into parameters, and returns their values. */
+function withParameters({ sql, values, timeZone }: SqlText): [SqlText, (string | number)[]] {
+  const [pieces, kept, taken] = [sql.slice(0, 1), [] as unknown[], [] as (string | number)[]];
+  for (const [at, piece] of sql.slice(1).entries()) {
+    const value = values[at];
+    const isInteger = typeof value === "number" && Math.abs(value) < 2 ** 31 && Number.isInteger(value);
+    if ((isInteger || typeof value === "string") && endsInComparison.test(sql[at] as string))
+      pieces.push(`${pieces.pop()} $${taken.push(value)}${isInteger ? "::int" : ""} ${piece}`);
+    else {
+      pieces.push(piece);
+      kept.push(value);
+    }
+  }
+  return [{ sql: pieces, values: kept, timeZone }, taken];
+}
+
+/** Returns undefined if the query needs its literals, as for an expression that GROUP BY repeats. */
+function tryShare(
+  query: SqlText,
+  context: PlanningContext,
+): { own: SqlText; bound: BoundPlan; values: Row } | undefined {
+  const [own, given] = withParameters(query);
+  if (given.length === 0) return undefined;
+  try {
+    const known = given.map((value) => (typeof value === "number" ? intType : undefined));
+    const { types } = plan(own, new QueryParameters(known), context).parameters;
+    const values = tryParseValues(given, types, context);
+    return values && { own, values, bound: plan(own, new QueryParameters(types, values), context) };
+  } catch (error) {
+    if (error instanceof SqlError) return undefined;
+    throw error;
+  }
+}
+
+/** Returns undefined if a text is not valid for its type. The same literal gives the error then. */
+function tryParseValues(
+  given: readonly (string | number)[],
+  types: readonly SqlType[],
+  context: PlanningContext,
+): Row | undefined {
+  try {
+    return given.map((value, at): SqlValue => {
+      if (typeof value === "number") return value;
+      const parse = findStandardCast(
+        varcharType,
+        withZone(withoutModifiers(exactType(types[at] as SqlType)), zoneOfSession(context.plan)),
+      );
+      return (parse ?? assert.fail("The type has no literals."))(value);
+    });
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,263 @@
+/**
+ * A live query that runs its SELECT again whenever a step touches what it has read. Equal queries of a user share one.
+ *
+ *     due ─▶ running ─▶ current ─▶ ended
+ *      ▲────────┴──────────┘ a step has touched it, or now() has advanced
+ */
+import assert from "node:assert";
+import type { ViewProgress } from "@samsa/client/internals";
+import type { Clock } from "@samsa/env";
+import { entryBytes } from "../../common/values/value-bytes.ts";
+import type { TrackedView } from "../../engine/epochs/tracked-view.ts";
+import { withoutFrontier } from "../../live-client/frontier.ts";
+import { haveSameItems, LiveError, type LiveResult, type ResultProgress } from "../../live-client/protocol.ts";
+import { adviseIndexes } from "../reads/access/index-advice.ts";
+import type { QueryForwarder } from "../reads/pull/forward-query.ts";
+import type { MemoryAccount } from "../reads/query-memory.ts";
+import type { PlannedStandardSelect } from "../reads/select/plan-select.ts";
+import { pullBatches } from "../reads/select/pull.ts";
+import { withScanReader } from "../reads/select/scan-rows.ts";
+import { bytesOfLookup } from "./kept-lookups.ts";
+import { type GroupCut, type GroupMember, isAtOrAfter, QueryGroup } from "./query-group.ts";
+import { ReadLimitExceeded, ReadRecorder, type ReadSet } from "./read-set.ts";
+import { readLimitRefusal, runMsMax, runTimeRefusal } from "./refusals.ts";
+import type { RerunPlan } from "./rerun-plans.ts";
+import type { RunReason } from "./run-lanes.ts";
+import type { RunMeter } from "./run-meter.ts";
+import type { StatementCost } from "./statement-costs.ts";
+import { type FollowOptions, liveRowsMax, type Subscription } from "./subscription.ts";
+import { viewOf } from "./view-progress.ts";
+
+export interface ResultListener {
+  readonly publish: (result: LiveResult) => void;
+  /** The subscription ends, so the last rows can be outdated after the next step. */
+  readonly hold: () => void;
+}
+
+/** What a run has found so far. */
+interface Run {
+  rows: string[];
+  steps: readonly ViewProgress[];
+  recorder?: ReadRecorder;
+  /** The value of `now()`, or a time just before it. */
+  nowMs: number;
+}
+
+const rangeBytes = 3 * entryBytes;
+/** A query that has waited this long for its run gets a warning. */
+const staleAfterMs = 10_000;
+
+export class RerunQuery implements GroupMember {
+  readonly forwardQuery: QueryForwarder | undefined;
+  readonly #plan: RerunPlan;
+  readonly #statement: StatementCost;
+  readonly #options: Omit<FollowOptions, "signal">;
+  readonly #onEnd: () => void;
+  readonly #clock: Clock;
+  readonly #group: QueryGroup;
+  readonly #listeners = new Set<Pick<ResultListener, "publish"> & Pick<Subscription, "fail">>();
+  #state: "due" | "running" | "current" | "ended" = "due";
+  #running: AbortController | undefined;
+  /** For its rows and ranges. */
+  #memory: MemoryAccount | undefined;
+  #last: { readonly steps: Run["steps"]; result: LiveResult } | undefined;
+  #lastCostMs: number | undefined;
+  /** By the monotonic clock. */
+  #dueSinceMs = 0;
+
+  /** Throws if a view is not running on this server yet. */
+  constructor(plan: RerunPlan, statement: StatementCost, options: Omit<FollowOptions, "signal">, onEnd: () => void) {
+    const views = plan.scanned.map((source) => viewOf(source, options.epochs));
+    this.forwardQuery = options.forwardQuery;
+    this.#plan = plan;
+    this.#statement = statement;
+    this.#options = options;
+    this.#onEnd = onEnd;
+    this.#clock = options.kafka.cluster.world.clock;
+    this.#group = QueryGroup.of(views as [TrackedView], options.epochs);
+    this.#group.add(this);
+  }
+
+  get costMs(): number {
+    return this.#lastCostMs ?? this.#statement.expectedCostMs;
+  }
+
+  /** A result has a warning if the query has waited long for its run. The query ends with its last subscription. */
+  subscribe({ publish, hold }: ResultListener): Subscription {
+    this.#group.requireCurrent();
+    const failure = Promise.withResolvers<never>();
+    const fail = (error: unknown): void => {
+      if (!this.#listeners.delete(listener)) return;
+      if (this.#listeners.size === 0) this.fail(error);
+      hold();
+      failure.reject(error);
+    };
+    const listener = { publish, fail };
+    this.#listeners.add(listener);
+    if (this.#last !== undefined) publish(this.#last.result);
+    return { failure, fail };
+  }
+
+  touch(): void {
+    // A run finds the changes that it has missed by itself.
+    if (this.#state === "current" || this.#state === "due") this.#becomeDue("touched");
+  }
+
+  reportProgress(steps: readonly ViewProgress[], progress: ResultProgress): void {
+    const last = this.#last;
+    if (last === undefined) return;
+    if (this.#state !== "current") {
+      const isStale = this.#clock.monotonicMs() - this.#dueSinceMs > staleAfterMs;
+      this.#publish({ ...last.result, warning: isStale ? "view-stale" : undefined });
+    } else if (this.#plan.usesClock) this.#becomeDue("clock");
+    else if (isAtOrAfter(steps, last.steps)) this.#publish({ ...last.result, ...progress });
+  }
+
+  fail(error: unknown): void {
+    if (this.#state === "ended") return;
+    this.#state = "ended";
+    this.#running?.abort();
+    this.#memory?.close();
+    this.#group.delete(this);
+    this.#onEnd();
+    for (const listener of [...this.#listeners]) listener.fail(error);
+  }
+
+  noteCost(costMs: number): void {
+    this.#statement.expect(costMs);
+  }
+
+  async run(cut: GroupCut, meter: RunMeter): Promise<void> {
+    assert(this.#state === "due", "only a query that is due is in a lane");
+    const memory = this.#options.queryMemory.openAccount();
+    const run: Run = { rows: [], steps: [], nowMs: this.#clock.nowMs() };
+    this.#state = "running";
+    try {
+      await this.#plan.use((select) => this.#select(select, run, { cut, memory, meter }));
+      this.#finish(run, cut);
+    } catch (error) {
+      this.fail(error);
+    } finally {
+      memory.close();
+    }
+  }
+
+  async #select(
+    select: PlannedStandardSelect,
+    run: Run,
+    { cut, memory, meter }: { readonly cut: GroupCut; readonly memory: MemoryAccount; readonly meter: RunMeter },
+  ): Promise<void> {
+    const [clock, { views }] = [this.#clock, this.#group];
+    const running = new AbortController();
+    // The first rows are the newest, like those of a SELECT. So are those of a second try.
+    let preferred = this.#last && isAtOrAfter(cut.steps, this.#last.steps) ? cut.steps : undefined;
+    let timer: { cancel(): void } | undefined;
+    const options = {
+      ...this.#options,
+      clock,
+      memory,
+      signal: running.signal,
+      onWork: (steps: number) => meter.add("operatorStep", steps),
+      skipsCommitWait: true,
+      needsCommonEpoch: true,
+      preferredSteps: (own: readonly TrackedView[]) => preferred && own.map((view) => preferred?.[views.indexOf(view)]),
+      onPinned: (steps: readonly (ViewProgress | undefined)[], own: readonly TrackedView[]): void => {
+        this.#group.requireCurrent();
+        preferred = undefined;
+        run.steps = views.map((view) => steps[own.indexOf(view)] ?? assert.fail("The view has lost its steps."));
+        timer ??= clock.setTimer(runMsMax, () => running.abort(runTimeRefusal()));
+        meter.begin();
+      },
+    } as const;
+    this.#running = running;
+    try {
+      const batches = withScanReader(select, options, (plan, read) => {
+        run.recorder = new ReadRecorder(read, meter, ({ name }) =>
+          this.#group.lookupsOf(
+            this,
+            run.steps,
+            this.#plan.scanned.findIndex((each) => each.name === name),
+          ),
+        );
+        return pullBatches(plan, run.recorder.reader, options);
+      });
+      for await (const batch of batches) {
+        for (const row of batch.map(this.#plan.encode)) {
+          memory.add(bytesOfRow(row));
+          run.rows.push(row);
+        }
+        if (run.rows.length > liveRowsMax)
+          throw new LiveError("invalid", `A live query can have ${liveRowsMax} rows. Add a condition or a LIMIT.`);
+      }
+      running.signal.throwIfAborted();
+    } catch (error) {
+      throw error instanceof ReadLimitExceeded ? readLimitRefusal(error, select) : error;
+    } finally {
+      timer?.cancel();
+      this.#running = undefined;
+      this.#recordCost(select, run, meter);
+    }
+  }
+
+  #recordCost(select: PlannedStandardSelect, { recorder }: Run, { costMs, durationMs }: RunMeter): void {
+    if (recorder === undefined) return;
+    const indexes = Array.from(recorder.sources.values(), ({ store }) => store?.indexes.map(({ id }) => id));
+    this.#lastCostMs = costMs;
+    this.#statement.expect(costMs);
+    this.#statement.addRun(Math.max(costMs, durationMs), recorder.count);
+    this.#statement.advise(indexes.join(";"), () =>
+      adviseIndexes(select, ({ name }) => recorder.sources.get(name)?.store?.indexes),
+    );
+  }
+
+  #finish({ rows: found, steps, recorder, nowMs }: Run, cut: GroupCut): void {
+    if (this.#state === "ended") return;
+    const [group, before] = [this.#group, this.#last];
+    group.requireCurrent();
+    if (!isAtOrAfter(steps, before?.steps ?? steps) || !isAtOrAfter(steps, cut.steps))
+      throw new Error("A view has lost its newest steps.");
+    const rows = before && haveSameItems(before.result.rows, found) ? before.result.rows : found;
+    const { queryMemory } = this.#options;
+    this.#memory?.close();
+    const sets = this.#plan.scanned.map(
+      ({ name }): ReadSet => (recorder as ReadRecorder).readSetOf(name, { withLookups: queryMemory.hasRoomForCaches }),
+    );
+    this.#memory = queryMemory.openAccount();
+    this.#memory.add(rows.reduce((sum, row) => sum + bytesOfRow(row), 0));
+    for (const { ranges, lookups = [] } of sets)
+      this.#memory.add(lookups.reduce((sum, each) => sum + bytesOfLookup(each), rangeBytes * ranges.length));
+    const isTouched = group.watch(this, sets, steps, cut);
+    const progress = group.progressAt(steps);
+    // A step can arrive before its epoch does.
+    const epoch = Math.max(...steps.map((step) => step.epoch));
+    const result: LiveResult = {
+      ...progress,
+      ...(this.#plan.usesClock && { completeMs: Math.min(progress.completeMs, Math.floor(nowMs)) }),
+      columns: this.#plan.columns,
+      rows,
+      epochs: this.#options.epochs.rangeOf(steps) ?? [epoch, epoch],
+      frontier: isTouched ? undefined : group.frontier,
+    };
+    this.#last = { steps, result };
+    this.#state = isTouched ? "due" : "current";
+    this.#dueSinceMs = this.#clock.monotonicMs();
+    if (isTouched) group.lanes.add(this, "touched");
+    this.#publish(result);
+  }
+
+  #becomeDue(reason: RunReason): void {
+    const wasCurrent = this.#state === "current";
+    this.#state = "due";
+    this.#group.lanes.add(this, reason);
+    if (!wasCurrent || this.#last === undefined) return;
+    this.#dueSinceMs = this.#clock.monotonicMs();
+    this.#publish(withoutFrontier(this.#last.result));
+  }
+
+  #publish(result: LiveResult): void {
+    if (this.#last !== undefined) this.#last.result = result;
+    for (const listener of [...this.#listeners]) listener.publish(result);
+  }
+}
+
+const bytesOfRow = (row: string): number => entryBytes + 2 * row.length;

@@ -1,0 +1,192 @@
+/**
+ * One live query on one version of a view.
+ *
+ *     queued ─▶ loading ─▶ following ─▶ ended
+ *        ▲─────────────────────┘ too few rows are left
+ *
+ * A load reads a step at or after the feed's, and the feed's changes since its start are applied afterwards. A change
+ * has the whole row, so one that the load has seen already does no harm once the feed has reached that step.
+ */
+import assert from "node:assert";
+import type { ViewProgress } from "@samsa/client/internals";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { entryBytes, estimateBytes } from "../../common/values/value-bytes.ts";
+import type { EpochRange, ResultEpochs } from "../../live-client/frontier.ts";
+import { LiveError, type ResultProgress } from "../../live-client/protocol.ts";
+import { keyOfColumns, orderedKeyOfColumns } from "../../storage/stores/sort-keys.ts";
+import type { MemoryAccount } from "../reads/query-memory.ts";
+import { runStandardPull } from "../reads/select/pull.ts";
+import { withScanReader } from "../reads/select/scan-rows.ts";
+import type { LivePlan } from "./live-plan.ts";
+import { capacityFor, RowWindow, type WindowRow } from "./row-window.ts";
+import { type FollowOptions, runSubscription } from "./subscription.ts";
+import { type FeedSubscriber, ViewFeed } from "./view-feed.ts";
+import { viewOf } from "./view-progress.ts";
+
+export interface RowsListener<Item> {
+  /** It is asked for each load and step. */
+  readonly rowsMax: () => number;
+  /** The fields are the first values of the row. */
+  readonly encode: (row: Row) => Item;
+  /** `items` stays the same array while no row changes. */
+  readonly publish: (items: readonly Item[], progress: ResultProgress & ResultEpochs) => void;
+  /** The last rows can be outdated after the next step. */
+  readonly hold?: () => void;
+}
+
+/** Rejects when `signal` aborts, when the view is replaced, and after any failure. */
+export function followView<Item extends SqlValue>(
+  plan: LivePlan,
+  listener: RowsListener<Item>,
+  options: FollowOptions,
+): Promise<never> {
+  const { epochs } = options;
+  return runSubscription(
+    [plan.source],
+    options,
+    () => new Subscriber(plan, listener, ViewFeed.of(viewOf(plan.source, epochs), epochs), options),
+  );
+}
+
+type State<Item> =
+  | { readonly name: "queued" | "ended" }
+  | {
+      readonly name: "loading";
+      readonly changes: Map<string, WindowRow<Item> | undefined>;
+      readonly memory: MemoryAccount;
+    }
+  | { readonly name: "following"; readonly loadedStep: number };
+
+const bytesOf = (key: string, row: WindowRow<SqlValue> | undefined): number =>
+  entryBytes + key.length + (row === undefined ? 0 : 2 * entryBytes + row.order.length + estimateBytes(row.item));
+
+class Subscriber<Item extends SqlValue> implements FeedSubscriber {
+  readonly failure = Promise.withResolvers<never>();
+  readonly #plan: LivePlan;
+  readonly #listener: RowsListener<Item>;
+  readonly #feed: ViewFeed;
+  readonly #options: FollowOptions;
+  readonly #memory: MemoryAccount;
+  readonly #needed: number;
+  readonly #window: RowWindow<Item>;
+  #state: State<Item> = { name: "queued" };
+  /** Undefined after a change of the window. */
+  #items: readonly Item[] | undefined;
+
+  constructor(plan: LivePlan, listener: RowsListener<Item>, feed: ViewFeed, options: FollowOptions) {
+    this.#plan = plan;
+    this.#listener = listener;
+    this.#feed = feed;
+    this.#options = options;
+    this.#memory = options.queryMemory.openAccount();
+    this.#needed = plan.offset + (plan.limit ?? Number.POSITIVE_INFINITY);
+    this.#window = new RowWindow(this.#needed, (row, weight) => {
+      this.#items = undefined;
+      feed.router.holders[weight > 0 ? "add" : "delete"](row.key, this);
+      this.#memory.add(weight * bytesOf(row.key, row));
+    });
+    feed.router.add(this, plan.equalities);
+    feed.add(this);
+  }
+
+  async load(): Promise<void> {
+    if (this.#state.name !== "queued") return;
+    const feed = this.#feed;
+    const loading: State<Item> = {
+      name: "loading",
+      changes: new Map(),
+      memory: this.#options.queryMemory.openAccount(),
+    };
+    this.#state = loading;
+    feed.router.loading.add(this);
+    try {
+      const { rows, step } = await this.#readFirstRows(loading.memory);
+      if (this.#state !== loading) return;
+      this.#state = { name: "following", loadedStep: step.step };
+      this.#window.load(rows);
+      this.publish(step, feed.completeMsOf(step));
+      for (const [key, row] of loading.changes) if (this.#state.name === "following") this.#window.set(key, row);
+      feed.router.loading.delete(this);
+      feed.requestPublish([this]);
+    } catch (error) {
+      this.fail(error);
+    } finally {
+      loading.memory.close();
+    }
+  }
+
+  take(key: string, given: Row | null): void {
+    const state = this.#state;
+    try {
+      const result = given === null ? undefined : this.#plan.resultOf(given);
+      const row = result && this.#windowRowOf(key, result);
+      if (state.name === "following") this.#window.set(key, row);
+      else if (state.name === "loading") {
+        if (!state.changes.has(key)) state.memory.add(bytesOf(key, row));
+        state.changes.set(key, row);
+      }
+    } catch (error) {
+      this.fail(error);
+    }
+  }
+
+  publish(progress: ViewProgress, completeMs: number): void {
+    const { topicId: view, step } = progress;
+    if (this.#state.name !== "following" || step < this.#state.loadedStep) return;
+    const { offset } = this.#plan;
+    const rowsMax = this.#listener.rowsMax();
+    this.#items ??= this.#window.first()?.slice(offset);
+    if (this.#items === undefined) {
+      this.#state = { name: "queued" };
+      this.#listener.hold?.();
+      this.#feed.requestLoad(this, "refill");
+    } else if (offset + this.#items.length > rowsMax)
+      this.fail(
+        new LiveError(
+          "invalid",
+          `A live query can have ${rowsMax} rows, with those of OFFSET. Add a condition or a LIMIT.`,
+        ),
+      );
+    else {
+      const feed = this.#feed;
+      const epochs: EpochRange = [progress.epoch, progress.epoch];
+      // After a slow load, the changes of later steps are not applied yet.
+      const frontier = step >= (feed.step?.step ?? 0) ? feed.frontier : undefined;
+      this.#listener.publish(this.#items, { view, step, completeMs, epochs, frontier });
+    }
+  }
+
+  fail(error: unknown): void {
+    if (this.#state.name !== "ended") this.#listener.hold?.();
+    this.#state = { name: "ended" };
+    this.#window.load([]);
+    this.#memory.close();
+    this.#feed.router.delete(this, this.#plan.equalities);
+    this.#feed.delete(this);
+    this.failure.reject(error);
+  }
+
+  async #readFirstRows(memory: MemoryAccount): Promise<{ rows: WindowRow<Item>[]; step: ViewProgress }> {
+    const start = this.#feed.step as ViewProgress;
+    const count = capacityFor(Math.min(this.#needed, this.#listener.rowsMax()));
+    const select = this.#plan.planFirstRows(Number.isFinite(count) ? count : undefined);
+    const rows: WindowRow<Item>[] = [];
+    let step: ViewProgress | undefined;
+    const onPinned = (steps: readonly (ViewProgress | undefined)[]): void => {
+      [step] = steps;
+    };
+    const options = { ...this.#options, memory, onPinned, clock: this.#options.kafka.cluster.world.clock };
+    for await (const result of withScanReader(select, options, runStandardPull)) {
+      const row = this.#windowRowOf(keyOfColumns(result, this.#plan.key), result);
+      memory.add(bytesOf(row.key, row));
+      rows.push(row);
+    }
+    this.#feed.requireCurrent();
+    assert(step?.topicId === start.topicId && step.step >= start.step, "The view has lost its newest steps.");
+    return { rows, step };
+  }
+
+  #windowRowOf(key: string, result: Row): WindowRow<Item> {
+    return { key, order: orderedKeyOfColumns(result, this.#plan.order), item: this.#listener.encode(result) };
+  }
+}

@@ -1,0 +1,48 @@
+/** The life of a subscription: it lasts while its user may read all its sources. */
+
+import type { DataSource } from "../../language/sources/source.ts";
+import type { QueryMemory } from "../reads/query-memory.ts";
+import type { EpochReadOptions } from "../reads/views/common-epoch.ts";
+
+export interface FollowOptions extends Omit<EpochReadOptions, "memory"> {
+  readonly queryMemory: QueryMemory;
+  /** Rejects if the user may no longer read the topic. Undefined without authentication. */
+  readonly authorize: ((topic: string) => Promise<void>) | undefined;
+}
+
+export interface Subscription {
+  readonly failure: { readonly promise: Promise<never> };
+  /** Ends it, and rejects `failure`. */
+  fail(error: unknown): void;
+}
+
+export const liveRowsMax = 10_000;
+const authorizationIntervalMs = 3000;
+
+/** Rejects when `signal` aborts, when a permission is missing, and when the subscription fails. */
+export async function runSubscription(
+  sources: readonly DataSource[],
+  { signal, authorize, kafka }: FollowOptions,
+  subscribe: () => Subscription,
+): Promise<never> {
+  const authorizeAll = async (): Promise<unknown> => Promise.all(sources.map(({ topic }) => authorize?.(topic)));
+  await authorizeAll();
+  signal.throwIfAborted();
+  const subscription = subscribe();
+  const stop = (): void => subscription.fail(signal.reason);
+  const { clock } = kafka.cluster.world;
+  const check = (): void => {
+    timer = clock.setTimer(authorizationIntervalMs, check);
+    authorizeAll().catch((error: unknown) => subscription.fail(error));
+  };
+  let timer = authorize && clock.setTimer(authorizationIntervalMs, check);
+  // A listener that gets its first rows at once can have ended it already.
+  if (signal.aborted) stop();
+  signal.addEventListener("abort", stop);
+  try {
+    return await subscription.failure.promise;
+  } finally {
+    timer?.cancel();
+    signal.removeEventListener("abort", stop);
+  }
+}

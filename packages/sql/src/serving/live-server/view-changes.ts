@@ -1,0 +1,98 @@
+/** EMIT CHANGES as a subscriber of its view. A slow reader gets several steps as one. */
+import { sleep } from "@samsa/env";
+import { isSameType } from "../../common/values/sql-type.ts";
+import type { Row } from "../../common/values/sql-value.ts";
+import { pickColumns } from "../../engine/dataflow/operators/operator.ts";
+import type { Change } from "../../storage/stores/change-set.ts";
+import { rowText } from "../../storage/stores/sort-keys.ts";
+import type { LivePlan } from "./live-plan.ts";
+import { followView } from "./subscriber.ts";
+import { type FollowOptions, liveRowsMax } from "./subscription.ts";
+
+/** The query fails after so many attempts without a result. */
+const triesMax = 5;
+const retryMs = 200;
+
+/** Returns false at once if the first rows are too many or cannot be loaded, so that the topic is read instead. */
+export async function* followChanges(
+  plan: () => LivePlan,
+  options: FollowOptions,
+): AsyncGenerator<readonly Change[], boolean, undefined> {
+  const ending = new AbortController();
+  const signal = AbortSignal.any([options.signal, ending.signal]);
+  let newest: readonly Row[] | undefined;
+  let failure: { readonly error: unknown } | undefined;
+  let arrival = Promise.withResolvers<void>();
+  const publish = (rows: readonly Row[]): void => {
+    newest = rows;
+    arrival.resolve();
+  };
+  followVersions(plan, publish, { ...options, signal }).catch((error: unknown) => {
+    failure = { error };
+    arrival.resolve();
+  });
+  try {
+    for (let sent: readonly Row[] = []; ; ) {
+      await arrival.promise;
+      arrival = Promise.withResolvers();
+      if (signal.aborted || newest === undefined) return signal.aborted;
+      if (failure !== undefined) throw failure.error;
+      const before = sent;
+      sent = newest;
+      if (sent !== before) yield differenceOf(before, sent);
+    }
+  } finally {
+    ending.abort();
+  }
+}
+
+async function followVersions(
+  plan: () => LivePlan,
+  publish: (rows: readonly Row[]) => void,
+  options: FollowOptions,
+): Promise<never> {
+  const first = plan();
+  const { signal, kafka } = options;
+  let hasRows = false;
+  let tries = 0;
+  for (let current = first; ; current = plan()) {
+    const positions = current === first ? [...first.fields.keys()] : positionsOfFields(first, current);
+    await followView(
+      current,
+      {
+        rowsMax: () => (hasRows ? Number.POSITIVE_INFINITY : liveRowsMax),
+        encode: (row) => pickColumns(row, positions),
+        publish(rows) {
+          [hasRows, tries] = [true, 0];
+          publish(rows);
+        },
+      },
+      options,
+    ).catch((error: unknown) => {
+      if (!hasRows || signal.aborted || ++tries === triesMax) throw error;
+    });
+    await sleep(kafka.cluster.world.clock, tries * retryMs, { signal });
+  }
+}
+
+/** The reader knows only the columns that `*` had at the start. */
+function positionsOfFields(first: LivePlan, { fields, source }: LivePlan): number[] {
+  return first.fields.map(({ written, type }, index) => {
+    const position = fields[index]?.written === written ? index : fields.findIndex((each) => each.written === written);
+    if (fields[position] !== undefined && isSameType(fields[position].type, type)) return position;
+    throw new Error(`The column ${written} of ${source.name} was removed or has another type. Start the query again.`);
+  });
+}
+
+/** An unchanged row is mostly the same object. */
+function differenceOf(before: readonly Row[], after: readonly Row[]): Change[] {
+  const changes = new Map<string, Change>();
+  const add = (row: Row, weight: number): void => {
+    const text = rowText(row);
+    changes.set(text, { row, weight: weight + (changes.get(text)?.weight ?? 0) });
+  };
+  const left = new Set(before);
+  for (const row of after) if (!left.delete(row)) add(row, 1);
+  for (const row of left) add(row, -1);
+  return [...changes.values()].filter(({ weight }) => weight !== 0);
+}

@@ -1,0 +1,200 @@
+/** Reads the steps of a view once for all its subscribers on this server, and limits their concurrent loads. */
+import { coversEnds, Deadline, type ViewProgress } from "@samsa/client/internals";
+import { type Clock, foregroundSliceMs, sleep, TimeSlice } from "@samsa/env";
+import type { Row } from "../../common/values/sql-value.ts";
+import { isLoaded } from "../../engine/epochs/log-tails.ts";
+import type { ServiceEpochs } from "../../engine/epochs/service-epochs.ts";
+import { StepRecords } from "../../engine/epochs/step-records.ts";
+import type { TrackedView } from "../../engine/epochs/tracked-view.ts";
+import { SourceChangeDecoder } from "../../engine/records/source-changes.ts";
+import { relationOfSource } from "../../language/planning/read-source.ts";
+import { Frontier } from "../../live-client/frontier.ts";
+import { keyOfColumns } from "../../storage/stores/sort-keys.ts";
+import { explainWait } from "../reads/views/fresh-reads.ts";
+import { RowRouter } from "./row-router.ts";
+import { completeMsOf, progressIntervalMs, requireCurrent } from "./view-progress.ts";
+
+/** None of its methods throws. */
+export interface FeedSubscriber {
+  load(): Promise<void>;
+  /** `row` is null for a deletion. */
+  take(key: string, row: Row | null): void;
+  /** It has taken all changes up to this step, and no later one. */
+  publish(step: ViewProgress, completeMs: number): void;
+  fail(error: unknown): void;
+}
+
+const loadsMax = 8;
+
+const feeds = new WeakMap<TrackedView, ViewFeed>();
+
+export class ViewFeed {
+  readonly router: RowRouter<FeedSubscriber> = new RowRouter();
+  /** The last whole step; undefined before the view's first one. */
+  step: ViewProgress | undefined;
+  readonly frontier: Frontier = new Frontier();
+  readonly #view: TrackedView;
+  readonly #epochs: ServiceEpochs;
+  readonly #clock: Clock;
+  readonly #ending = new AbortController();
+  readonly #subscribers = new Set<FeedSubscriber>();
+  /** Those to publish after the step that is being read; undefined between steps. */
+  #due: Set<FeedSubscriber> | undefined;
+  readonly #queues = { refill: new Set<FeedSubscriber>(), first: new Set<FeedSubscriber>() };
+  readonly #loadSlice: TimeSlice;
+  #loads = 0;
+
+  static subscriberCountOf(view: TrackedView): number {
+    const feed = feeds.get(view);
+    return feed === undefined ? 0 : feed.#subscribers.size;
+  }
+
+  static of(view: TrackedView, epochs: ServiceEpochs): ViewFeed {
+    const feed = feeds.get(view) ?? new ViewFeed(view, epochs);
+    feeds.set(view, feed);
+    return feed;
+  }
+
+  private constructor(view: TrackedView, epochs: ServiceEpochs) {
+    this.#view = view;
+    this.#epochs = epochs;
+    this.#clock = epochs.kafka.cluster.world.clock;
+    this.#loadSlice = new TimeSlice(this.#clock, foregroundSliceMs);
+    this.#ending.signal.addEventListener("abort", epochs.pacing.hurry([view]));
+    Promise.all([this.#readSteps(), this.#reportProgress()]).catch((error: unknown) => {
+      this.#close();
+      for (const subscriber of this.#subscribers) subscriber.fail(error);
+    });
+  }
+
+  add(subscriber: FeedSubscriber): void {
+    this.#subscribers.add(subscriber);
+    this.requestLoad(subscriber, "first");
+  }
+
+  delete(subscriber: FeedSubscriber): void {
+    for (const set of [this.#subscribers, ...Object.values(this.#queues)]) set.delete(subscriber);
+  }
+
+  requestLoad(subscriber: FeedSubscriber, reason: "first" | "refill"): void {
+    this.#queues[reason].add(subscriber);
+    this.#startLoads();
+  }
+
+  /** Publishes now, or after the step that is being read. */
+  requestPublish(subscribers: Iterable<FeedSubscriber>): void {
+    const { step } = this;
+    if (this.#due !== undefined) for (const subscriber of subscribers) this.#due.add(subscriber);
+    else if (step !== undefined) {
+      const completeMs = this.completeMsOf(step);
+      for (const subscriber of subscribers) subscriber.publish(step, completeMs);
+    }
+  }
+
+  completeMsOf(step: ViewProgress): number {
+    return completeMsOf(this.#view, step);
+  }
+
+  requireCurrent(): void {
+    requireCurrent(this.#view, this.#epochs);
+  }
+
+  get #isCurrent(): boolean {
+    return this.#epochs.views.get(this.#view.topic) === this.#view;
+  }
+
+  #close(): void {
+    if (feeds.get(this.#view) === this) feeds.delete(this.#view);
+    this.#ending.abort();
+  }
+
+  #startLoads(): void {
+    for (const queue of Object.values(this.#queues))
+      for (const subscriber of queue) {
+        if (this.step === undefined || this.#loads === loadsMax) return;
+        queue.delete(subscriber);
+        void this.#load(subscriber);
+      }
+  }
+
+  async #load(subscriber: FeedSubscriber): Promise<void> {
+    this.#loads++;
+    // A load from the local store waits for nothing, so thousands would block the event loop.
+    await (this.#loadSlice.isOver ? this.#loadSlice.pause() : undefined);
+    await subscriber.load();
+    this.#loads--;
+    this.#startLoads();
+  }
+
+  async #reportProgress(): Promise<void> {
+    const { signal } = this.#ending;
+    const { running, tail } = this.#view;
+    for (;;) {
+      await sleep(this.#clock, progressIntervalMs, { signal });
+      if (signal.aborted || this.#subscribers.size === 0) return this.#close();
+      this.requireCurrent();
+      if (this.step === undefined && (running.failure || running.query.isPaused || tail.problem))
+        throw new Error(explainWait([this.#view], this.#epochs, ({ steps }) => steps.length === 0));
+      this.requestPublish(this.#subscribers);
+    }
+  }
+
+  async #stepAfter(last: ViewProgress | undefined): Promise<ViewProgress> {
+    const view = this.#view;
+    let checked: unknown;
+    const newest = (): ViewProgress | undefined => {
+      // The step of an idle view also fits later epochs.
+      const epoch = this.#epochs.log.recent.at(-1);
+      if (epoch !== checked && last !== undefined && this.#due === undefined && this.#isCurrent)
+        this.frontier.advance(this.#epochs.rangeOf([last]));
+      checked = epoch;
+      return isLoaded(view.tail) && view.steps.at(-1) !== last ? view.steps.at(-1) : undefined;
+    };
+    const deadline = new Deadline(this.#clock, Number.POSITIVE_INFINITY, this.#ending.signal);
+    const next = await this.#epochs.until(newest, deadline, [view]);
+    if (next === undefined || deadline.hasEnded) throw new Error("This server is stopping.");
+    if (last !== undefined && (next.topicId !== last.topicId || !coversEnds(next.ends, last.ends)))
+      throw new Error(`The topic ${view.topic} was created again, or has lost records.`);
+    return next;
+  }
+
+  async #readSteps(): Promise<void> {
+    const { target: source, problems } = this.#view.running;
+    const { signal } = this.#ending;
+    const decoder = new SourceChangeDecoder({ source }, problems.note, true);
+    const keyColumns = relationOfSource(source, source.name).columns.flatMap(({ isKey }, index) =>
+      isKey ? [index] : [],
+    );
+    const slice = new TimeSlice(this.#clock, foregroundSliceMs);
+    let step = await this.#stepAfter(undefined);
+    const records = new StepRecords(this.#epochs.kafka, source.topic, step.ends);
+    this.step = step;
+    this.#startLoads();
+    try {
+      for (;;) {
+        step = await this.#stepAfter(step);
+        const due = this.#due ?? new Set();
+        this.#due = due;
+        for await (const batch of records.upTo(step.ends, signal))
+          for (const record of batch) {
+            const change = decoder.changeOf({ ...record, headers: record.headers?.headers ?? [] }, record);
+            if (typeof change !== "object") continue;
+            const key = keyOfColumns(decoder.lastRow, keyColumns);
+            for (const subscriber of this.router.find(key, change.row)) {
+              subscriber.take(key, change.row);
+              due.add(subscriber);
+            }
+            if (slice.isOver) await slice.pause();
+          }
+        // After compaction only a later step is whole.
+        if (signal.aborted || !coversEnds(step.ends, records.takenBefore)) continue;
+        this.requireCurrent();
+        this.step = step;
+        this.#due = undefined;
+        this.requestPublish(due);
+      }
+    } finally {
+      records.close();
+    }
+  }
+}

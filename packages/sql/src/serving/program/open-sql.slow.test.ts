@@ -1,0 +1,40 @@
+/** Views in programs. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { silentLogger } from "@samsa/env";
+import { startTestNodeFixture } from "../../../tools/node-fixture.ts";
+import { openSql } from "./index.ts";
+
+const { brokers, kafka, directory } = await startTestNodeFixture();
+const options = { brokers, stateDirectory: directory, logger: silentLogger };
+
+test("changes tells a deletion from an insertion, with and without a key and in both dialects", async () => {
+  await using db = (await openSql(options)).with({ properties: { "auto.offset.reset": "earliest" } });
+  await db.run`CREATE TABLE orders (id INT PRIMARY KEY, item VARCHAR) WITH (KAFKA_TOPIC='orders', FORMAT='JSON', PARTITIONS=1);
+    CREATE MATERIALIZED VIEW items AS SELECT id, item FROM orders; INSERT INTO orders VALUES (1, 'pen');`;
+  const cases = [
+    [db.changes`SELECT item FROM items EMIT CHANGES`, { item: "pen" }, { item: "pen" }],
+    [db.changes`SELECT id, item FROM items EMIT CHANGES`, { id: 1, item: "pen" }, { id: 1, item: null }],
+    [db.changes`SELECT id, item FROM orders EMIT CHANGES`, { ID: 1, ITEM: "pen" }, { ID: 1, ITEM: null }],
+  ] as const;
+  for (const [changes, row] of cases) assert.deepEqual((await changes.next()).value, { row, isDeletion: false });
+  await kafka.producer().send("orders", { key: "1", value: null });
+  for (const [changes, , row] of cases) {
+    assert.deepEqual((await changes.next()).value, { row, isDeletion: true });
+    await changes.return();
+  }
+});
+
+test("a live query fails above its limit of rows, while EMIT CHANGES returns them all", async (t) => {
+  await using db = await openSql({ ...options, serviceId: "live", dialect: "postgresql" });
+  await db.run`CREATE TABLE sizes (id int PRIMARY KEY, size int); INSERT INTO sizes VALUES (1, 10001);
+    CREATE MATERIALIZED VIEW numbers AS SELECT n FROM sizes, generate_series(1, size) n;`;
+  const [all, last] = [db.live`SELECT n FROM numbers`, db.live`SELECT n FROM numbers ORDER BY n DESC LIMIT 1`];
+  const eventually = (check: () => void) => t.waitFor(check, { timeout: 60_000 });
+  for (const query of [all, last]) query.subscribe(() => {});
+  await eventually(() => assert.match(String(all.getSnapshot().error), /can have 10000 rows/));
+  assert.equal(new Set((await db.all`SELECT n FROM numbers EMIT CHANGES LIMIT 10001`).map(({ n }) => n)).size, 10_001);
+  await db.run`UPDATE sizes SET size = 2 WHERE id = 1`;
+  await eventually(() => assert.deepEqual(last.getSnapshot().rows, [{ n: 2 }]));
+  await eventually(() => assert.equal(all.getSnapshot().rows.length, 2));
+});

@@ -1,0 +1,122 @@
+/** Chooses how one scan reads a view: by its key or by indexes, in which direction, and which ranges. */
+
+import { defaultSpelling } from "../../../common/parser/names.ts";
+import { namesOf } from "../../../engine/dataflow/flow.ts";
+import { relationOfSource } from "../../../language/planning/read-source.ts";
+import { allBounds, type BoundKind, type Bounds } from "../../../language/postgresql/relations/bounds.ts";
+import type { Scan, SortColumn } from "../../../language/postgresql/relations/relation.ts";
+import type { Column, Scalar } from "../../../language/postgresql/relations/scalar.ts";
+import { sortedKeyOf, type ViewIndex } from "../../../language/sources/source.ts";
+import { ascending } from "../../../storage/stores/sort-keys.ts";
+import { matchOrder, type OrderNeeds, type PathOrder } from "./path-order.ts";
+
+/** What the steps above a scan can make use of. */
+export interface AccessNeeds extends OrderNeeds {
+  /** A join has values for these columns, and needs no other rows. */
+  readonly keys: readonly (Column | undefined)[];
+  /** The order is needed among the rows of each key, and not among all rows. */
+  readonly isPerKey?: boolean | undefined;
+}
+
+export interface AccessPath extends PathOrder {
+  /** Undefined for the view's key. */
+  readonly index: ViewIndex | undefined;
+  /** `key` is the position in a join's key from which the column gets its value. */
+  readonly columns: readonly (SortColumn & { readonly key: number })[];
+  readonly bounds: Bounds;
+  /** The leading columns that narrow the ranges. */
+  readonly bounded: readonly Column[];
+  /** Higher for a path that probably reads fewer rows. */
+  readonly score: number;
+  /** A guess of the rows that it reads for one key, in a table of `tableRows`. */
+  readonly rows: number;
+}
+
+/** There are no statistics, so each table is taken to have this many rows. */
+export const tableRows = 1e6;
+/** A condition leaves a tenth of the rows for each point. A boolean or an enum has few values, so it counts less than a limit. */
+const scores = { wholeKey: 100, joinKey: 5, equality: 4, limit: 3, range: 2, fewValues: 1, order: 0.5, or: -0.25 };
+/** The share of the rows that a limit reads. Conditions on other tables can drop most of them. */
+const limitShare = 1 / 200;
+
+/** Returns one path, or one for each branch of an OR. These can have rows in common. */
+export function chooseAccessPaths(
+  scan: Scan,
+  conditions: readonly Scalar[],
+  indexes: readonly ViewIndex[],
+  given: AccessNeeds,
+): readonly AccessPath[] {
+  const all = conditions.flatMap(({ bounds }) => bounds ?? []);
+  const { kinds } = allBounds(all);
+  const needs = { ...given, order: given.order?.filter(({ column }) => kinds.get(column) !== "value") };
+  const bestPath = (bounds: readonly Bounds[], own: AccessNeeds): AccessPath =>
+    [undefined, ...indexes]
+      .map((index) => pathOf(scan, bounds, index, own))
+      .reduce((best, path) => (path.score > best.score ? path : best));
+  // Only the rows of a table have a key by which their second copy is found.
+  const disjunctions = scan.source.kind === "TABLE" ? all.filter(({ branches }) => branches !== undefined) : [];
+  const unions = disjunctions.map(({ branches = [] }) =>
+    branches.map((branch) => bestPath([branch, ...all], { ...needs, keys: [], isBranch: true })),
+  );
+  const scoreOf = (paths: readonly AccessPath[]): number =>
+    Math.min(...paths.map(({ score }) => score)) + (paths.length > 1 ? scores.or : 0);
+  return unions.reduce((best, paths) => (scoreOf(paths) > scoreOf(best) ? paths : best), [bestPath(all, needs)]);
+}
+
+function pathOf(scan: Scan, all: readonly Bounds[], index: ViewIndex | undefined, needs: AccessNeeds): AccessPath {
+  const { source } = scan;
+  const names = relationOfSource(source, source.name).columns.map(({ name }) => name);
+  const ofKey = sortedKeyOf(source).map((name) => ({ name, ...ascending }));
+  const { kinds } = allBounds(all);
+  // A join's key follows only single values, so that no two keys share a range.
+  let takesKeys = true;
+  const columns = [...(index?.columns ?? []), ...ofKey].map(({ name, isDescending, areNullsFirst }) => {
+    const column = scan.columns[names.indexOf(name)] as Column;
+    const key = takesKeys ? needs.keys.indexOf(column) : -1;
+    takesKeys &&= key >= 0 || kinds.get(column) === "value";
+    return { column, isDescending, areNullsFirst, key };
+  });
+  const keyed = columns.flatMap(({ column, key }) => (key < 0 ? [] : [column]));
+  const kindOf = (column: Column): BoundKind | undefined =>
+    keyed.includes(column) ? (needs.isPerKey ? "value" : "list") : kinds.get(column);
+  const bounded: Column[] = [];
+  for (const { column } of columns) {
+    if (kindOf(column) !== undefined && !bounded.includes(column)) bounded.push(column);
+    if ((kindOf(column) ?? "range") === "range") break;
+  }
+  const scoreOf = (column: Column): number => {
+    if (kindOf(column) === "range") return scores.range;
+    if (column.type.kind === "BOOLEAN" || column.type.variant === "enum") return scores.fewValues;
+    return keyed.includes(column) ? scores.joinKey : scores.equality;
+  };
+  const isUnique = scan.keys[0].every((column) => bounded.includes(column) && kindOf(column) !== "range");
+  const ofBounds = isUnique ? scores.wholeKey : bounded.reduce((sum, column) => sum + scoreOf(column), 0);
+  const order = matchOrder(scan, columns, needs, kindOf);
+  const stopsEarly = needs.isLimited && order.order !== "none";
+  // A limit reads as many rows from a range as from all rows.
+  const narrowing = stopsEarly ? bounded.filter((column) => kindOf(column) !== "range") : bounded;
+  const share = (stopsEarly ? limitShare : 1) / 10 ** narrowing.reduce((sum, column) => sum + scoreOf(column), 0);
+  return {
+    index,
+    columns,
+    bounds: allBounds(all.filter((each) => bounded.some((column) => each.kinds.has(column)))),
+    bounded,
+    ...order,
+    score: ofBounds + (order.order === "whole" ? scores.order : 0) + (stopsEarly ? scores.limit : 0),
+    rows: isUnique ? 1 : Math.max(2, tableRows * share),
+  };
+}
+
+export function printAccessPaths(paths: readonly AccessPath[]): string {
+  const used = paths.filter(({ bounded, isOrderUsed }) => bounded.length > 0 || isOrderUsed);
+  return used.length === 0 ? "" : ` USING ${used.map(printAccessPath).join(" OR ")}`;
+}
+
+function printAccessPath({ index, bounded, columns, isOrderUsed, isBackward, merge }: AccessPath): string {
+  return [
+    index === undefined ? "KEY" : `INDEX ${defaultSpelling(index.name)}`,
+    bounded.length > 0 ? ` (${namesOf(bounded)})` : "",
+    columns.some(({ key }) => key >= 0) ? " FOR EACH KEY OF THE JOIN" : "",
+    isOrderUsed ? `${merge ? " MERGED" : ""} IN ${isBackward ? "REVERSE " : ""}ORDER` : "",
+  ].join("");
+}

@@ -1,0 +1,61 @@
+/**
+ * Feeds say which rows of views a one-off SELECT reads, and in which sequence. The operators are those of a full scan:
+ * they only get fewer rows.
+ *
+ *     TOP 20 ORDER BY o.at                  limit: stops the feed below once 20 rows have arrived
+ *       JOIN ON c.id = o.customer           lookup: passes the keys of its outer input to the inner one
+ *         READ orders o                     range: by an index on (at)
+ *         READ customers c                  range: by the key
+ *
+ * Invariant: once a feed has run for some keys, its relation has exactly its rows with these keys, and maybe others.
+ */
+
+import type { Relation } from "../../../language/postgresql/relations/relation.ts";
+import type { Column, Comparison } from "../../../language/postgresql/relations/scalar.ts";
+import type { AccessPath } from "./access-path.ts";
+
+export type Feed = RangeFeed | LookupFeed | LimitFeed | SequenceFeed;
+
+export interface RangeFeed extends Pick<AccessPath, "order" | "orderedBy"> {
+  readonly type: "range";
+  /** A scan, or the filter above one. */
+  readonly relation: Relation;
+  readonly paths: readonly AccessPath[];
+  /** The positions of the scan's key. */
+  readonly rowKey: readonly number[];
+}
+
+export interface LookupFeed {
+  readonly type: "lookup";
+  /** The outer input. */
+  readonly relation: Relation;
+  /** Their left operands are the keys. */
+  readonly equalities: readonly Comparison<Column>[];
+  readonly outer: Feed;
+  readonly inner: Feed;
+  /** The inner input has the needed order, so it gets all keys at once. */
+  readonly isInnerOrdered: boolean;
+  /** The outer input has all rows of its tables. If these are many, one scan costs less than their lookups. */
+  readonly mayScan: boolean;
+}
+
+export interface LimitFeed {
+  readonly type: "limit";
+  /** The input of a top-N, or of an aggregate that needs only one row. */
+  readonly relation: Relation;
+  readonly count: number;
+  readonly isPerKey: boolean;
+  readonly input: Feed;
+}
+
+/** Only the last one can be in order. */
+export interface SequenceFeed {
+  readonly type: "sequence";
+  readonly feeds: readonly Feed[];
+}
+
+export function allFeeds(feed: Feed): Feed[] {
+  if (feed.type === "range") return [feed];
+  const inputs = feed.type === "limit" ? [feed.input] : feed.type === "lookup" ? [feed.outer, feed.inner] : feed.feeds;
+  return [feed, ...inputs.flatMap(allFeeds)];
+}

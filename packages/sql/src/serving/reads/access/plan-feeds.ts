@@ -1,0 +1,262 @@
+/** Chooses the feeds of a one-off SELECT. Of the two sides that can drive a join, it takes the one that reads fewer rows. */
+
+import { completeSides, type JoinSide, sidesOf } from "../../../language/postgresql/relations/join-facts.ts";
+import type {
+  Aggregate,
+  Filter,
+  Join,
+  Ordered,
+  Relation,
+  Scan,
+} from "../../../language/postgresql/relations/relation.ts";
+import { type Column, isEquality, type Scalar } from "../../../language/postgresql/relations/scalar.ts";
+import { inputsOf, mapInputs } from "../../../language/postgresql/relations/traverse.ts";
+import type { DataSource, ViewIndex } from "../../../language/sources/source.ts";
+import { ascending } from "../../../storage/stores/sort-keys.ts";
+import { type AccessNeeds, type AccessPath, chooseAccessPaths, tableRows } from "./access-path.ts";
+import type { Feed } from "./feeds.ts";
+
+export interface FedRelation extends Pick<Choice, "feed" | "order"> {
+  /** A copy in which no step is the input of two others. */
+  readonly relation: Relation;
+}
+
+interface Choice {
+  readonly feed: Feed;
+  /** The positions of the keys that narrow what is read. */
+  readonly usedKeys: readonly number[];
+  readonly order: AccessPath["order"];
+  /** Guesses of the rows that it reads and returns, for one key. */
+  readonly cost: number;
+  readonly rows: number;
+  /** False if no condition, key or limit leaves out rows of its tables. */
+  readonly isNarrow: boolean;
+}
+
+/** Undefined for a source that can only be read whole. These are read first. */
+export type IndexesOf = (source: DataSource) => readonly ViewIndex[] | undefined;
+
+const noNeeds: AccessNeeds = { keys: [] };
+/** A guess of what a condition without an index leaves of a table. */
+const filteredRows = tableRows / 100;
+
+export function planFeeds(given: Relation, needs: AccessNeeds, indexesOf: IndexesOf): FedRelation {
+  const relation = unshared(given);
+  const { feed, order } = new FeedPlanner(indexesOf).choose(relation, needs);
+  return { relation, feed, order };
+}
+
+/** Whether each row comes from one row of one scan, without any state. */
+export function isRowByRow(node: Relation): boolean {
+  return (
+    node.type === "scan" || (["extend", "filter", "expand"].includes(node.type) && inputsOf(node).every(isRowByRow))
+  );
+}
+
+function unshared(node: Relation): Relation {
+  return { ...mapInputs(node, unshared) };
+}
+
+class FeedPlanner {
+  readonly #indexesOf: IndexesOf;
+  /** By the needs. Without them, each join would double the work. */
+  readonly #choices = new Map<Relation, Map<string, Choice>>();
+
+  constructor(indexesOf: IndexesOf) {
+    this.#indexesOf = indexesOf;
+  }
+
+  choose(node: Relation, given: AccessNeeds): Choice {
+    const keys = keysAmong(given, node.columns);
+    const needs = { ...given, keys: keys.some(Boolean) ? keys : [] };
+    const id = JSON.stringify(needs, (_, value) => (value?.type === undefined ? value : node.columns.indexOf(value)));
+    const known = this.#choices.get(node) ?? new Map<string, Choice>();
+    const choice = known.get(id) ?? this.#chooseAnew(node, needs);
+    this.#choices.set(node, known.set(id, choice));
+    return choice;
+  }
+
+  #chooseAnew(node: Relation, needs: AccessNeeds): Choice {
+    switch (node.type) {
+      case "scan":
+        return this.#scan(node, node, [], needs);
+      case "filter":
+        return this.#filter(node, needs);
+      case "union": {
+        const keysOf = (columns: readonly Column[]): AccessNeeds["keys"] =>
+          needs.keys.map((key) => key && columns[node.columns.indexOf(key)]);
+        return inSequence(node.branches.map(({ input, columns }) => this.choose(input, { keys: keysOf(columns) })));
+      }
+      case "join":
+        return this.#join(node, needs, false);
+      case "ordered":
+        return this.#ordered(node, needs);
+      case "aggregate":
+        return this.#aggregate(node, needs);
+      case "rename": {
+        const keys = needs.keys.map((key) => key && node.input.columns[node.columns.indexOf(key)]);
+        return this.choose(node.input, { keys });
+      }
+      default:
+        return this.choose(node.input, needs);
+    }
+  }
+
+  #scan(relation: Relation, scan: Scan, conditions: readonly Scalar[], needs: AccessNeeds): Choice {
+    const indexes = this.#indexesOf(scan.source);
+    if (indexes === undefined) return { ...inSequence([]), cost: tableRows, rows: tableRows, isNarrow: false };
+    const paths = chooseAccessPaths(scan, conditions, indexes, needs);
+    const { order, orderedBy } = commonOrderOf(paths, needs);
+    const rows = Math.min(tableRows, sumOf(paths.map((path) => path.rows)));
+    const rowKey = scan.keys[0].map((column) => scan.columns.indexOf(column));
+    return {
+      feed: { type: "range", relation, paths, order, orderedBy, rowKey },
+      usedKeys: paths.flatMap(({ columns }) => columns.flatMap(({ key }) => (key < 0 ? [] : [key]))),
+      order,
+      cost: rows,
+      rows,
+      isNarrow: rows < tableRows,
+    };
+  }
+
+  #filter(node: Filter & Relation, needs: AccessNeeds): Choice {
+    const { input, conditions } = node;
+    const needsMatch =
+      input.type === "join" &&
+      input.kind === "mark" &&
+      conditions.some(({ column }) => column && column === input.mark);
+    const choice =
+      input.type === "scan"
+        ? this.#scan(node, input, conditions, needs)
+        : needsMatch
+          ? this.#join(input, needs, true)
+          : this.choose(input, needs);
+    return { ...choice, rows: Math.min(choice.rows, filteredRows), isNarrow: true };
+  }
+
+  #ordered(node: Ordered & Relation, needs: AccessNeeds): Choice {
+    const { input, partitionBy } = node;
+    const keys = keysAmong(needs, partitionBy);
+    const [call, other] = node.calls;
+    const count = other === undefined && call?.ranking === "unique" && !node.session ? call.limit : undefined;
+    // The operator breaks ties by the key, and all uses of a WITH query must have the same rows.
+    const order = [...node.order, ...input.keys[0].map((column) => ({ column, ...ascending }))];
+    const first = count === undefined ? undefined : this.#firstRows(input, { keys, order }, partitionBy, count);
+    const choice = { ...(first ?? this.choose(input, { keys })), order: "none" } as const;
+    const limit = partitionBy.length > 0 ? undefined : node.calls.find((each) => each.limit !== undefined)?.limit;
+    return limit === undefined ? choice : { ...choice, rows: Math.min(choice.rows, limit), isNarrow: true };
+  }
+
+  #aggregate(node: Aggregate & Relation, needs: AccessNeeds): Choice {
+    if (node.mergesSessions) return this.choose(node.input, noNeeds);
+    const keys = keysAmong(needs, node.groupBy);
+    const choice =
+      this.#extremeRows(node, keys) ?? this.choose(node.input, { ...needs, keys, holdsTies: needs.order && true });
+    const isOneRow = node.keys[0].every((column) => choice.usedKeys.includes(keys.indexOf(column)));
+    return isOneRow ? { ...choice, rows: 1, isNarrow: true } : choice;
+  }
+
+  /** `min` and `max` need only one row each. A group without calls, as for EXISTS, needs any one. */
+  #extremeRows({ input, groupBy, dependent, calls }: Aggregate, keys: AccessNeeds["keys"]): Choice | undefined {
+    // Each further feed passes its rows again, which only these calls ignore.
+    if (calls.some(({ firstBy }) => firstBy === undefined) || (calls.length > 1 && !isRowByRow(input)))
+      return undefined;
+    const orders = calls.length === 0 ? [[]] : calls.map(({ firstBy }) => (firstBy ? [firstBy] : []));
+    const groups = groupBy.filter((column) => !dependent?.includes(column) && !isConstant(column, input));
+    const choices = orders.flatMap((order) => this.#firstRows(input, { keys, order }, groups, 1) ?? []);
+    const distinct = new Map(choices.map((each) => [each.feed.type === "limit" && each.feed.input, each]));
+    return choices.length === orders.length ? inSequence([...distinct.values()]) : undefined;
+  }
+
+  /** Returns undefined unless the feed can stop after the first rows of each partition. */
+  #firstRows(
+    relation: Relation,
+    needs: AccessNeeds,
+    partitionBy: readonly Column[],
+    count: number,
+  ): Choice | undefined {
+    if (!partitionBy.every((column) => needs.keys.includes(column))) return undefined;
+    const isPerKey = partitionBy.length > 0;
+    const keys = keysAmong(needs, partitionBy);
+    const input = this.choose(relation, { keys, order: needs.order, isLimited: true, isPerKey });
+    if (input.order === "none" || !partitionBy.every((column) => input.usedKeys.includes(keys.indexOf(column))))
+      return undefined;
+    return { ...input, feed: { type: "limit", relation, count, isPerKey, input: input.feed } };
+  }
+
+  /** `needsMatch`: a filter drops the rows of a mark join without a match, so the subquery can come first too. */
+  #join(node: Join & Relation, needs: AccessNeeds, needsMatch: boolean): Choice {
+    if (node.kind === "full") return inSequence([node.right, node.left].map((side) => this.choose(side, noNeeds)));
+    const dropsRows = needsMatch || completeSides[node.kind] === 2;
+    const [left, right] = sidesOf(node);
+    const first = this.#lookUp(left, needs, dropsRows) ?? this.#readBoth(left, needs);
+    if (!dropsRows) return first;
+    const second = this.#lookUp(right, needs, true) ?? (needsMatch ? first : this.#readBoth(right, needs));
+    return second.cost + second.rows < first.cost + first.rows ? second : first;
+  }
+
+  #readBoth({ own, other, comparisons }: JoinSide, needs: AccessNeeds): Choice {
+    const [outer, inner] = [this.choose(own, needs), this.choose(other, noNeeds)];
+    return {
+      ...outer,
+      feed: { type: "sequence", feeds: [inner.feed, outer.feed] },
+      cost: outer.cost + inner.cost,
+      rows: Math.min(tableRows, outer.rows * (comparisons.some(isEquality) ? 1 : inner.rows)),
+    };
+  }
+
+  /** `dropsRows`: an outer row without a match is not needed. */
+  #lookUp({ own, other, comparisons }: JoinSide, needs: AccessNeeds, dropsRows: boolean): Choice | undefined {
+    const equalities = comparisons.filter(isEquality);
+    const keys = equalities.map(({ right }) => right);
+    const outer = this.choose(own, needs);
+    if (!outer.isNarrow && this.choose(other, noNeeds).cost < tableRows) return undefined;
+    // A limit for each key would stop ranges that a later key needs.
+    const mayOrderInner = dropsRows && needs.isLimited && !needs.isPerKey && outer.order === "none";
+    const inner = this.choose(other, mayOrderInner ? { ...needs, keys } : { keys });
+    if (inner.usedKeys.length === 0) return undefined;
+    const isInnerOrdered = mayOrderInner === true && inner.order !== "none";
+    const lookups = outer.rows * inner.cost;
+    const feeds = { outer: outer.feed, inner: inner.feed };
+    return {
+      feed: { type: "lookup", relation: own, equalities, ...feeds, isInnerOrdered, mayScan: !outer.isNarrow },
+      usedKeys: outer.usedKeys,
+      order: isInnerOrdered ? inner.order : outer.order,
+      // No row is read twice, so many lookups approach a scan.
+      cost: outer.cost + Math.max(inner.cost, (lookups * tableRows) / (lookups + tableRows)),
+      rows: Math.min(tableRows, outer.rows * inner.rows),
+      isNarrow: outer.isNarrow,
+    };
+  }
+}
+
+function inSequence(choices: readonly Choice[]): Choice {
+  return {
+    feed: { type: "sequence", feeds: choices.map(({ feed }) => feed) },
+    usedKeys: choices.flatMap(({ usedKeys }) => usedKeys),
+    order: "none",
+    cost: sumOf(choices.map(({ cost }) => cost)),
+    rows: Math.min(tableRows, sumOf(choices.map(({ rows }) => rows))),
+    isNarrow: choices.every(({ isNarrow }) => isNarrow),
+  };
+}
+
+/** The paths of an OR are in order only if their ranges are merged. */
+function commonOrderOf(paths: readonly AccessPath[], needs: AccessNeeds): Pick<AccessPath, "order" | "orderedBy"> {
+  const isLost = paths.length > 1 && (!needs.isLimited || paths.some(({ order }) => order === "none"));
+  if (isLost) return { order: "none", orderedBy: [] };
+  return paths.reduce((shortest, path) => (path.orderedBy.length < shortest.orderedBy.length ? path : shortest));
+}
+
+/** A constant of the padded side of a join is NULL in some rows. */
+function isConstant(column: Column, node: Relation): boolean {
+  return node.type === "extend" && node.column === column && node.definition.inputs.length === 0;
+}
+
+function keysAmong({ keys }: AccessNeeds, columns: readonly Column[]): AccessNeeds["keys"] {
+  return keys.map((key) => (key !== undefined && columns.includes(key) ? key : undefined));
+}
+
+function sumOf(numbers: readonly number[]): number {
+  return numbers.reduce((sum, each) => sum + each, 0);
+}

@@ -1,0 +1,67 @@
+/** Replays the status topic to its end, and asks for the ends of tables in the same requests. */
+
+import type { Kafka } from "@samsa/client";
+import { Deadline, fetchAvailableEnds, type TopicEnds } from "@samsa/client/internals";
+import type { Clock } from "@samsa/env";
+import type { StatusTopic } from "../../../engine/status/status-topic.ts";
+
+export interface CheckedEnds {
+  /** The last stable offsets of those topics that are available. */
+  readonly ends: TopicEnds;
+  /** Whether each record of the status topic from before the call is replayed. */
+  readonly isConfirmed: boolean;
+}
+
+const timeoutMs = 3000;
+/** A server without brokers must not delay each read. */
+const pauseAfterTimeoutMs = 10_000;
+
+export class StatusCheck {
+  readonly #status: StatusTopic;
+  readonly #kafka: Kafka;
+  readonly #clock: Clock;
+  /** By the monotonic clock, when the last confirmed check began, and when the last one timed out. */
+  #confirmedMs = Number.NEGATIVE_INFINITY;
+  #timedOutMs = Number.NEGATIVE_INFINITY;
+  #renewing: Promise<unknown> | undefined;
+
+  constructor(status: StatusTopic, kafka: Kafka) {
+    this.#status = status;
+    this.#kafka = kafka;
+    this.#clock = kafka.cluster.world.clock;
+  }
+
+  /** The age of what this server knows of the topic. */
+  get ageMs(): number {
+    return this.#clock.monotonicMs() - this.#confirmedMs;
+  }
+
+  get isTimingOut(): boolean {
+    return this.#timedOutMs > this.#confirmedMs && this.#clock.monotonicMs() - this.#timedOutMs < pauseAfterTimeoutMs;
+  }
+
+  runInBackground(signal: AbortSignal): void {
+    this.#renewing ??= this.run([], signal).finally(() => {
+      this.#renewing = undefined;
+    });
+  }
+
+  /** Never rejects. */
+  async run(topics: readonly string[], signal: AbortSignal | undefined): Promise<CheckedEnds> {
+    const status = this.#status;
+    const startMs = this.#clock.monotonicMs();
+    const deadline = new Deadline(this.#clock, timeoutMs, signal);
+    const ignore = (): undefined => undefined;
+    if (!status.isLoaded) await deadline.wait(status.load(), timeoutMs / 2).catch(ignore);
+    const options = { isReadCommitted: true, deadline };
+    const ends = await fetchAvailableEnds(this.#kafka.cluster, [status.name, ...topics], options).catch(ignore);
+    const end = ends?.get(status.name)?.[0];
+    const isConfirmed = end !== undefined && (await status.reached(end, deadline));
+    const nowMs = this.#clock.monotonicMs();
+    if (isConfirmed) this.#confirmedMs = Math.max(this.#confirmedMs, startMs);
+    // This process was paused, so the requests have had no time.
+    else if (nowMs - startMs > timeoutMs + 500 && !signal?.aborted) return this.run(topics, signal);
+    else if (deadline.isOver) this.#timedOutMs = nowMs;
+    return { ends: ends ?? new Map(), isConfirmed };
+  }
+}

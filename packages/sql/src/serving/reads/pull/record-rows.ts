@@ -1,0 +1,186 @@
+/** The current rows of a stream or table, from all its records. */
+import { messageOf } from "@samsa/env";
+import { toBufferView } from "@samsa/values";
+import { isSameValue } from "../../../common/values/comparing.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
+import type { SerializedKey } from "../../../engine/records/flow.ts";
+import type { ProcessingLog } from "../../../engine/records/graph-context.ts";
+import { createKeyReader } from "../../../engine/records/key-writer.ts";
+import { keyWithoutWindow, loadRecordSchemas, serializedKeyType } from "../../../engine/records/row-reader.ts";
+import {
+  isRowDeletedByTruncate,
+  keylessRowWarning,
+  type PartitionAndTimestamp,
+  type RowChange,
+  SourceChangeDecoder,
+} from "../../../engine/records/source-changes.ts";
+import {
+  createKeyNormalizer,
+  hasIrreproducibleKeyBytes,
+  sourceKeyFormatAndColumns,
+} from "../../../engine/records/source-keys.ts";
+import type { ReadStep } from "../../../language/planning/steps.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
+import type { MemoryAccount } from "../query-memory.ts";
+import { flatMapInBatches, type RowBatches } from "./execute-step.ts";
+import type { LookupKey } from "./key-lookup.ts";
+import type { KeyShare } from "./key-share.ts";
+import {
+  LatestByKey,
+  type PackedRecord,
+  packedBytes,
+  packRecord,
+  type StoredRecord,
+  unpackRecord,
+} from "./latest-records.ts";
+
+type Batches = AsyncIterable<readonly StoredRecord[]> | Iterable<readonly StoredRecord[]>;
+
+export interface RecordRowsOptions {
+  readonly log: ProcessingLog;
+  readonly memory: MemoryAccount;
+  /** The keys that the query needs; undefined for all. A table's other rows need no memory. */
+  readonly keys?: readonly LookupKey[] | undefined;
+  /** Only the rows of these keys are returned. */
+  readonly share?: KeyShare;
+  /** Called before the rows are returned, if one has taken an unchanged large value from its previous row. */
+  readonly checkCompaction?: (topic: string) => Promise<void>;
+}
+
+type PositionedRow = PartitionAndTimestamp & { readonly row: Row };
+
+/** For a table, returns only the latest row of each key, without deleted ones. */
+export async function* decodeRecordsToRows(step: ReadStep, records: Batches, options: RecordRowsOptions): RowBatches {
+  const { source } = step;
+  if (source.kind === "TABLE" && hasIrreproducibleKeyBytes(source)) {
+    yield* flatMapInBatches(await latestRows(step, records, options), ({ row }) => [row]);
+    return;
+  }
+  const changesOf = changeReader(step, options.log);
+  // Only the latest record of each key is decoded.
+  const batches =
+    source.kind === "TABLE"
+      ? flatMapInBatches((await collectLatestRecords(source, records, options)).take(), (packed) => [
+          unpackRecord(packed),
+        ])
+      : records;
+  for await (const batch of batches) {
+    const rows: Row[] = [];
+    await changesOf(batch, (change) => {
+      if (change !== "truncate" && change.row !== null) rows.push(change.row);
+    });
+    yield rows;
+  }
+}
+
+function changeReader(
+  step: ReadStep,
+  log: ProcessingLog,
+  previous?: (key: SerializedKey) => Row | undefined,
+): (
+  batch: readonly StoredRecord[],
+  apply: (change: RowChange, position: PartitionAndTimestamp) => void,
+) => Promise<void> {
+  // `collectLatestRecords` has checked the keys of a table.
+  const changes = new SourceChangeDecoder(step, log, step.source.kind === "TABLE");
+  const keys = serializedKeyType(step.source.window);
+  return async (batch, apply) => {
+    for (const stored of batch) {
+      const { value, timestamp } = stored;
+      const headers = stored.headers?.headers ?? [];
+      const preparing = loadRecordSchemas(step.source, { key: stored.key, value, headers });
+      if (preparing !== undefined) await preparing;
+      let key: SerializedKey | null;
+      try {
+        key = stored.key === null ? null : keys.decode(stored.key);
+      } catch (error) {
+        log({ doing: `reading a record of ${step.source.topic}`, reason: messageOf(error) });
+        continue;
+      }
+      const timeMs = changes.timeOf({ key, value, timestamp, headers });
+      const change =
+        timeMs < 0
+          ? undefined
+          : changes.changeOf({ key, value, timestamp: step.time ? timeMs : timestamp, headers }, stored, previous);
+      if (change !== undefined) apply(change, stored);
+    }
+  };
+}
+
+/** Such keys are only known after decoding, and a row may depend on the one before it. */
+async function latestRows(
+  step: ReadStep,
+  records: Batches,
+  { log, memory, keys: neededKeys, share, checkCompaction }: RecordRowsOptions,
+): Promise<Iterable<PositionedRow>> {
+  const latest = new LatestByKey<PositionedRow>(
+    step.source.name,
+    memory,
+    ({ row }) => entryBytes + estimateBytes(row),
+    share,
+  );
+  const isNeeded = keyFilterOf(step.source, neededKeys);
+  const keys = serializedKeyType(step.source.window);
+  const textOf = (key: SerializedKey): string => latin1(keys.encode(key));
+  let usesPreviousRow = false;
+  const changesOf = changeReader(step, log, (key) => {
+    const previous = latest.items.get(textOf(key))?.row;
+    usesPreviousRow ||= previous !== undefined;
+    return previous;
+  });
+  const truncate = (position: PartitionAndTimestamp): void => {
+    for (const [key, each] of latest.items) if (isRowDeletedByTruncate(each, position)) latest.set(key, null);
+    if (latest.items.size === 0) return;
+    const reason = `The table was truncated. Rows of other partitions with the same timestamp remain: ${latest.items.size}.`;
+    log({ doing: `reading a record of ${step.source.topic}`, reason });
+  };
+  for await (const batch of records)
+    await changesOf(batch, (change, { partition, timestamp }) => {
+      if (change === "truncate") truncate({ partition, timestamp });
+      else if (change.key !== null && isNeeded(change.key))
+        latest.set(textOf(change.key), change.row && { row: change.row, partition, timestamp });
+    });
+  if (usesPreviousRow) await checkCompaction?.(step.source.topic);
+  return latest.take();
+}
+
+export async function collectLatestRecords(
+  source: DataSource,
+  records: Batches,
+  { log, memory, keys: neededKeys, share }: RecordRowsOptions,
+  latest: LatestByKey<PackedRecord> = new LatestByKey(source.name, memory, packedBytes, share),
+): Promise<LatestByKey<PackedRecord>> {
+  const isNeeded = keyFilterOf(source, neededKeys);
+  // Equal keys get the same bytes, however they were serialized.
+  const [keys, normalize] = [serializedKeyType(source.window), createKeyNormalizer(source)];
+  const report = (reason: string): void => log({ doing: `reading a record of ${source.topic}`, reason });
+  const update = (record: StoredRecord, bytes: Buffer): void => {
+    const given = keys.decode(bytes);
+    const key = normalize?.(given, record.headers?.headers ?? [], report) ?? given;
+    if (isNeeded(key)) latest.set(latin1(keys.encode(key)), record.value && packRecord(record, bytes, record.value));
+  };
+  for await (const batch of records)
+    for (const record of batch)
+      if (record.key !== null) update(record, record.key);
+      else if (record.value !== null) report(keylessRowWarning);
+  return latest;
+}
+
+const latin1 = (bytes: string | Uint8Array): string => toBufferView(bytes as Uint8Array).toString("latin1");
+
+/** A key that cannot be read passes, because the reader of its row reports the reason. */
+function keyFilterOf(source: DataSource, keys: readonly LookupKey[] | undefined): (key: SerializedKey) => boolean {
+  if (keys === undefined || keys.some(({ isAmbiguous }) => isAmbiguous)) return () => true;
+  const read = createKeyReader(sourceKeyFormatAndColumns(source));
+  const byFirstValue = Map.groupBy(keys, ({ values }) => values[0]);
+  return (key) => {
+    try {
+      const values = read(keyWithoutWindow(key));
+      const candidates = typeof values[0] === "object" ? keys : byFirstValue.get(values[0]);
+      return candidates?.some((each) => isSameValue(each.values, values)) === true;
+    } catch {
+      return true;
+    }
+  };
+}

@@ -1,0 +1,163 @@
+/** The current rows of a stream or table: from the store of the query that writes the table, or else from the topic. */
+import { type Kafka, KafkaError } from "@samsa/client";
+import { sleep } from "@samsa/env";
+import { visitExpression } from "../../../common/parser/visit.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { evaluateOrLog, type ProcessingLog } from "../../../engine/records/graph-context.ts";
+import { createRowReader } from "../../../engine/records/row-reader.ts";
+import type { RunningQuery } from "../../../engine/running/running-query.ts";
+import { createCompactionCheck } from "../../../engine/topics/compacted-topics.ts";
+import { readTopicRecords } from "../../../engine/topics/topic-records.ts";
+import { expressionsOfSelect, type SelectStatement } from "../../../language/ksqldb/parser/select.ts";
+import type { PlanContext } from "../../../language/planning/plan-context.ts";
+import type { ReadStep } from "../../../language/planning/steps.ts";
+import type { MemoryAccount } from "../query-memory.ts";
+import type { PullQueryContext, RowBatches } from "./execute-step.ts";
+import {
+  createRemoteKeyLookup,
+  type QueryForwarder,
+  type RemoteKeyLookup,
+  recordPositionColumns,
+} from "./forward-query.ts";
+import { type LookupKey, lookupKeysOf } from "./key-lookup.ts";
+import { decodeRecordsToRows } from "./record-rows.ts";
+import {
+  hasSmallTopic,
+  restoreErrorOf,
+  restorePollIntervalMs,
+  restoreWaitMsMax,
+  TableRestoring,
+} from "./restoring-table.ts";
+import { findTableStore } from "./store-rows.ts";
+import { readTableInPasses } from "./table-passes.ts";
+
+/** Rows that are returned in one batch. */
+const storedBatchMax = 500;
+
+export interface TopicRowsOptions {
+  readonly kafka: Kafka;
+  readonly signal: AbortSignal;
+  readonly log: ProcessingLog;
+  readonly memory: MemoryAccount;
+  /** If set, a table whose rows need more memory is read in several passes. */
+  readonly passBytesMax?: number | undefined;
+}
+
+export interface SourceRowsOptions extends TopicRowsOptions {
+  readonly queries: ReadonlyMap<string, RunningQuery>;
+  /** Undefined if other servers are not queried. */
+  readonly forwardQuery: QueryForwarder | undefined;
+  /** The request is from another server, which does the waiting for a restore. */
+  readonly isForwarded: boolean;
+}
+
+/** Returns the function by which a pull query reads its sources. */
+export function createSourceReader(
+  select: SelectStatement,
+  context: PlanContext,
+  options: SourceRowsOptions,
+): PullQueryContext["read"] {
+  const needs = { keys: lookupKeysOf(select, context), needsPosition: selectsRecordPosition(select) };
+  return (step) => readSourceRows(step, needs, options);
+}
+
+export function readSourceRows(
+  step: ReadStep,
+  { keys, needsPosition }: Pick<RowsRequest, "keys"> & { readonly needsPosition: boolean },
+  options: SourceRowsOptions,
+): RowBatches {
+  if (needsPosition) return topicRows(step, options, keys);
+  const { forwardQuery, signal } = options;
+  return sourceRows(step, {
+    ...options,
+    keys,
+    remoteKeyLookup: forwardQuery && createRemoteKeyLookup(forwardQuery, signal),
+  });
+}
+
+/** Only the topic has the partition and offset of a row. */
+function selectsRecordPosition(select: SelectStatement): boolean {
+  let isForwarded = false;
+  for (const expression of expressionsOfSelect(select))
+    visitExpression(expression, (part) => {
+      if (part.type === "column" && recordPositionColumns.has(part.name.name)) isForwarded = true;
+      return undefined;
+    });
+  return isForwarded;
+}
+
+interface RowsRequest extends SourceRowsOptions {
+  /** The keys that the query needs; undefined for all. */
+  readonly keys: readonly LookupKey[] | undefined;
+  readonly remoteKeyLookup: RemoteKeyLookup | undefined;
+}
+
+async function* sourceRows(step: ReadStep, options: RowsRequest): RowBatches {
+  const { kafka, queries, signal, isForwarded } = options;
+  const { clock } = kafka.cluster.world;
+  const endMs = clock.monotonicMs() + (isForwarded ? 0 : restoreWaitMsMax);
+  for (let tries = 0; !signal.aborted; tries++) {
+    const unavailable = yield* storedRowsIfAvailable(step, options);
+    if (unavailable === undefined) return;
+    const restoring = unavailable instanceof TableRestoring ? unavailable : restoreErrorOf(step.source, queries);
+    // Without a restore the query has failed, or the server that has the task cannot be reached.
+    if (restoring === undefined || (tries === 0 && !isForwarded && (await hasSmallTopic(kafka, step.source)))) {
+      yield* topicRows(step, options, options.keys);
+      return;
+    }
+    if (clock.monotonicMs() >= endMs) throw restoring;
+    await sleep(clock, restorePollIntervalMs, { signal });
+  }
+}
+
+/** Returns the reason if no store has the rows now. */
+async function* storedRowsIfAvailable(
+  step: ReadStep,
+  options: RowsRequest,
+): AsyncGenerator<readonly Row[], KafkaError | undefined, undefined> {
+  let hasBegun = false;
+  try {
+    for await (const rows of storedRows(step, options)) {
+      hasBegun = true;
+      yield rows;
+    }
+    return undefined;
+  } catch (error) {
+    if (hasBegun || !KafkaError.is(error) || !error.retriable) throw error;
+    return error;
+  }
+}
+
+/** Throws a retriable KafkaError if the stores are not available. */
+async function* storedRows(
+  { source, time }: ReadStep,
+  { queries, keys, remoteKeyLookup, log }: RowsRequest,
+): RowBatches {
+  const store = findTableStore(source, queries);
+  const rows = (keys && (await store.ofKeys(keys, remoteKeyLookup))) ?? store.all();
+  const { timeAt } = createRowReader(source);
+  let batch: Row[] = [];
+  for await (const row of rows) {
+    const timeMs = time === undefined ? 0 : Number(evaluateOrLog(time, row, log) ?? -1);
+    // Such a row is also skipped in the topic.
+    if (timeMs < 0) continue;
+    batch.push(time === undefined ? row : row.with(timeAt, timeMs));
+    if (batch.length < storedBatchMax) continue;
+    yield batch;
+    batch = [];
+  }
+  yield batch;
+}
+
+function topicRows(step: ReadStep, options: TopicRowsOptions, keys: RowsRequest["keys"]): RowBatches {
+  const { kafka, signal, log, memory, passBytesMax } = options;
+  if (passBytesMax !== undefined && keys === undefined && step.source.kind === "TABLE")
+    return readTableInPasses(step, options, passBytesMax);
+  const records = readTopicRecords(kafka, new Map([[step.source.topic, "earliest"]]), {
+    endsWithLast: true,
+    signal,
+    log,
+    memory,
+  });
+  return decodeRecordsToRows(step, records, { log, memory, keys, checkCompaction: createCompactionCheck(kafka, log) });
+}

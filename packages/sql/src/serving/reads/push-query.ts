@@ -1,0 +1,112 @@
+/**
+ * Runs a push query. Its graph runs in this process only, with its state in memory, and reads the topics itself. So it
+ * starts immediately, and leaves nothing in the cluster.
+ */
+import type { Kafka } from "@samsa/client";
+import { messageOf } from "@samsa/env";
+import { Builder, bytes, test, type ValueType } from "@samsa/streams";
+import { isSameValue } from "../../common/values/comparing.ts";
+import { sourcesReadByStep } from "../../engine/catalogue/new-query.ts";
+import { type ProcessingLog, processorNameGenerator } from "../../engine/records/graph-context.ts";
+import { createKeyReader } from "../../engine/records/key-writer.ts";
+import { keyWithoutWindow, loadRecordSchemas } from "../../engine/records/row-reader.ts";
+import { createCompactionCheck } from "../../engine/topics/compacted-topics.ts";
+import { readTopicRecords, type StartPositions } from "../../engine/topics/topic-records.ts";
+import { buildTopologyOfStep } from "../../engine/topology/build-graph.ts";
+import type { PlannedQuery } from "../../language/ksqldb/plan/plan-select.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import type { ResultRow } from "../service/engine.ts";
+import type { MemoryAccount } from "./query-memory.ts";
+
+export interface PushQueryOptions {
+  readonly kafka: Kafka;
+  readonly from: "earliest" | "latest";
+  readonly limit: number | undefined;
+  readonly signal: AbortSignal;
+  readonly log: ProcessingLog;
+  readonly memory: MemoryAccount;
+}
+
+/** A join needs all rows of a table, and so do the updates of a database's table that lack a large value. */
+function startsOf(sources: readonly DataSource[], from: PushQueryOptions["from"]): StartPositions {
+  return new Map(
+    sources.map(({ topic, kind, envelope }) => {
+      const needsAll = kind === "TABLE" && (sources.length > 1 || envelope !== undefined);
+      return [topic, needsAll ? "earliest" : from] as const;
+    }),
+  );
+}
+
+const raw = { key: bytes as ValueType<Uint8Array>, value: bytes as ValueType<Uint8Array> };
+
+function isDeletedIn(rows: readonly ResultRow[], { columns, isDeletion }: ResultRow): boolean {
+  return isDeletion === true && rows.some((row) => row.isDeletion && isSameValue(row.columns, columns));
+}
+
+/** A slow consumer pauses the reading of the topics, so rows do not accumulate. */
+export async function* runPushQuery(
+  { step, columns }: PlannedQuery,
+  { kafka, from, limit = Number.POSITIVE_INFINITY, signal, log, memory }: PushQueryOptions,
+): AsyncGenerator<ResultRow, void, undefined> {
+  if (limit === 0) return;
+  const builder = new Builder();
+  const checkCompaction = createCompactionCheck(kafka, log);
+  const topicsToCheck: string[] = [];
+  const flow = buildTopologyOfStep(step, {
+    builder,
+    keyFormat: { name: "JSON" },
+    from: () => from,
+    log,
+    onUnchangedValue: (topic) => void topicsToCheck.push(topic),
+    nameOf: processorNameGenerator(),
+  });
+  const results: ResultRow[] = [];
+  const stream = flow.kind === "stream" ? flow.stream : flow.table.toStream();
+  const keyOf = flow.kind === "table" ? createKeyReader(flow.key) : undefined;
+  stream.forEach((row, key) => {
+    if (row !== null) results.push({ columns: row });
+    else if (keyOf !== undefined)
+      try {
+        const values = keyOf(keyWithoutWindow(key));
+        if ("startMs" in key) values.push(key.startMs, key.endMs);
+        const ofKey = columns.map(({ keyIndex }) => (keyIndex === undefined ? null : (values[keyIndex] ?? null)));
+        results.push({ columns: ofKey, isDeletion: true });
+      } catch (error) {
+        log({ doing: "reading the key of a deleted row", reason: messageOf(error) });
+      }
+  });
+  const driver = test(builder, { keepsWritten: false });
+  const sources = sourcesReadByStep(step);
+  const starts = startsOf(sources, from);
+  const envelopeTopics = new Set(sources.filter(({ envelope }) => envelope === "DEBEZIUM").map(({ topic }) => topic));
+  let previous: ResultRow[] = [];
+  let count = 0;
+  let storedBytes = 0;
+  try {
+    for await (const batch of readTopicRecords(kafka, starts, { endsWithLast: false, signal, log, memory })) {
+      for (const { topic, partition, offset, key, value, timestamp, headers, isOld } of batch) {
+        const record = { key, value, timestamp, headers: headers?.headers ?? [], origin: { partition, offset } };
+        for (const source of sources) {
+          const preparing = source.topic === topic ? loadRecordSchemas(source, record) : undefined;
+          if (preparing !== undefined) await preparing;
+        }
+        driver.topic(topic, raw).send(record);
+        memory.add(driver.storedBytes - storedBytes);
+        storedBytes = driver.storedBytes;
+        while (topicsToCheck.length > 0) await checkCompaction(topicsToCheck.pop() as string);
+        const emitted = results.splice(0);
+        // A database's deletion is a change event and then a tombstone.
+        const isRepeated = !value && envelopeTopics.has(topic) && emitted.every((row) => isDeletedIn(previous, row));
+        previous = emitted;
+        // Old records were only read to build the tables.
+        if (isRepeated || (isOld && from === "latest")) continue;
+        for (const result of emitted) {
+          yield result;
+          if (++count >= limit) return;
+        }
+      }
+    }
+  } finally {
+    await driver.close();
+  }
+}

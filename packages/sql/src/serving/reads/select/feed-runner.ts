@@ -1,0 +1,225 @@
+/** Reads the rows that the feeds of a pull query name, and passes them to its operators. */
+
+import type { Row } from "../../../common/values/sql-value.ts";
+import { indexIn } from "../../../engine/dataflow/flow.ts";
+import { type Emit, pickColumns } from "../../../engine/dataflow/operators/operator.ts";
+import type { DataflowStep, ScanStep } from "../../../engine/dataflow/steps.ts";
+import type { RangeRequest } from "../../../engine/views/task/result-snapshot.ts";
+import type { Relation } from "../../../language/postgresql/relations/relation.ts";
+import type { DataSource, ViewIndex } from "../../../language/sources/source.ts";
+import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
+import { compareRows, mapKeyOfColumns, type SortIndex } from "../../../storage/stores/sort-keys.ts";
+import type { Feed, LimitFeed, LookupFeed, RangeFeed } from "../access/feeds.ts";
+import { LocalCircuit, type LocalQueryContext } from "./local-circuit.ts";
+import type { FeedFlow, PlannedReads } from "./plan-reads.ts";
+import { RangeReader } from "./range-reader.ts";
+import { isWait, type Wait } from "./waits.ts";
+
+/** The store of a view at one step, on this server or another one. */
+export interface StoreReader {
+  /** Those that are built. */
+  readonly indexes: readonly ViewIndex[];
+  read(request: RangeRequest): Iterable<readonly StoreEntry[]> | AsyncIterable<readonly StoreEntry[]>;
+  /** Gets the first entries of each range in one round trip, for reads of single ranges. Only for another server. */
+  readonly prefetch?: ((request: RangeRequest) => Promise<void>) | undefined;
+  /** It is laid out as in `ReadStep`. */
+  rowOf(entry: StoreEntry): Row;
+}
+
+/** Yields true when all rows so far come before all others in the needed order, and have met their matches. */
+type Feeding = Generator<boolean | Wait, void, undefined>;
+
+interface Lookup {
+  /** `undecided` until the outer input has many rows, or the first keys are looked up. */
+  state: "undecided" | "by keys" | "scan is due" | "scanned";
+  outerRows: number;
+  /** Those that the outer input has emitted since they were last taken. */
+  readonly newKeys: Map<string | number, Row>;
+}
+
+/** A feed that gets this in place of keys reads all rows. */
+const allKeys: readonly Row[] = [[]];
+const prefetchedEntries = 500;
+/** A table without a condition is looked up in another one up to this size. */
+const lookedUpRowsMax = 5000;
+
+export class FeedRunner {
+  readonly local: LocalCircuit;
+  readonly #reads: PlannedReads;
+  readonly #storeOf: (source: DataSource) => StoreReader | undefined;
+  readonly #context: LocalQueryContext;
+  readonly #readers = new Map<Feed, RangeReader>();
+  readonly #lookups = new Map<Feed, Lookup>();
+  /** The rows that have reached the input of each limit. */
+  readonly #counts = new Map<Relation, number>();
+
+  constructor(
+    reads: PlannedReads,
+    storeOf: (source: DataSource) => StoreReader | undefined,
+    context: LocalQueryContext,
+  ) {
+    const observers = new Map<DataflowStep, Emit[]>();
+    for (const [feed, flow] of reads.flows) {
+      if (feed.type !== "lookup" && (feed.type !== "limit" || this.#counts.has(feed.relation))) continue;
+      const observe = feed.type === "lookup" ? this.#keyObserver(feed, flow) : this.#counter(feed.relation);
+      for (const step of flow.branches) observers.set(step, [...(observers.get(step) ?? []), observe]);
+    }
+    this.local = new LocalCircuit(reads.root, reads.isAppendOnly, context, {
+      observers,
+      startsSmall: reads.startsSmall,
+    });
+    this.#reads = reads;
+    this.#storeOf = storeOf;
+    this.#context = context;
+  }
+
+  /** `count` is set if the caller will probably stop after so many rows. */
+  run(feed: Feed, keys: readonly Row[] = [[]], count?: number): Feeding {
+    switch (feed.type) {
+      case "range":
+        return this.#range(feed, keys, count);
+      case "lookup":
+        return this.#lookup(feed, keys, count);
+      case "limit":
+        return this.#limit(feed, keys);
+      case "sequence":
+        return this.#sequence(feed.feeds, keys, count);
+    }
+  }
+
+  *emit(scans: readonly ScanStep[], rows: readonly Row[]): Generator<Wait, void, undefined> {
+    const { local } = this;
+    for (const step of scans) {
+      const emit = local.circuit.inlets.get(step) as Emit;
+      for (const row of rows) emit(pickColumns(row, step.columns), 1);
+    }
+    local.account();
+    if (local.circuit.isFull) yield* local.run(local.circuit.flush());
+    if (local.slice.isOver) yield local.slice.pause();
+  }
+
+  /**
+   * Brings the relation of a feed up to date, or else the result. The operators above it wait, so that a join does not
+   * pad the rows whose matches are read next.
+   */
+  flush(feed?: Feed): Generator<Wait, void, undefined> {
+    return this.local.run(this.local.circuit.advance(feed && this.#flowOf(feed).steps));
+  }
+
+  *#sequence(feeds: readonly Feed[], keys: readonly Row[], count: number | undefined): Feeding {
+    for (const feed of feeds) yield* this.run(feed, keys, feed === feeds.at(-1) ? count : undefined);
+  }
+
+  *#range(feed: RangeFeed, keys: readonly Row[], count: number | undefined): Feeding {
+    const scans = [this.#flowOf(feed).firstStep as ScanStep];
+    const { batches, isOrdered } = this.#readerOf(feed).read(keys, count);
+    const holdsTies = isOrdered && count !== undefined && feed.order === "first columns";
+    let [passed, due] = [0, (isOrdered ? count : undefined) ?? Number.POSITIVE_INFINITY];
+    let lastRow: Row | undefined;
+    for (let rows of batches) {
+      if (isWait(rows)) {
+        yield rows;
+        continue;
+      }
+      if (holdsTies && rows.length > 0) {
+        const end = startOfLastTie(rows, lastRow, feed.orderedBy);
+        lastRow = rows.at(-1);
+        if (end >= 0 && passed + end >= due) {
+          yield* this.emit(scans, rows.slice(0, end));
+          [rows, passed, due] = [rows.slice(end), passed + end, 2 * (passed + end)];
+          yield true;
+        }
+      }
+      yield* this.emit(scans, rows);
+      passed += rows.length;
+      // Each stop costs a flush, so their distance doubles.
+      const isDue = !holdsTies && passed >= due;
+      if (isDue) due = 2 * passed;
+      yield isDue;
+    }
+  }
+
+  *#lookup(feed: LookupFeed, keys: readonly Row[], count: number | undefined): Feeding {
+    const lookup = this.#lookups.get(feed) as Lookup;
+    if (keys === allKeys && lookup.state === "by keys" && lookup.outerRows === 0) lookup.state = "undecided";
+    for (const isComplete of this.run(feed.outer, keys, feed.isInnerOrdered ? undefined : count)) {
+      if (!isWait(isComplete) && (isComplete || lookup.state === "scan is due"))
+        yield* this.#readInner(feed, lookup, undefined);
+      yield isComplete;
+    }
+    yield* this.#readInner(feed, lookup, feed.isInnerOrdered ? count : undefined);
+  }
+
+  *#readInner(feed: LookupFeed, lookup: Lookup, count: number | undefined): Feeding {
+    if (lookup.state === "scanned") return;
+    if (this.#flowOf(feed).isBuffered) yield* this.flush(feed);
+    const keys = lookup.state === "scan is due" ? allKeys : [...lookup.newKeys.values()];
+    lookup.state = keys === allKeys ? "scanned" : "by keys";
+    lookup.newKeys.clear();
+    yield* this.run(feed.inner, keys, keys === allKeys ? undefined : count);
+  }
+
+  *#limit(feed: LimitFeed, given: readonly Row[]): Feeding {
+    if (feed.isPerKey && given === allKeys) return yield* this.run(feed.input, allKeys);
+    const keys = feed.isPerKey ? given : [[]];
+    const { isBuffered } = this.#flowOf(feed);
+    const keysPerPrefetch = Math.ceil(prefetchedEntries / (feed.count + 1));
+    for (const [at, key] of keys.entries()) {
+      if (keys.length > 1 && at % keysPerPrefetch === 0)
+        yield this.#prefetch(feed.input, keys.slice(at, at + keysPerPrefetch), feed.count);
+      if (isBuffered) yield* this.flush(feed);
+      const enough = this.#countOf(feed) + feed.count;
+      for (const isComplete of this.run(feed.input, [key], feed.count)) {
+        if (isComplete === true && isBuffered) yield* this.flush(feed);
+        if (isComplete === true && this.#countOf(feed) >= enough) break;
+        yield isWait(isComplete) ? isComplete : false;
+      }
+    }
+  }
+
+  async #prefetch(feed: Feed | undefined, keys: readonly Row[], count: number): Promise<void> {
+    if (feed?.type === "lookup") return this.#prefetch(feed.outer, keys, count);
+    if (feed?.type === "sequence") return this.#prefetch(feed.feeds.at(-1), keys, count);
+    if (feed?.type === "range") await this.#readerOf(feed).prefetch(keys, count);
+  }
+
+  #readerOf(feed: RangeFeed): RangeReader {
+    const { source } = this.#flowOf(feed).firstStep as ScanStep;
+    const reader =
+      this.#readers.get(feed) ?? new RangeReader(feed, this.#storeOf(source) as StoreReader, this.#context.memory);
+    this.#readers.set(feed, reader);
+    return reader;
+  }
+
+  #keyObserver(feed: LookupFeed, flow: FeedFlow): Emit {
+    const lookup: Lookup = { state: feed.mayScan ? "undecided" : "by keys", outerRows: 0, newKeys: new Map() };
+    const positions = feed.equalities.map(({ left }) => indexIn(flow)(left));
+    const required = positions.filter((_, at) => feed.equalities[at]?.operator === "=");
+    this.#lookups.set(feed, lookup);
+    return (row) => {
+      if (++lookup.outerRows > lookedUpRowsMax && lookup.state === "undecided") lookup.state = "scan is due";
+      if ((lookup.state === "undecided" || lookup.state === "by keys") && required.every((at) => row[at] !== null))
+        lookup.newKeys.set(mapKeyOfColumns(row, positions), pickColumns(row, positions));
+    };
+  }
+
+  #counter(relation: Relation): Emit {
+    this.#counts.set(relation, 0);
+    return (_, weight) => void this.#counts.set(relation, (this.#counts.get(relation) ?? 0) + weight);
+  }
+
+  #countOf({ relation }: LimitFeed): number {
+    return this.#counts.get(relation) ?? 0;
+  }
+
+  #flowOf(feed: Feed): FeedFlow {
+    return this.#reads.flows.get(feed) as FeedFlow;
+  }
+}
+
+/** Returns the first of the rows that tie with the last one, or -1 if the row before them does too. */
+function startOfLastTie(rows: readonly Row[], before: Row | undefined, order: readonly SortIndex[]): number {
+  const last = rows.at(-1) as Row;
+  const start = rows.findLastIndex((row) => compareRows(row, last, order) !== 0) + 1;
+  return start === 0 && before !== undefined && compareRows(before, last, order) === 0 ? -1 : start;
+}

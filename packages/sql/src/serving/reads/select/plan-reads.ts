@@ -1,0 +1,156 @@
+/** The last part of planning a pull query. It depends on the stores and indexes that are available when it runs. */
+
+import { buildQueryDataflow } from "../../../engine/dataflow/build-dataflow.ts";
+import type { Flow } from "../../../engine/dataflow/flow.ts";
+import {
+  allSteps,
+  type DataflowStep,
+  printDataflow,
+  type RepartitionStep,
+  type ScanStep,
+} from "../../../engine/dataflow/steps.ts";
+import { isClockCall, isVolatile } from "../../../language/postgresql/expressions/volatile.ts";
+import { callsOfPlan } from "../../../language/postgresql/plan-query.ts";
+import { firstRows } from "../../../language/postgresql/relations/build.ts";
+import type { Relation } from "../../../language/postgresql/relations/relation.ts";
+import { inputsOf } from "../../../language/postgresql/relations/traverse.ts";
+import { joinSingleValues } from "../../../language/postgresql/rules/join-single-value.ts";
+import { postponeSubqueries } from "../../../language/postgresql/rules/postpone-subqueries.ts";
+import { hasStore, indexesOf } from "../../../language/sources/source.ts";
+import { ascending, type SortIndex } from "../../../storage/stores/sort-keys.ts";
+import { printAccessPaths } from "../access/access-path.ts";
+import { allFeeds, type Feed } from "../access/feeds.ts";
+import { type FedRelation, type IndexesOf, isRowByRow, planFeeds } from "../access/plan-feeds.ts";
+import type { PlannedStandardSelect } from "./plan-select.ts";
+
+export interface PlannedReads {
+  /** Its rows have the fields, and then the values by which they must be sorted. */
+  readonly root: RepartitionStep;
+  readonly order: readonly SortIndex[];
+  readonly feed: Feed;
+  readonly flows: ReadonlyMap<Feed, FeedFlow>;
+  /** The scans of each source that has no feed. */
+  readonly wholeScans: readonly (readonly [ScanStep, ...ScanStep[]])[];
+  readonly isAppendOnly: boolean;
+  /** Each result is final and in its place when it arrives. */
+  readonly isStreamed: boolean;
+  readonly isBuffered: boolean;
+  /** Nothing depends on the order in which its operators emit, and they can compute a result again. */
+  readonly startsSmall: boolean;
+}
+
+/** That of a feed's relation. */
+export interface FeedFlow extends Flow {
+  readonly firstStep: DataflowStep;
+  readonly steps: ReadonlySet<DataflowStep>;
+  /** Its rows can wait for a flush. */
+  readonly isBuffered: boolean;
+}
+
+interface KnownReads {
+  readonly reads: PlannedReads;
+  /** Those of each source. */
+  readonly indexes: readonly ReturnType<IndexesOf>[];
+  readonly count: number;
+}
+
+const lastReads = new WeakMap<PlannedStandardSelect, KnownReads>();
+
+export function planReads(plan: PlannedStandardSelect, indexesOf: IndexesOf): PlannedReads {
+  const count = (plan.limit ?? Number.POSITIVE_INFINITY) + plan.offset;
+  const last = lastReads.get(plan);
+  if (
+    last !== undefined &&
+    (last.count === count || (last.reads.isStreamed && Number.isFinite(last.count) === Number.isFinite(count))) &&
+    plan.sources.every((source, at) => haveSameIds(indexesOf(source), last.indexes[at]))
+  )
+    return last.reads;
+  const reads = chooseReads(plan, count, indexesOf);
+  lastReads.set(plan, { reads, indexes: plan.sources.map((source) => indexesOf(source)), count });
+  return reads;
+}
+
+function haveSameIds(one: ReturnType<IndexesOf>, other: ReturnType<IndexesOf>): boolean {
+  return one?.length === other?.length && (one ?? []).every(({ id }, at) => id === other?.[at]?.id);
+}
+
+function chooseReads(plan: PlannedStandardSelect, count: number, indexesOf: IndexesOf): PlannedReads {
+  const { order } = plan;
+  const relation = joinSingleValues(plan.relation);
+  const isLimited = Number.isFinite(count);
+  // A top-N can retract a row, and `random()` above it would not return its value again.
+  const isRandom = callsOfPlan(plan.statement.query, plan).some((node) => isVolatile(node) && !isClockCall(node));
+  const rewrite = (node: Relation): Relation => (isRandom ? node : postponeSubqueries(node));
+  const fed = planFeeds(rewrite(relation), { keys: [], order, isLimited }, indexesOf);
+  const isMerged = fed.feed.type === "range" && fed.feed.paths.some(({ merge }) => merge !== undefined);
+  const takesAny = order.length === 0 && !plan.statement.query.offset;
+  if ((fed.order === "whole" && isRowByRow(relation) && !isMerged) || (takesAny && relation.isAppendOnly))
+    return buildReads(plan, fed, { isStreamed: true, isRandom });
+  if (takesAny ? !isLimited || fed.order === "none" : !isLimited && order.length > 0 && plan.offset === 0)
+    return buildReads(plan, fed, { isStreamed: false, isRandom });
+  const [first, number] = firstRows(relation, [], order, isLimited ? count : undefined);
+  // With an offset, all pages must break ties in the same way.
+  const sortedBy = plan.offset === 0 ? order : [{ column: number, ...ascending }];
+  return buildReads(
+    plan,
+    planFeeds(rewrite(first), { keys: [] }, indexesOf),
+    { isStreamed: false, isRandom },
+    sortedBy,
+  );
+}
+
+function buildReads(
+  plan: PlannedStandardSelect,
+  { relation, feed }: FedRelation,
+  { isStreamed, isRandom }: { readonly isStreamed: boolean; readonly isRandom: boolean },
+  order = isStreamed ? [] : plan.order,
+): PlannedReads {
+  const byRelation = new Map<Relation, Flow>();
+  const columns = [...plan.fields, ...order].map(({ column }) => column);
+  const root = buildQueryDataflow({ ...plan, relation }, columns, byRelation);
+  const flows = new Map<Feed, FeedFlow>();
+  for (const each of allFeeds(feed)) {
+    if (each.type === "sequence") continue;
+    const flow = byRelation.get(each.relation);
+    if (flow === undefined) throw new Error("the query plan has lost the input of a feed");
+    const steps = flow.branches.flatMap(allSteps);
+    flows.set(each, {
+      ...flow,
+      firstStep: steps[0] as DataflowStep,
+      steps: new Set(steps),
+      isBuffered: isBuffered(each.relation),
+    });
+  }
+  const ranged = [...flows].flatMap(([{ type }, { firstStep }]) => (type === "range" ? [firstStep] : []));
+  const whole = allSteps(root).filter((step): step is ScanStep => step.type === "scan" && !ranged.includes(step));
+  // The right sides of joins come first, so that few rows are padded and retracted again.
+  const wholeScans = [...Map.groupBy(whole, ({ source }) => source).values()].reverse() as [ScanStep][];
+  return {
+    root,
+    feed,
+    flows,
+    wholeScans,
+    isStreamed,
+    order: order.map((each, at) => ({ ...each, index: plan.fields.length + at })),
+    isAppendOnly: relation.isAppendOnly,
+    isBuffered: isBuffered(relation),
+    startsSmall: plan.order.length > 0 && whole.length === 0 && !isRandom,
+  };
+}
+
+/** Besides the operators with state, an expansion keeps a long list for the flush. */
+function isBuffered(node: Relation): boolean {
+  return ["aggregate", "join", "ordered", "expand"].includes(node.type) || inputsOf(node).some(isBuffered);
+}
+
+/** As if all were built. */
+export const declaredIndexes: IndexesOf = (source) => (hasStore(source) ? indexesOf(source) : undefined);
+
+/** For EXPLAIN. */
+export function printReads(plan: PlannedStandardSelect): string {
+  const { root, flows } = planReads(plan, declaredIndexes);
+  const notes = new Map<DataflowStep, string>();
+  for (const [feed, { firstStep }] of flows)
+    if (feed.type === "range") notes.set(firstStep, (notes.get(firstStep) ?? "") + printAccessPaths(feed.paths));
+  return printDataflow(root, 0, notes);
+}

@@ -1,0 +1,175 @@
+/** Reads the rows of one range feed: one range after the other, or merged in the feed's order. */
+
+import type { Row } from "../../../common/values/sql-value.ts";
+import { entryBytes } from "../../../common/values/value-bytes.ts";
+import type { RangeRequest } from "../../../engine/views/task/result-snapshot.ts";
+import type { KeyRange } from "../../../storage/stores/key-ranges.ts";
+import { compareRows, mapKeyOfColumns } from "../../../storage/stores/sort-keys.ts";
+import type { AccessPath } from "../access/access-path.ts";
+import type { RangeFeed } from "../access/feeds.ts";
+import { orderedRangesOf, rangesOf } from "../access/path-ranges.ts";
+import type { MemoryAccount } from "../query-memory.ts";
+import type { StoreReader } from "./feed-runner.ts";
+import { isWait, type Wait, withWaits } from "./waits.ts";
+
+type RowBatches = Generator<Row[] | Wait, void, undefined>;
+
+/** A range of a merge, and its next row. */
+interface Cursor {
+  readonly batches: RowBatches;
+  rows: Row[];
+  next: number;
+}
+
+/** More ranges are read whole. */
+const mergedRangesMax = 5000;
+const batchLengthMax = 500;
+/** So many ranges of one key are prefetched together with those of other keys. */
+const fewRanges = 2;
+
+export class RangeReader {
+  readonly #feed: RangeFeed;
+  readonly #store: StoreReader;
+  readonly #memory: MemoryAccount;
+  readonly #usedKeys: readonly number[];
+  /** No range is read twice. */
+  readonly #readKeys = new Set<string | number>();
+  /** The keys of the rows so far, if several paths can have a row. */
+  readonly #readRows: Set<string | number> | undefined;
+
+  constructor(feed: RangeFeed, store: StoreReader, memory: MemoryAccount) {
+    this.#feed = feed;
+    this.#store = store;
+    this.#memory = memory;
+    this.#usedKeys = feed.paths.flatMap(({ columns }) => columns.flatMap(({ key }) => (key < 0 ? [] : [key])));
+    this.#readRows = feed.paths.length > 1 ? new Set() : undefined;
+  }
+
+  /** `count` is set if the caller will probably stop after so many rows. It must not stop unless they are in order. */
+  read(
+    given: readonly Row[],
+    count: number | undefined,
+  ): { readonly batches: RowBatches; readonly isOrdered: boolean } {
+    const { paths, order } = this.#feed;
+    const keys = this.#unreadKeys(given);
+    // Rows with equal first columns are passed together, so the row after them must be read too.
+    const wanted = count === undefined ? count : Math.max(1, count + Number(order === "first columns"));
+    const isMerged = wanted !== undefined && order !== "none" && paths.some(({ merge }) => merge !== undefined);
+    const ranges = isMerged ? paths.map((path) => this.#rangesOf(orderedRangesOf, path, keys)) : [];
+    if (isMerged && ranges.every((each) => each !== undefined) && ranges.flat().length <= mergedRangesMax)
+      return { batches: this.#merged(ranges, wanted), isOrdered: true };
+    const requests = paths.map((path) =>
+      requestOf(path, this.#rangesOf(rangesOf, path, keys), isMerged ? undefined : wanted),
+    );
+    return { batches: this.#inTurn(requests, this.#readRows !== undefined), isOrdered: !isMerged };
+  }
+
+  /** Prepares `read` for each of these keys alone. */
+  async prefetch(keys: readonly Row[], count: number): Promise<void> {
+    const { paths, order } = this.#feed;
+    const [path] = paths as [AccessPath];
+    if (this.#store.prefetch === undefined || paths.length > 1) return;
+    const alternatives = path.bounds.alternatives();
+    const ranges = alternatives.length === 1 && (path.merge ? orderedRangesOf : rangesOf)(path, alternatives, keys);
+    if (ranges) await this.#store.prefetch(requestOf(path, ranges, count + Number(order === "first columns")));
+  }
+
+  #unreadKeys(keys: readonly Row[]): Row[] {
+    return (this.#usedKeys.length === 0 ? [[]] : keys).filter((key) => {
+      const id = mapKeyOfColumns(key, this.#usedKeys);
+      return !this.#readKeys.has(id) && this.#readKeys.add(id);
+    });
+  }
+
+  #rangesOf<Ranges>(of: (...given: Parameters<typeof rangesOf>) => Ranges, path: AccessPath, keys: Row[]): Ranges {
+    const alternatives = keys.length === 0 ? [] : path.bounds.alternatives();
+    this.#memory.add(entryBytes * keys.length * (1 + alternatives.length));
+    return of(path, alternatives, keys);
+  }
+
+  *#inTurn(requests: readonly RangeRequest[], skipsRead: boolean): RowBatches {
+    for (const request of requests)
+      if (request.ranges.length > 0)
+        for (const entries of withWaits(this.#store.read(request)))
+          if (isWait(entries)) yield entries;
+          else {
+            const rows = entries.map(this.#store.rowOf);
+            yield skipsRead ? rows.filter((row) => this.#isNew(row)) : rows;
+          }
+  }
+
+  #isNew(row: Row): boolean {
+    if (this.#readRows === undefined) return true;
+    const key = mapKeyOfColumns(row, this.#feed.rowKey);
+    if (this.#readRows.has(key)) return false;
+    this.#readRows.add(key);
+    this.#memory.add(entryBytes + (typeof key === "string" ? key.length : 0));
+    return true;
+  }
+
+  *#merged(ranges: readonly (readonly KeyRange[])[], count: number): RowBatches {
+    /** The one with the first row comes last. */
+    const cursors: Cursor[] = [];
+    const total = ranges.flat().length;
+    const countOfEach = total <= fewRanges ? count : 1 + Math.ceil(count / total);
+    try {
+      for (const [at, path] of this.#feed.paths.entries())
+        for (let first = 0, own = ranges[at] ?? []; first < own.length; first += batchLengthMax) {
+          const part = own.slice(first, first + batchLengthMax);
+          if (total > fewRanges && this.#store.prefetch) yield this.#store.prefetch(requestOf(path, part, countOfEach));
+          for (const range of part) {
+            const batches = this.#inTurn([requestOf(path, [range], countOfEach)], false);
+            const cursor = { batches, rows: [], next: 0 };
+            if (yield* refill(cursor)) this.#insert(cursor, cursors);
+          }
+        }
+      let [batch, length] = [[] as Row[], Math.min(count, batchLengthMax)];
+      for (let cursor = cursors.at(-1); cursor !== undefined; cursor = cursors.at(-1)) {
+        const row = cursor.rows[cursor.next++] as Row;
+        if (this.#isNew(row) && batch.push(row) === length) {
+          yield batch;
+          [batch, length] = [[], Math.min(2 * length, batchLengthMax)];
+        }
+        cursors.pop();
+        if (cursor.next < cursor.rows.length || (yield* refill(cursor))) this.#insert(cursor, cursors);
+      }
+      yield batch;
+    } finally {
+      for (const { batches } of cursors) batches.return();
+    }
+  }
+
+  #insert(cursor: Cursor, cursors: Cursor[]): void {
+    const row = nextRowOf(cursor);
+    let low = 0;
+    for (let high = cursors.length; low < high; ) {
+      const middle = (low + high) >>> 1;
+      if (compareRows(nextRowOf(cursors[middle] as Cursor), row, this.#feed.orderedBy) >= 0) low = middle + 1;
+      else high = middle;
+    }
+    cursors.splice(low, 0, cursor);
+  }
+}
+
+const nextRowOf = ({ rows, next }: Cursor): Row => rows[next] as Row;
+
+/** Returns false at the end of its range. */
+function* refill(cursor: Cursor): Generator<Wait, boolean, undefined> {
+  for (;;) {
+    const { done, value } = cursor.batches.next();
+    if (done) return false;
+    if (isWait(value)) yield value;
+    else if (value.length > 0) {
+      [cursor.rows, cursor.next] = [value, 0];
+      return true;
+    }
+  }
+}
+
+function requestOf(
+  { index, isBackward }: AccessPath,
+  ranges: readonly KeyRange[],
+  count: number | undefined,
+): RangeRequest {
+  return { index: index?.id, ranges, isBackward, count };
+}

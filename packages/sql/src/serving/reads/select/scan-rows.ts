@@ -1,0 +1,158 @@
+/** The current rows for the scans of a pull query: by their keys if conditions name these, and otherwise all. */
+
+import { printIdentifier, printTextLiteral } from "../../../common/parser/names.ts";
+import { StatementError } from "../../../common/statement-error.ts";
+import { formatSqlValue } from "../../../common/values/value-text.ts";
+import { allSteps, type ScanStep } from "../../../engine/dataflow/steps.ts";
+import { ViewTaskMoved } from "../../../engine/views/task/result-snapshot.ts";
+import { relationOfSource } from "../../../language/planning/read-source.ts";
+import type { ReadStep } from "../../../language/planning/steps.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
+import { isLogOfRows } from "../../../language/sources/source.ts";
+import { awaitCommits } from "../commits/await-commits.ts";
+import { recordPositionColumns } from "../pull/forward-query.ts";
+import { combineLookupKeys, type LookupKey, tableScanRefusal } from "../pull/key-lookup.ts";
+import { readSourceRows } from "../pull/source-rows.ts";
+import { withEventLoopYields } from "../pull/time-slices.ts";
+import { type EpochReadOptions, type OwnStore, pinCommonEpoch } from "../views/common-epoch.ts";
+import { awaitStoredColumns, needsExtendedRead, TableColumns } from "../views/table-columns.ts";
+import { type ViewNeeds, ViewRead } from "../views/view-read.ts";
+import type { PlannedStandardSelect } from "./plan-select.ts";
+import type { ScanReader } from "./pull.ts";
+import { withCurrentVersions } from "./replaced-views.ts";
+
+/** A query starts again if the task of a view moves before its first row. The last try asks no other server. */
+const triesMax = 3;
+
+/** Runs the query with a reader that has all its consistent views at one epoch. */
+export async function* withScanReader<Item, Options extends EpochReadOptions>(
+  given: PlannedStandardSelect,
+  asked: Options,
+  run: (plan: PlannedStandardSelect, read: ScanReader, options: Options) => AsyncIterable<Item>,
+): AsyncGenerator<Item, void, undefined> {
+  for (let tries = 1, hasBegun = false; ; tries++) {
+    const plan = withCurrentVersions(given, asked.epochs);
+    const all = needsOfViews(plan);
+    const isExtended = asked.snapshot === undefined && needsExtendedRead(all, asked);
+    const options: Options = isExtended ? { ...asked, ...asked.extendedReads?.() } : asked;
+    const { ownTables } = options;
+    const current = ownTables?.among(plan.sources) ?? [];
+    const atEpoch = current.length === 0 ? all : all.filter(([source]) => !current.includes(source));
+    const rebuilding = awaitStoredColumns(atEpoch, options);
+    if (rebuilding !== undefined) await rebuilding;
+    const reading = tries < triesMax ? options : { ...options, forwardQuery: undefined };
+    const views = openViews(atEpoch, reading);
+    const own = new Map<DataSource, OwnStore | undefined>();
+    try {
+      const committing = awaitCommits(views, options);
+      if (committing !== undefined) await committing;
+      if (views.size > 0) await pinCommonEpoch([...views.values()], options);
+      const ownReads = current.length === 0 ? [] : all.filter(([source]) => current.includes(source));
+      const ownEnds = ownReads.length === 0 ? undefined : await ownTables?.fetchEnds(ownReads, options);
+      for (const [source, { keys }] of ownReads)
+        own.set(source, await ownTables?.open(source, keys, { ...reading, ownEnds }));
+      const read = createScanReader(views, own, ownEnds ? { ...options, ownEnds } : options);
+      for await (const item of run(plan, read, options)) {
+        hasBegun = true;
+        yield item;
+      }
+      return;
+    } catch (error) {
+      if (options.signal.aborted) return;
+      if (hasBegun || tries === triesMax || !(error instanceof ViewTaskMoved)) throw error;
+    } finally {
+      for (const read of [...views.values(), ...own.values()]) read?.close();
+    }
+  }
+}
+
+/** Returns a promise if the query reads a column that only a copy in its first load has. */
+export function awaitColumnsOf(plan: PlannedStandardSelect, options: EpochReadOptions): Promise<void> | undefined {
+  return awaitStoredColumns(needsOfViews(plan), options);
+}
+
+function openViews(all: NeedsOfViews, options: EpochReadOptions): Map<DataSource, ViewRead> {
+  const views = new Map<DataSource, ViewRead>();
+  for (const [source, needs] of all) {
+    const view = options.epochs.viewOf(source);
+    if (view !== undefined) views.set(source, new ViewRead(view, needs, options));
+  }
+  return views;
+}
+
+type NeedsOfViews = readonly (readonly [DataSource, ViewNeeds])[];
+
+const knownNeeds = new WeakMap<PlannedStandardSelect, NeedsOfViews>();
+
+function needsOfViews(plan: PlannedStandardSelect): NeedsOfViews {
+  const needs =
+    knownNeeds.get(plan) ??
+    [...scansOf(plan)].flatMap(([source, scans]) =>
+      source.view || source.stored ? [[source, needsOf(source, scans)] as const] : [],
+    );
+  knownNeeds.set(plan, needs);
+  return needs;
+}
+
+function createScanReader(
+  views: ReadonlyMap<DataSource, ViewRead>,
+  own: ReadonlyMap<DataSource, OwnStore | undefined>,
+  options: EpochReadOptions,
+): ScanReader {
+  const rowsOf: ScanReader = (scans) => {
+    const [{ source }] = scans;
+    const step: ReadStep = {
+      type: "read",
+      source: isLogOfRows(source) ? { ...source, kind: "STREAM" } : source,
+    };
+    const rows =
+      views.get(source)?.rows() ??
+      options.snapshot?.rowsOf(step, needsOf(source, scans).keys, options) ??
+      options.readOwnRows?.(source, needsOf(source, scans).keys, options) ??
+      readSourceRows(step, needsOf(source, scans), options);
+    return withEventLoopYields(rows, options.kafka.cluster.world.clock);
+  };
+  return Object.assign(rowsOf, { storeOf: (source: DataSource) => views.get(source)?.store ?? own.get(source) });
+}
+
+function scansOf({ root }: PlannedStandardSelect): Map<DataSource, ScanStep[]> {
+  return Map.groupBy(
+    allSteps(root).filter((step) => step.type === "scan"),
+    ({ source }) => source,
+  );
+}
+
+function needsOf(source: DataSource, scans: readonly ScanStep[]): ViewNeeds {
+  const { columns } = relationOfSource(source, source.name);
+  const names = new Set(scans.flatMap((scan) => scan.columns.map((index) => columns[index]?.name ?? "")));
+  return {
+    table: source.stored && new TableColumns(source, names),
+    get keys() {
+      return scans.length === 1 ? lookupKeysOf(scans[0] as ScanStep) : undefined;
+    },
+    needsPosition: [...names].some((name) => recordPositionColumns.has(name)),
+  };
+}
+
+/** Throws StatementError if the query reads all rows of a table. */
+export function requireKeyLookups(plan: PlannedStandardSelect): void {
+  for (const [source, [scan, second]] of scansOf(plan))
+    if (source.kind === "TABLE" && (second !== undefined || lookupKeysOf(scan as ScanStep) === undefined))
+      throw new StatementError(plan, tableScanRefusal(source.name));
+}
+
+function lookupKeysOf({ source, restrictionOf }: ScanStep): readonly LookupKey[] | undefined {
+  const keys = [...relationOfSource(source, source.name).columns.entries()].filter(([, { isKey }]) => isKey);
+  return combineLookupKeys(
+    keys.map(([index, { name, type }]) =>
+      restrictionOf(index)?.map((value) => {
+        const text = formatSqlValue(value, type);
+        const isBare = ["INT", "BIGINT", "DECIMAL", "BOOLEAN"].includes(type.kind);
+        return {
+          values: [value],
+          condition: `${printIdentifier({ name })} = ${isBare ? text : printTextLiteral(text)}`,
+        };
+      }),
+    ),
+  );
+}

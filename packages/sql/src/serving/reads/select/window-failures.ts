@@ -1,0 +1,46 @@
+/** Window functions over rows that have failures, or may not exist. The columns are positions. */
+
+import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
+import type { RowAt, WindowFunction } from "../../../language/postgresql/functions/window-function.ts";
+import { firstFailureIn, orFailure } from "./failures.ts";
+
+const failureAt = (row: Row | undefined, positions: readonly number[]): string | null =>
+  firstFailureIn(positions.map((at) => row?.[at] ?? null));
+
+/** The result is the failure of any row that the function has looked at so far, since a state can build on the previous one. */
+export function withFailures(
+  inner: WindowFunction,
+  doubts: readonly number[],
+  failing: readonly number[],
+): WindowFunction<readonly [own: SqlValue, failure: string | null]> {
+  const resultOf = orFailure((state: SqlValue) => inner.result(state));
+  return {
+    ...inner,
+    stateOf(rowAt, previous) {
+      let failure = previous?.[1] ?? failureAt(rowAt(0), doubts);
+      const watched: RowAt = (distance) => {
+        const row = rowAt(distance);
+        failure ??= failureAt(row, failing);
+        return row;
+      };
+      const own = inner.stateOf(watched, previous?.[0]);
+      return [own, failure];
+    },
+    result: ([own, failure]) => failure ?? resultOf(own),
+  };
+}
+
+/** The rank that a row has at least, if none of the doubtful rows before it exists. */
+export function leastRank(
+  inner: WindowFunction,
+  doubts: readonly number[],
+): WindowFunction<readonly [own: SqlValue, doubtfulBefore: number]> {
+  return {
+    stateOf: (rowAt, previous) => [
+      inner.stateOf(rowAt, previous?.[0]),
+      (previous?.[1] ?? 0) + Number(failureAt(rowAt(-1), doubts) !== null),
+    ],
+    result: ([own, doubtfulBefore]) => (inner.result(own) as number) - doubtfulBefore,
+    seesEarlier: (_row, _earlier, distance) => distance >= -1,
+  };
+}

@@ -1,0 +1,184 @@
+/** Brings all views that a SELECT reads to one epoch. */
+
+import { KafkaError } from "@samsa/client";
+import { Deadline, fetchAvailableEnds, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
+import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
+import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
+import { fitsEpoch } from "../../../engine/views/task/cuts.ts";
+import { waitTimeoutOf } from "../../../language/settings/settings.ts";
+import { isPostgresql, versionOfSession } from "../../../language/settings/statement-version.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
+import type { AcknowledgedCommits } from "../commits/acknowledged-commits.ts";
+import type { RowBatches } from "../pull/execute-step.ts";
+import type { LookupKey } from "../pull/key-lookup.ts";
+import { restorePollIntervalMs, restoreWaitMsMax } from "../pull/restoring-table.ts";
+import type { SourceRowsOptions } from "../pull/source-rows.ts";
+import type { StoreReader } from "../select/feed-runner.ts";
+import { explainWait } from "./fresh-reads.ts";
+import type { TransactionSnapshot } from "./transaction-snapshot.ts";
+import type { ViewNeeds, ViewRead } from "./view-read.ts";
+
+export interface EpochReadOptions extends SourceRowsOptions {
+  /** Returns the rows of a stream or table if the session has its own way to them. */
+  readonly readOwnRows?:
+    | ((
+        source: DataSource,
+        keys: readonly LookupKey[] | undefined,
+        options: EpochReadOptions,
+      ) => RowBatches | undefined)
+    | undefined;
+  /** Set if the session needs the current rows of some stored tables, and not those of an epoch. */
+  readonly ownTables?: OwnTables | undefined;
+  /** How a query reads its stored tables if one has a new column that its copy lacks. Without it, the query waits. */
+  readonly extendedReads?: (() => Pick<EpochReadOptions, "readOwnRows" | "ownTables">) | undefined;
+  /** The offsets up to which the statement reads these tables. Otherwise each is read to its end. */
+  readonly ownEnds?: TopicEnds | undefined;
+  readonly epochs: ServiceEpochs;
+  /** Set if the read must have the acknowledged commits to its stored tables. A live query follows them instead. */
+  readonly commits?: AcknowledgedCommits | undefined;
+  /** That of a REPEATABLE READ transaction. */
+  readonly snapshot?: TransactionSnapshot | undefined;
+  /** Reads the last step while the next is being committed. A busy view is doing that much of the time. */
+  readonly skipsCommitWait?: true;
+  /** Gets the step of each view before its rows are read, and again if the query starts again. */
+  readonly onPinned?: ((steps: Steps, views: readonly TrackedView[]) => void) | undefined;
+  /** Returns steps of one epoch, which are read instead of the newest ones if the views still have them. */
+  readonly preferredSteps?: ((views: readonly TrackedView[]) => Steps | undefined) | undefined;
+  /** Waits for a common epoch also if a view is stopped. */
+  readonly needsCommonEpoch?: true;
+  readonly properties: ReadonlyMap<string, string>;
+}
+
+export interface OwnTables {
+  /** Those of a statement's sources that it does not read at an epoch. */
+  among(sources: readonly DataSource[]): readonly DataSource[];
+  /** Returns undefined if the statement reads at most one of their rows. */
+  fetchEnds(
+    reads: readonly (readonly [DataSource, Pick<ViewNeeds, "keys">])[],
+    options: EpochReadOptions,
+  ): Promise<TopicEnds | undefined>;
+  /** Returns undefined if the rows come from `readOwnRows` or from the topic. */
+  open(
+    source: DataSource,
+    keys: readonly LookupKey[] | undefined,
+    options: EpochReadOptions,
+  ): Promise<OwnStore | undefined>;
+}
+
+export interface OwnStore extends StoreReader {
+  close(): void;
+}
+
+/** By view; undefined for one that has published nothing. */
+type Steps = readonly (ViewProgress | undefined)[];
+
+/** The wait for something that is on its way, and that the query can do without. */
+const briefMs = 1000;
+export const firstReadTimeoutMs = 300_000;
+
+export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochReadOptions): Promise<void> {
+  const { epochs, properties, signal, isForwarded, snapshot } = options;
+  if (snapshot !== undefined) return snapshot.pin(reads, options);
+  const within = (timeoutMs: number): Deadline => new Deadline(epochs.kafka.cluster.world.clock, timeoutMs, signal);
+  const views = reads.map(({ view }) => view);
+  const preferred = options.preferredSteps?.(views);
+  if (preferred && (await tryPin(reads, preferred))) return options.onPinned?.(preferred, views);
+  // The usual case needs no timer.
+  const areHere = views.every(
+    ({ task, isKnown, lease }) =>
+      task !== undefined && (options.skipsCommitWait || task.commitEnded === undefined) && isKnown && lease.check(),
+  );
+  const newest = areHere ? epochs.commonSteps(views) : undefined;
+  if (newest && reads.every((read, index) => read.pin(newest[index]) && read.store))
+    return options.onPinned?.(newest, views);
+  const loading = within(restoreWaitMsMax);
+  if (!(await epochs.until(() => views.every(({ isKnown }) => isKnown) || undefined, loading, views)))
+    throw timeoutError(
+      loading,
+      explainWait(views, epochs, ({ isKnown }) => !isKnown),
+    );
+  await learnLastSteps(views, epochs, within(briefMs));
+  const choose = await chooserOf(views, options, within);
+  const fitting = (): Steps | undefined => {
+    const steps = choose();
+    return steps?.every((step, index) => reads[index]?.fits(step)) ? steps : undefined;
+  };
+  const pin = (steps: Steps | undefined): Steps | undefined =>
+    steps && reads.map((read, index) => read.pin(steps[index])).every(Boolean) ? steps : undefined;
+  for (const restoring = within(isForwarded ? 0 : restoreWaitMsMax); ; ) {
+    // A store that has moved on is quicker to wait for than its topic is to read.
+    let steps = await epochs.until(() => pin(fitting()), within(briefMs));
+    if (steps === undefined) {
+      const deadline = within(waitTimeoutOf(properties));
+      steps = await epochs.until(fitting, deadline, views);
+      if (steps === undefined) throw timeoutError(deadline, explainLag(views, epochs));
+      pin(steps);
+    }
+    let restore: Error | undefined;
+    for (const read of reads) restore ??= await read.load();
+    if (restore === undefined && steps.every((step, index) => reads[index]?.fits(step)))
+      return options.onPinned?.(steps, views);
+    if (restore !== undefined && restoring.isOver) throw restore;
+    await restoring.sleep(restore === undefined ? 0 : restorePollIntervalMs);
+  }
+}
+
+async function tryPin(reads: readonly ViewRead[], steps: Steps): Promise<boolean> {
+  if (!reads.every((read, index) => read.pin(steps[index]))) return false;
+  for (const [index, read] of reads.entries()) if ((await read.load()) || !read.fits(steps[index])) return false;
+  return true;
+}
+
+/** A program that has seen a step in the topic, in the group or on another server must see it here too. */
+async function learnLastSteps(views: readonly TrackedView[], epochs: ServiceEpochs, deadline: Deadline): Promise<void> {
+  await Promise.all(views.map(({ task, lease }) => task && lease.wait()));
+  for (const { task } of views) if (task?.commitEnded !== undefined) await deadline.wait(task.commitEnded);
+  const tails = [...new Set(views.flatMap(({ task, tail }) => (task === undefined ? [tail] : [])))];
+  if (tails.length === 0) return;
+  const topics = tails.map(({ topic }) => topic);
+  const ends = await fetchAvailableEnds(epochs.kafka.cluster, topics, { isReadCommitted: false, deadline }).catch(
+    () => undefined,
+  );
+  const areRead = (): boolean =>
+    tails.every(({ topic, state }) => (state?.fetchOffset ?? 0) >= (ends?.get(topic)?.[0] ?? 0));
+  await epochs.until(() => areRead() || undefined, deadline);
+}
+
+/** The dialect `postgresql` waits for a common epoch. The others warn, and take the newest step of each view. */
+async function chooserOf(
+  views: readonly TrackedView[],
+  { epochs, properties, log, needsCommonEpoch }: EpochReadOptions,
+  within: (timeoutMs: number) => Deadline,
+): Promise<() => Steps | undefined> {
+  const common = (): Steps | undefined => epochs.commonSteps(views);
+  const arePublished = (): boolean => views.every(({ steps }) => steps.length > 0);
+  if (isPostgresql({ version: versionOfSession(properties) }) || views.some(({ running }) => running.target.stored)) {
+    const deadline = within(waitTimeoutOf(properties, firstReadTimeoutMs));
+    await epochs.until(() => arePublished() || views.some(({ isStopped }) => isStopped) || undefined, deadline, views);
+    if (deadline.hasEnded && !arePublished()) throw timeoutError(deadline, explainLag(views, epochs));
+    const stopped = views.map(({ stoppedViews }) => stoppedViews);
+    if (!arePublished() || stopped.flat().length === 0 || needsCommonEpoch) return common;
+    // The readers of one stopped view all reach its last step.
+    const haveOneCause = stopped.every(({ length }) => length > 0) && new Set(stopped.flat()).size === 1;
+    if (views.length > 1)
+      log({ doing: "reading a view", reason: "A stopped view can be at another epoch than the others." });
+    return () => (haveOneCause ? common() : undefined) ?? views.map(({ steps }) => steps.at(-1));
+  }
+  if (arePublished() && (await epochs.until(common, within(briefMs)))) return common;
+  const effect = arePublished()
+    ? "The views are read at different epochs."
+    : "A view has no rows before its first step.";
+  log({ doing: "reading a view", reason: `${effect} ${explainLag(views, epochs)}` });
+  return () => views.map(({ steps }) => steps.at(-1));
+}
+
+function explainLag(views: readonly TrackedView[], epochs: ServiceEpochs): string {
+  const newest = epochs.log.recent.findLast(({ only }) => only === undefined);
+  const lastEpochOf = ({ steps }: TrackedView): number => steps.at(-1)?.epoch ?? -1;
+  const sorted = views.toSorted((one, other) => lastEpochOf(one) - lastEpochOf(other));
+  return explainWait(sorted, epochs, ({ steps }) => !steps.slice(-1).some((step) => newest && fitsEpoch(step, newest)));
+}
+
+function timeoutError(deadline: Deadline, reason: string): KafkaError {
+  return deadline.endError("The query", new KafkaError("TIMED_OUT", reason));
+}

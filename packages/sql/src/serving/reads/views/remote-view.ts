@@ -1,0 +1,230 @@
+/**
+ * Reads ranges of a view's store on the server that has its task. The request is a SELECT from the view, so it needs
+ * the same permission, with the ranges in a property. Each row of the response is one list in row-bytes.ts's format:
+ * first the ids of the built indexes, and then batches of entries. A request for changed keys gets batches of these
+ * instead, and last a list with the ids of their indexes. Without that list the keys are not known, as in 0.10.
+ */
+
+import { Deadline } from "@samsa/client/internals";
+import { foregroundSliceMs, messageOf, TimeSlice } from "@samsa/env";
+import { toBufferView } from "@samsa/values";
+import { printIdentifier } from "../../../common/parser/names.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
+import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
+import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
+import type { KeyChanges } from "../../../engine/views/task/changed-keys.ts";
+import { indexPrefix, rowsPrefix } from "../../../engine/views/task/result-indexes.ts";
+import { type RangeRequest, type ResultSnapshot, ViewTaskMoved } from "../../../engine/views/task/result-snapshot.ts";
+import { sharedStoreName } from "../../../engine/views/task/shared-store.ts";
+import { dialectSetting, variableSubstitutionSetting } from "../../../language/settings/settings.ts";
+import { type DataSource, hasStore, kindInWords } from "../../../language/sources/source.ts";
+import { decodeRowBytes } from "../../../storage/formats/read-row.ts";
+import { encodeRowBytes } from "../../../storage/formats/write-row.ts";
+import { mergeRanges, rangeBeyond } from "../../../storage/stores/key-ranges.ts";
+import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
+import { errorOfResponse, type QueryForwarder, skipForwarding } from "../pull/forward-query.ts";
+import { restoreErrorOfQuery } from "../pull/restoring-table.ts";
+import type { SourceRowsOptions } from "../pull/source-rows.ts";
+
+/** Unlike a local read, it ends after `count` entries. */
+interface CountedRequest extends RangeRequest {
+  readonly countsEachRange?: boolean;
+  /** Asks for the keys that have changed after this step. */
+  readonly changedAfter?: number;
+}
+
+interface RemoteRequest extends CountedRequest {
+  readonly queryId: string;
+  readonly step: number;
+}
+
+const requestProperty = "request.samsa.view.ranges";
+const rangesMax = 2000;
+const keysPerRow = 2000;
+/** The wait for a step that the requesting server has seen first. */
+const commitWaitMs = 1000;
+/** Set while the last request has succeeded. It saves the next query a request. */
+const knownIndexes = new WeakMap<TrackedView, readonly number[]>();
+
+export class RemoteView {
+  readonly #view: TrackedView;
+  /** The responses that `prefetch` has got, by their requests. */
+  readonly #prefetched = new Map<string, StoreEntry[]>();
+  readonly #send: (request: CountedRequest) => AsyncIterable<string>;
+
+  private constructor(view: TrackedView, send: (request: CountedRequest) => AsyncIterable<string>) {
+    this.#view = view;
+    this.#send = send;
+  }
+
+  /** Returns undefined if no other server is known to have the task. */
+  static of(
+    view: TrackedView,
+    step: number,
+    forward: QueryForwarder | undefined,
+    signal: AbortSignal,
+  ): RemoteView | undefined {
+    const { application, target, query } = view.running;
+    const endpoint = hasStore(target) && application?.locate({ store: sharedStoreName }, Buffer.alloc(0));
+    if (!endpoint || !forward) return undefined;
+    return new RemoteView(view, (request) => {
+      const properties = {
+        [skipForwarding]: "true",
+        [variableSubstitutionSetting]: "false",
+        [dialectSetting]: "postgresql",
+        [requestProperty]: JSON.stringify({ ...request, queryId: query.id, step } satisfies RemoteRequest),
+      };
+      const body = JSON.stringify({ sql: `SELECT 1 FROM ${printIdentifier(target)};`, properties });
+      return view.silentOwner.request(endpoint, (own) => forward({ endpoint, signal: own, body }), signal);
+    });
+  }
+
+  /** Rejects if that server cannot read its store. */
+  async fetchReadyIndexes(): Promise<readonly number[]> {
+    const known = knownIndexes.get(this.#view);
+    if (known !== undefined && this.#view.indexes.every(({ id }) => known.includes(id))) return known;
+    await this.#request({ index: undefined, ranges: [], isBackward: false, count: undefined }).next();
+    return knownIndexes.get(this.#view) ?? [];
+  }
+
+  /** Returns undefined if that server does not know them. */
+  async fetchKeyChanges(changedAfter: number): Promise<KeyChanges | undefined> {
+    const lists: unknown[][] = [];
+    const request = { index: undefined, ranges: [], isBackward: false, count: undefined, changedAfter };
+    for await (const list of this.#request(request)) lists.push(list);
+    const [indexes] = lists.pop() ?? [];
+    return Array.isArray(indexes) ? { keys: lists.flat() as string[], indexes } : undefined;
+  }
+
+  readonly prefetch = async (request: RangeRequest): Promise<void> => {
+    const all: StoreEntry[] = [];
+    this.#prefetched.clear();
+    try {
+      for await (const entries of this.#request({ ...request, countsEachRange: true })) all.push(...entries);
+    } catch (cause) {
+      throw this.#failure(cause);
+    }
+    for (const range of request.ranges)
+      this.#prefetched.set(
+        JSON.stringify({ ...request, ranges: [range] }),
+        all.filter(([key]) => key >= range[0] && key < range[1]),
+      );
+  };
+
+  async *read(request: RangeRequest): AsyncGenerator<StoreEntry[], void, undefined> {
+    const { isBackward } = request;
+    try {
+      for (let { ranges: left, count } = request; left.length > 0; count &&= 4 * count) {
+        const ranges = isBackward ? left.slice(-rangesMax) : left.slice(0, rangesMax);
+        let [received, lastKey] = [0, ""];
+        const part = { ...request, ranges, count };
+        const known = this.#prefetched.get(JSON.stringify(part));
+        for await (const entries of known ? [known] : this.#request(part)) {
+          [received, lastKey] = [received + entries.length, entries.at(-1)?.[0] ?? lastKey];
+          yield entries;
+        }
+        if (count !== undefined && received >= count)
+          left = mergeRanges(left.map((range) => rangeBeyond(range, lastKey, isBackward)));
+        else left = isBackward ? left.slice(0, -rangesMax) : left.slice(rangesMax);
+      }
+    } catch (cause) {
+      throw this.#failure(cause);
+    }
+  }
+
+  #failure(cause: unknown): ViewTaskMoved {
+    knownIndexes.delete(this.#view);
+    const { target } = this.#view.running;
+    const message = `The server with the ${kindInWords(target)} ${target.name} could not continue the query. Try again. ${messageOf(cause)}`;
+    return new ViewTaskMoved("REBALANCE_IN_PROGRESS", message, { retriable: true, cause });
+  }
+
+  /** A short response is read to its end first, so that its connection can be used again. */
+  async *#request(request: CountedRequest): AsyncGenerator<StoreEntry[], void, undefined> {
+    let held: StoreEntry[] | undefined;
+    for await (const line of this.#send(request)) {
+      if (line.startsWith('{"queryId"')) continue;
+      if (!line.startsWith("[")) throw errorOfResponse("The server", line);
+      const list = decodeRowBytes(Buffer.from(JSON.parse(line)[0], "base64"));
+      if (held === undefined) knownIndexes.set(this.#view, list as number[]);
+      else if (held.length > 0) yield held;
+      held = held === undefined ? [] : (list as StoreEntry[]);
+    }
+    if (held !== undefined && held.length > 0) yield held;
+  }
+}
+
+export function isRangeRequest(properties: ReadonlyMap<string, string>): boolean {
+  return properties.has(requestProperty);
+}
+
+/** The other end of `RemoteView`. The caller has checked the permission to read the source. */
+export async function* serveRanges(
+  source: DataSource | undefined,
+  {
+    properties,
+    queries,
+    epochs,
+    memory,
+    kafka,
+    signal,
+  }: SourceRowsOptions & { readonly properties: ReadonlyMap<string, string>; readonly epochs: ServiceEpochs },
+): AsyncGenerator<{ readonly columns: Row }> {
+  const request = decodeRequest(properties.get(requestProperty) ?? "");
+  const { clock } = kafka.cluster.world;
+  const running = queries.get(request.queryId) ?? [...epochs.queries].find(({ query }) => query.id === request.queryId);
+  if (running?.view === undefined || running.target.topic !== source?.topic)
+    throw new Error("This server does not have that version of the view.");
+  const { task } = running.view;
+  const open = (): ResultSnapshot | undefined => task?.circuit.result?.snapshot(request.step, memory);
+  let snapshot = open();
+  if (snapshot === undefined && task?.commitEnded !== undefined) {
+    await new Deadline(clock, commitWaitMs, signal).wait(task.commitEnded);
+    snapshot = open();
+  }
+  if (snapshot === undefined)
+    throw restoreErrorOfQuery(running) ?? new Error("This server does not have that step of the view.");
+  const encode = (list: Row) => ({ columns: [toBufferView(encodeRowBytes(list)).toString("base64")] });
+  const slice = new TimeSlice(clock, foregroundSliceMs);
+  try {
+    yield encode(snapshot.readyIndexes);
+    const changes = request.changedAfter && task?.circuit.result?.keyChanges(request.changedAfter, request.step);
+    if (changes) {
+      for (let at = 0; at < changes.keys.length; at += keysPerRow)
+        yield encode(changes.keys.slice(at, at + keysPerRow));
+      yield encode([changes.indexes]);
+    }
+    for (const ranges of request.countsEachRange ? request.ranges.map((range) => [range]) : [request.ranges]) {
+      let left = request.count ?? Number.POSITIVE_INFINITY;
+      running.view.reads.add(snapshot);
+      for (const entries of snapshot.read({ ...request, ranges })) {
+        yield encode(entries);
+        left -= entries.length;
+        if (left <= 0) break;
+        if (slice.isOver) await slice.pause();
+        signal.throwIfAborted();
+      }
+    }
+  } finally {
+    running.view.reads.delete(snapshot);
+    snapshot.close();
+  }
+}
+
+function decodeRequest(text: string): RemoteRequest {
+  const request = JSON.parse(text) as RemoteRequest;
+  const { ranges, step, index, count = 1, changedAfter = 0 } = request;
+  const prefix = index === undefined ? rowsPrefix : indexPrefix(Number(index));
+  const isRange = (range: unknown): boolean =>
+    Array.isArray(range) &&
+    range.length === 2 &&
+    range.every((key) => typeof key === "string" && key.startsWith(prefix));
+  if (
+    Array.isArray(ranges) &&
+    ranges.length <= rangesMax &&
+    ranges.every(isRange) &&
+    [step, count, changedAfter].every(Number.isInteger)
+  )
+    return { ...request, ranges: mergeRanges(ranges), isBackward: request.isBackward === true };
+  throw new Error(`The property ${requestProperty} is invalid.`);
+}

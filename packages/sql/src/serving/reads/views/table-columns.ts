@@ -1,0 +1,182 @@
+/** The columns that a SELECT reads of a stored table. The copy can be from before a migration, and can have bad values. */
+
+import { KafkaError } from "@samsa/client";
+import { Deadline } from "@samsa/client/internals";
+import { defaultSpelling } from "../../../common/parser/names.ts";
+import { conditionError } from "../../../common/parser/sql-state.ts";
+import { newRow } from "../../../common/values/new-row.ts";
+import { formatPostgresqlType } from "../../../common/values/postgresql-types.ts";
+import { isSameType, type SqlType } from "../../../common/values/sql-type.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { formatSqlValue } from "../../../common/values/value-text.ts";
+import { isText } from "../../../engine/catalogue/wider-types.ts";
+import { type ServiceEpochs, viewReplacedError } from "../../../engine/epochs/service-epochs.ts";
+import { columnNameOf, missingColumnCause } from "../../../engine/status/remedies.ts";
+import { badColumnsOf, outdatedPositionOf, type TableEntry } from "../../../engine/views/table/table-rows.ts";
+import type { StepProgress } from "../../../engine/views/task/cuts.ts";
+import type { PlanContext } from "../../../language/planning/plan-context.ts";
+import { relationOfSource } from "../../../language/planning/read-source.ts";
+import { isFreshRead, waitTimeoutOf } from "../../../language/settings/settings.ts";
+import { columnNameIn, fieldNamesOf, indexesIn } from "../../../language/sources/record-fields.ts";
+import { type DataSource, extensionOffsetsOf, sortedKeyOf, type ViewIndex } from "../../../language/sources/source.ts";
+import { fieldNameOf } from "../../../storage/formats/row-format.ts";
+import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
+import { type EpochReadOptions, firstReadTimeoutMs } from "./common-epoch.ts";
+import type { ViewNeeds } from "./view-read.ts";
+
+type RowOf = (entry: StoreEntry) => Row;
+
+export class TableColumns {
+  /** The table as the SELECT was planned with it. */
+  readonly source: DataSource;
+  readonly #names: ReadonlySet<string>;
+  #last: { readonly copy: DataSource; readonly rowOf: RowOf | undefined } | undefined;
+
+  constructor(source: DataSource, names: ReadonlySet<string>) {
+    this.source = source;
+    this.#names = names;
+  }
+
+  /** Its rows are laid out as in `ReadStep`. Returns undefined if the copy lacks a column that is read. */
+  readerOf(copy: DataSource): RowOf | undefined {
+    if (this.#last?.copy !== copy) this.#last = { copy, rowOf: this.#compile(copy) };
+    return this.#last.rowOf;
+  }
+
+  /**
+   * Gives the indexes of the copy the names of the plan, which can lack their columns. An index has a bad value as NULL,
+   * so a condition on that column would miss its row in silence.
+   */
+  usableIndexes(indexes: readonly ViewIndex[], copy: DataSource, step: StepProgress | undefined): ViewIndex[] {
+    const bad = step?.badValues?.map(([name]) => columnNameIn(this.source, name, copy));
+    return indexesIn(this.source, indexes, copy).filter(
+      ({ columns }) => !columns.some(({ name }) => this.#names.has(name) && bad?.includes(name)),
+    );
+  }
+
+  /** The older rows of the copy still have such a column, and the newer ones have NULL. */
+  requireInDatabase({ boundaries }: ServiceEpochs): void {
+    const { source } = this;
+    for (const dropped of source.envelope ? boundaries.droppedColumnsOf(source.topic) : []) {
+      const name = [...this.#names].find((each) => each.toUpperCase() === dropped.toUpperCase());
+      if (name !== undefined) throw lostColumnError(source, name);
+    }
+  }
+
+  #compile(copy: DataSource): RowOf | undefined {
+    const layout = relationOfSource(this.source, this.source.name).columns;
+    const positions = layout.map(({ name, type }) => {
+      if (name === "ROWOFFSET") return copy.columns.length;
+      const own = columnNameIn(copy, name, this.source) ?? "";
+      const index = copy.columns.findIndex((each) => each.name === own && canReadAs(each.type, type));
+      return definitionOf(copy, own) === definitionOf(this.source, name) ? index : -1;
+    });
+    const key = sortedKeyOf(this.source).map((name) => columnNameIn(copy, name, this.source));
+    if (String(sortedKeyOf(copy)) !== String(key)) return undefined;
+    const isRead = (at: number): boolean => this.#names.has(layout[at]?.name ?? "");
+    if (layout.some(({ isPseudo }, at) => !isPseudo && isRead(at) && positions[at] === -1)) return undefined;
+    const read = positions.filter((_, at) => isRead(at));
+    const timeAt = layout.findIndex(({ name }) => name === "ROWTIME");
+    return ([, entry]) => {
+      const stored = (entry as TableEntry)[3];
+      const bad = badColumnsOf(stored)?.find((index) => read.includes(index));
+      if (bad !== undefined) throw badValueError(copy, bad, stored);
+      const row = newRow(positions.length);
+      for (let at = 0; at < positions.length; at++) {
+        const position = positions[at] as number;
+        row[at] = position < 0 ? null : (stored[position] ?? null);
+      }
+      row[timeAt] = (entry as TableEntry)[0];
+      row[timeAt + 1] = (entry as TableEntry)[1];
+      return row;
+    };
+  }
+}
+
+/** A greater length or more labels change no stored value. */
+function canReadAs(stored: SqlType, declared: SqlType): boolean {
+  const [from, to] = [stored, declared].map((type) => formatPostgresqlType(type).replaceAll(/\(.*?\)/g, ""));
+  return (
+    (from === to && isSameType(stored, declared)) ||
+    (isText(stored) && isText(declared)) ||
+    (stored.kind === "INT" && declared.kind === "INT") ||
+    (stored.kind === "INT" && declared.kind === "BIGINT")
+  );
+}
+
+function definitionOf({ declaration }: DataSource, name: string): string | undefined {
+  return declaration?.columns.find((each) => each.name.name === name)?.computed?.text;
+}
+
+function lostColumnError(source: DataSource, name: string): Error {
+  const message = `The column ${columnNameOf({ source, name })} ${missingColumnCause}. Import the table again.`;
+  return conditionError("undefined_column", message);
+}
+
+function badValueError(source: DataSource, index: number, row: Row): Error {
+  const { name, type } = source.columns[index] as DataSource["columns"][number];
+  if (badColumnsOf(row)?.includes(outdatedPositionOf(source))) return lostColumnError(source, name);
+  const key = source.columns.flatMap((each, at) =>
+    each.role === "key" ? `${defaultSpelling(each.name)} = ${formatSqlValue(row[at] ?? null, each.type)}` : [],
+  );
+  const remedy = source.envelope ? "If its type has changed, import the table again." : "Write that row again.";
+  return conditionError(
+    "data_exception",
+    `The column ${columnNameOf({ source, name })} has a value that is no ${formatPostgresqlType(type)}, in the row with ${key.join(", ")}. ${remedy}`,
+  );
+}
+
+/** `*` leaves out the columns that only a copy in its first load has, so that it need not wait. A fresh read has them. */
+export function pendingColumnsOf(
+  epochs: ServiceEpochs,
+  properties: ReadonlyMap<string, string>,
+  hasExtendedReads: boolean,
+): PlanContext["isPendingColumn"] {
+  if (isFreshRead(properties)) return undefined;
+  return (source, name) => {
+    const copy = source.stored && epochs.viewOf(source)?.running.target;
+    if (hasExtendedReads && extensionOffsetsOf(source, copy) !== undefined) return false;
+    const fields = source.columns.filter((each) => each.name === name).flatMap(fieldNamesOf);
+    return copy !== undefined && !copy.columns.some((each) => fields.includes(fieldNameOf(each)));
+  };
+}
+
+/** Whether all are tables that SQL writes, and one is read with an added column that its copy lacks. */
+export function needsExtendedRead(
+  all: readonly (readonly [DataSource, ViewNeeds])[],
+  { epochs }: EpochReadOptions,
+): boolean {
+  const isLacking = ([source, { table }]: readonly [DataSource, ViewNeeds]): boolean => {
+    const copy = source.stored?.extendedFormers && epochs.viewOf(source)?.running.target;
+    return copy !== undefined && extensionOffsetsOf(source, copy) !== undefined && table?.readerOf(copy) === undefined;
+  };
+  return all.some(isLacking) && all.every(([{ stored, ownsTopic }]) => stored && ownsTopic);
+}
+
+/** Returns a promise if a table has a column only in a copy that is still being built. */
+export function awaitStoredColumns(
+  all: readonly (readonly [DataSource, ViewNeeds])[],
+  { epochs, properties, signal }: EpochReadOptions,
+): Promise<void> | undefined {
+  const findLacking = (): DataSource | undefined =>
+    all.find(([source, { table }]) => {
+      const copy = table && epochs.viewOf(source)?.running.target;
+      if (copy === undefined || table?.readerOf(copy) !== undefined) return false;
+      // No later copy will have the columns of an older plan.
+      if ((copy.stored?.number ?? 0) > (source.stored?.number ?? 0)) throw viewReplacedError(source);
+      return true;
+    })?.[0];
+  if (findLacking() === undefined) return undefined;
+  const deadline = new Deadline(
+    epochs.kafka.cluster.world.clock,
+    waitTimeoutOf(properties, firstReadTimeoutMs),
+    signal,
+  );
+  return epochs
+    .until(() => findLacking() === undefined || undefined, deadline)
+    .then(() => {
+      const name = findLacking()?.name;
+      const reason = `The table ${name} is being read again for its new columns. DESCRIBE shows its progress.`;
+      if (name !== undefined) throw deadline.endError("The query", new KafkaError("TIMED_OUT", reason));
+    });
+}

@@ -1,0 +1,182 @@
+/** The rows of one step of a view, for a SELECT: from this server's store, from the server with the task, or from the topic. */
+
+import { coversEnds, type ViewProgress } from "@samsa/client/internals";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { currentResult } from "../../../engine/dataflow/operators/result-rows.ts";
+import { StepRecords } from "../../../engine/epochs/step-records.ts";
+import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
+import { hasIrreproducibleKeyBytes } from "../../../engine/records/source-keys.ts";
+import type { ResultSnapshot } from "../../../engine/views/task/result-snapshot.ts";
+import { type DataSource, isLogOfRows, kindInWords } from "../../../language/sources/source.ts";
+import { flatMapInBatches, type RowBatches } from "../pull/execute-step.ts";
+import type { LookupKey } from "../pull/key-lookup.ts";
+import { LatestByKey, type PackedRecord, packedBytes, unpackRecord } from "../pull/latest-records.ts";
+import { collectLatestRecords, decodeRecordsToRows } from "../pull/record-rows.ts";
+import { hasSmallTopic, restoreErrorOfQuery, TableRestoring } from "../pull/restoring-table.ts";
+import type { StoreReader } from "../select/feed-runner.ts";
+import type { EpochReadOptions } from "./common-epoch.ts";
+import { RemoteView } from "./remote-view.ts";
+import type { TableColumns } from "./table-columns.ts";
+
+export interface ViewNeeds {
+  /** Undefined for all rows. */
+  readonly keys: readonly LookupKey[] | undefined;
+  /** Only the topic has the partition and offset of a row. */
+  readonly needsPosition: boolean;
+  readonly table?: TableColumns | undefined;
+}
+
+const noKey = Buffer.alloc(0);
+const compactedReason = "The copy cannot be reached and the topic is compacted, so the rows are from a later epoch.";
+
+export class ViewRead {
+  readonly view: TrackedView;
+  /** Undefined if the rows come from the topic. */
+  store: StoreReader | undefined;
+  readonly #needs: ViewNeeds;
+  readonly #options: EpochReadOptions;
+  /** Undefined if the rows must come from the topic. */
+  readonly #rowOf: StoreReader["rowOf"] | undefined;
+  #latest: LatestByKey<PackedRecord> | undefined;
+  #step: ViewProgress | undefined;
+  #snapshot: ResultSnapshot | undefined;
+  #records: StepRecords | undefined;
+
+  constructor(view: TrackedView, needs: ViewNeeds, options: EpochReadOptions) {
+    this.view = view;
+    view.reads.add(this);
+    this.#needs = needs;
+    this.#options = options;
+    const rows = needs.needsPosition ? undefined : view.graph.rows;
+    this.#rowOf = rows
+      ? ([, entry]) => rows.rowOf(noKey, currentResult(entry)) as Row
+      : needs.table?.readerOf(view.running.target);
+  }
+
+  /** False if records of a later step were read already. */
+  fits(step: ViewProgress | undefined): boolean {
+    return coversEnds(step?.ends, this.#records?.takenBefore);
+  }
+
+  /** Without a step there are no rows. Returns false if the store is here, but no longer has the step. */
+  pin(step: ViewProgress | undefined): boolean {
+    const result = this.#rowOf && this.view.task?.circuit.result;
+    this.#needs.table?.requireInDatabase(this.#options.epochs);
+    this.#step = step;
+    this.#snapshot?.close();
+    this.#snapshot = step && result?.snapshot(step.step, this.#options.memory);
+    this.store = this.#snapshot && this.#readerOf(this.#snapshot, this.#snapshot.readyIndexes);
+    return step === undefined || result === undefined || this.#snapshot !== undefined;
+  }
+
+  /** Reads exactly this step, from `rows` if a transaction has preserved them. Returns false if that is impossible. */
+  async hold(step: ViewProgress, rows: ResultSnapshot | undefined): Promise<boolean> {
+    const { target } = this.view.running;
+    this.pin(step);
+    if (this.store === undefined && rows && this.#rowOf) this.store = this.#readerOf(rows, rows.readyIndexes);
+    // The topic of a stored table can have lost rows.
+    if (this.store === undefined && target.stored && this.view.task === undefined) await this.#forward(step);
+    if (this.store !== undefined || target.stored) return this.store !== undefined;
+    return (await this.load()) === undefined && this.fits(step);
+  }
+
+  /** Gets the rows that the store does not have. Returns the reason if it is better to wait for a restore. */
+  async load(): Promise<TableRestoring | undefined> {
+    const { kafka, signal, isForwarded } = this.#options;
+    const target = this.#source;
+    const step = this.#step;
+    if (step === undefined || this.#snapshot !== undefined || isLogOfRows(target)) return undefined;
+    if (this.#records === undefined) {
+      const restoring = await this.openRemote();
+      if (this.store !== undefined) return undefined;
+      // The copy of a table has the rows that its topic has lost.
+      if (restoring && (isForwarded || target.stored || !(await hasSmallTopic(kafka, target)))) return restoring;
+    }
+    if (hasIrreproducibleKeyBytes(target)) return undefined;
+    this.#records ??= new StepRecords(kafka, target.topic);
+    this.#latest ??= new LatestByKey(target.name, this.#options.memory, packedBytes);
+    await collectLatestRecords(
+      target,
+      this.#records.upTo(step.ends, signal),
+      { ...this.#options, ...this.#needs },
+      this.#latest,
+    );
+    return undefined;
+  }
+
+  /** Sets `store` if another server has the pinned step. Otherwise it returns the reason if a store will have it soon. */
+  async openRemote(): Promise<TableRestoring | undefined> {
+    if (this.#step === undefined || this.#rowOf === undefined || this.view.task !== undefined) return undefined;
+    return (await this.#forward(this.#step)) ?? restoreErrorOfQuery(this.view.running);
+  }
+
+  /** Those of the topic. They are laid out as in `ReadStep`. */
+  async *rows(): RowBatches {
+    const { kafka, signal, log } = this.#options;
+    const target = this.#source;
+    if (this.#step !== undefined) {
+      this.#records ??= new StepRecords(kafka, target.topic);
+      if (hasIrreproducibleKeyBytes(target)) {
+        const all = this.#records.upTo(this.#step.ends, signal);
+        yield* decodeRecordsToRows({ type: "read", source: target }, all, { ...this.#options, keys: this.#needs.keys });
+        if (!this.fits(this.#step)) log({ doing: `reading ${target.topic}`, reason: compactedReason });
+        return;
+      }
+      const records = this.#latest
+        ? flatMapInBatches(this.#latest.take(), (packed) => [unpackRecord(packed)])
+        : recordsBefore(this.#step.ends, this.#records.upTo(this.#step.ends, signal));
+      yield* decodeRecordsToRows({ type: "read", source: { ...target, kind: "STREAM" } }, records, this.#options);
+    }
+  }
+
+  close(): void {
+    this.view.reads.delete(this);
+    this.#snapshot?.close();
+    this.#records?.close();
+  }
+
+  get #source(): DataSource {
+    return this.#needs.table?.source ?? this.view.running.target;
+  }
+
+  #readerOf(source: Pick<StoreReader, "read" | "prefetch">, readyIndexes: readonly number[]): StoreReader {
+    const { table } = this.#needs;
+    const ready = this.view.indexes.filter(({ id }) => readyIndexes.includes(id));
+    return {
+      indexes: table?.usableIndexes(ready, this.view.running.target, this.#step) ?? ready,
+      read: (request) => source.read(request),
+      prefetch: source.prefetch,
+      rowOf: this.#rowOf as StoreReader["rowOf"],
+    };
+  }
+
+  /** Returns the reason if a store will have the rows soon. After any other failure of that server, the topic is read. */
+  async #forward({ step }: ViewProgress): Promise<TableRestoring | undefined> {
+    const remote = RemoteView.of(this.view, step, this.#options.forwardQuery, this.#options.signal);
+    const { ownerWait, running } = this.view;
+    try {
+      this.store = remote && this.#readerOf(remote, await remote.fetchReadyIndexes());
+      if (remote !== undefined) ownerWait.reset();
+    } catch (error) {
+      if (error instanceof TableRestoring) return error;
+      if (!this.#options.signal.aborted && isUnreachable(error)) ownerWait.failed(step);
+    }
+    if (!ownerWait.isWaiting(step) || this.#options.isForwarded) return undefined;
+    return new TableRestoring(
+      `The server with the ${kindInWords(running.target)} ${running.target.name} cannot be reached. Try again later.`,
+    );
+  }
+}
+
+/** The errors of sockets have a code, unlike a refusal by either server. */
+function isUnreachable(error: unknown): boolean {
+  return Error.isError(error) && ("code" in error || isUnreachable(error.cause));
+}
+
+/** Compaction removes only aborted records and markers there, so the step needs no extension. */
+export async function* recordsBefore(
+  ends: readonly number[],
+  batches: ReturnType<StepRecords["upTo"]>,
+): ReturnType<StepRecords["upTo"]> {
+  for await (const batch of batches) yield batch.filter(({ partition, offset }) => offset < (ends[partition] ?? 0));
+}

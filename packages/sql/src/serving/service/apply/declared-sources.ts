@@ -1,0 +1,138 @@
+/** Compares the declaration of a stream, a table or a type with the existing one. */
+
+import type { ColumnDefinition } from "../../../common/parser/columns.ts";
+import { defaultSpelling, printAsWritten, printTextLiteral } from "../../../common/parser/names.ts";
+import { StatementError } from "../../../common/statement-error.ts";
+import { printPostgresqlType } from "../../../common/values/postgresql-types.ts";
+import { resolveType } from "../../../common/values/resolve-type.ts";
+import { isSameType } from "../../../common/values/sql-type.ts";
+import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
+import { queriesUsingSource } from "../../../engine/catalogue/catalogue.ts";
+import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
+import { syntaxOf } from "../../../language/settings/statement-version.ts";
+import { type DataSource, hasJsonFields } from "../../../language/sources/source.ts";
+import { readSourceProperties } from "../../../language/sources/source-properties.ts";
+import type { CreateSource } from "../../../language/statements/create-source.ts";
+import type { AlterType, CreateType } from "../../../language/statements/custom-types.ts";
+import { parseStatements } from "../../../language/statements/read-statements.ts";
+import type { Statement } from "../../../language/statements/statement.ts";
+import { isSameSyntax, nameOfProperty } from "./same-syntax.ts";
+
+const statementOf = (query: PersistentQuery): Statement | undefined =>
+  parseStatements(query.statement, syntaxOf(query))[0];
+
+/** The stored declaration can have these from inference. */
+const inferredProperty = /^(?:(?:KEY|VALUE)_(?:FORMAT|SCHEMA_FULL_NAME|FIELD_NAMES)|ENVELOPE|WRAP_SINGLE_VALUE)$/;
+const isKey = ({ role }: ColumnDefinition): boolean => role === "KEY" || role === "PRIMARY KEY";
+
+export const listsValues = ({ columns }: CreateSource): boolean => columns.some(({ role }) => role === undefined);
+
+/** Adds what was inferred before. Existing columns keep their positions, and stay if the statement lacks them. */
+export function withEarlierParts(
+  create: CreateSource,
+  table: DataSource,
+  dropped: readonly string[] = [],
+): CreateSource {
+  const { declaration: old, ownsTopic } = table;
+  if (old === undefined || create.query !== undefined || create.isFromDefinition) return create;
+  const added = new Map(create.columns.map((column) => [column.name.name, column]));
+  const notices = [...(create.notices ?? [])];
+  const kept = old.columns.flatMap((column) => {
+    const next = added.get(column.name.name);
+    added.delete(column.name.name);
+    if (next !== undefined || column.role === "COMPUTED") return next ?? [];
+    if (isKey(column) || dropped.includes(column.name.name) || !(ownsTopic || listsValues(create))) return column;
+    const [table, name] = [create, column].map((each) => defaultSpelling(each.name.name));
+    notices.push(`${table}.${name} is no longer declared. It stays until ALTER drops it.`);
+    return { ...column, isNotNull: false };
+  });
+  for (const { name, isNotNull, default: initial } of added.values())
+    if ((isNotNull || initial) && !(ownsTopic && hasJsonFields(table)))
+      notices.push(`Existing rows have NULL in ${printAsWritten(name)}.`);
+  const given = new Set(create.properties.map(nameOfProperty));
+  if (given.has("FORMAT")) given.add("KEY_FORMAT").add("VALUE_FORMAT");
+  const inferred = old.properties.filter(
+    (each) => inferredProperty.test(nameOfProperty(each)) && !given.has(nameOfProperty(each)),
+  );
+  return { ...create, columns: [...kept, ...added.values()], properties: [...create.properties, ...inferred], notices };
+}
+
+export function isSourceUnchanged(create: CreateSource, old: DataSource, catalogue: Catalogue): boolean {
+  const partsOf = ({ kind, isReadOnly, columns, watermark, uniqueKeys, properties }: CreateSource) => {
+    return { kind, isReadOnly, columns, watermark, uniqueKeys, properties };
+  };
+  if (create.query !== undefined)
+    return queriesUsingSource(old, catalogue).writers.some((query) => isSameSyntax(statementOf(query), create));
+  if (old.declaration !== undefined) return isSameSyntax(partsOf(old.declaration), partsOf(create));
+  // The older dialects keep no declaration.
+  const {
+    topic,
+    keyFormat = old.keyFormat.name,
+    valueFormat = old.valueFormat.name,
+    timestampColumn,
+  } = readSourceProperties(create.properties);
+  const { kind, isReadOnly, watermark } = create;
+  const hasColumn = (column: ColumnDefinition): boolean =>
+    old.columns.some(
+      ({ name, type, role }) =>
+        name === column.name.name &&
+        (role === "key") === isKey(column) &&
+        isSameType(type, resolveType(column.dataType, catalogue.types)),
+    );
+  return (
+    create.columns.every(hasColumn) &&
+    isSameSyntax(
+      [
+        kind,
+        isReadOnly,
+        topic,
+        keyFormat,
+        valueFormat,
+        timestampColumn?.toUpperCase(),
+        watermark?.column.name,
+        watermark?.delayMs,
+      ],
+      [
+        old.kind,
+        old.isReadOnly,
+        old.topic,
+        old.keyFormat.name,
+        old.valueFormat.name,
+        old.timestamp?.column.toUpperCase(),
+        old.watermark?.column,
+        old.watermark?.delayMs,
+      ],
+    )
+  );
+}
+
+/** Returns the statements that add the new labels of an enum. Throws StatementError for any other difference. */
+export function alterationsOfType({ name, dataType, at }: CreateType, { types }: Catalogue): AlterType[] {
+  const [old, next] = [resolveType({ type: "own", name, at }, types), resolveType(dataType, types)];
+  const isOld = (label: string): boolean => old.labels?.includes(label) === true;
+  const { labels = [] } = next;
+  const fits =
+    old.labels && next.labels
+      ? isSameSyntax(labels.filter(isOld), old.labels)
+      : printPostgresqlType(old) === printPostgresqlType(next);
+  if (!fits)
+    throw new StatementError(name, `The type ${printAsWritten(name)} can only get new labels. Use another name.`);
+  const literal = (value: string) => ({ type: "text", value, at }) as const;
+  return labels.flatMap((label, index) => {
+    if (isOld(label)) return [];
+    const before = labels.slice(index).find(isOld);
+    const place = before === undefined ? "" : ` BEFORE ${printTextLiteral(before)}`;
+    return {
+      type: "alter type",
+      name,
+      change: {
+        isIfNotExists: false,
+        label: literal(label),
+        before: before === undefined ? undefined : literal(before),
+        after: undefined,
+      },
+      text: `ALTER TYPE ${printAsWritten(name)} ADD VALUE ${printTextLiteral(label)}${place}`,
+      at,
+    };
+  });
+}

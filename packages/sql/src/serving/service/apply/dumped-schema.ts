@@ -1,0 +1,34 @@
+/** Reads a schema as pg_dump writes it. */
+import { applyChanges } from "../../../engine/catalogue/alter-table.ts";
+import type { CreateSource } from "../../../language/statements/create-source.ts";
+import type { TableChange } from "../../../language/statements/postgresql/alter-table.ts";
+import type { Statement } from "../../../language/statements/statement.ts";
+
+/** These lines are only for psql. The others keep their numbers. */
+export function withoutPsqlLines(text: string): string {
+  return text.replaceAll(
+    /^(?:\\(?:un)?restrict \w+|SELECT pg_catalog\.set_config\('search_path', '', false\);)$/gm,
+    "",
+  );
+}
+
+/** Moves keys, defaults and identities that are added later into the CREATE TABLE before them. */
+export function withMergedAlterations(statements: readonly Statement[]): Statement[] {
+  const merged: Statement[] = [];
+  const positions = new Map<string, number>();
+  for (const statement of statements) {
+    if (statement.type === "create source") positions.set(statement.name.name, merged.length);
+    const position = statement.type === "alter table" ? positions.get(statement.name.name) : undefined;
+    if (statement.type !== "alter table" || position === undefined || !statement.changes.every(completesCreate))
+      merged.push(statement);
+    else {
+      const create = merged[position] as CreateSource;
+      merged[position] = { ...create, columns: applyChanges(create, statement.changes) };
+      merged.push({ ...statement, changes: [] });
+    }
+  }
+  return merged;
+}
+
+const completesCreate = (change: TableChange): boolean =>
+  change.type === "key" || (change.type === "change" && change.to.default !== undefined);

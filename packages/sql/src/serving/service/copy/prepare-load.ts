@@ -1,0 +1,199 @@
+/**
+ * COPY FROM. The input is kept on disk until it has ended, so a slow client holds no lock and no open Kafka
+ * transaction. A small load is then an INSERT. The records of a large one stay on disk until their commit.
+ */
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
+import { conditionError } from "../../../common/parser/sql-state.ts";
+import { withSqlErrors } from "../../../common/statement-error.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
+import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts";
+import { hasIrreproducibleKeyBytes } from "../../../engine/records/source-keys.ts";
+import { requirePermissions } from "../../../engine/users/require-permissions.ts";
+import { stateVisibleToUser } from "../../../engine/users/visible-state.ts";
+import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
+import { timeZoneOf } from "../../../language/settings/time-zone.ts";
+import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
+import type { CopyLoad, CopyStatement } from "../../../language/statements/postgresql/copy.ts";
+import { type DuplicateKey, findExistingKey, findRepeatedKey } from "../../copy/find-duplicate.ts";
+import {
+  duplicateKeyError,
+  encodeLoadedRows,
+  enforcesKey,
+  insertLoadedRows,
+  numberedColumnsOf,
+  planLoad,
+} from "../../copy/plan-load.ts";
+import { type LoadedRow, type LoadPlan, readLoadedRows } from "../../copy/read-rows.ts";
+import { RecordSpool } from "../../copy/record-spool.ts";
+import { Spool } from "../../copy/spool.ts";
+import type { KeptPartitions, PendingWrites } from "../../writes/pending-writes.ts";
+import { highestNumber } from "../../writes/plan-insert.ts";
+import { reserveNumbers } from "../../writes/serial-numbers.ts";
+import { serialColumnsOf } from "../../writes/table-records.ts";
+import type { WriteLease } from "../../writes/write-lease.ts";
+import type { PreparedStatement, StatementRun } from "../engine.ts";
+import { executeWrite, noteReplacedRows } from "../sessions/execute-write.ts";
+import { requireUsableSession, requireWritableSession, stateOfSession } from "../sessions/session-state.ts";
+import { leaseWaitOf, type WriteContext } from "../sessions/write-owner.ts";
+import { type TableAccess, withCurrentRows, withLockedTable, withWholeTable } from "./whole-table.ts";
+
+interface Load extends TableAccess {
+  readonly plan: LoadPlan;
+  readonly onNotice: (message: string) => void;
+}
+
+/** Up to this size of its input, a load locks only its rows. */
+const smallLoadBytesMax = 128 * 1024;
+const noticesMax = 10;
+
+export async function prepareLoad(
+  statement: CopyStatement,
+  rows: CopyLoad,
+  context: WriteContext & { readonly text: string },
+): Promise<PreparedStatement> {
+  const { state, user, functions, session, text } = context;
+  const { properties } = session;
+  const createPlan = async (): Promise<LoadPlan> => {
+    const { catalogue } = user === undefined ? state : await stateVisibleToUser(state, user);
+    const plan = { ...createPlanContext(catalogue, functions, postgresqlVersion), timeZone: timeZoneOf(properties) };
+    return withSqlErrors(text, () => planLoad(statement, rows, { text, properties, catalogue, plan }));
+  };
+  return {
+    parameterTypes: [],
+    columns: undefined,
+    copy: { direction: "in", isBinary: false, columnCount: (await createPlan()).columns.length },
+    async *run(_, { input, signal, onNotice }): StatementRun {
+      if (input === undefined) throw conditionError("feature_not_supported", "COPY FROM is not supported here.");
+      requireUsableSession(session);
+      requireWritableSession(session);
+      const plan = await createPlan();
+      const { source } = plan.target;
+      const reads = enforcesKey(source) || numberedColumnsOf(plan).length > 0 ? [source.topic] : [];
+      if (user !== undefined) await requirePermissions(user, { reads, writes: [source.topic] });
+      await fetchWriterSchemas(source);
+      const noticed = new Set<string>();
+      const noticeOnce = (message: string): void => {
+        if (noticed.size < noticesMax && !noticed.has(message) && noticed.add(message)) onNotice?.(message);
+      };
+      const count = await loadRows(input, { ...context, source, plan, signal, onNotice: noticeOnce });
+      noteReplacedRows(source, session, onNotice);
+      return `COPY ${count}`;
+    },
+  };
+}
+
+/** Returns the number of rows. */
+async function loadRows(input: AsyncIterable<Uint8Array>, load: Load): Promise<number> {
+  const { source, session, world, state } = load;
+  const { transaction } = stateOfSession(session);
+  await using data = new Spool(world, state.stateDirectory);
+  for await (const bytes of input) await data.append(bytes);
+  // Keys with a schema can only be compared as values.
+  if (data.sizeBytes <= smallLoadBytesMax || (enforcesKey(source) && hasIrreproducibleKeyBytes(source)))
+    return await insert(data, load);
+  return await (transaction === undefined ? loadWholeTable(data, load) : addLoad(data, transaction.pending, load));
+}
+
+async function* rowsOf(input: AsyncIterable<Uint8Array>, load: Load): AsyncGenerator<LoadedRow[]> {
+  const slice = new TimeSlice(load.world.clock, foregroundSliceMs);
+  for await (const rows of readLoadedRows(input, load.plan, load.onNotice)) {
+    yield rows;
+    if (slice.isOver) await slice.pause();
+    load.signal.throwIfAborted();
+  }
+}
+
+async function insert(data: Spool, load: Load): Promise<number> {
+  const { source, plan, memory } = load;
+  const account = memory.openAccount();
+  const rows: LoadedRow[] = [];
+  try {
+    for await (const batch of rowsOf(data.blocks(), load))
+      for (const row of batch) {
+        account.add(entryBytes + estimateBytes(row.values));
+        rows.push(row);
+      }
+    const planned = { source, columns: undefined, run: () => insertLoadedRows(rows, plan) };
+    if (rows.length > 0) await executeWrite(plan.target.statement, planned, load, load);
+    return rows.length;
+  } finally {
+    account.close();
+  }
+}
+
+function addLoad(data: Spool, pending: PendingWrites, load: Load): Promise<number> {
+  const { source, plan, world } = load;
+  return withLockedTable(load, pending, async (lease, ends) => {
+    await using stack = new AsyncDisposableStack();
+    const highest = new Map(pending.loadsOf(source.topic).at(-1)?.highest ?? serialColumnsOf(source));
+    const spool = stack.use(await encodeAll(data, load, lease, highest));
+    const keptPartitions = await requireUniqueKeys(spool, load);
+    const hasRead = enforcesKey(source) || numberedColumnsOf(plan).length > 0;
+    stack.move();
+    const timestamp = Math.floor(world.clock.nowMs());
+    pending.addLoad({ source, spool, ends: hasRead ? ends : undefined, highest, keptPartitions, timestamp });
+    return spool.count;
+  });
+}
+
+async function requireUniqueKeys(records: RecordSpool, load: Load): Promise<KeptPartitions> {
+  const { source, signal } = load;
+  if (!enforcesKey(source)) return new Map();
+  const refuse = (duplicate: DuplicateKey | undefined): void => {
+    if (duplicate !== undefined) throw duplicateKeyError(source, duplicate.key, duplicate.line, duplicate.earlierLine);
+  };
+  refuse(await findRepeatedKey(records, source, signal));
+  const { duplicate, keptPartitions } = await findExistingKey(records, source, (work) => withCurrentRows(load, work));
+  refuse(duplicate);
+  return keptPartitions;
+}
+
+async function loadWholeTable(data: Spool, load: Load): Promise<number> {
+  const { plan } = load;
+  // Serial numbers are only valid under the claim. Other rows are converted before the table is locked.
+  await using early = numberedColumnsOf(plan).length === 0 ? await encodeAll(data, load, undefined) : undefined;
+  return await withWholeTable(load, async ({ lease, commit }) => {
+    await using numbered = early === undefined ? await encodeAll(data, load, lease) : undefined;
+    const records = (early ?? numbered) as RecordSpool;
+    await commit([records], await requireUniqueKeys(records, load));
+    return records.count;
+  });
+}
+
+/** `highest` has the serial columns, whose numbers it raises to those of the rows. */
+async function encodeAll(
+  data: Spool,
+  load: Load,
+  lease: WriteLease | undefined,
+  highest = new Map<string, bigint>(),
+): Promise<RecordSpool> {
+  const { source, plan, world, state, session, signal, onNotice } = load;
+  await using stack = new AsyncDisposableStack();
+  const records = stack.use(new RecordSpool(world, state.stateDirectory));
+  for await (const rows of rowsOf(data.blocks(), load)) {
+    const steps = encodeLoadedRows(rows, plan);
+    let step = steps.next();
+    while (!step.done) {
+      const request = step.value;
+      const numbers = request?.type === "numbers" && {
+        ...request,
+        above: highestNumber([request.above, highest.get(request.column)]),
+      };
+      const wait = leaseWaitOf(session, signal);
+      const first =
+        numbers &&
+        lease &&
+        (await withCurrentRows(load, (rows) => reserveNumbers(source, numbers, { lease, wait }, rows)));
+      step = steps.next(typeof first === "bigint" ? [[first] as Row] : []);
+    }
+    for (const [name, number] of highest) {
+      const index = plan.target.fields.findIndex((field) => field.name === name);
+      highest.set(name, highestNumber([number, ...step.value.map(({ row }) => row[index])]));
+    }
+    for (const { record } of step.value) for (const loss of record.losses) onNotice(loss);
+    await records.add(step.value.map(({ record }, index) => ({ ...record, line: rows[index]?.line ?? 0 })));
+  }
+  stack.move();
+  return records;
+}

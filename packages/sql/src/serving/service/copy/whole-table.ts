@@ -1,0 +1,148 @@
+/**
+ * Writes more rows than a transaction can lock and keep in memory.
+ *
+ * The lock of the whole table at the owner makes other writers wait. This server then claims the table for itself, so
+ * the records need not pass through the owner, and the fence keeps them correct if the lock is lost.
+ */
+import { Deadline } from "@samsa/client/internals";
+import { defaultSpelling } from "../../../common/parser/names.ts";
+import { conditionError } from "../../../common/parser/sql-state.ts";
+import { waitTimeoutOf } from "../../../language/settings/settings.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
+import type { RecordSpool } from "../../copy/record-spool.ts";
+import type { CurrentRowsOptions } from "../../writes/current-copy.ts";
+import { keptPartitionsInTopic } from "../../writes/current-rows.ts";
+import {
+  type KeptPartitions,
+  PendingWrites,
+  rowNameOf,
+  type TableRecord,
+  tableLockOf,
+} from "../../writes/pending-writes.ts";
+import { needsOwner } from "../../writes/table-claims.ts";
+import { fetchStableEnds, keyIdentifier } from "../../writes/table-records.ts";
+import type { LocalLease, WriteLease } from "../../writes/write-lease.ts";
+import { stateOfSession } from "../sessions/session-state.ts";
+import { leaseWaitOf, lockWaitOf, type WriteContext, withOwner, withOwnLease } from "../sessions/write-owner.ts";
+
+export interface TableAccess extends WriteContext {
+  readonly source: DataSource;
+  readonly signal: AbortSignal;
+}
+
+export interface ClaimedTable {
+  readonly lease: LocalLease;
+  /** Writes all records in their order, or none. */
+  commit(spools: readonly RecordSpool[], keptPartitions: KeptPartitions): Promise<void>;
+}
+
+/** Calls `work` with what it needs to read the table's rows as the session's transaction sees them. */
+export async function withCurrentRows<Result>(
+  { kafka, forwardQuery, state, session, writer, world, signal, memory }: TableAccess,
+  work: (options: CurrentRowsOptions) => Promise<Result>,
+): Promise<Result> {
+  const { properties } = session;
+  const account = memory.openAccount();
+  try {
+    return await work({
+      kafka,
+      forwardQuery,
+      properties,
+      signal,
+      queries: state.queries,
+      epochs: state.epochs,
+      isForwarded: false,
+      log() {},
+      memory: account,
+      passBytesMax: memory.passBytesMax,
+      tables: writer.tables,
+      pending: stateOfSession(session).transaction?.pending,
+      deadline: new Deadline(world.clock, waitTimeoutOf(properties), signal),
+    });
+  } finally {
+    account.close();
+  }
+}
+
+/** Calls `work` again if another server takes the table before the commit. */
+export async function withWholeTable<Result>(
+  access: TableAccess,
+  work: (table: ClaimedTable) => Promise<Result>,
+): Promise<Result> {
+  const pending = new PendingWrites(access.memory.openAccount());
+  try {
+    return await withOwnLease(access, async (lease) => {
+      await withOwner(pending, needsOwner(access.source), access, (atOwner) => lockTable(atOwner, access));
+      return work(await claimTable(lease, access));
+    });
+  } finally {
+    pending.truncate();
+  }
+}
+
+/** Locks the table until the open transaction ends. `work` adds a load to it, and runs again at a new owner. */
+export async function withLockedTable<Result>(
+  access: TableAccess,
+  pending: PendingWrites,
+  work: (lease: WriteLease, ends: readonly number[]) => Promise<Result>,
+): Promise<Result> {
+  const { source, session, kafka, world, signal } = access;
+  try {
+    return await withOwner(pending, needsOwner(source), access, async (lease) => {
+      await lockTable(lease, access);
+      if (!needsOwner(source) || !source.ownsTopic) return work(lease, []);
+      const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
+      return work(lease, (await fetchStableEnds(source.topic, { kafka, signal, deadline })).ends);
+    });
+  } finally {
+    // The session can have ended meanwhile.
+    if (stateOfSession(session).transaction?.pending !== pending) pending.truncate();
+  }
+}
+
+/** Reads the whole topic, unless this server has done so. It also waits for the open commits of the former owner. */
+export function fetchKeptPartitions(access: TableAccess): Promise<KeptPartitions> {
+  return withCurrentRows(access, (options) => keptPartitionsInTopic(access.source, options));
+}
+
+async function lockTable(lease: WriteLease, { source, session, signal }: TableAccess): Promise<void> {
+  if (!needsOwner(source)) return;
+  await lease.begin(source, leaseWaitOf(session, signal));
+  await lease.lock([tableLockOf(source.topic)], lockWaitOf(session, signal));
+}
+
+async function claimTable(lease: LocalLease, access: TableAccess): Promise<ClaimedTable> {
+  const { source, session, signal, world } = access;
+  if (needsOwner(source)) await lease.beginLoad(source, leaseWaitOf(session, signal));
+  const idOf = keyIdentifier(source);
+  async function* batchesOf(spools: readonly RecordSpool[], kept: KeptPartitions): AsyncGenerator<TableRecord[]> {
+    for (const spool of spools)
+      for await (const batch of spool.batches()) {
+        const nowMs = Math.floor(world.clock.nowMs());
+        yield batch.map(({ key, value, timestamp = nowMs }) => {
+          const keptPartition = key !== null && kept.size > 0 ? kept.get(rowNameOf(source, idOf(key))) : undefined;
+          return { source, key, value, timestamp, keptPartition, headers: undefined };
+        });
+        signal.throwIfAborted();
+        requireUnchanged(access);
+      }
+  }
+  return {
+    lease,
+    async commit(spools, keptPartitions) {
+      const { written, freshSources } = stateOfSession(session);
+      written.add(source.topic);
+      freshSources.clear();
+      const sizeBytes = spools.reduce((sum, spool) => sum + spool.sizeBytes, 0);
+      await lease.load({ topics: [source.topic], sizeBytes, batches: () => batchesOf(spools, keptPartitions) });
+    },
+  };
+}
+
+function requireUnchanged({ source, state }: TableAccess): void {
+  const now = state.catalogue.sources.get(source.name);
+  const layoutOf = ({ topic, columns }: DataSource): string =>
+    JSON.stringify([topic, columns.map(({ name, role, type }) => [name, role, type])]);
+  if (now !== source && (now === undefined || layoutOf(now) !== layoutOf(source)))
+    throw conditionError("serialization_failure", `${defaultSpelling(source.name)} was dropped or changed meanwhile.`);
+}

@@ -1,0 +1,85 @@
+/** What SHOW, DESCRIBE and EXPLAIN return about a persistent query. */
+
+import { defaultSpelling } from "../../../common/parser/names.ts";
+import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
+import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
+import { targetOfQuery } from "../../../engine/catalogue/view-versions.ts";
+import { buildViewDataflow } from "../../../engine/dataflow/build-dataflow.ts";
+import { printDataflow } from "../../../engine/dataflow/steps.ts";
+import { buildQueryTopology } from "../../../engine/running/query-graph.ts";
+import { printPlanSteps } from "../../../language/ksqldb/plan/print-steps.ts";
+import { viewTasksOf } from "../../../language/settings/settings.ts";
+import type { DescribedQuery, QueryDisplayState, QueryError, QueryInfo } from "../entities.ts";
+import { type IntrospectionContext, type QueryStatus, queryStatusOf } from "./introspection-context.ts";
+import { toFieldInfos } from "./schema-info.ts";
+
+type WithState = Pick<IntrospectionContext, "state">;
+
+export function toQueryInfo(query: PersistentQuery, { state: { catalogue, queries } }: WithState): QueryInfo {
+  const { id, statement, into, isKeeper } = query;
+  const status = queries.get(id);
+  const state = shownState(status);
+  const sinks = isKeeper ? [] : [into];
+  return {
+    id,
+    queryString: `${statement};`,
+    sinks,
+    sinkKafkaTopics: sinks.flatMap((name) => catalogue.sources.get(name)?.topic ?? []),
+    state,
+    statusCount: { [state]: 1 },
+    queryType: "PERSISTENT",
+    ...(status?.failure === undefined ? {} : { reason: status.failure.reason }),
+  };
+}
+
+/** ksqlDB's state, where a starting query is also RUNNING. */
+function shownState(status: QueryStatus | undefined): QueryDisplayState {
+  return status === undefined || status.state === "STARTING" ? "RUNNING" : status.state;
+}
+
+export function describeQuery(query: PersistentQuery, { state }: WithState): DescribedQuery {
+  const status = queryStatusOf({ state }, query.id);
+  return {
+    ...describePlannedQuery(query, state.catalogue),
+    id: query.id,
+    ...("relation" in query.plan && { view: defaultSpelling(query.into) }),
+    state: shownState(status),
+    queryErrors: status === undefined ? [] : errorsOf(status),
+    tasksMetadata: (status?.tasks ?? []).map(({ name, lag }) => ({ taskId: name, lag })),
+  };
+}
+
+/** Describes a query that is not running, as for EXPLAIN of a statement: without its id, state, errors and tasks. */
+export function describePlannedQuery(query: PersistentQuery, { sources }: Catalogue): DescribedQuery {
+  const { statement, plan, into, reads, properties, isKeeper } = query;
+  const target = targetOfQuery(query, { sources });
+  if (target === undefined) throw new Error(`${query.id} writes to ${into}, which does not exist`);
+  const steps =
+    "relation" in plan
+      ? printDataflow(buildViewDataflow(plan, viewTasksOf(properties)).root, 1)
+      : printPlanSteps(plan.step, 1);
+  return {
+    id: "",
+    statementText: `${statement};`,
+    windowType: "relation" in plan ? null : (plan.window?.type ?? null),
+    fields: toFieldInfos(target.columns),
+    sources: [...new Set(reads)],
+    sinks: isKeeper ? [] : [into],
+    topology: buildQueryTopology(query, target, () => {}).builder.describe(),
+    executionPlan: `${isKeeper ? "KEEP" : "WRITE"} ${into}\n${steps}`,
+    overriddenProperties: Object.fromEntries(properties),
+    state: null,
+    queryType: "PERSISTENT",
+    queryErrors: [],
+    tasksMetadata: [],
+  };
+}
+
+function errorsOf({ problems, failure }: QueryStatus): QueryError[] {
+  const ofRows = problems.last.map(({ timeMs, doing, reason }): QueryError => {
+    return { timestamp: timeMs, errorMessage: `${doing}: ${reason}`, type: "USER" };
+  });
+  return failure === undefined
+    ? ofRows
+    : [...ofRows, { timestamp: failure.timeMs, errorMessage: failure.reason, type: "SYSTEM" }];
+}

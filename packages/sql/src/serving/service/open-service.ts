@@ -1,0 +1,107 @@
+/** Starts a server of a service, which joins the others with the same id. */
+
+import { Kafka, type KafkaOptions } from "@samsa/client";
+import { loggerFromOptions, topicSizeLimits } from "@samsa/client/internals";
+import { createRealWorld, isReleaseUpTo, type Release } from "@samsa/env";
+import { sqlQueryPrefix, sqlStatusTopic } from "@samsa/health/problems";
+import { ServiceEpochs } from "../../engine/epochs/service-epochs.ts";
+import type { QueryEnvironment } from "../../engine/running/running-query.ts";
+import { StatusTopic } from "../../engine/status/status-topic.ts";
+import { createFunctionRegistry } from "../../language/expressions/calls/registry.ts";
+import { defaultSqlSemanticsVersion } from "../../language/settings/statement-version.ts";
+import { RemoteRegistry } from "../../storage/formats/registry/schema-registry.ts";
+import { QueryMemory } from "../reads/query-memory.ts";
+import { TableWriter } from "../writes/table-writer.ts";
+import type { SqlOptions } from "./options.ts";
+import { SqlServiceState } from "./service-state.ts";
+import { SqlService } from "./sql-service.ts";
+import { type ClaimedStateDirectory, claimStateDirectory } from "./state-directory.ts";
+import { ExpiringTables } from "./topics/expiring-tables.ts";
+
+/**
+ * Resolves when all statements of the service are replayed, and its queries are starting. `release` is that of a node's
+ * `samsa.compatibility`; by default that of `SAMSA_COMPATIBILITY`.
+ */
+export async function openSqlService(
+  { viewEndpoint, ...options }: SqlOptions & Pick<QueryEnvironment, "viewEndpoint">,
+  release?: Release,
+  openStorage?: QueryEnvironment["openStorage"],
+): Promise<SqlService> {
+  const { serviceId = "default_", stateDirectory = "samsa-sql", functions: userDefined = [], ...others } = options;
+  const { askServer, askConnect, forwardQuery = askServer, sendToConnect = askConnect, ...rest } = others;
+  const { endpoint, readRules, compatibility, dialect, queryBytesMax, now, registry: registryOptions, ...given } = rest;
+  const logger = loggerFromOptions(given);
+  const world = given.world ?? createRealWorld({ logger });
+  // Otherwise a deleted topic would be created again with default settings, even that of the statements.
+  const kafkaOptions: KafkaOptions = { allowAutoTopicCreation: false, ...given, world, logger };
+  const kafka = new Kafka({ clientId: `samsa-sql-${serviceId}`, ...kafkaOptions });
+  const nowMs = (): number => Math.floor(now?.() ?? world.clock.nowMs());
+  const functions = createFunctionRegistry(world, userDefined, nowMs);
+  let directory: ClaimedStateDirectory | undefined;
+  try {
+    const { clusterId } = await kafka.admin().cluster.describe();
+    directory = await claimStateDirectory(world.files, stateDirectory, serviceId);
+    const registry = new RemoteRegistry(registryOptions, { world, logger });
+    const prefix = sqlQueryPrefix(serviceId);
+    const statusTopic = new StatusTopic(kafka, sqlStatusTopic(serviceId), logger);
+    const state = new SqlServiceState({
+      kafka,
+      registry,
+      logger,
+      functions,
+      version: compatibility === "0.4" ? 2 : defaultSqlSemanticsVersion,
+      keepsAllWindows: isReleaseUpTo(release ?? world.compatibility, "0.8"),
+      leavesTablesUncompacted: isReleaseUpTo(release ?? world.compatibility, "0.9"),
+      keepsStages: isReleaseUpTo(release ?? world.compatibility, "0.9"),
+      topic: `_samsa-sql-${serviceId}-statements`,
+      environment: {
+        kafka: kafkaOptions,
+        admin: kafka,
+        world,
+        logger,
+        stateDirectory: directory.path,
+        openStorage,
+        prefix,
+        statusTopic,
+        epochs: new ServiceEpochs(kafka, prefix, logger, nowMs),
+        endpoint,
+        viewEndpoint: endpoint ?? viewEndpoint,
+        readRules,
+      },
+    });
+    await state.open();
+    const producer = kafka.limitedProducer<Uint8Array | null, Uint8Array | null>({}, topicSizeLimits);
+    return new SqlService({
+      kafka,
+      producer,
+      writer: new TableWriter({
+        kafka,
+        logger,
+        prefix,
+        statusTopic,
+        epochs: state.epochs,
+        acknowledged: state.commits,
+        endpoint: endpoint ?? viewEndpoint,
+        lastStatement: () => state.lastStatement,
+        caughtUp: (number) => state.caughtUp(number),
+      }),
+      expiringTables: new ExpiringTables(kafka),
+      memory: new QueryMemory(queryBytesMax),
+      world,
+      logger,
+      functions,
+      state,
+      stateLock: directory.lock,
+      serviceId,
+      clusterId: clusterId ?? "",
+      forwardQuery,
+      sendToConnect,
+      defaultDialect: dialect === "auto" ? undefined : dialect,
+      writesUpperCase: isReleaseUpTo(release ?? world.compatibility, "0.7"),
+    });
+  } catch (error) {
+    await directory?.lock?.release();
+    await kafka.close().catch(() => {});
+    throw error;
+  }
+}

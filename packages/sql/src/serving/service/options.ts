@@ -1,0 +1,51 @@
+/** The options of a server. */
+import type { KafkaOptions } from "@samsa/client";
+import type { RegistryOptions } from "@samsa/registry/api";
+import type { AclLoader } from "../../engine/users/user.ts";
+import type { SqlFunction } from "../../language/functions/sql-function.ts";
+import type { QueryForwarder } from "../reads/pull/forward-query.ts";
+import type { ConnectRequestSender } from "./statements/connect-api.ts";
+
+/** The options of `openSql`. Those of `new Kafka` are included. */
+export interface SqlOptions extends KafkaOptions {
+  /** Servers with the same id share streams, tables and queries. `default_` by default, as in ksqlDB. */
+  readonly serviceId?: string;
+  /** The directory of the state stores; `samsa-sql` by default. Further servers in it take subdirectories. */
+  readonly stateDirectory?: string;
+  /** `host:port` at which other servers of the service reach this one. */
+  readonly endpoint?: string;
+  /**
+   * Sends `POST /query-stream` to another server, for rows that it has. Without it, these rows are read from the topic,
+   * which takes longer.
+   */
+  readonly forwardQuery?: QueryForwarder;
+  /** @deprecated Use `forwardQuery`. */
+  readonly askServer?: QueryForwarder;
+  /** Reaches the Connect worker for CREATE CONNECTOR and the like. Without it, these are refused. */
+  readonly sendToConnect?: ConnectRequestSender;
+  /** @deprecated Use `sendToConnect`. */
+  readonly askConnect?: ConnectRequestSender;
+  /** Reads the cluster's ACLs, if users authenticate. Without it this server does not run their queries. */
+  readonly readRules?: AclLoader;
+  /** How to reach the schema registry, for the formats AVRO, JSON_SR and PROTOBUF: `{ url: "http://localhost:8081" }`. */
+  readonly registry?: RegistryOptions;
+  /**
+   * With `0.4`, new statements infer the columns and have the meaning that they had in that release. By default they
+   * have the current meaning.
+   */
+  readonly compatibility?: "0.4" | undefined;
+  /**
+   * The dialect of sessions that do not set `samsa.sql.dialect`. `postgresql` has PostgreSQL's declarations, types and
+   * queries. `auto` by default, which prefers ksqlDB's.
+   */
+  readonly dialect?: "auto" | "standard" | "postgresql" | undefined;
+  /** The memory that all pull and push queries may use together; by default a third of the heap's limit. */
+  readonly queryBytesMax?: number;
+  /**
+   * For tests: returns the time of `now()` and `CURRENT_DATE`, in milliseconds since 1970. After it has moved forward,
+   * `wait` resolves when a view has followed. By default it is the real time.
+   */
+  readonly now?: () => number;
+  /** User-defined functions. */
+  readonly functions?: readonly SqlFunction[];
+}

@@ -1,0 +1,201 @@
+/** The problems of the persistent queries on this server, as one user may see and acknowledge them. */
+
+import type { SourceFault } from "@samsa/client/internals";
+import {
+  canAcknowledge,
+  createProblem,
+  ownedBy,
+  type Problem,
+  type ProblemSource,
+  silentSourceProblem,
+} from "@samsa/health/problems";
+import { defaultSpelling } from "../../../common/parser/names.ts";
+import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
+import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
+import type { ProcessingError } from "../../../engine/records/graph-context.ts";
+import type { RunningQuery } from "../../../engine/running/running-query.ts";
+import type { StoredTables } from "../../../engine/running/stored-tables.ts";
+import { changedKeyReasonOf } from "../../../engine/status/changed-key.ts";
+import { findStaleness, warningsOfFaults } from "../../../engine/status/staleness.ts";
+import { requirePermissions } from "../../../engine/users/require-permissions.ts";
+import type { AuthenticatedUser } from "../../../engine/users/user.ts";
+import type { CatalogueAndQueries } from "../../../engine/users/visible-state.ts";
+import { type DataSource, kindInWords } from "../../../language/sources/source.ts";
+import type { ViewWarning } from "../../../live-client/protocol.ts";
+import type { IntrospectionContext, QueryStatus } from "../introspection/introspection-context.ts";
+import { hiddenReason } from "../introspection/introspection-context.ts";
+import type { ExpiringTables } from "../topics/expiring-tables.ts";
+import { describePausedInputs } from "../views/paused-inputs.ts";
+
+/** It has no time, because a server outside the nodes writes its problems whenever they change. */
+const staleViewProblem = createProblem("view-stale", "", "The view's rows can be old.");
+
+const isOfRows = ({ code }: Problem): boolean => ["view-stopped", "view-in-doubt", "source-differs"].includes(code);
+
+export function createQueryProblemSource(
+  visibleState: () => Promise<CatalogueAndQueries>,
+  user: AuthenticatedUser | undefined,
+  expiringTables?: ExpiringTables,
+): ProblemSource {
+  const shown = (state: CatalogueAndQueries, id: string, problems: readonly Problem[] = []): Problem[] =>
+    problems.map((problem) =>
+      (canAcknowledge(problem) || isOfRows(problem)) && state.mayReadInputOf?.(id) === false
+        ? { ...problem, details: [hiddenReason] }
+        : problem,
+    );
+  return {
+    async list() {
+      const state = await visibleState();
+      const ofQueries = Array.from(visibleQueries(state), async ([name, running]) => {
+        const silent = running?.watch === undefined ? [] : await running.completeness.silentConnectors();
+        const problems = [
+          ...((await running?.diskFailure.listProblems()) ?? []),
+          ...shown(
+            state,
+            name,
+            running?.listProblems().map((each) => withReaders(each, name, state)),
+          ),
+          ...silent.map(silentSourceProblem),
+          ...(running?.watch && !running.query.replacement && running.completeness.isStale ? [staleViewProblem] : []),
+        ];
+        return ownedBy({ kind: "query", name }, problems);
+      });
+      return [...(await Promise.all(ofQueries)).flat(), ...((await expiringTables?.list(state.catalogue)) ?? [])];
+    },
+    async acknowledge(name, filter) {
+      const state = await visibleState();
+      const queries = visibleQueries(state);
+      const running = queries.get(name) ?? queries.get(name.toUpperCase());
+      if (running === undefined) throw new Error(`There is no query ${name}.`);
+      const { query, target, problems } = running;
+      // The same users may terminate it.
+      if (user !== undefined && user.principal !== query.author?.principal)
+        await requirePermissions(user, { writes: [target.topic] });
+      const doubts = (await running.watch?.status.acknowledge(filter)) ?? [];
+      return shown(state, query.id, [...doubts, ...problems.acknowledge(filter)]);
+    },
+  };
+}
+
+/** By their ids. They include the copies of stored tables. */
+function visibleQueries({ catalogue, queries, tables }: CatalogueAndQueries): Map<string, RunningQuery | undefined> {
+  const copies = [...(tables?.copies ?? [])].filter(([, { target }]) => catalogue.sources.has(target.name));
+  return new Map([...Array.from(catalogue.queries.keys(), (id) => [id, queries.get(id)] as const), ...copies]);
+}
+
+/** The views on a doubtful one need no remedy of their own, so its problem names them. */
+function withReaders(problem: Problem, queryId: string, { catalogue: { queries } }: CatalogueAndQueries): Problem {
+  if (!isOfRows(problem)) return problem;
+  const names = new Set([queries.get(queryId)?.into ?? ""]);
+  for (const name of names) for (const { reads, into } of queries.values()) if (reads.includes(name)) names.add(into);
+  const readers = [...names].slice(1).map(defaultSpelling).join(", ");
+  return readers === "" ? problem : { ...problem, details: [...problem.details, `This also affects ${readers}.`] };
+}
+
+type QueryBehind<Running = QueryStatus> = (Running & { readonly query: PersistentQuery }) | RunningQuery;
+
+/**
+ * The queries of these views and stored tables, and of the views that they are computed from. The user's catalogue can
+ * lack some of them.
+ */
+function queriesBehind<Running extends QueryStatus>(
+  sources: readonly DataSource[],
+  { queries, tables }: { readonly queries: ReadonlyMap<string, Running>; readonly tables?: StoredTables | undefined },
+): QueryBehind<Running>[] {
+  const found: QueryBehind<Running>[] = [];
+  for (const source of sources) {
+    const copy = tables?.copyOf(source);
+    if (copy !== undefined) found.push(copy);
+  }
+  const names = new Set(sources.map(({ name }) => name));
+  // The loop also visits the names that it adds.
+  for (const name of names)
+    for (const running of queries.values()) {
+      const { query } = running;
+      if (query?.into !== name || query.replacement?.stage === "building") continue;
+      for (const read of query.reads) names.add(read);
+      found.push(running as QueryBehind<Running>);
+    }
+  return found;
+}
+
+/** Why these views, or those that they are computed from, may be wrong or are stopped. */
+export function findViewDoubts(sources: readonly DataSource[], state: IntrospectionContext["state"]): string[] {
+  return doubtsOf(queriesBehind(sources, state), state);
+}
+
+function doubtsOf(behind: readonly QueryBehind[], state: IntrospectionContext["state"]): string[] {
+  const doubts: string[] = [];
+  for (const { query, viewProblems = [] } of behind)
+    for (const { code, details } of viewProblems) {
+      const source = state.catalogue.sources.get(query.into);
+      const subject = source ? `The ${kindInWords(source)} ${defaultSpelling(query.into)}` : "An input";
+      const effect = code === "view-stopped" ? "is stopped at its last good state" : "may be wrong";
+      const reason = state.mayReadInputOf?.(query.id) === false ? hiddenDoubt : details.join(" ");
+      doubts.push(`${subject} ${effect}. ${reason}`);
+    }
+  // Only an input that is a view can be paused.
+  const readers = behind
+    .map(({ query }) => query)
+    .filter(({ plan }) => "relation" in plan && plan.sources.some(({ view }) => view));
+  return readers.length === 0 ? doubts : [...doubts, ...describePausedInputs(readers, state)];
+}
+
+/** It has no names and no reason, so a page may see it. `faults`: those that a fresh read has found. */
+export function findViewWarning(
+  sources: readonly DataSource[],
+  state: IntrospectionContext["state"] & { readonly epochs: ServiceEpochs },
+  faults?: readonly SourceFault[],
+): ViewWarning | undefined {
+  const codes = queriesBehind(sources, state).flatMap(({ viewProblems = [] }) => viewProblems.map(({ code }) => code));
+  if (codes.length > 0) return codes.includes("view-stopped") ? "view-stopped" : "view-in-doubt";
+  return (faults ?? findStaleness(sources, state.epochs)).length > 0 ? "view-stale" : undefined;
+}
+
+/** All warnings of a SELECT about its sources. `faults`: those that a fresh read has found. */
+export function findReadWarnings(
+  sources: readonly DataSource[],
+  state: CatalogueAndQueries,
+  {
+    epochs,
+    faults,
+    withRows,
+  }: {
+    readonly epochs: ServiceEpochs;
+    readonly faults: readonly SourceFault[] | undefined;
+    readonly withRows: boolean;
+  },
+): ProcessingError[] {
+  const errors = findViewErrors(sources, state, { withRows });
+  // The copy of a stored table has a problem of its own.
+  for (const source of sources) {
+    const reason = source.stored ? undefined : changedKeyReasonOf(source, epochs.boundaries);
+    if (reason !== undefined)
+      errors.push({ doing: `reading ${defaultSpelling(source.name)}`, reason: `Its rows may be wrong. ${reason}` });
+  }
+  return [...errors, ...(faults === undefined ? findStaleness(sources, epochs) : warningsOfFaults(faults, errors))];
+}
+
+const hiddenDoubt = "Users who may read its input see the reason and the remedy.";
+
+/** The doubts and the errors in rows of these views, and of those that they read, until they end or are acknowledged. */
+export function findViewErrors(
+  sources: readonly DataSource[],
+  state: CatalogueAndQueries,
+  { withRows = true } = {},
+): ProcessingError[] {
+  const behind = queriesBehind(sources, state);
+  const errors: ProcessingError[] = doubtsOf(behind, state).map((reason) => ({ doing: "reading a view", reason }));
+  if (!withRows) return errors;
+  // A view that shares their task has the rows of these copies.
+  const copies = behind.flatMap(({ view }) => view?.copies ?? []);
+  for (const { query, problems } of new Set([...behind, ...copies])) {
+    const problem = problems.unacknowledged.find(({ code }) => code === "row-errors" || code === "records-skipped");
+    if (problem === undefined || !("relation" in query.plan)) continue;
+    const source = state.catalogue.sources.get(query.into);
+    const subject = source ? `the ${kindInWords(source)} ${defaultSpelling(query.into)}` : "an input";
+    const detail = state.mayReadInputOf?.(query.id) === false ? hiddenReason : problem.details.join(" ");
+    errors.push({ doing: `reading ${subject}`, reason: `It has rows with errors. ${detail}` });
+  }
+  return errors;
+}

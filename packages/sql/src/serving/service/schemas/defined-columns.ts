@@ -1,0 +1,150 @@
+/** Gives a CREATE the columns, key and formats of a database's table. */
+
+import { type Field, parseType, withSqlType } from "@samsa/values";
+import type { ColumnDefinition } from "../../../common/parser/columns.ts";
+import { printDataType } from "../../../common/parser/data-types.ts";
+import type { WithClauseProperty } from "../../../common/parser/tree.ts";
+import { StatementError } from "../../../common/statement-error.ts";
+import { postgresqlDataType } from "../../../common/values/postgresql-types.ts";
+import { resolveType } from "../../../common/values/resolve-type.ts";
+import { isSameType } from "../../../common/values/sql-type.ts";
+import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
+import { followsDatabase } from "../../../engine/catalogue/database-columns.ts";
+import { earlierTypeNotice, readersOfColumn } from "../../../engine/catalogue/replacement-checks.ts";
+import { hasAllValuesOf, isWiderKey } from "../../../engine/catalogue/wider-types.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
+import { readSourceProperties } from "../../../language/sources/source-properties.ts";
+import type { CreateSource } from "../../../language/statements/create-source.ts";
+import type { FormatName } from "../../../storage/formats/row-format.ts";
+import { columnsOfFields } from "../../../storage/formats/typed/sql-types.ts";
+import type { ConnectorTable } from "../statements/connect-api.ts";
+
+export interface DefinedTable extends ConnectorTable {
+  readonly connector: string;
+  readonly keyFormat: FormatName;
+  readonly valueFormat: FormatName;
+  /** Whether the connector creates the topic while the table is empty. */
+  readonly getsTopic: boolean;
+}
+
+export function withDefinedColumns(create: CreateSource, table: DefinedTable, catalogue: Catalogue): CreateSource {
+  const { at } = create.name;
+  const old = catalogue.sources.get(create.name.name);
+  const { omittedColumns = [] } = readSourceProperties(create.properties);
+  const defined = columnsOfTable(create, table).filter((column) => !isOmitted(column, omittedColumns));
+  const { columns, notices } = old?.declaration
+    ? migrate(create, old, { defined, omittedColumns }, catalogue)
+    : { columns: defined, notices: [] };
+  const { topic, keyFormat, valueFormat } = table;
+  const added = Object.entries({
+    KAFKA_TOPIC: topic,
+    KEY_FORMAT: keyFormat,
+    VALUE_FORMAT: valueFormat,
+    ENVELOPE: "DEBEZIUM",
+  });
+  const given = new Set(create.properties.map(({ name }) => name.name.toUpperCase()));
+  if (given.has("FORMAT")) given.add("KEY_FORMAT").add("VALUE_FORMAT");
+  const properties = added.flatMap(([name, value]): WithClauseProperty[] =>
+    given.has(name) ? [] : [{ name: { name, at }, value: { type: "text", value, at }, at }],
+  );
+  // The deletions in a stream can lack all but their key.
+  const withNullability = (column: ColumnDefinition): ColumnDefinition => ({
+    ...column,
+    isNotNull: create.kind === "TABLE" && !column.role && table.not_null?.includes(column.name.written ?? "") === true,
+  });
+  const uniqueKeys = (create.kind === "TABLE" ? (table.unique ?? []) : [])
+    .map((names) => names.map((written) => columns.find(({ name }) => name.written === written)?.name))
+    .filter((names) => names.every((name) => name !== undefined));
+  return {
+    ...create,
+    ...(uniqueKeys.length > 0 && { uniqueKeys }),
+    columns: [...columns.map(withNullability), ...create.columns],
+    properties: [...create.properties, ...properties],
+    notices: [...(create.notices ?? []), ...notices],
+    createsTopic: !table.getsTopic,
+    isFromDefinition: true,
+    connector: table.connector,
+  };
+}
+
+/** A key column stays, so that CREATE refuses it. */
+const isOmitted = ({ name, role }: ColumnDefinition, names: readonly string[]): boolean =>
+  role === undefined && names.includes(name.name.toUpperCase());
+
+function columnsOfTable({ kind, name: { at } }: CreateSource, table: DefinedTable): ColumnDefinition[] {
+  const fields = table.columns.map(
+    ({ name, type, sqlType, ownType }): Field => ({
+      name,
+      type: withSqlType(parseType(type), ownType ?? { name: sqlType.replaceAll("[]", "") }),
+    }),
+  );
+  if (kind === "STREAM")
+    fields.unshift({ name: fields.some(({ name }) => name === "__op") ? "__OP" : "__op", type: { kind: "string" } });
+  const role = kind === "TABLE" ? "PRIMARY KEY" : "KEY";
+  const options = { isPostgresql: true, isJson: table.valueFormat.startsWith("JSON") };
+  return columnsOfFields(fields, options).map(({ type, ...name }) => ({
+    name: { ...name, at },
+    dataType: postgresqlDataType(type, at),
+    ...(table.key.includes(name.written ?? name.name) && { role }),
+    at,
+  }));
+}
+
+/** Existing columns keep their order, and new ones follow. */
+function migrate(
+  create: CreateSource,
+  old: DataSource,
+  {
+    defined,
+    omittedColumns,
+  }: { readonly defined: readonly ColumnDefinition[]; readonly omittedColumns: readonly string[] },
+  catalogue: Catalogue,
+): { readonly columns: ColumnDefinition[]; readonly notices: string[] } {
+  const { written: table, at } = create.name;
+  const refuse = (change: string): never => {
+    throw new StatementError(
+      create.name,
+      `${change} in the database. DROP ${table} and its views, and declare them again.`,
+    );
+  };
+  const isFollowing = followsDatabase(old, catalogue);
+  const notices: string[] = [];
+  const added = new Set(defined);
+  const kept = old.columns.flatMap(({ name, type, role }, index): ColumnDefinition[] => {
+    const column = old.declaration?.columns[index];
+    if (column === undefined || role === "computed" || isOmitted(column, omittedColumns)) return [];
+    if (role !== "key" && role !== "value") return [column];
+    const next =
+      defined.find((each) => each.name.name === name) ??
+      [...added].find((each) => each.name.name.toUpperCase() === name.toUpperCase());
+    const subject = `${table}.${column.name.written ?? name}`;
+    if (next?.role !== column.role) refuse(`The key of ${table} has changed`);
+    if (next === undefined && isFollowing) {
+      const rename = `ALTER STREAM ${table} RENAME COLUMN ${column.name.token ?? name} TO …`;
+      const ofStream = old.kind === "STREAM" ? ` If it was renamed, ${rename} gives older records the new name.` : "";
+      notices.push(
+        `${subject} is no longer in the database, and is removed. Replace the views that read it.${ofStream}`,
+      );
+      return [];
+    }
+    if (next === undefined) {
+      notices.push(`${subject} is no longer in the database. It stays here, and is NULL in new rows.`);
+      return [column];
+    }
+    added.delete(next);
+    const [from, to] = [postgresqlDataType(type, at), next.dataType].map((each) => printDataType(each));
+    if (from === to) return [column];
+    const fits = role === "key" ? isSameType : hasAllValuesOf;
+    const nextType = resolveType(next.dataType, catalogue.types);
+    const mayChange = isFollowing && (role !== "key" || (old.kind === "TABLE" && isWiderKey(nextType, type)));
+    if (!mayChange && !fits(nextType, type)) refuse(`${subject} is ${from} here, but ${to}`);
+    const readers = readersOfColumn(old, name, catalogue);
+    if (readers.length > 0) notices.push(earlierTypeNotice(subject, String(from), String(to), readers));
+    return [{ ...column, dataType: next.dataType }];
+  });
+  if ([...added].some(({ role }) => role !== undefined)) refuse(`The key of ${table} has changed`);
+  for (const column of added)
+    if (isOmitted(column, old.omittedColumns ?? []))
+      notices.push(`${table}.${column.name.written} is no longer left out.`);
+  return { columns: [...kept, ...added], notices };
+}

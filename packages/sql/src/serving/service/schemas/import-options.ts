@@ -1,0 +1,105 @@
+/** What the options of IMPORT FOREIGN SCHEMA add to a table: properties, and the indexes of a stored one. */
+
+import { printAsWritten, printIdentifier } from "../../../common/parser/names.ts";
+import type { Identifier, WithClauseProperty } from "../../../common/parser/tree.ts";
+import { StatementError } from "../../../common/statement-error.ts";
+import { indexesMax } from "../../../engine/catalogue/indexes.ts";
+import { isIndexable } from "../../../language/postgresql/binding/condition-bounds.ts";
+import { type DataSource, sortedKeyOf, type ViewIndex } from "../../../language/sources/source.ts";
+import { readSourceProperties, splitNames, withProperties } from "../../../language/sources/source-properties.ts";
+import type { CreateSource } from "../../../language/statements/create-source.ts";
+import type { ImportSchema } from "../../../language/statements/postgresql/import-schema.ts";
+import type { CreateIndex } from "../../../language/statements/postgresql/indexes.ts";
+import type { DefinedTable } from "./defined-columns.ts";
+
+export const tableNameOf = ({ table }: DefinedTable): string => table.slice(table.indexOf(".") + 1);
+
+const qualifiedNameOf = (table: DefinedTable, column: string): string =>
+  `${tableNameOf(table)}.${column}`.toUpperCase();
+
+/** A misspelled name must not let a secret through. */
+export function requireOmittedColumns({ omitted }: ImportSchema, tables: readonly DefinedTable[]): void {
+  const known = new Set(tables.flatMap((table) => table.columns.map(({ name }) => qualifiedNameOf(table, name))));
+  const unknown = splitNames(omitted?.value.value ?? "").find((name) => !known.has(name.toUpperCase()));
+  if (omitted !== undefined && unknown !== undefined)
+    throw new StatementError(omitted, `The connector reads no column ${unknown}. Write each as table.column.`);
+}
+
+/** Throws if the table gets a new column while it lacks an omitted one, which may have been renamed. */
+export function requireNoRenamedSecret(create: CreateSource, table: DefinedTable, old: DataSource | undefined): void {
+  const { omittedColumns = [] } = readSourceProperties(create.properties);
+  const lacking = omittedColumns.find((name) => !table.columns.some((each) => each.name.toUpperCase() === name));
+  const known = [...omittedColumns, ...(old?.columns ?? []).map(({ name }) => name.toUpperCase())];
+  const added = table.columns.flatMap(({ name }) => (known.includes(name.toUpperCase()) ? [] : name));
+  if (lacking === undefined || added.length === 0) return;
+  const suspects = old === undefined ? "" : ` It could be ${added.join(" or ")} now.`;
+  throw new StatementError(
+    create.name,
+    `OMIT_COLUMNS of ${printAsWritten(create.name)} has ${lacking.toLowerCase()}, which the database lacks.${suspects} Name all columns to leave out, in an import with OPTIONS (omit_columns '…').`,
+  );
+}
+
+/** A CREATE that takes its columns from a connector keeps these properties, as an import does. */
+export function withKeptProperties(create: CreateSource, old: DataSource | undefined): CreateSource {
+  const nameOf = ({ name }: WithClauseProperty): string => name.name.toUpperCase();
+  const names = ["STORED", "STORED_SET", "OMIT_COLUMNS"].filter(
+    (name) => !create.properties.map(nameOf).includes(name),
+  );
+  const kept = old?.envelope && old.declaration?.properties.filter((each) => names.includes(nameOf(each)));
+  return kept?.length ? { ...create, properties: [...create.properties, ...kept] } : create;
+}
+
+/** A table keeps its earlier properties unless the statement has the option. So an import without it adds no secret. */
+export function importedPropertiesOf(
+  table: DefinedTable,
+  { properties = [], omitted }: ImportSchema,
+  old: readonly WithClauseProperty[],
+): WithClauseProperty[] {
+  if (omitted === undefined) return withProperties(old, properties);
+  const given = splitNames(omitted.value.value.toUpperCase());
+  const names = table.columns.flatMap(({ name }) => (given.includes(qualifiedNameOf(table, name)) ? name : []));
+  const own = { ...omitted, value: { type: "text", value: names.join(", "), at: omitted.at } } as const;
+  const others = old.filter(({ name }) => name.name.toUpperCase() !== omitted.name.name);
+  return withProperties(others, names.length === 0 ? properties : [...properties, own]);
+}
+
+/**
+ * The database's indexes have no names, since those need not be unique here. One that the key's order covers is left
+ * out. `kept` are those of the table that this one replaces.
+ */
+export function importedIndexesOf(
+  table: DefinedTable,
+  on: Identifier,
+  source: DataSource,
+  kept: readonly ViewIndex[] = [],
+): CreateIndex[] {
+  const key = sortedKeyOf(source);
+  const ofDatabase = (table.indexes ?? []).map((index) => ({
+    name: undefined,
+    columns: index.map((each) => ({ name: each.name, isDescending: each.descending, areNullsFirst: each.nulls_first })),
+  }));
+  const lists = new Set<string>();
+  const statements = (source.stored ? [...kept, ...ofDatabase] : []).flatMap((index): CreateIndex[] => {
+    const columns = index.columns.flatMap(({ name, ...order }) => {
+      const at = source.columns.findIndex((each) => each.name.toUpperCase() === name.toUpperCase());
+      const [column, declared] = [source.columns[at], source.declaration?.columns[at]];
+      if (column === undefined || declared === undefined || !isIndexable(column.type)) return [];
+      return { name: declared.name, ...order };
+    });
+    const isOfKey = columns.every(({ name, isDescending }, at) => name.name === key[at] && !isDescending);
+    const list = columns
+      .map(({ name, isDescending, areNullsFirst }) => {
+        const nulls = areNullsFirst === isDescending ? "" : ` NULLS ${areNullsFirst ? "FIRST" : "LAST"}`;
+        return `${printAsWritten(name)}${isDescending ? " DESC" : ""}${nulls}`;
+      })
+      .join(", ");
+    if (columns.length < index.columns.length || (index.name === undefined && (isOfKey || lists.has(list)))) return [];
+    // `apply --drop` leaves out the kept ones, and then needs those of the database.
+    if (index.name === undefined) lists.add(list);
+    const name = index.name === undefined ? undefined : { name: index.name, at: on.at };
+    const text = `CREATE INDEX ${name ? `IF NOT EXISTS ${printIdentifier(name)} ` : ""}ON ${printAsWritten(on)} (${list})`;
+    const flags = { isUnique: false, ifNotExists: true, isPartial: false, isImported: true } as const;
+    return [{ type: "create index", name, on, ...flags, columns, text, at: on.at }];
+  });
+  return statements.slice(0, indexesMax);
+}

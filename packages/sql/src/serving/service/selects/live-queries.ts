@@ -1,0 +1,386 @@
+/** The live queries and one-off reads of one user. A query is planned again after each failure, and for a replaced view. */
+
+import { KafkaError } from "@samsa/client";
+import { permittedTopics, type SourceFault } from "@samsa/client/internals";
+import { foregroundSliceMs, messageOf, sleep, TimeSlice } from "@samsa/env";
+import { SqlError } from "../../../common/parser/sql-error.ts";
+import { sqlStateOf } from "../../../common/parser/sql-state.ts";
+import { withSqlErrors } from "../../../common/statement-error.ts";
+import { entryBytes } from "../../../common/values/value-bytes.ts";
+import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts";
+import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
+import { QueryErrorLog } from "../../../engine/running/query-error-log.ts";
+import { requirePermissions } from "../../../engine/users/require-permissions.ts";
+import { type CatalogueAndQueries, stateVisibleToUser } from "../../../engine/users/visible-state.ts";
+import { dialectSetting } from "../../../language/settings/settings.ts";
+import { versionOfSession } from "../../../language/settings/statement-version.ts";
+import { timeZoneOf } from "../../../language/settings/time-zone.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
+import { withoutFrontier } from "../../../live-client/frontier.ts";
+import {
+  type Failure,
+  type FreshEpoch,
+  failureOf,
+  LiveError,
+  type LiveResult,
+  type LiveSource,
+  type QueryText,
+  type ResultRows,
+  type SqlText,
+  type Update,
+  type ViewWarning,
+} from "../../../live-client/protocol.ts";
+import { createRowEncoder } from "../../live-server/encode-rows.ts";
+import { isLivePlan, type LivePlan, planLiveQuery } from "../../live-server/live-plan.ts";
+import { parseSelect, type WrittenSelect } from "../../live-server/parse-select.ts";
+import { CostlyQueryError } from "../../live-server/refusals.ts";
+import { type RerunPlan, RerunPlans } from "../../live-server/rerun-plans.ts";
+import { RerunQuery, type ResultListener } from "../../live-server/rerun-query.ts";
+import { SharedSubscriber } from "../../live-server/shared-subscriber.ts";
+import {
+  type LiveStatement,
+  type StatementCost,
+  StatementCosts,
+  textWithoutValues,
+} from "../../live-server/statement-costs.ts";
+import { followView } from "../../live-server/subscriber.ts";
+import { type FollowOptions, liveRowsMax, runSubscription } from "../../live-server/subscription.ts";
+import { followChanges } from "../../live-server/view-changes.ts";
+import type { PlannedStandardSelect, SelectContext } from "../../reads/select/plan-select.ts";
+import type { SharedChanges } from "../../reads/select/push.ts";
+import { findViewWarning } from "../problems/query-problems.ts";
+import { failingAtErrors } from "../sessions/statement-log.ts";
+import type { SqlServiceDependencies } from "../sql-service.ts";
+import { awaitFreshEpoch } from "./fresh-epochs.ts";
+import { PreparedSelect } from "./prepared-select.ts";
+import type { SelectOptions } from "./start-select.ts";
+
+interface PlannedQuery {
+  readonly plan: LivePlan | RerunPlan;
+  readonly sources: readonly DataSource[];
+  readonly cost: StatementCost;
+  readonly catalogueVersion: number;
+}
+
+const queriesMax = 50_000;
+const retryMs = { first: 100, max: 5000, refused: 30_000, costly: 5000 };
+/** Thousands of queries start together after a restart, and share their checks of permissions and views for this time. */
+const checkValidMs = 1000;
+const properties: ReadonlyMap<string, string> = new Map([[dialectSetting, "postgresql"]]);
+/** A run that waits for a view holds up other runs, so its query fails and is tried again instead. */
+const rerunProperties: ReadonlyMap<string, string> = new Map(properties).set("samsa.wait.timeout.ms", "100");
+/** Those of all users of a server. */
+const statementCosts = new WeakMap<SqlServiceDependencies["state"], StatementCosts>();
+
+export class LiveQueries implements LiveSource {
+  readonly #parts: SqlServiceDependencies;
+  readonly #options: Omit<FollowOptions, "signal">;
+  /** An expression that fails ends a run, as it ends a SELECT. */
+  readonly #rerunOptions: Omit<FollowOptions, "signal">;
+  readonly #closing = new AbortController();
+  readonly #running = new Set<AbortController>();
+  readonly #checks = new Map<string, unknown>();
+  readonly #slice: TimeSlice;
+  readonly #costs: StatementCosts;
+  /** Those that equal queries share, by their JSON. */
+  readonly #reruns = new Map<string, RerunQuery>();
+  readonly #subscribers = new Map<string, SharedSubscriber>();
+  readonly #plans = new RerunPlans();
+  /** The last one that a query was planned with, and its number. */
+  #catalogue: { readonly value: Catalogue | undefined; readonly version: number } = { value: undefined, version: 0 };
+  #lastPlanning: Promise<unknown> = Promise.resolve();
+
+  constructor(parts: SqlServiceDependencies) {
+    const {
+      kafka,
+      state,
+      user,
+      forwardQuery,
+      logger,
+      world: { clock },
+    } = parts;
+    this.#parts = parts;
+    this.#slice = new TimeSlice(clock, foregroundSliceMs);
+    this.#costs = statementCosts.get(state) ?? new StatementCosts(clock);
+    statementCosts.set(state, this.#costs);
+    this.#options = {
+      kafka,
+      properties,
+      forwardQuery,
+      isForwarded: false,
+      queries: state.queries,
+      epochs: state.epochs,
+      queryMemory: parts.memory,
+      log: new QueryErrorLog("A live query", { clock, logger }).note,
+      authorize: user && ((topic) => this.#check(`read ${topic}`, () => requirePermissions(user, { reads: [topic] }))),
+    };
+    this.#rerunOptions = { ...this.#options, properties: rerunProperties, log: failingAtErrors(this.#options.log) };
+  }
+
+  /** It aborts when the service closes, or the user's login ends. */
+  get ended(): AbortSignal {
+    return this.#closing.signal;
+  }
+
+  follow(query: QueryText, listener: (update: Update) => void): () => void {
+    const ending = new AbortController();
+    if (this.ended.aborted) listener({ error: "unavailable", message: "The SQL service is closed." });
+    else if (this.#running.size >= queriesMax)
+      listener({ error: "invalid", message: `A user can have ${queriesMax} live queries on a server.` });
+    else {
+      this.#running.add(ending);
+      void this.#run(query, listener, { ...this.#options, signal: ending.signal });
+    }
+    return () => {
+      this.#running.delete(ending);
+      ending.abort();
+    };
+  }
+
+  async read(query: QueryText, isFresh: boolean, signal: AbortSignal = this.ended): Promise<ResultRows> {
+    const session = { properties: propertiesOf(query).set("samsa.fresh", String(isFresh)), variables: new Map() };
+    const memory = this.#parts.memory.openAccount();
+    try {
+      const { statement, text } = parseSelect(query);
+      const select = await PreparedSelect.create(statement, [], { ...this.#parts, session, text });
+      const { columns, encode } = createRowEncoder(select.columns.map(({ name, type }) => ({ written: name, type })));
+      const rows: string[] = [];
+      let faults: readonly SourceFault[] | undefined;
+      const onFresh = (found: readonly SourceFault[]): void => {
+        faults = found;
+      };
+      for await (const batch of select.run([], { signal, onFresh }))
+        for (const row of batch.map(encode)) {
+          memory.add(entryBytes + 2 * row.length);
+          rows.push(row);
+        }
+      return { columns, rows, warning: findViewWarning(select.sources, this.#parts.state, faults) };
+    } catch (thrown) {
+      signal.throwIfAborted();
+      const { error, message } = classify(thrown);
+      throw new LiveError(error, message);
+    } finally {
+      memory.close();
+    }
+  }
+
+  async freshEpochs(queries: readonly QueryText[], signal: AbortSignal): Promise<FreshEpoch[]> {
+    const session = { properties: new Map(properties), variables: new Map() };
+    /** Queries with the same sources share their wait. */
+    const waits = new Map<string, Promise<FreshEpoch>>();
+    const epochs: (FreshEpoch | Promise<FreshEpoch>)[] = [];
+    for (const query of queries)
+      try {
+        if (this.#slice.isOver) await this.#slice.pause();
+        signal.throwIfAborted();
+        const { statement, text } = parseSelect(query);
+        const { sources } = await PreparedSelect.create(statement, [], { ...this.#parts, session, text });
+        const topics = sources.map(({ topic }) => topic);
+        await Promise.all(topics.map((topic) => this.#options.authorize?.(topic)));
+        const wait = waits.get(topics.join()) ?? awaitFreshEpoch(sources, this.#parts.state, signal).catch(classify);
+        waits.set(topics.join(), wait);
+        epochs.push(wait);
+      } catch (error) {
+        // The subscription reports a query that is wrong or denied.
+        const failure = classify(error);
+        epochs.push(failure.error === "unavailable" ? failure : null);
+      }
+    return Promise.all(epochs);
+  }
+
+  /** Returns undefined if the push query needs its own operators, or no state at all. */
+  changesOf(
+    select: PlannedStandardSelect,
+    text: string,
+    state: CatalogueAndQueries,
+    given: SelectOptions,
+  ): SharedChanges | undefined {
+    if (select.kind !== "push" || select.isAppendOnly || !isLivePlan(select)) return undefined;
+    const options = { ...this.#options, ...given, properties: new Map(given.properties) };
+    return followChanges(() => this.#plan({ statement: select.statement, text }, state, options), options);
+  }
+
+  /** Returns the statements of all users on this server whose sources this user may read. The costliest comes first. */
+  async statements(): Promise<LiveStatement[]> {
+    const [{ active }, { user }] = [this.#costs, this.#parts];
+    const all = [...new Set(active.flatMap(({ topics }) => topics))];
+    const readable = user === undefined ? new Set(all) : await permittedTopics(user.kafka, all, "READ");
+    return active
+      .filter(({ topics }) => topics.every((topic) => readable.has(topic)))
+      .map((cost) => cost.describe())
+      .sort((one, other) => other.load - one.load || other.subscribers - one.subscribers);
+  }
+
+  close(): void {
+    this.#closing.abort();
+    for (const ending of this.#running) ending.abort();
+  }
+
+  async #run(query: QueryText, listener: (update: Update) => void, options: FollowOptions): Promise<void> {
+    const { signal } = options;
+    for (let failures = 1; !signal.aborted; failures++)
+      try {
+        const planned = await this.#planInTurn(query, options);
+        const findWarning = this.#warningFinderOf(planned.sources);
+        let last: LiveResult | undefined;
+        const ends = planned.plan.plainViews.map((view) => this.#parts.state.endOf(view));
+        const own = ends.length === 0 ? options : { ...options, signal: AbortSignal.any([signal, ...ends]) };
+        await this.#follow(query, planned, own, {
+          publish: (result) => {
+            failures = 0;
+            last = { ...result, warning: findWarning() ?? result.warning };
+            listener(last);
+          },
+          hold: () => {
+            if (last?.frontier === undefined || signal.aborted) return;
+            last = withoutFrontier(last);
+            listener(last);
+          },
+        });
+      } catch (error) {
+        const failure = classify(error);
+        const isPassing = failure.error === "unavailable";
+        // The first retry is not worth a message: it usually finds a replaced view.
+        if (!signal.aborted && (failures > 0 || !isPassing)) listener(failure);
+        const isCostly = error instanceof CostlyQueryError;
+        const delayMs = Math.min(
+          (isCostly ? retryMs.costly : 0) + retryMs.first * 2 ** failures,
+          isPassing && !isCostly ? retryMs.max : retryMs.refused,
+        );
+        await sleep(this.#parts.world.clock, delayMs, { signal });
+      }
+  }
+
+  async #follow(
+    query: QueryText,
+    { plan, sources, cost, catalogueVersion }: PlannedQuery,
+    options: FollowOptions,
+    listener: ResultListener,
+  ): Promise<never> {
+    cost.subscribers++;
+    try {
+      return await runSubscription(sources, options, () =>
+        ("use" in plan
+          ? this.#rerunOf(query, plan, cost)
+          : this.#subscriberOf(query, plan, catalogueVersion)
+        ).subscribe(listener),
+      );
+    } catch (error) {
+      if (error instanceof CostlyQueryError) cost.refusals++;
+      throw error;
+    } finally {
+      cost.subscribers--;
+    }
+  }
+
+  /** Each subscription checks the permissions for itself. */
+  #subscriberOf(query: QueryText, plan: LivePlan, catalogueVersion: number): SharedSubscriber {
+    const key = JSON.stringify([catalogueVersion, query]);
+    const follow = ({ publish, hold }: ResultListener, signal: AbortSignal): Promise<never> => {
+      const { columns, encode } = createRowEncoder(plan.fields);
+      return followView(
+        plan,
+        {
+          encode,
+          hold,
+          rowsMax: () => liveRowsMax,
+          publish: (rows, progress) => publish({ columns, rows, ...progress }),
+        },
+        { ...this.#options, authorize: undefined, signal },
+      );
+    };
+    const shared = this.#subscribers.get(key) ?? new SharedSubscriber(follow, () => this.#subscribers.delete(key));
+    this.#subscribers.set(key, shared);
+    return shared;
+  }
+
+  #rerunOf(query: QueryText, plan: RerunPlan, cost: StatementCost): RerunQuery {
+    const key = JSON.stringify(query);
+    const rerun =
+      this.#reruns.get(key) ?? new RerunQuery(plan, cost, this.#rerunOptions, () => this.#reruns.delete(key));
+    this.#reruns.set(key, rerun);
+    return rerun;
+  }
+
+  /** Other requests are served while thousands of queries are planned. */
+  async #planInTurn(query: QueryText, options: FollowOptions): Promise<PlannedQuery> {
+    const { state, user } = this.#parts;
+    const visible = user === undefined ? state : await this.#check("list", () => stateVisibleToUser(state, user));
+    const planning = this.#lastPlanning.then(async () => {
+      if (this.#slice.isOver) await this.#slice.pause();
+      options.signal.throwIfAborted();
+      const written = parseSelect(query);
+      const plan = this.#choosePlan(query as SqlText, written, visible);
+      const [kind, sources] = "use" in plan ? (["runs", plan.sources] as const) : (["rows", [plan.source]] as const);
+      const topics = sources.map(({ topic }) => topic);
+      const cost = this.#costs.of(textWithoutValues(written.text, written.tokens), kind, topics);
+      return { plan, sources, cost, catalogueVersion: this.#catalogue.version };
+    });
+    this.#lastPlanning = planning.catch(() => {});
+    return planning;
+  }
+
+  /** A query that takes one view row by row needs no runs. */
+  #choosePlan(query: SqlText, written: WrittenSelect, visible: CatalogueAndQueries): LivePlan | RerunPlan {
+    const { catalogue } = this.#parts.state;
+    if (catalogue !== this.#catalogue.value)
+      this.#catalogue = { value: catalogue, version: this.#catalogue.version + 1 };
+    const { version } = this.#catalogue;
+    const own = query.timeZone === undefined ? properties : propertiesOf(query);
+    try {
+      return this.#plans.find(query, version) ?? this.#plan(written, visible, { ...this.#options, properties: own });
+    } catch (error) {
+      if (!(error instanceof SqlError)) throw error;
+      return this.#plans.create(query, version, this.#contextOf(visible, own));
+    }
+  }
+
+  #plan(
+    { statement, text }: WrittenSelect,
+    visible: CatalogueAndQueries,
+    options: Omit<FollowOptions, "signal">,
+  ): LivePlan {
+    const context = { ...this.#contextOf(visible, options.properties), text };
+    return withSqlErrors(text, () => planLiveQuery(statement, context, options.log));
+  }
+
+  #contextOf({ catalogue }: CatalogueAndQueries, given: ReadonlyMap<string, string>): Omit<SelectContext, "text"> {
+    return {
+      catalogue,
+      properties: given,
+      plan: {
+        ...createPlanContext(catalogue, this.#parts.functions, versionOfSession(given)),
+        timeZone: timeZoneOf(given),
+      },
+    };
+  }
+
+  #warningFinderOf(sources: readonly DataSource[]): () => ViewWarning | undefined {
+    const key = `warning ${sources.map(({ name }) => name)}`;
+    const find = (): ViewWarning | undefined => findViewWarning(sources, this.#parts.state);
+    return () => this.#check(key, find);
+  }
+
+  #check<Result>(key: string, run: () => Result): Result {
+    if (!this.#checks.has(key)) {
+      this.#checks.set(key, run());
+      this.#parts.world.clock.setTimer(checkValidMs, () => this.#checks.delete(key), { background: true });
+    }
+    return this.#checks.get(key) as Result;
+  }
+}
+
+function propertiesOf(query: QueryText): Map<string, string> {
+  const own = new Map(properties);
+  return "sql" in query && query.timeZone !== undefined ? own.set("timezone", query.timeZone) : own;
+}
+
+function classify(error: unknown): Failure {
+  if (error instanceof LiveError) return failureOf(error);
+  const [state, message] = [sqlStateOf(error), messageOf(error)];
+  if (state === "42501") return { error: "denied", message };
+  // These classes are errors of values.
+  const isInvalid =
+    error instanceof SqlError || /^2[12]/.test(state) || (KafkaError.is(error) && error.code === "BAD_OPTION");
+  return { error: isInvalid ? "invalid" : "unavailable", message };
+}

@@ -1,0 +1,296 @@
+/** A SELECT that is planned once and runs many times. It is planned again after a change of the catalogue. */
+
+import type { Kafka } from "@samsa/client";
+import type { SourceFault } from "@samsa/client/internals";
+import { foregroundSliceMs, sleep, TimeSlice } from "@samsa/env";
+import { StatementError, withSqlErrors } from "../../../common/statement-error.ts";
+import type { SqlType } from "../../../common/values/sql-type.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts";
+import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
+import { requirePermissions } from "../../../engine/users/require-permissions.ts";
+import type { AuthenticatedUser } from "../../../engine/users/user.ts";
+import { type CatalogueAndQueries, stateVisibleToUser } from "../../../engine/users/visible-state.ts";
+import type { FunctionRegistry } from "../../../language/expressions/calls/registry.ts";
+import { QueryParameters } from "../../../language/expressions/parameters.ts";
+import { isFreshRead } from "../../../language/settings/settings.ts";
+import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
+import { timeZoneOf } from "../../../language/settings/time-zone.ts";
+import type { SequenceRestart } from "../../../language/statements/postgresql/sequences.ts";
+import type { StandardSelect } from "../../../language/statements/views.ts";
+import type { QueryForwarder } from "../../reads/pull/forward-query.ts";
+import type { QueryMemory } from "../../reads/query-memory.ts";
+import { type PlannedStandardSelect, planStandardSelect } from "../../reads/select/plan-select.ts";
+import { pullBatches } from "../../reads/select/pull.ts";
+import { awaitSwitches } from "../../reads/select/replaced-views.ts";
+import { withScanReader } from "../../reads/select/scan-rows.ts";
+import { awaitFresh } from "../../reads/views/fresh-reads.ts";
+import { pendingColumnsOf } from "../../reads/views/table-columns.ts";
+import type { TableWriter } from "../../writes/table-writer.ts";
+import type { PreparedStatement, QueryResultColumn, Session, StatementRun, StatementRunOptions } from "../engine.ts";
+import { findReadWarnings } from "../problems/query-problems.ts";
+import type { SqlServiceState } from "../service-state.ts";
+import { ChangedColumnsError, isSameForDrivers } from "../sessions/changed-columns.ts";
+import { awaitOwnWrites, ownRowsOptions, waitDeadlineOf } from "../sessions/own-writes.ts";
+import { admitRepeatableRead } from "../sessions/repeatable-read.ts";
+import { changeDriverSetting } from "../sessions/session-settings.ts";
+import { requireUsableSession, stateOfSession, transactionClockOf } from "../sessions/session-state.ts";
+import { createStatementLog } from "../sessions/statement-log.ts";
+import { restartSequence } from "../statements/restart-sequence.ts";
+import type { SelectOptions } from "./start-select.ts";
+
+export interface PreparedSelectContext {
+  readonly kafka: Kafka;
+  readonly functions: FunctionRegistry;
+  readonly memory: QueryMemory;
+  readonly state: SqlServiceState;
+  readonly forwardQuery: QueryForwarder | undefined;
+  readonly user?: AuthenticatedUser;
+  readonly session: Session;
+  readonly writer: TableWriter;
+  /** What the statement was parsed from. */
+  readonly text: string;
+  /** A table that does not fit in memory is read several times, instead of being refused. */
+  readonly readsTablesInPasses?: boolean;
+  readonly allowsSetval?: boolean;
+}
+
+interface Plan {
+  readonly select: PlannedStandardSelect;
+  readonly parameters: QueryParameters;
+  /** The service's own, which is one object until it changes. */
+  readonly catalogue: Catalogue;
+  readonly timeZone: string | undefined;
+  readonly visible: CatalogueAndQueries;
+  /** What `pg_sleep` has requested since the last rows. */
+  readonly delay: { ms: number };
+  /** What `setval` has requested since the last rows, by the names of the sequences. */
+  readonly restarts: Map<string, SequenceRestart>;
+  /** When the user's permissions were checked, by the monotonic clock. */
+  checkedMs: number;
+  /** Set if the plan can have the rows of `pg_catalog` that a user may see, which change with the ACLs. */
+  readonly expiresMs: number | undefined;
+}
+
+/** A check costs a request to a broker, which is several times the work of a lookup. */
+const permissionsValidMs = 1000;
+/** That of a timer. */
+const delayMsMax = 2 ** 31 - 1;
+
+export class PreparedSelect implements PreparedStatement {
+  readonly parameterTypes: readonly SqlType[];
+  readonly columns: readonly QueryResultColumn[];
+  readonly sources: PlannedStandardSelect["sources"];
+  readonly #statement: StandardSelect;
+  readonly #context: PreparedSelectContext;
+  /** Undefined while a run has it. */
+  #idle: Plan | undefined;
+
+  private constructor(statement: StandardSelect, context: PreparedSelectContext, plan: Plan) {
+    this.parameterTypes = plan.parameters.types;
+    this.columns = plan.select.fields.map(({ written, type, isKey }) => ({ name: written, type, isKey }));
+    this.sources = plan.select.sources;
+    this.#statement = statement;
+    this.#context = context;
+    this.#idle = plan;
+  }
+
+  static async create(
+    statement: StandardSelect,
+    given: readonly (SqlType | undefined)[],
+    context: PreparedSelectContext,
+  ): Promise<PreparedSelect> {
+    const slice = new TimeSlice(context.kafka.cluster.world.clock, foregroundSliceMs);
+    let plan = await createPlan(statement, new QueryParameters(given), context);
+    if (slice.isOver) await slice.pause();
+    if (await awaitSwitches(plan.select, context.state, context.session.properties))
+      return PreparedSelect.create(statement, given, context);
+    const { types } = plan.parameters;
+    if (types.some((type, index) => type !== given[index]))
+      plan = await createPlan(statement, new QueryParameters(types), context, plan);
+    return new PreparedSelect(statement, context, plan);
+  }
+
+  /** Whether preparing the text again would have the same result. */
+  get isCurrent(): boolean {
+    const { state, session, kafka } = this.#context;
+    if (this.#idle?.expiresMs !== undefined && this.#idle.expiresMs < kafka.cluster.world.clock.monotonicMs())
+      return false;
+    return this.#idle?.catalogue === state.catalogue && this.#idle.timeZone === timeZoneOf(session.properties);
+  }
+
+  revalidate(values: Row): Promise<void> | undefined {
+    if (this.isCurrent) return undefined;
+    return this.#planAgain(values).then((plan) => {
+      this.#idle = plan;
+    });
+  }
+
+  async *run(
+    values: Row,
+    {
+      signal,
+      onNotice,
+      onFresh,
+    }: StatementRunOptions & { readonly onFresh?: (faults: readonly SourceFault[]) => void },
+  ): StatementRun {
+    const {
+      kafka,
+      state,
+      user,
+      forwardQuery,
+      session: { properties },
+    } = this.#context;
+    requireUsableSession(this.#context.session);
+    const { clock } = kafka.cluster.world;
+    const plan = this.#takeIdlePlan(values) ?? (await this.#planAgain(values));
+    const { select, visible, delay, restarts } = plan;
+    const { transaction } = stateOfSession(this.#context.session);
+    if (transaction !== undefined) transaction.hasStarted = true;
+    plan.parameters.transactionClock = transactionClockOf(this.#context.session);
+    delay.ms = 0;
+    if (restarts.size > 0) restarts.clear();
+    const memory = this.#context.memory.openAccount();
+    const log = createStatementLog(onNotice);
+    const { ownTables, readOwnRows } = ownRowsOptions(this.#context);
+    const options: SelectOptions = {
+      kafka,
+      properties,
+      memory,
+      clock,
+      signal,
+      log,
+      forwardQuery,
+      isForwarded: false,
+      skipsCommitWait: true,
+      passBytesMax: this.#context.readsTablesInPasses ? this.#context.memory.passBytesMax : undefined,
+      ownTables,
+      readOwnRows,
+      extendedReads: () => ownRowsOptions(this.#context, "all tables"),
+      queries: state.queries,
+      epochs: state.epochs,
+      commits: state.commits,
+    };
+    try {
+      if (user !== undefined && clock.monotonicMs() - plan.checkedMs > permissionsValidMs) {
+        await requirePermissions(user, { reads: select.sources.map(({ topic }) => topic) });
+        plan.checkedMs = clock.monotonicMs();
+      }
+      let faults: SourceFault[] | undefined;
+      if (transaction?.isolation === "repeatable read" && select.sources.length > 0)
+        faults = await admitRepeatableRead(transaction, select, this.#context, options);
+      else {
+        const writing = awaitOwnWrites(select.sources, this.#context, options);
+        if (writing !== undefined) await writing;
+        if (isFreshRead(properties))
+          faults = await awaitFresh(select.sources, { ...options, deadline: waitDeadlineOf(options) });
+      }
+      const snapshot = transaction?.snapshot;
+      const reading = snapshot ? { ...options, snapshot } : options;
+      if (faults !== undefined) onFresh?.(faults);
+      for (const error of findReadWarnings(select.sources, visible, { epochs: state.epochs, faults, withRows: true }))
+        log(error);
+      let count = 0;
+      const wait = async (): Promise<void> => {
+        for (const restart of restarts.values())
+          if (!(await restartSequence(restart, { ...this.#context, state: visible })))
+            onNotice?.(
+              `setval of ${restart.sequence} has no effect: no serial column has the sequence, or the number is not from 1 to 2^53.`,
+            );
+        restarts.clear();
+        await sleep(clock, Math.min(delay.ms, delayMsMax), { signal });
+        signal.throwIfAborted();
+        delay.ms = 0;
+      };
+      for await (const rows of withScanReader(select, reading, pullBatches)) {
+        if (delay.ms > 0 || restarts.size > 0) await wait();
+        count += rows.length;
+        yield rows;
+      }
+      if (delay.ms > 0 || restarts.size > 0) await wait();
+      signal.throwIfAborted();
+      return `SELECT ${count}`;
+    } finally {
+      memory.close();
+      this.#idle = plan;
+    }
+  }
+
+  #takeIdlePlan(values: Row): Plan | undefined {
+    const plan = this.isCurrent && this.#idle?.parameters.bind(values) ? this.#idle : undefined;
+    this.#idle = undefined;
+    return plan;
+  }
+
+  /** Drivers keep the description of the rows, so it must stay valid. */
+  async #planAgain(values: Row): Promise<Plan> {
+    const plan = await createPlan(this.#statement, new QueryParameters(this.parameterTypes, values), this.#context);
+    const { fields } = plan.select;
+    const isSame = ({ name, type }: QueryResultColumn, index: number): boolean =>
+      fields[index]?.written === name && isSameForDrivers(fields[index].type, type);
+    if (fields.length === this.columns.length && this.columns.every(isSame)) return plan;
+    throw new ChangedColumnsError();
+  }
+}
+
+async function createPlan(
+  statement: StandardSelect,
+  parameters: QueryParameters,
+  { state, user, functions, text, allowsSetval, session, session: { properties } }: PreparedSelectContext,
+  earlier?: Plan,
+): Promise<Plan> {
+  const { catalogue } = earlier ?? state;
+  const visible = earlier?.visible ?? (user === undefined ? state : await stateVisibleToUser(state, user));
+  const plan = {
+    ...createPlanContext(visible.catalogue, functions, postgresqlVersion),
+    parameters,
+    timeZone: timeZoneOf(properties),
+    isPendingColumn: pendingColumnsOf(
+      state.epochs,
+      properties,
+      stateOfSession(session).transaction?.snapshot === undefined,
+    ),
+  };
+  const delay = { ms: 0 };
+  const restarts: Plan["restarts"] = new Map();
+  const select = withSqlErrors(text, () => {
+    if (statement.emit !== undefined)
+      throw new StatementError(
+        statement,
+        "EMIT is not supported here, because a driver waits for the last row. Use a live query.",
+      );
+    return planStandardSelect(statement, {
+      text,
+      properties,
+      plan,
+      catalogue: visible.catalogue,
+      principal: user?.principal,
+      connection: {
+        processId: session.processId,
+        changeSetting: (name, value, isLocal) => changeDriverSetting(name, value, { session, isLocal }),
+        restartSequence: allowsSetval ? (restart) => void restarts.set(restart.sequence, restart) : undefined,
+        delay(ms) {
+          delay.ms += ms;
+        },
+      },
+    });
+  });
+  const expiresMs =
+    user && select.sources.length === 0
+      ? state.kafka.cluster.world.clock.monotonicMs() + permissionsValidMs
+      : undefined;
+  const isInterim = select.sources.some((source) =>
+    source.columns.some(({ name }) => plan.isPendingColumn?.(source, name)),
+  );
+  return {
+    expiresMs: isInterim ? Number.NEGATIVE_INFINITY : expiresMs,
+    delay,
+    restarts,
+    select,
+    parameters,
+    catalogue,
+    visible,
+    timeZone: plan.timeZone,
+    checkedMs: Number.NEGATIVE_INFINITY,
+  };
+}

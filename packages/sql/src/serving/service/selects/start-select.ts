@@ -1,0 +1,123 @@
+/** Starts a pull or push query in either dialect. */
+
+import { Deadline, type SourceFault } from "@samsa/client/internals";
+import type { Clock } from "@samsa/env";
+import { formatPostgresqlType } from "../../../common/values/postgresql-types.ts";
+import { varcharType } from "../../../common/values/sql-type.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { sourcesReadByStep } from "../../../engine/catalogue/new-query.ts";
+import type { SelectStatement } from "../../../language/ksqldb/parser/select.ts";
+import { planPullQuery, rowLimitOf } from "../../../language/ksqldb/plan/plan-pull.ts";
+import { type PlannedQuery, planSelect } from "../../../language/ksqldb/plan/plan-select.ts";
+import type { PlanContext } from "../../../language/planning/plan-context.ts";
+import type { ReadStep } from "../../../language/planning/steps.ts";
+import {
+  autoOffsetResetSetting,
+  dialectOf,
+  isFreshRead,
+  isTableScanEnabled,
+  waitTimeoutOf,
+} from "../../../language/settings/settings.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
+import { requireKeyLookup } from "../../reads/pull/key-lookup.ts";
+import { runPullQuery } from "../../reads/pull/pull-query.ts";
+import { createSourceReader } from "../../reads/pull/source-rows.ts";
+import { withEventLoopYields } from "../../reads/pull/time-slices.ts";
+import { runPushQuery } from "../../reads/push-query.ts";
+import { distinctNames } from "../../reads/select/distinct-names.ts";
+import type { PlannedStandardSelect } from "../../reads/select/plan-select.ts";
+import { runStandardPull } from "../../reads/select/pull.ts";
+import { runStandardPush, type SharedChanges } from "../../reads/select/push.ts";
+import { requireKeyLookups, withScanReader } from "../../reads/select/scan-rows.ts";
+import type { EpochReadOptions } from "../../reads/views/common-epoch.ts";
+import { awaitFresh } from "../../reads/views/fresh-reads.ts";
+import { isRangeRequest, serveRanges } from "../../reads/views/remote-view.ts";
+import type { QueryResult, ResultRow } from "../engine.ts";
+
+export interface SelectOptions extends EpochReadOptions {
+  readonly clock: Clock;
+  /** Called when a fresh read has waited, because that can end a warning or bring one. */
+  readonly onFresh?: (sources: readonly DataSource[], faults: readonly SourceFault[]) => void;
+}
+
+type Started = Pick<QueryResult, "columns" | "postgresqlTypes" | "isTable" | "limit" | "rows">;
+
+export function startSelect(select: SelectStatement, context: PlanContext, options: SelectOptions): Started {
+  const { properties, clock } = options;
+  const limit = rowLimitOf(select);
+  if (select.emit !== undefined) {
+    const plan = planSelect(select, context, undefined);
+    return {
+      ...shapeOf(plan),
+      limit,
+      rows: runPushQuery(plan, { ...options, limit, from: autoOffsetResetSetting(properties) }),
+    };
+  }
+  const plan = planPullQuery(select, context);
+  if (!isTableScanEnabled(properties)) requireKeyLookup(select, context);
+  const source = createSourceReader(select, context, options);
+  const read = (step: ReadStep) => withEventLoopYields(source(step), clock);
+  return {
+    ...shapeOf(plan),
+    limit,
+    rows: pullResults(runPullQuery(plan, { ...options, read }), sourcesReadByStep(plan.step), options),
+  };
+}
+
+export function startStandardSelect(
+  plan: PlannedStandardSelect,
+  options: SelectOptions,
+  shared?: SharedChanges,
+): Started {
+  const { kind, fields, limit, isAppendOnly } = plan;
+  if (isRangeRequest(options.properties))
+    return {
+      columns: [{ name: "list", type: varcharType, isKey: false }],
+      isTable: false,
+      rows: serveRanges(plan.sources[0], options),
+    };
+  if (kind === "pull" && !isTableScanEnabled(options.properties)) requireKeyLookups(plan);
+  // Without a key, a deletion names its row by all columns.
+  const areAllKeys = kind === "push" && !isAppendOnly && !fields.some(({ isKey }) => isKey);
+  const names = distinctNames(fields.map(({ written }) => written));
+  const columns = fields.map(({ type, isKey }, index) => ({
+    name: names[index] as string,
+    type,
+    isKey: isKey || areAllKeys,
+  }));
+  const rows =
+    kind === "pull"
+      ? pullResults(withScanReader(plan, options, runStandardPull), plan.sources, options)
+      : runStandardPush(plan, { ...options, from: autoOffsetResetSetting(options.properties) }, shared);
+  const isTyped = dialectOf(options.properties) === "postgresql";
+  return {
+    columns,
+    ...(isTyped && { postgresqlTypes: columns.map(({ type }) => formatPostgresqlType(type)) }),
+    isTable: !isAppendOnly,
+    limit,
+    rows,
+  };
+}
+
+function shapeOf({ kind, columns }: PlannedQuery): Pick<Started, "columns" | "isTable"> {
+  return {
+    columns: columns.map(({ name, type, keyIndex }) => ({ name, type, isKey: keyIndex !== undefined })),
+    isTable: kind === "TABLE",
+  };
+}
+
+async function* pullResults(
+  rows: AsyncIterable<Row>,
+  sources: readonly DataSource[],
+  options: SelectOptions,
+): AsyncGenerator<ResultRow> {
+  const { properties, clock, signal } = options;
+  if (isFreshRead(properties)) {
+    const faults = await awaitFresh(sources, {
+      ...options,
+      deadline: new Deadline(clock, waitTimeoutOf(properties), signal),
+    });
+    options.onFresh?.(sources, faults);
+  }
+  for await (const columns of rows) yield { columns };
+}

@@ -1,0 +1,500 @@
+/**
+ * The catalogue and the running queries of a service on this server, as replayed from the statement log. Every change
+ * is written to the log first.
+ */
+
+import type { Kafka } from "@samsa/client";
+import { Deadline } from "@samsa/client/internals";
+import { type Logger, toError } from "@samsa/env";
+import type { ProblemSource } from "@samsa/health/problems";
+import {
+  type ApplyStatementOptions,
+  applyStatement,
+  type CatalogueStatement,
+  isCatalogueStatement,
+  type StatementOutcome,
+} from "../../engine/catalogue/apply-statement.ts";
+import { type Catalogue, emptyCatalogue, findSource } from "../../engine/catalogue/catalogue.ts";
+import { withDefaultGuarantee } from "../../engine/catalogue/default-guarantee.ts";
+import { requireOneTask } from "../../engine/catalogue/indexes.ts";
+import { UnavailableSources } from "../../engine/catalogue/outdated-sources.ts";
+import { hasCorrections, type PersistentQuery } from "../../engine/catalogue/persistent-query.ts";
+import { checkStoredPlan, viewFingerprintOf } from "../../engine/catalogue/stored-plan.ts";
+import { withoutReplacing } from "../../engine/catalogue/view-definition.ts";
+import { sharedTablesOf } from "../../engine/catalogue/view-sharing.ts";
+import { declaredTasksOf, withDefaultTasks } from "../../engine/catalogue/view-tasks.ts";
+import {
+  applyTransition,
+  targetOfQuery,
+  type ViewTransition,
+  versionsOfView,
+} from "../../engine/catalogue/view-versions.ts";
+import { PermissionWatcher } from "../../engine/running/permission-watcher.ts";
+import { QueryCleanup } from "../../engine/running/query-cleanup.ts";
+import { type QueryEnvironment, RunningQuery } from "../../engine/running/running-query.ts";
+import { StoredTables } from "../../engine/running/stored-tables.ts";
+import { balanceViews } from "../../engine/running/view-balancer.ts";
+import { hasRecords as topicHasRecords } from "../../engine/topics/topic-records.ts";
+import { withStatementAuthor } from "../../engine/users/authorship.ts";
+import type { AuthenticatedUser } from "../../engine/users/user.ts";
+import type { FunctionRegistry } from "../../language/expressions/calls/registry.ts";
+import type { PlainView } from "../../language/planning/plan-context.ts";
+import { defaultFormats, isCustomSetting, viewTasksProperty } from "../../language/settings/settings.ts";
+import { type SqlSemanticsVersion, syntaxOf, versionOfSession } from "../../language/settings/statement-version.ts";
+import { withStoredTimeZone } from "../../language/settings/time-zone.ts";
+import { isStoredTable } from "../../language/sources/source.ts";
+import { printStatement } from "../../language/statements/print-statement.ts";
+import { parseStatements } from "../../language/statements/read-statements.ts";
+import type { SchemaRegistry } from "../../storage/formats/registry/schema-registry.ts";
+import { AcknowledgedCommits } from "../reads/commits/acknowledged-commits.ts";
+import { type LoggedStatement, StatementLog } from "./log/statement-log.ts";
+import { createStatementTopic } from "./log/statement-topic.ts";
+import { reportProblems, type ServiceHost } from "./problems/problem-reports.ts";
+import { prepareStatement } from "./statements/prepare-statement.ts";
+import { fetchExtensionOffsets } from "./topics/extended-tables.ts";
+import { stopCompactionForStreams } from "./topics/streamed-tables.ts";
+import { terminatedViewTopics } from "./views/paused-inputs.ts";
+import { checkViewAccess, storedTableAccessWarnings } from "./views/view-access.ts";
+import { requireTableHistory } from "./views/view-history.ts";
+import {
+  requireAdvancingSources,
+  requireKeptStages,
+  ViewReplacements,
+  withoutNeedlessReplacement,
+} from "./views/view-replacements.ts";
+
+export interface SqlServiceStateOptions
+  extends Pick<ApplyStatementOptions, "keepsAllWindows" | "leavesTablesUncompacted"> {
+  readonly kafka: Kafka;
+  readonly logger: Logger;
+  readonly functions: FunctionRegistry;
+  readonly registry: SchemaRegistry;
+  /** Of new statements in the older dialects. */
+  readonly version: SqlSemanticsVersion;
+  /** The topic of the statement log. */
+  readonly topic: string;
+  readonly environment: QueryEnvironment;
+  /** Whether a new view without TASKS runs in stages, so that 0.9 can take it over. */
+  readonly keepsStages: boolean;
+}
+
+export interface ExecutedStatement extends StatementOutcome {
+  /** The statement's offset in the log; -1 if there was nothing to do. */
+  readonly number: number;
+}
+
+/** How long DELETE TOPIC waits for the queries that write to the topic to stop, also on other servers. */
+const endingMsMax = 10_000;
+const statusWaitMsMax = 5000;
+
+export class SqlServiceState {
+  readonly replacements: ViewReplacements;
+  readonly tables: StoredTables;
+  readonly commits: AcknowledgedCommits;
+  readonly #options: SqlServiceStateOptions;
+  readonly #log: StatementLog<StatementOutcome | Error>;
+  readonly #running = new Map<string, RunningQuery>();
+  readonly #closing = new AbortController();
+  readonly #endings = new Set<Promise<void>>();
+  readonly #ended: QueryCleanup;
+  readonly #permissionWatcher: PermissionWatcher | undefined;
+  /** Queries that ended before this server started. */
+  readonly #endedBefore = new Set<string>();
+  readonly #outdated = new UnavailableSources();
+  /** The user-defined overloads that a plan calls although its statement in the log does not name them. */
+  readonly #unloggedOverloads = new WeakMap<
+    PersistentQuery["plan"],
+    { readonly names: string; readonly areNew: boolean }
+  >();
+  readonly #plainViewEnds = new Map<PlainView["create"], AbortController>();
+  #catalogue: Catalogue = emptyCatalogue;
+  #isReplayed = false;
+
+  constructor(options: SqlServiceStateOptions) {
+    const { kafka, topic, logger, environment } = options;
+    const { world } = environment;
+    this.#options = options;
+    this.commits = new AcknowledgedCommits(environment.epochs, environment.statusTopic, logger);
+    this.#log = new StatementLog({
+      topic: createStatementTopic(kafka, topic),
+      clock: world.clock,
+      logger,
+      random: world.random,
+      replay: (statement, number) =>
+        statement.transition
+          ? this.#replayTransition(statement.transition, statement.fingerprint)
+          : this.#replay(statement, number),
+    });
+    this.replacements = new ViewReplacements({ state: this, log: this.#log, logger, signal: this.#closing.signal });
+    const isInUse = (name: string): boolean =>
+      [...this.#running.values()].some(({ view }) => view?.tail.topic === name);
+    this.#ended = new QueryCleanup({ ...environment, ...world, kafka, logger, isInUse });
+    this.tables = new StoredTables({
+      environment,
+      versions: this.replacements,
+      lastStatement: () => this.#log.last,
+      ended: (id, closed) => this.#ended.remove(id, closed),
+    });
+    const { readRules } = environment;
+    if (readRules !== undefined)
+      this.#permissionWatcher = new PermissionWatcher({
+        kafka,
+        logger,
+        readRules,
+        clock: world.clock,
+        queries: this.#running,
+      });
+  }
+
+  /** A client with the credentials of the server. */
+  get kafka(): Kafka {
+    return this.#options.kafka;
+  }
+
+  get version(): SqlSemanticsVersion {
+    return this.#options.version;
+  }
+
+  get stateDirectory(): string {
+    return this.#options.environment.stateDirectory;
+  }
+
+  get epochs(): QueryEnvironment["epochs"] {
+    return this.#options.environment.epochs;
+  }
+
+  get catalogue(): Catalogue {
+    return this.#catalogue;
+  }
+
+  get queries(): ReadonlyMap<string, RunningQuery> {
+    return this.#running;
+  }
+
+  async open(): Promise<void> {
+    await this.#log.open();
+    this.#isReplayed = true;
+    this.#follow();
+    for (const query of this.#running.values()) query.expectsOffsets = true;
+    const { kafka, logger, environment } = this.#options;
+    const hasEndpoint = environment.viewEndpoint !== undefined;
+    void balanceViews({ kafka, logger, hasEndpoint, queries: this.#running, signal: this.#closing.signal });
+    this.#ended.removeLeftovers(this.#endedBefore).catch((error: unknown) => {
+      logger.warn("Could not search for leftover groups and topics of terminated queries", { error });
+    });
+    // The first SELECT must know the doubts. Each view reports a failure itself.
+    if (this.tables.copies.size > 0 || [...this.#running.values()].some(({ watch }) => watch !== undefined))
+      await new Deadline(environment.world.clock, statusWaitMsMax).wait(environment.statusTopic.load().catch(() => {}));
+  }
+
+  reportProblems(problems: ProblemSource, host: ServiceHost): void {
+    const { statusTopic: topic, world, logger } = this.#options.environment;
+    void reportProblems({ problems, host, topic, world, logger, signal: this.#closing.signal });
+  }
+
+  get lastStatement(): number {
+    return this.#log.last;
+  }
+
+  /** It aborts when the view is replaced or dropped. */
+  endOf({ create }: PlainView): AbortSignal {
+    const ending = this.#plainViewEnds.get(create) ?? new AbortController();
+    this.#plainViewEnds.set(create, ending);
+    this.#endPlainViews();
+    return ending.signal;
+  }
+
+  #endPlainViews(): void {
+    for (const [create, ending] of this.#plainViewEnds)
+      if (this.#catalogue.plainViews?.get(create.name.name)?.create !== create) {
+        this.#plainViewEnds.delete(create);
+        ending.abort(new Error(`The view ${create.name.written} was replaced or dropped.`));
+      }
+  }
+
+  caughtUp(number: number): Promise<void> {
+    return this.#log.caughtUp(number);
+  }
+
+  applyOptions(properties: ReadonlyMap<string, string>, number = this.#log.last + 1): ApplyStatementOptions {
+    const { functions, registry, keepsAllWindows, leavesTablesUncompacted, keepsStages } = this.#options;
+    const version = versionOfSession(properties, this.version);
+    const formats = { ...defaultFormats(properties), registry };
+    return { functions, version, number, formats, properties, keepsAllWindows, leavesTablesUncompacted, keepsStages };
+  }
+
+  /**
+   * `user` is the authenticated user, if any. Rejects with StatementError if the statement is invalid, and with an Error
+   * if the cluster refuses it.
+   */
+  async change(
+    given: CatalogueStatement,
+    ofSession: ReadonlyMap<string, string>,
+    user?: AuthenticatedUser,
+  ): Promise<ExecutedStatement> {
+    const properties = withStoredTimeZone(ofSession);
+    const { kafka, environment, functions, registry } = this.#options;
+    let before = this.#catalogue;
+    let warnings: string[] = [];
+    let checked: StatementOutcome = { catalogue: this.#catalogue, message: "" };
+    const done = await this.#log.write(async () => {
+      before = this.#catalogue;
+      const apply = (own: CatalogueStatement, hasRecords = false) =>
+        functions.recordOverloads(() => applyStatement(own, before, { ...this.applyOptions(properties), hasRecords }));
+      let statement = given.type === "create view" && !this.#options.keepsStages ? withDefaultTasks(given) : given;
+      let { result, overloads } = apply(statement);
+      const hasRecords =
+        result.emptyTopic !== undefined && (await topicHasRecords(user?.kafka ?? kafka, result.emptyTopic));
+      if (hasRecords) ({ result, overloads } = apply(statement, true));
+      const access = await checkViewAccess(given, result, before, environment);
+      warnings = [...access.warnings, ...(await storedTableAccessWarnings(before, result.catalogue, environment))];
+      if (access.needsStages) {
+        statement = given;
+        ({ result, overloads } = apply(given));
+      }
+      checked = withoutNeedlessReplacement(statement, result, this);
+      if (checked.catalogue === before) return undefined;
+      this.#outdated.check(statement);
+      if (this.#options.keepsStages) requireKeptStages(statement, checked);
+      requireAdvancingSources(statement, checked, this.epochs);
+      if (statement.type === "drop source" && statement.isImported) {
+        const copied = [findSource(statement.name, before)].filter(isStoredTable);
+        if (copied.length > 0) await requireTableHistory(kafka, copied, before, false);
+      }
+      if (statement.type === "create index") requireOneTask(statement, before);
+      const { viewPartitions, ...prepared } = await prepareStatement(checked, {
+        kafka,
+        readRules: environment.readRules,
+        user,
+        before,
+        statementTopic: this.#options.topic,
+      });
+      const viewTasks = statement.type === "create view" ? (declaredTasksOf(statement) ?? viewPartitions) : undefined;
+      const { missingFields = {} } = checked.addedColumns ?? {};
+      return {
+        version: versionOfSession(properties, this.version),
+        // 0.9 can replay the first version of a view.
+        statement: printStatement(
+          statement.type === "create view" && !before.sources.has(statement.name.name)
+            ? withoutReplacing(statement)
+            : statement,
+        ),
+        properties: {
+          // An application's own settings can hold a token.
+          ...Object.fromEntries(
+            [...withDefaultGuarantee(properties, checked)].filter(([name]) => !isCustomSetting(name)),
+          ),
+          ...(viewTasks && { [viewTasksProperty]: String(viewTasks) }),
+        },
+        ...(overloads.length > 0 && { overloads }),
+        ...prepared,
+        ...(hasRecords && { hasRecords }),
+        ...(Object.keys(missingFields).length > 0 && { missingFields }),
+        foreignKeys: checked.foreignKeys,
+        endOffsets: await fetchExtensionOffsets(kafka, statement, checked, before),
+        connector: statement.type === "create source" ? statement.connector : undefined,
+        fingerprint: viewFingerprintOf(checked, viewTasks),
+        ...(hasCorrections(checked.catalogue.queries.get(checked.queryId ?? "")) && { hasCorrections: true }),
+      };
+    });
+    if (done === undefined) return { ...checked, number: -1 };
+    const { outcome, number } = done;
+    if (Error.isError(outcome)) throw outcome;
+    for (const topic of outcome.cascadedTopics ?? []) await this.#deleteTopic(topic, user?.kafka ?? kafka);
+    if (outcome.deletedTopic !== undefined) {
+      await this.#deleteTopic(outcome.deletedTopic, user?.kafka ?? kafka);
+      for (const subject of outcome.deletedSubjects ?? []) await registry.delete(subject);
+    }
+    // The logged text does not show that it is from a definition.
+    const { message } = given.type === "create source" && given.isFromDefinition ? checked : outcome;
+    warnings.push(
+      ...(outcome.warnings ?? []),
+      ...(await stopCompactionForStreams(user?.kafka ?? kafka, before, outcome.catalogue)),
+    );
+    return { ...outcome, message, warnings, number };
+  }
+
+  /** Also stops the queries on this server. */
+  async close(): Promise<void> {
+    this.#closing.abort();
+    this.replacements.notify();
+    this.#permissionWatcher?.close();
+    await this.#log.close();
+    this.#ended.close();
+    await Promise.all([
+      this.commits.close(),
+      this.tables.close(),
+      ...this.#endings,
+      ...Array.from(this.#running.values(), (query) => query.close()),
+    ]);
+    await Promise.all([this.epochs.close(), this.#options.environment.statusTopic.close()]);
+  }
+
+  #replay(
+    {
+      version,
+      statement: text,
+      properties,
+      starts,
+      topicIds,
+      historyStart,
+      hasRecords,
+      missingFields = {},
+      foreignKeys,
+      endOffsets,
+      author,
+      fingerprint,
+      hasCorrections: isCorrected,
+      overloads = [],
+      connector,
+    }: LoggedStatement,
+    number: number,
+  ): StatementOutcome | Error {
+    const outcome = this.#apply({ text, connector }, overloads, {
+      ...this.applyOptions(new Map(Object.entries(properties)), number),
+      starts: starts === undefined ? undefined : new Map(Object.entries(starts)),
+      topicIds: topicIds === undefined ? undefined : new Map(Object.entries(topicIds)),
+      historyStart,
+      hasRecords,
+      missingFields,
+      foreignKeys: foreignKeys ?? "unchanged",
+      endOffsets,
+      version,
+      keepsFunctions: !isCorrected,
+    });
+    if (Error.isError(outcome)) {
+      this.#options.logger.error(`Statement ${number} cannot be executed here: ${outcome.message}\n${text}`);
+      this.#catalogue = this.#outdated.afterFailure(this.#catalogue, { text, version }, number, outcome);
+      if (this.#isReplayed) this.#follow();
+      return outcome;
+    }
+    const changed = withStatementAuthor(author, this.#catalogue, checkStoredPlan(outcome, fingerprint).catalogue);
+    this.#adopt(this.#outdated.afterSuccess(this.#catalogue, changed, { text, version }));
+    return outcome;
+  }
+
+  #replayTransition(transition: ViewTransition, fingerprint: string | undefined): StatementOutcome {
+    const catalogue = this.#outdated.afterTransition(applyTransition(transition, this.#catalogue), transition);
+    const outcome = checkStoredPlan({ catalogue, message: "", queryId: transition.queryId }, fingerprint);
+    this.#adopt(outcome.catalogue, transition.reason);
+    return outcome;
+  }
+
+  #adopt(catalogue: Catalogue, cancelReason?: string): void {
+    if (!this.#isReplayed) {
+      const kept = idsOfApplications(catalogue);
+      for (const id of idsOfApplications(this.#catalogue)) if (!kept.has(id)) this.#endedBefore.add(id);
+    }
+    this.#catalogue = catalogue;
+    this.#endPlainViews();
+    if (this.#isReplayed) this.#follow();
+    this.replacements.notify(cancelReason);
+  }
+
+  #apply(
+    { text, connector }: { readonly text: string; readonly connector: string | undefined },
+    overloads: readonly string[],
+    options: ApplyStatementOptions,
+  ): StatementOutcome | Error {
+    try {
+      options.functions.requireOverloads(overloads);
+      const [statement] = parseStatements(text, syntaxOf(options));
+      if (statement === undefined || !isCatalogueStatement(statement))
+        return new Error("the statement does not change a stream, a table, a type or a query");
+      const { result, overloads: called } = options.functions.recordOverloads(() =>
+        applyStatement(
+          statement.type === "create source" && connector ? { ...statement, connector } : statement,
+          this.#catalogue,
+          options,
+        ),
+      );
+      const names = called.filter((name) => !overloads.includes(name)).join(", ");
+      // Statements before version 3 name no overloads.
+      const areNew = (options.version ?? 3) >= 3;
+      if (names !== "")
+        for (const [id, { plan }] of result.catalogue.queries)
+          if (plan !== this.#catalogue.queries.get(id)?.plan) this.#unloggedOverloads.set(plan, { names, areNew });
+      return result;
+    } catch (error) {
+      return toError(error);
+    }
+  }
+
+  /** Starts and stops queries to match the catalogue. */
+  #follow(): void {
+    const { queries, sources } = this.#catalogue;
+    this.epochs.importedFrom = new Map(
+      [...sources.values()].flatMap(({ topic, declaration }) =>
+        declaration?.connector ? [[topic, declaration.connector]] : [],
+      ),
+    );
+    this.epochs.sources = sources;
+    this.epochs.terminatedTopics = terminatedViewTopics(this.#catalogue);
+    for (const [id, running] of this.#running) {
+      const query = queries.get(id);
+      if (query === undefined) {
+        this.#running.delete(id);
+        const { into, retirement, lineage } = running.query;
+        const isReplaced = retirement !== undefined && sources.has(into);
+        const ending = this.#end(running, isReplaced ? this.replacements.drain(running) : undefined);
+        for (const owner of new Set([id, lineage?.progressOwnerId ?? id]))
+          if (owner === id || versionsOfView(into, this.#catalogue).current === undefined)
+            this.#ended.remove(owner, running.set ? ending.then(() => running.set?.awaitLeft(id)) : ending);
+      } else if (query.plan === running.query.plan)
+        running.follow(query, targetOfQuery(query, this.#catalogue) ?? running.target);
+    }
+    for (const [id, query] of queries) {
+      const running = this.#running.get(id);
+      const target = targetOfQuery(query, this.#catalogue);
+      if (running?.query.plan === query.plan || target === undefined) continue;
+      // The new query continues from where the old one has stopped.
+      const before = running === undefined ? Promise.resolve() : this.#end(running);
+      const [table] = sharedTablesOf(query);
+      const set = table && this.tables.setOf(table);
+      const started = new RunningQuery(query, target, this.#options.environment, before, this.replacements, set);
+      started.expectsOffsets = running?.expectsOffsets ?? false;
+      this.#running.set(id, started);
+      this.#reportUnloggedOverloads(started);
+    }
+    for (const { view, target } of this.#running.values())
+      view?.setIndexes(sources.get(target.name)?.view?.indexes ?? []);
+    this.tables.follow(this.#catalogue, [...this.#running.values()]);
+  }
+
+  #reportUnloggedOverloads({ query, problems }: RunningQuery): void {
+    const { names, areNew } = this.#unloggedOverloads.get(query.plan) ?? {};
+    if (names === undefined) return;
+    const advice = "To keep that, create or replace the query again.";
+    if (areNew) {
+      const reason = `The query now calls the user-defined ${names}, unlike when it was created. ${advice}`;
+      problems.note({ doing: "choosing functions", reason });
+    } else
+      this.#options.logger.warn(
+        `${query.id} calls the user-defined ${names}, but would call the built-in function on a server without it. Create or replace the query again to prevent that.`,
+      );
+  }
+
+  #end(running: RunningQuery, drained?: Promise<void>): Promise<void> {
+    const ending = (drained?.then(() => running.close()) ?? running.close()).finally(() =>
+      this.#endings.delete(ending),
+    );
+    this.#endings.add(ending);
+    return ending;
+  }
+
+  /** Waits for queries that still write to the topic, since they would create it again. */
+  async #deleteTopic(name: string, kafka: Kafka): Promise<void> {
+    await this.#ended.settled(endingMsMax);
+    const [deleted] = await kafka.admin().topics.delete([name], { waitForQuota: "within-timeout" });
+    if (deleted?.error !== undefined && deleted.error.code !== "UNKNOWN_TOPIC_OR_PARTITION") throw deleted.error;
+  }
+}
+
+/** Those that can leave a group, topics or a directory behind. */
+function idsOfApplications({ queries, sources }: Catalogue): Set<string> {
+  const ids = new Set(queries.keys());
+  for (const { stored } of [...sources.values(), ...[...queries.values()].flatMap(sharedTablesOf)])
+    for (const copy of stored ? [stored, ...stored.formers.map((former) => former.stored)] : [])
+      ids.add(copy.id).add(copy.set.id);
+  return ids;
+}

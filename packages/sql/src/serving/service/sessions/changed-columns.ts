@@ -1,0 +1,16 @@
+/** Drivers keep the description of a prepared statement's rows, so a new plan must have the same one. */
+import { withCondition } from "../../../common/parser/sql-state.ts";
+import { isSameType, type SqlType } from "../../../common/values/sql-type.ts";
+import { oidOfType } from "../../../common/values/type-oids.ts";
+
+export class ChangedColumnsError extends Error {
+  constructor() {
+    super("The columns of the prepared statement have changed. Prepare it again.");
+    withCondition("feature_not_supported", this);
+  }
+}
+
+/** Types of one kind can differ in their binary format, as `smallint` and `integer` do. */
+export function isSameForDrivers(one: SqlType, other: SqlType): boolean {
+  return isSameType(one, other) && oidOfType(one) === oidOfType(other);
+}

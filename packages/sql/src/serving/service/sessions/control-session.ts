@@ -1,0 +1,151 @@
+/** Executes BEGIN, COMMIT, ROLLBACK, savepoints, RESET ALL and DISCARD. */
+
+import { defaultSpelling } from "../../../common/parser/names.ts";
+import { conditionError } from "../../../common/parser/sql-state.ts";
+import type { StatementOutcome } from "../../../engine/catalogue/apply-statement.ts";
+import { isDialectSetting } from "../../../language/settings/settings.ts";
+import { isTransactionEnd, type SessionControl } from "../../../language/statements/postgresql/session-control.ts";
+import { PendingWrites } from "../../writes/pending-writes.ts";
+import type { Session, StatementRunOptions } from "../engine.ts";
+import { commitWrites } from "./execute-write.ts";
+import { changeSetting, putProperty } from "./session-settings.ts";
+import {
+  type Isolation,
+  requireWritableSession,
+  type Savepoint,
+  type SessionTransaction,
+  stateOfSession,
+} from "./session-state.ts";
+import type { WriteContext } from "./write-owner.ts";
+
+type Notify = StatementRunOptions["onNotice"];
+
+const savepointsMax = 1000;
+
+/** Returns PostgreSQL's command tag. */
+export async function controlSession(
+  statement: SessionControl,
+  context: WriteContext,
+  notify: Notify,
+): Promise<string> {
+  const { command, savepoint, isReadOnly, isolation } = statement;
+  const { session } = context;
+  const state = stateOfSession(session);
+  if (savepoint !== undefined) return applySavepointCommand(statement, session, notify);
+  if (isTransactionEnd(statement))
+    return endTransaction(command === "COMMIT" || command === "END" ? "COMMIT" : "ROLLBACK", context, notify);
+  if (command === "BEGIN" || command === "START TRANSACTION") {
+    if (state.transaction !== undefined) notify?.("A transaction is already open.");
+    else {
+      const chosen = state.hasChosenIsolation && session.properties.get("default_transaction_isolation");
+      beginTransaction(context, chosen === "repeatable read" ? chosen : "read committed");
+    }
+  }
+  const prefix = command === "SET SESSION CHARACTERISTICS" ? "default_" : "";
+  if (isReadOnly !== undefined)
+    changeSetting(`${prefix}transaction_read_only`, isReadOnly ? "on" : "off", { session, notify });
+  // Outside a transaction, 0.10 took READ COMMITTED without a notice.
+  if (isolation !== undefined && (prefix !== "" || state.transaction !== undefined || isolation === "repeatable read"))
+    changeSetting(`${prefix}transaction_isolation`, isolation, { session, notify });
+  if (command === "DISCARD ALL" && state.transaction !== undefined)
+    throw conditionError("active_sql_transaction", "DISCARD ALL cannot run in a transaction.");
+  if (command === "DISCARD ALL" || command === "RESET ALL")
+    for (const name of session.properties.keys())
+      if (!isDialectSetting(name) && !name.startsWith("transaction_"))
+        changeSetting(name, undefined, { session, notify });
+  return /^(?:RE)?SET/.exec(command)?.[0] ?? command.replace("CLOSE", "CLOSE CURSOR");
+}
+
+export function beginTransaction({ session, memory, state }: WriteContext, isolation: Isolation): SessionTransaction {
+  const transaction: SessionTransaction = {
+    status: "open",
+    isolation,
+    hasStarted: false,
+    startMs: state.epochs.nowMs(),
+    pending: new PendingWrites(memory.openAccount()),
+    savepoints: [],
+    locals: new Map(),
+    definitions: 0,
+  };
+  stateOfSession(session).transaction = transaction;
+  addSavepoint(undefined, transaction, session);
+  return transaction;
+}
+
+async function endTransaction(command: "COMMIT" | "ROLLBACK", context: WriteContext, notify: Notify): Promise<string> {
+  const { session } = context;
+  const state = stateOfSession(session);
+  const { transaction } = state;
+  if (transaction === undefined) {
+    notify?.("No transaction is open.");
+    return command;
+  }
+  state.transaction = undefined;
+  let tag = "ROLLBACK";
+  try {
+    if (command === "COMMIT" && transaction.status === "open") {
+      await commitWrites(transaction.pending, context);
+      tag = command;
+      for (const [name, value] of transaction.locals) putProperty(session, name, value);
+    }
+    return tag;
+  } finally {
+    transaction.pending.truncate();
+    transaction.snapshot?.close();
+    if (tag === "ROLLBACK") rollBack(0, transaction, session, notify);
+  }
+}
+
+function applySavepointCommand(
+  { command, savepoint: name = "" }: SessionControl,
+  session: Session,
+  notify: Notify,
+): string {
+  const { transaction } = stateOfSession(session);
+  if (transaction === undefined)
+    throw conditionError("no_active_sql_transaction", "A savepoint needs an open transaction.");
+  const index = transaction.savepoints.findLastIndex((each) => each.name === name);
+  if (command === "SAVEPOINT") addSavepoint(name, transaction, session);
+  else if (index === -1)
+    throw conditionError("invalid_savepoint_specification", `The savepoint ${defaultSpelling(name)} does not exist.`);
+  else if (command === "RELEASE") transaction.savepoints.length = index;
+  else rollBack(index, transaction, session, notify);
+  return command;
+}
+
+function addSavepoint(
+  name: string | undefined,
+  { savepoints, pending, locals, definitions }: SessionTransaction,
+  { properties }: Session,
+): void {
+  if (savepoints.length > savepointsMax)
+    throw conditionError("program_limit_exceeded", `A transaction can have at most ${savepointsMax} savepoints.`);
+  savepoints.push({ name, mark: pending.mark, properties: new Map(properties), locals: new Map(locals), definitions });
+}
+
+function rollBack(index: number, transaction: SessionTransaction, session: Session, notify: Notify): void {
+  const { mark, properties, locals, definitions } = transaction.savepoints[index] as Savepoint;
+  transaction.savepoints.length = index + 1;
+  transaction.pending.truncate(mark);
+  transaction.status = "open";
+  transaction.locals = new Map(locals);
+  session.properties.clear();
+  for (const [name, value] of properties) session.properties.set(name, value);
+  if (transaction.definitions > definitions) notify?.("The transaction's CREATE, ALTER and DROP stay in effect.");
+}
+
+/** A definition takes effect at once, so it must keep the open transaction's records valid. */
+export function admitDefinition(session: Session, outcomeOf: () => StatementOutcome): void {
+  requireWritableSession(session);
+  const { transaction } = stateOfSession(session);
+  if (transaction === undefined) return;
+  const { sources } = transaction.pending;
+  const { deletedTopic, emptyTopic, migratedTopic } = sources.size > 0 ? outcomeOf() : {};
+  const table = sources.get(deletedTopic ?? emptyTopic ?? migratedTopic ?? "");
+  if (table !== undefined)
+    throw conditionError(
+      "feature_not_supported",
+      `This change is not supported in a transaction that has written to ${defaultSpelling(table.name)}.`,
+    );
+  transaction.definitions++;
+}

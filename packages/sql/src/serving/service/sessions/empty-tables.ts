@@ -1,0 +1,111 @@
+/**
+ * TRUNCATE, and DELETE without a condition. Consumers, sinks and views need a tombstone for each row. Those of a large
+ * table wait on disk like a large load, under the lock of the whole table.
+ */
+
+import { defaultSpelling } from "../../../common/parser/names.ts";
+import { requirePermissions } from "../../../engine/users/require-permissions.ts";
+import { ViewTaskMoved } from "../../../engine/views/task/result-snapshot.ts";
+import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
+import type { DeleteAction, WriteRows } from "../../../language/statements/postgresql/write-rows.ts";
+import { RecordSpool } from "../../copy/record-spool.ts";
+import { hasSmallTopic } from "../../reads/pull/restoring-table.ts";
+import { hasCurrentCopy } from "../../writes/current-copy.ts";
+import { readCurrentKeys } from "../../writes/current-keys.ts";
+import type { PendingWrites } from "../../writes/pending-writes.ts";
+import type { PlannedWrite } from "../../writes/plan-write.ts";
+import { ReadOutdated } from "../../writes/retry-write.ts";
+import { serialColumnsOf } from "../../writes/table-records.ts";
+import { type TableAccess, withCurrentRows, withLockedTable } from "../copy/whole-table.ts";
+import { restartSequencesOf } from "../statements/restart-sequence.ts";
+import { executeWrite, type WriteOptions, type WriteResult } from "./execute-write.ts";
+import { requireWritableSession, stateOfSession } from "./session-state.ts";
+import { withTransaction } from "./whole-transactions.ts";
+import type { WriteContext } from "./write-owner.ts";
+
+/** Up to this number, the rows are locked one by one and wait in memory. */
+const lockedRowsMax = 10_000;
+
+/** Like `executeWrite`, for any statement. */
+export async function executeWriteStatement(
+  statement: WriteRows,
+  plan: PlannedWrite,
+  context: WriteContext,
+  options: WriteOptions,
+): Promise<WriteResult> {
+  const { action, returning } = statement;
+  if ((action.command !== "DELETE" && action.command !== "TRUNCATE") || (action.where ?? action.from ?? returning))
+    return executeWrite(statement, plan, context, options);
+  const { session, user } = context;
+  const { signal, onNotice } = options;
+  requireWritableSession(session);
+  const plans = [...new Map([plan, ...(plan.others ?? [])].map((each) => [each.source.topic, each]))];
+  // With sorted tables, two such statements do not deadlock.
+  plans.sort(([one], [other]) => (one < other ? -1 : 1));
+  const topics = plans.map(([topic]) => topic);
+  if (user !== undefined) await requirePermissions(user, { reads: topics, writes: topics });
+  const cascaded = plan.others?.slice(action.others?.length).map(({ source }) => defaultSpelling(source.name)) ?? [];
+  if (cascaded.length > 0) onNotice?.(`CASCADE also empties ${cascaded.join(", ")}.`);
+  const whole = new Set<PlannedWrite>();
+  for (const [, each] of plans)
+    if (await needsTableLock(action, { ...context, signal, source: each.source })) whole.add(each);
+  if (plans.length === 1 && whole.size === 0) return executeWrite(statement, plan, context, options);
+  const isInTransaction = stateOfSession(session).transaction !== undefined;
+  return withTransaction(context, async (pending) => {
+    let count = 0;
+    for (const [, each] of plans)
+      if (whole.has(each)) count += await addTombstones(action, pending, { ...context, signal, source: each.source });
+      else await executeWrite(statement, each, context, { signal, onNotice });
+    // The commit restarts them too, but later statements of the transaction come before it.
+    if (action.restartsIdentity && isInTransaction)
+      for (const { source } of whole) await restartSequencesOf(source, context);
+    return { rows: [], tag: action.command === "TRUNCATE" ? "TRUNCATE TABLE" : `DELETE ${count}` };
+  });
+}
+
+async function needsTableLock({ restartsIdentity }: DeleteAction, access: TableAccess): Promise<boolean> {
+  const { source, session, kafka } = access;
+  if (restartsIdentity && serialColumnsOf(source).size > 0) return true;
+  if (stateOfSession(session).transaction?.pending.loadsOf(source.topic).length) return true;
+  if (await hasSmallTopic(kafka, source)) return false;
+  await fetchWriterSchemas(source);
+  return withCurrentRows(access, async (options) => {
+    const cached = hasCurrentCopy(source) ? undefined : (await options.tables.current(source, options)).latest;
+    if (cached !== undefined) return cached.items.size > lockedRowsMax;
+    let count = 0;
+    for await (const keys of readCurrentKeys(source, options)) {
+      count += keys.length;
+      if (count > lockedRowsMax) return true;
+    }
+    return false;
+  }).catch((error: unknown) => error instanceof ViewTaskMoved || Promise.reject(error));
+}
+
+/** Returns the number of rows. */
+function addTombstones(
+  { restartsIdentity }: DeleteAction,
+  pending: PendingWrites,
+  access: TableAccess,
+): Promise<number> {
+  const { source, world, state } = access;
+  return withLockedTable(access, pending, async (_, ends) => {
+    await using stack = new AsyncDisposableStack();
+    const spool = stack.use(new RecordSpool(world, state.stateDirectory));
+    const timestamp = Math.floor(world.clock.nowMs());
+    await fetchWriterSchemas(source);
+    await withCurrentRows(access, async (options) => {
+      for await (const keys of readCurrentKeys(source, options))
+        await spool.add(keys.map(({ key, partition }) => ({ key, value: null, line: partition, timestamp })));
+    }).catch((error: unknown) => Promise.reject(error instanceof ViewTaskMoved ? new ReadOutdated() : error));
+    stack.move();
+    pending.addLoad({
+      source,
+      spool,
+      ends: source.ownsTopic ? ends : undefined,
+      highest: serialColumnsOf(source),
+      truncation: restartsIdentity ? "restart identity" : "continue identity",
+      timestamp,
+    });
+    return spool.count;
+  });
+}

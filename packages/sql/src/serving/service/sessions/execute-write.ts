@@ -1,0 +1,352 @@
+/** Executes INSERT, UPDATE and DELETE of the dialect `postgresql`: in the session's transaction, or in one of their own. */
+
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
+import { toBufferView } from "@samsa/values";
+import { defaultSpelling } from "../../../common/parser/names.ts";
+import { conditionError } from "../../../common/parser/sql-state.ts";
+import { mapInSteps, runInSlices } from "../../../common/parser/work-steps.ts";
+import { isSameType } from "../../../common/values/sql-type.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
+import { isWiderKey } from "../../../engine/catalogue/wider-types.ts";
+import { requirePermissions } from "../../../engine/users/require-permissions.ts";
+import { fieldsOfRow } from "../../../language/postgresql/binding/row-expressions.ts";
+import { isFreshRead } from "../../../language/settings/settings.ts";
+import { fieldNamesOf, sameColumnIn } from "../../../language/sources/record-fields.ts";
+import { columnsWithRole, type DataSource, type SourceColumn } from "../../../language/sources/source.ts";
+import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
+import type { WriteRows } from "../../../language/statements/postgresql/write-rows.ts";
+import { fieldNameOf } from "../../../storage/formats/row-format.ts";
+import { sortInSteps } from "../../../storage/stores/sort-in-steps.ts";
+import { runStandardPull } from "../../reads/select/pull.ts";
+import { withScanReader } from "../../reads/select/scan-rows.ts";
+import { awaitFresh } from "../../reads/views/fresh-reads.ts";
+import { hasCaselessKey, lockNamerOf, withAllSpellings } from "../../writes/caseless-keys.ts";
+import { readCurrentRows } from "../../writes/current-rows.ts";
+import type { RecordToInsert } from "../../writes/insert-values.ts";
+import { keyIdOfRow, PendingWrites, rowNameOf, type WriteBasis } from "../../writes/pending-writes.ts";
+import type { PlannedWrite } from "../../writes/plan-write.ts";
+import { ReadOutdated } from "../../writes/retry-write.ts";
+import { reserveNumbers } from "../../writes/serial-numbers.ts";
+import type { TableReader } from "../../writes/table-cache.ts";
+import { needsOwner } from "../../writes/table-claims.ts";
+import { keyIdentifier } from "../../writes/table-records.ts";
+import type { WriteLease } from "../../writes/write-lease.ts";
+import type { WriteRequest, WrittenRow } from "../../writes/write-target.ts";
+import type { Session, StatementRunOptions } from "../engine.ts";
+import type { SelectOptions } from "../selects/start-select.ts";
+import { restartSequencesOf } from "../statements/restart-sequence.ts";
+import { commitLoads } from "./commit-loads.ts";
+import { awaitOwnWrites, ownRowsOptions, waitDeadlineOf } from "./own-writes.ts";
+import { requireWritableSession, stateOfSession } from "./session-state.ts";
+import { createStatementLog } from "./statement-log.ts";
+import { leaseWaitOf, lockWaitOf, resumeTransaction, type WriteContext, withOwner } from "./write-owner.ts";
+
+export interface WriteOptions {
+  readonly signal: AbortSignal;
+  readonly onNotice?: StatementRunOptions["onNotice"];
+  /** With the newest catalogue. A statement that changes no existing row needs none. */
+  readonly planAgain?: () => Promise<PlannedWrite>;
+  readonly candidates?: Candidates | undefined;
+}
+
+/** As in PostgreSQL, a statement that runs again changes only the rows that its first run has found. */
+interface Candidates {
+  rows?: ReadonlySet<string | undefined>;
+}
+
+/** What one run of a statement has read of its table. */
+interface TargetReads {
+  readonly lease: WriteLease;
+  readonly tables: TableReader;
+  /** The end offsets at the first read. */
+  ends: readonly number[] | undefined;
+  keptPartitions?: ReadonlyMap<string, number> | undefined;
+  /** Replaces `keptPartitions` for a stored table. It has only the rows that were read, by their names. */
+  readonly storedPartitions: Map<string, number>;
+  readonly reserved: { readonly column: string; readonly first: bigint; readonly count: number }[];
+}
+
+/** The rows of RETURNING, and PostgreSQL's command tag. */
+export interface WriteResult {
+  readonly rows: readonly Row[];
+  readonly tag: string;
+}
+
+export async function executeWrite(
+  { action }: WriteRows,
+  given: PlannedWrite,
+  context: WriteContext,
+  options: WriteOptions,
+): Promise<WriteResult> {
+  const { session, user, memory } = context;
+  const { command } = action;
+  let plan = given;
+  requireWritableSession(session);
+  const state = stateOfSession(session);
+  const pending = state.transaction?.pending ?? new PendingWrites(memory.openAccount());
+  const isImplicit = state.transaction === undefined;
+  const rechecksRows = command !== "INSERT" && session.properties.get("samsa.recheck_rows") === "on";
+  const candidates: Candidates | undefined = rechecksRows ? {} : undefined;
+  try {
+    if (user !== undefined) await requirePermissions(user, { writes: [plan.source.topic] });
+    await fetchWriterSchemas(plan.source);
+    const written = await withOwner(pending, needsOwner(plan.source), context, async (lease) => {
+      // A statement that is its own transaction simply runs again at a new owner.
+      if (isImplicit) pending.dropRecords(0);
+      const rows = await addRecords(plan, pending, lease, context, { ...options, candidates });
+      if (rows === undefined) {
+        plan = (await options.planAgain?.()) ?? plan;
+        throw new ReadOutdated();
+      }
+      options.signal.throwIfAborted();
+      if (isImplicit) await commitWith(lease, pending, context);
+      return rows;
+    });
+    for (const loss of new Set(written.flatMap(({ record }) => record.losses))) options.onNotice?.(loss);
+    if (action.command === "INSERT" && !action.onConflict) noteReplacedRows(plan.source, session, options.onNotice);
+    const tag =
+      command === "TRUNCATE" ? "TRUNCATE TABLE" : `${command === "INSERT" ? "INSERT 0" : command} ${written.length}`;
+    return { rows: written.map(({ row }) => row), tag };
+  } finally {
+    // The session can also have ended meanwhile.
+    if (state.transaction?.pending !== pending) pending.truncate();
+  }
+}
+
+/** A stored table is used like one of a database, where a PRIMARY KEY refuses such a row. */
+export function noteReplacedRows(source: DataSource, session: Session, notify: WriteOptions["onNotice"]): void {
+  const { replacedTopics } = stateOfSession(session);
+  if (source.ownsTopic || source.stored === undefined || replacedTopics.has(source.topic)) return;
+  replacedTopics.add(source.topic);
+  notify?.(
+    `An INSERT into ${defaultSpelling(source.name)} replaces the row of an existing key, because the table has a KAFKA_TOPIC. Add ON CONFLICT, or declare it WITH (ADOPT_TOPIC = true) instead.`,
+  );
+}
+
+export async function commitWrites(pending: PendingWrites, context: WriteContext): Promise<void> {
+  const isOwned = [...pending.sources.values()].some(needsOwner);
+  await withOwner(pending, isOwned, context, (lease) => commitWith(lease, pending, context));
+  const restarted = pending.loads.filter(({ truncation }) => truncation === "restart identity");
+  for (const { source } of restarted) await restartSequencesOf(source, context);
+}
+
+async function commitWith(lease: WriteLease, pending: PendingWrites, context: WriteContext): Promise<void> {
+  const { records, loads, sources } = pending;
+  const { session } = context;
+  if (pending.isEmpty) return;
+  requireKeptColumns(pending, context);
+  const { written, freshSources } = stateOfSession(session);
+  for (const topic of sources.keys()) written.add(topic);
+  freshSources.clear();
+  if (pending.hasChangedOwner) await resumeTransaction(pending, lease, context);
+  if (loads.length === 0)
+    await lease.commit(records.filter((each) => !each.isLock || pending.latest.get(each.row ?? "") === each));
+  else await commitLoads(pending, lease, context, () => requireKeptColumns(pending, context));
+}
+
+function requireKeptColumns({ sources }: PendingWrites, { state }: WriteContext): void {
+  for (const { name, topic, columns } of sources.values()) {
+    const now = state.catalogue.sources.get(name);
+    const isKept = (old: SourceColumn): boolean => {
+      // A migrated table reads the records of all its earlier versions.
+      const migrated = now?.droppedFields && [...now.droppedFields, ...now.columns.flatMap(fieldNamesOf)];
+      if (migrated) return migrated.includes(fieldNameOf(old));
+      const same = now && sameColumnIn(now, old);
+      return same?.role === old.role && (isSameType(same.type, old.type) || isWiderKey(same.type, old.type));
+    };
+    if (now?.topic !== topic || !columns.every(isKept))
+      throw conditionError(
+        "serialization_failure",
+        `${defaultSpelling(name)} was dropped or changed during the transaction, so no row was written.`,
+      );
+  }
+}
+
+/** Returns undefined if the statement must be planned again. */
+async function addRecords(
+  plan: PlannedWrite,
+  pending: PendingWrites,
+  lease: WriteLease,
+  context: WriteContext,
+  options: WriteOptions,
+): Promise<readonly WrittenRow[] | undefined> {
+  const { source } = plan;
+  const { session, world } = context;
+  const idOf = keyIdentifier(source);
+  const nameOf = ({ key }: RecordToInsert): string | undefined =>
+    source.kind === "TABLE" && key !== null ? rowNameOf(source, idOf(key)) : undefined;
+  if (needsOwner(source)) await lease.begin(source, leaseWaitOf(session, options.signal));
+  const reads = trackReads(source, lease, context);
+  const { candidates } = options;
+  const computed = await computeRows(plan, reads, context, options);
+  const written = candidates?.rows ? computed.filter(({ record }) => candidates.rows?.has(nameOf(record))) : computed;
+  const names = await runInSlices(
+    mapInSteps(written, ({ record }) => nameOf(record)),
+    world.clock,
+  );
+  if (candidates !== undefined) candidates.rows ??= new Set(names);
+  const lockOf = lockNamerOf(source);
+  const locks = hasCaselessKey(source) ? written.map(({ record: { key } }) => lockOf(key as Uint8Array)) : names;
+  const sorting = sortInSteps(
+    locks.filter((name) => name !== undefined),
+    (key) => ({ key }),
+  );
+  const rows = (await runInSlices(sorting, world.clock)).map(({ key }) => key);
+  if (!(await lease.lock(rows, lockWaitOf(session, options.signal)))) throw new ReadOutdated();
+  // A row that it has waited for can have a field that the plan would not write back.
+  const now = context.state.catalogue.sources.get(source.name) ?? source;
+  if (
+    options.planAgain &&
+    now !== source &&
+    now.topic === source.topic &&
+    now.columns.some((each) => !sameColumnIn(source, each))
+  )
+    return undefined;
+  const basis = basisOf(source, reads);
+  const adding = mapInSteps(written, ({ record }, index) => {
+    const { key, value, timestamp = Math.floor(world.clock.nowMs()) } = record;
+    const row = names[index];
+    const position = { partition: -1, offset: pending.records.length, timestamp };
+    pending.add({
+      source,
+      basis,
+      isLock: record.isLock,
+      row,
+      keptPartition: row === undefined ? undefined : keptPartitionOf(row, reads, pending),
+      key: key && toBufferView(key),
+      value: value && toBufferView(value),
+      headers: undefined,
+      ...position,
+    });
+  });
+  await runInSlices(adding, world.clock);
+  return written;
+}
+
+function trackReads(target: DataSource, lease: WriteLease, { writer }: WriteContext): TargetReads {
+  const current: TableReader["current"] = async (source, options) => {
+    const table = await writer.tables.current(source, options);
+    if (source !== target) return table;
+    reads.ends ??= options.ownEnds?.get(source.topic) ?? table.ends;
+    reads.keptPartitions = table.keptPartitions?.items;
+    return table;
+  };
+  const tail: TableReader["tail"] = (source, step, options, take) =>
+    writer.tables.tail(source, step, options, (state) => {
+      if (source === target) reads.ends ??= state.ends;
+      return take(state);
+    });
+  const spellings: TableReader["spellings"] = (source, folded, options) =>
+    writer.tables.spellings(source, folded, options);
+  const tables = { current, tail, spellings };
+  const reads: TargetReads = { lease, tables, ends: undefined, storedPartitions: new Map(), reserved: [] };
+  return reads;
+}
+
+function keptPartitionOf(row: string, reads: TargetReads, { latest }: PendingWrites): number | undefined {
+  return (
+    reads.keptPartitions?.get(keyIdOfRow(row)) ?? latest.get(row)?.keptPartition ?? reads.storedPartitions.get(row)
+  );
+}
+
+function basisOf(source: DataSource, { ends, reserved }: TargetReads): WriteBasis {
+  const [key, secondKey] = columnsWithRole(source, "key");
+  const isChecked = (column: string): boolean => ends !== undefined && column === key?.name && secondKey === undefined;
+  return reserved.every(({ column }) => isChecked(column)) ? (ends ?? "none") : "serial";
+}
+
+/** Another writer has used one of the statement's serial numbers since it got them. */
+function hasReservedNumber(existing: readonly Row[], source: DataSource, { reserved }: TargetReads): boolean {
+  return reserved.some(({ column, first, count }) => {
+    const index = fieldsOfRow(source).findIndex(({ name }) => name === column);
+    const numbers = existing.map((row) => BigInt((row[index] ?? 0) as number | bigint));
+    return numbers.some((number) => number >= first && number < first + BigInt(count));
+  });
+}
+
+async function computeRows(
+  { source, run }: PlannedWrite,
+  reads: TargetReads,
+  context: WriteContext,
+  { signal, onNotice }: WriteOptions,
+): Promise<WrittenRow[]> {
+  const {
+    kafka,
+    forwardQuery,
+    world: { clock },
+    state: { queries, epochs, commits },
+    session: { properties },
+  } = context;
+  const memory = context.memory.openAccount();
+  const options: SelectOptions = {
+    kafka,
+    forwardQuery,
+    clock,
+    queries,
+    epochs,
+    commits,
+    properties,
+    memory,
+    signal,
+    isForwarded: false,
+    log: createStatementLog(onNotice),
+    ...ownRowsOptions({ ...context, writer: reads }, source),
+  };
+  try {
+    const steps = run();
+    const slice = new TimeSlice(clock, foregroundSliceMs);
+    for (let step = steps.next(); ; ) {
+      if (step.done) return step.value;
+      const rows: Row[] = [];
+      if (step.value !== undefined)
+        for await (const row of rowsFor(step.value, source, reads, context, options)) {
+          memory.add(3 * (entryBytes + estimateBytes(row)));
+          rows.push(row);
+          if (slice.isOverAfterStep()) await slice.pause();
+        }
+      else if (slice.isOver) await slice.pause();
+      // An aborted read ends early, without an error.
+      signal.throwIfAborted();
+      if (step.value?.type === "keys" && hasReservedNumber(rows, source, reads)) throw new ReadOutdated();
+      step = steps.next(rows);
+    }
+  } finally {
+    memory.close();
+  }
+}
+
+async function* rowsFor(
+  request: WriteRequest,
+  target: DataSource,
+  { lease, tables, storedPartitions, reserved }: TargetReads,
+  context: WriteContext,
+  options: SelectOptions,
+): AsyncGenerator<Row> {
+  const { user, session } = context;
+  const sources = request.type === "select" ? request.select.sources : [target];
+  if (user !== undefined) await requirePermissions(user, { reads: sources.map(({ topic }) => topic) });
+  const reading = {
+    ...options,
+    tables,
+    keptPartitions: storedPartitions,
+    pending: stateOfSession(session).transaction?.pending,
+    deadline: waitDeadlineOf(options),
+  };
+  if (request.type === "numbers") {
+    const wait = leaseWaitOf(session, options.signal);
+    const first = await reserveNumbers(target, request, { lease, wait }, reading);
+    reserved.push({ ...request, first });
+    yield [first];
+  } else if (request.type === "keys")
+    for await (const rows of readCurrentRows(target, await withAllSpellings(target, request.keys, reading), reading))
+      yield* rows;
+  else {
+    const { select } = request;
+    const current = options.ownTables?.among(sources);
+    const others = sources.filter((source) => source !== target && !current?.includes(source));
+    await awaitOwnWrites(others, context, options);
+    if (isFreshRead(session.properties)) await awaitFresh(others, reading);
+    yield* withScanReader(select, options, runStandardPull);
+  }
+}

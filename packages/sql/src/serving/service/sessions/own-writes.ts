@@ -1,0 +1,124 @@
+/** Lets the queries of a session see its writes: those of its open transaction, and through views its commits. */
+
+import { Deadline } from "@samsa/client/internals";
+import { defaultSpelling } from "../../../common/parser/names.ts";
+import { conditionError } from "../../../common/parser/sql-state.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
+import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
+import { waitsForCommits, waitTimeoutOf } from "../../../language/settings/settings.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
+import type { LookupKey } from "../../reads/pull/key-lookup.ts";
+import type { EpochReadOptions, OwnTables } from "../../reads/views/common-epoch.ts";
+import { awaitFresh } from "../../reads/views/fresh-reads.ts";
+import { type CurrentRowsOptions, hasCurrentCopy } from "../../writes/current-copy.ts";
+import { readCurrentRows } from "../../writes/current-rows.ts";
+import { fetchStatementEnds } from "../../writes/statement-ends.ts";
+import { openCurrentStore } from "../../writes/stored-rows.ts";
+import type { TableReader } from "../../writes/table-cache.ts";
+import type { Session } from "../engine.ts";
+import type { SelectOptions } from "../selects/start-select.ts";
+import type { SqlServiceState } from "../service-state.ts";
+import { stateOfSession } from "./session-state.ts";
+
+export interface OwnWritesContext {
+  readonly session: Session;
+  readonly writer: { readonly tables: TableReader; readonly storedPartitions?: Map<string, number> };
+  /** The service's own, because a user may not see all that a view reads. */
+  readonly state: Pick<SqlServiceState, "catalogue" | "commits">;
+}
+
+const freshSourcesMax = 1000;
+
+/** Throws if a source lacks the open transaction's writes. Returns a promise only if there is something to wait for. */
+export function awaitOwnWrites(
+  sources: readonly DataSource[],
+  { session, state }: OwnWritesContext,
+  options: SelectOptions,
+): Promise<void> | undefined {
+  const { transaction, written, freshSources } = stateOfSession(session);
+  const open = transaction?.pending.sources;
+  for (const source of open?.size ? sources : []) {
+    const [table] = upstreamTopics([source], state.catalogue).flatMap((topic) => open?.get(topic) ?? []);
+    if (table !== undefined)
+      throw conditionError(
+        "feature_not_supported",
+        `Reading ${defaultSpelling(source.name)} is not supported in a transaction that has written to ${defaultSpelling(table.name)}, because it follows only commits. Read it after COMMIT.`,
+      );
+  }
+  if (written.size === 0) return undefined;
+  // Views are read at a common epoch, so each combination counts.
+  const id = sources.map(({ topic }) => topic).join();
+  if (freshSources.has(id)) return undefined;
+  if (freshSources.size === freshSourcesMax) freshSources.clear();
+  // Other sources need not be fresh: their database may be down.
+  const isAwaited = (topic: string): boolean =>
+    [topic, ...upstreamTopics([{ topic }], state.catalogue)].some((each) => written.has(each));
+  // Each read of such a table waits for the commits of all sessions.
+  const hasAllCommits = ({ stored, topic }: DataSource): boolean =>
+    stored !== undefined && state.commits.follows(topic) && waitsForCommits(session.properties);
+  if (!sources.some((source) => isAwaited(source.topic) && !hasAllCommits(source))) return undefined;
+  const deadline = waitDeadlineOf(options);
+  return awaitFresh(sources, { ...options, deadline, isAwaited }).then(() => void freshSources.add(id));
+}
+
+/**
+ * Reads the sources that the transaction has written, the `target` of a write, and own tables by their keys. A write,
+ * a SELECT of a written stored table, and one of `all tables` read the stored tables that SQL writes up to the same offsets.
+ */
+export function ownRowsOptions(
+  { session, writer, state }: OwnWritesContext,
+  target?: DataSource | "all tables",
+): Pick<EpochReadOptions, "readOwnRows" | "ownTables"> {
+  const pending = stateOfSession(session).transaction?.pending;
+  const isWritten = (source: DataSource): boolean => source === target || pending?.sources.has(source.topic) === true;
+  const currentOf = (options: EpochReadOptions): CurrentRowsOptions => ({
+    ...options,
+    pending,
+    tables: writer.tables,
+    keptPartitions: writer.storedPartitions,
+    deadline: waitDeadlineOf(options),
+  });
+  const ownTables: OwnTables = {
+    among(sources) {
+      const stored = sources.filter((source) => source.stored !== undefined);
+      if (target === undefined && !stored.some(isWritten)) return [];
+      return stored.filter((source) => isWritten(source) || source.ownsTopic || state.commits.wasWritten(source.topic));
+    },
+    async fetchEnds(reads, options) {
+      const [first, second] = reads;
+      if (second === undefined && (keysOf(first?.[1].keys)?.length ?? 2) < 2) return undefined;
+      const topics = reads.flatMap(([source]) => (hasCurrentCopy(source) ? source.topic : []));
+      return topics.length === 0 ? undefined : fetchStatementEnds([...new Set(topics)], currentOf(options));
+    },
+    open: async (source, lookups, options) =>
+      hasCurrentCopy(source) && (options.ownEnds || !keysOf(lookups)) && !pending?.loadsOf(source.topic).length
+        ? openCurrentStore(source, currentOf(options))
+        : undefined,
+  };
+  return {
+    ownTables: target !== undefined || pending?.sources.size ? ownTables : undefined,
+    readOwnRows(source, lookups, options) {
+      const keys = keysOf(lookups);
+      if (!isWritten(source) && !(source.ownsTopic && keys) && !options.ownEnds?.has(source.topic)) return undefined;
+      return readCurrentRows(source, keys, currentOf(options));
+    },
+  };
+}
+
+function keysOf(lookups: readonly LookupKey[] | undefined): Row[] | undefined {
+  return lookups?.some(({ isAmbiguous }) => isAmbiguous) ? undefined : lookups?.map(({ values }) => values);
+}
+
+export function waitDeadlineOf({ kafka, properties, signal }: EpochReadOptions): Deadline {
+  return new Deadline(kafka.cluster.world.clock, waitTimeoutOf(properties), signal);
+}
+
+/** The topics from which queries compute the sources, directly or not. */
+function upstreamTopics(given: readonly Pick<DataSource, "topic">[], { sources, queries }: Catalogue): string[] {
+  const own = new Set(given.map(({ topic }) => topic));
+  const all = new Set(own);
+  for (const topic of all)
+    for (const { into, reads } of queries.values())
+      if (sources.get(into)?.topic === topic) for (const name of reads) all.add(sources.get(name)?.topic ?? topic);
+  return [...all].slice(own.size);
+}

@@ -1,0 +1,173 @@
+/** Prepares any statement but SELECT for a driver. */
+
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
+import { readTokens } from "../../../common/parser/lexer.ts";
+import { conditionError } from "../../../common/parser/sql-state.ts";
+import { runInSlices, wrapSteps } from "../../../common/parser/work-steps.ts";
+import { withSqlErrors } from "../../../common/statement-error.ts";
+import { type SqlType, varcharType } from "../../../common/values/sql-type.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts";
+import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
+import { stateVisibleToUser } from "../../../engine/users/visible-state.ts";
+import { QueryParameters } from "../../../language/expressions/parameters.ts";
+import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
+import { isTransactionEnd } from "../../../language/statements/postgresql/session-control.ts";
+import type { WriteRows } from "../../../language/statements/postgresql/write-rows.ts";
+import { propertyNameOf, type SetProperty, type UnsetProperty } from "../../../language/statements/settings.ts";
+import type { Statement } from "../../../language/statements/statement.ts";
+import { type PlannedWrite, planWrite, resolveInsert } from "../../writes/plan-write.ts";
+import type { PreparedStatement, QueryResultColumn, Session, StatementRunOptions } from "../engine.ts";
+import type { Entity } from "../entities.ts";
+import { isIntrospectionStatement } from "../introspection/introspect.ts";
+import { ChangedColumnsError } from "./changed-columns.ts";
+import { controlSession } from "./control-session.ts";
+import { executeWriteStatement } from "./empty-tables.ts";
+import { entityTableOf } from "./entity-rows.ts";
+import { changeDriverSetting, showSetting } from "./session-settings.ts";
+import { requireUsableSession, stateOfSession, transactionClockOf } from "./session-state.ts";
+import type { WriteContext } from "./write-owner.ts";
+
+interface CommandContext extends WriteContext {
+  /** What the statement was parsed from. */
+  readonly text: string;
+  readonly execute: (options: StatementRunOptions) => Promise<readonly Entity[]>;
+}
+
+interface Command extends Partial<Omit<PreparedStatement, "run">> {
+  readonly execute: (
+    options: StatementRunOptions,
+    values: Row,
+  ) => Promise<{ readonly tag: string; readonly rows?: readonly Row[] }>;
+}
+
+type GivenTypes = readonly (SqlType | undefined)[];
+
+export async function prepareCommand(
+  given: Statement,
+  types: GivenTypes,
+  context: CommandContext,
+): Promise<PreparedStatement> {
+  const statement = resolveInsert(given, context.state.catalogue);
+  const {
+    execute,
+    revalidate = () => undefined,
+    columns,
+    parameterTypes = new QueryParameters(types).types,
+  } = statement.type === "write rows" ? await prepareWrite(statement, types, context) : commandOf(statement, context);
+  return {
+    parameterTypes,
+    columns,
+    revalidate,
+    async *run(values, options) {
+      if (!isTransactionEnd(statement)) requireUsableSession(context.session);
+      const { tag, rows = [] } = await execute(options, values);
+      if (columns !== undefined && rows.length > 0) yield rows;
+      return tag;
+    },
+  };
+}
+
+async function prepareWrite(statement: WriteRows, types: GivenTypes, context: CommandContext): Promise<Command> {
+  const {
+    state,
+    user,
+    functions,
+    text,
+    session: { properties },
+  } = context;
+  const visible = async (): Promise<Catalogue> =>
+    (user === undefined ? state : await stateVisibleToUser(state, user)).catalogue;
+  const slice = new TimeSlice(context.world.clock, foregroundSliceMs);
+  const planWith = async (parameters: QueryParameters, catalogue: Catalogue): Promise<PlannedWrite> => {
+    slice.begin();
+    parameters.transactionClock = transactionClockOf(context.session);
+    const plan = { ...createPlanContext(catalogue, functions, postgresqlVersion), parameters };
+    const steps = wrapSteps(planWrite(statement, { text, properties, catalogue, plan }), (step) =>
+      withSqlErrors(text, step),
+    );
+    const planned = await runInSlices(steps, context.world.clock);
+    if (slice.isOver) await slice.pause();
+    return planned;
+  };
+  const columnsOf = ({ columns }: PlannedWrite) => columns?.map(({ name, type }) => ({ name, type, isKey: false }));
+  const preparedAt = state.catalogue;
+  const [inferring, catalogue] = [new QueryParameters(types), await visible()];
+  const first = await planWith(inferring, catalogue);
+  const parameterTypes = inferring.types;
+  const columns = first.columns && columnsOf(await planWith(new QueryParameters(parameterTypes), catalogue));
+  // Planning again costs little beside the requests of a write.
+  const planAgain = async (values: Row): Promise<PlannedWrite> => {
+    const plan = await planWith(new QueryParameters(parameterTypes, values), await visible());
+    if (JSON.stringify(columnsOf(plan)) !== JSON.stringify(columns)) throw new ChangedColumnsError();
+    return plan;
+  };
+  return {
+    parameterTypes,
+    columns,
+    revalidate: (values) => (columns === undefined || state.catalogue === preparedAt ? undefined : planAgain(values)),
+    execute: async ({ signal, onNotice }, values) =>
+      executeWriteStatement(statement, await planAgain(values), context, {
+        signal,
+        onNotice,
+        planAgain: () => planAgain(values),
+      }),
+  };
+}
+
+const textColumn = (name: string): QueryResultColumn => ({ name, type: varcharType, isKey: false });
+
+function commandOf(statement: Statement, context: CommandContext): Command {
+  const { session } = context;
+  switch (statement.type) {
+    case "session control":
+      return { execute: async ({ onNotice }) => ({ tag: await controlSession(statement, context, onNotice) }) };
+    case "show setting":
+      return {
+        columns: [textColumn(showSetting(statement, session).name)],
+        execute: async () => ({ tag: "SHOW", rows: [[showSetting(statement, session).value]] }),
+      };
+    case "set":
+    case "unset":
+      return { execute: async ({ onNotice }) => ({ tag: executeSet(statement, session, onNotice) }) };
+    case "print topic":
+      throw conditionError("feature_not_supported", "PRINT is not supported here. Use samsa psql.");
+  }
+  const table = isIntrospectionStatement(statement) ? entityTableOf(statement) : undefined;
+  return {
+    columns: table?.names.map(textColumn),
+    async execute(options) {
+      const { onNotice } = options;
+      const entities = await context.execute(options);
+      for (const entity of entities) {
+        // The message of an ALTER without an effect is only its tag.
+        if (entity["@type"] === "warning_entity" && !/^ALTER \w+$/.test(entity.message)) onNotice?.(entity.message);
+        for (const { message } of entity.warnings)
+          if (!stateOfSession(session).notices.shouldSkip(message, session.properties)) onNotice?.(message);
+      }
+      return { tag: commandTagOf(context.text), rows: entities.flatMap((entity) => table?.rowsOf(entity) ?? []) };
+    },
+  };
+}
+
+function executeSet(
+  statement: SetProperty | UnsetProperty,
+  session: Session,
+  notify: StatementRunOptions["onNotice"],
+): string {
+  const [name, value] = [propertyNameOf(statement), statement.type === "set" ? statement.value.value : undefined];
+  changeDriverSetting(name, value, { session, notify, isLocal: statement.scope === "local" });
+  return value === undefined ? "RESET" : "SET";
+}
+
+/** The verb, and for a definition the kind of its object. */
+function commandTagOf(text: string): string {
+  const words = readTokens(text, true).filter(
+    ({ kind, value }) => kind === "word" && !["OR", "REPLACE", "UNIQUE", "SOURCE", "SINK"].includes(value),
+  );
+  const [verb = "", kind, last] = words.map(({ value }) => value);
+  if (verb === "INSERT") return "INSERT 0 0";
+  if (verb === "SELECT") return "SELECT 0";
+  if (!["CREATE", "ALTER", "DROP", "REFRESH", "IMPORT"].includes(verb)) return verb;
+  return kind === "MATERIALIZED" || kind === "FOREIGN" ? `${verb} ${kind} ${last}` : `${verb} ${kind}`;
+}

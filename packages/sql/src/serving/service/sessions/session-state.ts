@@ -1,0 +1,115 @@
+/** The transaction of a session, and what the session has written. */
+
+import { conditionError } from "../../../common/parser/sql-state.ts";
+import type { QueryParameters } from "../../../language/expressions/parameters.ts";
+import { postgresqlSettingOf } from "../../../language/settings/postgresql-settings.ts";
+import { RepeatedNotices } from "../../../language/statements/postgresql/repeated-notices.ts";
+import type { TransactionSnapshot } from "../../reads/views/transaction-snapshot.ts";
+import type { PendingWrites, WriteMark } from "../../writes/pending-writes.ts";
+import type { Session } from "../engine.ts";
+
+export type Isolation = "read committed" | "repeatable read";
+
+export interface Savepoint {
+  /** Undefined for the beginning of the transaction. */
+  readonly name: string | undefined;
+  readonly mark: WriteMark;
+  readonly properties: ReadonlyMap<string, string>;
+  readonly locals: SessionTransaction["locals"];
+  readonly definitions: number;
+}
+
+export interface SessionTransaction {
+  status: "open" | "failed";
+  isolation: Isolation;
+  /** Whether it has run a SELECT or a write. Its isolation level is then fixed. */
+  hasStarted: boolean;
+  /** Taken by the first read at REPEATABLE READ. */
+  snapshot?: TransactionSnapshot;
+  readonly startMs: number;
+  readonly pending: PendingWrites;
+  /** The oldest comes first. */
+  readonly savepoints: Savepoint[];
+  /** The settings of SET LOCAL, with their values after the commit. */
+  locals: Map<string, string | undefined>;
+  /** The number of statements that have changed the catalogue. */
+  definitions: number;
+}
+
+interface SessionState {
+  transaction: SessionTransaction | undefined;
+  /** Whether a SET has chosen its default isolation level. In the properties of a request, that has no effect. */
+  hasChosenIsolation?: true;
+  /** The topics of all its commits. */
+  readonly written: Set<string>;
+  /** The lists of sources that are known to include its last commit. */
+  readonly freshSources: Set<string>;
+  readonly notices: RepeatedNotices;
+  /** The topics for which it has had the notice that an INSERT replaces rows. */
+  readonly replacedTopics: Set<string>;
+}
+
+const states = new WeakMap<Session, SessionState>();
+
+export function stateOfSession(session: Session): SessionState {
+  let state = states.get(session);
+  if (state === undefined) {
+    state = {
+      transaction: undefined,
+      written: new Set(),
+      freshSources: new Set(),
+      replacedTopics: new Set(),
+      notices: new RepeatedNotices(),
+    };
+    states.set(session, state);
+  }
+  return state;
+}
+
+/** As in PostgreSQL's ReadyForQuery: idle, in a transaction, or in a failed one. */
+export function transactionStatusOf(session: Session): "I" | "T" | "E" {
+  const status = states.get(session)?.transaction?.status;
+  return status === undefined ? "I" : status === "open" ? "T" : "E";
+}
+
+/** The caller of `prepare` calls this after any error. An open transaction then accepts only its rollback. */
+export function failTransaction(session: Session): void {
+  const { transaction } = stateOfSession(session);
+  if (transaction === undefined) return;
+  transaction.status = "failed";
+  transaction.pending.truncate(transaction.savepoints.at(-1)?.mark);
+}
+
+/** Rolls an open transaction back, and so releases its locks. */
+export function endSession(session: Session): void {
+  const state = stateOfSession(session);
+  state.transaction?.pending.truncate();
+  state.transaction?.snapshot?.close();
+  state.transaction = undefined;
+}
+
+/** 0.10 promised that `now()` is the time of its statement, so a session must ask for PostgreSQL's rule. */
+export function transactionClockOf(session: Session): QueryParameters["transactionClock"] {
+  const { transaction } = stateOfSession(session);
+  if (transaction === undefined) return undefined;
+  const isNow = transaction.isolation === "repeatable read" || session.properties.get("samsa.stable_now") === "on";
+  return { startMs: transaction.startMs, isNow };
+}
+
+export function requireUsableSession(session: Session): void {
+  if (transactionStatusOf(session) === "E")
+    throw conditionError(
+      "in_failed_sql_transaction",
+      "The transaction has failed, so statements are refused until ROLLBACK.",
+    );
+}
+
+export function requireWritableSession(session: Session): void {
+  const { properties } = session;
+  const { transaction } = stateOfSession(session);
+  if (postgresqlSettingOf(properties, "transaction_read_only") === "on")
+    throw conditionError("read_only_sql_transaction", "The transaction is read-only.");
+  if (transaction?.isolation === "repeatable read")
+    throw conditionError("feature_not_supported", "A REPEATABLE READ transaction can only read. Use READ COMMITTED.");
+  if (transaction !== undefined) transaction.hasStarted = true;
+}

@@ -1,0 +1,80 @@
+/** Runs the steps of a transaction at the owner of the writes, and continues them if that changes. */
+
+import { Deadline } from "@samsa/client/internals";
+import { durationSettingMs } from "../../../language/settings/postgresql-settings.ts";
+import { waitTimeoutOf } from "../../../language/settings/settings.ts";
+import { lockNamerOf } from "../../writes/caseless-keys.ts";
+import { type PendingWrites, tableLockOf } from "../../writes/pending-writes.ts";
+import { OwnerChanged, retryWrite, takeoversError } from "../../writes/retry-write.ts";
+import { needsOwner } from "../../writes/table-claims.ts";
+import { requireNoConflict, requireNoWriteSince } from "../../writes/write-conflicts.ts";
+import type { LeaseWait, LocalLease, WriteLease } from "../../writes/write-lease.ts";
+import type { Session } from "../engine.ts";
+import type { SqlServiceDependencies } from "../sql-service.ts";
+
+export interface WriteContext extends SqlServiceDependencies {
+  readonly session: Session;
+}
+
+export function leaseWaitOf({ properties }: Session, signal: AbortSignal): LeaseWait {
+  return { timeoutMs: waitTimeoutOf(properties), signal };
+}
+
+export function lockWaitOf({ properties }: Session, signal: AbortSignal): LeaseWait {
+  return { timeoutMs: durationSettingMs(properties, "lock_timeout") || waitTimeoutOf(properties), signal };
+}
+
+/** Calls `work` with the transaction's lease, and again as `retryWrite` does. `isOwned` is false if it writes only streams. */
+export function withOwner<Result>(
+  pending: PendingWrites,
+  isOwned: boolean,
+  context: WriteContext,
+  work: (lease: WriteLease) => Promise<Result>,
+): Promise<Result> {
+  const { writer, session, world } = context;
+  let lease: WriteLease | undefined;
+  return retryWrite(world, waitTimeoutOf(session.properties), async (previous) => {
+    // The session has ended meanwhile.
+    if (isOwned && previous !== undefined && pending.lease !== lease) throw takeoversError();
+    const failed = previous instanceof OwnerChanged ? lease : undefined;
+    if (failed !== undefined) pending.hasChangedOwner ||= !pending.isEmpty;
+    if (isOwned && (pending.lease === undefined || failed)) pending.lease = await writer.openLease(context, failed);
+    lease = (isOwned && pending.lease) || writer.localLease(context);
+    try {
+      return await work(lease);
+    } finally {
+      if (pending.lease !== lease) lease.close();
+    }
+  });
+}
+
+/** Calls `work` with a lease of this server, and again if another server takes one of its tables. */
+export function withOwnLease<Result>(
+  context: WriteContext,
+  work: (lease: LocalLease) => Promise<Result>,
+): Promise<Result> {
+  return retryWrite(context.world, waitTimeoutOf(context.session.properties), () => {
+    const lease = context.writer.localLease(context);
+    return work(lease).finally(() => lease.close());
+  });
+}
+
+/** Takes the locks of the transaction at a new owner, and rejects if another one has used the time without them. */
+export async function resumeTransaction(
+  { records, loads, sources, latest }: PendingWrites,
+  lease: WriteLease,
+  { session, kafka, world }: WriteContext,
+): Promise<void> {
+  const { signal } = new AbortController();
+  const wait = leaseWaitOf(session, signal);
+  for (const source of sources.values()) if (needsOwner(source)) await lease.begin(source, wait);
+  const tables = new Set(loads.flatMap(({ source }) => (needsOwner(source) ? tableLockOf(source.topic) : [])));
+  const rows = [...Map.groupBy(latest.values(), ({ source }) => source)].flatMap(([source, own]) => {
+    const lockOf = lockNamerOf(source);
+    return own.map(({ key }) => lockOf(key as Buffer));
+  });
+  await lease.lock([...rows, ...tables].sort(), lockWaitOf(session, signal));
+  const options = { kafka, signal, deadline: new Deadline(world.clock, wait.timeoutMs) };
+  await requireNoConflict(records, options);
+  await requireNoWriteSince(loads, options);
+}

@@ -1,0 +1,536 @@
+/** A server of a service: executes statements and runs queries. */
+
+import type { Kafka } from "@samsa/client";
+import { Deadline, type SourceFault, waitForSink } from "@samsa/client/internals";
+import type { FileLock, Logger, World } from "@samsa/env";
+import { foregroundSliceMs, TimeSlice, withLineFeeds } from "@samsa/env";
+import type { ProblemSource } from "@samsa/health/problems";
+import type { Token } from "../../common/parser/lexer.ts";
+import { SqlError } from "../../common/parser/sql-error.ts";
+import { runInSlices, wrapSteps } from "../../common/parser/work-steps.ts";
+import { StatementError, withSqlErrors } from "../../common/statement-error.ts";
+import { type SqlType, varcharType } from "../../common/values/sql-type.ts";
+import { createPlanContext } from "../../engine/catalogue/apply-statement.ts";
+import type { Catalogue } from "../../engine/catalogue/catalogue.ts";
+import { QueryErrorLog } from "../../engine/running/query-error-log.ts";
+import { replaceTypeLookup } from "../../engine/system-catalog/type-lookup.ts";
+import { fetchNewestRecords } from "../../engine/topics/newest-records.ts";
+import { requirePermissions } from "../../engine/users/require-permissions.ts";
+import type { AuthenticatedUser } from "../../engine/users/user.ts";
+import { createUserProducer, type RecordProducer } from "../../engine/users/user-producer.ts";
+import { type CatalogueAndQueries, stateVisibleToUser } from "../../engine/users/visible-state.ts";
+import type { FunctionRegistry } from "../../language/expressions/calls/registry.ts";
+import type { SelectStatement } from "../../language/ksqldb/parser/select.ts";
+import {
+  dialectOf,
+  dialectSetting,
+  isFreshRead,
+  isVariableSubstitutionEnabled,
+} from "../../language/settings/settings.ts";
+import { isPostgresql, versionOfSession } from "../../language/settings/statement-version.ts";
+import { timeZoneOf } from "../../language/settings/time-zone.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import { isTransactionEnd } from "../../language/statements/postgresql/session-control.ts";
+import { printStatement } from "../../language/statements/print-statement.ts";
+import type { PrintStatement } from "../../language/statements/print-topic.ts";
+import { type ParseOptions, parseStatementsInSlices } from "../../language/statements/read-statements.ts";
+import { applySetting } from "../../language/statements/settings.ts";
+import type { Statement } from "../../language/statements/statement.ts";
+import { printTopic } from "../reads/print-topic.ts";
+import { isForwardedRequest, type QueryForwarder } from "../reads/pull/forward-query.ts";
+import { type QueryMemory, withAccount } from "../reads/query-memory.ts";
+import { chooseDialect, type PlannedStandardSelect } from "../reads/select/plan-select.ts";
+import { awaitSwitches } from "../reads/select/replaced-views.ts";
+import { awaitFresh } from "../reads/views/fresh-reads.ts";
+import { pendingColumnsOf } from "../reads/views/table-columns.ts";
+import { decodeLeaseRequest, leaseRequestProperty } from "../writes/lease-messages.ts";
+import type { TableWriter } from "../writes/table-writer.ts";
+import { applyStatements } from "./apply/apply-statements.ts";
+import type { ApplyEvent } from "./apply/changes.ts";
+import { withMergedAlterations, withoutPsqlLines } from "./apply/dumped-schema.ts";
+import { awaitSources, findAwaitedSources } from "./await-sources.ts";
+import { prepareExport } from "./copy/prepare-export.ts";
+import { prepareLoad } from "./copy/prepare-load.ts";
+import type {
+  ApplyRequest,
+  PreparedStatement,
+  PrintResult,
+  QueryResult,
+  RowInserter,
+  Session,
+  SqlEngine,
+  StatementChangeListener,
+} from "./engine.ts";
+import type { Entity } from "./entities.ts";
+import type { ServiceHost } from "./problems/problem-reports.ts";
+import { createQueryProblemSource, findReadWarnings, findViewDoubts } from "./problems/query-problems.ts";
+import { declareConnectorTables } from "./schemas/connector-tables.ts";
+import { inferSourceColumns } from "./schemas/infer-source.ts";
+import { LiveQueries } from "./selects/live-queries.ts";
+import { PreparedSelect } from "./selects/prepared-select.ts";
+import { type SelectOptions, startSelect, startStandardSelect } from "./selects/start-select.ts";
+import { TransientQueries, type TransientQuery } from "./selects/transient-queries.ts";
+import type { SqlServiceState } from "./service-state.ts";
+import { ownRowsOptions } from "./sessions/own-writes.ts";
+import { prepareCommand } from "./sessions/prepare-command.ts";
+import { endSession, requireUsableSession } from "./sessions/session-state.ts";
+import { failingAtErrors } from "./sessions/statement-log.ts";
+import { groupTransactions, retryTransaction, withWholeTransactions } from "./sessions/whole-transactions.ts";
+import type { ConnectRequestSender } from "./statements/connect-api.ts";
+import { executeStatement, type StatementContext, validateStatements } from "./statements/execute-statement.ts";
+import { createRowInserter, withAcknowledgement } from "./statements/inserter.ts";
+import type { ExpiringTables } from "./topics/expiring-tables.ts";
+import { substituteVariables } from "./variables.ts";
+
+export interface SqlServiceDependencies {
+  readonly kafka: Kafka;
+  readonly producer: RecordProducer;
+  readonly memory: QueryMemory;
+  readonly writer: TableWriter;
+  readonly expiringTables: ExpiringTables;
+  readonly world: World;
+  readonly logger: Logger;
+  readonly functions: FunctionRegistry;
+  readonly state: SqlServiceState;
+  readonly stateLock: FileLock | undefined;
+  readonly serviceId: string;
+  readonly clusterId: string;
+  readonly forwardQuery: QueryForwarder | undefined;
+  readonly sendToConnect: ConnectRequestSender | undefined;
+  /** Whether newly inferred sources write their field names in upper case, as up to 0.7. */
+  readonly writesUpperCase: boolean;
+  /** The dialect of sessions that choose none. */
+  readonly defaultDialect?: string | undefined;
+  /** The authenticated user, whose credentials `kafka` has. Undefined if authentication is off. */
+  readonly user?: AuthenticatedUser;
+}
+
+export class SqlService implements SqlEngine {
+  readonly serviceId: string;
+  readonly clusterId: string;
+  readonly live: LiveQueries;
+  readonly #parts: SqlServiceDependencies;
+  readonly #shown = new TransientQueries();
+
+  constructor(parts: SqlServiceDependencies) {
+    this.#parts = parts;
+    this.serviceId = parts.serviceId;
+    this.clusterId = parts.clusterId;
+    this.live = new LiveQueries(parts);
+  }
+
+  async execute(text: string, session: Session, onChange?: StatementChangeListener): Promise<readonly Entity[]> {
+    return this.executeWritten(await this.#parse(text, session), session, onChange);
+  }
+
+  /** A transaction ends with the text, because the caller may never send another. */
+  async executeWritten(
+    written: Written,
+    session: Session,
+    onChange?: StatementChangeListener,
+  ): Promise<readonly Entity[]> {
+    try {
+      return await this.#execute({ ...written, statements: withWholeTransactions(written) }, session, onChange);
+    } finally {
+      endSession(session);
+    }
+  }
+
+  async #execute(
+    { text, tokens, statements: given }: Written,
+    session: Session,
+    onChange?: StatementChangeListener,
+    signal?: AbortSignal,
+  ): Promise<readonly Entity[]> {
+    const entities: Entity[] = [];
+    const state = await this.#state();
+    const statements = await this.#inferred(given, state, session).catch((error: unknown) =>
+      withSqlErrors(text, (): never => {
+        throw error;
+      }),
+    );
+    const context: StatementContext = {
+      ...this.#parts,
+      state,
+      session,
+      written: text,
+      tokens,
+      entities,
+      shown: this.#shown,
+      writing: { ...this.#parts, session },
+      onChange,
+      signal,
+    };
+    const { clock } = this.#parts.world;
+    const validation = wrapSteps(validateStatements(statements, context), (step) => withSqlErrors(text, step));
+    await runInSlices(validation, clock);
+    const slice = new TimeSlice(clock, foregroundSliceMs);
+    for (const group of groupTransactions(statements)) {
+      const { length } = entities;
+      await retryTransaction(group, context.writing, async () => {
+        entities.length = length;
+        for (const statement of group) {
+          if (slice.isOver) await slice.pause();
+          entities.push(await executeStatement(statement, context));
+        }
+      });
+    }
+    return entities;
+  }
+
+  async *apply(given: string, session: Session, request: ApplyRequest): AsyncGenerator<ApplyEvent> {
+    if (dialectOf(session.properties) === undefined) session.properties.set(dialectSetting, "postgresql");
+    const { text, statements } = await this.#parse(withoutPsqlLines(withLineFeeds(given)), session);
+    const state = await this.#state();
+    try {
+      yield* applyStatements(withMergedAlterations(statements), {
+        ...this.#parts,
+        ...request,
+        state,
+        session,
+        written: text,
+        entities: [],
+        shown: this.#shown,
+        writing: { ...this.#parts, session },
+        principal: this.#parts.user?.principal,
+        epochs: this.#parts.state.epochs,
+        infer: ({ statement, properties }) => this.#inferred([statement], state, { ...session, properties }),
+      });
+    } catch (error) {
+      withSqlErrors(text, () => {
+        throw error;
+      });
+    }
+  }
+
+  async query(
+    text: string,
+    session: Session,
+    { signal }: { readonly signal: AbortSignal },
+  ): Promise<QueryResult | PrintResult> {
+    const forwardedWrite = session.properties.get(leaseRequestProperty);
+    if (forwardedWrite === undefined) return this.runQuery(await this.#parse(text, session), session, signal);
+    const rows = this.#parts.writer.served.serve(decodeLeaseRequest(forwardedWrite), this.#parts, signal);
+    const columns = [{ name: "reply", type: varcharType, isKey: false }];
+    return { type: "rows", kind: "pull", queryId: "write", columns, isTable: false, rows };
+  }
+
+  async prepare(
+    given: string,
+    session: Session,
+    parameterTypes: readonly (SqlType | undefined)[] = [],
+  ): Promise<PreparedStatement> {
+    const text = replaceTypeLookup(given);
+    const [statement, second] = await parseStatementsInSlices(text, this.#parts.world.clock, { dialect: "postgresql" });
+    if (statement === undefined || second !== undefined)
+      throw new SqlError(text, 0, "exactly one statement can be prepared");
+    if (!isTransactionEnd(statement)) requireUsableSession(session);
+    const context = { ...this.#parts, session, text };
+    if (statement.type === "standard select")
+      return PreparedSelect.create(statement, parameterTypes, { ...context, allowsSetval: true });
+    if (statement.type === "copy")
+      return statement.rows.direction === "out"
+        ? prepareExport(statement, statement.rows.query, context)
+        : prepareLoad(statement, statement.rows, context);
+    return prepareCommand(statement, parameterTypes, {
+      ...context,
+      execute: ({ onChange, signal }) => this.#execute({ text, statements: [statement] }, session, onChange, signal),
+    });
+  }
+
+  /** Runs one SELECT or PRINT. Rejects with an SqlError if it is invalid. */
+  async runQuery(
+    { text, tokens, statements }: Written,
+    session: Session,
+    signal: AbortSignal,
+  ): Promise<QueryResult | PrintResult> {
+    const [statement, second] = statements;
+    const state = await this.#state();
+    if (second === undefined && (statement?.type === "select" || statement?.type === "standard select")) {
+      const { user, functions } = this.#parts;
+      const { catalogue } = state;
+      const context = {
+        text,
+        tokens,
+        catalogue,
+        principal: user?.principal,
+        properties: session.properties,
+        plan: {
+          ...createPlanContext(catalogue, functions, versionOfSession(session.properties)),
+          timeZone: timeZoneOf(session.properties),
+          isPendingColumn: pendingColumnsOf(this.#parts.state.epochs, session.properties, statement.emit === undefined),
+        },
+      };
+      if (user !== undefined && statement.type === "select")
+        await requirePermissions(user, { reads: topicsOf(statement, catalogue) });
+      const select = withSqlErrors(text, () => chooseDialect(statement, context));
+      if (user !== undefined && "root" in select)
+        await requirePermissions(user, { reads: select.sources.map(({ topic }) => topic) });
+      if ("root" in select && (await awaitSwitches(select, this.#parts.state, session.properties, signal)))
+        return this.runQuery({ text, statements, ...(tokens && { tokens }) }, session, signal);
+      return withSqlErrors(text, () => this.#select(select, { state, session, signal, text }));
+    }
+    const topics = statement?.type === "print topic" ? await this.#parts.kafka.admin().topics.list() : [];
+    return withSqlErrors(text, () => {
+      if (statement === undefined)
+        throw new StatementError({ at: { start: 0, end: 0 } }, "The text contains no statement.");
+      if (second !== undefined) throw new StatementError(second, "Only one query is allowed at a time.");
+      if (statement.type === "write rows" && statement.action.command === "SELECT")
+        throw new StatementError(
+          statement,
+          "FOR UPDATE is only supported over PostgreSQL's protocol.",
+          "feature_not_supported",
+        );
+      if (statement.type !== "print topic")
+        throw new StatementError(statement, "This statement is not a query. Only SELECT and PRINT return rows.");
+      const names = topics.map(({ name }) => name);
+      return this.#print(statement, names, state, signal);
+    });
+  }
+
+  /**
+   * Returns the same service for an authenticated user. `forwardQuery` and `sendToConnect` send requests to other servers and
+   * to the Connect worker with the user's credentials.
+   */
+  as(user: AuthenticatedUser, forwardQuery: QueryForwarder, sendToConnect?: ConnectRequestSender): SqlService {
+    const { kafka } = user;
+    return new SqlService({
+      ...this.#parts,
+      kafka,
+      producer: createUserProducer(user),
+      forwardQuery,
+      sendToConnect,
+      user,
+    });
+  }
+
+  get problems(): ProblemSource {
+    return createQueryProblemSource(() => this.#state(), this.#parts.user, this.#parts.expiringTables);
+  }
+
+  /** Lets `samsa health` see the problems of a server that no node runs. */
+  reportProblems(host: ServiceHost): void {
+    const { state } = this.#parts;
+    state.reportProblems(
+      createQueryProblemSource(async () => state, undefined),
+      host,
+    );
+  }
+
+  /** For the metrics. */
+  /** The copies of the stored tables, by their ids. */
+  get tableCopies(): SqlServiceState["tables"]["copies"] {
+    return this.#parts.state.tables.copies;
+  }
+
+  get runningQueries(): SqlServiceState["queries"] {
+    return this.#parts.state.queries;
+  }
+
+  async wait(
+    name: string,
+    { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal?: AbortSignal | undefined },
+  ): Promise<readonly string[]> {
+    const {
+      kafka,
+      world,
+      user,
+      forwardQuery,
+      state: { epochs, tables },
+    } = this.#parts;
+    const deadline = new Deadline(world.clock, timeoutMs, signal);
+    const state = await this.#state();
+    const { catalogue, queries } = state;
+    const warnings = new Set<string>();
+    const awaitTopics = async (topics: readonly string[]): Promise<void> => {
+      const sources = topics.map((topic) => ({ topic }));
+      for (const { reason } of await awaitFresh(sources, { epochs, queries, deadline, isOfSink: true }))
+        warnings.add(reason);
+    };
+    const named = [name, name.toUpperCase()].map((each) => findAwaitedSources(each, catalogue));
+    const sources = named.find(({ length }) => length > 0);
+    if (sources !== undefined) {
+      if (user !== undefined) await requirePermissions(user, { reads: sources.map(({ topic }) => topic) });
+      for (const { reason } of await awaitSources(sources, { epochs, queries, tables, deadline, forwardQuery }))
+        warnings.add(reason);
+      for (const doubt of findViewDoubts(sources, state))
+        if (![...warnings].some((each) => doubt.includes(each))) warnings.add(doubt);
+      // A sink often has the name of its view.
+      const groups = await kafka.admin().groups.list({ ...deadline.remaining, onMissing() {} });
+      if (!groups.some((group) => group.groupId === `connect-${name}` && group.state !== "Empty")) return [...warnings];
+    }
+    await waitForSink(kafka, name, deadline, awaitTopics);
+    return [...warnings];
+  }
+
+  closeQuery(queryId: string): boolean {
+    return this.#shown.end(queryId);
+  }
+
+  async inserter(target: string): Promise<RowInserter> {
+    const { producer, world, logger, functions } = this.#parts;
+    const { note: log } = new QueryErrorLog("INSERT", { clock: world.clock, logger });
+    return createRowInserter(target, {
+      state: await this.#state(),
+      producer: withAcknowledgement(producer, this.#parts.state.commits),
+      log,
+      functions,
+    });
+  }
+
+  caughtUp(commandSequenceNumber: number): Promise<void> {
+    return this.#parts.state.caughtUp(commandSequenceNumber);
+  }
+
+  /** For a user, ends only the user's queries, since the service and the client belong to the caller. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#shown.endAll();
+    this.live.close();
+    if (this.#parts.user !== undefined) return;
+    this.#parts.writer.tables.close();
+    await this.#parts.state.close();
+    await this.#parts.stateLock?.release();
+    await this.#parts.kafka.close();
+  }
+
+  /** Gives a session without a dialect that of the server. Returns how its next text is parsed. */
+  resolveDialect({ properties }: Session): ParseOptions {
+    const { defaultDialect } = this.#parts;
+    if (defaultDialect !== undefined && dialectOf(properties) === undefined)
+      properties.set(dialectSetting, defaultDialect);
+    return { dialect: dialectOf(properties), defaultDialect };
+  }
+
+  async #parse(given: string, session: Session): Promise<Written> {
+    const options = this.resolveDialect(session);
+    const text = isVariableSubstitutionEnabled(session.properties)
+      ? substituteVariables(given, session.variables, { ...options, hasEscapes: this.#parts.state.version > 2 })
+      : given;
+    return { text, statements: await parseStatementsInSlices(text, this.#parts.world.clock, options) };
+  }
+
+  /** A SET before a statement applies to it. */
+  async #inferred(given: readonly Statement[], state: CatalogueAndQueries, session: Session): Promise<Statement[]> {
+    const properties = new Map(session.properties);
+    const recordsOf = (topic: string) => fetchNewestRecords(this.#parts.kafka, topic);
+    const { writesUpperCase, sendToConnect, kafka, world } = this.#parts;
+    const listTopics = () => kafka.admin().topics.list();
+    const sources = new Map(state.catalogue.sources);
+    const catalogue = { ...state.catalogue, sources };
+    const statements: Statement[] = [];
+    const slice = new TimeSlice(world.clock, foregroundSliceMs);
+    for (const statement of given) {
+      if (slice.isOver) await slice.pause();
+      applySetting(statement, properties, this.#parts.defaultDialect);
+      const applyOptions = state.applyOptions(properties);
+      const { formats, version } = applyOptions;
+      const context = { catalogue, formats, version, writesUpperCase, recordsOf };
+      if (isPostgresql(context) && statement.type === "drop source")
+        for (const { name } of [statement.name, ...(statement.others ?? [])]) sources.delete(name);
+      const declared = isPostgresql(context)
+        ? await declareConnectorTables(statement, {
+            catalogue,
+            applyOptions,
+            sendToConnect,
+            listTopics,
+            clock: world.clock,
+          })
+        : [statement];
+      for (const each of declared) statements.push(await inferSourceColumns(each, context));
+    }
+    return statements;
+  }
+
+  async #state(): Promise<CatalogueAndQueries> {
+    const { state, user } = this.#parts;
+    return user === undefined ? state : stateVisibleToUser(state, user);
+  }
+
+  #select(select: SelectStatement | PlannedStandardSelect, { state, session, signal, text }: Selecting): QueryResult {
+    const { properties } = session;
+    const { kafka, functions, logger, world } = this.#parts;
+    const statement = "root" in select ? select.statement : select;
+    const kind = statement.emit === undefined ? "pull" : "push";
+    const query = this.#newQuery(statement, kind === "pull" ? "query" : "transient");
+    const problems = new QueryErrorLog(query.id, { clock: world.clock, logger });
+    const isStrict = dialectOf(properties) === "postgresql";
+    const isFresh = kind === "pull" && isFreshRead(properties);
+    const warn = (sources: readonly DataSource[], faults?: readonly SourceFault[]): void => {
+      const { epochs } = this.#parts.state;
+      for (const error of findReadWarnings(sources, state, { epochs, faults, withRows: isStrict }))
+        problems.inherit(error);
+    };
+    if ("root" in select && !isFresh) warn(select.sources);
+    const memory = this.#parts.memory.openAccount();
+    const isForwarded = isForwardedRequest(properties);
+    const options: SelectOptions = {
+      kafka,
+      properties,
+      memory,
+      isForwarded,
+      clock: world.clock,
+      signal: AbortSignal.any([signal, query.ending.signal]),
+      log: isStrict && kind === "pull" ? failingAtErrors(problems.note) : problems.note,
+      onFresh: warn,
+      queries: state.queries,
+      epochs: this.#parts.state.epochs,
+      commits: kind === "pull" && !isForwarded ? this.#parts.state.commits : undefined,
+      extendedReads: kind === "pull" ? () => ownRowsOptions({ ...this.#parts, session }, "all tables") : undefined,
+      forwardQuery: isForwarded ? undefined : this.#parts.forwardQuery,
+    };
+    const { rows, ...result } =
+      "root" in select
+        ? startStandardSelect(select, options, this.live.changesOf(select, text, state, options))
+        : startSelect(select, createPlanContext(state.catalogue, functions), options);
+    return {
+      type: "rows",
+      kind,
+      queryId: query.id,
+      ...result,
+      rows: this.#shown.follow(query, withAccount(memory, rows)),
+      problems,
+    };
+  }
+
+  #print(
+    print: PrintStatement,
+    topics: readonly string[],
+    state: CatalogueAndQueries,
+    signal: AbortSignal,
+  ): PrintResult {
+    const query = this.#newQuery(print, "print");
+    const until = AbortSignal.any([signal, query.ending.signal]);
+    const { kafka } = this.#parts;
+    const { registry } = state.applyOptions(new Map()).formats;
+    const memory = this.#parts.memory.openAccount();
+    const lines = withAccount(memory, printTopic(print, topics, { kafka, registry, signal: until, memory }));
+    return { type: "lines", queryId: query.id, lines: this.#shown.follow(query, lines) };
+  }
+
+  #newQuery(statement: Statement, prefix: "query" | "transient" | "print"): TransientQuery {
+    return {
+      id: `${prefix}_${this.#parts.world.random.bytes(8).toString("hex")}`,
+      statementText: `${printStatement(statement)};`,
+      isPush: prefix !== "query",
+      ending: new AbortController(),
+    };
+  }
+}
+
+interface Selecting {
+  readonly text: string;
+  readonly state: CatalogueAndQueries;
+  readonly session: Session;
+  readonly signal: AbortSignal;
+}
+
+function topicsOf({ from, joins }: SelectStatement, { sources }: Catalogue): string[] {
+  return [from, ...joins.map(({ source }) => source)].flatMap(({ name }) => sources.get(name.name)?.topic ?? []);
+}
+
+/** Statements, and the text that they were parsed from. */
+interface Written {
+  readonly text: string;
+  readonly tokens?: readonly Token[];
+  readonly statements: readonly Statement[];
+}

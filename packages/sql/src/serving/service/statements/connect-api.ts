@@ -1,0 +1,134 @@
+/** Kafka Connect's REST API, as far as statements need it. */
+import type { ColumnSqlType } from "@samsa/values";
+import type { SyntaxNode } from "../../../common/parser/tree.ts";
+import { StatementError } from "../../../common/statement-error.ts";
+import type { ConnectorInfo, ConnectorStateInfo } from "../entities.ts";
+
+/** Sends a request to a Connect worker. Rejects with an Error that has the worker's message. */
+export type ConnectRequestSender = (
+  method: "GET" | "POST" | "PUT" | "DELETE",
+  path: string,
+  body?: unknown,
+) => Promise<unknown>;
+
+export interface ExpandedConnector {
+  readonly info: ConnectorInfo;
+  readonly status: ConnectorStateInfo;
+}
+
+export interface ConnectorTable {
+  /** With its schema. */
+  readonly table: string;
+  readonly topic: string;
+  readonly columns: readonly {
+    readonly name: string;
+    /** As `printType` writes it. */
+    readonly type: string;
+    readonly sqlType: string;
+    readonly ownType?: ColumnSqlType;
+  }[];
+  readonly key: readonly string[];
+  readonly not_null?: readonly string[];
+  /** Why the connector cannot read it. */
+  readonly unread?: string;
+  /** The columns of each unique constraint besides the key. */
+  readonly unique?: readonly (readonly string[])[];
+  /** The columns of each plain index. A worker of 0.10 lists none. */
+  readonly indexes?: readonly (readonly {
+    readonly name: string;
+    readonly descending: boolean;
+    readonly nulls_first: boolean;
+  }[])[];
+}
+
+export interface DatabaseLocale {
+  readonly time_zone: string;
+  /** As COLLATE names it. Null for the order of code points. */
+  readonly collation: string | null;
+}
+
+type ConnectorTables =
+  | { readonly unsupported: string }
+  | {
+      readonly key_format: string;
+      readonly value_format: string;
+      readonly creates_topics: boolean;
+      /** Only PostgreSQL has one, and no worker of 0.10. */
+      readonly locale?: DatabaseLocale;
+      readonly tables: readonly ConnectorTable[];
+    };
+
+export class ConnectApi {
+  readonly #send: ConnectRequestSender;
+
+  /** Throws StatementError if the server has no worker. */
+  constructor(statement: SyntaxNode, send: ConnectRequestSender | undefined) {
+    if (send === undefined)
+      throw new StatementError(statement, "This server has no Connect worker. Set ksql.connect.url.");
+    this.#send = send;
+  }
+
+  async names(): Promise<readonly string[]> {
+    return (await this.#send("GET", "/connectors")) as readonly string[];
+  }
+
+  async all(): Promise<readonly ExpandedConnector[]> {
+    const all = await this.#send("GET", "/connectors?expand=info&expand=status");
+    return Object.values(all as Readonly<Record<string, ExpandedConnector>>);
+  }
+
+  /** `defaults` names the settings that the worker has added. Kafka Connect adds none. */
+  async configurations(): Promise<readonly { readonly info: ConnectorInfo; readonly defaults?: readonly string[] }[]> {
+    return Object.values((await this.#send("GET", "/connectors?expand=info&expand=defaults")) as object);
+  }
+
+  async plugins(): Promise<readonly { readonly class: string; readonly type: string; readonly version: string }[]> {
+    return (await this.#send("GET", "/connector-plugins")) as Awaited<ReturnType<ConnectApi["plugins"]>>;
+  }
+
+  async create(name: string, config: Readonly<Record<string, string>>): Promise<ConnectorInfo> {
+    return (await this.#send("POST", "/connectors", { name, config })) as ConnectorInfo;
+  }
+
+  /** Also creates the connector. */
+  async configure(name: string, config: Readonly<Record<string, string>>): Promise<void> {
+    await this.#send("PUT", `${pathOf(name)}/config`, config);
+  }
+
+  async delete(name: string): Promise<void> {
+    await this.#send("DELETE", pathOf(name));
+  }
+
+  /** Kafka Connect and earlier releases lack the route. */
+  async completeMs(name: string): Promise<number | undefined> {
+    const response = await this.#send("GET", `${pathOf(name)}/completeness`).catch(() => undefined);
+    return (response as { readonly complete_ms?: number | null } | undefined)?.complete_ms ?? undefined;
+  }
+
+  /** The worker queries the database. Kafka Connect and earlier releases lack the route. */
+  async tables(name: string, topic?: string): Promise<ConnectorTables> {
+    const query = topic === undefined ? "" : `?topic=${encodeURIComponent(topic)}`;
+    return (await this.#send("GET", `${pathOf(name)}/tables${query}`)) as ConnectorTables;
+  }
+
+  async describe(name: string): Promise<ExpandedConnector & { readonly topics: readonly string[] }> {
+    const [info, status, used] = await Promise.all([
+      this.#send("GET", pathOf(name)) as Promise<ConnectorInfo>,
+      this.#send("GET", `${pathOf(name)}/status`) as Promise<ConnectorStateInfo>,
+      this.#send("GET", `${pathOf(name)}/topics`) as Promise<
+        Readonly<Record<string, { readonly topics: readonly string[] }>>
+      >,
+    ]);
+    return { info, status, topics: used[name]?.topics ?? [] };
+  }
+}
+
+function pathOf(name: string): string {
+  return `/connectors/${encodeURIComponent(name)}`;
+}
+
+/** The error message for a missing connector. Names without quotes are in upper case, as everywhere in SQL. */
+export function missingConnectorErrorText(name: string, names: readonly string[]): string {
+  const meant = names.find((each) => each.toLowerCase() === name.toLowerCase());
+  return `There is no connector ${name}.${meant === undefined ? "" : ` Quote the name to keep its lower case: \`${meant}\`.`}`;
+}

@@ -1,0 +1,434 @@
+/** Executes statements in order, and returns their results. */
+
+import { Deadline } from "@samsa/client/internals";
+import { messageOf } from "@samsa/env";
+import { runInSlices, type WorkSteps } from "../../../common/parser/work-steps.ts";
+import { StatementError, withSqlErrors } from "../../../common/statement-error.ts";
+import {
+  applyStatement,
+  type CatalogueStatement,
+  createPlanContext,
+  isCatalogueStatement,
+} from "../../../engine/catalogue/apply-statement.ts";
+import { type Catalogue, findSource } from "../../../engine/catalogue/catalogue.ts";
+import { splitDrop } from "../../../engine/catalogue/split-drop.ts";
+import { tablesWithNewCopies } from "../../../engine/catalogue/stored-tables.ts";
+import { guaranteeOf } from "../../../engine/catalogue/view-tasks.ts";
+import { withCompletedReplacements } from "../../../engine/catalogue/view-versions.ts";
+import { expiredRowNotices } from "../../../engine/status/expired-starts.ts";
+import { hasRecords } from "../../../engine/topics/topic-records.ts";
+import type { RecordProducer } from "../../../engine/users/user-producer.ts";
+import { type CatalogueAndQueries, stateVisibleToUser } from "../../../engine/users/visible-state.ts";
+import type { FunctionRegistry } from "../../../language/expressions/calls/registry.ts";
+import { refusingAt } from "../../../language/postgresql/expressions/evaluation.ts";
+import { allNodes } from "../../../language/postgresql/parser/nodes.ts";
+import {
+  dialectOf,
+  isSettingEffective,
+  settingValueError,
+  waitTimeoutOf,
+} from "../../../language/settings/settings.ts";
+import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
+import { extensionOffsetsOf } from "../../../language/sources/source.ts";
+import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
+import type { DropSource } from "../../../language/statements/change-source.ts";
+import type { InsertValues } from "../../../language/statements/insert.ts";
+import type { WriteRows } from "../../../language/statements/postgresql/write-rows.ts";
+import { printStatement } from "../../../language/statements/print-statement.ts";
+import { applySetting, propertyNameOf } from "../../../language/statements/settings.ts";
+import { isQueryStatement, type Statement } from "../../../language/statements/statement.ts";
+import type { StandardSelect } from "../../../language/statements/views.ts";
+import { SchemaNotReady } from "../../../storage/formats/registry/subject.ts";
+import type { QueryForwarder } from "../../reads/pull/forward-query.ts";
+import type { SelectContext } from "../../reads/select/plan-select.ts";
+import { insertStatementToRecord } from "../../writes/insert-values.ts";
+import { type PlannedWrite, planWrite, resolveInsert } from "../../writes/plan-write.ts";
+import { addPrimaryKey } from "../copy/add-primary-key.ts";
+import { fillColumns } from "../copy/fill-columns.ts";
+import type { StatementChangeListener } from "../engine.ts";
+import type { CommandStatusEntity, Entity, KsqlEntityBody } from "../entities.ts";
+import { executeIntrospection, isIntrospectionStatement } from "../introspection/introspect.ts";
+import type { IntrospectionContext } from "../introspection/introspection-context.ts";
+import { findNewQueryWarnings, findStatementWarnings } from "../problems/warnings.ts";
+import { assertSchema } from "../schemas/assert-schema.ts";
+import { PreparedSelect } from "../selects/prepared-select.ts";
+import type { TransientQueries } from "../selects/transient-queries.ts";
+import type { ExecutedStatement } from "../service-state.ts";
+import { admitDefinition, controlSession } from "../sessions/control-session.ts";
+import { executeWriteStatement } from "../sessions/empty-tables.ts";
+import { changeSetting, checkedSetting, showSetting } from "../sessions/session-settings.ts";
+import type { WriteContext } from "../sessions/write-owner.ts";
+import { StatementFailed } from "../statement-failed.ts";
+import { findDroppedViewReaders } from "../views/view-readers.ts";
+import { assertTopic } from "./assert-topic.ts";
+import { awaitIndex } from "./await-index.ts";
+import { createConnector, dropConnector } from "./change-connectors.ts";
+import { withAcknowledgement } from "./inserter.ts";
+import { restartSequence } from "./restart-sequence.ts";
+
+export interface StatementContext extends IntrospectionContext {
+  readonly producer: RecordProducer;
+  readonly writing: WriteContext;
+  readonly state: CatalogueAndQueries;
+  readonly shown: TransientQueries;
+  readonly forwardQuery?: QueryForwarder | undefined;
+  readonly onChange?: StatementChangeListener | undefined;
+  readonly defaultDialect?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** The results so far. */
+  readonly entities: readonly Entity[];
+}
+
+/** Throws StatementError for the first invalid statement, before any is executed. */
+export function* validateStatements(
+  statements: readonly Statement[],
+  { state, session: { properties }, functions, shown, defaultDialect, written: text }: StatementContext,
+): WorkSteps<void> {
+  let { catalogue } = state;
+  const session = new Map(properties);
+  let { number } = state.applyOptions(session);
+  const apply = (statement: CatalogueStatement): void => {
+    catalogue = withCompletedReplacements(
+      applyStatement(statement, catalogue, { ...state.applyOptions(session), number: number++ }),
+      catalogue,
+    );
+  };
+  for (const given of statements) {
+    yield;
+    const statement = resolveInsert(given, catalogue);
+    if (shown.terminatedBy(statement) !== undefined) continue;
+    applySetting(statement, session, defaultDialect);
+    if (statement.type === "drop source")
+      for (const each of splitDrop(statement, catalogue, state.applyOptions(session))) apply(each);
+    else if (isCatalogueStatement(statement)) apply(statement);
+    else if (statement.type === "insert values") checkInsert(statement, catalogue, functions);
+    else if (statement.type === "write rows")
+      yield* planWithoutRows(statement, { text, catalogue, properties: session }, functions);
+    else if (statement.type === "set" && dialectOf(session) === "postgresql")
+      refusingAt(statement, () => checkedSetting(propertyNameOf(statement), statement.value.value));
+    else if (statement.type === "set") {
+      const invalidReason = settingValueError(statement.name.value, statement.value.value);
+      if (invalidReason !== undefined) throw new StatementError(statement, invalidReason);
+    } else if (statement.type === "copy")
+      throw new StatementError(
+        statement,
+        "COPY is not supported here. Use PostgreSQL's protocol, or samsa psql.",
+        "feature_not_supported",
+      );
+    else if (isQueryStatement(statement) && !callsSetval(statement))
+      throw new StatementError(statement, "SELECT and PRINT are queries; send them to /query or /query-stream.");
+  }
+}
+
+/** Such a SELECT is a statement too, whose rows are dropped. */
+const callsSetval = (statement: Statement): boolean =>
+  statement.type === "standard select" &&
+  allNodes(statement.query).some((node) => node.type === "call" && node.name.name === "SETVAL");
+
+async function runSetval(
+  statement: StandardSelect,
+  { writing, written: text, signal = new AbortController().signal }: StatementContext,
+): Promise<Body> {
+  const losses: string[] = [];
+  const select = await PreparedSelect.create(statement, [], { ...writing, text, allowsSetval: true });
+  for await (const _ of select.run([], { signal, onNotice: (notice) => losses.push(notice) }));
+  return { ...succeeded("sequence/execute", "Done."), losses };
+}
+
+function checkInsert(statement: InsertValues, catalogue: Catalogue, functions: FunctionRegistry): void {
+  try {
+    insertStatementToRecord(statement, findSource(statement.into, catalogue), createPlanContext(catalogue, functions));
+  } catch (error) {
+    // The values are right, and only their schema is missing yet.
+    if (!(error instanceof SchemaNotReady)) throw error;
+  }
+}
+
+export async function executeStatement(given: Statement, context: StatementContext): Promise<Entity> {
+  const statement = resolveInsert(given, context.state.catalogue);
+  const statementText = `${printStatement(statement)};`;
+  try {
+    const before = context.state.catalogue;
+    const {
+      losses = [],
+      notices = "notices" in statement ? (statement.notices ?? []) : [],
+      ...body
+    } = await bodyOf(statement, context);
+    const found = await findStatementWarnings(statement, context, before);
+    const warnings = [...notices, ...losses, ...found].map((message) => ({
+      message,
+    }));
+    return { ...body, statementText, warnings };
+  } catch (error) {
+    // With a position, if it has one.
+    if (error instanceof StatementError)
+      withSqlErrors(context.written, () => {
+        throw error;
+      });
+    const reason = messageOf(error);
+    throw new StatementFailed(reason, statementText, context.entities, { cause: error });
+  }
+}
+
+/** `losses` are the inserted values that the formats do not keep, or what a replaced query does not update. `notices` replace the statement's. */
+type Body = KsqlEntityBody & { readonly notices?: readonly string[]; readonly losses?: readonly string[] };
+
+async function bodyOf(statement: Statement, context: StatementContext): Promise<Body> {
+  const { state, session, shown } = context;
+  const shownId = shown.terminatedBy(statement);
+  if (shownId !== undefined) {
+    shown.end(shownId);
+    return succeeded(`terminate/${shownId}/execute`, "Query terminated.");
+  }
+  if (statement.type === "drop source" && statement.others !== undefined) return dropSeveral(statement, context);
+  if (isCatalogueStatement(statement)) {
+    const notify = (hasFailed: boolean): void =>
+      context.onChange?.({
+        commandId: commandIdOf(statement),
+        statementText: `${printStatement(statement)};`,
+        hasFailed,
+      });
+    const before = state.catalogue;
+    admitDefinition(session, () => applyStatement(statement, before, state.applyOptions(session.properties)));
+    const readers = statement.type === "drop source" ? await findDroppedViewReaders(statement, context) : [];
+    const done = await changeCatalogue(statement, context).catch((error: unknown) => {
+      notify(true);
+      throw error;
+    });
+    if (done.number === -1 && "isImported" in statement && done.warnings === undefined)
+      return succeeded("statement/skip", "Index unchanged");
+    if (done.number === -1 && statement.type.endsWith(" index"))
+      return { ...succeeded("statement/skip", "Skipped."), losses: done.warnings ?? [done.message] };
+    if (done.number === -1) return { "@type": "warning_entity", message: done.message, losses: done.warnings ?? [] };
+    notify(false);
+    const ofQuery =
+      statement.type === "create index"
+        ? await awaitIndex(
+            done.number,
+            () => [...state.queries.values(), ...(state.tables?.copies.values() ?? [])],
+            context,
+          )
+        : await findNewQueryWarnings(done.queryId, context, before);
+    const ofCopy = await awaitCopies(before, done.catalogue, context);
+    return { ...statusOf(statement, done), losses: [...(done.warnings ?? []), ...ofQuery, ...ofCopy, ...readers] };
+  }
+  if (isIntrospectionStatement(statement)) return executeIntrospection(statement, context);
+  switch (statement.type) {
+    case "insert values":
+      return insertValues(statement, context);
+    case "write rows":
+      return writeRows(statement, context);
+    case "standard select":
+      return runSetval(statement, context);
+    case "without effect":
+      if (statement.restart !== undefined && (await restartSequence(statement.restart, context)))
+        return { ...succeeded("sequence/execute", "ALTER SEQUENCE"), notices: [] };
+      if (statement.failure !== undefined) throw new StatementError(statement, statement.failure);
+      return succeeded("statement/skip", "Skipped.");
+    case "session control": {
+      const losses: string[] = [];
+      return {
+        ...succeeded(
+          "session/execute",
+          await controlSession(statement, context.writing, (notice) => losses.push(notice)),
+        ),
+        losses,
+      };
+    }
+    case "show setting":
+      return { "@type": "variables", variables: [showSetting(statement, session)] };
+    case "set":
+      if (statement.scope === "local")
+        changeSetting(propertyNameOf(statement), statement.value.value, { session, isLocal: true });
+      else applySetting(statement, session.properties);
+      return succeeded("property/set", settingText(statement.name.value, statement.value.value));
+    case "unset":
+      applySetting(statement, session.properties, context.defaultDialect);
+      return succeeded("property/unset", `${statement.name.value} was reset to its default.`);
+    case "define":
+      session.variables.set(statement.name.name, statement.value.value);
+      return succeeded("variable/define", `${statement.name.name} is '${statement.value.value}' now.`);
+    case "undefine":
+      session.variables.delete(statement.name.name);
+      return succeeded("variable/undefine", `${statement.name.name} was removed.`);
+    case "assert topic":
+      return assertTopic(statement, context);
+    case "assert schema":
+      return assertSchema(statement, { ...context, ...state.applyOptions(session.properties).formats });
+    case "create connector":
+      return createConnector(statement, context.sendToConnect);
+    case "drop connector":
+      return dropConnector(statement, context.sendToConnect);
+    default:
+      throw new StatementError(statement, `${printStatement(statement)} is not supported yet.`);
+  }
+}
+
+async function dropSeveral(statement: DropSource, context: StatementContext): Promise<Body> {
+  const { state, session } = context;
+  const [{ catalogue }, options] = [state, state.applyOptions(session.properties)];
+  const drops = splitDrop(statement, catalogue, options);
+  // Nothing is dropped if the open transaction has written to one of them.
+  drops.reduce((before, each) => {
+    const outcome = applyStatement(each, before, options);
+    admitDefinition(session, () => outcome);
+    return outcome.catalogue;
+  }, catalogue);
+  const bodies: Body[] = [];
+  for (const each of drops) bodies.push(await bodyOf(each, context));
+  const last = bodies.findLast((body) => body["@type"] === "currentStatus") ?? succeeded("statement/skip", "Skipped.");
+  const losses = bodies.flatMap((body) => (body["@type"] === "warning_entity" ? body.message : (body.losses ?? [])));
+  return { ...last, losses };
+}
+
+/** A replacement has ended when its statement returns, so the next statement finds the new columns. */
+async function changeCatalogue(
+  statement: CatalogueStatement,
+  { state, session: { properties }, signal, writing }: StatementContext,
+): Promise<ExecutedStatement> {
+  const log = (): Promise<ExecutedStatement> => state.change(statement, properties);
+  const isOfTable = statement.type === "alter table" || (statement.type === "create source" && statement.isReplacing);
+  const source = isOfTable ? state.catalogue.sources.get(statement.name.name) : undefined;
+  if (isOfTable && source?.ownsTopic) {
+    const apply = (isUsed: boolean) =>
+      applyStatement(statement, state.catalogue, { ...state.applyOptions(properties), hasRecords: isUsed });
+    const first = apply(false);
+    const isMigrated = first.emptyTopic !== undefined && (await hasRecords(writing.kafka, first.emptyTopic));
+    const { catalogue, rekeyedTable, addedColumns } = isMigrated ? apply(true) : first;
+    const access = { ...writing, source, signal: signal ?? new AbortController().signal };
+    if (rekeyedTable !== undefined)
+      return addPrimaryKey(statement, findSource(statement.name, catalogue), { ...access, source: rekeyedTable }, log);
+    if (addedColumns?.filledColumns.length)
+      return fillColumns(addedColumns.filledColumns, findSource(statement.name, catalogue), access, log);
+  }
+  const done = await log();
+  const query = done.catalogue.queries.get(done.queryId ?? "");
+  if (query?.replacement === undefined || state.replacements === undefined) return done;
+  const last = await state.replacements.awaitEnd(query, waitTimeoutOf(properties, Number.POSITIVE_INFINITY), signal);
+  return { ...done, catalogue: state.catalogue, number: last };
+}
+
+/** A statement that gives a table a new copy returns when reads can have its columns, or else with a notice. */
+async function awaitCopies(
+  before: Catalogue,
+  after: Catalogue,
+  { state, session, world, signal }: StatementContext,
+): Promise<string[]> {
+  const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
+  const changed = tablesWithNewCopies(before, after).filter(
+    (table) =>
+      before.sources.has(table.name) && extensionOffsetsOf(table, state.tables?.copyOf(table)?.target) === undefined,
+  );
+  const notices = await Promise.all(changed.map(({ name }) => state.tables?.awaitCopy(name, deadline)));
+  return [...expiredRowNotices(before, after), ...notices.filter((notice) => notice !== undefined)];
+}
+
+function settingText(name: string, value: string): string {
+  const text = `${name} is ${value} now.`;
+  return isSettingEffective(name) ? text : `${text} It has no effect here.`;
+}
+
+async function insertValues(
+  statement: InsertValues,
+  { producer, state, functions, writing }: StatementContext,
+): Promise<Body> {
+  const source = findSource(statement.into, state.catalogue);
+  await fetchWriterSchemas(source);
+  const { key, value, timestamp, losses } = insertStatementToRecord(
+    statement,
+    source,
+    createPlanContext(state.catalogue, functions),
+  );
+  await withAcknowledgement(producer, writing.state.commits).send(source.topic, {
+    key,
+    value,
+    ...(timestamp === undefined ? {} : { timestamp }),
+  });
+  return { ...succeeded(`insert/${statement.into.name}/create`, "Row inserted."), losses };
+}
+
+function planWithoutRows(
+  statement: WriteRows,
+  context: Omit<SelectContext, "plan">,
+  functions: FunctionRegistry,
+): WorkSteps<PlannedWrite> {
+  const [returned] = statement.returning ?? [];
+  if (returned !== undefined)
+    throw new StatementError(returned, "RETURNING is only supported over PostgreSQL's protocol.");
+  return planWrite(statement, { ...context, plan: createPlanContext(context.catalogue, functions, postgresqlVersion) });
+}
+
+/** The message is PostgreSQL's command tag. */
+async function writeRows(
+  statement: WriteRows,
+  { written, state, session, functions, writing }: StatementContext,
+): Promise<Body> {
+  const planWith = ({ catalogue }: CatalogueAndQueries): Promise<PlannedWrite> =>
+    runInSlices(
+      planWithoutRows(statement, { text: written, catalogue, properties: session.properties }, functions),
+      writing.world.clock,
+    );
+  const plan = await planWith(state);
+  const { user, state: newest } = writing;
+  const losses: string[] = [];
+  const { tag } = await executeWriteStatement(statement, plan, writing, {
+    signal: new AbortController().signal,
+    onNotice: (notice) => losses.push(notice),
+    planAgain: async () => planWith(user === undefined ? newest : await stateVisibleToUser(newest, user)),
+  });
+  return { ...succeeded(`${statement.action.command.toLowerCase()}/${plan.source.name}/execute`, tag), losses };
+}
+
+function succeeded(commandId: string, message: string): CommandStatusEntity {
+  return {
+    "@type": "currentStatus",
+    commandId,
+    commandStatus: { status: "SUCCESS", message, queryId: null },
+    commandSequenceNumber: -1,
+  };
+}
+
+function statusOf(
+  statement: CatalogueStatement,
+  { message, queryId, number, catalogue }: ExecutedStatement,
+): CommandStatusEntity {
+  const target = catalogue.sources.get(catalogue.queries.get(queryId ?? "")?.into ?? "");
+  return {
+    "@type": "currentStatus",
+    commandId: commandIdOf(statement),
+    commandStatus: { status: "SUCCESS", message, queryId: queryId ?? null },
+    commandSequenceNumber: number,
+    ...(statement.type === "create view" && target && { guarantee: guaranteeOf(target, catalogue) }),
+  };
+}
+
+function commandIdOf(statement: CatalogueStatement): string {
+  switch (statement.type) {
+    case "create source":
+      return `${statement.kind.toLowerCase()}/${statement.name.name}/create`;
+    case "create view":
+    case "create plain view":
+      return `table/${statement.name.name}/create`;
+    case "refresh view":
+      return `table/${statement.name.name}/execute`;
+    case "create index":
+      return `index/${statement.name?.name ?? statement.on.name}/create`;
+    case "drop index":
+      return `index/${statement.names[0]?.name}/drop`;
+    case "alter type":
+      return `type/${statement.name.name}/alter`;
+    case "alter table":
+    case "alter source":
+      return `${statement.kind.toLowerCase()}/${statement.name.name}/alter`;
+    case "drop source":
+      return `${statement.kind.toLowerCase()}/${statement.name.name}/drop`;
+    case "create type":
+      return `type/${statement.name.name}/create`;
+    case "drop type":
+      return `type/${statement.name.name}/drop`;
+    case "insert select":
+      return `stream/${statement.into.name}/create`;
+    case "control query":
+      return `${statement.action.toLowerCase()}/${statement.query === "ALL" ? "all" : statement.query.name}/execute`;
+  }
+}

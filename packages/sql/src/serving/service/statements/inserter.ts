@@ -1,0 +1,101 @@
+/** Inserts many rows into one stream or table, as objects with its column names. */
+import { isMap, isOpaqueObject } from "@samsa/values";
+import { findClosestName } from "../../../common/parser/nearest-name.ts";
+import type { SyntaxNode } from "../../../common/parser/tree.ts";
+import type { SqlValue } from "../../../common/values/sql-value.ts";
+import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts";
+import { findSource } from "../../../engine/catalogue/catalogue.ts";
+import type { ProcessingLog } from "../../../engine/records/graph-context.ts";
+import type { RecordProducer } from "../../../engine/users/user-producer.ts";
+import type { CatalogueAndQueries } from "../../../engine/users/visible-state.ts";
+import type { FunctionRegistry } from "../../../language/expressions/calls/registry.ts";
+import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
+import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
+import { withHiddenProperties } from "../../../storage/formats/hidden-properties.ts";
+import { runWithExactNumbers } from "../../../storage/formats/json-digits.ts";
+import { jsonValueReader } from "../../../storage/formats/json-readers.ts";
+import { type AcknowledgedCommits, endsOfRecord } from "../../reads/commits/acknowledged-commits.ts";
+import { checkSourceWritable, columnValuesToRecord, rowTimeColumn, withDefaults } from "../../writes/insert-values.ts";
+import type { RowInserter } from "../engine.ts";
+
+const nowhere: SyntaxNode = { at: { start: 0, end: 0 } };
+
+/** For the rows that take no lock. Later statements still see them in stored tables. */
+export function withAcknowledgement(producer: RecordProducer, commits: AcknowledgedCommits): RecordProducer<void> {
+  return {
+    async send(topic, row) {
+      const stored = await producer.send(topic, row);
+      if (commits.follows(topic)) await commits.record(endsOfRecord(topic, stored));
+    },
+  };
+}
+
+/** Throws StatementError if there is no such source, or if it is read-only. */
+export function createRowInserter(
+  target: string,
+  {
+    state,
+    producer,
+    log,
+    functions,
+  }: {
+    readonly state: CatalogueAndQueries;
+    readonly producer: RecordProducer<unknown>;
+    readonly log: ProcessingLog;
+    readonly functions?: FunctionRegistry;
+  },
+): RowInserter {
+  const { sources } = state.catalogue;
+  const name = sources.has(target) ? target : target.toUpperCase();
+  const source = findSource({ name, ...nowhere }, state.catalogue);
+  checkSourceWritable(source, nowhere);
+  const report = (reason: string): void => log({ doing: `writing a row to ${source.topic}`, reason });
+  const valuesOf = rowReader(source, report);
+  let readying: Promise<void> | undefined;
+  return {
+    async insert(row) {
+      // The caller may change the row as soon as this function yields.
+      const values = valuesOf(row);
+      if (functions && source.declaration)
+        withDefaults(values, source, createPlanContext(state.catalogue, functions, postgresqlVersion));
+      readying ??= fetchWriterSchemas(source);
+      await readying;
+      const { key, value, timestamp, losses } = columnValuesToRecord(values, source, nowhere);
+      for (const reason of losses) report(reason);
+      await producer.send(source.topic, { key, value, ...(timestamp === undefined ? {} : { timestamp }) });
+    },
+  };
+}
+
+/** Names are case-insensitive unless several columns differ only in case. */
+function rowReader(
+  { name, columns }: DataSource,
+  report: (loss: string) => void,
+): (row: Readonly<Record<string, unknown>>) => Map<string, SqlValue> {
+  const own = [rowTimeColumn, ...columns.filter(({ role }) => role === "key" || role === "value")];
+  const readers = new Map(
+    own.map(
+      (column) => [column.name, jsonValueReader(column.type, column.name, { isInserted: true, report })] as const,
+    ),
+  );
+  return (row) => {
+    if (typeof row !== "object" || isMap(row) || isOpaqueObject(row))
+      throw new Error(`A row of ${name} must be an object with its columns as properties.`);
+    const values = new Map<string, SqlValue>();
+    for (const [written, value] of Object.entries(withHiddenProperties(row, own))) {
+      const column = readers.has(written) ? written : written.toUpperCase();
+      const read = readers.get(column);
+      if (read === undefined) {
+        const nearest = findClosestName(column, readers.keys());
+        throw new Error(`${name} has no column ${written}.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`);
+      }
+      if (values.has(column)) report(`The row has the column ${column} twice, so only its last value is written.`);
+      values.set(
+        column,
+        runWithExactNumbers(() => read(value)),
+      );
+    }
+    return values;
+  };
+}

@@ -1,0 +1,26 @@
+/** Replaces `${name}` by the value of the variable. Undefined variables stay as they are. `$${name}` is the text `${name}`. */
+import { sqlTextLengthMax } from "../../common/parser/limits.ts";
+import { SqlError } from "../../common/parser/sql-error.ts";
+
+/** Throws an SqlError if the text would become too long. */
+export function substituteVariables(
+  text: string,
+  variables: ReadonlyMap<string, string>,
+  { hasEscapes = true, dialect }: { readonly hasEscapes?: boolean; readonly dialect?: string | undefined } = {},
+): string {
+  let { length } = text;
+  const older = hasEscapes ? /\$\$\{|\$\{([^}\s]+)\}/g : /\$\{([^}\s]+)\}/g;
+  // There `$${` begins JSON or an array in dollar quotes.
+  const pattern = dialect === "postgresql" ? /(?<!\$)\$\{([^}\s]+)\}/g : older;
+  return text.replaceAll(pattern, (written, name: string | undefined, offset: number) => {
+    const value = name === undefined ? written.slice(1) : (variables.get(name.toUpperCase()) ?? written);
+    length += value.length - written.length;
+    if (length > sqlTextLengthMax)
+      throw new SqlError(
+        text,
+        offset,
+        `With its variables replaced, the text has more than ${sqlTextLengthMax} characters.`,
+      );
+    return value;
+  });
+}

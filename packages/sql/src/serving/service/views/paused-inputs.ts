@@ -1,0 +1,43 @@
+/** The paused and terminated views that other views read. */
+
+import { defaultSpelling } from "../../../common/parser/names.ts";
+import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
+import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
+import { isPostgresql } from "../../../language/settings/statement-version.ts";
+import type { IntrospectionContext } from "../introspection/introspection-context.ts";
+
+export function terminatedViewTopics({ sources, queries }: Catalogue): Set<string> {
+  const written = new Set(Array.from(queries.values(), ({ into }) => into));
+  return new Set(
+    [...sources.values()].flatMap(({ name, topic, view }) => (view?.hasEpochs && !written.has(name) ? [topic] : [])),
+  );
+}
+
+/** Returns a sentence for each such input, also an indirect one that a query waits for. It names only what the user's catalogue has. */
+export function describePausedInputs(
+  readers: readonly PersistentQuery[],
+  { catalogue, queries }: IntrospectionContext["state"],
+): string[] {
+  const nameOf = (name: string): string | undefined =>
+    catalogue.sources.has(name) ? defaultSpelling(name) : undefined;
+  const sentences = readers.flatMap(({ plan, into, isPaused, version }) => {
+    if (!("relation" in plan) || isPaused) return [];
+    const keepsEpochs = isPostgresql({ version }) && plan.isOneTask;
+    const inputs = new Set(plan.sources);
+    const found: string[] = [];
+    for (const input of inputs) {
+      const { name, view } = input;
+      const waits = keepsEpochs && view?.hasEpochs === true;
+      if (view === undefined || !(waits || plan.sources.includes(input))) continue;
+      const writers = [...queries.values()].flatMap(({ query }) => (query?.into === name ? [query] : []));
+      const active = writers.find((query) => !query.isPaused && query.replacement?.stage !== "building");
+      if (active === undefined) {
+        const subject = nameOf(name) === undefined ? "An input" : `The view ${nameOf(name)}`;
+        const effect = `${nameOf(into) ?? "its reader"} ${waits ? "waits for it" : "goes on with its last rows"}`;
+        found.push(`${subject} is ${writers.length === 0 ? "terminated" : "paused"}, so ${effect}.`);
+      } else if (waits && "relation" in active.plan) for (const source of active.plan.sources) inputs.add(source);
+    }
+    return found;
+  });
+  return [...new Set(sentences)];
+}

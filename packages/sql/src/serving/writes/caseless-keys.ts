@@ -1,0 +1,123 @@
+/**
+ * A PRIMARY KEY with a `citext` is unique in lower case. Records have their keys as they were written, so a new key is
+ * looked up in all the spellings that the table has. Rows from before this check can still share one.
+ */
+
+import type { Row } from "../../common/values/sql-value.ts";
+import { createKeyReader } from "../../engine/records/key-writer.ts";
+import type { RecordHeader } from "../../engine/records/row-reader.ts";
+import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns } from "../../engine/records/source-keys.ts";
+import { readTopicRecords } from "../../engine/topics/topic-records.ts";
+import { Turns } from "../../engine/topics/turns.ts";
+import { lower } from "../../language/postgresql/expressions/texts.ts";
+import { isCitext } from "../../language/postgresql/expressions/types.ts";
+import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
+import { LatestByKey } from "../reads/pull/latest-records.ts";
+import type { MemoryAccount } from "../reads/query-memory.ts";
+import type { CurrentRowsOptions } from "./current-copy.ts";
+import { encodeKey } from "./insert-values.ts";
+import { rowNameOf } from "./pending-writes.ts";
+import { fetchStableEnds, keyIdentifier, type TableReadOptions } from "./table-records.ts";
+
+/** Only a table with its own topic enforces its key. */
+export function hasCaselessKey(source: DataSource): boolean {
+  const hasCitext = source.columns.some(({ role, type }) => role === "key" && isCitext(type));
+  return hasCitext && source.ownsTopic === true && !hasIrreproducibleKeyBytes(source);
+}
+
+/** The function takes the values of a key. Equal keys have the same result. */
+export function keyFolderOf(source: DataSource): (key: Row) => Row {
+  if (!hasCaselessKey(source)) return (key) => key;
+  const isCaseless = columnsWithRole(source, "key").map(({ type }) => isCitext(type));
+  return (key) => key.map((value, at) => (isCaseless[at] && typeof value === "string" ? lower(value) : value));
+}
+
+/** The same for the ids of keys. One that cannot be read stays as it is. */
+export function idFolderOf(source: DataSource): (id: string) => string {
+  if (!hasCaselessKey(source)) return (id) => id;
+  const [read, fold] = [createKeyReader(sourceKeyFormatAndColumns(source)), keyFolderOf(source)];
+  return (id) => {
+    try {
+      return idOfKey(fold(read(Buffer.from(id, "latin1"))), source);
+    } catch {
+      return id;
+    }
+  };
+}
+
+/** The function returns the name of the lock on a record's row. All spellings of a key have the same. */
+export function lockNamerOf(source: DataSource): (key: Uint8Array, headers?: readonly RecordHeader[]) => string {
+  const [idOf, fold] = [keyIdentifier(source), idFolderOf(source)];
+  return (key, headers) => rowNameOf(source, fold(idOf(key, headers)));
+}
+
+export const idOfKey = (key: Row, source: DataSource): string =>
+  Buffer.from(encodeKey(key, source) ?? []).toString("latin1");
+
+/** Returns the keys with every spelling that a committed row or one of the transaction can have. */
+export async function withAllSpellings(
+  source: DataSource,
+  keys: readonly Row[],
+  options: CurrentRowsOptions,
+): Promise<readonly Row[]> {
+  if (!hasCaselessKey(source)) return keys;
+  const [read, fold] = [createKeyReader(sourceKeyFormatAndColumns(source)), idFolderOf(source)];
+  const folded = new Set(keys.map((key) => fold(idOfKey(key, source))));
+  const ids = new Set([...folded, ...(await options.tables.spellings(source, folded, options))]);
+  const own = options.pending?.sources.has(source.topic) ? options.pending.recordsOf(source.topic) : [];
+  for await (const records of own)
+    for (const { key } of records) {
+      const id = key?.toString("latin1") ?? "";
+      // Only a capital letter or a character beyond ASCII can have another lower case.
+      if (/[A-Z\\\x80-\xff]/.test(id) && folded.has(fold(id))) ids.add(id);
+    }
+  return Array.from(ids, (id) => read(Buffer.from(id, "latin1")));
+}
+
+/** The committed keys that are not in lower case. The first use reads the topic, and later ones what was appended. */
+export class KeySpellings {
+  readonly #source: DataSource;
+  readonly #memory: MemoryAccount;
+  readonly #turns = new Turns();
+  /** By the ids in lower case. */
+  readonly #ids: LatestByKey<readonly string[]>;
+  #ends: readonly number[] = [];
+
+  constructor(source: DataSource, memory: MemoryAccount) {
+    this.#source = source;
+    this.#memory = memory;
+    this.#ids = new LatestByKey(source.name, memory, (ids) => ids.join().length);
+  }
+
+  async find(folded: Iterable<string>, options: TableReadOptions): Promise<string[]> {
+    const { ends } = await fetchStableEnds(this.#source.topic, options);
+    return this.#turns.run(async () => {
+      await this.#readTo(ends, options);
+      return [...folded].flatMap((id) => this.#ids.items.get(id) ?? []);
+    });
+  }
+
+  close(): void {
+    this.#ids.items.clear();
+    this.#ends = [];
+    this.#memory.close();
+  }
+
+  async #readTo(ends: readonly number[], { kafka, signal }: TableReadOptions): Promise<void> {
+    const source = this.#source;
+    const [idOf, fold] = [keyIdentifier(source), idFolderOf(source)];
+    const ranges = new Map(ends.map((end, partition) => [partition, { start: this.#ends[partition] ?? 0, end }]));
+    if ([...ranges.values()].every(({ start, end }) => start >= end)) return;
+    const positions = new Map([[source.topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
+    for await (const records of readTopicRecords(kafka, positions, { endsWithLast: true, signal }))
+      for (const { key, value, headers } of records) {
+        const id = key === null ? "" : idOf(key, headers?.headers);
+        const folded = fold(id);
+        if (folded === id) continue;
+        const ids = [...(this.#ids.items.get(folded) ?? []).filter((each) => each !== id), ...(value ? [id] : [])];
+        this.#ids.set(folded, ids.length > 0 ? ids : null);
+      }
+    signal.throwIfAborted();
+    this.#ends = Array.from(ranges.values(), ({ start, end }) => Math.max(start, end));
+  }
+}

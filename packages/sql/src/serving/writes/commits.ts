@@ -1,0 +1,328 @@
+/** Writes the records of a commit, all or none, unless another server has claimed one of their tables. */
+
+import assert from "node:assert";
+import { type Kafka, KafkaError, type Producer } from "@samsa/client";
+import {
+  Deadline,
+  fetchHighWatermarks,
+  SharedFence,
+  type TopicEnds,
+  type TopicFence,
+  topicSizeLimits,
+} from "@samsa/client/internals";
+import { type Logger, messageOf } from "@samsa/env";
+import { conditionError } from "../../common/parser/sql-state.ts";
+import type { CommitPart, CommitParts } from "../../engine/epochs/commit-log.ts";
+import type { ServiceEpochs } from "../../engine/epochs/service-epochs.ts";
+import { requirePermissions } from "../../engine/users/require-permissions.ts";
+import type { AuthenticatedUser } from "../../engine/users/user.ts";
+import { explainRefusal, type RecordProducer } from "../../engine/users/user-producer.ts";
+import { type AcknowledgedCommits, endsOfRecord } from "../reads/commits/acknowledged-commits.ts";
+import { awaitStable } from "../reads/views/fresh-reads.ts";
+import type { TableRecord } from "./pending-writes.ts";
+import { OwnerChanged } from "./retry-write.ts";
+import { hasConcurrentWrite, type ReadOffsets } from "./shared-writes.ts";
+import type { TableCache } from "./table-cache.ts";
+import { isLost, isPermanentRefusal, type TableClaim } from "./table-claims.ts";
+
+/** The clients of whoever writes. They have the user's credentials, if there is one. */
+export interface WriteCredentials {
+  readonly kafka: Kafka;
+  readonly producer: RecordProducer;
+  readonly user?: AuthenticatedUser | undefined;
+}
+
+/** Records that are not in memory. */
+export interface LargeCommit {
+  readonly topics: readonly string[];
+  readonly sizeBytes: number;
+  batches(): AsyncIterable<readonly TableRecord[]>;
+}
+
+type SeveralRecords = readonly TableRecord[] | LargeCommit;
+
+/** What readers must know of a commit. */
+export interface CommitListeners {
+  readonly epochs: Pick<ServiceEpochs, "sampling" | "listCommit">;
+  readonly acknowledged: Pick<AcknowledgedCommits, "record">;
+}
+
+/** What a commit needs of its lease. */
+export interface CommitScope {
+  /** By topic. A stream has none. */
+  readonly claims: ReadonlyMap<string, TableClaim>;
+  readonly read: ReadOffsets;
+  readonly credentials: WriteCredentials;
+}
+
+type BytesProducer = Producer<Uint8Array | null, Uint8Array | null>;
+
+/** After a server's crash in a commit, readers of its tables wait this long, or until another server writes them. */
+const transactionTimeoutMs = 30_000;
+/** A large commit gets further time for this rate, up to the default of `transaction.max.timeout.ms`. */
+const largeCommit = { bytesPerMs: 500, timeoutMsMax: 900_000 };
+/** That of a producer. */
+const deliveryTimeoutMs = 120_000;
+/** Another producer's open transaction can hide a commit for longer. */
+const visibleTimeoutMs = 1000;
+/** The time that the former owner of a table has to end its commit. */
+const handoverMs = 2000;
+/** Records of one commit that are in flight at a time. */
+const sendsMax = 1000;
+const idleProducersMax = 4;
+/** The coordinator has forgotten the transactional id. */
+const expiredCodes: ReadonlySet<string> = new Set(["INVALID_PRODUCER_ID_MAPPING", "UNKNOWN_PRODUCER_ID"]);
+
+export function unknownOutcomeError(cause: unknown): Error {
+  const message = `Either all rows were written or none: ${messageOf(cause)}`;
+  return conditionError("transaction_resolution_unknown", message, { cause });
+}
+
+export class Commits {
+  readonly #kafka: Kafka;
+  readonly #idPrefix: string;
+  readonly #ownIdPrefix: string;
+  readonly #epochs: CommitListeners["epochs"];
+  readonly #acknowledged: CommitListeners["acknowledged"];
+  readonly #tables: TableCache;
+  /** By topic, the end of the Kafka transaction that is under way. */
+  readonly #open = new Map<string, Promise<void>>();
+  readonly #logger: Logger;
+  /** The claims that have had their warning. */
+  readonly #unverified = new WeakSet<object>();
+  readonly #idle: BytesProducer[] = [];
+  #producerCount = 0;
+
+  constructor(
+    kafka: Kafka,
+    idPrefix: string,
+    serverId: string,
+    { epochs, acknowledged }: CommitListeners,
+    tables: TableCache,
+    logger: Logger,
+  ) {
+    this.#logger = logger;
+    this.#kafka = kafka;
+    this.#idPrefix = idPrefix;
+    this.#ownIdPrefix = `${idPrefix}${serverId}-`;
+    this.#epochs = epochs;
+    this.#acknowledged = acknowledged;
+    this.#tables = tables;
+  }
+
+  /** A single record is sent with the writer's credentials, unless its table is shared. Others need a transaction. */
+  async write(records: readonly TableRecord[], scope: CommitScope): Promise<void> {
+    const [first, second] = records;
+    if (first === undefined) return;
+    const { topic } = first.source;
+    const claim = scope.claims.get(topic) ?? "unfenced";
+    if (second !== undefined || claim instanceof SharedFence) return this.#writeSeveral(records, scope);
+    const { partition, offset } = await this.#writeOne(first, claim, scope.credentials);
+    await this.#tables.append(first.source, { ...first, partition, offset });
+    // The record is hidden while an earlier commit is open.
+    await this.#open.get(topic);
+    await this.#acknowledged.record(endsOfRecord(topic, { partition, offset }));
+  }
+
+  load(commit: LargeCommit, scope: CommitScope): Promise<void> {
+    return this.#writeSeveral(commit, scope);
+  }
+
+  /** Aborts the commits to the topic that other servers leave open, because these hide all later records. */
+  async abortAbandoned(topic: string): Promise<void> {
+    const { cluster } = this.#kafka;
+    const { transactions } = this.#kafka.admin();
+    const deadline = new Deadline(cluster.world.clock, handoverMs);
+    const written = await fetchHighWatermarks(cluster, [topic], deadline);
+    const isStable = await awaitStable(written, this.#kafka, deadline, "The handover").then(
+      () => true,
+      () => false,
+    );
+    if (isStable) return;
+    const ids = (await transactions.list({ states: ["Ongoing"], onMissing() {} }))
+      .map(({ transactionalId }) => transactionalId)
+      .filter((id) => id.startsWith(this.#idPrefix) && !id.startsWith(this.#ownIdPrefix));
+    for (const found of await transactions.describe(ids))
+      if (found.error === undefined && found.partitions.some((partition) => partition.topic === topic))
+        await transactions.fence(found.transactionalId);
+  }
+
+  async #writeOne(
+    record: TableRecord,
+    claim: TopicFence | "unfenced",
+    { kafka, producer, user }: WriteCredentials,
+  ): ReturnType<RecordProducer["send"]> {
+    const { topic } = record.source;
+    if (claim === "unfenced")
+      try {
+        return await producer.send(topic, recordToSend(record));
+      } catch (error) {
+        throw KafkaError.is(error) && error.code === "TIMED_OUT" ? unknownOutcomeError(error) : error;
+      }
+    const outcome = await claim.append(kafka, recordToSend(record), this.#deadline(deliveryTimeoutMs));
+    if (outcome.status === "stored") return outcome;
+    if (outcome.status === "fenced") throw new OwnerChanged();
+    if (outcome.status === "unknown") throw unknownOutcomeError(outcome.error);
+    throw user === undefined ? outcome.error : explainRefusal(outcome.error, user, topic);
+  }
+
+  /** Only commits with a common topic wait for each other, so an offline topic delays no other. */
+  async #writeSeveral(records: SeveralRecords, scope: CommitScope): Promise<void> {
+    const { claims, credentials } = scope;
+    const topics = "batches" in records ? records.topics : [...new Set(records.map(({ source }) => source.topic))];
+    // The transaction has the server's credentials.
+    if (credentials.user !== undefined) await requirePermissions(credentials.user, { writes: topics });
+    const othersOf = (): Promise<void>[] => topics.flatMap((topic) => this.#open.get(topic) ?? []);
+    for (let others = othersOf(); others.length > 0; others = othersOf()) await others[0];
+    if (topics.some((topic) => isLost(claims.get(topic) ?? "unfenced"))) throw new OwnerChanged();
+    const done = Promise.withResolvers<void>();
+    for (const topic of topics) this.#open.set(topic, done.promise);
+    let ends: TopicEnds;
+    try {
+      ends = await this.#transact(records, scope, done.promise, "batches" in records ? undefined : this.#idle.pop());
+      await awaitStable(ends, this.#kafka, this.#deadline(visibleTimeoutMs), "COMMIT").catch(() => {});
+    } finally {
+      for (const topic of topics) {
+        assert(this.#open.get(topic) === done.promise, "a topic has one open commit at a time");
+        this.#open.delete(topic);
+      }
+      done.resolve();
+    }
+    await this.#acknowledged.record(ends);
+  }
+
+  async #transact(
+    records: SeveralRecords,
+    scope: CommitScope,
+    done: Promise<void>,
+    idle?: BytesProducer,
+  ): Promise<TopicEnds> {
+    const producer = idle ?? this.#createProducer(timeoutOf(records));
+    let isCommitting = false;
+    try {
+      const ends = await producer.transaction(async (transaction) => {
+        const parts = await sendAll(records, transaction);
+        const sent = endsOf(parts);
+        await Promise.all([
+          ...Array.from(sent.keys(), (topic) => this.#verify(topic, records, sent, scope)),
+          this.#epochs.listCommit(parts, "batches" in records ? Number.POSITIVE_INFINITY : records.length),
+        ]);
+        await new Promise<void>(
+          (begin) =>
+            void this.#epochs.sampling.run(() => {
+              begin();
+              return done;
+            }),
+        );
+        isCommitting = true;
+        return sent;
+      });
+      this.#keep(producer, records);
+      return ends;
+    } catch (cause) {
+      if (cause instanceof OwnerChanged) {
+        this.#keep(producer, records);
+        throw cause;
+      }
+      await producer.close({ timeoutMs: 0 }).catch(() => {});
+      if (isCommitting) throw unknownOutcomeError(cause);
+      const code = KafkaError.is(cause) ? cause.code : "";
+      if (idle !== undefined && expiredCodes.has(code)) return this.#transact(records, scope, done);
+      // The next owner has aborted the transaction.
+      if (code === "PRODUCER_FENCED") throw new OwnerChanged();
+      throw new Error(`No row was written: ${messageOf(cause)}`, { cause });
+    }
+  }
+
+  /** Throws OwnerChanged if the transaction must be aborted. */
+  async #verify(topic: string, records: SeveralRecords, ends: TopicEnds, scope: CommitScope): Promise<void> {
+    const claim = scope.claims.get(topic) ?? "unfenced";
+    if (claim === "unfenced") return;
+    const deadline = this.#deadline(transactionTimeoutMs);
+    if (!(claim instanceof SharedFence)) return this.#verifyExclusive(topic, claim, ends, deadline);
+    assert(!("batches" in records), "a load has its tables alone");
+    const own = records.filter(({ source }) => source.topic === topic);
+    const [isValid, hasConflict] = await Promise.all([
+      claim.verify(deadline),
+      hasConcurrentWrite(own, { read: scope.read, ends }, { kafka: this.#kafka, deadline }).catch((error: unknown) =>
+        isPermanentRefusal(error) ? this.#warnOfUnverified(topic, claim, error) : Promise.reject(error),
+      ),
+    ]);
+    if (!isValid || hasConflict) throw new OwnerChanged();
+  }
+
+  async #verifyExclusive(topic: string, claim: TopicFence, ends: TopicEnds, deadline: Deadline): Promise<void> {
+    const partitions = ends.get(topic)?.flatMap((end, partition) => (end > 0 ? partition : [])) ?? [];
+    try {
+      await claim.renew(deadline);
+      if (!(await claim.verify(partitions, deadline))) throw new OwnerChanged();
+    } catch (error) {
+      if (!isPermanentRefusal(error)) throw error;
+      this.#warnOfUnverified(topic, claim, error);
+    }
+  }
+
+  /** A server may be allowed to write a topic but not to read it. */
+  #warnOfUnverified(topic: string, claim: object, error: unknown): void {
+    if (this.#unverified.has(claim)) return;
+    this.#unverified.add(claim);
+    this.#logger.warn(
+      `Commits of several rows to the topic ${topic} are not fenced. Give this server READ on it, or send its writes to one server: ${messageOf(error)}`,
+    );
+  }
+
+  #createProducer(timeoutMs: number): BytesProducer {
+    const transactionalId = `${this.#ownIdPrefix}${this.#producerCount++}`;
+    return this.#kafka.limitedProducer(
+      { transactionalId, transactionTimeoutMs: timeoutMs, lingerMs: 0 },
+      topicSizeLimits,
+    );
+  }
+
+  #keep(producer: BytesProducer, records: SeveralRecords): void {
+    if (timeoutOf(records) === transactionTimeoutMs && this.#idle.length < idleProducersMax) this.#idle.push(producer);
+    else producer.close().catch(() => {});
+  }
+
+  #deadline(timeoutMs: number): Deadline {
+    return new Deadline(this.#kafka.cluster.world.clock, timeoutMs);
+  }
+}
+
+function recordToSend({ key, value, timestamp, keptPartition }: TableRecord) {
+  return { key, value, timestamp, ...(keptPartition !== undefined && { partition: keptPartition }) };
+}
+
+function timeoutOf(records: SeveralRecords): number {
+  if (!("batches" in records)) return transactionTimeoutMs;
+  return Math.min(
+    transactionTimeoutMs + Math.ceil(records.sizeBytes / largeCommit.bytesPerMs),
+    largeCommit.timeoutMsMax,
+  );
+}
+
+async function sendAll(records: SeveralRecords, producer: RecordProducer): Promise<CommitParts> {
+  const parts = new Map<string, CommitPart>();
+  const send = async (record: TableRecord): Promise<void> => {
+    const { topic } = record.source;
+    const { partition, offset } = await producer.send(topic, recordToSend(record));
+    const name = `${topic}-${partition}`;
+    const [, , first = offset, end = 0] = parts.get(name) ?? [];
+    parts.set(name, [topic, partition, Math.min(first, offset), Math.max(end, offset + 1)]);
+  };
+  for await (const batch of "batches" in records ? records.batches() : [records])
+    for (let start = 0; start < batch.length; start += sendsMax)
+      await Promise.all(batch.slice(start, start + sendsMax).map(send));
+  return [...parts.values()];
+}
+
+function endsOf(parts: CommitParts): TopicEnds {
+  const ends = new Map<string, number[]>();
+  for (const [topic, partition, , end] of parts) {
+    const offsets = ends.get(topic) ?? [];
+    while (offsets.length <= partition) offsets.push(0);
+    offsets[partition] = end;
+    ends.set(topic, offsets);
+  }
+  return ends;
+}

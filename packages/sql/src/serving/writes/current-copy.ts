@@ -1,0 +1,115 @@
+/** Opens any step of a stored table's copy, here or on another server, together with the records after it. */
+
+import { coversEnds, Deadline, type ViewProgress } from "@samsa/client/internals";
+import { viewReplacedError } from "../../engine/epochs/service-epochs.ts";
+import { hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
+import { ViewTaskMoved } from "../../engine/views/task/result-snapshot.ts";
+import { relationOfSource } from "../../language/planning/read-source.ts";
+import { type DataSource, extensionOffsetsOf } from "../../language/sources/source.ts";
+import { hasSmallTopic, restorePollIntervalMs, restoreWaitMsMax } from "../reads/pull/restoring-table.ts";
+import type { StoreReader } from "../reads/select/feed-runner.ts";
+import type { EpochReadOptions } from "../reads/views/common-epoch.ts";
+import { TableColumns } from "../reads/views/table-columns.ts";
+import { ViewRead } from "../reads/views/view-read.ts";
+import { extendedColumnsOf } from "./extended-copy.ts";
+import type { PendingWrites } from "./pending-writes.ts";
+import type { TableReader } from "./table-cache.ts";
+import type { TableReadOptions } from "./table-records.ts";
+import type { TailState } from "./table-tail.ts";
+
+export interface CurrentRowsOptions extends EpochReadOptions, TableReadOptions {
+  readonly tables: TableReader;
+  readonly pending: PendingWrites | undefined;
+  /** Gets the partitions of the stored rows that are not where the hash of their key points, by their names. */
+  readonly keptPartitions?: Map<string, number> | undefined;
+}
+
+export interface CurrentCopy<Taken> {
+  readonly store: StoreReader;
+  /** What the caller has taken from the records after the store's step. */
+  readonly taken: Taken;
+  close(): void;
+}
+
+const triesMax = 3;
+const allColumns = new WeakMap<DataSource, TableColumns>();
+
+/** Its records can be found by the bytes of their keys. */
+export const hasCurrentCopy = (source: DataSource): boolean =>
+  source.stored !== undefined && !hasIrreproducibleKeyBytes(source);
+
+/**
+ * Returns undefined if the rows must come from the topic. The step need not be the newest one, so a server that has lost
+ * the task without knowing it still gets the current rows.
+ */
+export async function openCurrentCopy<Taken>(
+  source: DataSource,
+  options: CurrentRowsOptions,
+  take: (tail: TailState) => Taken,
+): Promise<CurrentCopy<Taken> | undefined> {
+  const { epochs, kafka, tables, signal } = options;
+  const all = allColumns.get(source) ?? new TableColumns(source, new Set(namesOf(source)));
+  allColumns.set(source, all);
+  for (let waiting: Deadline | undefined; ; await waiting.sleep(restorePollIntervalMs)) {
+    const view = epochs.viewOf(source);
+    const addedAt = extensionOffsetsOf(source, view?.running.target);
+    const extended = view && addedAt && extendedColumnsOf(source, view.running.target);
+    const table = extended?.table ?? all;
+    if (view === undefined || view.steps.length === 0 || table.readerOf(view.running.target) === undefined)
+      return undefined;
+    // A write reads whole rows, and must be able to replace one with a bad value.
+    if (view.steps.at(-1)?.badValues?.length) return undefined;
+    const read = new ViewRead(view, { keys: undefined, needsPosition: false, table }, options);
+    let isComing: boolean;
+    try {
+      // The last step can be in the topic before the store here has it.
+      const ends = options.ownEnds?.get(source.topic);
+      const isEarlier = (step: ViewProgress): boolean => ends === undefined || coversEnds(ends, step.ends);
+      const step = view.steps.findLast((each) => isEarlier(each) && read.pin(each));
+      // The store has moved on, so the statement starts again with later offsets.
+      if (step === undefined && view.steps.some((each) => !isEarlier(each) && read.pin(each)))
+        throw viewReplacedError(source);
+      isComing = step === undefined || (await read.openRemote()) !== undefined || read.store !== undefined;
+      const { store } = read;
+      const start =
+        step && addedAt ? { ...step, ends: step.ends.map((end, at) => Math.min(end, addedAt[at] ?? 0)) } : step;
+      const tail = store && start && (await tables.tail(source, start, options, take));
+      if (store && tail)
+        return { store: extended?.complete(store) ?? store, taken: tail.taken, close: () => read.close() };
+    } catch (error) {
+      read.close();
+      throw error;
+    }
+    read.close();
+    waiting ??= new Deadline(kafka.cluster.world.clock, restoreWaitMsMax, signal);
+    signal.throwIfAborted();
+    if (!isComing || view.isStopped || waiting.isOver) return undefined;
+    // Any other topic can have lost rows that the copy has.
+    if (source.ownsTopic && (await hasSmallTopic(kafka, source))) return undefined;
+  }
+}
+
+/** Calls `use` again if the task moves meanwhile. Returns undefined if the rows must come from the topic. */
+export async function withCurrentCopy<Taken, Result>(
+  source: DataSource,
+  options: CurrentRowsOptions,
+  take: (tail: TailState) => Taken,
+  use: (copy: CurrentCopy<Taken>) => Promise<Result>,
+): Promise<Result | undefined> {
+  for (let tries = 0; tries < triesMax; tries++) {
+    const copy = await openCurrentCopy(source, options, take);
+    try {
+      return copy && (await use(copy));
+    } catch (error) {
+      if (!(error instanceof ViewTaskMoved)) throw error;
+    } finally {
+      copy?.close();
+    }
+  }
+  return undefined;
+}
+
+/** Those of its rows, which are laid out as in `ReadStep`. */
+export function namesOf(source: DataSource): string[] {
+  return relationOfSource(source, source.name).columns.map(({ name }) => name);
+}

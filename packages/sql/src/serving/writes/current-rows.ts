@@ -1,0 +1,114 @@
+/** The rows of a stream or table as a transaction sees them: the committed records, and then its own. */
+
+import { coversEnds } from "@samsa/client/internals";
+import { mapInSteps, runInSlices } from "../../common/parser/work-steps.ts";
+import type { Row } from "../../common/values/sql-value.ts";
+import { hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
+import { readTopicRecords } from "../../engine/topics/topic-records.ts";
+import type { ReadStep } from "../../language/planning/steps.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import { flatMapInBatches, type RowBatches } from "../reads/pull/execute-step.ts";
+import { type PackedRecord, type StoredRecord, unpackRecord } from "../reads/pull/latest-records.ts";
+import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
+import { withEventLoopYields } from "../reads/pull/time-slices.ts";
+import { type CurrentRowsOptions, hasCurrentCopy } from "./current-copy.ts";
+import { encodeKey } from "./insert-values.ts";
+import { type KeptPartitions, keyIdOfRow, type PendingWrites, rowNameOf } from "./pending-writes.ts";
+import { openCurrentStore, readAllRows, readStoredKeys } from "./stored-rows.ts";
+import { keyIdentifier } from "./table-records.ts";
+
+export async function* readCurrentRows(
+  source: DataSource,
+  keys: readonly Row[] | undefined,
+  options: CurrentRowsOptions,
+): RowBatches {
+  const { kafka, pending } = options;
+  const { clock } = kafka.cluster.world;
+  const ids = new Map<string, Row>();
+  if (source.kind === "TABLE" && keys !== undefined && !hasIrreproducibleKeyBytes(source)) {
+    const idOf = keyIdentifier(source);
+    const encoding = mapInSteps(keys, (values) => {
+      const key = encodeKey(values, source);
+      if (key !== null) ids.set(idOf(key), values);
+    });
+    await runInSlices(encoding, clock);
+  }
+  const isLookup = keys !== undefined;
+  // The loads of an own table cannot have the key of an existing row, so their rows need no memory.
+  const readsLoadsApart =
+    source.kind === "TABLE" && !hasIrreproducibleKeyBytes(source) && (isLookup || source.ownsTopic);
+  if (readsLoadsApart && pending?.loadsOf(source.topic).length)
+    yield* readLoads(source, pending, isLookup ? ids : undefined, options);
+  const truncation = pending?.truncationOf(source.topic);
+  const hasCopy = truncation === undefined && hasCurrentCopy(source);
+  const stored = isLookup && hasCopy ? await readStoredKeys(source, ids, options) : undefined;
+  if (stored !== undefined) return yield* flatMapInBatches(stored, (row) => [row]);
+  const isAfterLoad = !isLookup && readsLoadsApart && pending?.loadsOf(source.topic).length;
+  const store = isAfterLoad && hasCopy ? await openCurrentStore(source, options) : undefined;
+  if (store !== undefined) return yield* readAllRows(store, options);
+  const ends = options.ownEnds?.get(source.topic);
+  const cached = truncation ? new Map<string, PackedRecord>() : await readCachedRecords(source, options);
+  const ranges = ends && new Map(ends.map((end, partition) => [partition, { start: 0, end }]));
+  const positions = new Map([[source.topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
+  const step: ReadStep = { type: "read", source };
+  if (cached !== undefined && isLookup && !hasIrreproducibleKeyBytes(source)) {
+    // One pass without a pause sees all rows of another commit or none.
+    const found = Array.from(ids.keys(), (id) => pending?.latest.get(rowNameOf(source, id)) ?? cached.get(id));
+    const batches = flatMapInBatches(found, (record) =>
+      record === undefined ? [] : ["source" in record ? record : unpackRecord(record)],
+    );
+    return yield* decodeRecordsToRows(step, withEventLoopYields(batches, clock), options);
+  }
+  async function* records(): AsyncGenerator<readonly StoredRecord[]> {
+    if (cached !== undefined) yield* flatMapInBatches([...cached.values()], (packed) => [unpackRecord(packed)]);
+    else yield* readTopicRecords(kafka, positions, { ...options, endsWithLast: true });
+    if (pending === undefined) return;
+    if (readsLoadsApart)
+      yield pending.records.slice(truncation?.position).filter((record) => record.source.topic === source.topic);
+    else yield* pending.recordsOf(source.topic);
+  }
+  yield* decodeRecordsToRows(step, withEventLoopYields(records(), clock), {
+    ...options,
+    keys: (readsLoadsApart && isLookup ? [...ids.values()] : keys)?.map((values) => ({ values, condition: "" })),
+  });
+}
+
+/** The latest committed record of each key. Undefined if they must come from the topic. */
+async function readCachedRecords(
+  source: DataSource,
+  options: CurrentRowsOptions,
+): Promise<ReadonlyMap<string, PackedRecord> | undefined> {
+  const table = source.kind === "TABLE" ? await options.tables.current(source, options) : undefined;
+  const ends = options.ownEnds?.get(source.topic);
+  return ends === undefined || coversEnds(ends, table?.ends) ? table?.latest?.items : undefined;
+}
+
+/** Reads the whole topic, unless this server has done so. */
+export async function keptPartitionsInTopic(source: DataSource, options: CurrentRowsOptions): Promise<KeptPartitions> {
+  const byId = (await options.tables.current(source, options)).keptPartitions?.items;
+  return { size: byId?.size ?? 0, get: (row) => byId?.get(keyIdOfRow(row)) };
+}
+
+/** Removes the keys that it has found from `ids`. */
+async function* readLoads(
+  source: DataSource,
+  pending: PendingWrites,
+  ids: Map<string, Row> | undefined,
+  options: CurrentRowsOptions,
+): RowBatches {
+  const found: string[] = [];
+  async function* records(): AsyncGenerator<readonly StoredRecord[]> {
+    for await (const batch of pending.loadedRecordsOf(source, ids)) {
+      options.signal.throwIfAborted();
+      for (const { key } of ids ? batch : []) found.push(key?.toString("latin1") ?? "");
+      yield batch;
+    }
+  }
+  // The rows of a stream are not collected by their keys.
+  yield* decodeRecordsToRows(
+    { type: "read", source: ids ? source : { ...source, kind: "STREAM" } },
+    records(),
+    options,
+  );
+  for (const id of found) ids?.delete(id);
+}

@@ -1,0 +1,38 @@
+/**
+ * Reads a copy from before ADD COLUMN while the next one is built. Its rows get the defaults of the new columns. That is
+ * only right for those without a later record, so the tail must begin before the statement.
+ */
+
+import { relationOfSource } from "../../language/planning/read-source.ts";
+import { sameColumnIn } from "../../language/sources/record-fields.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import { valueOfJson } from "../../storage/formats/json.ts";
+import { fieldNameOf } from "../../storage/formats/row-format.ts";
+import type { StoreReader } from "../reads/select/feed-runner.ts";
+import { TableColumns } from "../reads/views/table-columns.ts";
+
+export interface CopyColumns {
+  /** Those that the copy has. */
+  readonly table: TableColumns;
+  complete(store: StoreReader): StoreReader;
+}
+
+export function extendedColumnsOf(source: DataSource, copy: DataSource): CopyColumns {
+  const names = relationOfSource(source, source.name).columns.map(({ name }) => name);
+  const added = source.columns.filter((column) => sameColumnIn(copy, column) === undefined);
+  const defaults = added.map((column) => {
+    const json = source.missingFields?.get(fieldNameOf(column)) ?? "null";
+    return [names.indexOf(column.name), valueOfJson(json, column)] as const;
+  });
+  return {
+    table: new TableColumns(source, new Set(names.filter((name) => !added.some((column) => column.name === name)))),
+    complete: (store) => ({
+      ...store,
+      rowOf(entry) {
+        const row = [...store.rowOf(entry)];
+        for (const [at, value] of defaults) row[at] = value;
+        return row;
+      },
+    }),
+  };
+}

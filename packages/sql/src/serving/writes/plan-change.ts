@@ -1,0 +1,114 @@
+/**
+ * UPDATE and DELETE find their rows with a query:
+ *
+ *     SELECT the table's fields, the assigned values, the columns of FROM for RETURNING FROM table, … WHERE …
+ */
+
+import type { ColumnReference, Expression } from "../../common/parser/expression-tree.ts";
+import { present } from "../../common/parser/tree.ts";
+import { mapInSteps } from "../../common/parser/work-steps.ts";
+import type { Row } from "../../common/values/sql-value.ts";
+import { type Field, findField } from "../../language/postgresql/binding/scope.ts";
+import { allNodes } from "../../language/postgresql/parser/nodes.ts";
+import type { FromItem } from "../../language/postgresql/parser/query-tree.ts";
+import type { DeleteAction, UpdateAction } from "../../language/statements/postgresql/write-rows.ts";
+import { rowText } from "../../storage/stores/sort-keys.ts";
+import { encodeKey } from "./insert-values.ts";
+import {
+  assignField,
+  findTargetColumns,
+  itemOfValue,
+  planQueryOfWrite,
+  primaryKeyOf,
+  typedFor,
+  updateRow,
+  type WriteSteps,
+  type WriteTarget,
+  type WrittenRow,
+} from "./write-target.ts";
+
+export interface PlannedRows {
+  /** Those of the written rows: the table's, and then those of FROM. */
+  readonly fields: readonly Field[];
+  readonly run: () => WriteSteps<WrittenRow[]>;
+}
+
+export function planChange(action: UpdateAction | DeleteAction, target: WriteTarget): PlannedRows {
+  const { statement, source, fields } = target;
+  const { into, alias, at } = statement;
+  const assignments = action.command === "UPDATE" ? action.assignments : [];
+  const columns = findTargetColumns(
+    assignments.map(({ name }) => name),
+    target,
+  );
+  // A deletion needs only the key, so the other values take no memory.
+  const isRead = (name: string): boolean =>
+    action.command === "UPDATE" || statement.returning !== undefined || target.keys.some((key) => key.name === name);
+  const items = [
+    ...fields.map(
+      ({ name }): Expression =>
+        isRead(name) ? { type: "column", source: alias, name: { name, at }, at } : { type: "null", at },
+    ),
+    ...assignments.map(
+      ({ value }, index): Expression => (value === "default" ? { type: "null", at } : typedFor(value, columns[index])),
+    ),
+  ].map(itemOfValue);
+  const joined = action.from === undefined ? [] : joinedColumns(target);
+  const hasAll = action.from !== undefined && statement.returning?.some((item) => item.type === "all" && !item.source);
+  const table: FromItem = { type: "named", name: into, schema: "public", alias: { name: alias, columns: [] }, at };
+  const select = planQueryOfWrite(
+    {
+      type: "select",
+      items: [...items, ...joined.map(itemOfValue), ...(hasAll ? [{ type: "all" as const, at }] : [])],
+      from: action.from === undefined ? table : { type: "join", kind: "CROSS", left: table, right: action.from, at },
+      ...present("where", action.where),
+      groupBy: [],
+      at,
+    },
+    target,
+  );
+  const setters = new Map(
+    columns.map((column, index) => [
+      column.name,
+      assignments[index]?.value === "default" ? undefined : assignField(select, fields.length + index, column, target),
+    ]),
+  );
+  const change = (row: Row): WrittenRow =>
+    action.command === "UPDATE"
+      ? updateRow(row, setters, target)
+      : {
+          record: { key: encodeKey(primaryKeyOf(row, target), source), value: null, timestamp: undefined, losses: [] },
+          row: row.slice(0, fields.length),
+        };
+  // What `*` stands for has no name here, so that it makes no other name ambiguous.
+  const others = select.fields.slice(items.length).map(({ written, type }, index): Field => {
+    const { name, source } = joined[index] ?? {};
+    return {
+      name: name?.name ?? "",
+      written,
+      table: source?.name,
+      column: { name: written, type },
+      ...(source && { visibility: "qualified" }),
+    };
+  });
+  return {
+    fields: [...fields, ...others],
+    *run() {
+      const rows = yield { type: "select", select };
+      // A row with several matches in FROM is changed once.
+      const distinct = new Map<string, Row>();
+      yield* mapInSteps(rows, (row) => distinct.set(rowText(primaryKeyOf(row, target)), row));
+      return yield* mapInSteps(distinct.values(), (found) => {
+        const { record, row } = change(found);
+        return { record, row: [...row, ...found.slice(items.length)] };
+      });
+    },
+  };
+}
+
+/** The columns in RETURNING that the table does not have. */
+function joinedColumns({ statement, fields }: WriteTarget): ColumnReference[] {
+  const nodes = (statement.returning ?? []).flatMap((item) => (item.type === "all" ? [] : allNodes(item.value)));
+  const columns = nodes.filter((node) => node.type === "column").filter((node) => !findField([fields], node));
+  return [...new Map(columns.map((node) => [`${node.source?.name}.${node.name.name}`, node])).values()];
+}

@@ -1,0 +1,218 @@
+/** INSERT: the given rows with their defaults and serial numbers, and then their conflicts. */
+
+import type { Expression } from "../../common/parser/expression-tree.ts";
+import { defaultSpelling } from "../../common/parser/names.ts";
+import { mapInSteps, type WorkSteps } from "../../common/parser/work-steps.ts";
+import { StatementError } from "../../common/statement-error.ts";
+import { booleanType, type SqlType } from "../../common/values/sql-type.ts";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { formatSqlValue } from "../../common/values/value-text.ts";
+import { hasSubquery } from "../../language/postgresql/binding/expression-binder.ts";
+import { compileAssignment, fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
+import type { Field } from "../../language/postgresql/binding/scope.ts";
+import type { Query } from "../../language/postgresql/parser/query-tree.ts";
+import { isGeneratedKey, type SourceColumn } from "../../language/sources/source.ts";
+import type { AssignedValue, InsertAction, UpdateAction } from "../../language/statements/postgresql/write-rows.ts";
+import { rowText } from "../../storage/stores/sort-keys.ts";
+import { hasCaselessKey, keyFolderOf } from "./caseless-keys.ts";
+import { evaluateForColumn, insertedColumns, withDefaults } from "./insert-values.ts";
+import {
+  assignField,
+  type ColumnValues,
+  findTargetColumns,
+  itemOfValue,
+  planQueryOfWrite,
+  primaryKeyOf,
+  requireAssignable,
+  typedFor,
+  updateRow,
+  type WriteSteps,
+  type WriteTarget,
+  type WrittenRow,
+  withoutSubquery,
+  writtenRowOf,
+} from "./write-target.ts";
+
+export function* planInsert(insert: InsertAction, target: WriteTarget): WorkSteps<() => WriteSteps<WrittenRow[]>> {
+  const { source, keys, context } = target;
+  const { rows, onConflict } = insert;
+  const given = "body" in rows ? planSelected(insert, rows, target) : yield* planValues(insert, rows, target);
+  const resolveConflicts = planConflicts(insert, target);
+  const checksKeys =
+    (source.ownsTopic ?? onConflict) !== undefined && !keys.some(({ name }) => isGeneratedKey(source, name));
+  return function* () {
+    const inserted = yield* given();
+    yield* mapInSteps(inserted, (values) => withDefaults(values, source, context));
+    for (const column of insertedColumns(source))
+      if (column.default === "identity") yield* numberRows(inserted, column, target);
+      else if (source.ownsTopic)
+        yield* mapInSteps(inserted, (values) => values.set(column.name, values.get(column.name) ?? null));
+    const written = yield* mapInSteps(inserted, (values) => writtenRowOf(values, target));
+    if (!checksKeys) return written;
+    const writtenKeys = yield* mapInSteps(written, ({ row }) => primaryKeyOf(row, target));
+    return yield* resolveConflicts(written, yield { type: "keys", keys: writtenKeys });
+  };
+}
+
+function columnsOf({ columns }: InsertAction, target: WriteTarget, count?: number): SourceColumn[] {
+  return columns.length > 0 ? findTargetColumns(columns, target) : insertedColumns(target.source).slice(0, count);
+}
+
+function* planValues(
+  insert: InsertAction,
+  rows: readonly (readonly AssignedValue[])[],
+  target: WriteTarget,
+): WorkSteps<() => WriteSteps<ColumnValues[]>> {
+  const { statement, context } = target;
+  const columns = columnsOf(insert, target, rows[0]?.length);
+  // One query computes all values that have a subquery.
+  const queried: Expression[] = [];
+  yield* mapInSteps(rows, (row) => queried.push(...row.filter((value) => value !== "default").filter(hasSubquery)));
+  const select =
+    queried[0] &&
+    planQueryOfWrite({ type: "select", items: queried.map(itemOfValue), groupBy: [], at: statement.at }, target);
+  const compile = (value: Expression, column: SourceColumn): ((row: Row) => SqlValue) => {
+    requireAssignable(column, value);
+    if (select && queried.includes(value)) return assignField(select, queried.indexOf(value), column, target);
+    return compileAssignment(value, column.type, [], context).evaluate;
+  };
+  const compiled = yield* mapInSteps(rows, (row, number) => {
+    if (row.length !== columns.length)
+      throw new StatementError(
+        statement,
+        `Row ${number + 1} has ${row.length} values for ${columns.length} columns.`,
+        "syntax_error",
+      );
+    return columns.flatMap((column, index) => {
+      const value = row[index];
+      return typeof value === "object" ? { name: column.name, evaluate: compile(value, column) } : [];
+    });
+  });
+  return function* () {
+    const [results = []]: readonly Row[] = select === undefined ? [] : yield { type: "select", select };
+    return yield* mapInSteps(compiled, (row) => new Map(row.map(({ name, evaluate }) => [name, evaluate(results)])));
+  };
+}
+
+function planSelected(insert: InsertAction, query: Query, target: WriteTarget): () => WriteSteps<ColumnValues[]> {
+  if (target.source.kind === "STREAM" && insert.columns.length === 0)
+    throw new StatementError(
+      query,
+      "INSERT INTO stream SELECT keeps running, and needs a SELECT in ksqlDB's dialect. To insert the rows once, list the columns.",
+    );
+  const select = planQueryOfWrite(withTypedItems(query, columnsOf(insert, target)), target);
+  const columns = columnsOf(insert, target, select.fields.length);
+  if (select.fields.length !== columns.length)
+    throw new StatementError(
+      query,
+      `The query has ${select.fields.length} values for ${columns.length} columns.`,
+      "syntax_error",
+    );
+  const setters = columns.map((column, index) => [column.name, assignField(select, index, column, target)] as const);
+  return function* () {
+    const rows = yield { type: "select", select };
+    return yield* mapInSteps(rows, (row) => new Map(setters.map(([name, get]) => [name, get(row)])));
+  };
+}
+
+function withTypedItems(query: Query, columns: readonly SourceColumn[]): Query {
+  const { body } = query;
+  if (body.type !== "select" || !body.items.every((item) => item.type === "value")) return query;
+  const items = body.items.map((item, index) => ({ ...item, value: typedFor(item.value, columns[index]) }));
+  return { ...query, body: { ...body, items } };
+}
+
+export function* numberRows(
+  inserted: readonly ColumnValues[],
+  column: SourceColumn,
+  { statement: { at }, context }: WriteTarget,
+): WriteSteps<void> {
+  const missing = inserted.filter((values) => !values.has(column.name));
+  if (missing.length === 0) return;
+  const above = highestNumber([(column.firstNumber ?? 1) - 1, ...inserted.map((values) => values.get(column.name))]);
+  const [first] = yield { type: "numbers", column: column.name, count: missing.length, above };
+  let next = first?.[0] as bigint;
+  yield* mapInSteps(missing, (values) =>
+    values.set(column.name, evaluateForColumn({ type: "number", digits: String(next++), at }, column, context)),
+  );
+}
+
+/** At least zero. */
+export function highestNumber(values: readonly (SqlValue | undefined)[]): bigint {
+  return values
+    .map((value) => BigInt((value ?? 0) as number | bigint))
+    .reduce((one, other) => (other > one ? other : one), 0n);
+}
+
+function planConflicts(
+  { onConflict }: InsertAction,
+  target: WriteTarget,
+): (written: readonly WrittenRow[], existing: readonly Row[]) => WorkSteps<WrittenRow[]> {
+  const { statement, keys } = target;
+  const named = findTargetColumns(onConflict?.columns ?? [], target);
+  if (named.length > 0 && (named.length !== keys.length || named.some(({ role }) => role !== "key")))
+    throw new StatementError(
+      onConflict?.columns[0] ?? statement,
+      "ON CONFLICT is only supported for the PRIMARY KEY.",
+      "invalid_column_reference",
+    );
+  const update = onConflict?.update && compileUpdate(onConflict.update, target);
+  const fold = keyFolderOf(target.source);
+  const idOf = (row: Row): string => rowText(fold(primaryKeyOf(row, target)));
+  const spellingOf = (row: Row): string => rowText(primaryKeyOf(row, target));
+  return function* (written, rows) {
+    const existing = new Map<string, Row>();
+    // Of several rows with the same key in lower case, that with the same spelling counts.
+    const spellings = new Set(hasCaselessKey(target.source) ? written.map(({ row }) => spellingOf(row)) : []);
+    yield* mapInSteps(rows, (row) => {
+      const id = idOf(row);
+      if (!existing.has(id) || spellings.has(spellingOf(row))) existing.set(id, row);
+    });
+    const seen = new Set<string>();
+    const resolved = yield* mapInSteps(written, (each) => {
+      const id = idOf(each.row);
+      const [old, isRepeated] = [existing.get(id), seen.has(id)];
+      seen.add(id);
+      if (old === undefined && !isRepeated) return each;
+      if (onConflict && !update) return [];
+      if (update && old && !isRepeated) return update([...old, ...each.row]);
+      const key = primaryKeyOf(each.row, target);
+      const shown = keys.map(
+        ({ name, type }, index) => `${defaultSpelling(name)} = ${formatSqlValue(key[index] ?? null, type)}`,
+      );
+      const reason = isRepeated
+        ? "the statement has it twice"
+        : "such a row exists. ON CONFLICT … DO UPDATE changes it";
+      throw new StatementError(
+        statement,
+        `Duplicate key ${shown.join(", ")}: ${reason}.`,
+        update ? "cardinality_violation" : "unique_violation",
+      );
+    });
+    return resolved.flat();
+  };
+}
+
+/** The function takes the existing row, followed by the excluded one. */
+function compileUpdate({ assignments, from, where }: UpdateAction, target: WriteTarget): (row: Row) => WrittenRow[] {
+  if (from !== undefined) throw new StatementError(from, "DO UPDATE takes no FROM.", "syntax_error");
+  const excluded = fieldsOfRow(target.source, "EXCLUDED").map(
+    (field): Field => ({ ...field, visibility: "qualified" }),
+  );
+  const compile = (value: Expression, type: SqlType) =>
+    compileAssignment(withoutSubquery(value, "ON CONFLICT"), type, [...target.fields, ...excluded], target.context)
+      .evaluate;
+  const setters = new Map(
+    findTargetColumns(
+      assignments.map(({ name }) => name),
+      target,
+    ).map((column, index) => {
+      const value = assignments[index]?.value;
+      if (typeof value !== "object") return [column.name, undefined];
+      requireAssignable(column, value);
+      return [column.name, compile(value, column.type)];
+    }),
+  );
+  const condition = where && compile(where, booleanType);
+  return (row) => (condition === undefined || condition(row) === true ? [updateRow(row, setters, target)] : []);
+}

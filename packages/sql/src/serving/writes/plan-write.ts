@@ -1,0 +1,119 @@
+/** INSERT, UPDATE and DELETE: the records that a statement writes, and the rows that it returns. */
+
+import { mapInSteps, type WorkSteps, wrapSteps } from "../../common/parser/work-steps.ts";
+import { StatementError } from "../../common/statement-error.ts";
+import { exactType, withZone } from "../../common/values/postgresql-types.ts";
+import { type SqlType, varcharType } from "../../common/values/sql-type.ts";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { type Catalogue, tryFindSource } from "../../engine/catalogue/catalogue.ts";
+import { referencingTables } from "../../engine/catalogue/foreign-keys.ts";
+import { compileOverRow, fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
+import { findField } from "../../language/postgresql/binding/scope.ts";
+import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
+import { defaultColumnName } from "../../language/postgresql/expressions/column-names.ts";
+import { refusingAt } from "../../language/postgresql/expressions/evaluation.ts";
+import type { QueryItem } from "../../language/postgresql/parser/query-tree.ts";
+import { timeZoneOf } from "../../language/settings/time-zone.ts";
+import { columnsWithRole, type DataSource, isGeneratedKey } from "../../language/sources/source.ts";
+import type { WriteRows } from "../../language/statements/postgresql/write-rows.ts";
+import type { Statement } from "../../language/statements/statement.ts";
+import type { SelectContext } from "../reads/select/plan-select.ts";
+import { checkSourceWritable } from "./insert-values.ts";
+import { planChange } from "./plan-change.ts";
+import { planInsert } from "./plan-insert.ts";
+import { planLock } from "./plan-lock.ts";
+import { type WriteSteps, type WriteTarget, type WrittenRow, withoutSubquery } from "./write-target.ts";
+
+export interface PlannedWrite {
+  readonly source: DataSource;
+  /** Those of RETURNING. */
+  readonly columns: readonly Omit<ReturnedColumn, "evaluate">[] | undefined;
+  /** Throws if any row is invalid, so that none is written. The rows have the values of `columns`. */
+  readonly run: () => WriteSteps<WrittenRow[]>;
+  /** For the further tables of a TRUNCATE: the named ones, and then those of CASCADE. */
+  readonly others?: readonly PlannedWrite[];
+}
+
+interface ReturnedColumn {
+  readonly name: string;
+  readonly type: SqlType;
+  readonly evaluate: (row: Row) => SqlValue;
+}
+
+/** Chooses the reading of `INSERT INTO name SELECT`. Returns any other statement as it is. */
+export function resolveInsert(statement: Statement, catalogue: Catalogue): Statement {
+  const isOneOff = statement.type === "insert select" && tryFindSource(statement.into, catalogue)?.kind === "TABLE";
+  return (isOneOff && statement.asWrite) || statement;
+}
+
+export function* planWrite(statement: WriteRows, selectContext: SelectContext): WorkSteps<PlannedWrite> {
+  const context = { ...selectContext.plan, timeZone: timeZoneOf(selectContext.properties) };
+  const { into, alias, action, returning } = statement;
+  const source = context.source(into);
+  checkSourceWritable(source, into);
+  if (source.kind === "STREAM" && (action.command !== "INSERT" || action.onConflict))
+    throw new StatementError(into, `${into.token} is a stream, so rows can only be added to it.`, "wrong_object_type");
+  const own = fieldsOfRow(source, alias.name).map((field) => ({
+    ...field,
+    written: spellingOfColumn(source, field.name),
+  }));
+  const target: WriteTarget = {
+    statement,
+    selectContext: { ...selectContext, plan: context },
+    source,
+    context,
+    keys: columnsWithRole(source, "key"),
+    fields: own,
+  };
+  if (action.command === "SELECT") return refusingAt(statement, () => planLock(action, target));
+  const { fields, run } =
+    action.command === "INSERT"
+      ? { fields: own, run: yield* wrapSteps(planInsert(action, target), (step) => refusingAt(statement, step)) }
+      : refusingAt(statement, () => planChange(action, target));
+  const columns = returning?.flatMap((item) => compileReturned(item, { ...target, fields }));
+  const others: PlannedWrite[] = [];
+  if (action.command === "TRUNCATE") {
+    const { others: named = [], isCascading } = action;
+    const tables = [into, ...named].map((name) => context.source(name).name);
+    const referencing = isCascading ? referencingTables(tables, selectContext.catalogue) : [];
+    const single = { ...action, others: [], isCascading: false };
+    for (const name of [...named, ...referencing.map((name) => ({ name, token: name, at: into.at }))])
+      others.push(yield* planWrite({ ...statement, into: name, alias: name, action: single }, selectContext));
+  }
+  return {
+    source,
+    columns,
+    others,
+    *run() {
+      return yield* mapInSteps(yield* run(), ({ record, row }) => ({
+        record,
+        row: columns?.map(({ evaluate }) => evaluate(row)) ?? [],
+      }));
+    },
+  };
+}
+
+function compileReturned(item: QueryItem, { statement, source, fields, context }: WriteTarget): ReturnedColumn[] {
+  if (item.type === "value") {
+    const { value, alias } = item;
+    const { type, evaluate } = compileOverRow(withoutSubquery(value, "RETURNING"), fields, context);
+    const named = alias ?? (value.type === "column" ? findField([fields], value) : undefined);
+    return [
+      { name: named?.written ?? defaultColumnName(value), type: withZone(type ?? varcharType, undefined), evaluate },
+    ];
+  }
+  if (item.source !== undefined && item.source.name !== statement.alias.name)
+    throw new StatementError(
+      item,
+      `RETURNING ${item.source.token}.* is not supported. Name the columns.`,
+      "feature_not_supported",
+    );
+  const own = source.columns
+    .filter(({ name }) => !isGeneratedKey(source, name))
+    .flatMap(({ name }) => fields.find((field) => field.name === name) ?? []);
+  const joined = item.source === undefined ? fields.filter(({ name }) => name === "").slice(own.length) : [];
+  return [...own, ...joined].map((field) => {
+    const index = fields.indexOf(field);
+    return { name: field.written, type: exactType(field.column.type), evaluate: (row) => row[index] ?? null };
+  });
+}

@@ -1,0 +1,204 @@
+/**
+ * A lease at another server. The statements still run here, and only their locks, serial numbers and records go there.
+ *
+ * Invariant: after a request without a reply, the lease sends no other, because that one could still arrive.
+ */
+
+import { Deadline } from "@samsa/client/internals";
+import type { Timer, World } from "@samsa/env";
+import { conditionError, conditionNamed } from "../../common/parser/sql-state.ts";
+import { Turns } from "../../engine/topics/turns.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import { fieldNameOf } from "../../storage/formats/row-format.ts";
+import { errorOfResponse, type QueryForwarder } from "../reads/pull/forward-query.ts";
+import { unknownOutcomeError } from "./commits.ts";
+import {
+  type EncodedRecord,
+  type LeaseOperation,
+  type LeaseReply,
+  type LeaseRequest,
+  type LeaseResult,
+  leaseRequestProperty,
+  leaseTimeoutMs,
+} from "./lease-messages.ts";
+import type { TableRecord } from "./pending-writes.ts";
+import { OwnerChanged } from "./retry-write.ts";
+import type { LeaseWait, SerialRequest, WriteLease } from "./write-lease.ts";
+
+/** The value of the entry in the status topic. */
+export interface WriteOwner {
+  readonly id: string;
+  readonly endpoint: string;
+}
+
+interface RemoteLeaseOptions {
+  readonly owner: WriteOwner;
+  readonly world: World;
+  readonly forwardQuery: QueryForwarder;
+  readonly lastStatement: () => number;
+  readonly caughtUp: (number: number) => Promise<void>;
+  readonly onUnreachable: (error: unknown) => void;
+}
+
+/** The owner sends a line each second. */
+const lineTimeoutMs = 3000;
+/** With its escapes, a request stays far below the size that a server accepts. */
+const chunkCharactersMax = 256 * 1024;
+
+export class RemoteLease implements WriteLease {
+  lockCount = 0;
+  readonly #options: RemoteLeaseOptions;
+  readonly #id: string;
+  readonly #turns = new Turns();
+  #state: "new" | "open" | "ended" = "new";
+  #renewal: Timer | undefined;
+  #ownersStatement = 0;
+
+  constructor(options: RemoteLeaseOptions) {
+    this.#options = options;
+    this.#id = options.world.random.bytes(16).toString("hex");
+  }
+
+  async begin({ name }: DataSource, { timeoutMs, signal }: LeaseWait): Promise<void> {
+    await this.#request({ type: "begin", source: name, timeoutMs: finite(timeoutMs) }, signal);
+  }
+
+  async reserve({ name, columns }: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint> {
+    const { column, count, above, isAboveRows } = request;
+    const fields = {
+      source: name,
+      // The owner can have another name for it.
+      column: fieldNameOf(columns.find((each) => each.name === column) ?? { name: column }),
+      count,
+      above: String(above),
+      isAboveRows,
+      timeoutMs: finite(wait.timeoutMs),
+    };
+    return BigInt(String(await this.#request({ type: "reserve", ...fields }, wait.signal)));
+  }
+
+  async lock(all: readonly string[], { timeoutMs, signal }: LeaseWait): Promise<boolean> {
+    const chunks = chunksOf(all, (row) => row.length);
+    let isCurrent = true;
+    for (const rows of chunks) {
+      const hasMore = rows !== chunks.at(-1);
+      if (!(await this.#request({ type: "lock", rows, hasMore, timeoutMs: finite(timeoutMs) }, signal)))
+        isCurrent = false;
+    }
+    // The rows can have a column that this server does not know yet, and would not write back.
+    const { world, lastStatement, caughtUp } = this.#options;
+    if (lastStatement() < this.#ownersStatement)
+      await new Deadline(world.clock, timeoutMs, signal).within(
+        caughtUp(this.#ownersStatement),
+        "this server has not read the latest statements",
+      );
+    return isCurrent;
+  }
+
+  async commit(all: readonly TableRecord[]): Promise<void> {
+    const chunks = chunksOf(
+      all,
+      ({ source, key, value }) => source.name.length + (key?.length ?? 0) + (value?.length ?? 0),
+    );
+    for (const records of chunks)
+      await this.#request({ type: records === chunks.at(-1) ? "commit" : "add", records: records.map(encodeRecord) });
+  }
+
+  release(kept: number): void {
+    this.lockCount = Math.min(kept, this.lockCount);
+    this.#request({ type: "release", kept }).catch(() => {});
+  }
+
+  close(): void {
+    this.#request({ type: "close" }).catch(() => {});
+  }
+
+  #request(operation: LeaseOperation, signal?: AbortSignal): Promise<LeaseResult> {
+    return this.#turns.run(async () => {
+      if (this.#state === "ended") throw new OwnerChanged();
+      this.#renewal?.cancel();
+      const isFirst = this.#state === "new";
+      this.#state = operation.type === "commit" || operation.type === "close" ? "ended" : "open";
+      let reply: LeaseReply;
+      try {
+        reply = await this.#send(operation, isFirst, signal);
+      } catch (error) {
+        // A cancelled statement can at most leave a further lock, which ends with the lease.
+        if (signal?.aborted) this.#scheduleRenewal();
+        signal?.throwIfAborted();
+        this.#state = "ended";
+        this.#options.onUnreachable(error);
+        throw operation.type === "commit" ? unknownOutcomeError(error) : new OwnerChanged();
+      }
+      return this.#resultOf(reply);
+    });
+  }
+
+  #resultOf(reply: LeaseReply): LeaseResult {
+    if (reply.status !== "done" && reply.status !== "failed") {
+      this.#state = "ended";
+      if (reply.status !== "changed") this.#options.onUnreachable(new Error("It does not take these writes."));
+      throw new OwnerChanged();
+    }
+    this.#scheduleRenewal();
+    if (reply.status === "failed") throw conditionError(conditionNamed(reply.condition), reply.message);
+    this.lockCount = reply.lockCount;
+    this.#ownersStatement = reply.after;
+    return reply.result;
+  }
+
+  #scheduleRenewal(): void {
+    if (this.#state === "ended") return;
+    const renew = (): void => void this.#request({ type: "renew" }).catch(() => {});
+    this.#renewal = this.#options.world.clock.setTimer(leaseTimeoutMs / 4, renew, { background: true });
+  }
+
+  async #send(operation: LeaseOperation, isFirst: boolean, signal: AbortSignal | undefined): Promise<LeaseReply> {
+    const { owner, world, forwardQuery, lastStatement } = this.#options;
+    const request: LeaseRequest = { ...operation, server: owner.id, lease: this.#id, isFirst, after: lastStatement() };
+    const body = JSON.stringify({ sql: "SELECT 1;", properties: { [leaseRequestProperty]: JSON.stringify(request) } });
+    const ending = new AbortController();
+    const lines = forwardQuery({ endpoint: owner.endpoint, body, signal: ending.signal })[Symbol.asyncIterator]();
+    let reply: LeaseReply | undefined;
+    try {
+      // The response is read to its end, so that its connection can be used again.
+      for (;;) {
+        const deadline = new Deadline(world.clock, lineTimeoutMs, signal);
+        const { done, value: line } = await deadline.within(lines.next(), `${owner.endpoint} did not respond`);
+        if (done) break;
+        if (line.startsWith('{"queryId"')) continue;
+        if (!line.startsWith("[")) throw errorOfResponse(owner.endpoint, line);
+        const [text] = JSON.parse(line) as [string];
+        if (text !== "") reply = JSON.parse(text) as LeaseReply;
+      }
+    } catch (error) {
+      ending.abort(error);
+      lines.return?.().catch(() => {});
+      if (reply === undefined) throw error;
+    }
+    if (reply === undefined) throw new Error(`${owner.endpoint} ended its response early.`);
+    return reply;
+  }
+}
+
+/** JSON has no infinity. */
+const finite = (timeoutMs: number): number => Math.min(timeoutMs, Number.MAX_SAFE_INTEGER);
+
+function encodeRecord({ source, key, value, timestamp, keptPartition }: TableRecord): EncodedRecord {
+  const fields = [source.name, key?.toString("base64") ?? null, value?.toString("base64") ?? null, timestamp] as const;
+  return keptPartition === undefined ? fields : [...fields, keptPartition];
+}
+
+/** Returns at least one chunk. A large item is followed by an empty one, so that its refusal is not that of a commit. */
+function chunksOf<Item>(items: readonly Item[], sizeOf: (item: Item) => number): Item[][] {
+  const chunks: Item[][] = [[]];
+  let size = 0;
+  for (const item of items) {
+    chunks.at(-1)?.push(item);
+    size += 32 + sizeOf(item);
+    if (size < chunkCharactersMax) continue;
+    chunks.push([]);
+    size = 0;
+  }
+  return chunks;
+}

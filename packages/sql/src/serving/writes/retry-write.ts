@@ -1,0 +1,47 @@
+/** The one loop that runs a write again, and the errors that ask for it. After each of them, nothing was written. */
+
+import { Deadline } from "@samsa/client/internals";
+import type { World } from "@samsa/env";
+import { conditionError } from "../../common/parser/sql-state.ts";
+
+/** The lease is no longer valid, because another server has taken over or has written one of its rows. */
+export class OwnerChanged extends Error {
+  override readonly name = "OwnerChanged";
+}
+
+/**
+ * A row, a serial number or the table's columns have changed since the statement read them. It keeps its locks, so each
+ * such retry is nearer to its end, and needs no limit.
+ */
+export class ReadOutdated extends Error {
+  override readonly name = "ReadOutdated";
+}
+
+/** A large load can use up the whole timeout with one attempt. */
+const attemptsMin = 5;
+const backoffMs = { first: 4, max: 250 };
+
+export const takeoversError = (): Error =>
+  conditionError("serialization_failure", "Other servers keep taking over the writes. Try again.");
+
+/** `attempt` gets the error of the previous one. The timeout begins with the first change of the owner. */
+export async function retryWrite<Result>(
+  { clock, random }: World,
+  timeoutMs: number,
+  attempt: (previous: OwnerChanged | ReadOutdated | undefined) => Promise<Result>,
+): Promise<Result> {
+  let deadline: Deadline | undefined;
+  let previous: OwnerChanged | ReadOutdated | undefined;
+  for (let changes = 0; ; )
+    try {
+      return await attempt(previous);
+    } catch (error) {
+      if (!(error instanceof OwnerChanged || error instanceof ReadOutdated)) throw error;
+      previous = error;
+      if (error instanceof ReadOutdated) continue;
+      deadline ??= new Deadline(clock, timeoutMs);
+      if (++changes >= attemptsMin && deadline.isOver) throw error.cause ?? takeoversError();
+      // Two servers that retry at once would conflict again.
+      if (changes > 1) await deadline.sleep(random.integer(Math.min(backoffMs.max, backoffMs.first * 2 ** changes)));
+    }
+}

@@ -1,0 +1,110 @@
+/**
+ * The owner's locks on the rows that open transactions have written.
+ *
+ * A statement computes its rows first, and then locks them. If another transaction has released one of them since the
+ * statement began, it may have read an old version. It then runs again, and keeps its locks.
+ *
+ * A large load locks its whole table. It waits for the transactions that have rows of it, and further ones wait for it.
+ */
+
+import assert from "node:assert";
+import type { Deadline } from "@samsa/client/internals";
+import { type Clock, foregroundSliceMs, TimeSlice } from "@samsa/env";
+import { conditionError } from "../../common/parser/sql-state.ts";
+import { tableLockOf, topicOfRow } from "./pending-writes.ts";
+
+export class RowLocks {
+  readonly #owners = new Map<string, LockOwner>();
+  /** For each running statement, the rows that were released since it began. */
+  readonly #watchers = new Map<LockOwner, Set<string>>();
+
+  /** Called when a statement begins. */
+  watch(owner: LockOwner): void {
+    this.#watchers.set(owner, new Set());
+  }
+
+  unwatch(owner: LockOwner): void {
+    this.#watchers.delete(owner);
+  }
+
+  /** Returns false if the statement must run again. With sorted rows, single statements do not deadlock. */
+  async lock(rows: readonly string[], owner: LockOwner, deadline: Deadline, clock: Clock): Promise<boolean> {
+    const slice = new TimeSlice(clock, foregroundSliceMs);
+    for (const row of rows) {
+      const table = tableLockOf(topicOfRow(row));
+      await this.#lock(row, table, owner, deadline);
+      if (row === table) await this.#awaitRows(table, owner, deadline);
+      if (slice.isOverAfterStep()) await slice.pause();
+    }
+    const released = this.#watchers.get(owner);
+    return !rows.some((row) => released?.size && (released.has(row) || released.has(tableLockOf(topicOfRow(row)))));
+  }
+
+  /** Releases all but the first `kept` locks. */
+  release(owner: LockOwner, kept: number): void {
+    this.unwatch(owner);
+    for (const row of owner.rows.splice(kept)) {
+      assert(this.#owners.get(row) === owner, "a lock is released by its holder");
+      this.#owners.delete(row);
+      for (const released of this.#watchers.values()) released.add(row);
+    }
+    owner.release.resolve();
+    owner.release = Promise.withResolvers();
+  }
+
+  async #lock(row: string, table: string, owner: LockOwner, deadline: Deadline): Promise<void> {
+    for (;;) {
+      const holder = this.#owners.get(row);
+      if (holder === owner) return;
+      if (holder !== undefined) await this.#awaitRelease(row, owner, deadline);
+      else if (this.#isKeptOut(table, owner)) await this.#awaitRelease(table, owner, deadline);
+      else break;
+    }
+    this.#owners.set(row, owner);
+    owner.rows.push(row);
+  }
+
+  /** A transaction that has rows of the table continues, because the load waits for it. */
+  #isKeptOut(table: string, owner: LockOwner): boolean {
+    if ((this.#owners.get(table) ?? owner) === owner) return false;
+    const topic = topicOfRow(table);
+    return owner.rows.findLast((row) => topicOfRow(row) === topic) === undefined;
+  }
+
+  async #awaitRows(table: string, owner: LockOwner, deadline: Deadline): Promise<void> {
+    const prefix = `${topicOfRow(table)} `;
+    // The iteration also reaches the locks that are taken meanwhile.
+    for (const row of this.#owners.keys())
+      while (row.startsWith(prefix) && (this.#owners.get(row) ?? owner) !== owner)
+        await this.#awaitRelease(row, owner, deadline);
+  }
+
+  /** Resolves when the holder of the lock has released any of its locks. */
+  async #awaitRelease(row: string, owner: LockOwner, deadline: Deadline): Promise<void> {
+    const holder = this.#owners.get(row);
+    assert(holder !== undefined && holder !== owner, "only the lock of another transaction is awaited");
+    for (let other: LockOwner | undefined = holder; other?.awaited !== undefined; ) {
+      other = this.#owners.get(other.awaited);
+      if (other === owner)
+        throw conditionError("deadlock_detected", "Deadlock: the transaction that has this row waits for this one.");
+    }
+    owner.awaited = row;
+    try {
+      await deadline.within(holder.release.promise, "waiting for a row");
+    } catch (cause) {
+      deadline.signal?.throwIfAborted();
+      const isTable = row === tableLockOf(topicOfRow(row));
+      const what = isTable ? "A load has locked the table" : "Another transaction has written the row";
+      throw conditionError("lock_not_available", `${what}, and has not ended within lock_timeout.`, { cause });
+    } finally {
+      owner.awaited = undefined;
+    }
+  }
+}
+
+export class LockOwner {
+  readonly rows: string[] = [];
+  awaited: string | undefined;
+  /** Resolves when it next releases locks. */
+  release: PromiseWithResolvers<void> = Promise.withResolvers();
+}

@@ -1,0 +1,215 @@
+/** The other end of `RemoteLease`: the leases that this server holds for the transactions of other servers. */
+
+import type { Kafka } from "@samsa/client";
+import { Deadline, reachesAnyBroker } from "@samsa/client/internals";
+import { type Clock, messageOf, type Timer } from "@samsa/env";
+import { defaultSpelling } from "../../common/parser/names.ts";
+import { conditionError, conditionOf } from "../../common/parser/sql-state.ts";
+import type { Row } from "../../common/values/sql-value.ts";
+import { entryBytes } from "../../common/values/value-bytes.ts";
+import type { Catalogue } from "../../engine/catalogue/catalogue.ts";
+import { Turns } from "../../engine/topics/turns.ts";
+import { requirePermissions } from "../../engine/users/require-permissions.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import { fieldNameOf } from "../../storage/formats/row-format.ts";
+import type { MemoryAccount, QueryMemory } from "../reads/query-memory.ts";
+import type { WriteCredentials } from "./commits.ts";
+import { checkSourceWritable } from "./insert-values.ts";
+import {
+  type EncodedRecord,
+  type LeaseReply,
+  type LeaseRequest,
+  type LeaseResult,
+  leaseTimeoutMs,
+} from "./lease-messages.ts";
+import { pendingBytesOf, type TableRecord, topicOfRow } from "./pending-writes.ts";
+import { OwnerChanged } from "./retry-write.ts";
+import { needsOwner } from "./table-claims.ts";
+import { LocalLease, type OwnerState } from "./write-lease.ts";
+
+export interface LeaseContext extends WriteCredentials {
+  readonly memory: QueryMemory;
+  readonly state: {
+    readonly catalogue: Catalogue;
+    readonly lastStatement: number;
+    caughtUp(number: number): Promise<void>;
+  };
+}
+
+interface ServedLease {
+  readonly lease: LocalLease;
+  /** The topics of `begin`, which the user may write. */
+  readonly topics: Set<string>;
+  readonly records: TableRecord[];
+  readonly memory: MemoryAccount;
+  readonly turns: Turns;
+  expiry?: Timer;
+}
+
+const leasesMax = 10_000;
+const heartbeatMs = 1000;
+const replayTimeoutMs = 2000;
+
+export class ServedLeases {
+  readonly #serverId: string;
+  readonly #owner: OwnerState;
+  readonly #kafka: Kafka;
+  readonly #clock: Clock;
+  #probe: Promise<boolean> | undefined;
+  /** By the principal and the id. */
+  readonly #leases = new Map<string, ServedLease>();
+
+  constructor(serverId: string, owner: OwnerState, kafka: Kafka) {
+    this.#serverId = serverId;
+    this.#owner = owner;
+    this.#kafka = kafka;
+    this.#clock = kafka.cluster.world.clock;
+  }
+
+  async *serve(request: LeaseRequest, context: LeaseContext, signal: AbortSignal): AsyncGenerator<{ columns: Row }> {
+    const replying = this.#reply(request, context, signal);
+    for (;;) {
+      const reply = await new Deadline(this.#clock, heartbeatMs).within(replying, "no reply").catch(() => undefined);
+      // An owner without brokers stays silent, so that the other server takes over.
+      if (reply === undefined && !(await this.#reachesBrokers())) continue;
+      yield { columns: [JSON.stringify(reply) ?? ""] };
+      if (reply !== undefined) return;
+    }
+  }
+
+  #reachesBrokers(): Promise<boolean> {
+    this.#probe ??= reachesAnyBroker(this.#kafka.cluster, new Deadline(this.#clock, heartbeatMs)).finally(() => {
+      this.#probe = undefined;
+    });
+    return this.#probe;
+  }
+
+  /** Never rejects. */
+  async #reply(request: LeaseRequest, context: LeaseContext, signal: AbortSignal): Promise<LeaseReply> {
+    if (request.server !== this.#serverId) return { status: "unavailable" };
+    try {
+      await new Deadline(this.#clock, replayTimeoutMs).within(context.state.caughtUp(request.after), "no statement");
+    } catch {
+      return { status: "unavailable" };
+    }
+    const id = JSON.stringify([context.user?.principal, request.lease]);
+    if (request.isFirst && !this.#leases.has(id)) {
+      if (this.#leases.size >= leasesMax) return { status: "unavailable" };
+      const [lease, memory] = [new LocalLease(this.#owner, context), context.memory.openAccount()];
+      this.#leases.set(id, { lease, memory, topics: new Set(), records: [], turns: new Turns() });
+    }
+    const served = this.#leases.get(id);
+    if (served === undefined) return { status: "changed" };
+    return served.turns.run(async (): Promise<LeaseReply> => {
+      if (this.#leases.get(id) !== served) return { status: "changed" };
+      served.expiry?.cancel();
+      let isOver = request.type === "commit" || request.type === "close";
+      try {
+        const result = await execute(request, served, context, signal);
+        return { status: "done", result, lockCount: served.lease.lockCount, after: context.state.lastStatement };
+      } catch (error) {
+        if (!(error instanceof OwnerChanged))
+          return { status: "failed", message: messageOf(error), condition: conditionOf(error) };
+        isOver = true;
+        return { status: "changed" };
+      } finally {
+        const end = (): void => this.#end(id, served);
+        if (isOver) end();
+        else served.expiry = this.#clock.setTimer(leaseTimeoutMs, end, { background: true });
+      }
+    });
+  }
+
+  #end(id: string, { lease, memory }: ServedLease): void {
+    this.#leases.delete(id);
+    lease.close();
+    memory.close();
+  }
+}
+
+async function execute(
+  request: LeaseRequest,
+  served: ServedLease,
+  context: LeaseContext,
+  signal: AbortSignal,
+): Promise<LeaseResult> {
+  const { lease, topics, memory } = served;
+  const { user } = context;
+  switch (request.type) {
+    case "begin": {
+      const source = writableSource(request.source, context);
+      if (user !== undefined && !topics.has(source.topic)) await requirePermissions(user, { writes: [source.topic] });
+      await lease.begin(source, { ...request, signal });
+      topics.add(source.topic);
+      return undefined;
+    }
+    case "reserve": {
+      const source = writableSource(request.source, context);
+      requireBegun(source.topic, served);
+      const serial = source.columns.find((each) => fieldNameOf(each) === request.column && each.default === "identity");
+      if (serial === undefined) throw changedError(source.name);
+      if (user !== undefined) await requirePermissions(user, { reads: [source.topic] });
+      return String(
+        await lease.reserve(
+          source,
+          { ...request, column: serial.name, above: BigInt(request.above) },
+          { ...request, signal },
+        ),
+      );
+    }
+    case "lock":
+      for (const row of request.rows) {
+        requireBegun(topicOfRow(row), served);
+        memory.add(entryBytes + row.length);
+      }
+      return lease.lock(request.rows, { ...request, signal }, request.hasMore);
+    case "add":
+    case "commit":
+      for (const encoded of request.records) addRecord(encoded, served, context);
+      if (request.type === "commit") await lease.commit(served.records);
+      return undefined;
+    case "release":
+      lease.release(request.kept);
+      return undefined;
+    default:
+      return undefined;
+  }
+}
+
+function addRecord(
+  [name, key, value, timestamp, partition]: EncodedRecord,
+  served: ServedLease,
+  context: LeaseContext,
+): void {
+  const source = writableSource(name, context);
+  if (needsOwner(source)) requireBegun(source.topic, served);
+  const decode = (text: string | null): Buffer | null => (text === null ? null : Buffer.from(text, "base64"));
+  const record = {
+    source,
+    key: decode(key),
+    value: decode(value),
+    timestamp,
+    headers: undefined,
+    keptPartition: partition ?? undefined,
+  };
+  served.memory.add(pendingBytesOf(record));
+  served.records.push(record);
+}
+
+function writableSource(name: string, { state }: LeaseContext): DataSource {
+  const source = state.catalogue.sources.get(name);
+  if (source === undefined) throw changedError(name);
+  checkSourceWritable(source, { at: { start: 0, end: 0 } });
+  return source;
+}
+
+function requireBegun(topic: string, { topics }: ServedLease): void {
+  if (!topics.has(topic)) throw conditionError("serialization_failure", "The transaction has no lease on that table.");
+}
+
+function changedError(name: string): Error {
+  return conditionError(
+    "serialization_failure",
+    `${defaultSpelling(name)} was dropped or changed during the transaction, so no row was written.`,
+  );
+}

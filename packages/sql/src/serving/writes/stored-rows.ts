@@ -1,0 +1,259 @@
+/**
+ * The rows of a stored table as a transaction sees them. Its own records hide those after the step of the copy, and
+ * these hide the rows of the copy.
+ */
+
+import { partitionByKey } from "@samsa/client/internals";
+import { mapInSteps, runInSlices } from "../../common/parser/work-steps.ts";
+import type { Row } from "../../common/values/sql-value.ts";
+import { entryBytes, estimateBytes } from "../../common/values/value-bytes.ts";
+import { createKeyReader } from "../../engine/records/key-writer.ts";
+import { sourceKeyFormatAndColumns } from "../../engine/records/source-keys.ts";
+import { indexPrefix, rowsPrefix } from "../../engine/views/task/result-indexes.ts";
+import type { RangeRequest } from "../../engine/views/task/result-snapshot.ts";
+import { columnsWithRole, type DataSource, sortedKeyOf } from "../../language/sources/source.ts";
+import { type KeyRange, mergeRanges } from "../../storage/stores/key-ranges.ts";
+import { lowerBound } from "../../storage/stores/lsm/layer.ts";
+import type { StoreEntry } from "../../storage/stores/operator-store.ts";
+import {
+  afterAllKeys,
+  compareKeys,
+  nonNullKeys,
+  orderedKeyOfColumns,
+  sortKey,
+} from "../../storage/stores/sort-keys.ts";
+import { flatMapInBatches } from "../reads/pull/execute-step.ts";
+import type { StoredRecord } from "../reads/pull/latest-records.ts";
+import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
+import { withEventLoopYields } from "../reads/pull/time-slices.ts";
+import type { StoreReader } from "../reads/select/feed-runner.ts";
+import type { OwnStore } from "../reads/views/common-epoch.ts";
+import {
+  type CurrentCopy,
+  type CurrentRowsOptions,
+  namesOf,
+  openCurrentCopy,
+  withCurrentCopy,
+} from "./current-copy.ts";
+import { encodeKey } from "./insert-values.ts";
+import { keyIdOfRow, rowNameOf } from "./pending-writes.ts";
+import { highestNumber } from "./plan-insert.ts";
+import { counterOf, keyIdentifier } from "./table-records.ts";
+import type { TailState } from "./table-tail.ts";
+
+const keysPerRead = 2000;
+
+const storeKeyOf = (key: Row): string => key.map(sortKey).join("");
+const recordKeyNamesOf = (source: DataSource): string[] => columnsWithRole(source, "key").map(({ name }) => name);
+
+/** The function takes a row, and returns the values of its record's key. */
+export function keyPickerOf(source: DataSource): (row: Row) => Row {
+  const names = namesOf(source);
+  const keyAt = recordKeyNamesOf(source).map((name) => names.indexOf(name));
+  return (row) => keyAt.map((at) => row[at] ?? null);
+}
+
+/** The function takes the values of a record's key, which can have another order than the copy. */
+function storeKeyConverter(source: DataSource): (key: Row) => string {
+  const names = recordKeyNamesOf(source);
+  const positions = sortedKeyOf(source).map((name) => names.indexOf(name));
+  return (key) => storeKeyOf(positions.map((at) => key[at] ?? null));
+}
+
+/** `keys` has the values by their ids. The result is undefined if the rows must come from the topic. */
+export function readStoredKeys(
+  source: DataSource,
+  keys: ReadonlyMap<string, Row>,
+  options: CurrentRowsOptions,
+): Promise<Row[] | undefined> {
+  // One pass without a pause sees all rows of another commit or none.
+  const take = ({ records, ends }: TailState) => {
+    const [newer, stored]: [StoredRecord[], Row[]] = [[], []];
+    for (const [id, key] of keys) {
+      const record = options.pending?.latest.get(rowNameOf(source, id)) ?? records.get(id);
+      if (record === undefined) stored.push(key);
+      else newer.push(record);
+    }
+    return { newer, stored, partitions: ends.length };
+  };
+  return withCurrentCopy(source, options, take, async ({ store, taken: { newer, stored, partitions } }) => {
+    const rows = await decode(source, newer, partitions, options);
+    const keep = partitionKeeper(source, partitions, options);
+    const convert = storeKeyConverter(source);
+    for (let first = 0; first < stored.length; first += keysPerRead) {
+      const prefixes = stored.slice(first, first + keysPerRead).map((key) => rowsPrefix + convert(key));
+      const ranges = mergeRanges(prefixes.map((prefix) => [prefix, prefix + afterAllKeys]));
+      for await (const entries of entriesOf(store, { ranges }, options))
+        for (const entry of entries) rows.push(keep(store.rowOf(entry)));
+    }
+    return rows;
+  });
+}
+
+/** For reads by any ranges. Its cost grows with the newer records, but not with the table. */
+export async function openCurrentStore(source: DataSource, options: CurrentRowsOptions): Promise<OwnStore | undefined> {
+  const copy = await openCurrentCopy(source, options, ({ records, ends }) => ({ records: new Map(records), ends }));
+  try {
+    return copy && { ...(await withNewerRows(source, copy, options)), close: copy.close };
+  } catch (error) {
+    copy?.close();
+    throw error;
+  }
+}
+
+/** Closes the store afterwards. */
+export async function* readAllRows(
+  store: OwnStore,
+  options: CurrentRowsOptions,
+): AsyncGenerator<Row[], void, undefined> {
+  try {
+    for await (const entries of entriesOf(store, { ranges: [[rowsPrefix, rowsPrefix + afterAllKeys]] }, options)) {
+      options.signal.throwIfAborted();
+      yield entries.map((entry) => store.rowOf(entry));
+    }
+  } finally {
+    store.close();
+  }
+}
+
+async function withNewerRows(
+  source: DataSource,
+  { store, taken }: CurrentCopy<{ readonly records: Map<string, StoredRecord>; readonly ends: readonly number[] }>,
+  options: CurrentRowsOptions,
+): Promise<StoreReader> {
+  for (const record of options.pending?.latest.values() ?? [])
+    if (record.source.topic === source.topic) taken.records.set(keyIdOfRow(record.row as string), record);
+  const hiding = mapInSteps(taken.records.keys(), storeKeyReader(source));
+  const hidden = new Set(await runInSlices(hiding, options.kafka.cluster.world.clock));
+  const newer = await decode(source, [...taken.records.values()], taken.ends.length, options);
+  const names = namesOf(source);
+  const keyAt = sortedKeyOf(source).map((name) => names.indexOf(name));
+  const keyOf = (row: Row): string => storeKeyOf(keyAt.map((at) => row[at] ?? null));
+  const keep = partitionKeeper(source, taken.ends.length, options);
+  const sorted = new Map<number | undefined, { readonly entries: StoreEntry[]; readonly keys: string[] }>();
+  function newerIn({ index: id, ranges }: RangeRequest): StoreEntry[] {
+    let all = sorted.get(id);
+    if (all === undefined) {
+      const columns = store.indexes.find((index) => index.id === id)?.columns ?? [];
+      const order = columns.map((each) => ({ ...each, index: names.indexOf(each.name) }));
+      const prefix = id === undefined ? rowsPrefix : indexPrefix(id);
+      const entries = newer.map((row): StoreEntry => [prefix + orderedKeyOfColumns(row, order) + keyOf(row), row]);
+      all = { entries: entries.sort(byKey), keys: entries.map(([key]) => key) };
+      sorted.set(id, all);
+    }
+    const { entries, keys } = all;
+    return ranges.flatMap(([first, end]) => entries.slice(lowerBound(keys, first, 0), lowerBound(keys, end, 0)));
+  }
+  async function* read(request: RangeRequest): AsyncGenerator<readonly StoreEntry[], void, undefined> {
+    const sign = request.isBackward ? -1 : 1;
+    /** The next one comes last. */
+    const waiting = request.isBackward ? newerIn(request) : newerIn(request).reverse();
+    for await (const entries of store.read(request)) {
+      const last = entries.at(-1)?.[0];
+      const merged = entries.flatMap((entry): StoreEntry[] => {
+        const row = store.rowOf(entry);
+        return hidden.has(keyOf(row)) ? [] : [[entry[0], keep(row)]];
+      });
+      while (last !== undefined && sign * compareKeys(waiting.at(-1)?.[0] ?? last, last) < 0)
+        merged.push(waiting.pop() as StoreEntry);
+      yield merged.sort((one, other) => sign * byKey(one, other));
+    }
+    yield waiting.reverse();
+  }
+  return { indexes: store.indexes, prefetch: store.prefetch, read, rowOf: ([, row]) => row };
+}
+
+/** Includes the numbers of deleted rows that this server has seen. Undefined if the rows must come from the topic. */
+export function readHighestNumber(
+  source: DataSource,
+  column: string,
+  options: CurrentRowsOptions,
+): Promise<bigint | undefined> {
+  const { isReset } = counterOf(source, column);
+  const take = ({ highest, counted, records, ends }: TailState) => {
+    // After a restart only the present rows count, but the tail and the copy can still have deleted ones.
+    if (!isReset || counted.has(column)) return { highest, counted, newer: undefined };
+    highest.set(column, 0n);
+    return { highest, counted, newer: { records: new Map(records), ends } };
+  };
+  return withCurrentCopy(source, options, take, async (copy) => {
+    const { highest, counted, newer } = copy.taken;
+    if (newer === undefined && counted.has(column)) return highest.get(column);
+    const committed = { ...options, pending: undefined };
+    const store = newer ? await withNewerRows(source, { ...copy, taken: newer }, committed) : copy.store;
+    const isKey = sortedKeyOf(source)[0] === column;
+    const [first, end] = isKey ? nonNullKeys : ["", afterAllKeys];
+    const request = { ranges: [[rowsPrefix + first, rowsPrefix + end] as const], isBackward: true };
+    const at = namesOf(source).indexOf(column);
+    for await (const entries of entriesOf(store, { ...request, count: isKey && !newer ? 1 : undefined }, options)) {
+      highest.set(column, highestNumber([highest.get(column), ...entries.map((entry) => store.rowOf(entry)[at])]));
+      if (isKey && entries.length > 0) break;
+    }
+    counted.add(column);
+    return highest.get(column);
+  });
+}
+
+function entriesOf(
+  store: StoreReader,
+  request: Partial<RangeRequest> & { readonly ranges: readonly KeyRange[] },
+  { kafka }: CurrentRowsOptions,
+): AsyncIterable<readonly StoreEntry[]> {
+  const entries = store.read({ index: undefined, isBackward: false, count: undefined, ...request });
+  return withEventLoopYields(entries, kafka.cluster.world.clock);
+}
+
+/** Tombstones have no rows. */
+async function decode(
+  source: DataSource,
+  records: readonly StoredRecord[],
+  partitions: number,
+  options: CurrentRowsOptions,
+): Promise<Row[]> {
+  const idOf = keyIdentifier(source);
+  const batches = flatMapInBatches(records, (record) => {
+    const { key, partition, headers } = record;
+    if (key !== null && partition >= 0 && partitionByKey(key, partitions) !== partition)
+      options.keptPartitions?.set(rowNameOf(source, idOf(key, headers?.headers)), partition);
+    return [record];
+  });
+  const paused = withEventLoopYields(batches, options.kafka.cluster.world.clock);
+  const all: Row[] = [];
+  for await (const rows of decodeRecordsToRows({ type: "read", source }, paused, options)) {
+    options.memory.add(rows.length * entryBytes + estimateBytes(rows));
+    all.push(...rows);
+  }
+  return all;
+}
+
+/** The function takes a row of the copy, and returns it. */
+function partitionKeeper(
+  source: DataSource,
+  partitions: number,
+  { keptPartitions }: CurrentRowsOptions,
+): (row: Row) => Row {
+  if (keptPartitions === undefined || partitions === 1) return (row) => row;
+  const names = namesOf(source);
+  const [pickKey, idOf] = [keyPickerOf(source), keyIdentifier(source)];
+  return (row) => {
+    const [key, partition] = [encodeKey(pickKey(row), source), row[names.indexOf("ROWPARTITION")] as number];
+    if (key !== null && partitionByKey(key, partitions) !== partition)
+      keptPartitions.set(rowNameOf(source, idOf(key)), partition);
+    return row;
+  };
+}
+
+/** The function takes the id of a record's key. One that cannot be read hides no row. */
+function storeKeyReader(source: DataSource): (id: string) => string {
+  const read = createKeyReader(sourceKeyFormatAndColumns(source));
+  const convert = storeKeyConverter(source);
+  return (id) => {
+    try {
+      return convert(read(Buffer.from(id, "latin1")));
+    } catch {
+      return afterAllKeys;
+    }
+  };
+}
+
+const byKey = (one: StoreEntry, other: StoreEntry): number => compareKeys(one[0], other[0]);

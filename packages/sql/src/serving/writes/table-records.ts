@@ -1,0 +1,73 @@
+/** What the cache of a table and the tail of a stored one both do with its topic and its records. */
+
+import type { Kafka } from "@samsa/client";
+import { type Deadline, fetchHighWatermarks, type TopicEnds } from "@samsa/client/internals";
+import { toBufferView } from "@samsa/values";
+import { keyWithoutWindow, type RecordHeader } from "../../engine/records/row-reader.ts";
+import { createKeyNormalizer, hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
+import { partitionRangesOf } from "../../engine/topics/topic-records.ts";
+import { fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
+import type { DataSource, SerialCounter } from "../../language/sources/source.ts";
+import { fieldNameOf } from "../../storage/formats/row-format.ts";
+import type { StoredRecord } from "../reads/pull/latest-records.ts";
+import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
+import type { MemoryAccount } from "../reads/query-memory.ts";
+import { awaitStable } from "../reads/views/fresh-reads.ts";
+import { highestNumber } from "./plan-insert.ts";
+
+export interface TableReadOptions {
+  readonly kafka: Kafka;
+  readonly signal: AbortSignal;
+  readonly deadline: Deadline;
+  /** Those of a statement that reads several rows. Otherwise the table is read to its end. */
+  readonly ownEnds?: TopicEnds | undefined;
+}
+
+/** Returns a function whose results are equal for equal keys, however they were serialized. */
+export function keyIdentifier(source: DataSource): (key: Uint8Array, headers?: readonly RecordHeader[]) => string {
+  const normalize = hasIrreproducibleKeyBytes(source) ? undefined : createKeyNormalizer(source);
+  return (key, headers = []) =>
+    toBufferView(keyWithoutWindow(normalize?.(key, headers, () => {}) ?? key)).toString("latin1");
+}
+
+/** `ends` are after everything that was committed before the call, and no transaction is open before them. */
+export async function fetchStableEnds(
+  topic: string,
+  { kafka, deadline }: TableReadOptions,
+): Promise<{ readonly partitions: Awaited<ReturnType<typeof partitionRangesOf>>; readonly ends: readonly number[] }> {
+  const [partitions, written] = await Promise.all([
+    partitionRangesOf(kafka, new Map([[topic, "earliest"]])),
+    fetchHighWatermarks(kafka.cluster, [topic], deadline),
+  ]);
+  const ends = written.get(topic) ?? [];
+  if (partitions.some(({ partition, endOffset }) => endOffset < (ends[partition] ?? 0)))
+    await awaitStable(written, kafka, deadline, "The statement");
+  return { partitions, ends };
+}
+
+export function counterOf(
+  { columns, counters }: DataSource,
+  column: string,
+): SerialCounter & { readonly field: string } {
+  const field = fieldNameOf(columns.find(({ name }) => name === column) ?? { name: column });
+  return { field, since: 0, isReset: false, ...counters?.get(field) };
+}
+
+/** Zero for each, by their names. */
+export function serialColumnsOf({ columns }: DataSource): Map<string, bigint> {
+  return new Map(columns.filter((column) => column.default === "identity").map(({ name }) => [name, 0n]));
+}
+
+export async function raiseNumbers(
+  highest: Map<string, bigint>,
+  table: DataSource,
+  records: readonly StoredRecord[],
+  memory: MemoryAccount,
+): Promise<void> {
+  if (highest.size === 0) return;
+  const source: DataSource = { ...table, kind: "STREAM" };
+  const names = fieldsOfRow(source).map(({ name }) => name);
+  for await (const rows of decodeRecordsToRows({ type: "read", source }, [records], { log() {}, memory }))
+    for (const [name, number] of highest)
+      highest.set(name, highestNumber([number, ...rows.map((row) => row[names.indexOf(name)])]));
+}

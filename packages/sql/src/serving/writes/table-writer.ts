@@ -1,0 +1,131 @@
+/**
+ * Finds the owner of a service's writes, and has what this server needs to be it.
+ *
+ * The status topic names the owner. That is only advice, which keeps all locks in one place: a server that cannot reach
+ * the owner names itself. What keeps two servers from writing a table at once is its claim (`table-claims.ts`).
+ */
+
+import type { Kafka } from "@samsa/client";
+import { Deadline } from "@samsa/client/internals";
+import { type Logger, messageOf } from "@samsa/env";
+import { sqlStatusNames } from "@samsa/health/problems";
+import type { StatusTopic } from "../../engine/status/status-topic.ts";
+import type { QueryForwarder } from "../reads/pull/forward-query.ts";
+import { type CommitListeners, Commits, type WriteCredentials } from "./commits.ts";
+import { OwnerProofs } from "./owner-proofs.ts";
+import { RemoteLease, type WriteOwner } from "./remote-lease.ts";
+import { RowLocks } from "./row-locks.ts";
+import { SerialStripes } from "./serial-stripes.ts";
+import { ServedLeases } from "./served-leases.ts";
+import { TableCache } from "./table-cache.ts";
+import { TableClaims } from "./table-claims.ts";
+import { LocalLease, type OwnerState, type WriteLease } from "./write-lease.ts";
+
+interface TableWriterOptions extends CommitListeners {
+  readonly kafka: Kafka;
+  readonly logger: Logger;
+  /** That of the service's topics and transactional ids. */
+  readonly prefix: string;
+  readonly statusTopic: StatusTopic;
+  readonly endpoint: string | undefined;
+  readonly lastStatement: () => number;
+  readonly caughtUp: (number: number) => Promise<void>;
+}
+
+interface LeaseCredentials extends WriteCredentials {
+  readonly forwardQuery: QueryForwarder | undefined;
+}
+
+/** Writes go on without the status topic. */
+const statusWaitMs = 2000;
+/** Each attempt delays writes by the timeout of a request. */
+const retryOwnerAfterMs = 30_000;
+
+export class TableWriter {
+  readonly tables: TableCache = new TableCache();
+  readonly served: ServedLeases;
+  readonly #options: TableWriterOptions;
+  readonly #id: string;
+  readonly #state: OwnerState;
+  readonly #proofs: OwnerProofs;
+  #loading: Promise<void> | undefined;
+  #unreachable: { readonly id: string; readonly untilMs: number } | undefined;
+
+  constructor(options: TableWriterOptions) {
+    const { kafka, logger, prefix } = options;
+    const { random } = kafka.cluster.world;
+    const idPrefix = `${prefix}writes-`;
+    this.#options = options;
+    this.#id = random.bytes(8).toString("hex");
+    const commits = new Commits(kafka, idPrefix, this.#id, options, this.tables, logger);
+    // If that fails, the coordinator aborts them after their timeout.
+    const abortAbandoned = (topic: string): void => void commits.abortAbandoned(topic).catch(() => {});
+    const claims = new TableClaims(kafka, idPrefix, logger, abortAbandoned);
+    this.#state = { locks: new RowLocks(), claims, commits, tables: this.tables, stripes: new SerialStripes(random) };
+    this.#proofs = new OwnerProofs(kafka, idPrefix);
+    this.served = new ServedLeases(this.#id, this.#state, kafka);
+  }
+
+  /** For records that need no owner. */
+  localLease(credentials: WriteCredentials): LocalLease {
+    return new LocalLease(this.#state, credentials);
+  }
+
+  /** Returns a lease at the owner. `failed` is the transaction's last one, which is closed or used again. */
+  async openLease(credentials: LeaseCredentials, failed?: WriteLease): Promise<WriteLease> {
+    const { forwardQuery, user } = credentials;
+    const { kafka, endpoint, statusTopic, lastStatement, caughtUp } = this.#options;
+    const { world } = kafka.cluster;
+    if (endpoint !== undefined || forwardQuery !== undefined) {
+      this.#loading ??= new Deadline(world.clock, statusWaitMs).wait(statusTopic.load().catch(() => {}));
+      await this.#loading;
+    }
+    const owner = this.#owner;
+    if (owner === undefined || owner.endpoint === endpoint) {
+      // After a lost claim, another server may regard itself as the owner too.
+      if (owner?.id !== this.#id || failed instanceof LocalLease) this.#announce();
+    } else if (forwardQuery !== undefined && !this.#isUnreachable(owner)) {
+      const onUnreachable = (error: unknown): void => this.#takeOver(owner, error);
+      const doubt = user && (await this.#proofs.findDoubt(owner.endpoint));
+      if (doubt === undefined) {
+        failed?.close();
+        return new RemoteLease({ owner, world, forwardQuery, lastStatement, caughtUp, onUnreachable });
+      }
+      onUnreachable(doubt);
+    }
+    if (user !== undefined && endpoint !== undefined) this.#proofs.give(endpoint);
+    if (failed instanceof LocalLease) {
+      failed.forgetClaims();
+      return failed;
+    }
+    failed?.close();
+    return this.localLease(credentials);
+  }
+
+  get #owner(): WriteOwner | undefined {
+    const { id, endpoint }: Partial<WriteOwner> =
+      this.#options.statusTopic.entriesOf("").get(sqlStatusNames.writer) ?? {};
+    return typeof id === "string" && typeof endpoint === "string" ? { id, endpoint } : undefined;
+  }
+
+  #isUnreachable({ id }: WriteOwner): boolean {
+    return this.#unreachable?.id === id && this.#nowMs < this.#unreachable.untilMs;
+  }
+
+  #takeOver(owner: WriteOwner, error: unknown): void {
+    if (this.#owner?.id !== owner.id || this.#isUnreachable(owner)) return;
+    this.#options.logger.warn(`This server takes over the writes from ${owner.endpoint}: ${messageOf(error)}`);
+    this.#unreachable = { id: owner.id, untilMs: this.#nowMs + retryOwnerAfterMs };
+    this.#announce();
+  }
+
+  #announce(): void {
+    const { endpoint, statusTopic } = this.#options;
+    if (endpoint !== undefined && statusTopic.isLoaded)
+      statusTopic.set("", sqlStatusNames.writer, { id: this.#id, endpoint } satisfies WriteOwner);
+  }
+
+  get #nowMs(): number {
+    return this.#options.kafka.cluster.world.clock.monotonicMs();
+  }
+}

@@ -1,0 +1,65 @@
+/** After a change of the owner, a transaction can still commit if nobody has written its rows since it read them. */
+
+import { defaultSpelling } from "../../common/parser/names.ts";
+import { withCondition } from "../../common/parser/sql-state.ts";
+import { readTopicRecords } from "../../engine/topics/topic-records.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import { lockNamerOf } from "./caseless-keys.ts";
+import type { PendingLoad, PendingRecord } from "./pending-writes.ts";
+import { fetchStableEnds, type TableReadOptions } from "./table-records.ts";
+
+/** Nothing was written, and the whole transaction can run again. */
+export class WriteConflict extends Error {}
+
+/** The caller has locked the rows at the new owner. */
+export async function requireNoConflict(all: readonly PendingRecord[], options: TableReadOptions): Promise<void> {
+  for (const [source, records] of Map.groupBy(all, (record) => record.source))
+    if (records.some(({ basis }) => basis === "serial") || (await hasChangedRow(source, records, options)))
+      throw conflictError(source);
+}
+
+/** A load has locked its table, so any later record means that the lock was lost. */
+export async function requireNoWriteSince(loads: readonly PendingLoad[], options: TableReadOptions): Promise<void> {
+  for (const { source, ends } of loads) {
+    if (ends === undefined) continue;
+    for await (const batch of await readSince(source, ends, options)) if (batch.length > 0) throw conflictError(source);
+  }
+}
+
+function conflictError({ name }: DataSource): Error {
+  const message = `Another server has written to ${defaultSpelling(name)} during the transaction, so no row was written. Run it again.`;
+  return withCondition("serialization_failure", new WriteConflict(message));
+}
+
+async function readSince(
+  { topic }: DataSource,
+  starts: readonly number[],
+  options: TableReadOptions,
+): Promise<ReturnType<typeof readTopicRecords>> {
+  const { ends } = await fetchStableEnds(topic, options);
+  const ranges = new Map(ends.map((end, partition) => [partition, { start: starts[partition] ?? 0, end }]));
+  const positions = new Map([[topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
+  return readTopicRecords(options.kafka, positions, { endsWithLast: true, signal: options.signal });
+}
+
+async function hasChangedRow(
+  source: DataSource,
+  records: readonly PendingRecord[],
+  options: TableReadOptions,
+): Promise<boolean> {
+  const readEnds = new Map<string, readonly number[]>();
+  const lockOf = lockNamerOf(source);
+  for (const { row, key, basis } of records) {
+    const lock = row && key && lockOf(key);
+    if (lock && typeof basis === "object" && !readEnds.has(lock)) readEnds.set(lock, basis);
+  }
+  const [oldest] = readEnds.values();
+  if (oldest === undefined) return false;
+  for await (const batch of await readSince(source, oldest, options))
+    for (const { key, headers, partition, offset } of batch) {
+      const read = key === null ? undefined : readEnds.get(lockOf(key, headers?.headers));
+      if (read !== undefined && offset >= (read[partition] ?? 0)) return true;
+    }
+  options.signal.throwIfAborted();
+  return false;
+}

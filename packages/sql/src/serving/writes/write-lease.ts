@@ -1,0 +1,164 @@
+/** What one transaction holds at the owner of the writes: claims on tables, and locks on rows. */
+
+import assert from "node:assert";
+import { Deadline, fetchHighWatermarks, SharedFence, TopicFence } from "@samsa/client/internals";
+import type { DataSource } from "../../language/sources/source.ts";
+import type { CommitScope, Commits, LargeCommit, WriteCredentials } from "./commits.ts";
+import type { TableRecord } from "./pending-writes.ts";
+import { OwnerChanged } from "./retry-write.ts";
+import { LockOwner, type RowLocks } from "./row-locks.ts";
+import type { SerialStripes } from "./serial-stripes.ts";
+import { ReadOffsets } from "./shared-writes.ts";
+import type { TableCache } from "./table-cache.ts";
+import { isLost, needsOwner, type TableClaim, type TableClaims } from "./table-claims.ts";
+
+export interface LeaseWait {
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+}
+
+export interface SerialRequest {
+  readonly column: string;
+  readonly count: number;
+  readonly above: bigint;
+  /** `above` counts all rows, which the statement has read from their copy under this lease. */
+  readonly isAboveRows?: boolean | undefined;
+}
+
+/** The asynchronous methods reject with OwnerChanged if the lease is no longer valid. */
+export interface WriteLease {
+  readonly lockCount: number;
+  /** Precedes the reads of a statement that writes the source. */
+  begin(source: DataSource, wait: LeaseWait): Promise<void>;
+  /** Returns the first of the numbers. */
+  reserve(source: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint>;
+  /** Takes sorted rows. Returns false if another transaction has released one of them since `begin`. */
+  lock(rows: readonly string[], wait: LeaseWait): Promise<boolean>;
+  commit(records: readonly TableRecord[]): Promise<void>;
+  /** Releases all but the first `kept` locks. */
+  release(kept: number): void;
+  close(): void;
+}
+
+export interface OwnerState {
+  readonly locks: RowLocks;
+  readonly claims: TableClaims;
+  readonly tables: TableCache;
+  readonly commits: Commits;
+  readonly stripes: SerialStripes;
+}
+
+export class LocalLease implements WriteLease {
+  readonly #state: OwnerState;
+  readonly #credentials: WriteCredentials;
+  readonly #owner = new LockOwner();
+  /** By topic. */
+  readonly #claims = new Map<string, TableClaim>();
+  readonly #read = new ReadOffsets();
+  /** The shared tables in which it has reserved serial numbers. */
+  readonly #numbered = new Set<SharedFence>();
+
+  constructor(state: OwnerState, credentials: WriteCredentials) {
+    this.#state = state;
+    this.#credentials = credentials;
+  }
+
+  get lockCount(): number {
+    return this.#owner.rows.length;
+  }
+
+  get hasSharedClaim(): boolean {
+    return [...this.#claims.values()].some((claim) => claim instanceof SharedFence);
+  }
+
+  async begin(source: DataSource, wait: LeaseWait): Promise<void> {
+    const { topic } = source;
+    const deadline = this.#deadline(wait);
+    const held = this.#claims.get(topic);
+    if (held !== undefined && isLost(held)) throw new OwnerChanged();
+    const claim = held ?? (await this.#state.claims.claim(source, deadline));
+    this.#claims.set(topic, claim);
+    this.#state.locks.watch(this.#owner);
+    if (!(claim instanceof SharedFence)) return;
+    const written = await fetchHighWatermarks(this.#credentials.kafka.cluster, [topic], deadline);
+    this.#read.begin(topic, written.get(topic) ?? []);
+  }
+
+  async reserve(source: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint> {
+    const options = { kafka: this.#credentials.kafka, signal: wait.signal, deadline: this.#deadline(wait) };
+    const { tables, stripes } = this.#state;
+    const claim = this.#claims.get(source.topic);
+    // A large TRUNCATE on another server has taken the claim, and a refused commit would use up the first numbers.
+    if (typeof claim === "object" && tables.isRestarted(source, request.column)) {
+      const checking =
+        claim instanceof TopicFence ? claim.verify([0], options.deadline) : claim.verify(options.deadline);
+      // The commit reports a refusal.
+      if (!(await checking.catch(() => true))) throw new OwnerChanged();
+    }
+    if (!(claim instanceof SharedFence)) return tables.reserve(source, request, options);
+    this.#numbered.add(claim);
+    return tables.reserve(source, request, options, stripes.of(claim));
+  }
+
+  /** `hasMore` if further rows of the statement follow. */
+  async lock(rows: readonly string[], wait: LeaseWait, hasMore = false): Promise<boolean> {
+    const isCurrent = await this.#state.locks.lock(
+      rows,
+      this.#owner,
+      this.#deadline(wait),
+      this.#credentials.kafka.cluster.world.clock,
+    );
+    if (!hasMore) this.#state.locks.unwatch(this.#owner);
+    if (isCurrent) this.#read.lock(rows);
+    return isCurrent;
+  }
+
+  async commit(records: readonly TableRecord[]): Promise<void> {
+    for (const { source } of records)
+      assert(!needsOwner(source) || this.#claims.has(source.topic), "a table is claimed before its commit");
+    try {
+      await this.#state.commits.write(records, this.#scope);
+    } catch (error) {
+      if (error instanceof OwnerChanged)
+        for (const claim of this.#numbered) this.#state.stripes.changeAfterConflict(claim);
+      throw error;
+    }
+  }
+
+  /** Like `begin`, but first asks whether the claim is still held, because a load would only learn that at its end. */
+  async beginLoad(source: DataSource, wait: LeaseWait): Promise<void> {
+    const deadline = this.#deadline(wait);
+    const claim = await this.#state.claims.claim(source, deadline, "exclusive");
+    // The commit reports a refusal.
+    if (claim instanceof TopicFence) await claim.verify([0], deadline).catch(() => {});
+    this.#claims.set(source.topic, await this.#state.claims.claim(source, deadline, "exclusive"));
+  }
+
+  load(commit: LargeCommit): Promise<void> {
+    assert(!this.hasSharedClaim, "a load has its tables alone");
+    return this.#state.commits.load(commit, this.#scope);
+  }
+
+  release(kept: number): void {
+    this.#state.locks.release(this.#owner, kept);
+  }
+
+  /** The locks stay, so that other transactions of this server do not overtake this one. */
+  forgetClaims(): void {
+    this.#claims.clear();
+    this.#read.clear();
+    this.#numbered.clear();
+  }
+
+  close(): void {
+    this.release(0);
+  }
+
+  get #scope(): CommitScope {
+    return { claims: this.#claims, read: this.#read, credentials: this.#credentials };
+  }
+
+  #deadline({ timeoutMs, signal }: LeaseWait): Deadline {
+    return new Deadline(this.#credentials.kafka.cluster.world.clock, timeoutMs, signal);
+  }
+}

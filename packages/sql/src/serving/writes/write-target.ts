@@ -1,0 +1,132 @@
+/** What the plans of INSERT, UPDATE and DELETE share: their table, and how they ask for rows. */
+
+import type { Expression } from "../../common/parser/expression-tree.ts";
+import { defaultSpelling } from "../../common/parser/names.ts";
+import type { Identifier, SyntaxNode } from "../../common/parser/tree.ts";
+import { StatementError } from "../../common/statement-error.ts";
+import { isSameValue } from "../../common/values/comparing.ts";
+import { postgresqlDataType } from "../../common/values/postgresql-types.ts";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import type { PlanContext } from "../../language/planning/plan-context.ts";
+import { hasSubquery } from "../../language/postgresql/binding/expression-binder.ts";
+import { asAssigned } from "../../language/postgresql/binding/row-expressions.ts";
+import { type Field, matchingName } from "../../language/postgresql/binding/scope.ts";
+import { withoutModifiers } from "../../language/postgresql/expressions/conversions.ts";
+import { parameterIndexOf } from "../../language/postgresql/parser/nodes.ts";
+import type { Query, QueryBody, QueryItem } from "../../language/postgresql/parser/query-tree.ts";
+import type { DataSource, SourceColumn } from "../../language/sources/source.ts";
+import type { WriteRows } from "../../language/statements/postgresql/write-rows.ts";
+import { type PlannedStandardSelect, planStandardSelect, type SelectContext } from "../reads/select/plan-select.ts";
+import { columnValuesToRecord, type RecordToInsert, rowTimeColumn, withDefaults } from "./insert-values.ts";
+
+/** `keys` asks for the table's rows with these keys. `numbers` reserves values of a serial column, and gets the first. */
+export type WriteRequest =
+  | { readonly type: "select"; readonly select: PlannedStandardSelect }
+  | { readonly type: "keys"; readonly keys: readonly Row[] }
+  | { readonly type: "numbers"; readonly column: string; readonly count: number; readonly above: bigint };
+
+/** A write does no I/O. It yields what it needs, and its caller resumes it with the rows. It yields undefined between the steps of long work. */
+export type WriteSteps<Result> = Generator<WriteRequest | undefined, Result, readonly Row[]>;
+
+export interface WrittenRow {
+  /** `isLock` if it has the row unchanged. */
+  readonly record: RecordToInsert & { readonly isLock?: true };
+  readonly row: Row;
+}
+
+/** By the names of the columns. */
+export type ColumnValues = Map<string, SqlValue>;
+
+export interface WriteTarget {
+  readonly statement: WriteRows;
+  readonly selectContext: SelectContext;
+  readonly source: DataSource;
+  readonly keys: readonly SourceColumn[];
+  /** Laid out as in `ReadStep`. */
+  readonly fields: readonly Field[];
+  readonly context: PlanContext;
+}
+
+/** Plans a query that can use the statement's WITH. */
+export function planQueryOfWrite(body: QueryBody, { statement, selectContext }: WriteTarget): PlannedStandardSelect {
+  const { at } = statement;
+  const query: Query = { type: "query", with: statement.with, body, orderBy: [], at };
+  return planStandardSelect({ type: "standard select", query, queryText: statement.text, at }, selectContext);
+}
+
+export const itemOfValue = (value: Expression): QueryItem => ({ type: "value", value, at: value.at });
+
+/** A literal or a parameter gets the type of its column, which a query's result would not give it. */
+export function typedFor(value: Expression, column: SourceColumn | undefined): Expression {
+  const isOpen =
+    value.type === "text" || value.type === "null" || (value.type === "call" && parameterIndexOf(value) !== undefined);
+  if (column === undefined || !isOpen) return value;
+  return { type: "cast", value, to: postgresqlDataType(withoutModifiers(column.type), value.at), at: value.at };
+}
+
+/** Converts one field of a query's rows for a column. */
+export function assignField(
+  select: PlannedStandardSelect,
+  index: number,
+  column: SourceColumn,
+  { statement, context }: WriteTarget,
+): (row: Row) => SqlValue {
+  requireAssignable(column, statement);
+  const value = { type: select.fields[index]?.type ?? null, evaluate: (row: Row) => row[index] ?? null };
+  return asAssigned(statement, value, column.type, context).evaluate;
+}
+
+/** Returns the change of a row. A column without a setter gets its DEFAULT. */
+export function updateRow(
+  row: Row,
+  setters: ReadonlyMap<string, ((row: Row) => SqlValue) | undefined>,
+  target: WriteTarget,
+): WrittenRow {
+  const { statement, source, fields, context } = target;
+  const values: ColumnValues = new Map(
+    source.columns.map(({ name }) => [name, row[fields.findIndex((field) => field.name === name)] ?? null]),
+  );
+  for (const [name, set] of setters)
+    if (set === undefined) values.delete(name);
+    else values.set(name, set(row));
+  const written = writtenRowOf(withDefaults(values, source, context), target);
+  if (isSameValue(primaryKeyOf(written.row, target), primaryKeyOf(row, target))) return written;
+  throw new StatementError(
+    statement,
+    "Changing the PRIMARY KEY of a row is not supported. Use DELETE and INSERT.",
+    "feature_not_supported",
+  );
+}
+
+export function writtenRowOf(values: ColumnValues, { statement, source, fields }: WriteTarget): WrittenRow {
+  const row = fields.map(({ name }) => values.get(name) ?? null);
+  for (const { name, compute } of source.columns)
+    if (compute !== undefined) row[fields.findIndex((field) => field.name === name)] = compute(row);
+  return { record: columnValuesToRecord(values, source, statement), row };
+}
+
+export function primaryKeyOf(row: Row, { keys, fields }: WriteTarget): Row {
+  return keys.map(({ name }) => row[fields.findIndex((field) => field.name === name)] ?? null);
+}
+
+export function findTargetColumns(names: readonly Identifier[], { source, statement }: WriteTarget): SourceColumn[] {
+  const found = new Set<SourceColumn>();
+  for (const name of names) {
+    const [column] = matchingName([...source.columns, rowTimeColumn], name);
+    if (column === undefined)
+      throw new StatementError(name, `${statement.into.token} has no column ${name.token}.`, "undefined_column");
+    if (found.has(column)) throw new StatementError(name, `${name.token} is specified twice.`, "duplicate_column");
+    found.add(column);
+  }
+  return [...found];
+}
+
+export function requireAssignable({ name, role }: SourceColumn, node: SyntaxNode): void {
+  if (role === "computed")
+    throw new StatementError(node, `${defaultSpelling(name)} is computed, so it takes no value.`, "generated_always");
+}
+
+export function withoutSubquery(value: Expression, clause: string): Expression {
+  if (!hasSubquery(value)) return value;
+  throw new StatementError(value, `A subquery is not supported in ${clause}.`, "feature_not_supported");
+}

@@ -1,0 +1,129 @@
+/** Compares the rows of a database's records with the columns that a view reads. */
+import { isPlainObject, type RecordTypes, type Type, withSqlType } from "@samsa/values";
+import { formatPostgresqlType } from "../../common/values/postgresql-types.ts";
+import { isSameType, type SqlType } from "../../common/values/sql-type.ts";
+import { createDocumentRowReader, type DecodedDocument, memoizeByType, withHeaderTypes } from "./documents.ts";
+import type { FormatColumn } from "./row-format.ts";
+import { matchFieldsToColumns } from "./typed/aligned-types.ts";
+import { sqlTypeOfValueType } from "./typed/sql-types.ts";
+import { joinFieldPath } from "./typed/unread-fields.ts";
+
+export interface ColumnFit {
+  readonly name: string;
+  readonly isKey: boolean;
+  /** A field with another type is `converted`, or `unfit` if that has lost its value or some digits. */
+  readonly state: "declared" | "converted" | "unfit" | "missing";
+  /** Names both types. */
+  readonly change?: string;
+  /** The value is NULL, as it would be with the database's own type: `infinity`, for example. It shows no migration. */
+  readonly isUnsupported?: true;
+  /** The database's type if it is `converted`, or `none` for JSON without types. */
+  readonly ownType?: SqlType | "none";
+}
+
+interface FitOptions {
+  readonly keys: readonly FormatColumn[];
+  readonly columns: readonly FormatColumn[];
+  /** The row's type in the header. */
+  readonly written: Type | undefined;
+  /** The database's names of its types, without which an interval is a text. */
+  readonly sqlTypes: RecordTypes["sqlTypes"];
+  readonly isPostgresql: boolean;
+  /** Those of the row that was read last. */
+  readonly losses: Set<string>;
+  /** The loss of each column that could not be read, by its name. */
+  readonly failures: ReadonlyMap<string, string>;
+  /** True if an unfit value either stops the view or is replaced by a later record. */
+  readonly removesLosses: boolean;
+}
+
+/** The returned function is called after a row was read. */
+export function createFitCheck(options: FitOptions): (row: DecodedDocument) => readonly ColumnFit[] {
+  const { keys, columns, written, sqlTypes, isPostgresql, losses, failures, removesLosses } = options;
+  const all = [...keys, ...columns];
+  const ofType = (isJson: boolean) =>
+    memoizeByType((schema) => {
+      const type = withHeaderTypes(schema, written);
+      if (type?.kind !== "struct") return undefined;
+      const fields = matchFieldsToColumns(type.fields, all);
+      return all.map(({ name, type: declared }, index): ColumnFit => {
+        const [field, isKey] = [fields[index], index < keys.length];
+        if (field === undefined) return { name, isKey, state: "missing" };
+        const actual = sqlTypeOfValueType(field.type, { isPostgresql, isJson });
+        if (isSameType(actual, declared)) return { name, isKey, state: "declared" };
+        const change = `is ${formatPostgresqlType(declared)} in the view, but ${formatPostgresqlType(actual)} in the database`;
+        const ownType = sqlTypeOfValueType(withSqlType(field.type, sqlTypes?.get(field.name)), {
+          isPostgresql,
+          isJson,
+        });
+        return { name, isKey, state: "converted", change, ownType };
+      });
+    });
+  const [ofJson, ofSchema] = [ofType(true), ofType(false)];
+  const ofNames = createNameCheck(all, keys.length);
+  const readTests = new WeakMap<ColumnFit, (row: DecodedDocument) => boolean>();
+  /** For a value that its column has refused: whether the database's own type would too. */
+  const isUnsupported = (fit: ColumnFit, row: DecodedDocument): boolean => {
+    const { name, ownType, state } = fit;
+    if (ownType === undefined) return state === "declared";
+    if (ownType === "none") return isNonFinite(row.plain, name);
+    const canRead = readTests.get(fit) ?? createReadTest(name, ownType, written);
+    readTests.set(fit, canRead);
+    return !canRead(row);
+  };
+  const withLosses = (fit: ColumnFit, row: DecodedDocument): ColumnFit => {
+    if (failures.has(fit.name) && isUnsupported(fit, row)) return { ...fit, isUnsupported: true };
+    if (fit.state !== "converted") return fit;
+    const path = joinFieldPath("", fit.name);
+    const loss = failures.get(fit.name) ?? [...losses].find((each) => each.startsWith(path));
+    if (loss === undefined) return fit;
+    if (removesLosses) losses.delete(loss);
+    return { ...fit, state: "unfit" };
+  };
+  return (row) => {
+    const { plain, type, isJson } = row;
+    const fits = (isJson ? ofJson : ofSchema)(type) ?? ofNames(isPlainObject(plain) ? Object.keys(plain) : []);
+    return losses.size === 0 ? fits : fits.map((fit) => withLosses(fit, row));
+  };
+}
+
+function createReadTest(name: string, type: SqlType, written: Type | undefined): (row: DecodedDocument) => boolean {
+  const read = createDocumentRowReader([{ name, type }], true, { written });
+  return (row) => {
+    try {
+      read(row, [null], 0);
+      return true;
+    } catch {
+      return false;
+    }
+  };
+}
+
+/** Without a type, only PostgreSQL's words for these values tell them from those of a new type. */
+function isNonFinite(row: unknown, name: string): boolean {
+  const field = Object.entries(row ?? {}).find(([each]) => each.toUpperCase() === name.toUpperCase());
+  return /^(?:-?infinity|NaN)$/i.test(String(field?.[1]));
+}
+
+/** For JSON without types. Most rows have the fields of the one before. */
+function createNameCheck(
+  columns: readonly FormatColumn[],
+  keyCount: number,
+): (names: readonly string[]) => ColumnFit[] {
+  let last: { readonly names: readonly string[]; readonly fits: ColumnFit[] } | undefined;
+  return (names) => {
+    if (last?.names.length === names.length && last.names.every((name, index) => name === names[index]))
+      return last.fits;
+    const present = new Set(names.map((name) => name.toUpperCase()));
+    const fits = columns.map(
+      ({ name }, index): ColumnFit => ({
+        name,
+        isKey: index < keyCount,
+        state: present.has(name.toUpperCase()) ? "declared" : "missing",
+        ownType: "none",
+      }),
+    );
+    last = { names, fits };
+    return fits;
+  };
+}

@@ -1,0 +1,156 @@
+/** Reads the bytes of a row, whose format is in row-bytes.ts. Throws an Error if they are corrupt. */
+
+import { newRow } from "../../common/values/new-row.ts";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { packedUuidBytes, unpackUuid } from "./packed-uuid.ts";
+import { rowBytesVersion, rowBytesTypeTags as tags } from "./row-bytes-form.ts";
+
+/** Nesting depth of values. Types in statements cannot be nested deeper. */
+const depthMax = 250;
+
+export function decodeRowBytes(source: Buffer): Row {
+  const reader = new ValueReader(source);
+  const row = reader.values(reader.count(), 0);
+  if (!reader.isAtEnd)
+    throw new Error(`the row has unexpected bytes after its end, at byte ${reader.at} of ${source.length}`);
+  return row;
+}
+
+/** Reads the values that follow the version. */
+export class ValueReader {
+  readonly bytes: Buffer;
+  at = 0;
+  readonly #isReused: boolean;
+
+  /** If the buffer `isReused`, no value refers to it. */
+  constructor(bytes: Buffer, isReused = false) {
+    this.#isReused = isReused;
+    this.bytes = bytes;
+    const found = this.#byte();
+    if (found !== rowBytesVersion)
+      throw new Error(`the row has version ${found}, but only version ${rowBytesVersion} is supported`);
+  }
+
+  get isAtEnd(): boolean {
+    return this.at === this.bytes.length;
+  }
+
+  /** Skips `length` bytes and returns where they begin. */
+  skip(length: number): number {
+    const start = this.at;
+    this.at += length;
+    if (this.at > this.bytes.length) throw new Error("the row is truncated in the middle of a value");
+    return start;
+  }
+
+  /** Every value has at least one byte, so a count above the number of remaining bytes is invalid. */
+  count(): number {
+    let count = 0;
+    for (let factor = 1; ; factor *= 128) {
+      const byte = this.#byte();
+      count += (byte & 127) * factor;
+      if (count > this.bytes.length) throw new Error("the row has a count or length beyond its end");
+      if (byte < 128) return count;
+      if (factor > 2 ** 32) throw new Error("the row has an unterminated count");
+    }
+  }
+
+  values(count: number, depth: number): SqlValue[] {
+    const values = newRow(count);
+    for (let index = 0; index < count; index++) values[index] = this.value(depth);
+    return values;
+  }
+
+  value(depth = 0): SqlValue {
+    const tag = this.#byte();
+    if (tag >= tags.shortText) return this.#text(tag - tags.shortText);
+    if (tag >= tags.smallNumber) return tag - tags.smallNumber;
+    switch (tag) {
+      case tags.int16:
+        return this.#int16();
+      case tags.int32:
+        return this.#int32();
+      case tags.int48:
+        return this.#int16() * 2 ** 32 + (this.#int32() >>> 0);
+      case tags.null:
+        return null;
+      case tags.false:
+        return false;
+      case tags.true:
+        return true;
+      case tags.float64:
+        return this.bytes.readDoubleBE(this.skip(8));
+      case tags.text:
+        return this.#text(this.count());
+      case tags.uuid:
+        return unpackUuid(this.bytes, this.skip(packedUuidBytes));
+      default:
+        return this.#countedValue(tag, depth);
+    }
+  }
+
+  /** Moves to the first item of an array, and returns their number. */
+  enterArray(): number {
+    if (this.#byte() !== tags.array) throw new Error("the row has another value in the place of an array");
+    return this.count();
+  }
+
+  /** It spares the cost of a text. */
+  skipValue(): void {
+    const tag = this.bytes[this.at] as number;
+    if (tag >= tags.shortText) this.skip(1 + tag - tags.shortText);
+    else if (tag === tags.uuid) this.skip(1 + packedUuidBytes);
+    else if (tag !== tags.text) this.value();
+    else {
+      this.skip(1);
+      this.skip(this.count());
+    }
+  }
+
+  #countedValue(tag: number, depth: number): SqlValue {
+    if (depth === depthMax) throw new Error(`the row has more than ${depthMax} nested values`);
+    const count = this.count();
+    switch (tag) {
+      case tags.array:
+        return this.values(count, depth + 1);
+      case tags.bigint:
+        return this.#bigint(count);
+      case tags.negativeBigint:
+        return -1n - this.#bigint(count);
+      case tags.utf16Text:
+        return this.bytes.toString("utf16le", this.skip(count), this.at);
+      case tags.bytes: {
+        const bytes = this.bytes.subarray(this.skip(count), this.at);
+        return this.#isReused ? Buffer.from(bytes) : bytes;
+      }
+      case tags.map: {
+        const map = new Map<SqlValue, SqlValue>();
+        for (let index = 0; index < count; index++) map.set(this.value(depth + 1), this.value(depth + 1));
+        return map;
+      }
+      default:
+        throw new Error(`the row has a value of the unknown type ${tag}`);
+    }
+  }
+
+  #byte(): number {
+    return this.bytes[this.skip(1)] as number;
+  }
+
+  #int16(): number {
+    const at = this.skip(2);
+    return (((this.bytes[at] as number) << 24) >> 16) | (this.bytes[at + 1] as number);
+  }
+
+  #int32(): number {
+    return (this.#int16() << 16) | (this.#int16() & 0xffff);
+  }
+
+  #bigint(length: number): bigint {
+    return length === 0 ? 0n : BigInt(`0x${this.bytes.toString("hex", this.skip(length), this.at)}`);
+  }
+
+  #text(length: number): string {
+    return this.bytes.utf8Slice(this.skip(length), this.at);
+  }
+}

@@ -1,0 +1,66 @@
+/** A format encodes some columns of a row as the bytes of a key or a value, and decodes them. */
+import type { RecordOrigin } from "@samsa/client";
+import type { Type } from "@samsa/values";
+import type { SqlType } from "../../common/values/sql-type.ts";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import type { RegistrySubject } from "./registry/subject.ts";
+import type { FieldMeanings } from "./typed/changed-types.ts";
+import type { ProtobufNullRepresentation } from "./typed/generated-schema.ts";
+import type { FieldMismatchOptions } from "./typed/unread-fields.ts";
+
+export interface FormatColumn {
+  readonly name: string;
+  readonly type: SqlType;
+  /** Set if its field in JSON has another name, as after RENAME COLUMN. */
+  readonly field?: { readonly name: string; readonly written: string } | undefined;
+  /** Its value in a JSON object without its field; NULL by default. */
+  readonly ifMissing?: SqlValue | undefined;
+}
+
+export const fieldNameOf = ({ name, field }: Pick<FormatColumn, "name" | "field">): string => field?.name ?? name;
+
+export interface RowFormat {
+  /**
+   * Writes the column values into `row`, starting at index `from`. Throws an Error with the reason if the bytes are
+   * invalid.
+   */
+  decode(bytes: Buffer, row: SqlValue[], from: number, origin?: RecordOrigin): void;
+  /** Returns null if there is no key or value. `report` gets the values that readers will not get back. */
+  encode(row: Row, from: number, report?: (loss: string) => void): string | Uint8Array | null;
+}
+
+export interface FormatReadOptions {
+  /** The type that the header `samsa.types` declares. */
+  readonly written?: Type | undefined;
+  /** Called for values that are read with a loss, as in ksqlDB. */
+  readonly report?: ((loss: string) => void) | undefined;
+  /** Shared by the readers of one source, which report a field that gets another meaning. */
+  readonly firstMeanings?: FieldMeanings | undefined;
+  /** Reports renamed fields, and what a primary key loses. */
+  readonly check?: FieldMismatchOptions | undefined;
+  /** An empty string, as in a cell of a CSV file, is NULL in a column whose type has no such value. */
+  readonly readsEmptyAsNull?: boolean | undefined;
+  /** The positions of the columns that nobody reads. An invalid value is an error there too. */
+  readonly unused?: ReadonlySet<number> | undefined;
+}
+
+/** Formats whose schemas are in a registry. */
+export type RegistryFormatName = "AVRO" | "JSON_SR" | "PROTOBUF";
+export type FormatName = "JSON" | "DELIMITED" | "KAFKA" | "NONE" | "PROTOBUF_NOSR" | RegistryFormatName;
+
+export interface FormatSettings {
+  readonly name: FormatName;
+  /** The delimiter of DELIMITED; a comma by default. */
+  readonly delimiter?: string;
+  /** Whether a single value column is wrapped in an object or a record; true by default. */
+  readonly isWrapped?: boolean;
+  /** The spelling of the fields that JSON is written with; see `sources/field-names.ts`. */
+  readonly fieldNames?: readonly string[];
+  /** The schema that is written, instead of the newest one of the subject. */
+  readonly schemaId?: number | undefined;
+  /** The name of the Avro record or the Protobuf message. */
+  readonly fullName?: string | undefined;
+  readonly nullable?: ProtobufNullRepresentation | undefined;
+  /** Set if the schemas are in a registry. */
+  readonly schemas?: RegistrySubject;
+}

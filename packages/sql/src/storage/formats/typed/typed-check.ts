@@ -1,0 +1,89 @@
+/** Reports what the values of a known type lose in their columns. */
+import type { AnnotatedField, AnnotatedType } from "@samsa/registry/types";
+import { getOwnField, isPlainObject } from "@samsa/values";
+import { lossyInsertWarnings, lossyPrimaryKeyWarnings } from "../../../common/values/insert-losses.ts";
+import { hasNullMapKey, nullMapKeyMessage } from "../../../common/values/maps.ts";
+import { formatSqlType, isSameType, type SqlType, varcharType } from "../../../common/values/sql-type.ts";
+import type { SqlValue } from "../../../common/values/sql-value.ts";
+import type { FormatReadOptions } from "../row-format.ts";
+import { matchFieldsToColumns } from "./aligned-types.ts";
+import { typedValueReader } from "./typed-readers.ts";
+import { joinFieldPath, schemaMismatchReports } from "./unread-fields.ts";
+
+/** The returned function gets each plain value and what it was read as. Undefined if no value can lose anything. */
+export function createValueLossCheck(
+  written: AnnotatedType,
+  column: SqlType,
+  path: string,
+  { check, report }: FormatReadOptions,
+): ((plain: unknown, value: SqlValue) => void) | undefined {
+  if (check === undefined || report === undefined) return undefined;
+  const losses = [...schemaMismatchReports(check, written, column, path)];
+  const texts = check.part === "primaryKey" ? withRoundedTypesAsText(column) : column;
+  const readTexts = isSameType(texts, column) ? undefined : typedValueReader(written, texts, path);
+  const hasMaps = formatSqlType(column).includes("MAP<");
+  const checkStrings = createStringCheck({ type: written }, column, path, { check, report });
+  if (losses.length === 0 && readTexts === undefined && checkStrings === undefined && !hasMaps) return undefined;
+  return (plain, value) => {
+    if (plain === null) return;
+    if (hasMaps && hasNullMapKey(value)) report(nullMapKeyMessage);
+    for (const loss of losses) report(loss);
+    checkStrings?.(plain);
+    if (readTexts === undefined) return;
+    try {
+      for (const loss of lossyInsertWarnings(readTexts(plain), texts, column, path, lossyPrimaryKeyWarnings))
+        report(loss.replace(/^->/, ""));
+    } catch {
+      // Nanoseconds end in the year 2262, but the column has its value.
+    }
+  };
+}
+
+/** Reports strings whose meaning is uncertain. Undefined if there is no enum. */
+function createStringCheck(
+  { type: written, encodedAs }: Pick<AnnotatedField, "type" | "encodedAs">,
+  column: SqlType,
+  path: string,
+  options: FormatReadOptions,
+): ((plain: unknown) => void) | undefined {
+  const { report } = options;
+  if (encodedAs === "enum" && column.kind === "VARCHAR")
+    return (plain) => {
+      if (typeof plain === "number")
+        report?.(`${path} has a number that its enum lacks, and is read as digits. As a key, it can get a second row.`);
+    };
+  if (written.kind === "list" && column.kind === "ARRAY") {
+    const check = createStringCheck({ type: written.items, encodedAs }, column.items, `${path}[]`, options);
+    if (check === undefined) return undefined;
+    return (plain) => {
+      if (Array.isArray(plain)) for (const item of plain) check(item);
+    };
+  }
+  if (written.kind === "map" && column.kind === "MAP") {
+    const check = createStringCheck({ type: written.values, encodedAs }, column.values, `${path}[]`, options);
+    if (check === undefined) return undefined;
+    return (plain) => {
+      if (isPlainObject(plain)) for (const item of Object.values(plain)) check(item);
+    };
+  }
+  if (written.kind !== "struct" || column.kind !== "STRUCT") return undefined;
+  const fields = matchFieldsToColumns(written.fields, column.fields);
+  const checks = column.fields.flatMap(({ name, type }, index) => {
+    const field = fields[index];
+    if (field === undefined) return [];
+    const check = createStringCheck(field, type, joinFieldPath(path, name), options);
+    return check === undefined ? [] : [{ property: field.property ?? field.name, check }];
+  });
+  if (checks.length === 0) return undefined;
+  return (plain) => {
+    if (isPlainObject(plain)) for (const { property, check } of checks) check(getOwnField(plain, property));
+  };
+}
+
+/** A text has all digits of a time or a number. */
+function withRoundedTypesAsText(type: SqlType): SqlType {
+  if (type.kind === "ARRAY") return { ...type, items: withRoundedTypesAsText(type.items) };
+  if (type.kind === "STRUCT")
+    return { ...type, fields: type.fields.map((field) => ({ ...field, type: withRoundedTypesAsText(field.type) })) };
+  return ["TIME", "TIMESTAMP", "DOUBLE"].includes(type.kind) ? varcharType : type;
+}

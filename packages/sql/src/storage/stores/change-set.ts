@@ -1,0 +1,94 @@
+/** Changes that wait for a flush. Those of identical rows add up, so an insertion and its retraction cancel out. */
+import type { Row } from "../../common/values/sql-value.ts";
+import { groupPrefix } from "./operator-store.ts";
+import { identityId, isIdentical, RowMap } from "./row-map.ts";
+import { sortInSteps } from "./sort-in-steps.ts";
+import { keyOfColumns } from "./sort-keys.ts";
+
+/** A positive weight inserts the row that many times, and a negative one retracts it. */
+export interface Change {
+  readonly row: Row;
+  weight: number;
+}
+
+export interface ChangeGroup {
+  /** One of its rows. */
+  readonly row: Row;
+  /** Where the group is in a store. */
+  readonly key: string;
+  changes: Change[];
+}
+
+/** Up to this many changes are compared with each other, which costs less than a map. */
+const fewChanges = 8;
+const changesPerStep = 256;
+
+export class ChangeSet {
+  #changes: Change[] = [];
+
+  get size(): number {
+    return this.#changes.length;
+  }
+
+  add(row: Row, weight: number): void {
+    this.#changes.push({ row, weight });
+  }
+
+  /** Returns and removes the changes. Without retractions, a row may occur several times. */
+  take(): Change[] {
+    const changes = this.#changes;
+    this.#changes = [];
+    return withoutCancelled(changes);
+  }
+
+  /** Like `take`, by these columns. The groups have the order of a store, so each of its pages is visited once. */
+  *takeGroups(
+    columns: readonly number[],
+    keyOf = (row: Row): string => groupPrefix(keyOfColumns(row, columns)),
+  ): Generator<void, ChangeGroup[], undefined> {
+    const byColumns = new RowMap<ChangeGroup>(columns, (row) => ({ row, key: keyOf(row), changes: [] }));
+    const all = this.#changes;
+    this.#changes = [];
+    let hasRetractions = false;
+    for (let index = 0; index < all.length; index++) {
+      const change = all[index] as Change;
+      hasRetractions ||= change.weight < 0;
+      if ((index + 1) % changesPerStep === 0) yield;
+      const group = byColumns.entryOf(change.row);
+      // Most groups have one change, and `push` would reserve memory for 17.
+      if (group.changes.length === 0) group.changes = [change];
+      else group.changes.push(change);
+    }
+    const groups = yield* sortInSteps(byColumns.take(), (group) => {
+      if (hasRetractions) group.changes = withoutCancelled(group.changes);
+      return group;
+    });
+    return hasRetractions ? groups.filter(({ changes }) => changes.length > 0) : groups;
+  }
+}
+
+function withoutCancelled(changes: Change[]): Change[] {
+  return changes.some(({ weight }) => weight < 0) ? consolidate(changes) : changes;
+}
+
+/** Returns one change for each row whose weights do not cancel out. */
+export function consolidate(changes: Change[]): Change[] {
+  if (changes.length < 2) return changes;
+  return (changes.length <= fewChanges ? sumsOfFew(changes) : sumsOfMany(changes)).filter(({ weight }) => weight !== 0);
+}
+
+function sumsOfFew(changes: readonly Change[]): Change[] {
+  const sums: Change[] = [];
+  for (const { row, weight } of changes) {
+    const known = sums.find((sum) => isIdentical(sum.row, row));
+    if (known === undefined) sums.push({ row, weight });
+    else known.weight += weight;
+  }
+  return sums;
+}
+
+function sumsOfMany(changes: readonly Change[]): Change[] {
+  const sums = new RowMap<Change>([...(changes[0] as Change).row.keys()], (row) => ({ row, weight: 0 }), identityId);
+  for (const { row, weight } of changes) sums.entryOf(row).weight += weight;
+  return sums.take();
+}

@@ -1,0 +1,228 @@
+/** Reads and writes the memtable and the runs of a store as one sorted list. Only the runs of one shard hold a block. */
+
+import type { Row } from "../../../common/values/sql-value.ts";
+import type { KeyRange } from "../key-ranges.ts";
+import type { StoreEntry } from "../operator-store.ts";
+import { Entry, type ValueVisitor } from "./entry.ts";
+import { areInOneGroup, filterHashOf } from "./key-filter.ts";
+import { type Direction, type Layer, lowerBound } from "./layer.ts";
+import type { LsmRows } from "./lsm-rows.ts";
+import type { Memtable } from "./memtable.ts";
+import type { Shard } from "./merge-policy.ts";
+import type { Run } from "./run.ts";
+
+export interface Tree {
+  memtable: Memtable;
+  readonly shards: Shard[];
+  /** The highest key that each shard takes. */
+  readonly bounds: string[];
+}
+
+export interface TakenEntries {
+  readonly entries: StoreEntry[];
+  readonly isAll: boolean;
+}
+
+const takenBytesMax = 256 * 1024;
+
+export class TreeCursor {
+  /** A range can continue with `next` while this stays the same. */
+  moves = 0;
+  /** The deletions that ranges have passed, and those that were written and hide an entry of a run. */
+  skipped = 0;
+  deletions = 0;
+  readonly #tree: Tree;
+  readonly #rows: LsmRows;
+  #shardIndex = 0;
+  #runs: readonly Run[] = [];
+  /** What was sought last, and where its range ends. */
+  readonly #key = new Entry();
+  readonly #limit = new Entry();
+  #text = "";
+  #limitText = "";
+  #direction: Direction = 1;
+  /** The layer of the range's current entry. */
+  #layer: Layer | undefined;
+  /** The last call of `find`, because most writes follow a read of their key. */
+  #foundAt = -1;
+  #found: Entry | undefined;
+
+  constructor(tree: Tree, rows: LsmRows) {
+    this.#tree = tree;
+    this.#rows = rows;
+  }
+
+  /** Returns undefined for a deleted key too. */
+  find(text: string): Entry | undefined {
+    if (this.#isAt(text)) return this.#found;
+    const newest = this.#seekMemtable(text).entry;
+    const entry = newest?.compare(this.#key) === 0 ? newest : this.#findInRuns();
+    this.#foundAt = this.moves;
+    this.#found = entry?.isDeletion ? undefined : entry;
+    return this.#found;
+  }
+
+  write(text: string, value: Row | undefined): void {
+    const memtable = this.#isAt(text) ? this.#tree.memtable : this.#seekMemtable(text);
+    const isRecent = value === undefined && memtable.entry?.compare(this.#key) === 0;
+    memtable.write(this.#key, value);
+    if (isRecent && (this.#findInRuns()?.isDeletion ?? true)) memtable.forget();
+    else if (value === undefined) this.deletions++;
+    this.moves++;
+  }
+
+  /** Returns the entry at one end of a range. Deletions are skipped. */
+  open(first: string, end: string, direction: Direction): Entry | undefined {
+    const memtable = this.#seekMemtable(direction > 0 ? first : end);
+    if (direction < 0) memtable.step(-1);
+    this.#direction = direction;
+    this.#limitText = direction > 0 ? end : first;
+    this.#limit.setKey(this.#limitText);
+    this.#seekShard(lowerBound(this.#tree.bounds, this.#text, this.#shardIndex));
+    return this.#settle();
+  }
+
+  next(): Entry | undefined {
+    this.#pass();
+    return this.#settle();
+  }
+
+  /** Returns the entries at one end of a range, the outermost first. It stops early if they are large. */
+  take([first, end]: KeyRange, isBackward: boolean, countMax: number): TakenEntries {
+    const entries: StoreEntry[] = [];
+    let entry = this.open(first, end, isBackward ? -1 : 1);
+    for (let bytes = 0; entry !== undefined; entry = this.next()) {
+      bytes += entry.end - entry.start;
+      if (entries.push([entry.key, entry.value]) >= countMax || bytes > takenBytesMax) break;
+    }
+    return { entries, isAll: entry === undefined };
+  }
+
+  /** Like `take`, without the cost of the keys. Returns the key at which the rest begins, if there is one. */
+  visit([first, end]: KeyRange, { countMax, decode, visit }: ValueVisitor): string | undefined {
+    let entry = this.open(first, end, 1);
+    for (let count = 0, bytes = 0; entry !== undefined; entry = this.next()) {
+      if (count++ >= countMax || bytes > takenBytesMax) return entry.key;
+      bytes += entry.end - entry.start;
+      visit(entry.decode(decode));
+    }
+    return undefined;
+  }
+
+  /** Like `next` in an ascending range, after deleting its current entry. */
+  deleteAndNext(): Entry | undefined {
+    const { memtable } = this.#tree;
+    const entry = this.#layer?.entry as Entry;
+    memtable.write(entry, undefined);
+    if (this.#runs.some((run) => run.entry?.compare(entry) === 0)) {
+      this.deletions++;
+      this.#layer = memtable;
+      this.#pass();
+    } else memtable.forget();
+    return this.#settle();
+  }
+
+  /** Frees all blocks. It must be called after anything else has changed the tree, or has moved a layer. */
+  release(): void {
+    for (const run of this.#runs) run.release();
+    this.#rows.dropCache();
+    this.#runs = [];
+    this.#layer = this.#found = undefined;
+    this.moves++;
+  }
+
+  #isAt(text: string): boolean {
+    return this.#foundAt === this.moves && text === this.#text;
+  }
+
+  #seekMemtable(text: string): Memtable {
+    const { memtable } = this.#tree;
+    this.moves++;
+    this.#text = text;
+    memtable.seek(this.#key.setKey(text));
+    return memtable;
+  }
+
+  #enterShard(index: number): readonly Run[] {
+    const { runs } = this.#tree.shards[index] as Shard;
+    const { isCacheFull } = this.#rows;
+    if (runs !== this.#runs || isCacheFull) for (const run of this.#runs) run.release();
+    if (isCacheFull) this.#rows.dropCache();
+    this.#shardIndex = index;
+    this.#runs = runs;
+    return runs;
+  }
+
+  #findInRuns(): Entry | undefined {
+    const runs = this.#enterShard(lowerBound(this.#tree.bounds, this.#text, this.#shardIndex));
+    // The oldest run has no filter.
+    const hash = runs.length > 1 ? filterHashOf(this.#key) : 0;
+    for (const run of runs) {
+      run.seekGroup(this.#key, this.#text, hash);
+      if (run.entry?.compare(this.#key) === 0) return run.entry;
+    }
+    return undefined;
+  }
+
+  #seekShard(index: number): void {
+    const runs = this.#enterShard(index);
+    const [key, direction] = [this.#key, this.#direction];
+    const [first, end] = direction > 0 ? [key, this.#limit] : [this.#limit, key];
+    const hash = runs.length > 1 && direction > 0 && areInOneGroup(first, end) ? filterHashOf(key) : undefined;
+    const isPrefix = runs.length > 1 && end.beginsWith(first);
+    for (const run of runs)
+      if (hash !== undefined) run.seekGroup(key, this.#text, hash);
+      else if (isPrefix) run.seekWithin(first, key, this.#text, direction);
+      else {
+        run.seek(key, this.#text);
+        if (direction < 0) run.step(-1);
+      }
+  }
+
+  /** Moves beyond the current entry, and the older ones that it hides. */
+  #pass(): void {
+    const layer = this.#layer as Layer;
+    for (const run of this.#runs)
+      if (run !== layer && run.entry?.compare(layer.entry as Entry) === 0) run.step(this.#direction);
+    layer.step(this.#direction);
+  }
+
+  #settle(): Entry | undefined {
+    const { memtable, shards } = this.#tree;
+    const direction = this.#direction;
+    for (; ; this.#pass()) {
+      const run = this.#nearestRun();
+      const isRecent = run?.entry === undefined || direction * (memtable.entry?.compare(run.entry) ?? direction) <= 0;
+      const { entry } = isRecent ? memtable : run;
+      this.#layer = isRecent ? memtable : run;
+      if (entry === undefined) return undefined;
+      if (direction > 0 ? entry.compare(this.#limit) >= 0 : entry.compare(this.#limit) < 0) return undefined;
+      if (!entry.isDeletion) return entry;
+      (shards[this.#shardIndex] as Shard).skipped++;
+      this.skipped++;
+    }
+  }
+
+  /** Of those with equal keys it returns the newest. After the last entry of a shard it continues in the next. */
+  #nearestRun(): Run | undefined {
+    const direction = this.#direction;
+    for (; ; this.#seekShard(this.#shardIndex + direction)) {
+      let nearest: Run | undefined;
+      for (const run of this.#runs)
+        if (
+          run.entry !== undefined &&
+          (nearest?.entry === undefined || direction * run.entry.compare(nearest.entry) < 0)
+        )
+          nearest = run;
+      if (nearest !== undefined || !this.#reachesNextShard()) return nearest;
+    }
+  }
+
+  #reachesNextShard(): boolean {
+    const { bounds } = this.#tree;
+    const index = this.#shardIndex;
+    return this.#direction > 0
+      ? index + 1 < bounds.length && (bounds[index] as string) < this.#limitText
+      : index > 0 && (bounds[index - 1] as string) >= this.#limitText;
+  }
+}
