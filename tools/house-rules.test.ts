@@ -10,7 +10,7 @@ import { extname, join } from "node:path";
 import { test } from "node:test";
 import { isolatedDeclarationSync } from "rolldown/experimental";
 import { glob } from "./glob.ts";
-import { findImportCycles, findUpwardImports } from "./import-circles.ts";
+import { findImportCycles, findUpwardImports, folderOf } from "./import-circles.ts";
 import { filesOfTier, testFiles } from "./tests/tiers.ts";
 
 const root = join(import.meta.dirname, "..");
@@ -149,14 +149,12 @@ test("the folders of a package import only from folders in lower layers", (conte
 
 test("the folders of sql import only those above them in its README", () => {
   const src = join(root, "packages/sql/src");
-  const table = /^\| folder \| layer .*?\n\n/ms.exec(readFileSync(join(src, "../README.md"), "utf8"))?.[0] ?? "";
-  const layers = Array.from(table.matchAll(/^\| `([\w-]+)\/`/gm), ([, folder = ""]) => folder);
-  assert.deepEqual(
-    layers.toSorted(),
-    [...new Set(glob("*/**/*.ts", { cwd: src }).map((path) => path.split("/")[0]))].sort(),
-  );
-  assert.deepEqual(findUpwardImports(src, layers), []);
-  assert(findUpwardImports(src, layers.toReversed()).includes("service → catalogue"), "an upward import is found");
+  const table = /^\| folder \| .*?\n\n/ms.exec(readFileSync(join(src, "../README.md"), "utf8"))?.[0] ?? "";
+  const order = Array.from(table.matchAll(/^\| `([\w/-]+)\/`/gm), ([, folder = ""]) => folder);
+  const folders = glob("*/**/*.ts", { cwd: src }).map((path) => folderOf(path, order));
+  assert.deepEqual(order.toSorted(), [...new Set(folders)].sort());
+  assert.deepEqual(findUpwardImports(src, order), []);
+  assert(findUpwardImports(src, order.toReversed()).length > 0, "an upward import is found");
 });
 
 test("private members use #names; only constructors use the private keyword", () => {

@@ -1,66 +1,75 @@
-/** Finds folders that import each other in circles at runtime: folders import downwards only, as packages do. */
+/** Finds imports that go upwards or in circles: folders import downwards only, as packages do. Tests are ignored. */
 import { readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { glob } from "./glob.ts";
 
-type Imports = ReadonlyMap<string, ReadonlySet<string>>;
+/** The paths are below `src`. */
+interface Import {
+  readonly from: string;
+  readonly to: string;
+  readonly isOfTypes: boolean;
+}
 
 const statement =
   /^(?:import|export)\s+(?<type>type\s)?(?<names>[^;]*?)\s*from\s+"(?<from>\.[^"]+)"|import\("(?<later>\.[^"]+)"\)/gm;
 
-/** Returns the circles among the top folders of `src`, as lists of folder names. Tests and types are ignored. */
+/** Returns the circles among the top folders of `src` at runtime, as lists of folder names. */
 export function findImportCycles(src: string): string[][] {
-  const imports = importsBetweenFolders(src);
-  const above = new Map([...imports.keys()].map((folder) => [folder, reachedFrom(folder, imports)]));
-  const circles = new Map<string, string[]>();
-  for (const folder of imports.keys()) {
-    const circle = [...(above.get(folder) ?? [])].filter((other) => above.get(other)?.has(folder)).sort();
-    if (circle.length > 0) circles.set(circle.join(), circle);
-  }
-  return [...circles.values()];
-}
-
-/** Returns the imports that go against the order of `layers`, the lowest first, and the folders that it lacks. */
-export function findUpwardImports(src: string, layers: readonly string[]): string[] {
-  return [...importsBetweenFolders(src)].flatMap(([folder, imported]) =>
-    [...imported]
-      .filter((other) => !layers.includes(other) || layers.indexOf(other) > layers.indexOf(folder))
-      .map((other) => `${folder} → ${other}`),
+  return cyclesOf(
+    importsIn(src)
+      .filter(({ from, to, isOfTypes }) => !isOfTypes && from.includes("/") && to.includes("/"))
+      .map((each) => ({ ...each, from: topOf(each.from), to: topOf(each.to) })),
   );
 }
 
-function importsBetweenFolders(src: string): Imports {
-  const imports = new Map<string, Set<string>>();
-  for (const path of glob("**/*.{ts,tsx}", { cwd: src })) {
-    if (!path.includes("/") || path.endsWith(".test.ts") || /\/test-[^/]*\.ts$/.test(path)) continue;
-    const folder = topOf(path);
-    for (const { groups } of readFileSync(join(src, path), "utf8").matchAll(statement)) {
-      const { type, names = "", from, later = "" } = groups ?? {};
-      const imported = posix.join(posix.dirname(path), from ?? later);
-      if (type !== undefined || isOfTypes(names) || !imported.includes("/") || imported.startsWith("..")) continue;
-      if (topOf(imported) !== folder) imports.set(folder, (imports.get(folder) ?? new Set()).add(topOf(imported)));
-    }
-  }
-  return imports;
+/** Returns the imports that go against `order`, which has the lowest folder first. */
+export function findUpwardImports(src: string, order: readonly string[]): string[] {
+  const rankOf = (path: string) => (path.includes("/") ? order.indexOf(folderOf(path, order)) : order.length);
+  return importsIn(src)
+    .filter(({ from, to, isOfTypes }) => !isOfTypes && rankOf(from) < rankOf(to))
+    .map(({ from, to }) => `${from} → ${to}`);
+}
+
+/** Returns the top folder of `path`, or the folder below it if `order` divides that layer. */
+export function folderOf(path: string, order: readonly string[]): string {
+  const isDivided = order.some((folder) => folder.startsWith(`${topOf(path)}/`));
+  return isDivided ? posix.dirname(path).split("/").slice(0, 2).join("/") : topOf(path);
+}
+
+function importsIn(src: string): Import[] {
+  return glob("**/*.{ts,tsx}", { cwd: src })
+    .filter((path) => !path.endsWith(".test.ts") && !/\/test-[^/]*\.ts$/.test(path))
+    .flatMap((path) =>
+      Array.from(readFileSync(join(src, path), "utf8").matchAll(statement), ({ groups }) => {
+        const { type, names = "", from, later = "" } = groups ?? {};
+        const to = posix.join(posix.dirname(path), from ?? later);
+        return { from: path, to, isOfTypes: type !== undefined || areTypes(names) };
+      }),
+    )
+    .filter(({ to }) => !to.startsWith(".."));
 }
 
 const topOf = (path: string): string => path.split("/")[0] ?? "";
 
 /** `{ type One, type Other }` */
-function isOfTypes(names: string): boolean {
+function areTypes(names: string): boolean {
   const each = /^\{([^}]*)\}$/.exec(names)?.[1]?.split(",") ?? [];
   const written = each.map((name) => name.trim()).filter((name) => name !== "");
   return written.length > 0 && written.every((name) => name.startsWith("type "));
 }
 
-function reachedFrom(folder: string, imports: Imports): Set<string> {
-  const reached = new Set<string>();
-  const left = [folder];
-  for (let next = left.pop(); next !== undefined; next = left.pop())
-    for (const other of imports.get(next) ?? []) {
-      if (reached.has(other)) continue;
-      reached.add(other);
-      left.push(other);
-    }
-  return reached;
+function cyclesOf(imports: readonly Import[]): string[][] {
+  const importsOf = Map.groupBy(imports, ({ from }) => from);
+  const reached = new Map<string, Set<string>>();
+  for (const start of importsOf.keys()) {
+    const found = new Set([start]);
+    for (const next of found) for (const { to } of importsOf.get(next) ?? []) found.add(to);
+    reached.set(start, found);
+  }
+  const cycles = new Map<string, string[]>();
+  for (const [start, found] of reached) {
+    const cycle = [...found].filter((other) => reached.get(other)?.has(start)).sort();
+    if (cycle.length > 1) cycles.set(cycle.join(), cycle);
+  }
+  return [...cycles.values()];
 }
