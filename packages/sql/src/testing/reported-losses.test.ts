@@ -1,8 +1,8 @@
 /** Values that lose a part in INSERT, and schemas that no longer match the columns, are reported. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import type { CatalogueAndQueries } from "../engine/users/visible-state.ts";
 import { createRowInserter } from "../serving/service/statements/inserter.ts";
+import type { CatalogueAndQueries } from "../serving/service/visible-state.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
 import { avroRecordSchema, queryRowsAsJson, registerTestSerializer } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";

@@ -1,7 +1,7 @@
 /** The nodes of expressions. */
 
-import type { CallClauses, SubqueryExpression } from "../../language/postgresql/parser/query-tree.ts";
 import type { DataType } from "./data-types.ts";
+import type { CallClauses, SubqueryExpression } from "./query-tree.ts";
 import type { Identifier, Literal, SyntaxNode } from "./tree.ts";
 
 export type Expression =

@@ -2,10 +2,10 @@
 
 import assert from "node:assert";
 import { defaultSpelling } from "../../common/parser/names.ts";
+import type { Query } from "../../common/parser/query-tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import type { KnownColumn, PlainView, PlanContext } from "../../language/planning/plan-context.ts";
 import { matchingName } from "../../language/postgresql/binding/scope.ts";
-import type { Query } from "../../language/postgresql/parser/query-tree.ts";
 import { planStandardQuery } from "../../language/postgresql/plan-query.ts";
 import type { DropSource } from "../../language/statements/change-source.ts";
 import type { TableChange } from "../../language/statements/postgresql/alter-table.ts";

@@ -1,6 +1,7 @@
 /** Plans a query in standard SQL: its relation, the columns of its result, and their key. */
 
 import type { FunctionCall } from "../../common/parser/expression-tree.ts";
+import type { Query } from "../../common/parser/query-tree.ts";
 import type { SyntaxNode } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { identityConversion } from "../../common/values/casts.ts";
@@ -15,7 +16,6 @@ import type { BindContext, Field, QueryKind } from "./binding/scope.ts";
 import { possibleRowNames } from "./binding/whole-rows.ts";
 import { asResult } from "./expressions/conversions.ts";
 import { allNodes } from "./parser/nodes.ts";
-import type { Query } from "./parser/query-tree.ts";
 import { withColumns } from "./relations/build.ts";
 import { isUniqueKey } from "./relations/dependencies.ts";
 import { closingColumn } from "./relations/facts.ts";

@@ -10,6 +10,7 @@
 
 import { scanTokens, type Token } from "../../common/parser/lexer.ts";
 import { printAsWritten, printProperties, readProperties } from "../../common/parser/names.ts";
+import type { Query } from "../../common/parser/query-tree.ts";
 import { type Reading, TokenReader } from "../../common/parser/token-reader.ts";
 import type {
   Identifier,
@@ -23,7 +24,6 @@ import { readSelect, type SelectStatement, takeEmit, tryReadLimit } from "../ksq
 import { standardDialect } from "../postgresql/parser/expressions.ts";
 import { readColumnNames } from "../postgresql/parser/from.ts";
 import { readQuery } from "../postgresql/parser/query.ts";
-import type { Query } from "../postgresql/parser/query-tree.ts";
 import { refuseUnsupported, takePhrase, takeSchema } from "../postgresql/parser/words.ts";
 import { readCatalogueName, skipParentheses } from "./postgresql/parts.ts";
 

@@ -18,7 +18,6 @@ import { fetchNewestRecords } from "../../engine/topics/newest-records.ts";
 import { requirePermissions } from "../../engine/users/require-permissions.ts";
 import type { AuthenticatedUser } from "../../engine/users/user.ts";
 import { createUserProducer, type RecordProducer } from "../../engine/users/user-producer.ts";
-import { type CatalogueAndQueries, stateVisibleToUser } from "../../engine/users/visible-state.ts";
 import type { FunctionRegistry } from "../../language/expressions/calls/registry.ts";
 import type { SelectStatement } from "../../language/ksqldb/parser/select.ts";
 import {
@@ -81,6 +80,7 @@ import { executeStatement, type StatementContext, validateStatements } from "./s
 import { createRowInserter, withAcknowledgement } from "./statements/inserter.ts";
 import type { ExpiringTables } from "./topics/expiring-tables.ts";
 import { substituteVariables } from "./variables.ts";
+import { type CatalogueAndQueries, stateVisibleToUser } from "./visible-state.ts";
 
 export interface SqlServiceDependencies {
   readonly kafka: Kafka;

@@ -5,12 +5,12 @@
  */
 
 import type { ColumnReference, Expression } from "../../common/parser/expression-tree.ts";
+import type { FromItem } from "../../common/parser/query-tree.ts";
 import { present } from "../../common/parser/tree.ts";
 import { mapInSteps } from "../../common/parser/work-steps.ts";
 import type { Row } from "../../common/values/sql-value.ts";
 import { type Field, findField } from "../../language/postgresql/binding/scope.ts";
 import { allNodes } from "../../language/postgresql/parser/nodes.ts";
-import type { FromItem } from "../../language/postgresql/parser/query-tree.ts";
 import type { DeleteAction, UpdateAction } from "../../language/statements/postgresql/write-rows.ts";
 import { rowText } from "../../storage/stores/sort-keys.ts";
 import { encodeKey } from "./insert-values.ts";

@@ -2,6 +2,7 @@
 
 import type { Expression } from "../../common/parser/expression-tree.ts";
 import { defaultSpelling } from "../../common/parser/names.ts";
+import type { Query } from "../../common/parser/query-tree.ts";
 import { mapInSteps, type WorkSteps } from "../../common/parser/work-steps.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { booleanType, type SqlType } from "../../common/values/sql-type.ts";
@@ -10,7 +11,6 @@ import { formatSqlValue } from "../../common/values/value-text.ts";
 import { hasSubquery } from "../../language/postgresql/binding/expression-binder.ts";
 import { compileAssignment, fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
 import type { Field } from "../../language/postgresql/binding/scope.ts";
-import type { Query } from "../../language/postgresql/parser/query-tree.ts";
 import { isGeneratedKey, type SourceColumn } from "../../language/sources/source.ts";
 import type { AssignedValue, InsertAction, UpdateAction } from "../../language/statements/postgresql/write-rows.ts";
 import { rowText } from "../../storage/stores/sort-keys.ts";

@@ -3,9 +3,9 @@
  * commit fail then.
  */
 
+import type { QueryItem } from "../../common/parser/query-tree.ts";
 import { mapInSteps } from "../../common/parser/work-steps.ts";
 import { StatementError } from "../../common/statement-error.ts";
-import type { QueryItem } from "../../language/postgresql/parser/query-tree.ts";
 import type { LockAction } from "../../language/statements/postgresql/write-rows.ts";
 import { planStandardSelect } from "../reads/select/plan-select.ts";
 import type { PlannedWrite } from "./plan-write.ts";

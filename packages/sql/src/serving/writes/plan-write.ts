@@ -1,5 +1,6 @@
 /** INSERT, UPDATE and DELETE: the records that a statement writes, and the rows that it returns. */
 
+import type { QueryItem } from "../../common/parser/query-tree.ts";
 import { mapInSteps, type WorkSteps, wrapSteps } from "../../common/parser/work-steps.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { exactType, withZone } from "../../common/values/postgresql-types.ts";
@@ -12,7 +13,6 @@ import { findField } from "../../language/postgresql/binding/scope.ts";
 import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
 import { defaultColumnName } from "../../language/postgresql/expressions/column-names.ts";
 import { refusingAt } from "../../language/postgresql/expressions/evaluation.ts";
-import type { QueryItem } from "../../language/postgresql/parser/query-tree.ts";
 import { timeZoneOf } from "../../language/settings/time-zone.ts";
 import { columnsWithRole, type DataSource, isGeneratedKey } from "../../language/sources/source.ts";
 import type { WriteRows } from "../../language/statements/postgresql/write-rows.ts";

@@ -2,6 +2,7 @@
 
 import type { Expression } from "../../common/parser/expression-tree.ts";
 import { defaultSpelling } from "../../common/parser/names.ts";
+import type { Query, QueryBody, QueryItem } from "../../common/parser/query-tree.ts";
 import type { Identifier, SyntaxNode } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { isSameValue } from "../../common/values/comparing.ts";
@@ -13,7 +14,6 @@ import { asAssigned } from "../../language/postgresql/binding/row-expressions.ts
 import { type Field, matchingName } from "../../language/postgresql/binding/scope.ts";
 import { withoutModifiers } from "../../language/postgresql/expressions/conversions.ts";
 import { parameterIndexOf } from "../../language/postgresql/parser/nodes.ts";
-import type { Query, QueryBody, QueryItem } from "../../language/postgresql/parser/query-tree.ts";
 import type { DataSource, SourceColumn } from "../../language/sources/source.ts";
 import type { WriteRows } from "../../language/statements/postgresql/write-rows.ts";
 import { type PlannedStandardSelect, planStandardSelect, type SelectContext } from "../reads/select/plan-select.ts";

@@ -2,6 +2,7 @@
 
 import type { DataType } from "../../../common/parser/data-types.ts";
 import type { ColumnReference, Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
+import type { Query, SortItem } from "../../../common/parser/query-tree.ts";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import { replaceSubexpressions, visitExpression } from "../../../common/parser/visit.ts";
 import { StatementError } from "../../../common/statement-error.ts";
@@ -18,7 +19,6 @@ import { compileStandardExpression, constantInterval } from "../expressions/comp
 import { cast } from "../expressions/conversions.ts";
 import { clockTypeOf, isVolatile } from "../expressions/volatile.ts";
 import { conjunctsOf, disjunctsOf, isLongPlainList, isRow, operatorCall, simpleValueKindOf } from "../parser/nodes.ts";
-import type { Query, SortItem } from "../parser/query-tree.ts";
 import { withColumn } from "../relations/build.ts";
 import { nullProofOf } from "../relations/not-null.ts";
 import type { Relation, SortColumn } from "../relations/relation.ts";

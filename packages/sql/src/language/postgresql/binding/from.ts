@@ -1,10 +1,16 @@
 /** The tables in FROM, and their joins. */
 
 import type { ColumnReference } from "../../../common/parser/expression-tree.ts";
+import type {
+  DerivedTable,
+  FromItem,
+  JoinedTable,
+  NamedTable,
+  WindowTable,
+} from "../../../common/parser/query-tree.ts";
 import type { Identifier } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
-import type { DerivedTable, FromItem, JoinedTable, NamedTable, WindowTable } from "../parser/query-tree.ts";
 import { singleRow, withColumns } from "../relations/build.ts";
 import type { Relation } from "../relations/relation.ts";
 import {

@@ -3,10 +3,10 @@
  * `SELECT (SELECT name FROM users WHERE id = max(o.buyer)) FROM orders o`.
  */
 import type { FunctionCall } from "../../../common/parser/expression-tree.ts";
+import type { Query } from "../../../common/parser/query-tree.ts";
 import { visitExpression } from "../../../common/parser/visit.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { allNodes } from "../parser/nodes.ts";
-import type { Query } from "../parser/query-tree.ts";
 import { isAggregateCall } from "./aggregate-calls.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 import { fieldsOfTable } from "./scope.ts";

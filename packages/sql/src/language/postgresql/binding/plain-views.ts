@@ -1,8 +1,8 @@
 /** A plain view in FROM. */
 
+import type { NamedTable } from "../../../common/parser/query-tree.ts";
 import { conditionOf } from "../../../common/parser/sql-state.ts";
 import { StatementError } from "../../../common/statement-error.ts";
-import type { NamedTable } from "../parser/query-tree.ts";
 import { type BindContext, type BoundTable, withAlias } from "./scope.ts";
 
 export function tryBindPlainView(

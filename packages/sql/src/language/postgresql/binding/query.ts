@@ -1,7 +1,7 @@
 /** A whole query: WITH, its body, ORDER BY and LIMIT. */
 
+import type { Query, QueryBody, QuerySelect } from "../../../common/parser/query-tree.ts";
 import { bigintType } from "../../../common/values/sql-type.ts";
-import type { Query, QueryBody, QuerySelect } from "../parser/query-tree.ts";
 import { firstRows } from "../relations/build.ts";
 import { columnScalar, comparisonScalar, constantScalar } from "../relations/scalar.ts";
 import { filter } from "../rules/push-down-filter.ts";

@@ -1,5 +1,6 @@
 /** The values of LIMIT and OFFSET. */
 
+import type { Query } from "../../../common/parser/query-tree.ts";
 import { visitExpression } from "../../../common/parser/visit.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { bigintType } from "../../../common/values/sql-type.ts";
@@ -10,7 +11,6 @@ import { cast } from "../expressions/conversions.ts";
 import { refusingAt } from "../expressions/evaluation.ts";
 import { isVolatile } from "../expressions/volatile.ts";
 import { parameterIndexOf } from "../parser/nodes.ts";
-import type { Query } from "../parser/query-tree.ts";
 
 const noColumns: ColumnScope = {
   known: () => undefined,

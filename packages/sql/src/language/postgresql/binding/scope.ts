@@ -1,11 +1,11 @@
 /** The names that a part of a query can use, and what it is bound to. */
 import type { ColumnReference } from "../../../common/parser/expression-tree.ts";
 import { findClosestName } from "../../../common/parser/nearest-name.ts";
+import type { CommonTable, Query, TableAlias } from "../../../common/parser/query-tree.ts";
 import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import type { PlainView, PlanContext } from "../../planning/plan-context.ts";
 import type { DataSource } from "../../sources/source.ts";
-import type { CommonTable, Query, TableAlias } from "../parser/query-tree.ts";
 import type { Relation, SortColumn } from "../relations/relation.ts";
 import type { Column, Scalar } from "../relations/scalar.ts";
 import type { Twins } from "../relations/twins.ts";

@@ -1,13 +1,13 @@
 /** One SELECT, in the standard's order: FROM, WHERE, GROUP BY, HAVING, window functions, the result, DISTINCT. */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
+import type { QueryItem, QuerySelect, SortItem } from "../../../common/parser/query-tree.ts";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import { defaultColumnName } from "../expressions/column-names.ts";
 import { isCitext } from "../expressions/types.ts";
 import { parameterIndexOf } from "../parser/nodes.ts";
-import type { QueryItem, QuerySelect, SortItem } from "../parser/query-tree.ts";
 import { firstRows } from "../relations/build.ts";
 import type { SortColumn } from "../relations/relation.ts";
 import {

@@ -1,13 +1,13 @@
 /** A function that returns rows, such as UNNEST, joins each row with its results. */
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
+import type { FunctionTable } from "../../../common/parser/query-tree.ts";
 import { visitExpression } from "../../../common/parser/visit.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { bigintType, type SqlType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import { isSetFunction } from "../expressions/calls.ts";
-import type { FunctionTable } from "../parser/query-tree.ts";
 import { withFacts } from "../relations/facts.ts";
 import {
   type Column,

@@ -1,11 +1,11 @@
 /** UNION, INTERSECT, EXCEPT and VALUES. INTERSECT and EXCEPT count each row on both sides of a union. */
 
+import type { SetOperation, ValuesList } from "../../../common/parser/query-tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { bigintType, booleanType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { isCitext } from "../expressions/types.ts";
 import { countFold } from "../functions/folds.ts";
-import type { SetOperation, ValuesList } from "../parser/query-tree.ts";
 import { aggregate, singleRow, unionAll } from "../relations/build.ts";
 import { withFacts } from "../relations/facts.ts";
 import {

@@ -1,5 +1,6 @@
 /** A subquery in an expression becomes a join, and its value a column of that join. */
 
+import type { SubqueryExpression } from "../../../common/parser/query-tree.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { booleanType } from "../../../common/values/sql-type.ts";
@@ -8,7 +9,6 @@ import { sortKey } from "../../../storage/stores/sort-keys.ts";
 import { isPostgresql } from "../../settings/statement-version.ts";
 import type { CountedValues } from "../functions/accumulator.ts";
 import { emptyResult } from "../functions/accumulator.ts";
-import type { SubqueryExpression } from "../parser/query-tree.ts";
 import { aggregate, extend, withColumns } from "../relations/build.ts";
 import type { Relation } from "../relations/relation.ts";
 import {

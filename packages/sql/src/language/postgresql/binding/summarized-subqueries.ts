@@ -1,10 +1,10 @@
 /** The subqueries whose rows are aggregated before the join: `ARRAY(SELECT …)` and `> ANY (SELECT …)`. */
 
+import type { SubqueryExpression } from "../../../common/parser/query-tree.ts";
 import { booleanType } from "../../../common/values/sql-type.ts";
 import { ascending, descending, orderedKey } from "../../../storage/stores/sort-keys.ts";
 import { integerSumFold } from "../functions/folds.ts";
 import { operatorCall } from "../parser/nodes.ts";
-import type { SubqueryExpression } from "../parser/query-tree.ts";
 import { aggregate } from "../relations/build.ts";
 import type { AggregateCall } from "../relations/relation.ts";
 import { type Column, columnScalar, comparisonScalar, computedScalar, type Scalar } from "../relations/scalar.ts";

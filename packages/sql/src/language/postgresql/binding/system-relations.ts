@@ -1,8 +1,8 @@
 /** A relation of `pg_catalog` or `information_schema` in FROM. Its rows are part of the plan, like those of VALUES. */
 
+import type { NamedTable } from "../../../common/parser/query-tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { bigintType } from "../../../common/values/sql-type.ts";
-import type { NamedTable } from "../parser/query-tree.ts";
 import { singleRow } from "../relations/build.ts";
 import { withFacts } from "../relations/facts.ts";
 import { type Column, computedScalar, tupleType } from "../relations/scalar.ts";

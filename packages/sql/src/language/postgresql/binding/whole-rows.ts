@@ -4,10 +4,10 @@
  */
 
 import type { ColumnReference, Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
+import type { Query } from "../../../common/parser/query-tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import { allNodes, isRow, negatedIf, rowItems, wholeRowName } from "../parser/nodes.ts";
-import type { Query } from "../parser/query-tree.ts";
 import { extend } from "../relations/build.ts";
 import { columnScalar, computedScalar } from "../relations/scalar.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";

@@ -1,6 +1,7 @@
 /** Calls with OVER. Those with the same partitions and order share one step. */
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
+import type { OverClause } from "../../../common/parser/query-tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { bigintType, doubleType, intType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
@@ -20,7 +21,6 @@ import {
   shiftedValue,
   type WindowFunction,
 } from "../functions/window-function.ts";
-import type { OverClause } from "../parser/query-tree.ts";
 import { aggregate, extend, withColumns } from "../relations/build.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { AggregateCall, SortColumn, WindowCall } from "../relations/relation.ts";

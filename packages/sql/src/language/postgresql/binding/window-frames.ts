@@ -1,12 +1,12 @@
 /** The frame of a window function: `ROWS` counts rows, and `RANGE` compares their sort values. */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
+import type { FrameBound, OverClause } from "../../../common/parser/query-tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { isSameValue } from "../../../common/values/comparing.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { compareStandard } from "../expressions/comparisons.ts";
 import type { Frame, RowRelation } from "../functions/window-function.ts";
-import type { FrameBound, OverClause } from "../parser/query-tree.ts";
 import type { SortColumn } from "../relations/relation.ts";
 import { type Column, type IndexOf, unifyScalars } from "../relations/scalar.ts";
 import { constantNumber } from "./aggregate-calls.ts";

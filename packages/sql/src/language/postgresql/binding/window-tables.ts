@@ -2,6 +2,7 @@
 
 import { messageOf } from "@samsa/env";
 import type { Expression } from "../../../common/parser/expression-tree.ts";
+import type { WindowTable } from "../../../common/parser/query-tree.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { booleanType, type SqlType, timestampType } from "../../../common/values/sql-type.ts";
@@ -10,7 +11,6 @@ import { ascending } from "../../../storage/stores/sort-keys.ts";
 import { withoutModifiers } from "../expressions/conversions.ts";
 import { timeWindows } from "../functions/time-windows.ts";
 import { sessionBound } from "../functions/window-function.ts";
-import type { WindowTable } from "../parser/query-tree.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Relation, WindowCall } from "../relations/relation.ts";
 import {

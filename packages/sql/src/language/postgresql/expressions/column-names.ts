@@ -1,7 +1,7 @@
 /** The name of a column without an alias, as in PostgreSQL. The name of a column or a field keeps its spelling. */
 import type { DataType } from "../../../common/parser/data-types.ts";
 import type { Expression } from "../../../common/parser/expression-tree.ts";
-import type { QueryBody } from "../parser/query-tree.ts";
+import type { QueryBody } from "../../../common/parser/query-tree.ts";
 
 export function defaultColumnName(expression: Expression): string {
   const name = ownName(expression);

@@ -4,12 +4,12 @@ import type { Expression, InfixOperator } from "../../../common/parser/expressio
 import { nestingDepthMax } from "../../../common/parser/limits.ts";
 import { readTextLiteral } from "../../../common/parser/names.ts";
 import { infixPrecedences } from "../../../common/parser/operators.ts";
+import type { SubqueryExpression } from "../../../common/parser/query-tree.ts";
 import type { Dialect, TokenReader } from "../../../common/parser/token-reader.ts";
 import { readCastTo } from "./casts.ts";
 import { negatedIf, operatorCall, rowItems } from "./nodes.ts";
 import { readStandardOperand } from "./operands.ts";
 import { isAtSubquery, readSubquery } from "./query.ts";
-import type { SubqueryExpression } from "./query-tree.ts";
 import { refuseUnsupported, standardReservedWords, takePhrase, takeSchema } from "./words.ts";
 
 export const standardDialect: Dialect = {

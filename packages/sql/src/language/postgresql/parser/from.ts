@@ -1,13 +1,6 @@
 /** Parses what follows FROM in standard SQL: tables, subqueries, windows, UNNEST and joins. */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
-import type { TokenReader } from "../../../common/parser/token-reader.ts";
-import type { Identifier } from "../../../common/parser/tree.ts";
-import { present } from "../../../common/parser/tree.ts";
-import { readCastTo } from "./casts.ts";
-import { readExpressions, readStandardExpression } from "./expressions.ts";
-import { operatorCall, rowItems } from "./nodes.ts";
-import { isAtSubquery, readSubquery } from "./query.ts";
 import type {
   DerivedTable,
   FromItem,
@@ -16,7 +9,14 @@ import type {
   NamedTable,
   TableAlias,
   WindowTable,
-} from "./query-tree.ts";
+} from "../../../common/parser/query-tree.ts";
+import type { TokenReader } from "../../../common/parser/token-reader.ts";
+import type { Identifier } from "../../../common/parser/tree.ts";
+import { present } from "../../../common/parser/tree.ts";
+import { readCastTo } from "./casts.ts";
+import { readExpressions, readStandardExpression } from "./expressions.ts";
+import { operatorCall, rowItems } from "./nodes.ts";
+import { isAtSubquery, readSubquery } from "./query.ts";
 import { anySchema, refuseUnsupported, takePhrase, takeSchema } from "./words.ts";
 
 export function readFrom(reader: TokenReader): FromItem {

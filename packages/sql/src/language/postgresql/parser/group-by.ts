@@ -1,9 +1,9 @@
 /** Parses `GROUP BY [DISTINCT] element, …`: values, `(value, …)`, `()`, `ROLLUP (…)`, `CUBE (…)` and `GROUPING SETS (element, …)`. */
 import type { Expression } from "../../../common/parser/expression-tree.ts";
+import type { QuerySelect } from "../../../common/parser/query-tree.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import { readStandardExpression } from "./expressions.ts";
 import { rowItems } from "./nodes.ts";
-import type { QuerySelect } from "./query-tree.ts";
 import { refuseUnsupported, takePhrase } from "./words.ts";
 
 type Sets = readonly (readonly Expression[])[];

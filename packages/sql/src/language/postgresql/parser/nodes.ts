@@ -1,8 +1,8 @@
 /** The nodes for syntax that has none of its own. */
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
+import type { FromItem, QueryBody } from "../../../common/parser/query-tree.ts";
 import type { TextRange } from "../../../common/parser/tree.ts";
-import type { FromItem, QueryBody } from "./query-tree.ts";
 
 /** An operator as a call. Its name has no spelling, so it does not name a column. */
 export function operatorCall(name: string, operands: readonly Expression[], at: TextRange): FunctionCall {

@@ -1,10 +1,10 @@
 /** Parses ORDER BY, OVER and WINDOW. */
 import type { Expression } from "../../../common/parser/expression-tree.ts";
+import type { FrameBound, OverClause, QuerySelect, SortItem } from "../../../common/parser/query-tree.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import { present } from "../../../common/parser/tree.ts";
 import { replaceSubexpressions, visitExpression } from "../../../common/parser/visit.ts";
 import { precedences, readExpressions, readStandardExpression } from "./expressions.ts";
-import type { FrameBound, OverClause, QuerySelect, SortItem } from "./query-tree.ts";
 import { refuseUnsupported, takePhrase } from "./words.ts";
 
 type Windows = QuerySelect["windows"];

@@ -2,13 +2,13 @@
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import { takeCondition } from "../../../common/parser/expressions.ts";
+import type { CommonTable, Query, QueryBody, QueryItem, QuerySelect } from "../../../common/parser/query-tree.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import { present } from "../../../common/parser/tree.ts";
 import { readExpressions, readStandardExpression } from "./expressions.ts";
 import { readColumnNames, readFrom } from "./from.ts";
 import { readGroupBy } from "./group-by.ts";
 import { readOrderBy, takeWindowDefinitions, withNamedWindows } from "./over.ts";
-import type { CommonTable, Query, QueryBody, QueryItem, QuerySelect } from "./query-tree.ts";
 import { refuseUnsupported, takePhrase, takeSchema } from "./words.ts";
 
 export function readQuery(reader: TokenReader, { allowsLock = false }: { readonly allowsLock?: boolean } = {}): Query {

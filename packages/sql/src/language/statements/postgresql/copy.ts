@@ -6,12 +6,13 @@
  *
  * The options can also have their older form, such as `CSV HEADER DELIMITER AS ';'`.
  */
+
+import type { Query } from "../../../common/parser/query-tree.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
 import { standardDialect } from "../../postgresql/parser/expressions.ts";
 import { readColumnNames } from "../../postgresql/parser/from.ts";
 import { readQuery } from "../../postgresql/parser/query.ts";
-import type { Query } from "../../postgresql/parser/query-tree.ts";
 import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
 import { isAtStatementEnd, readCatalogueName } from "./parts.ts";
 

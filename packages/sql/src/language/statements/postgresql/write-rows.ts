@@ -12,13 +12,13 @@
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import { readExpression } from "../../../common/parser/expressions.ts";
+import type { CommonTable, FromItem, Query, QueryItem, QuerySelect } from "../../../common/parser/query-tree.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
 import { present } from "../../../common/parser/tree.ts";
 import { standardDialect } from "../../postgresql/parser/expressions.ts";
 import { readColumnNames, readFrom } from "../../postgresql/parser/from.ts";
 import { isAtSubquery, readCommonTables, readItem, readQuery } from "../../postgresql/parser/query.ts";
-import type { CommonTable, FromItem, Query, QueryItem, QuerySelect } from "../../postgresql/parser/query-tree.ts";
 import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
 import { type InsertSelect, readInsert } from "../insert.ts";
 import { isAtStatementEnd, readCatalogueName } from "./parts.ts";

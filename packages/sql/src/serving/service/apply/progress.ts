@@ -4,8 +4,8 @@ import { sleep } from "@samsa/env";
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { versionsOfView } from "../../../engine/catalogue/view-versions.ts";
 import { progressLines } from "../../../engine/running/view-statistics.ts";
-import type { CatalogueAndQueries } from "../../../engine/users/visible-state.ts";
 import { explainWait, type FreshContext } from "../../reads/views/fresh-reads.ts";
+import type { CatalogueAndQueries } from "../visible-state.ts";
 import type { ApplyEvent } from "./changes.ts";
 
 interface ProgressContext extends Pick<FreshContext, "epochs"> {

@@ -1,7 +1,7 @@
 /** COPY TO: a prepared SELECT whose rows are encoded as they arrive. */
 
+import type { Query } from "../../../common/parser/query-tree.ts";
 import { withSqlErrors } from "../../../common/statement-error.ts";
-import type { Query } from "../../../language/postgresql/parser/query-tree.ts";
 import type { CopyStatement } from "../../../language/statements/postgresql/copy.ts";
 import { copyFormatOf } from "../../copy/copy-format.ts";
 import { createCopyEncoder } from "../../copy/encode-rows.ts";

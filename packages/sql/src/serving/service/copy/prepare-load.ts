@@ -10,7 +10,6 @@ import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts
 import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts";
 import { hasIrreproducibleKeyBytes } from "../../../engine/records/source-keys.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
-import { stateVisibleToUser } from "../../../engine/users/visible-state.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
 import { timeZoneOf } from "../../../language/settings/time-zone.ts";
 import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
@@ -36,6 +35,7 @@ import type { PreparedStatement, StatementRun } from "../engine.ts";
 import { executeWrite, noteReplacedRows } from "../sessions/execute-write.ts";
 import { requireUsableSession, requireWritableSession, stateOfSession } from "../sessions/session-state.ts";
 import { leaseWaitOf, type WriteContext } from "../sessions/write-owner.ts";
+import { stateVisibleToUser } from "../visible-state.ts";
 import { type TableAccess, withCurrentRows, withLockedTable, withWholeTable } from "./whole-table.ts";
 
 interface Load extends TableAccess {

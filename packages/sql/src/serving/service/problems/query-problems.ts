@@ -19,13 +19,13 @@ import { changedKeyReasonOf } from "../../../engine/status/changed-key.ts";
 import { findStaleness, warningsOfFaults } from "../../../engine/status/staleness.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import type { AuthenticatedUser } from "../../../engine/users/user.ts";
-import type { CatalogueAndQueries } from "../../../engine/users/visible-state.ts";
 import { type DataSource, kindInWords } from "../../../language/sources/source.ts";
 import type { ViewWarning } from "../../../live-client/protocol.ts";
 import type { IntrospectionContext, QueryStatus } from "../introspection/introspection-context.ts";
 import { hiddenReason } from "../introspection/introspection-context.ts";
 import type { ExpiringTables } from "../topics/expiring-tables.ts";
 import { describePausedInputs } from "../views/paused-inputs.ts";
+import type { CatalogueAndQueries } from "../visible-state.ts";
 
 /** It has no time, because a server outside the nodes writes its problems whenever they change. */
 const staleViewProblem = createProblem("view-stale", "", "The view's rows can be old.");

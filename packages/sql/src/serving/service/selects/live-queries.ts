@@ -11,7 +11,6 @@ import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts"
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import { QueryErrorLog } from "../../../engine/running/query-error-log.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
-import { type CatalogueAndQueries, stateVisibleToUser } from "../../../engine/users/visible-state.ts";
 import { dialectSetting } from "../../../language/settings/settings.ts";
 import { versionOfSession } from "../../../language/settings/statement-version.ts";
 import { timeZoneOf } from "../../../language/settings/time-zone.ts";
@@ -51,6 +50,7 @@ import type { SharedChanges } from "../../reads/select/push.ts";
 import { findViewWarning } from "../problems/query-problems.ts";
 import { failingAtErrors } from "../sessions/statement-log.ts";
 import type { SqlServiceDependencies } from "../sql-service.ts";
+import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
 import { awaitFreshEpoch } from "./fresh-epochs.ts";
 import { PreparedSelect } from "./prepared-select.ts";
 import type { SelectOptions } from "./start-select.ts";

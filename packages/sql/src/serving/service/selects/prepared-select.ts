@@ -10,7 +10,6 @@ import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts"
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import type { AuthenticatedUser } from "../../../engine/users/user.ts";
-import { type CatalogueAndQueries, stateVisibleToUser } from "../../../engine/users/visible-state.ts";
 import type { FunctionRegistry } from "../../../language/expressions/calls/registry.ts";
 import { QueryParameters } from "../../../language/expressions/parameters.ts";
 import { isFreshRead } from "../../../language/settings/settings.ts";
@@ -37,6 +36,7 @@ import { changeDriverSetting } from "../sessions/session-settings.ts";
 import { requireUsableSession, stateOfSession, transactionClockOf } from "../sessions/session-state.ts";
 import { createStatementLog } from "../sessions/statement-log.ts";
 import { restartSequence } from "../statements/restart-sequence.ts";
+import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
 import type { SelectOptions } from "./start-select.ts";
 
 export interface PreparedSelectContext {

@@ -9,7 +9,6 @@ import { type SqlType, varcharType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
-import { stateVisibleToUser } from "../../../engine/users/visible-state.ts";
 import { QueryParameters } from "../../../language/expressions/parameters.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
 import { isTransactionEnd } from "../../../language/statements/postgresql/session-control.ts";
@@ -20,6 +19,7 @@ import { type PlannedWrite, planWrite, resolveInsert } from "../../writes/plan-w
 import type { PreparedStatement, QueryResultColumn, Session, StatementRunOptions } from "../engine.ts";
 import type { Entity } from "../entities.ts";
 import { isIntrospectionStatement } from "../introspection/introspect.ts";
+import { stateVisibleToUser } from "../visible-state.ts";
 import { ChangedColumnsError } from "./changed-columns.ts";
 import { controlSession } from "./control-session.ts";
 import { executeWriteStatement } from "./empty-tables.ts";

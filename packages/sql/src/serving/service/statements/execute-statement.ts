@@ -18,7 +18,6 @@ import { withCompletedReplacements } from "../../../engine/catalogue/view-versio
 import { expiredRowNotices } from "../../../engine/status/expired-starts.ts";
 import { hasRecords } from "../../../engine/topics/topic-records.ts";
 import type { RecordProducer } from "../../../engine/users/user-producer.ts";
-import { type CatalogueAndQueries, stateVisibleToUser } from "../../../engine/users/visible-state.ts";
 import type { FunctionRegistry } from "../../../language/expressions/calls/registry.ts";
 import { refusingAt } from "../../../language/postgresql/expressions/evaluation.ts";
 import { allNodes } from "../../../language/postgresql/parser/nodes.ts";
@@ -60,6 +59,7 @@ import { changeSetting, checkedSetting, showSetting } from "../sessions/session-
 import type { WriteContext } from "../sessions/write-owner.ts";
 import { StatementFailed } from "../statement-failed.ts";
 import { findDroppedViewReaders } from "../views/view-readers.ts";
+import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
 import { assertTopic } from "./assert-topic.ts";
 import { awaitIndex } from "./await-index.ts";
 import { createConnector, dropConnector } from "./change-connectors.ts";

@@ -7,7 +7,6 @@ import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts"
 import { findSource } from "../../../engine/catalogue/catalogue.ts";
 import type { ProcessingLog } from "../../../engine/records/graph-context.ts";
 import type { RecordProducer } from "../../../engine/users/user-producer.ts";
-import type { CatalogueAndQueries } from "../../../engine/users/visible-state.ts";
 import type { FunctionRegistry } from "../../../language/expressions/calls/registry.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
@@ -18,6 +17,7 @@ import { jsonValueReader } from "../../../storage/formats/json-readers.ts";
 import { type AcknowledgedCommits, endsOfRecord } from "../../reads/commits/acknowledged-commits.ts";
 import { checkSourceWritable, columnValuesToRecord, rowTimeColumn, withDefaults } from "../../writes/insert-values.ts";
 import type { RowInserter } from "../engine.ts";
+import type { CatalogueAndQueries } from "../visible-state.ts";
 
 const nowhere: SyntaxNode = { at: { start: 0, end: 0 } };
 

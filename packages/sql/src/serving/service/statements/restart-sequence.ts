@@ -1,12 +1,12 @@
 /** `setval` and ALTER SEQUENCE RESTART. As in PostgreSQL, a rollback does not undo them. */
 import { restartStatementsOf, sequenceOf } from "../../../engine/catalogue/sequences.ts";
-import { type CatalogueAndQueries, stateVisibleToUser } from "../../../engine/users/visible-state.ts";
 import { dialectSetting } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { SequenceRestart } from "../../../language/statements/postgresql/sequences.ts";
 import type { Session } from "../engine.ts";
 import { requireWritableSession } from "../sessions/session-state.ts";
 import type { WriteContext } from "../sessions/write-owner.ts";
+import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
 
 /** Returns false if no serial column has the sequence, or can have the number. */
 export async function restartSequence(

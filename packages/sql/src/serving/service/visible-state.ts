@@ -3,10 +3,10 @@
  * describe, and without their schemas.
  */
 import { permittedTopics } from "@samsa/client/internals";
-import type { SqlServiceState } from "../../serving/service/service-state.ts";
-import type { Catalogue } from "../catalogue/catalogue.ts";
-import { withSchemaAuthorization } from "./readable-schemas.ts";
-import type { AuthenticatedUser } from "./user.ts";
+import type { Catalogue } from "../../engine/catalogue/catalogue.ts";
+import { withSchemaAuthorization } from "../../engine/users/readable-schemas.ts";
+import type { AuthenticatedUser } from "../../engine/users/user.ts";
+import type { SqlServiceState } from "./service-state.ts";
 
 /** The parts of the state that statements use. */
 export type CatalogueAndQueries = Pick<SqlServiceState, "catalogue" | "queries" | "applyOptions" | "change"> & {

@@ -1,6 +1,6 @@
 /** The nodes of a query in standard SQL. */
-import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
-import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
+import type { Expression, FunctionCall } from "./expression-tree.ts";
+import type { Identifier, SyntaxNode } from "./tree.ts";
 
 /** `[WITH …] body [ORDER BY …] [LIMIT n] [OFFSET n]`. */
 export interface Query extends SyntaxNode {
