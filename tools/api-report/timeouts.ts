@@ -26,7 +26,7 @@ const timeouts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "sql/src/serving/reads/commits/write-notices.ts": { "sql write-beside-silent-reader": "readLeaseMs" },
   "sql/src/serving/reads/commits/commit-publisher.ts": { "sql write-notice": "timeoutMs" },
   "sql/src/serving/writes/lease-messages.ts": { "sql write-lease": "leaseTimeoutMs" },
-  "sql/src/serving/writes/table-claims.ts": { "sql table-claim": "claimTimeoutMs" },
+  "sql/src/serving/writes/table-fences.ts": { "sql table-claim": "fenceTimeoutMs" },
   "sql/src/serving/writes/commits.ts": {
     "sql commit": "transactionTimeoutMs",
     "sql write-delivery": "deliveryTimeoutMs",

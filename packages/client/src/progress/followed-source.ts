@@ -15,7 +15,7 @@ import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../offsets/list-
 import { appendBatch } from "../producer/fenced-writer.ts";
 import { type PartitionTail, readPartitionTail } from "./partition-tail.ts";
 import { shareCalls } from "./share-calls.ts";
-import { type ConnectorClaim, claimFor, type IgnoresColumns, isUnread } from "./source-completeness.ts";
+import { type ConnectorEvidence, evidenceFor, type IgnoresColumns, isUnread } from "./source-completeness.ts";
 import {
   type KeyColumn,
   parseSourceProgressTopic,
@@ -39,7 +39,7 @@ export interface SourceBoundary {
   /** It has all that the database committed before this time; 0 if no such time is known yet. */
   readonly completeMs: number;
   readonly fault?: TableFault | undefined;
-  readonly partial?: ConnectorClaim["partial"];
+  readonly partial?: ConnectorEvidence["partial"];
   readonly droppedColumns?: readonly string[];
 }
 
@@ -115,9 +115,9 @@ export class FollowedSource {
   }
 
   /** Unlike a boundary, it also holds for a topic that counts record by record. */
-  claimOf(topic: string): ConnectorClaim | undefined {
+  evidenceOf(topic: string): ConnectorEvidence | undefined {
     const connector = this.connector;
-    const unknown = (cause: string): ConnectorClaim => {
+    const unknown = (cause: string): ConnectorEvidence => {
       const reason = `The connector ${connector} ${cause}.`;
       return { connector, ends: undefined, completeMs: 0, fault: { kind: "unknown", reason } };
     };
@@ -178,7 +178,7 @@ export class FollowedSource {
       if ((source === undefined && !this.writes(topic)) || this.#isSuperseded) return false;
       if (this.#isSilent && this.#hasOtherRecords(topic)) return false;
       if (offset === undefined || (source?.completeOffset ?? 0) <= offset) return true;
-      const { ends } = claimFor(topic, this.#reportOf(topic, 0), ignoresColumns);
+      const { ends } = evidenceFor(topic, this.#reportOf(topic, 0), ignoresColumns);
       return this.writes(topic) && ends === undefined && !isUnread(this.faultOf(topic));
     };
     const findBehind = (): string | undefined => [...stableEnds.keys()].find(isBehind);

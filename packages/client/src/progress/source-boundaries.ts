@@ -10,8 +10,8 @@ import type { Kafka } from "../kafka.ts";
 import { FollowedSource, listStableEnds, type SourceBoundary, type TopicEnds } from "./followed-source.ts";
 import { shareCalls } from "./share-calls.ts";
 import {
-  claimFor,
   decideCompleteness,
+  evidenceFor,
   type IgnoresColumns,
   isUnread,
   type SampledEnds,
@@ -84,8 +84,8 @@ export class SourceBoundaries {
     sampled: SampledEnds,
     importedFrom = this.#options.importedFrom?.(topic),
   ): SourceCompleteness {
-    const claims = this.#writersOfTopic(topic, importedFrom).flatMap((source) => source.claimOf(topic) ?? []);
-    return decideCompleteness({ topic, claims, importedFrom }, sampled);
+    const ofConnectors = this.#writersOfTopic(topic, importedFrom).flatMap((source) => source.evidenceOf(topic) ?? []);
+    return decideCompleteness({ topic, ofConnectors, importedFrom }, sampled);
   }
 
   faultOf(topic: string): SourceFault | undefined {
@@ -150,7 +150,7 @@ export class SourceBoundaries {
       await source.waitUntilFresh(own, deadline, ignoresColumns);
       for (const [topic, { length }] of own) {
         const boundary = source.writes(topic) ? this.#boundaryOf(topic, length) : undefined;
-        const bounded = boundary && claimFor(topic, boundary, ignoresColumns).ends;
+        const bounded = boundary && evidenceFor(topic, boundary, ignoresColumns).ends;
         if (bounded !== undefined) ends.set(topic, bounded);
       }
     };

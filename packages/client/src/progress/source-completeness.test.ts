@@ -1,12 +1,15 @@
 /** The time up to which a source is complete, for each kind of evidence. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type ConnectorClaim, decideCompleteness } from "./source-completeness.ts";
+import { type ConnectorEvidence, decideCompleteness } from "./source-completeness.ts";
 import { parseSourceProgress, parseTopicProgress } from "./source-progress.ts";
 
-const claim: ConnectorClaim = { connector: "shop", ends: [5], completeMs: 100 };
-const decide = (claims: readonly ConnectorClaim[], ends: readonly number[] | undefined, importedFrom?: string) =>
-  decideCompleteness({ topic: "t", claims, importedFrom }, { ends, sampledMs: 900 });
+const evidence: ConnectorEvidence = { connector: "shop", ends: [5], completeMs: 100 };
+const decide = (
+  ofConnectors: readonly ConnectorEvidence[],
+  ends: readonly number[] | undefined,
+  importedFrom?: string,
+) => decideCompleteness({ topic: "t", ofConnectors, importedFrom }, { ends, sampledMs: 900 });
 
 test("a topic without a connector is complete up to its sample, unless it was imported or is unavailable", () => {
   assert.deepEqual(decide([], [5]), { completeMs: 900, fault: undefined });
@@ -17,7 +20,7 @@ test("a topic without a connector is complete up to its sample, unless it was im
 
 test("a connector's time holds only for a reader that has its ends", () => {
   assert.deepEqual(
-    [[4], [5], [6]].map((ends) => decide([claim], ends).completeMs),
+    [[4], [5], [6]].map((ends) => decide([evidence], ends).completeMs),
     [0, 100, 100],
   );
 });
@@ -27,11 +30,11 @@ test("a topic of two connectors has the older time and the worse fault", () => {
     { kind: "differs", reason: "" },
     { kind: "unread", reason: "" },
   ] as const;
-  const claims = [
-    { ...claim, fault: differs },
-    { ...claim, completeMs: 50, fault: unread },
+  const ofConnectors = [
+    { ...evidence, fault: differs },
+    { ...evidence, completeMs: 50, fault: unread },
   ];
-  assert.deepEqual(decide(claims, [5]), { completeMs: 50, fault: unread });
+  assert.deepEqual(decide(ofConnectors, [5]), { completeMs: 50, fault: unread });
 });
 
 test("progress records of 0.10, and those with a fault of a later release, are read without faults", () => {

@@ -6,7 +6,7 @@ import { coversEnds } from "./topic-ends.ts";
 export type SourceFault = TableFault | { readonly kind: "unknown"; readonly reason: string };
 
 /** What one connector has published about a topic. */
-export interface ConnectorClaim {
+export interface ConnectorEvidence {
   readonly connector: string;
   /** Undefined if its last boundary does not cover the topic. */
   readonly ends: readonly number[] | undefined;
@@ -21,18 +21,18 @@ export interface ConnectorClaim {
 /** Whether a reader of the topic uses none of these columns. */
 export type IgnoresColumns = (topic: string, columns: readonly string[]) => boolean;
 
-/** Returns the part of a claim that holds for a reader. By default that uses all columns. */
-export function claimFor(
+/** Returns the part of the evidence that holds for a reader. By default that uses all columns. */
+export function evidenceFor(
   topic: string,
-  claim: ConnectorClaim,
+  evidence: ConnectorEvidence,
   ignoresColumns?: IgnoresColumns,
-): Pick<ConnectorClaim, "ends" | "completeMs"> {
-  return claim.partial && ignoresColumns?.(topic, claim.partial.outdatedColumns) ? claim.partial : claim;
+): Pick<ConnectorEvidence, "ends" | "completeMs"> {
+  return evidence.partial && ignoresColumns?.(topic, evidence.partial.outdatedColumns) ? evidence.partial : evidence;
 }
 
 export interface SourceEvidence {
   readonly topic: string;
-  readonly claims: readonly ConnectorClaim[];
+  readonly ofConnectors: readonly ConnectorEvidence[];
   /** Set if the topic was imported as a table of this connector. */
   readonly importedFrom: string | undefined;
 }
@@ -53,21 +53,21 @@ export interface SourceCompleteness {
 const worstFirst: readonly SourceFault["kind"][] = ["removed", "unread", "differs", "unknown"];
 
 export function decideCompleteness(
-  { topic, claims, importedFrom }: SourceEvidence,
+  { topic, ofConnectors, importedFrom }: SourceEvidence,
   { ends, sampledMs, ignoresColumns }: SampledEnds,
 ): SourceCompleteness {
-  if (claims.length === 0) {
+  if (ofConnectors.length === 0) {
     // The log of any other topic is the original, so its end is the evidence.
     if (importedFrom === undefined) return { completeMs: ends === undefined ? 0 : sampledMs, fault: undefined };
     const reason = `The connector ${importedFrom} publishes no progress for ${topic}. It was removed, has not started, or does not read that table.`;
     return { completeMs: 0, fault: { kind: "unknown", reason } };
   }
-  const times = claims.map((claim) => {
-    if (claim.endedMs !== undefined) return ends !== undefined && sampledMs > claim.endedMs ? sampledMs : 0;
-    const own = claimFor(topic, claim, ignoresColumns);
+  const times = ofConnectors.map((evidence) => {
+    if (evidence.endedMs !== undefined) return ends !== undefined && sampledMs > evidence.endedMs ? sampledMs : 0;
+    const own = evidenceFor(topic, evidence, ignoresColumns);
     return coversEnds(ends, own.ends) ? own.completeMs : 0;
   });
-  const faults = claims.flatMap(({ fault }) => fault ?? []);
+  const faults = ofConnectors.flatMap(({ fault }) => fault ?? []);
   const [fault] = faults.sort((one, other) => worstFirst.indexOf(one.kind) - worstFirst.indexOf(other.kind));
   return { completeMs: Math.min(...times), fault };
 }

@@ -139,7 +139,7 @@ test("a SELECT of two views reads their stores at once while one of them is a hu
     const { servers, views, stepsDuring } = await startViews(node, 2);
     await stepsDuring(1);
     await node.sleep(1000);
-    t.mock.method(views()[1] ?? assert.fail(), "cutsFrom", () => []);
+    t.mock.method(views()[1] ?? assert.fail(), "barriersFrom", () => []);
     await stepsDuring(11);
     const { mock } = t.mock.method(views()[0]?.task?.circuit.result ?? assert.fail(), "snapshot");
     assert.deepEqual(await servers.select("one", "SELECT * FROM v0, v1", "off"), ["[20,20]"]);

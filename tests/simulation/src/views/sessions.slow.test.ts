@@ -125,7 +125,7 @@ test("a statement writes no row if the broker refuses one, and the next sees oth
     assert.equal(await sql("SELECT count(*) FROM a"), "SELECT 1 | count | 5");
   }));
 
-test("a transaction with a serial number commits after the server has renewed its claim on the table", () =>
+test("a transaction with a serial number commits after the server has renewed its fence on the table", () =>
   play(async (connect, { sleep }) => {
     const sql = connect();
     await sql("CREATE TABLE b (name text PRIMARY KEY, number serial)");

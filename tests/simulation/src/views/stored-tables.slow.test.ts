@@ -302,7 +302,7 @@ scenario("a step writes the same records at ten times the rows, and at ten times
     const own = (await topicsOf(sql)).filter((name) => name.includes(`TABLES_${set.toUpperCase()}_`));
     const views = [...sql.on("one").tableCopies.values()].flatMap(({ view }) => view ?? []);
     const others = views.filter(({ running }) => running.target.name !== `${set.toUpperCase()}0`);
-    const searches = others.map((view) => mock.method(view, "cutsFrom"));
+    const searches = others.map((view) => mock.method(view, "barriersFrom"));
     const taken = mock.method(
       views.find((view) => !others.includes(view))?.task?.circuit.result ?? assert.fail(),
       "take",

@@ -334,7 +334,7 @@ test("an owner that freezes in a forwarded commit gives 08007, and delays the ne
   play(async (servers, _, two) => {
     const { simulation, clock } = servers;
     const { verify } = TopicFence.prototype;
-    // The owner has checked its claim, and only the end of its transaction is missing.
+    // The owner has checked its fence, and only the end of its transaction is missing.
     const freezing = t.mock.method(
       TopicFence.prototype,
       "verify",

@@ -77,7 +77,7 @@ export class TokenReader {
   /** Further valid words at this token, for suggestions only: they would make the list of expected ones too long. */
   #possible: (readonly string[])[] = [];
   /** The previous token if it was read as a name, but may be a misspelt one of these keywords. */
-  #doubtful: { readonly token: Token; readonly keywords: ReadonlySet<string> } | undefined;
+  #ambiguous: { readonly token: Token; readonly keywords: ReadonlySet<string> } | undefined;
 
   constructor(text: string, tokens: readonly Token[] = readTokens(text), isPostgresql = false) {
     this.isPostgresql = isPostgresql;
@@ -115,7 +115,7 @@ export class TokenReader {
       try {
         const result = reading.read(reader);
         [this.#position, this.#expected, this.#possible] = [reader.#position, reader.#expected, reader.#possible];
-        this.#doubtful = reader.#doubtful;
+        this.#ambiguous = reader.#ambiguous;
         return result;
       } catch (error) {
         if (!(error instanceof ReadingRefused)) throw error;
@@ -241,7 +241,7 @@ export class TokenReader {
     if (!this.isName(what)) this.fail();
     const token = this.next;
     const name = this.readLabel();
-    if (keywords !== undefined) this.#doubtful = { token, keywords };
+    if (keywords !== undefined) this.#ambiguous = { token, keywords };
     return name;
   }
 
@@ -275,7 +275,7 @@ export class TokenReader {
     if (this.#progress !== undefined) this.#progress.tokensOfPass++;
     this.#expected.length = 0;
     this.#possible.length = 0;
-    this.#doubtful = undefined;
+    this.#ambiguous = undefined;
     return true;
   }
 
@@ -294,7 +294,7 @@ export class TokenReader {
     const items = (checkpoint?.items ?? []) as Item[];
     if (checkpoint !== undefined) {
       ({ position: this.#position, relations: this.#relations, chainedOperators: this.#chainedOperators } = checkpoint);
-      [items.length, this.#expected, this.#possible, this.#doubtful] = [checkpoint.count, [], [], undefined];
+      [items.length, this.#expected, this.#possible, this.#ambiguous] = [checkpoint.count, [], [], undefined];
     }
     // A pass reads at least as many new tokens as it has read again, so all passes together take linear time.
     const end = this.#position + Math.max(tokensPerStep, progress.tokensOfPass);
@@ -364,8 +364,8 @@ export class TokenReader {
 
   /** Throws an SqlError for the previous token if that was read as a name and is almost a keyword. */
   #failBefore(): void {
-    if (this.#doubtful === undefined) return;
-    const { token, keywords } = this.#doubtful;
+    if (this.#ambiguous === undefined) return;
+    const { token, keywords } = this.#ambiguous;
     const meant = token.kind === "word" ? findClosestName(token.value, keywords) : undefined;
     if (meant === undefined) return;
     const reason = `unexpected ${this.#shown(token)}. Did you mean ${meant}?`;

@@ -27,8 +27,8 @@ import { formerCopyWarnings } from "./view-sharing.ts";
 import { isInteger, isText } from "./wider-types.ts";
 
 const storageProperties = ["STORED", "STORED_SET"];
-const defaultSet = "DEFAULT";
-/** A server that starts reads the last step of each from the end of the set's progress topic. */
+const defaultTableSet = "DEFAULT";
+/** A server that starts reads the last step of each from the end of the table set's progress topic. */
 export const tablesPerSetMax = 1000;
 /** After more changes during one load, reads wait for the newest copy. */
 const formersMax = 8;
@@ -111,7 +111,7 @@ export function withTableCopies(
   for (const [name, source] of outcome.catalogue.sources) {
     const old = before.sources.get(name);
     if (source === old || source.declaration === undefined) continue;
-    const { isStored, storedSet = defaultSet } = readSourceProperties(source.declaration.properties);
+    const { isStored, storedSet = defaultTableSet } = readSourceProperties(source.declaration.properties);
     const known = source.stored ?? old?.stored;
     if (!isStored && known === undefined) continue;
     const indexes = known?.indexes.filter((index) => isStored && canHaveIndex({ ...source, stored: known }, index));
@@ -119,7 +119,7 @@ export function withTableCopies(
       if (!indexes?.includes(index)) warnings.push(`The index ${defaultSpelling(index.name)} is dropped too.`);
     let stored: TableCopy | undefined;
     if (isStored) {
-      const set = findSet(storedSet, [...before.sources.values()], name, statement) ?? {
+      const set = findTableSet(storedSet, [...before.sources.values()], name, statement) ?? {
         name: storedSet,
         id: `TABLES_${storedSet}_${number}`,
       };
@@ -148,7 +148,7 @@ export function tablesWithNewCopies(before: Catalogue, after: Catalogue): Stored
     .filter(({ name, stored }) => before.sources.get(name)?.stored?.id !== stored.id);
 }
 
-function findSet(
+function findTableSet(
   name: string,
   sources: readonly DataSource[],
   joining: string,

@@ -20,8 +20,8 @@ import {
   type TopicEnds,
   topicEndsOf,
 } from "@samsa/client/internals";
-import { Turns } from "../topics/turns.ts";
-import { type Epoch, isPartOf, type OutdatedColumns, rankOf } from "../views/task/cuts.ts";
+import { Mutex } from "../topics/mutex.ts";
+import { type Epoch, isPartOf, type OutdatedColumns, rankOf } from "../views/task/barriers.ts";
 import { smallSegments } from "../views/task/shared-store.ts";
 import { CommitLog, type CommitParts } from "./commit-log.ts";
 import { partialEpochsMax } from "./epoch-pacing.ts";
@@ -64,7 +64,7 @@ export class EpochLog {
   onCommitsDenied: () => void = () => {};
   /** An old epoch is remembered while this holds. */
   isNeeded: (epoch: Epoch) => boolean = () => false;
-  readonly #sampling: Turns;
+  readonly #sampling: Mutex;
   readonly #kafka: Kafka;
   readonly #boundaries: SourceBoundaries;
   readonly #stableEnds: StableEnds;
@@ -82,7 +82,7 @@ export class EpochLog {
     commitsTopic: string,
     tails: LogTails,
     boundaries: SourceBoundaries,
-    sampling: Turns = new Turns(),
+    sampling: Mutex = new Mutex(),
   ) {
     this.#sampling = sampling;
     this.#kafka = kafka;

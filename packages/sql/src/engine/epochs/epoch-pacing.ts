@@ -8,7 +8,7 @@
  *     other views   ●──────────────────────────●
  */
 import type { Clock } from "@samsa/env";
-import { type Epoch, fitsEpoch } from "../views/task/cuts.ts";
+import { type Epoch, fitsEpoch } from "../views/task/barriers.ts";
 import type { TrackedView } from "./tracked-view.ts";
 
 /** The least time between two epochs, unless a fresh read waits for one. */
@@ -66,7 +66,7 @@ export class EpochPacing {
     if (epoch.only === undefined) {
       const needsStep = ({ steps, isStopped }: TrackedView): boolean =>
         !isStopped && steps.slice(-1).some((step) => !fitsEpoch(step, epoch));
-      // The tables of a set have one progress topic, and one transaction.
+      // The tables of a table set have one progress topic, and one transaction.
       const tasks = new Set([...this.#views.values()].filter(needsStep).map(({ tail }) => tail));
       const pauseMs = Math.min(pause.msMax, pause.msPerView * tasks.size);
       this.#fullEpoch = epoch.number;

@@ -5,9 +5,9 @@ import { Deadline, SourceBoundaries, type TopicEnds, type ViewProgress } from "@
 import { type Clock, type Logger, messageOf } from "@samsa/env";
 import { type DataSource, kindInWords } from "../../language/sources/source.ts";
 import type { RunningQuery } from "../running/running-query.ts";
-import { Turns } from "../topics/turns.ts";
-import { type Epoch, fitsEpoch, stepsAt } from "../views/task/cuts.ts";
-import { ReadTurns } from "../views/task/read-turns.ts";
+import { Mutex } from "../topics/mutex.ts";
+import { type Epoch, fitsEpoch, stepsAt } from "../views/task/barriers.ts";
+import { ReadPermits } from "../views/task/read-permits.ts";
 import { ViewTaskMoved } from "../views/task/result-snapshot.ts";
 import type { CommitParts } from "./commit-log.ts";
 import { EpochLog } from "./epoch-log.ts";
@@ -40,10 +40,10 @@ export class ServiceEpochs {
   importedFrom: ReadonlyMap<string, string> = new Map();
   /** Those of the catalogue. A running query has them as they were when it was planned. */
   sources: ReadonlyMap<string, DataSource> = new Map();
-  /** A commit of SQL's writes takes a turn, so that no sample of this server falls between its markers. */
-  readonly sampling: Turns = new Turns();
+  /** A commit of SQL's writes holds it, so that no sample of this server falls between its markers. */
+  readonly sampling: Mutex = new Mutex();
   readonly pacing: EpochPacing;
-  readonly readTurns: ReadTurns;
+  readonly readPermits: ReadPermits;
   /** That of the epochs. */
   readonly topic: string;
   readonly #commitsTopic: string;
@@ -73,7 +73,7 @@ export class ServiceEpochs {
     this.#logger = logger;
     this.#clock = kafka.cluster.world.clock;
     this.pacing = new EpochPacing(this.#clock, this.views);
-    this.readTurns = new ReadTurns(this.#clock);
+    this.readPermits = new ReadPermits(this.#clock);
     this.tails = new LogTails(kafka, logger, this.#closing.signal, () => this.notify());
     this.boundaries = new SourceBoundaries(kafka, {
       logger,

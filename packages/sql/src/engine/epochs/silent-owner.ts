@@ -1,6 +1,6 @@
 /**
  * Fails the requests to a view's server at once while it does not respond, and repeats one of them in the background.
- * Otherwise each write to a stored table would wait for its own timeout, and lose its claim meanwhile.
+ * Otherwise each write to a stored table would wait for its own timeout, and lose its fence meanwhile.
  */
 import type { Clock } from "@samsa/env";
 

@@ -22,8 +22,8 @@ import { fetchRowBytesMax } from "../topics/topic-settings.ts";
 import type { SharedTables } from "../views/table/table-reader.ts";
 import { buildTableTopology } from "../views/table/table-topology.ts";
 import {
-  type Cut,
-  cutAt,
+  type Barrier,
+  barrierAt,
   fitsEpoch,
   heldAt,
   holdsAt,
@@ -31,28 +31,28 @@ import {
   type OutdatedColumns,
   rankOf,
   type StepProgress,
-} from "../views/task/cuts.ts";
+} from "../views/task/barriers.ts";
 import { smallSegments } from "../views/task/shared-store.ts";
 import type { MemberProcessor } from "../views/task/shared-task.ts";
-import { type CutSource, ViewTask } from "../views/task/view-task.ts";
+import { type BarrierSource, ViewTask } from "../views/task/view-task.ts";
 import { buildWholeTopology } from "../views/task/whole-topology.ts";
 import { ensureInternalTopic } from "./epoch-log.ts";
 import { epochIntervalMs } from "./epoch-pacing.ts";
+import { createHandoverHost, type ViewVersionLog, withRetirement } from "./handover-host.ts";
 import { isLoaded, type LogTail } from "./log-tails.ts";
 import { OwnerWait } from "./owner-wait.ts";
 import { createColumnTest, listReadColumns, type ReadColumn } from "./read-columns.ts";
 import { type ServiceEpochs, viewKeyOf } from "./service-epochs.ts";
-import type { SetProgress } from "./set-progress.ts";
 import { SilentOwner } from "./silent-owner.ts";
 import { StepLease } from "./step-lease.ts";
-import { createSuccession, type ViewVersionLog, withRetirement } from "./succession.ts";
+import type { TableSetProgress } from "./table-set-progress.ts";
 
 /** Beyond `max`, only the `recent` steps and those of remembered epochs are kept. */
 const keptSteps = { recent: 32, max: 256 };
 const openTimeoutMs = 10_000;
 export const idleFetchWaitMs = 5000;
 
-export class TrackedView implements CutSource {
+export class TrackedView implements BarrierSource {
   readonly running: RunningQuery;
   /** Its key in the service's `views`. That of a stored table is no topic, since views can read the table's own. */
   readonly topic: string;
@@ -90,13 +90,13 @@ export class TrackedView implements CutSource {
   /** The newest epoch and steps at the last `notify`. */
   #news: readonly unknown[] = [];
 
-  /** A stored table has the `shared` progress of its set, which passes it its steps, and decides whether it is read. */
+  /** A stored table has the `shared` progress of its table set, which passes it its steps, and decides whether it is read. */
   constructor(
     running: RunningQuery,
     query: PersistentQuery,
     epochs: ServiceEpochs,
     versions: ViewVersionLog,
-    shared?: SetProgress,
+    shared?: TableSetProgress,
   ) {
     const { target, problems } = running;
     const progressTopic =
@@ -171,7 +171,7 @@ export class TrackedView implements CutSource {
   }
 
   /** An input of an older dialect can have gone on with such rows. Its states then belong to no single epoch. */
-  #hasLastRows({ hasPausedInput, sources }: Cut): boolean {
+  #hasLastRows({ hasPausedInput, sources }: Barrier): boolean {
     return hasPausedInput === true || [...sources.keys()].some((topic) => this.#epochs.terminatedTopics.has(topic));
   }
 
@@ -234,7 +234,7 @@ export class TrackedView implements CutSource {
 
   /** Those whose task it shares. */
   get copies(): RunningQuery[] {
-    return this.#copyIds.flatMap((id) => this.running.set?.copyOf(id) ?? []);
+    return this.#copyIds.flatMap((id) => this.running.tableSet?.copyOf(id) ?? []);
   }
 
   /** Those at a migration that it waits for, which can include itself. */
@@ -281,7 +281,7 @@ export class TrackedView implements CutSource {
       this.#versions.catchUp(deadline),
     ]);
     context.signal.throwIfAborted();
-    const succession = this.running.query.lineage && createSuccession(this, this.#epochs, this.#versions);
+    const handoverHost = this.running.query.lineage && createHandoverHost(this, this.#epochs, this.#versions);
     const watermarks = watermarkOptionsOf(this.running.query.properties);
     const stepIntervalMs = this.intervalMs > epochIntervalMs ? this.intervalMs : 0;
     const currentOf = ({ name }: DataSource): DataSource | undefined => this.#epochs.sources.get(name);
@@ -289,17 +289,17 @@ export class TrackedView implements CutSource {
       {
         ...this.graph.view,
         format: format && { ...format, rowBytesMax },
-        cuts: this,
+        barriers: this,
         currentTable: () => currentOf(this.running.target),
-        readTurns: this.#epochs.readTurns,
-        // A table keeps its bad values by column. No member may abort the transaction of its set when it closes.
+        readPermits: this.#epochs.readPermits,
+        // A table keeps its bad values by column. No member may abort the transaction of its table set when it closes.
         ...(!this.#isTable && { guard: this.running.watch?.migrations }),
         ...(tables === undefined && { closing: this.running.closing }),
         ...(tables && !this.#isTable && { shared: { ...tables, id: this.running.query.id, currentOf } }),
         watermarks,
         stepIntervalMs,
         firstEpoch,
-        succession,
+        handoverHost,
       },
       context,
     );
@@ -330,7 +330,7 @@ export class TrackedView implements CutSource {
     task.history?.setReaders(this.#readers.map(({ running }) => running.query.id));
   }
 
-  cutsFrom(first: number): Cut[] {
+  barriersFrom(first: number): Barrier[] {
     const { inputViews, sourceTopics } = this;
     if (inputViews.length < this.#viewTopics.length) return [];
     const sources = this.running.watch?.sources;
@@ -341,26 +341,28 @@ export class TrackedView implements CutSource {
       .filter(({ outdatedColumns }) => !this.#readsAny(outdatedColumns))
       .flatMap((epoch) => {
         const inputs = inputViews.map((view) => (this.#holds(view) ? heldAt(epoch, view) : view));
-        return cutAt(epoch, sourceTopics, inputs, this.#hasClock) ?? [];
+        return barrierAt(epoch, sourceTopics, inputs, this.#hasClock) ?? [];
       })
-      .filter((cut) => this.#takesLastRows || !this.#hasLastRows(cut));
+      .filter((barrier) => this.#takesLastRows || !this.#hasLastRows(barrier));
   }
 
-  rankOf(cut: Cut): number {
-    const epoch = this.#epochs.log.recent.findLast(({ number }) => number === cut.epoch);
+  rankOf(barrier: Barrier): number {
+    const epoch = this.#epochs.log.recent.findLast(({ number }) => number === barrier.epoch);
     return epoch === undefined || epoch.only?.includes(this.topic) === false ? 0 : rankOf(epoch);
   }
 
-  isNewest({ sources }: Cut): boolean {
+  isNewest({ sources }: Barrier): boolean {
     const newest = this.#epochs.log.recent.at(-1);
-    return this.running.set !== undefined && !this.#hasClock && newest !== undefined && isPartOf(sources, newest.ends);
+    return (
+      this.running.tableSet !== undefined && !this.#hasClock && newest !== undefined && isPartOf(sources, newest.ends)
+    );
   }
 
-  pausesAfter({ epoch }: Cut): boolean {
+  pausesAfter({ epoch }: Barrier): boolean {
     return this.#epochs.pacing.pausesAfter(epoch, this);
   }
 
-  isReachable({ sources, views }: Cut): boolean {
+  isReachable({ sources, views }: Barrier): boolean {
     const newest = this.#epochs.log.recent.at(-1)?.ends;
     const has = (current: readonly number[] | undefined, ends: readonly number[] = []): boolean =>
       current === undefined || (current.length >= ends.length && coversEnds(current, ends));
@@ -371,7 +373,7 @@ export class TrackedView implements CutSource {
     );
   }
 
-  acceptsFirstStep({ sources }: Cut): boolean {
+  acceptsFirstStep({ sources }: Barrier): boolean {
     return this.running.watch?.migrations.acceptsFirstStep(sources) !== false;
   }
 
@@ -384,7 +386,7 @@ export class TrackedView implements CutSource {
     return this.#epochs.hasLaggingView((last) => last.epoch < nextEpoch && last !== this.steps.at(-1));
   }
 
-  connectorsOf({ sources }: Cut): ViewProgress["connectors"] {
+  connectorsOf({ sources }: Barrier): ViewProgress["connectors"] {
     return new Map([...this.#epochs.importedFrom].filter(([topic]) => sources.has(topic)));
   }
 

@@ -1,5 +1,5 @@
 /** The value of `now()` in views, and when it needs an epoch. It needs none until the rows of a view would change. */
-import { clockSkewMsMax, type Epoch, holdsAt } from "../views/task/cuts.ts";
+import { clockSkewMsMax, type Epoch, holdsAt } from "../views/task/barriers.ts";
 import type { TrackedView } from "./tracked-view.ts";
 
 export interface ClockSample {

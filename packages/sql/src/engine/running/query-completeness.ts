@@ -8,7 +8,7 @@ import {
 } from "@samsa/client/internals";
 import { sourcesReadByPlan } from "../catalogue/new-query.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
-import { clockSkewMsMax } from "../views/task/cuts.ts";
+import { clockSkewMsMax } from "../views/task/barriers.ts";
 import type { RunningQuery } from "./running-query.ts";
 
 /** An outage must not delay the list of problems. */
@@ -31,13 +31,13 @@ export class QueryCompleteness {
         completeness.completeMs(completenessWaitMs.single),
       );
       const [{ completeMs }, ...others] = await Promise.all([this.#fetch(this.#inputs), ...ofWriters]);
-      const { set, view } = running;
-      // The group of a set has no offsets of its members.
+      const { tableSet, view } = running;
+      // The group of a table set has no offsets of its members.
       const isRead = (): true | undefined => (view?.completeMs ?? 0) >= completeMs || undefined;
-      if (set && !(await epochs.until(isRead, new Deadline(epochs.kafka.cluster.world.clock, staleMsMin, signal))))
+      if (tableSet && !(await epochs.until(isRead, new Deadline(epochs.kafka.cluster.world.clock, staleMsMin, signal))))
         throw new Error(`${running.query.id} has not caught up.`);
       return {
-        groupId: (set ?? running).applicationId,
+        groupId: (tableSet ?? running).applicationId,
         completeMs: Math.min(completeMs, ...others.map((each) => each ?? 0)),
       };
     });

@@ -14,7 +14,7 @@ import { buildTopologyOfStep } from "../topology/build-graph.ts";
 import { PartitionSample } from "../topology/partition-samples.ts";
 import { buildResultTypesHeader } from "../topology/result-types.ts";
 import { writeRows } from "../topology/write-rows.ts";
-import type { MigrationGuard } from "../views/stages/source-feeder.ts";
+import type { MigrationGuard } from "../views/stages/source-decoder.ts";
 import type { ViewHost } from "../views/stages/stage-operator.ts";
 import { buildViewTopology } from "../views/stages/view-graph.ts";
 

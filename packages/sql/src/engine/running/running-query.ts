@@ -1,6 +1,6 @@
 /**
  * A running persistent query: a streams application that is restarted after a failure. The copy of a stored table joins
- * the application of its set instead, and so does a view that shares its task.
+ * the application of its table set instead, and so does a view that shares its task.
  */
 
 import type { CompressionName, Kafka, KafkaOptions } from "@samsa/client";
@@ -23,8 +23,8 @@ import { LostStateError } from "../../storage/stores/lsm/lsm-rows.ts";
 import { sourcesReadByPlan } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { historyLossProperty } from "../catalogue/view-definition.ts";
+import type { ViewVersionLog } from "../epochs/handover-host.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
-import type { ViewVersionLog } from "../epochs/succession.ts";
 import { TrackedView } from "../epochs/tracked-view.ts";
 import type { ProcessingError } from "../records/graph-context.ts";
 import { refreshStatementOf } from "../status/remedies.ts";
@@ -111,10 +111,10 @@ export class RunningQuery {
   readonly view: TrackedView | undefined;
   /** Set for any view. */
   readonly watch: ViewWatch | undefined;
-  readonly set: TableSet | undefined;
+  readonly tableSet: TableSet | undefined;
   readonly problems: QueryErrorLog;
   readonly completeness: QueryCompleteness;
-  /** The members of a set share one. */
+  /** The members of a table set share one. */
   readonly diskFailure: DiskFailure;
   /** True if the query is not new, so that its group should have offsets. */
   expectsOffsets = false;
@@ -139,19 +139,19 @@ export class RunningQuery {
     environment: QueryEnvironment,
     before: Promise<void>,
     versions: ViewVersionLog,
-    set?: TableSet,
+    tableSet?: TableSet,
   ) {
-    this.set = set;
+    this.tableSet = tableSet;
     this.#versions = versions;
     this.#query = query;
     this.target = target;
     this.#environment = environment;
-    this.diskFailure = set?.diskFailure ?? new DiskFailure(environment.world, environment.stateDirectory);
+    this.diskFailure = tableSet?.diskFailure ?? new DiskFailure(environment.world, environment.stateDirectory);
     this.problems = new QueryErrorLog(query.id, { clock: environment.world.clock, logger: environment.logger });
     this.watch = watchView(this, environment, this.#closing.signal);
     this.view =
-      target.view?.hasEpochs || set
-        ? new TrackedView(this, query, environment.epochs, versions, target.stored && set?.progress)
+      target.view?.hasEpochs || tableSet
+        ? new TrackedView(this, query, environment.epochs, versions, target.stored && tableSet?.progress)
         : undefined;
     this.graph =
       this.view?.graph ??
@@ -169,12 +169,12 @@ export class RunningQuery {
     const directory = `${environment.stateDirectory}/${this.applicationId}`;
     this.#problemFile = new ProblemFile(environment.world.files, environment.logger, directory);
     this.#work = before.then(() => this.#restoreProblems()).then(() => this.#start());
-    if (set === undefined) this.#sampleProgress();
+    if (tableSet === undefined) this.#sampleProgress();
     if (query.retirement) void this.#retire();
   }
 
   get application(): Application | undefined {
-    return this.set?.application ?? this.#application;
+    return this.tableSet?.application ?? this.#application;
   }
 
   /** Aborts when the query is terminated, or this server stops. */
@@ -192,8 +192,8 @@ export class RunningQuery {
 
   get state(): QueryState {
     if (this.failure !== undefined) return "ERROR";
-    if (this.set !== undefined && this.#query.isPaused) return "PAUSED";
-    if (this.set !== undefined && this.tasks.length > 0 && this.view?.task === undefined) return "STARTING";
+    if (this.tableSet !== undefined && this.#query.isPaused) return "PAUSED";
+    if (this.tableSet !== undefined && this.tasks.length > 0 && this.view?.task === undefined) return "STARTING";
     const state = this.application?.state;
     if (state === undefined || state === "starting") return "STARTING";
     return state === "paused" ? "PAUSED" : "RUNNING";
@@ -203,13 +203,13 @@ export class RunningQuery {
   get tasks(): readonly TaskStatus[] {
     // The tasks of a consistent view's sources do nothing.
     const tasks = this.application?.tasks.filter(({ name }) => this.view === undefined || name === "0_0") ?? [];
-    // The task of a set has the lag of all its tables.
-    return this.set === undefined ? tasks : tasks.map(({ name }) => ({ name, lag: this.view?.lag ?? 0 }));
+    // The task of a table set has the lag of all its tables.
+    return this.tableSet === undefined ? tasks : tasks.map(({ name }) => ({ name, lag: this.view?.lag ?? 0 }));
   }
 
   /** Why the query is not running. */
   get failure(): QueryFailure | undefined {
-    return this.#failure ?? this.set?.failure;
+    return this.#failure ?? this.tableSet?.failure;
   }
 
   /** Why a view keeps its last state until it is replaced, or until a table is read again. */
@@ -250,9 +250,9 @@ export class RunningQuery {
     return this.#query;
   }
 
-  /** That of a member of a set, on whichever server it runs. */
+  /** That of a member of a table set, on whichever server it runs. */
   get longWork(): LongWork | undefined {
-    return this.set?.progress.longWorkOf(this.#query.id);
+    return this.tableSet?.progress.longWorkOf(this.#query.id);
   }
 
   describeView(): Promise<ViewStatistics> {
@@ -269,15 +269,15 @@ export class RunningQuery {
     else if (before.isPaused) this.#application?.resume();
     if (query.retirement && !before.retirement) void this.#retire();
     this.view?.follow();
-    this.set?.follow();
+    this.tableSet?.follow();
   }
 
   async #retire(): Promise<void> {
-    if (this.#application !== undefined || this.set?.has(this))
+    if (this.#application !== undefined || this.tableSet?.has(this))
       await sleep(this.#environment.world.clock, retirementGraceMs, { signal: this.#closing.signal });
     this.duty = "serving";
     this.view?.task?.notify();
-    if (this.set !== undefined) {
+    if (this.tableSet !== undefined) {
       this.#restart?.cancel();
       this.#work = this.#work.then(() => this.#start());
       return;
@@ -297,7 +297,7 @@ export class RunningQuery {
   checkAccess(authorize: TopicAccessAuthorizer): void {
     const application = this.#application;
     const refusal = this.#refusalBy(authorize);
-    if (refusal !== undefined && !this.#query.retirement) this.set?.fail(this, new Error(refusal));
+    if (refusal !== undefined && !this.#query.retirement) this.tableSet?.fail(this, new Error(refusal));
     if (application === undefined || refusal === undefined || this.#isClosed) return;
     this.#work = this.#end(application);
     this.#failed(new Error(refusal));
@@ -322,7 +322,7 @@ export class RunningQuery {
   async close(): Promise<void> {
     this.#closing.abort();
     this.view?.close();
-    this.set?.leave(this);
+    this.tableSet?.leave(this);
     this.#restart?.cancel();
     this.#sampling?.cancel();
     await this.#work;
@@ -435,16 +435,16 @@ export class RunningQuery {
 
   async #start(): Promise<void> {
     if (this.#isClosed || this.duty === "left") return;
-    if (this.set && this.#query.retirement) return this.#enter(this.set);
+    if (this.tableSet && this.#query.retirement) return this.#enter(this.tableSet);
     const { logger, world } = this.#environment;
     try {
       await this.#requirePermissions();
       if (this.#query.outdatedBecause !== undefined) throw new Error(this.#query.outdatedBecause);
       for (const source of sourcesReadByPlan(this.#query.plan)) requireRegistry(source, this.#query);
-      await this.set?.started;
+      await this.tableSet?.started;
       if (!this.target.stored) await this.view?.createProgressTopic();
       await this.watch?.input.start();
-      if (this.set !== undefined) return await this.#join(this.set);
+      if (this.tableSet !== undefined) return await this.#join(this.tableSet);
       await this.#readySchema();
       await this.#fetchPartitionCounts();
       const options = this.#options();
@@ -512,23 +512,23 @@ export class RunningQuery {
   }
 
   /** Each server looks for the topic, so that all report if it is missing. */
-  async #join(set: TableSet): Promise<void> {
+  async #join(tableSet: TableSet): Promise<void> {
     const { admin } = this.#environment;
     const options = { timeoutMs: startTimeoutMs, signal: this.closing };
     const [topic] = await admin.admin().topics.describe([this.target.topic], options);
     if (topic?.error !== undefined) throw topic.error;
-    // A refused record would fail the transaction of the whole set.
+    // A refused record would fail the transaction of the whole table set.
     if (!this.target.stored && (await missingTopicOperations(admin, [this.target.topic], ["WRITE"])).size > 0)
       throw new Error(`The server's own user lacks WRITE on the topic ${this.target.topic}.`);
-    if (!this.#isClosed) this.#enter(set);
+    if (!this.#isClosed) this.#enter(tableSet);
   }
 
-  #enter(set: TableSet): void {
-    if (set.has(this)) return;
+  #enter(tableSet: TableSet): void {
+    if (tableSet.has(this)) return;
     const { world } = this.#environment;
     this.#failure = undefined;
     const joinedMs = world.clock.monotonicMs();
-    set.join(this, (error) => {
+    tableSet.join(this, (error) => {
       if (world.clock.monotonicMs() - joinedMs > restartMs.max) this.#restarts = 0;
       this.#failed(error);
     });

@@ -16,10 +16,10 @@ import { indexesIn } from "../../language/sources/record-fields.ts";
 import { type DataSource, isStoredTable, type StoredTable } from "../../language/sources/source.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import { sharedTablesOf } from "../catalogue/view-sharing.ts";
+import type { ViewVersionLog } from "../epochs/handover-host.ts";
 import { isLoaded } from "../epochs/log-tails.ts";
 import { viewKeyOf } from "../epochs/service-epochs.ts";
-import type { LoggedStep } from "../epochs/set-progress.ts";
-import type { ViewVersionLog } from "../epochs/succession.ts";
+import type { LoggedStep } from "../epochs/table-set-progress.ts";
 import type { TrackedView } from "../epochs/tracked-view.ts";
 import { queryOfCopy } from "./copy-query.ts";
 import { type QueryEnvironment, RunningQuery } from "./running-query.ts";
@@ -29,7 +29,7 @@ export interface StoredTablesOptions {
   readonly environment: QueryEnvironment;
   readonly versions: ViewVersionLog;
   readonly lastStatement: () => number;
-  /** Called for a copy or a set that is no longer needed. `closed` resolves when it has stopped here. */
+  /** Called for a copy or a table set that is no longer needed. `closed` resolves when it has stopped here. */
   readonly ended: (id: string, closed: Promise<void>) => void;
 }
 
@@ -97,7 +97,7 @@ export class StoredTables {
     for (const name of this.#converting) if (!this.#tables.has(name)) this.#converting.delete(name);
     for (const table of tables)
       if (table !== before.get(table.name) || released.includes(table.name)) this.#followTable(table);
-    for (const table of shared.values()) this.#run(table, this.setOf(table));
+    for (const table of shared.values()) this.#run(table, this.tableSetOf(table));
     for (const [id, { view }] of this.#copies)
       view?.setReaders(
         views.flatMap((each) => (sharedTablesOf(each.query).some(({ stored }) => stored.id === id) && each.view) || []),
@@ -117,7 +117,7 @@ export class StoredTables {
 
   #followTable(table: StoredTable): void {
     const { epochs } = this.#options.environment;
-    const set = this.setOf(table);
+    const set = this.tableSetOf(table);
     const newest = this.#run(table, set);
     const published = isLoaded(set.progress.tail) ? this.#publishedVersionOf(table, set) : table;
     const read = published === undefined ? newest : this.#run(published, set);
@@ -151,7 +151,7 @@ export class StoredTables {
     return found?.version;
   }
 
-  setOf({ stored: { set } }: StoredTable): TableSet {
+  tableSetOf({ stored: { set } }: StoredTable): TableSet {
     const { environment, lastStatement, versions } = this.#options;
     const tables = (): StoredTable[] => [...this.#tables.values()].filter(({ stored }) => stored.set.id === set.id);
     const copies = (): RunningQuery[] =>

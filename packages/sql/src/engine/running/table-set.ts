@@ -11,13 +11,13 @@ import {
   type WholeTaskContext,
   type WholeTaskProcessor,
 } from "@samsa/streams/internals";
+import type { ViewVersionLog } from "../epochs/handover-host.ts";
+import { withRetirement } from "../epochs/handover-host.ts";
 import { isLoaded } from "../epochs/log-tails.ts";
-import { SetProgress, type SetProgressListener } from "../epochs/set-progress.ts";
-import type { ViewVersionLog } from "../epochs/succession.ts";
-import { withRetirement } from "../epochs/succession.ts";
+import { TableSetProgress, type TableSetProgressListener } from "../epochs/table-set-progress.ts";
 import { idleFetchWaitMs, type TrackedView } from "../epochs/tracked-view.ts";
-import { createSetChangelog, raiseTopicLimits } from "../topics/topic-settings.ts";
-import { buildSetTopology } from "../views/table/table-topology.ts";
+import { createTableSetChangelog, raiseTopicLimits } from "../topics/topic-settings.ts";
+import { buildTableSetTopology } from "../views/table/table-topology.ts";
 import { sharedStoreName } from "../views/task/shared-store.ts";
 import { MemberLeftError, SharedTask, type SharedTaskOptions, type TaskMember } from "../views/task/shared-task.ts";
 import { applicationIdOf, skipInitialRebalanceDelay } from "./application-id.ts";
@@ -31,7 +31,7 @@ import {
   startTimeoutMs,
 } from "./running-query.ts";
 
-export interface TableSetOptions extends SetProgressListener, Pick<SharedTaskOptions, "isObsolete"> {
+export interface TableSetOptions extends TableSetProgressListener, Pick<SharedTaskOptions, "isObsolete"> {
   /** Those of the copies that are read or built. */
   readonly copyIds: () => Iterable<string>;
   readonly copyOf: (id: string) => RunningQuery | undefined;
@@ -51,7 +51,7 @@ const noWork: WholeTaskProcessor = {
 const leavingMsMax = 3000;
 
 export class TableSet {
-  readonly progress: SetProgress;
+  readonly progress: TableSetProgress;
   /** Resolves after the first attempt to create the progress topic. */
   readonly started: Promise<void>;
   application: Application | undefined;
@@ -71,7 +71,7 @@ export class TableSet {
     this.#environment = environment;
     this.#options = options;
     this.diskFailure = new DiskFailure(environment.world, environment.stateDirectory);
-    this.progress = new SetProgress(`${this.applicationId}-progress`, environment.epochs, options);
+    this.progress = new TableSetProgress(`${this.applicationId}-progress`, environment.epochs, options);
     this.started = this.progress.createTopic().catch(() => {});
     this.#running = this.started.then(() => this.#keepRunning());
   }
@@ -171,7 +171,7 @@ export class TableSet {
     const applicationId = this.applicationId;
     const changelog = changelogTopicName(applicationId, sharedStoreName);
     await this.progress.createTopic();
-    await createSetChangelog(admin, changelog, { timeoutMs: startTimeoutMs });
+    await createTableSetChangelog(admin, changelog, { timeoutMs: startTimeoutMs });
     await skipInitialRebalanceDelay(this.#environment, applicationId);
     const options: InternalRunOptions = {
       ...kafka,
@@ -197,7 +197,7 @@ export class TableSet {
       onDeleted: (records) => this.#forCopiesOf(records.topic, ({ onDeleted }) => onDeleted?.(records)),
       onCompacted: (input) => this.#forCopiesOf(input.topic, ({ onCompacted }) => onCompacted?.(input)),
     };
-    const builder = buildSetTopology(this.progress.tail.topic);
+    const builder = buildTableSetTopology(this.progress.tail.topic);
     const application = await runWithStateStorage(builder, options, openStorage?.(applicationId));
     this.application = application;
     this.failure = undefined;

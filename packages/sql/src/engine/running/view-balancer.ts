@@ -44,7 +44,8 @@ export async function balanceViews(options: ViewBalancerOptions): Promise<void> 
 async function findSurplus(options: ViewBalancerOptions): Promise<RunningQuery[]> {
   const { kafka, queries, hasEndpoint } = options;
   const views = [...queries.values()].filter(
-    ({ view, query, set }) => view !== undefined && set === undefined && !query.replacement && !query.retirement,
+    ({ view, query, tableSet }) =>
+      view !== undefined && tableSet === undefined && !query.replacement && !query.retirement,
   );
   const own = views.filter(({ view }) => view?.task !== undefined);
   const surplus: RunningQuery[] = [];

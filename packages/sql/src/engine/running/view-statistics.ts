@@ -39,7 +39,7 @@ export async function viewStatistics(running: RunningQuery, kafka: Kafka): Promi
 
 export async function progressLines(running: RunningQuery, kafka: Kafka): Promise<string[]> {
   if (running.target.stored) return tableProgressLines(running, kafka);
-  if (running.set !== undefined) return sharedProgressLines(running, kafka);
+  if (running.tableSet !== undefined) return sharedProgressLines(running, kafka);
   const { query, applicationId, graph } = running;
   const committed = await kafka.admin().groups.offsets(applicationId);
   const sources = sourcesReadByPlan(query.plan);
@@ -101,7 +101,7 @@ async function topicLine({ name, topic }: DataSource, position: number | "end", 
   return readLine(defaultSpelling(name), end - start, left);
 }
 
-/** The group of a set has no offsets of its tables. */
+/** The group of a table set has no offsets of its tables. */
 async function tableProgressLines({ target, view, longWork }: RunningQuery, kafka: Kafka): Promise<string[]> {
   const last = view?.steps.at(-1);
   const position = last && view?.isNewest(last) ? "end" : Math.max(longWork?.position ?? 0, sumOf(last?.ends));

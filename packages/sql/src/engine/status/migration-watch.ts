@@ -14,7 +14,7 @@ import type { DataSource } from "../../language/sources/source.ts";
 import type { ColumnFit } from "../../storage/formats/column-fits.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import type { RetypedColumn } from "../records/wider-types.ts";
-import type { MigrationGuard, RecordPlace } from "../views/stages/source-feeder.ts";
+import type { MigrationGuard, RecordPlace } from "../views/stages/source-decoder.ts";
 import type { WatchOptions } from "./input-watch.ts";
 import {
   columnNameOf,

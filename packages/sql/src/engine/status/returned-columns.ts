@@ -4,7 +4,7 @@
  */
 import { coversEnds, type SourceBoundary, type TopicEnds } from "@samsa/client/internals";
 import { isAmong, type ReadColumn } from "../epochs/read-columns.ts";
-import type { RecordPlace } from "../views/stages/source-feeder.ts";
+import type { RecordPlace } from "../views/stages/source-decoder.ts";
 
 interface Absence {
   readonly names: ReadonlySet<string>;

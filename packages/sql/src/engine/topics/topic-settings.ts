@@ -44,7 +44,7 @@ export function createViewChangelog(kafka: Kafka, name: string, options: CallOpt
 }
 
 /** That of a set of stored tables, which are often small and change often. */
-export function createSetChangelog(kafka: Kafka, name: string, options: CallOptions): Promise<void> {
+export function createTableSetChangelog(kafka: Kafka, name: string, options: CallOptions): Promise<void> {
   return createChangelog(kafka, name, [{ ...initial, ...smallestSegments }, initial], options);
 }
 

@@ -2,8 +2,8 @@
 import { areSameEnds, Deadline } from "@samsa/client/internals";
 import type { Clock } from "@samsa/env";
 import type { TrackedView } from "../../engine/epochs/tracked-view.ts";
+import type { StepProgress } from "../../engine/views/task/barriers.ts";
 import type { KeyChanges } from "../../engine/views/task/changed-keys.ts";
-import type { StepProgress } from "../../engine/views/task/cuts.ts";
 import { isLogOfRows } from "../../language/sources/source.ts";
 import { lowerBound } from "../../storage/stores/lsm/layer.ts";
 import type { QueryForwarder } from "../reads/pull/forward-query.ts";

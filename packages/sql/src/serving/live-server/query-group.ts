@@ -2,10 +2,10 @@
  * The live queries of a server that read the same views and tables, and run again when these change. The group follows
  * their common epochs, and finds the queries whose ranges a step has touched.
  *
- *     cut ── changes ─▶ cut ── changes ─▶ cut
+ *     snapshot ── changes ─▶ snapshot ── changes ─▶ snapshot
  *      ▲ a run began here                  ▲ the group's
  *
- * A run keeps the cut at which it began, and so finds the changes that it has missed when it ends.
+ * A run keeps the snapshot at which it began, and so finds the changes that it has missed when it ends.
  */
 import { hash } from "node:crypto";
 import { Deadline, type ViewProgress } from "@samsa/client/internals";
@@ -19,17 +19,17 @@ import { explainWait } from "../reads/views/fresh-reads.ts";
 import { fetchViewChanges, touches, type ViewChanges } from "./key-changes.ts";
 import { RangeIndex, type RangeNode } from "./range-index.ts";
 import type { ReadSet } from "./read-set.ts";
-import { type PacedRun, RunLanes } from "./run-lanes.ts";
+import { type PacedRun, RunQueues } from "./run-queues.ts";
 import { completeMsOf, progressIntervalMs, requireCurrent } from "./view-progress.ts";
 
 /** All lists are by view. */
-export interface GroupCut {
+export interface GroupSnapshot {
   readonly steps: readonly ViewProgress[];
-  next?: { readonly changes: readonly ViewChanges[]; readonly cut: GroupCut };
+  next?: { readonly changes: readonly ViewChanges[]; readonly snapshot: GroupSnapshot };
 }
 
 /** None of its methods throws. */
-export interface GroupMember extends PacedRun<GroupCut> {
+export interface GroupMember extends PacedRun<GroupSnapshot> {
   /** It has a login that may read all views of the group. */
   readonly forwardQuery: QueryForwarder | undefined;
   /** A step after its last run has changed one of its ranges. */
@@ -52,9 +52,9 @@ const groups = new WeakMap<TrackedView, Set<QueryGroup>>();
 export class QueryGroup {
   readonly views: readonly TrackedView[];
   readonly frontier: Frontier = new Frontier();
-  readonly lanes: RunLanes<GroupCut>;
+  readonly queues: RunQueues<GroupSnapshot>;
   /** Undefined until the views have a common epoch. */
-  cut: GroupCut | undefined;
+  snapshot: GroupSnapshot | undefined;
   readonly #epochs: ServiceEpochs;
   readonly #clock: Clock;
   readonly #ending = new AbortController();
@@ -80,7 +80,7 @@ export class QueryGroup {
     this.#epochs = epochs;
     this.#clock = epochs.kafka.cluster.world.clock;
     this.#read = views.map(() => ({ ranges: new RangeIndex(), indexes: new Set() }));
-    this.lanes = new RunLanes(this, this.#clock, this.#ending.signal);
+    this.queues = new RunQueues(this, this.#clock, this.#ending.signal);
     for (const view of views) groups.set(view, (groups.get(view) ?? new Set()).add(this));
     this.#ending.signal.addEventListener("abort", epochs.pacing.hurry(views));
     Promise.all([this.#followEpochs(), this.#reportProgress()]).catch((error: unknown) => {
@@ -96,18 +96,18 @@ export class QueryGroup {
 
   add(member: GroupMember): void {
     this.#members.set(member, undefined);
-    this.lanes.add(member, "first");
+    this.queues.add(member, "first");
   }
 
   delete(member: GroupMember): void {
     const nodes = this.#members.get(member)?.nodes;
     for (const [at, { ranges }] of this.#read.entries()) ranges.replace(member, nodes?.[at] ?? [], []);
     this.#members.delete(member);
-    this.lanes.delete(member);
+    this.queues.delete(member);
   }
 
   /** Watches what a run has read at these steps. Returns whether a later step has touched that already. */
-  watch(member: GroupMember, sets: readonly ReadSet[], steps: readonly ViewProgress[], start: GroupCut): boolean {
+  watch(member: GroupMember, sets: readonly ReadSet[], steps: readonly ViewProgress[], start: GroupSnapshot): boolean {
     const before = this.#members.get(member)?.nodes;
     const nodes = this.#read.map(({ ranges, indexes }, at) => {
       const set = sets[at] as ReadSet;
@@ -115,8 +115,8 @@ export class QueryGroup {
       return ranges.replace(member, before?.[at] ?? [], set.ranges);
     });
     const areTouched = sets.map((set, at) => {
-      for (let next = start.next; next !== undefined; next = next.cut.next)
-        if (isBefore(steps, next.cut.steps, at) && touches(next.changes[at] as ViewChanges, set)) return true;
+      for (let next = start.next; next !== undefined; next = next.snapshot.next)
+        if (isBefore(steps, next.snapshot.steps, at) && touches(next.changes[at] as ViewChanges, set)) return true;
       return false;
     });
     const lookups = sets.map((set, at) => (areTouched[at] ? undefined : set.lookups));
@@ -126,9 +126,9 @@ export class QueryGroup {
 
   /** Returns what a member's last run has looked up in a view, if that is known to be the same at these steps. */
   lookupsOf(member: GroupMember, steps: readonly ViewProgress[], at: number): ReadSet["lookups"] {
-    const [reads, { cut }] = [this.#members.get(member), this];
-    if (reads === undefined || cut === undefined) return undefined;
-    return isAtOrAfter(steps, reads.steps) && !isBefore(cut.steps, steps, at) ? reads.lookups[at] : undefined;
+    const [reads, { snapshot }] = [this.#members.get(member), this];
+    if (reads === undefined || snapshot === undefined) return undefined;
+    return isAtOrAfter(steps, reads.steps) && !isBefore(snapshot.steps, steps, at) ? reads.lookups[at] : undefined;
   }
 
   /** No step of a view goes back from one epoch to the next, so their sum orders the states on all servers. */
@@ -153,7 +153,8 @@ export class QueryGroup {
   async #followEpochs(): Promise<void> {
     const [epochs, { views }] = [this.#epochs, this];
     const deadline = new Deadline(this.#clock, Number.POSITIVE_INFINITY, this.#ending.signal);
-    const isNew = (steps: readonly ViewProgress[]): boolean => steps.some((step, at) => step !== this.cut?.steps[at]);
+    const isNew = (steps: readonly ViewProgress[]): boolean =>
+      steps.some((step, at) => step !== this.snapshot?.steps[at]);
     let epoch: unknown;
     const news = (): readonly ViewProgress[] | undefined => {
       const steps = views.every(({ isKnown }) => isKnown) ? epochs.commonSteps(views) : undefined;
@@ -163,8 +164,8 @@ export class QueryGroup {
       const steps = await epochs.until(news, deadline, views);
       if (steps === undefined || deadline.hasEnded) throw new Error("This server is stopping.");
       epoch = epochs.log.recent.at(-1);
-      if (this.cut === undefined) this.#begin(steps);
-      else if (isNew(steps)) await this.#advance(this.cut, steps);
+      if (this.snapshot === undefined) this.#begin(steps);
+      else if (isNew(steps)) await this.#advance(this.snapshot, steps);
       this.frontier.advance(epochs.rangeOf(steps));
     }
   }
@@ -173,11 +174,11 @@ export class QueryGroup {
     // Each copy of a table counts its own steps.
     const ids = this.views.map(({ running }, at) => [steps[at]?.topicId, running.target.stored?.id]);
     this.#id = hash("sha256", ids.join(), "base64url").slice(0, 22);
-    this.cut = { steps };
-    this.lanes.start();
+    this.snapshot = { steps };
+    this.queues.start();
   }
 
-  async #advance(last: GroupCut, steps: readonly ViewProgress[]): Promise<void> {
+  async #advance(last: GroupSnapshot, steps: readonly ViewProgress[]): Promise<void> {
     if (!isAtOrAfter(steps, last.steps)) throw new Error("A topic was created again, or has lost records.");
     const forward = this.#members.keys().next().value?.forwardQuery;
     const changes = await Promise.all(
@@ -186,8 +187,8 @@ export class QueryGroup {
       ),
     );
     this.requireCurrent();
-    this.cut = { steps };
-    last.next = { changes, cut: this.cut };
+    this.snapshot = { steps };
+    last.next = { changes, snapshot: this.snapshot };
     const touched = new Set<GroupMember>();
     for (const [at, { ranges, indexes }] of this.#read.entries()) {
       const own = changes[at] as ViewChanges;
@@ -217,10 +218,10 @@ export class QueryGroup {
       if (signal.aborted || this.#members.size === 0) return this.#close();
       this.requireCurrent();
       const isStuck = ({ isStopped, tail }: TrackedView): boolean => isStopped || tail.problem !== undefined;
-      if (this.cut === undefined && this.views.some(isStuck))
+      if (this.snapshot === undefined && this.views.some(isStuck))
         throw new Error(explainWait(this.views, this.#epochs, isStuck));
-      if (this.cut === undefined) continue;
-      const [{ steps }, progress] = [this.cut, this.progressAt(this.cut.steps)];
+      if (this.snapshot === undefined) continue;
+      const [{ steps }, progress] = [this.snapshot, this.progressAt(this.snapshot.steps)];
       for (const member of this.#members.keys()) member.reportProgress(steps, progress);
     }
   }

@@ -18,12 +18,12 @@ import type { PlannedStandardSelect } from "../reads/select/plan-select.ts";
 import { pullBatches } from "../reads/select/pull.ts";
 import { withScanReader } from "../reads/select/scan-rows.ts";
 import { bytesOfLookup } from "./kept-lookups.ts";
-import { type GroupCut, type GroupMember, isAtOrAfter, QueryGroup } from "./query-group.ts";
+import { type GroupMember, type GroupSnapshot, isAtOrAfter, QueryGroup } from "./query-group.ts";
 import { ReadLimitExceeded, ReadRecorder, type ReadSet } from "./read-set.ts";
 import { readLimitRefusal, runMsMax, runTimeRefusal } from "./refusals.ts";
 import type { RerunPlan } from "./rerun-plans.ts";
-import type { RunReason } from "./run-lanes.ts";
 import type { RunMeter } from "./run-meter.ts";
+import type { RunReason } from "./run-queues.ts";
 import type { StatementCost } from "./statement-costs.ts";
 import { type FollowOptions, liveRowsMax, type Subscription } from "./subscription.ts";
 import { viewOf } from "./view-progress.ts";
@@ -127,14 +127,14 @@ export class RerunQuery implements GroupMember {
     this.#statement.expect(costMs);
   }
 
-  async run(cut: GroupCut, meter: RunMeter): Promise<void> {
-    assert(this.#state === "due", "only a query that is due is in a lane");
+  async run(snapshot: GroupSnapshot, meter: RunMeter): Promise<void> {
+    assert(this.#state === "due", "only a query that is due is in a queue");
     const memory = this.#options.queryMemory.openAccount();
     const run: Run = { rows: [], steps: [], nowMs: this.#clock.nowMs() };
     this.#state = "running";
     try {
-      await this.#plan.use((select) => this.#select(select, run, { cut, memory, meter }));
-      this.#finish(run, cut);
+      await this.#plan.use((select) => this.#select(select, run, { snapshot, memory, meter }));
+      this.#finish(run, snapshot);
     } catch (error) {
       this.fail(error);
     } finally {
@@ -145,12 +145,16 @@ export class RerunQuery implements GroupMember {
   async #select(
     select: PlannedStandardSelect,
     run: Run,
-    { cut, memory, meter }: { readonly cut: GroupCut; readonly memory: MemoryAccount; readonly meter: RunMeter },
+    {
+      snapshot,
+      memory,
+      meter,
+    }: { readonly snapshot: GroupSnapshot; readonly memory: MemoryAccount; readonly meter: RunMeter },
   ): Promise<void> {
     const [clock, { views }] = [this.#clock, this.#group];
     const running = new AbortController();
     // The first rows are the newest, like those of a SELECT. So are those of a second try.
-    let preferred = this.#last && isAtOrAfter(cut.steps, this.#last.steps) ? cut.steps : undefined;
+    let preferred = this.#last && isAtOrAfter(snapshot.steps, this.#last.steps) ? snapshot.steps : undefined;
     let timer: { cancel(): void } | undefined;
     const options = {
       ...this.#options,
@@ -210,11 +214,11 @@ export class RerunQuery implements GroupMember {
     );
   }
 
-  #finish({ rows: found, steps, recorder, nowMs }: Run, cut: GroupCut): void {
+  #finish({ rows: found, steps, recorder, nowMs }: Run, snapshot: GroupSnapshot): void {
     if (this.#state === "ended") return;
     const [group, before] = [this.#group, this.#last];
     group.requireCurrent();
-    if (!isAtOrAfter(steps, before?.steps ?? steps) || !isAtOrAfter(steps, cut.steps))
+    if (!isAtOrAfter(steps, before?.steps ?? steps) || !isAtOrAfter(steps, snapshot.steps))
       throw new Error("A view has lost its newest steps.");
     const rows = before && haveSameItems(before.result.rows, found) ? before.result.rows : found;
     const { queryMemory } = this.#options;
@@ -226,7 +230,7 @@ export class RerunQuery implements GroupMember {
     this.#memory.add(rows.reduce((sum, row) => sum + bytesOfRow(row), 0));
     for (const { ranges, lookups = [] } of sets)
       this.#memory.add(lookups.reduce((sum, each) => sum + bytesOfLookup(each), rangeBytes * ranges.length));
-    const isTouched = group.watch(this, sets, steps, cut);
+    const isTouched = group.watch(this, sets, steps, snapshot);
     const progress = group.progressAt(steps);
     // A step can arrive before its epoch does.
     const epoch = Math.max(...steps.map((step) => step.epoch));
@@ -241,14 +245,14 @@ export class RerunQuery implements GroupMember {
     this.#last = { steps, result };
     this.#state = isTouched ? "due" : "current";
     this.#dueSinceMs = this.#clock.monotonicMs();
-    if (isTouched) group.lanes.add(this, "touched");
+    if (isTouched) group.queues.add(this, "touched");
     this.#publish(result);
   }
 
   #becomeDue(reason: RunReason): void {
     const wasCurrent = this.#state === "current";
     this.#state = "due";
-    this.#group.lanes.add(this, reason);
+    this.#group.queues.add(this, reason);
     if (!wasCurrent || this.#last === undefined) return;
     this.#dueSinceMs = this.#clock.monotonicMs();
     this.#publish(withoutFrontier(this.#last.result));

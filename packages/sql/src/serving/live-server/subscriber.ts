@@ -4,8 +4,8 @@
  *     queued ─▶ loading ─▶ following ─▶ ended
  *        ▲─────────────────────┘ too few rows are left
  *
- * A load reads a step at or after the feed's, and the feed's changes since its start are applied afterwards. A change
- * has the whole row, so one that the load has seen already does no harm once the feed has reached that step.
+ * A load reads a step at or after the follower's, and the follower's changes since its start are applied afterwards. A change
+ * has the whole row, so one that the load has seen already does no harm once the follower has reached that step.
  */
 import assert from "node:assert";
 import type { ViewProgress } from "@samsa/client/internals";
@@ -20,7 +20,7 @@ import { withScanReader } from "../reads/select/scan-rows.ts";
 import type { LivePlan } from "./live-plan.ts";
 import { capacityFor, RowWindow, type WindowRow } from "./row-window.ts";
 import { type FollowOptions, runSubscription } from "./subscription.ts";
-import { type FeedSubscriber, ViewFeed } from "./view-feed.ts";
+import { type FollowingSubscriber, ViewFollower } from "./view-follower.ts";
 import { viewOf } from "./view-progress.ts";
 
 export interface RowsListener<Item> {
@@ -44,7 +44,7 @@ export function followView<Item extends SqlValue>(
   return runSubscription(
     [plan.source],
     options,
-    () => new Subscriber(plan, listener, ViewFeed.of(viewOf(plan.source, epochs), epochs), options),
+    () => new Subscriber(plan, listener, ViewFollower.of(viewOf(plan.source, epochs), epochs), options),
   );
 }
 
@@ -60,11 +60,11 @@ type State<Item> =
 const bytesOf = (key: string, row: WindowRow<SqlValue> | undefined): number =>
   entryBytes + key.length + (row === undefined ? 0 : 2 * entryBytes + row.order.length + estimateBytes(row.item));
 
-class Subscriber<Item extends SqlValue> implements FeedSubscriber {
+class Subscriber<Item extends SqlValue> implements FollowingSubscriber {
   readonly failure = Promise.withResolvers<never>();
   readonly #plan: LivePlan;
   readonly #listener: RowsListener<Item>;
-  readonly #feed: ViewFeed;
+  readonly #follower: ViewFollower;
   readonly #options: FollowOptions;
   readonly #memory: MemoryAccount;
   readonly #needed: number;
@@ -73,41 +73,41 @@ class Subscriber<Item extends SqlValue> implements FeedSubscriber {
   /** Undefined after a change of the window. */
   #items: readonly Item[] | undefined;
 
-  constructor(plan: LivePlan, listener: RowsListener<Item>, feed: ViewFeed, options: FollowOptions) {
+  constructor(plan: LivePlan, listener: RowsListener<Item>, follower: ViewFollower, options: FollowOptions) {
     this.#plan = plan;
     this.#listener = listener;
-    this.#feed = feed;
+    this.#follower = follower;
     this.#options = options;
     this.#memory = options.queryMemory.openAccount();
     this.#needed = plan.offset + (plan.limit ?? Number.POSITIVE_INFINITY);
     this.#window = new RowWindow(this.#needed, (row, weight) => {
       this.#items = undefined;
-      feed.router.holders[weight > 0 ? "add" : "delete"](row.key, this);
+      follower.router.holders[weight > 0 ? "add" : "delete"](row.key, this);
       this.#memory.add(weight * bytesOf(row.key, row));
     });
-    feed.router.add(this, plan.equalities);
-    feed.add(this);
+    follower.router.add(this, plan.equalities);
+    follower.add(this);
   }
 
   async load(): Promise<void> {
     if (this.#state.name !== "queued") return;
-    const feed = this.#feed;
+    const follower = this.#follower;
     const loading: State<Item> = {
       name: "loading",
       changes: new Map(),
       memory: this.#options.queryMemory.openAccount(),
     };
     this.#state = loading;
-    feed.router.loading.add(this);
+    follower.router.loading.add(this);
     try {
       const { rows, step } = await this.#readFirstRows(loading.memory);
       if (this.#state !== loading) return;
       this.#state = { name: "following", loadedStep: step.step };
       this.#window.load(rows);
-      this.publish(step, feed.completeMsOf(step));
+      this.publish(step, follower.completeMsOf(step));
       for (const [key, row] of loading.changes) if (this.#state.name === "following") this.#window.set(key, row);
-      feed.router.loading.delete(this);
-      feed.requestPublish([this]);
+      follower.router.loading.delete(this);
+      follower.requestPublish([this]);
     } catch (error) {
       this.fail(error);
     } finally {
@@ -139,7 +139,7 @@ class Subscriber<Item extends SqlValue> implements FeedSubscriber {
     if (this.#items === undefined) {
       this.#state = { name: "queued" };
       this.#listener.hold?.();
-      this.#feed.requestLoad(this, "refill");
+      this.#follower.requestLoad(this, "refill");
     } else if (offset + this.#items.length > rowsMax)
       this.fail(
         new LiveError(
@@ -148,10 +148,10 @@ class Subscriber<Item extends SqlValue> implements FeedSubscriber {
         ),
       );
     else {
-      const feed = this.#feed;
+      const follower = this.#follower;
       const epochs: EpochRange = [progress.epoch, progress.epoch];
       // After a slow load, the changes of later steps are not applied yet.
-      const frontier = step >= (feed.step?.step ?? 0) ? feed.frontier : undefined;
+      const frontier = step >= (follower.step?.step ?? 0) ? follower.frontier : undefined;
       this.#listener.publish(this.#items, { view, step, completeMs, epochs, frontier });
     }
   }
@@ -161,13 +161,13 @@ class Subscriber<Item extends SqlValue> implements FeedSubscriber {
     this.#state = { name: "ended" };
     this.#window.load([]);
     this.#memory.close();
-    this.#feed.router.delete(this, this.#plan.equalities);
-    this.#feed.delete(this);
+    this.#follower.router.delete(this, this.#plan.equalities);
+    this.#follower.delete(this);
     this.failure.reject(error);
   }
 
   async #readFirstRows(memory: MemoryAccount): Promise<{ rows: WindowRow<Item>[]; step: ViewProgress }> {
-    const start = this.#feed.step as ViewProgress;
+    const start = this.#follower.step as ViewProgress;
     const count = capacityFor(Math.min(this.#needed, this.#listener.rowsMax()));
     const select = this.#plan.planFirstRows(Number.isFinite(count) ? count : undefined);
     const rows: WindowRow<Item>[] = [];
@@ -181,7 +181,7 @@ class Subscriber<Item extends SqlValue> implements FeedSubscriber {
       memory.add(bytesOf(row.key, row));
       rows.push(row);
     }
-    this.#feed.requireCurrent();
+    this.#follower.requireCurrent();
     assert(step?.topicId === start.topicId && step.step >= start.step, "The view has lost its newest steps.");
     return { rows, step };
   }

@@ -15,7 +15,7 @@ import { TableWriter } from "../writes/table-writer.ts";
 import type { SqlOptions } from "./options.ts";
 import { SqlServiceState } from "./service-state.ts";
 import { SqlService } from "./sql-service.ts";
-import { type ClaimedStateDirectory, claimStateDirectory } from "./state-directory.ts";
+import { type LockedStateDirectory, lockStateDirectory } from "./state-directory.ts";
 import { ExpiringTables } from "./topics/expiring-tables.ts";
 
 /**
@@ -37,10 +37,10 @@ export async function openSqlService(
   const kafka = new Kafka({ clientId: `samsa-sql-${serviceId}`, ...kafkaOptions });
   const nowMs = (): number => Math.floor(now?.() ?? world.clock.nowMs());
   const functions = createFunctionRegistry(world, userDefined, nowMs);
-  let directory: ClaimedStateDirectory | undefined;
+  let directory: LockedStateDirectory | undefined;
   try {
     const { clusterId } = await kafka.admin().cluster.describe();
-    directory = await claimStateDirectory(world.files, stateDirectory, serviceId);
+    directory = await lockStateDirectory(world.files, stateDirectory, serviceId);
     const registry = new RemoteRegistry(registryOptions, { world, logger });
     const prefix = sqlQueryPrefix(serviceId);
     const statusTopic = new StatusTopic(kafka, sqlStatusTopic(serviceId), logger);

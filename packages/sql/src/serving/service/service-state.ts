@@ -439,7 +439,7 @@ export class SqlServiceState {
         const ending = this.#end(running, isReplaced ? this.replacements.drain(running) : undefined);
         for (const owner of new Set([id, lineage?.progressOwnerId ?? id]))
           if (owner === id || versionsOfView(into, this.#catalogue).current === undefined)
-            this.#ended.remove(owner, running.set ? ending.then(() => running.set?.awaitLeft(id)) : ending);
+            this.#ended.remove(owner, running.tableSet ? ending.then(() => running.tableSet?.awaitLeft(id)) : ending);
       } else if (query.plan === running.query.plan)
         running.follow(query, targetOfQuery(query, this.#catalogue) ?? running.target);
     }
@@ -450,7 +450,7 @@ export class SqlServiceState {
       // The new query continues from where the old one has stopped.
       const before = running === undefined ? Promise.resolve() : this.#end(running);
       const [table] = sharedTablesOf(query);
-      const set = table && this.tables.setOf(table);
+      const set = table && this.tables.tableSetOf(table);
       const started = new RunningQuery(query, target, this.#options.environment, before, this.replacements, set);
       started.expectsOffsets = running?.expectsOffsets ?? false;
       this.#running.set(id, started);

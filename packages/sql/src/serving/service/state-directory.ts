@@ -3,18 +3,18 @@ import type { FileLock, FileSystem } from "@samsa/env";
 
 const serversMax = 1000;
 
-export interface ClaimedStateDirectory {
+export interface LockedStateDirectory {
   readonly path: string;
   /** Undefined if the directory is not writable. A server without persistent queries needs no disk. */
   readonly lock: FileLock | undefined;
 }
 
 /** Locks the directory, or else the first free one of `server-2`, `server-3` … within it. */
-export async function claimStateDirectory(
+export async function lockStateDirectory(
   files: FileSystem,
   directory: string,
   serviceId: string,
-): Promise<ClaimedStateDirectory> {
+): Promise<LockedStateDirectory> {
   for (let number = 1; number <= serversMax; number++) {
     const path = number === 1 ? directory : `${directory}/server-${number}`;
     try {

@@ -7,8 +7,8 @@ import type { Row } from "../../common/values/sql-value.ts";
 import { createKeyReader } from "../../engine/records/key-writer.ts";
 import type { RecordHeader } from "../../engine/records/row-reader.ts";
 import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns } from "../../engine/records/source-keys.ts";
+import { Mutex } from "../../engine/topics/mutex.ts";
 import { readTopicRecords } from "../../engine/topics/topic-records.ts";
-import { Turns } from "../../engine/topics/turns.ts";
 import { lower } from "../../language/postgresql/expressions/texts.ts";
 import { isCitext } from "../../language/postgresql/expressions/types.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
@@ -78,7 +78,7 @@ export async function withAllSpellings(
 export class KeySpellings {
   readonly #source: DataSource;
   readonly #memory: MemoryAccount;
-  readonly #turns = new Turns();
+  readonly #mutex = new Mutex();
   /** By the ids in lower case. */
   readonly #ids: LatestByKey<readonly string[]>;
   #ends: readonly number[] = [];
@@ -91,7 +91,7 @@ export class KeySpellings {
 
   async find(folded: Iterable<string>, options: TableReadOptions): Promise<string[]> {
     const { ends } = await fetchStableEnds(this.#source.topic, options);
-    return this.#turns.run(async () => {
+    return this.#mutex.run(async () => {
       await this.#readTo(ends, options);
       return [...folded].flatMap((id) => this.#ids.items.get(id) ?? []);
     });

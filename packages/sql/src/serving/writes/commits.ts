@@ -1,4 +1,4 @@
-/** Writes the records of a commit, all or none, unless another server has claimed one of their tables. */
+/** Writes the records of a commit, all or none, unless another server has fenced one of their tables. */
 
 import assert from "node:assert";
 import { type Kafka, KafkaError, type Producer } from "@samsa/client";
@@ -23,7 +23,7 @@ import type { TableRecord } from "./pending-writes.ts";
 import { OwnerChanged } from "./retry-write.ts";
 import { hasConcurrentWrite, type ReadOffsets } from "./shared-writes.ts";
 import type { TableCache } from "./table-cache.ts";
-import { isLost, isPermanentRefusal, type TableClaim } from "./table-claims.ts";
+import { isLost, isPermanentRefusal, type TableFence } from "./table-fences.ts";
 
 /** The clients of whoever writes. They have the user's credentials, if there is one. */
 export interface WriteCredentials {
@@ -50,7 +50,7 @@ export interface CommitListeners {
 /** What a commit needs of its lease. */
 export interface CommitScope {
   /** By topic. A stream has none. */
-  readonly claims: ReadonlyMap<string, TableClaim>;
+  readonly fences: ReadonlyMap<string, TableFence>;
   readonly read: ReadOffsets;
   readonly credentials: WriteCredentials;
 }
@@ -88,7 +88,7 @@ export class Commits {
   /** By topic, the end of the Kafka transaction that is under way. */
   readonly #open = new Map<string, Promise<void>>();
   readonly #logger: Logger;
-  /** The claims that have had their warning. */
+  /** The fences that have had their warning. */
   readonly #unverified = new WeakSet<object>();
   readonly #idle: BytesProducer[] = [];
   #producerCount = 0;
@@ -115,9 +115,9 @@ export class Commits {
     const [first, second] = records;
     if (first === undefined) return;
     const { topic } = first.source;
-    const claim = scope.claims.get(topic) ?? "unfenced";
-    if (second !== undefined || claim instanceof SharedFence) return this.#writeSeveral(records, scope);
-    const { partition, offset } = await this.#writeOne(first, claim, scope.credentials);
+    const fence = scope.fences.get(topic) ?? "unfenced";
+    if (second !== undefined || fence instanceof SharedFence) return this.#writeSeveral(records, scope);
+    const { partition, offset } = await this.#writeOne(first, fence, scope.credentials);
     await this.#tables.append(first.source, { ...first, partition, offset });
     // The record is hidden while an earlier commit is open.
     await this.#open.get(topic);
@@ -149,17 +149,17 @@ export class Commits {
 
   async #writeOne(
     record: TableRecord,
-    claim: TopicFence | "unfenced",
+    fence: TopicFence | "unfenced",
     { kafka, producer, user }: WriteCredentials,
   ): ReturnType<RecordProducer["send"]> {
     const { topic } = record.source;
-    if (claim === "unfenced")
+    if (fence === "unfenced")
       try {
         return await producer.send(topic, recordToSend(record));
       } catch (error) {
         throw KafkaError.is(error) && error.code === "TIMED_OUT" ? unknownOutcomeError(error) : error;
       }
-    const outcome = await claim.append(kafka, recordToSend(record), this.#deadline(deliveryTimeoutMs));
+    const outcome = await fence.append(kafka, recordToSend(record), this.#deadline(deliveryTimeoutMs));
     if (outcome.status === "stored") return outcome;
     if (outcome.status === "fenced") throw new OwnerChanged();
     if (outcome.status === "unknown") throw unknownOutcomeError(outcome.error);
@@ -168,13 +168,13 @@ export class Commits {
 
   /** Only commits with a common topic wait for each other, so an offline topic delays no other. */
   async #writeSeveral(records: SeveralRecords, scope: CommitScope): Promise<void> {
-    const { claims, credentials } = scope;
+    const { fences, credentials } = scope;
     const topics = "batches" in records ? records.topics : [...new Set(records.map(({ source }) => source.topic))];
     // The transaction has the server's credentials.
     if (credentials.user !== undefined) await requirePermissions(credentials.user, { writes: topics });
     const othersOf = (): Promise<void>[] => topics.flatMap((topic) => this.#open.get(topic) ?? []);
     for (let others = othersOf(); others.length > 0; others = othersOf()) await others[0];
-    if (topics.some((topic) => isLost(claims.get(topic) ?? "unfenced"))) throw new OwnerChanged();
+    if (topics.some((topic) => isLost(fences.get(topic) ?? "unfenced"))) throw new OwnerChanged();
     const done = Promise.withResolvers<void>();
     for (const topic of topics) this.#open.set(topic, done.promise);
     let ends: TopicEnds;
@@ -236,36 +236,36 @@ export class Commits {
 
   /** Throws OwnerChanged if the transaction must be aborted. */
   async #verify(topic: string, records: SeveralRecords, ends: TopicEnds, scope: CommitScope): Promise<void> {
-    const claim = scope.claims.get(topic) ?? "unfenced";
-    if (claim === "unfenced") return;
+    const fence = scope.fences.get(topic) ?? "unfenced";
+    if (fence === "unfenced") return;
     const deadline = this.#deadline(transactionTimeoutMs);
-    if (!(claim instanceof SharedFence)) return this.#verifyExclusive(topic, claim, ends, deadline);
+    if (!(fence instanceof SharedFence)) return this.#verifyExclusive(topic, fence, ends, deadline);
     assert(!("batches" in records), "a load has its tables alone");
     const own = records.filter(({ source }) => source.topic === topic);
     const [isValid, hasConflict] = await Promise.all([
-      claim.verify(deadline),
+      fence.verify(deadline),
       hasConcurrentWrite(own, { read: scope.read, ends }, { kafka: this.#kafka, deadline }).catch((error: unknown) =>
-        isPermanentRefusal(error) ? this.#warnOfUnverified(topic, claim, error) : Promise.reject(error),
+        isPermanentRefusal(error) ? this.#warnOfUnverified(topic, fence, error) : Promise.reject(error),
       ),
     ]);
     if (!isValid || hasConflict) throw new OwnerChanged();
   }
 
-  async #verifyExclusive(topic: string, claim: TopicFence, ends: TopicEnds, deadline: Deadline): Promise<void> {
+  async #verifyExclusive(topic: string, fence: TopicFence, ends: TopicEnds, deadline: Deadline): Promise<void> {
     const partitions = ends.get(topic)?.flatMap((end, partition) => (end > 0 ? partition : [])) ?? [];
     try {
-      await claim.renew(deadline);
-      if (!(await claim.verify(partitions, deadline))) throw new OwnerChanged();
+      await fence.renew(deadline);
+      if (!(await fence.verify(partitions, deadline))) throw new OwnerChanged();
     } catch (error) {
       if (!isPermanentRefusal(error)) throw error;
-      this.#warnOfUnverified(topic, claim, error);
+      this.#warnOfUnverified(topic, fence, error);
     }
   }
 
   /** A server may be allowed to write a topic but not to read it. */
-  #warnOfUnverified(topic: string, claim: object, error: unknown): void {
-    if (this.#unverified.has(claim)) return;
-    this.#unverified.add(claim);
+  #warnOfUnverified(topic: string, fence: object, error: unknown): void {
+    if (this.#unverified.has(fence)) return;
+    this.#unverified.add(fence);
     this.#logger.warn(
       `Commits of several rows to the topic ${topic} are not fenced. Give this server READ on it, or send its writes to one server: ${messageOf(error)}`,
     );

@@ -7,7 +7,7 @@
 import { Deadline } from "@samsa/client/internals";
 import type { Timer, World } from "@samsa/env";
 import { conditionError, conditionNamed } from "../../common/parser/sql-state.ts";
-import { Turns } from "../../engine/topics/turns.ts";
+import { Mutex } from "../../engine/topics/mutex.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
 import { errorOfResponse, type QueryForwarder } from "../reads/pull/forward-query.ts";
@@ -49,7 +49,7 @@ export class RemoteLease implements WriteLease {
   lockCount = 0;
   readonly #options: RemoteLeaseOptions;
   readonly #id: string;
-  readonly #turns = new Turns();
+  readonly #mutex = new Mutex();
   #state: "new" | "open" | "ended" = "new";
   #renewal: Timer | undefined;
   #ownersStatement = 0;
@@ -114,7 +114,7 @@ export class RemoteLease implements WriteLease {
   }
 
   #request(operation: LeaseOperation, signal?: AbortSignal): Promise<LeaseResult> {
-    return this.#turns.run(async () => {
+    return this.#mutex.run(async () => {
       if (this.#state === "ended") throw new OwnerChanged();
       this.#renewal?.cancel();
       const isFirst = this.#state === "new";

@@ -10,19 +10,19 @@ const stripeCount = 8;
 
 export class SerialStripes {
   readonly #random: World["random"];
-  /** A stripe ends with its claim. */
+  /** A stripe ends with its fence. */
   readonly #stripes = new WeakMap<SharedFence, number>();
 
   constructor(random: World["random"]) {
     this.#random = random;
   }
 
-  of(claim: SharedFence): number | undefined {
-    return this.#stripes.get(claim);
+  of(fence: SharedFence): number | undefined {
+    return this.#stripes.get(fence);
   }
 
-  changeAfterConflict(claim: SharedFence): void {
-    this.#stripes.set(claim, this.#random.integer(stripeCount));
+  changeAfterConflict(fence: SharedFence): void {
+    this.#stripes.set(fence, this.#random.integer(stripeCount));
   }
 }
 

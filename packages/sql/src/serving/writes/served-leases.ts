@@ -8,7 +8,7 @@ import { conditionError, conditionOf } from "../../common/parser/sql-state.ts";
 import type { Row } from "../../common/values/sql-value.ts";
 import { entryBytes } from "../../common/values/value-bytes.ts";
 import type { Catalogue } from "../../engine/catalogue/catalogue.ts";
-import { Turns } from "../../engine/topics/turns.ts";
+import { Mutex } from "../../engine/topics/mutex.ts";
 import { requirePermissions } from "../../engine/users/require-permissions.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
@@ -24,7 +24,7 @@ import {
 } from "./lease-messages.ts";
 import { pendingBytesOf, type TableRecord, topicOfRow } from "./pending-writes.ts";
 import { OwnerChanged } from "./retry-write.ts";
-import { needsOwner } from "./table-claims.ts";
+import { needsOwner } from "./table-fences.ts";
 import { LocalLease, type OwnerState } from "./write-lease.ts";
 
 export interface LeaseContext extends WriteCredentials {
@@ -42,7 +42,7 @@ interface ServedLease {
   readonly topics: Set<string>;
   readonly records: TableRecord[];
   readonly memory: MemoryAccount;
-  readonly turns: Turns;
+  readonly mutex: Mutex;
   expiry?: Timer;
 }
 
@@ -96,11 +96,11 @@ export class ServedLeases {
     if (request.isFirst && !this.#leases.has(id)) {
       if (this.#leases.size >= leasesMax) return { status: "unavailable" };
       const [lease, memory] = [new LocalLease(this.#owner, context), context.memory.openAccount()];
-      this.#leases.set(id, { lease, memory, topics: new Set(), records: [], turns: new Turns() });
+      this.#leases.set(id, { lease, memory, topics: new Set(), records: [], mutex: new Mutex() });
     }
     const served = this.#leases.get(id);
     if (served === undefined) return { status: "changed" };
-    return served.turns.run(async (): Promise<LeaseReply> => {
+    return served.mutex.run(async (): Promise<LeaseReply> => {
       if (this.#leases.get(id) !== served) return { status: "changed" };
       served.expiry?.cancel();
       let isOver = request.type === "commit" || request.type === "close";

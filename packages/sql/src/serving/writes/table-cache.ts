@@ -7,8 +7,8 @@
 import { partitionByKey, type ViewProgress } from "@samsa/client/internals";
 import type { Timer } from "@samsa/env";
 import { hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
+import { Mutex } from "../../engine/topics/mutex.ts";
 import { readTopicRecords } from "../../engine/topics/topic-records.ts";
-import { Turns } from "../../engine/topics/turns.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { flatMapInBatches } from "../reads/pull/execute-step.ts";
 import {
@@ -149,7 +149,7 @@ class CachedTable {
   readonly #source: DataSource;
   readonly #memory: MemoryAccount;
   readonly #partitionsMemory: MemoryAccount;
-  readonly #turns = new Turns();
+  readonly #mutex = new Mutex();
   /** By partition. */
   #nextOffsets: number[] = [];
   /** It changes if the topic loses records, or is created again. */
@@ -172,7 +172,7 @@ class CachedTable {
     const { kafka, signal } = options;
     const { topic } = this.#source;
     const { partitions, ends } = await fetchStableEnds(topic, options);
-    await this.#turns.run(async () => {
+    await this.#mutex.run(async () => {
       this.#follow(partitions.map(({ topicId, startOffset }) => `${topicId} ${startOffset}`).join());
       this.#partitionCount = partitions.length;
       const ranges = new Map(
@@ -189,13 +189,13 @@ class CachedTable {
   }
 
   append(record: StoredRecord): Promise<void> {
-    return this.#turns.run(async () => {
+    return this.#mutex.run(async () => {
       if (record.offset === (this.#nextOffsets[record.partition] ?? 0)) await this.#apply([record]);
     });
   }
 
   forgetDeletedNumbers(column: string): Promise<void> {
-    return this.#turns.run(async () => {
+    return this.#mutex.run(async () => {
       if (this.latest === undefined) return;
       const highest = new Map([[column, 0n]]);
       for await (const records of flatMapInBatches([...this.latest.items.values()], (each) => [unpackRecord(each)]))
@@ -207,7 +207,7 @@ class CachedTable {
   /** The next use reads the topic again. The serial numbers stay. */
   async forget(): Promise<void> {
     if (this.#origin === "") return;
-    await this.#turns.run(async () => {
+    await this.#mutex.run(async () => {
       [this.#origin, this.#nextOffsets] = ["", []];
       this.close();
     });

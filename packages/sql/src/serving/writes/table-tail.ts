@@ -1,9 +1,9 @@
 /** The records of a stored table that a step of its copy lacks. The step and these are all its current rows. */
 
 import { coversEnds, type ViewProgress } from "@samsa/client/internals";
+import { Mutex } from "../../engine/topics/mutex.ts";
 import { offsetsBetween } from "../../engine/topics/offsets-between.ts";
 import { partitionRangesOf, readTopicRecords } from "../../engine/topics/topic-records.ts";
-import { Turns } from "../../engine/topics/turns.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { LatestByKey, type StoredRecord } from "../reads/pull/latest-records.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
@@ -35,7 +35,7 @@ export class TableTail {
   readonly #counted = new Set<string>();
   readonly #source: DataSource;
   readonly #memory: MemoryAccount;
-  readonly #turns = new Turns();
+  readonly #mutex = new Mutex();
   readonly #latest: LatestByKey<StoredRecord>;
   /** Undefined until the first read. `#latest` has the records from `starts` to `ends`. */
   #range: { readonly topicId: string; starts: readonly number[]; readonly ends: number[] } | undefined;
@@ -63,7 +63,7 @@ export class TableTail {
       : await fetchStableEnds(topic, options);
     if (partitions[0]?.topicId !== step.topicId || !coversEnds(ends, step.ends)) return undefined;
     if (offsetsBetween(step.ends, ends) > tailOffsetsMax) return undefined;
-    return this.#turns.run(async () => {
+    return this.#mutex.run(async () => {
       // Another statement has read further, so the records between are read again.
       if (given && !coversEnds(given, this.#range?.ends)) this.#restartAt(step);
       const { ends: next } = this.#startAt(step);
@@ -83,7 +83,7 @@ export class TableTail {
 
   /** Spares the next statement a fetch. */
   append(record: StoredRecord): Promise<void> {
-    return this.#turns.run(async () => {
+    return this.#mutex.run(async () => {
       if (record.offset === this.#range?.ends[record.partition]) await this.#apply([record]);
     });
   }

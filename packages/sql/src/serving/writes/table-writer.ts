@@ -2,7 +2,7 @@
  * Finds the owner of a service's writes, and has what this server needs to be it.
  *
  * The status topic names the owner. That is only advice, which keeps all locks in one place: a server that cannot reach
- * the owner names itself. What keeps two servers from writing a table at once is its claim (`table-claims.ts`).
+ * the owner names itself. What keeps two servers from writing a table at once is its fence (`table-fences.ts`).
  */
 
 import type { Kafka } from "@samsa/client";
@@ -12,13 +12,13 @@ import { sqlStatusNames } from "@samsa/health/problems";
 import type { StatusTopic } from "../../engine/status/status-topic.ts";
 import type { QueryForwarder } from "../reads/pull/forward-query.ts";
 import { type CommitListeners, Commits, type WriteCredentials } from "./commits.ts";
-import { OwnerProofs } from "./owner-proofs.ts";
+import { OwnerRegistry } from "./owner-registry.ts";
 import { RemoteLease, type WriteOwner } from "./remote-lease.ts";
 import { RowLocks } from "./row-locks.ts";
 import { SerialStripes } from "./serial-stripes.ts";
 import { ServedLeases } from "./served-leases.ts";
 import { TableCache } from "./table-cache.ts";
-import { TableClaims } from "./table-claims.ts";
+import { TableFences } from "./table-fences.ts";
 import { LocalLease, type OwnerState, type WriteLease } from "./write-lease.ts";
 
 interface TableWriterOptions extends CommitListeners {
@@ -47,7 +47,7 @@ export class TableWriter {
   readonly #options: TableWriterOptions;
   readonly #id: string;
   readonly #state: OwnerState;
-  readonly #proofs: OwnerProofs;
+  readonly #registry: OwnerRegistry;
   #loading: Promise<void> | undefined;
   #unreachable: { readonly id: string; readonly untilMs: number } | undefined;
 
@@ -60,9 +60,9 @@ export class TableWriter {
     const commits = new Commits(kafka, idPrefix, this.#id, options, this.tables, logger);
     // If that fails, the coordinator aborts them after their timeout.
     const abortAbandoned = (topic: string): void => void commits.abortAbandoned(topic).catch(() => {});
-    const claims = new TableClaims(kafka, idPrefix, logger, abortAbandoned);
-    this.#state = { locks: new RowLocks(), claims, commits, tables: this.tables, stripes: new SerialStripes(random) };
-    this.#proofs = new OwnerProofs(kafka, idPrefix);
+    const fences = new TableFences(kafka, idPrefix, logger, abortAbandoned);
+    this.#state = { locks: new RowLocks(), fences, commits, tables: this.tables, stripes: new SerialStripes(random) };
+    this.#registry = new OwnerRegistry(kafka, idPrefix);
     this.served = new ServedLeases(this.#id, this.#state, kafka);
   }
 
@@ -82,20 +82,20 @@ export class TableWriter {
     }
     const owner = this.#owner;
     if (owner === undefined || owner.endpoint === endpoint) {
-      // After a lost claim, another server may regard itself as the owner too.
+      // After a lost fence, another server may regard itself as the owner too.
       if (owner?.id !== this.#id || failed instanceof LocalLease) this.#announce();
     } else if (forwardQuery !== undefined && !this.#isUnreachable(owner)) {
       const onUnreachable = (error: unknown): void => this.#takeOver(owner, error);
-      const doubt = user && (await this.#proofs.findDoubt(owner.endpoint));
-      if (doubt === undefined) {
+      const unverified = user && (await this.#registry.verify(owner.endpoint));
+      if (unverified === undefined) {
         failed?.close();
         return new RemoteLease({ owner, world, forwardQuery, lastStatement, caughtUp, onUnreachable });
       }
-      onUnreachable(doubt);
+      onUnreachable(unverified);
     }
-    if (user !== undefined && endpoint !== undefined) this.#proofs.give(endpoint);
+    if (user !== undefined && endpoint !== undefined) this.#registry.register(endpoint);
     if (failed instanceof LocalLease) {
-      failed.forgetClaims();
+      failed.forgetFences();
       return failed;
     }
     failed?.close();

@@ -1,6 +1,6 @@
 /**
  * Finds out whether the cluster can have transactions. Apache Kafka with fewer than three brokers cannot, unless it is
- * configured for that. While their topic is missing, no server has a claim that an unfenced write could bypass.
+ * configured for that. While their topic is missing, no server has a fence that an unfenced write could bypass.
  */
 import type { Kafka } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
@@ -25,7 +25,7 @@ export class TransactionSupport {
     this.#logger = logger;
   }
 
-  /** False if the coordinator is only unavailable, because another server can have a claim then. */
+  /** False if the coordinator is only unavailable, because another server can have a fence then. */
   async isMissing(deadline: Deadline): Promise<boolean> {
     if (this.#state === "available") return false;
     if (this.#kafka.cluster.world.clock.monotonicMs() >= this.#nextCheckMs) {

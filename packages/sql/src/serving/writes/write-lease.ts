@@ -1,4 +1,4 @@
-/** What one transaction holds at the owner of the writes: claims on tables, and locks on rows. */
+/** What one transaction holds at the owner of the writes: fences on tables, and locks on rows. */
 
 import assert from "node:assert";
 import { Deadline, fetchHighWatermarks, SharedFence, TopicFence } from "@samsa/client/internals";
@@ -10,7 +10,7 @@ import { LockOwner, type RowLocks } from "./row-locks.ts";
 import type { SerialStripes } from "./serial-stripes.ts";
 import { ReadOffsets } from "./shared-writes.ts";
 import type { TableCache } from "./table-cache.ts";
-import { isLost, needsOwner, type TableClaim, type TableClaims } from "./table-claims.ts";
+import { isLost, needsOwner, type TableFence, type TableFences } from "./table-fences.ts";
 
 export interface LeaseWait {
   readonly timeoutMs: number;
@@ -42,7 +42,7 @@ export interface WriteLease {
 
 export interface OwnerState {
   readonly locks: RowLocks;
-  readonly claims: TableClaims;
+  readonly fences: TableFences;
   readonly tables: TableCache;
   readonly commits: Commits;
   readonly stripes: SerialStripes;
@@ -53,7 +53,7 @@ export class LocalLease implements WriteLease {
   readonly #credentials: WriteCredentials;
   readonly #owner = new LockOwner();
   /** By topic. */
-  readonly #claims = new Map<string, TableClaim>();
+  readonly #fences = new Map<string, TableFence>();
   readonly #read = new ReadOffsets();
   /** The shared tables in which it has reserved serial numbers. */
   readonly #numbered = new Set<SharedFence>();
@@ -67,19 +67,19 @@ export class LocalLease implements WriteLease {
     return this.#owner.rows.length;
   }
 
-  get hasSharedClaim(): boolean {
-    return [...this.#claims.values()].some((claim) => claim instanceof SharedFence);
+  get hasSharedFence(): boolean {
+    return [...this.#fences.values()].some((fence) => fence instanceof SharedFence);
   }
 
   async begin(source: DataSource, wait: LeaseWait): Promise<void> {
     const { topic } = source;
     const deadline = this.#deadline(wait);
-    const held = this.#claims.get(topic);
+    const held = this.#fences.get(topic);
     if (held !== undefined && isLost(held)) throw new OwnerChanged();
-    const claim = held ?? (await this.#state.claims.claim(source, deadline));
-    this.#claims.set(topic, claim);
+    const fence = held ?? (await this.#state.fences.acquire(source, deadline));
+    this.#fences.set(topic, fence);
     this.#state.locks.watch(this.#owner);
-    if (!(claim instanceof SharedFence)) return;
+    if (!(fence instanceof SharedFence)) return;
     const written = await fetchHighWatermarks(this.#credentials.kafka.cluster, [topic], deadline);
     this.#read.begin(topic, written.get(topic) ?? []);
   }
@@ -87,17 +87,17 @@ export class LocalLease implements WriteLease {
   async reserve(source: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint> {
     const options = { kafka: this.#credentials.kafka, signal: wait.signal, deadline: this.#deadline(wait) };
     const { tables, stripes } = this.#state;
-    const claim = this.#claims.get(source.topic);
-    // A large TRUNCATE on another server has taken the claim, and a refused commit would use up the first numbers.
-    if (typeof claim === "object" && tables.isRestarted(source, request.column)) {
+    const fence = this.#fences.get(source.topic);
+    // A large TRUNCATE on another server has taken the fence, and a refused commit would use up the first numbers.
+    if (typeof fence === "object" && tables.isRestarted(source, request.column)) {
       const checking =
-        claim instanceof TopicFence ? claim.verify([0], options.deadline) : claim.verify(options.deadline);
+        fence instanceof TopicFence ? fence.verify([0], options.deadline) : fence.verify(options.deadline);
       // The commit reports a refusal.
       if (!(await checking.catch(() => true))) throw new OwnerChanged();
     }
-    if (!(claim instanceof SharedFence)) return tables.reserve(source, request, options);
-    this.#numbered.add(claim);
-    return tables.reserve(source, request, options, stripes.of(claim));
+    if (!(fence instanceof SharedFence)) return tables.reserve(source, request, options);
+    this.#numbered.add(fence);
+    return tables.reserve(source, request, options, stripes.of(fence));
   }
 
   /** `hasMore` if further rows of the statement follow. */
@@ -115,27 +115,27 @@ export class LocalLease implements WriteLease {
 
   async commit(records: readonly TableRecord[]): Promise<void> {
     for (const { source } of records)
-      assert(!needsOwner(source) || this.#claims.has(source.topic), "a table is claimed before its commit");
+      assert(!needsOwner(source) || this.#fences.has(source.topic), "a table is fenced before its commit");
     try {
       await this.#state.commits.write(records, this.#scope);
     } catch (error) {
       if (error instanceof OwnerChanged)
-        for (const claim of this.#numbered) this.#state.stripes.changeAfterConflict(claim);
+        for (const fence of this.#numbered) this.#state.stripes.changeAfterConflict(fence);
       throw error;
     }
   }
 
-  /** Like `begin`, but first asks whether the claim is still held, because a load would only learn that at its end. */
+  /** Like `begin`, but first asks whether the fence is still held, because a load would only learn that at its end. */
   async beginLoad(source: DataSource, wait: LeaseWait): Promise<void> {
     const deadline = this.#deadline(wait);
-    const claim = await this.#state.claims.claim(source, deadline, "exclusive");
+    const fence = await this.#state.fences.acquire(source, deadline, "exclusive");
     // The commit reports a refusal.
-    if (claim instanceof TopicFence) await claim.verify([0], deadline).catch(() => {});
-    this.#claims.set(source.topic, await this.#state.claims.claim(source, deadline, "exclusive"));
+    if (fence instanceof TopicFence) await fence.verify([0], deadline).catch(() => {});
+    this.#fences.set(source.topic, await this.#state.fences.acquire(source, deadline, "exclusive"));
   }
 
   load(commit: LargeCommit): Promise<void> {
-    assert(!this.hasSharedClaim, "a load has its tables alone");
+    assert(!this.hasSharedFence, "a load has its tables alone");
     return this.#state.commits.load(commit, this.#scope);
   }
 
@@ -144,8 +144,8 @@ export class LocalLease implements WriteLease {
   }
 
   /** The locks stay, so that other transactions of this server do not overtake this one. */
-  forgetClaims(): void {
-    this.#claims.clear();
+  forgetFences(): void {
+    this.#fences.clear();
     this.#read.clear();
     this.#numbered.clear();
   }
@@ -155,7 +155,7 @@ export class LocalLease implements WriteLease {
   }
 
   get #scope(): CommitScope {
-    return { claims: this.#claims, read: this.#read, credentials: this.#credentials };
+    return { fences: this.#fences, read: this.#read, credentials: this.#credentials };
   }
 
   #deadline({ timeoutMs, signal }: LeaseWait): Deadline {

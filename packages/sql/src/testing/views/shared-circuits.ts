@@ -8,7 +8,7 @@ import { tableLookupsOf } from "../../engine/dataflow/lookup-plan.ts";
 import { allSteps } from "../../engine/dataflow/steps.ts";
 import { TableHistory } from "../../engine/views/table/table-history.ts";
 import type { TableEntry } from "../../engine/views/table/table-rows.ts";
-import type { Cut } from "../../engine/views/task/cuts.ts";
+import type { Barrier } from "../../engine/views/task/barriers.ts";
 import { rowsPrefix } from "../../engine/views/task/result-indexes.ts";
 import { ResultStore } from "../../engine/views/task/result-store.ts";
 import { StoredPositions } from "../../engine/views/task/stored-positions.ts";
@@ -88,13 +88,13 @@ export class SharedCircuits {
 
   /** The views take turns until they have published the tables' step. */
   async catchUp(): Promise<void> {
-    const cut = {
+    const barrier = {
       sources: new Map(Array.from(this.#sources.values(), ({ topic }) => [topic, [this.#step]])),
-    } as unknown as Cut;
+    } as unknown as Barrier;
     for (const reading = new Set(this.views.values()); reading.size > 0; ) {
       for (const view of reading) {
         if (view.result?.needsClearing) await view.run(view.clearUndoLog());
-        await view.readTables(cut);
+        await view.readTables(barrier);
         await view.flush();
         if (view.hasBacklog) continue;
         for (let afterKey: string | undefined = ""; afterKey !== undefined; )

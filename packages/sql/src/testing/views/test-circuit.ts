@@ -6,7 +6,7 @@ import { buildQueryDataflow } from "../../engine/dataflow/build-dataflow.ts";
 import { Circuit } from "../../engine/dataflow/circuit.ts";
 import { pickColumns, requireWeight } from "../../engine/dataflow/operators/operator.ts";
 import type { DataflowStep } from "../../engine/dataflow/steps.ts";
-import { createSourceFeeder, scansBySource } from "../../engine/views/stages/source-feeder.ts";
+import { createSourceDecoder, scansBySource } from "../../engine/views/stages/source-decoder.ts";
 import { relationOfSource } from "../../language/planning/read-source.ts";
 import { planStandardQuery } from "../../language/postgresql/plan-query.ts";
 import { syntaxOf } from "../../language/settings/statement-version.ts";
@@ -61,7 +61,7 @@ export class TestCircuit {
   send(inputs: readonly SimulatedInput[]): void {
     const bytesOf = (text: string | null): Buffer | null => (text === null ? null : Buffer.from(text));
     for (const [source, scans] of scansBySource(this.#circuit)) {
-      const feed = createSourceFeeder(source, scans, ({ reason }) => {
+      const feed = createSourceDecoder(source, scans, ({ reason }) => {
         throw new Error(reason);
       });
       for (const { topic, key, value, timestamp, partition } of inputs)

@@ -43,7 +43,7 @@ type Truncation = readonly [partition: number, timestamp: number, firstKey: stri
 /** All rows are one group, so that TRUNCATE finds them. */
 const rowsPrefix = groupPrefix("");
 const truncateKey = groupPrefix("truncate");
-/** It also changes the indexes and the undo log, while the other tables of the set wait. */
+/** It also changes the indexes and the undo log, while the other tables of the table set wait. */
 const resultsPerTruncatedRow = 25;
 
 export function latestRowsOperator(

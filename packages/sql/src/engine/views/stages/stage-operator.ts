@@ -11,12 +11,12 @@ import type { ProcessingLog } from "../../records/graph-context.ts";
 import { batchingOperator, receiveBatch } from "./change-batches.ts";
 import { CommitWork } from "./commit-work.ts";
 import {
-  createSourceFeeder,
-  type FedRecord,
+  createSourceDecoder,
+  type DecoderRecord,
   type MigrationGuard,
-  type SourceFeeder,
+  type SourceDecoder,
   scansBySource,
-} from "./source-feeder.ts";
+} from "./source-decoder.ts";
 import { inletsOf, type Stage } from "./stages.ts";
 import { encodeViewRecord, type ViewRecordFormat } from "./view-records.ts";
 import type { ViewStore } from "./view-store.ts";
@@ -50,7 +50,7 @@ export class StageOperator implements Operator {
   readonly #context: OperatorContext;
   readonly #circuit: Circuit;
   readonly #stage: Stage;
-  #feeders: readonly SourceFeeder[] = [];
+  #decoders: readonly SourceDecoder[] = [];
   #inlets: readonly Emit[] = [];
   /** A new task flushes without input too, because an aggregate without GROUP BY has a row then. */
   #needsFlush = true;
@@ -91,8 +91,8 @@ export class StageOperator implements Operator {
         );
       }
     }
-    this.#feeders = Array.from(scansBySource(circuit), ([source, scans]) =>
-      createSourceFeeder(source, scans, this.#parts.log, this.#parts.guard),
+    this.#decoders = Array.from(scansBySource(circuit), ([source, scans]) =>
+      createSourceDecoder(source, scans, this.#parts.log, this.#parts.guard),
     );
     this.#inlets = inletsOf(stage).map((step) => circuit.inlets.get(step) as Emit);
   }
@@ -104,7 +104,8 @@ export class StageOperator implements Operator {
   process(record: StreamRecord): void {
     this.#needsFlush = true;
     if (this.#inlets.length > 0) receiveBatch(record.value as Buffer, this.#inlets);
-    for (const feed of this.#feeders) feed(record as FedRecord, this.#context.origin as Parameters<SourceFeeder>[1]);
+    for (const decode of this.#decoders)
+      decode(record as DecoderRecord, this.#context.origin as Parameters<SourceDecoder>[1]);
     if (this.#circuit.isFull) this.#context.requestCommit();
   }
 

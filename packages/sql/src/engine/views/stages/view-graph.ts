@@ -19,7 +19,7 @@ import type { ProcessingLog } from "../../records/graph-context.ts";
 import { rawBytesValueType } from "../../records/row-reader.ts";
 import type { MaterializedRows, QueryTopology } from "../../running/query-graph.ts";
 import type { ChangeBatch } from "./change-batches.ts";
-import { createTimeExtractor } from "./source-feeder.ts";
+import { createTimeExtractor } from "./source-decoder.ts";
 import { StageOperator, sinkName, type ViewHost, type ViewParts } from "./stage-operator.ts";
 import { inletsOf, type Stage, scansOf, stagesOf } from "./stages.ts";
 import { viewRecordFormat } from "./view-records.ts";

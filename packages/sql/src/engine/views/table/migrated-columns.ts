@@ -4,7 +4,7 @@ import type { DataSource } from "../../../language/sources/source.ts";
 import { columnNamesOf } from "../../dataflow/lookup-plan.ts";
 import type { ScanStep } from "../../dataflow/steps.ts";
 import { type RetypedColumn, retypedColumnsOf } from "../../records/wider-types.ts";
-import type { BadValues } from "../task/cuts.ts";
+import type { BadValues } from "../task/barriers.ts";
 
 export function badColumnsReadBy(scans: readonly ScanStep[], copy: DataSource, badValues: BadValues = []): string[] {
   const isRead = (name: string): boolean =>

@@ -16,7 +16,7 @@ import { LsmStore } from "../../../storage/stores/lsm/lsm-store.ts";
 import type { PageStorage, StoreEntry } from "../../../storage/stores/operator-store.ts";
 import { equalityId } from "../../../storage/stores/row-map.ts";
 import { afterAllKeys, orderedKeyOfColumns, type SortIndex, sortKey } from "../../../storage/stores/sort-keys.ts";
-import type { BadValues } from "../task/cuts.ts";
+import type { BadValues } from "../task/barriers.ts";
 import { rowsPrefix } from "../task/result-indexes.ts";
 import type { ResultStore } from "../task/result-store.ts";
 import type { StoredPositions } from "../task/stored-positions.ts";

@@ -1,5 +1,5 @@
 /**
- * Feeds a view from the stored tables in its task. A *passage* takes it from one step of each table to a later one, and
+ * Passes the changes of stored tables to a view in their task. A *passage* takes it from one step of each table to a later one, and
  * can span any number of transactions. The uses of the tables move one after the other, each in the order of its keys:
  *
  *     earlier uses: `to`        the current use: `to` before the cursor, and `from` after it        later uses: `from`
@@ -31,7 +31,7 @@ import {
 import type { Emit, Work } from "../../dataflow/operators/operator.ts";
 import type { LookupStep } from "../../dataflow/steps.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
-import type { BadValues, Cut } from "../task/cuts.ts";
+import type { BadValues, Barrier } from "../task/barriers.ts";
 import { indexPrefix, rowsPrefix } from "../task/result-indexes.ts";
 import type { StoredPositions } from "../task/stored-positions.ts";
 import { badColumnsReadBy, findMigratedColumn } from "./migrated-columns.ts";
@@ -139,27 +139,27 @@ export class TableReader {
     return [this.#passage?.readRows ?? 0, all];
   }
 
-  /** Whether it has read its tables up to the cut. */
-  isAt({ sources }: Cut): boolean {
+  /** Whether it has read its tables up to the barrier. */
+  isAt({ sources }: Barrier): boolean {
     const fits = ({ topic }: StoredTable, at: number): boolean =>
       this.#passage !== undefined && areSameEnds(this.#passage.to[at]?.[1] ?? [], sources.get(topic));
     return !this.isInPassage && this.#tables.every(fits);
   }
 
-  canReach(cut: Cut): boolean {
-    return this.#stepsAt(cut) !== undefined;
+  canReach(barrier: Barrier): boolean {
+    return this.#stepsAt(barrier) !== undefined;
   }
 
   /**
-   * Emits changes towards the cut until `isOver`. A passage that has begun is finished first. A usual chunk should be
+   * Emits changes towards the barrier until `isOver`. A passage that has begun is finished first. A usual chunk should be
    * finished too, because its rows would otherwise outlive the young generation of the heap.
    */
-  *read(cut: Cut | undefined, isOver: (isInUsualChunk: boolean) => boolean): Work {
+  *read(barrier: Barrier | undefined, isOver: (isInUsualChunk: boolean) => boolean): Work {
     this.#histories = this.#tables.map(({ stored }) => this.#shared.historyOf(stored.id) as TableHistory);
     const { chunkRows } = tableReading;
     let [usualWorkMax, isInUsualChunk] = [0, false];
     do {
-      if (this.#running === undefined && !this.isInPassage && !(cut && this.#begin(cut))) break;
+      if (this.#running === undefined && !this.isInPassage && !(barrier && this.#begin(barrier))) break;
       const passage = this.#passage as Passage;
       if (passage.chunkEnd === null) usualWorkMax = this.work + workPerChunkRow * chunkRows;
       this.#running ??= this.#pass(passage);
@@ -203,7 +203,7 @@ export class TableReader {
     }
   }
 
-  #stepsAt({ sources }: Cut): TableStep[] | undefined {
+  #stepsAt({ sources }: Barrier): TableStep[] | undefined {
     const steps: TableStep[] = [];
     for (const [at, table] of this.#tables.entries()) {
       const history = this.#shared.historyOf(table.stored.id);
@@ -240,8 +240,8 @@ export class TableReader {
   }
 
   /** Returns false if there is nothing to read. */
-  #begin(cut: Cut): boolean {
-    const steps = this.#stepsAt(cut);
+  #begin(barrier: Barrier): boolean {
+    const steps = this.#stepsAt(barrier);
     const from = this.#passage?.to.map(([step]) => step) ?? null;
     if (steps === undefined || steps.every(({ step }, at) => step === from?.[at])) return false;
     // A load scans only the leftmost tables.

@@ -1,4 +1,4 @@
-/** A stored table as a consistent view with one operator and no topic, and what its set declares to their group. */
+/** A stored table as a consistent view with one operator and no topic, and what its table set declares to their group. */
 
 import { Builder, bytes } from "@samsa/streams";
 import { relationOfSource } from "../../../language/planning/read-source.ts";
@@ -12,7 +12,7 @@ import { type buildWholeTopology, unreachable } from "../task/whole-topology.ts"
 import { TableRows } from "./table-rows.ts";
 
 /** It names no table, so it stays the same while these come and go. */
-export function buildSetTopology(progressTopic: string): Builder {
+export function buildTableSetTopology(progressTopic: string): Builder {
   const builder = new Builder();
   const topology = builder.topologyBuilder;
   topology.addSource("progress", [progressTopic], { key: bytes, value: bytes });
@@ -55,7 +55,7 @@ export function buildTableTopology(
   const root = { type: "repartition", text: "", inputs: [table], partitions: 1, groupOf: () => undefined } as const;
   const dataflow = { root, key, storedBy: { partitionBy: [], others: key } };
   return {
-    builder: buildSetTopology(progressTopic),
+    builder: buildTableSetTopology(progressTopic),
     view: { plan: query.plan as PlannedView, dataflow, target, format: undefined, log },
     rows: undefined,
     hashedTopics: new Map(),

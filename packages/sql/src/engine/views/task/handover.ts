@@ -24,7 +24,7 @@ export interface Inheritance {
   readonly epoch: number;
 }
 
-export interface Succession {
+export interface HandoverHost {
   readonly queryId: string;
   /** Called before the first record of the sources is read. */
   begin(): Promise<void>;
@@ -53,7 +53,7 @@ const readTimeoutMs = 30_000;
 
 export class Handover {
   readonly #topic: string;
-  readonly #succession: Succession;
+  readonly #host: HandoverHost;
   readonly #circuit: WholeCircuit;
   readonly #context: WholeTaskContext;
   readonly #store: OperatorStore;
@@ -65,13 +65,13 @@ export class Handover {
 
   constructor(
     { target, format, log }: ViewDefinition,
-    succession: Succession,
+    host: HandoverHost,
     circuit: WholeCircuit,
     context: WholeTaskContext,
   ) {
     assert(format !== undefined, "only a view with a topic hands it over");
     this.#topic = target.topic;
-    this.#succession = succession;
+    this.#host = host;
     this.#circuit = circuit;
     this.#context = context;
     this.#store = new LsmStore(openSection(context.store<StoreContext>(sharedStoreName), sections.handover));
@@ -97,7 +97,7 @@ export class Handover {
     return this.#stage.name === "owning" ? this.#stage.inheritance.epoch : 0;
   }
 
-  /** Called when the sources are read up to a cut. Returns true if the difference can be published at that cut. */
+  /** Called when the sources are read up to a barrier. Returns true if the difference can be published at that barrier. */
   async catchUp(): Promise<boolean> {
     const stage = this.#stage;
     if (!(await this.#readTopic(stage.name === "owning" ? stage.inheritance : undefined))) return false;
@@ -118,7 +118,7 @@ export class Handover {
   committed(): void {
     if (this.#stage.name !== "caught up") return;
     this.#stage = { name: "waiting" };
-    void this.#succession
+    void this.#host
       .takeOver(this.#closing.signal)
       .then(
         (inheritance): Stage => (inheritance ? { name: "owning", inheritance } : { name: "following" }),
@@ -173,7 +173,7 @@ export class Handover {
     const { publishing } = this.#circuit;
     const isOver = (): boolean => rows >= publishing.rowsMax || bytes > publishing.bytesMax || timeout.signal.aborted;
     try {
-      for await (const records of this.#succession.readPublished([...positions], inheritance?.ends, timeout.signal)) {
+      for await (const records of this.#host.readPublished([...positions], inheritance?.ends, timeout.signal)) {
         for (const record of records) {
           this.#difference.addPublished(record);
           positions[record.partition] = record.offset + 1;

@@ -2,28 +2,28 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { InMemoryStoreRows } from "@samsa/streams/internals";
-import type { Cut } from "./cuts.ts";
+import type { Barrier } from "./barriers.ts";
 import { assertFollows, type Phase } from "./phases.ts";
 import { rowsPrefix } from "./result-indexes.ts";
 import { ResultStore } from "./result-store.ts";
 
-const cutAt = (epoch: number): Cut => ({ epoch, completeMs: 0, sources: new Map(), views: new Map() });
-const [early, late] = [cutAt(7), cutAt(9)];
+const barrierAt = (epoch: number): Barrier => ({ epoch, completeMs: 0, sources: new Map(), views: new Map() });
+const [early, late] = [barrierAt(7), barrierAt(9)];
 const phases = {
   published: { name: "published" },
-  "no cut": { name: "reading", cut: undefined },
-  "reading 7": { name: "reading", cut: early },
-  "reading 9": { name: "reading", cut: late },
-  "publishing 9": { name: "publishing", cut: late, afterKey: "" },
-  "after a": { name: "publishing", cut: late, afterKey: "a" },
-  "after b": { name: "publishing", cut: late, afterKey: "b" },
+  "no barrier": { name: "reading", barrier: undefined },
+  "reading 7": { name: "reading", barrier: early },
+  "reading 9": { name: "reading", barrier: late },
+  "publishing 9": { name: "publishing", barrier: late, afterKey: "" },
+  "after a": { name: "publishing", barrier: late, afterKey: "a" },
+  "after b": { name: "publishing", barrier: late, afterKey: "b" },
 } as const satisfies Record<string, Phase>;
 const successors: Readonly<Record<string, readonly string[]>> = {
-  published: ["no cut", "reading 7", "reading 9"],
-  "no cut": ["no cut", "reading 7", "reading 9"],
-  "reading 7": ["no cut", "reading 7", "reading 9"],
-  "reading 9": ["no cut", "reading 9", "publishing 9"],
-  "publishing 9": ["published", "no cut", "reading 9", "publishing 9", "after a", "after b"],
+  published: ["no barrier", "reading 7", "reading 9"],
+  "no barrier": ["no barrier", "reading 7", "reading 9"],
+  "reading 7": ["no barrier", "reading 7", "reading 9"],
+  "reading 9": ["no barrier", "reading 9", "publishing 9"],
+  "publishing 9": ["published", "no barrier", "reading 9", "publishing 9", "after a", "after b"],
   "after a": ["published", "after a", "after b"],
   "after b": ["published", "after b"],
 };

@@ -1,12 +1,12 @@
 /** The phases of a view's step, and the order in which they follow. */
 import assert from "node:assert";
-import type { Cut } from "./cuts.ts";
+import type { Barrier } from "./barriers.ts";
 
 export type Phase =
   | { readonly name: "published" }
-  /** It has no cut after a restart, or when the inputs were read beyond the last one. */
-  | { readonly name: "reading"; readonly cut: Cut | undefined }
-  | { readonly name: "publishing"; readonly cut: Cut; readonly afterKey: string };
+  /** It has no barrier after a restart, or when the inputs were read beyond the last one. */
+  | { readonly name: "reading"; readonly barrier: Barrier | undefined }
+  | { readonly name: "publishing"; readonly barrier: Barrier; readonly afterKey: string };
 
 export function assertFollows(before: Phase, after: Phase): void {
   if (!follows(before, after)) assert.fail(`a view cannot go from ${describe(before)} to ${describe(after)}`);
@@ -17,9 +17,12 @@ function follows(before: Phase, after: Phase): boolean {
     case "reading":
       // Further input would change rows that the step has published.
       if (before.name === "publishing" && before.afterKey !== "") return false;
-      return before.name === "published" || (after.cut?.epoch ?? Number.POSITIVE_INFINITY) >= (before.cut?.epoch ?? 0);
+      return (
+        before.name === "published" ||
+        (after.barrier?.epoch ?? Number.POSITIVE_INFINITY) >= (before.barrier?.epoch ?? 0)
+      );
     case "publishing":
-      if (before.name === "published" || before.cut !== after.cut) return false;
+      if (before.name === "published" || before.barrier !== after.barrier) return false;
       return before.name === "reading" ? after.afterKey === "" : after.afterKey >= before.afterKey;
     case "published":
       return before.name === "publishing";
@@ -27,5 +30,7 @@ function follows(before: Phase, after: Phase): boolean {
 }
 
 function describe(phase: Phase): string {
-  return phase.name === "published" || phase.cut === undefined ? phase.name : `${phase.name} epoch ${phase.cut.epoch}`;
+  return phase.name === "published" || phase.barrier === undefined
+    ? phase.name
+    : `${phase.name} epoch ${phase.barrier.epoch}`;
 }

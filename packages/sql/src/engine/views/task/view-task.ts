@@ -2,7 +2,7 @@
  * Takes a consistent view from one epoch to a later one. A small step is one transaction. A large one can commit in any
  * phase, and continues there after a crash:
  *
- *     published ─▶ reading: up to a cut ─▶ publishing: the changed rows, then the progress ─▶ published
+ *     published ─▶ reading: up to a barrier ─▶ publishing: the changed rows, then the progress ─▶ published
  */
 
 import {
@@ -17,38 +17,38 @@ import type { StoreContext, StoredInput, WholeTaskContext, WholeTaskProcessor } 
 import type { Row } from "../../../common/values/sql-value.ts";
 import type { ViewIndex } from "../../../language/sources/source.ts";
 import type { TableHistory } from "../table/table-history.ts";
-import { type Cut, endsOf, isSameCut } from "./cuts.ts";
-import { Handover, type Succession } from "./handover.ts";
+import { type Barrier, endsOf, isSameBarrier } from "./barriers.ts";
+import { Handover, type HandoverHost } from "./handover.ts";
 import { assertFollows, type Phase } from "./phases.ts";
-import { type BacklogKind, type ReadTurns, turnRecordsMin } from "./read-turns.ts";
+import { type BacklogKind, permitRecordsMin, type ReadPermits } from "./read-permits.ts";
 import { ViewTaskMoved } from "./result-snapshot.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
 import { StoredPositions } from "./stored-positions.ts";
 import { type ViewDefinition, WholeCircuit } from "./whole-circuit.ts";
 
 /** What the server knows of the epochs, and of the views that this one reads. */
-export interface CutSource {
+export interface BarrierSource {
   /** Whether a reader waits for the view's next step. */
   readonly isUrgent: boolean;
   readonly isPaused: boolean;
   /** The oldest comes first. */
-  cutsFrom(epoch: number): Cut[];
+  barriersFrom(epoch: number): Barrier[];
   /** A view prefers the highest rank. It is 0 if the epoch is only for other views. */
-  rankOf(cut: Cut): number;
-  /** Whether no later cut can differ. It spares the search for one. */
-  isNewest(cut: Cut): boolean;
-  /** Whether the next cut is not due yet. The task is notified when that ends. */
-  pausesAfter(cut: Cut): boolean;
-  /** False if a source has lost records of the cut. */
-  isReachable(cut: Cut): boolean;
-  /** Called when the first step is read. If it returns false, the cut is no longer reachable. */
-  acceptsFirstStep(cut: Cut): boolean;
+  rankOf(barrier: Barrier): number;
+  /** Whether no later barrier can differ. It spares the search for one. */
+  isNewest(barrier: Barrier): boolean;
+  /** Whether the next barrier is not due yet. The task is notified when that ends. */
+  pausesAfter(barrier: Barrier): boolean;
+  /** False if a source has lost records of the barrier. */
+  isReachable(barrier: Barrier): boolean;
+  /** Called when the first step is read. If it returns false, the barrier is no longer reachable. */
+  acceptsFirstStep(barrier: Barrier): boolean;
   /** Resolves when all servers can know the doubts about the records so far. */
   doubtsStored(): Promise<void> | undefined;
   /** Whether a SELECT that also reads another view can need this step, or an earlier one. */
   hasSlowerView(step: number): boolean;
-  /** By topic, the connectors from which the cut's sources were imported. */
-  connectorsOf(cut: Cut): ViewProgress["connectors"];
+  /** By topic, the connectors from which the barrier's sources were imported. */
+  connectorsOf(barrier: Barrier): ViewProgress["connectors"];
   /** Called when a source has new records. */
   requestEpoch(): void;
   /** Called for each committed step, with the offset of its progress. */
@@ -57,19 +57,19 @@ export interface CutSource {
 }
 
 export interface ViewTaskOptions extends ViewDefinition {
-  readonly cuts: CutSource;
-  readonly readTurns: ReadTurns;
+  readonly barriers: BarrierSource;
+  readonly readPermits: ReadPermits;
   readonly watermarks: WatermarkOptions;
   /** If above 0, the view takes at most two steps in this time: to an epoch that others also take, and to the newest. */
   readonly stepIntervalMs: number;
   /** It includes all that was committed when the task was opened. */
   readonly firstEpoch: number;
   /** Set for each version of a view but the first. */
-  readonly succession?: Succession | undefined;
+  readonly handoverHost?: HandoverHost | undefined;
 }
 
-/** `cut` is a progress without the view's ends. */
-type StoredPhase = readonly [step: number, watermarkMs: number, name: Phase["name"], cut: string, afterKey: string];
+/** `barrier` is a progress without the view's ends. */
+type StoredPhase = readonly [step: number, watermarkMs: number, name: Phase["name"], barrier: string, afterKey: string];
 
 export interface LongWork {
   /** The sum of its offsets in all partitions. A view that shares its task has the rows that it has read of `rows`. */
@@ -111,7 +111,7 @@ export class ViewTask implements WholeTaskProcessor {
     this.#positions = new StoredPositions(
       openSection(context.store<StoreContext>(sharedStoreName), sections.positions),
     );
-    const [step, watermarkMs, name, cut, afterKey] = (this.#positions.get(phaseKey) ?? [
+    const [step, watermarkMs, name, barrier, afterKey] = (this.#positions.get(phaseKey) ?? [
       0,
       -1,
       "published",
@@ -121,11 +121,13 @@ export class ViewTask implements WholeTaskProcessor {
     this.#step = step;
     this.#epoch = options.firstEpoch;
     this.#phase =
-      name === "publishing" ? { name, cut: decodeViewProgress(cut) as Cut, afterKey } : { name, cut: undefined };
+      name === "publishing"
+        ? { name, barrier: decodeViewProgress(barrier) as Barrier, afterKey }
+        : { name, barrier: undefined };
     this.circuit = new WholeCircuit(options, context, { step, watermarkMs, isInStep: name !== "published" });
-    if (this.circuit.result) this.circuit.result.hasSlowerView = (own) => options.cuts.hasSlowerView(own);
-    if (step === 0 && options.succession)
-      this.#handover = new Handover(options, options.succession, this.circuit, context);
+    if (this.circuit.result) this.circuit.result.hasSlowerView = (own) => options.barriers.hasSlowerView(own);
+    if (step === 0 && options.handoverHost)
+      this.#handover = new Handover(options, options.handoverHost, this.circuit, context);
   }
 
   static async open(options: ViewTaskOptions, context: WholeTaskContext): Promise<ViewTask> {
@@ -133,7 +135,7 @@ export class ViewTask implements WholeTaskProcessor {
     const load = (name: string): StoredInput | undefined => task.#positions.get(name) as StoredInput | undefined;
     if (options.shared === undefined)
       await context.inputs.open({ sources: task.circuit.createSources(), watermarks: options.watermarks, load });
-    if (task.#positions.get(phaseKey) === undefined) await options.succession?.begin();
+    if (task.#positions.get(phaseKey) === undefined) await options.handoverHost?.begin();
     return task;
   }
 
@@ -146,13 +148,13 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   get isStopped(): boolean {
-    return this.#options.cuts.isPaused || this.#options.guard?.isStopped === true;
+    return this.#options.barriers.isPaused || this.#options.guard?.isStopped === true;
   }
 
   /** Whether it has records to read, and waits neither for an epoch nor for another view. */
   get isReading(): boolean {
-    if (this.#options.readTurns.isWaiting(this)) return false;
-    return this.#phase.name === "reading" && this.#phase.cut !== undefined && !this.#options.guard?.isStopped;
+    if (this.#options.readPermits.isWaiting(this)) return false;
+    return this.#phase.name === "reading" && this.#phase.barrier !== undefined && !this.#options.guard?.isStopped;
   }
 
   /** Undefined unless a step or an index takes several transactions. */
@@ -172,13 +174,13 @@ export class ViewTask implements WholeTaskProcessor {
   get hasWork(): boolean {
     if (this.#options.guard?.isStopped || this.#handover?.isWaiting) return false;
     const { tables } = this.circuit;
-    if (tables !== undefined && (this.#options.cuts.isPaused || !tables.areTablesOpen)) return false;
+    if (tables !== undefined && (this.#options.barriers.isPaused || !tables.areTablesOpen)) return false;
     const { inputs } = this.#context;
-    if (inputs.endsSum !== this.#endsSum) this.#options.cuts.requestEpoch();
+    if (inputs.endsSum !== this.#endsSum) this.#options.barriers.requestEpoch();
     this.#endsSum = inputs.endsSum;
-    this.#chooseCut();
+    this.#chooseBarrier();
     this.#paceFetches();
-    return this.#needsCommit || this.#buildsIndexes || this.#takeTurn();
+    return this.#needsCommit || this.#buildsIndexes || this.#takePermit();
   }
 
   /** Called for new epochs and steps, and with the ends of each sample of the sources. */
@@ -196,15 +198,16 @@ export class ViewTask implements WholeTaskProcessor {
   process(): boolean {
     if (this.#options.guard?.isStopped) return false;
     const { inputs, requestCommit } = this.#context;
-    if (!this.#needsCommit && !this.#buildsIndexes) return this.#takeTurn() && inputs.processSome(this.circuit.isFull);
+    if (!this.#needsCommit && !this.#buildsIndexes)
+      return this.#takePermit() && inputs.processSome(this.circuit.isFull);
     this.#paceFetches();
     requestCommit();
     return false;
   }
 
   async prepareCommit(): Promise<void> {
-    this.#options.readTurns.committing(this);
-    await this.#options.cuts.doubtsStored();
+    this.#options.readPermits.committing(this);
+    await this.#options.barriers.doubtsStored();
     // The step stays unfinished, so readers keep the last one.
     if (this.#options.guard?.isStopped || this.circuit.tables?.areTablesOpen === false) return;
     const { circuit } = this;
@@ -213,24 +216,27 @@ export class ViewTask implements WholeTaskProcessor {
     if (this.isInFirstStep) await circuit.run(circuit.updateIndexes(1));
     if (circuit.result?.needsClearing) await circuit.run(circuit.clearUndoLog());
     if (this.#phase.name === "reading") {
-      const { cut } = this.#phase;
-      if (circuit.tables !== undefined) await circuit.readTables(cut);
+      const { barrier } = this.#phase;
+      if (circuit.tables !== undefined) await circuit.readTables(barrier);
       const isComplete =
-        cut !== undefined && inputs.isAtEnd && inputs.isWithin(endsOf(cut)) && circuit.tables?.isAt(cut) !== false;
-      const isAccepted = isComplete && (!this.isInFirstStep || this.#options.cuts.acceptsFirstStep(cut));
-      if (isAccepted) this.#enter({ name: "publishing", cut, afterKey: "" });
-      await circuit.flush(cut?.clock?.[0]);
-      if (isComplete && circuit.hasBacklog) this.#enter({ name: "reading", cut });
+        barrier !== undefined &&
+        inputs.isAtEnd &&
+        inputs.isWithin(endsOf(barrier)) &&
+        circuit.tables?.isAt(barrier) !== false;
+      const isAccepted = isComplete && (!this.isInFirstStep || this.#options.barriers.acceptsFirstStep(barrier));
+      if (isAccepted) this.#enter({ name: "publishing", barrier, afterKey: "" });
+      await circuit.flush(barrier?.clock?.[0]);
+      if (isComplete && circuit.hasBacklog) this.#enter({ name: "reading", barrier });
       else if (isAccepted && this.#handover !== undefined && !(await this.#handover.catchUp()))
-        this.#enter({ name: "reading", cut: undefined });
+        this.#enter({ name: "reading", barrier: undefined });
       if (this.#handover !== undefined) await circuit.run(this.#handover.save());
     }
     await circuit.run(circuit.updateIndexes(this.#step + Number(this.#phase.name !== "published")));
     if (this.#phase.name === "publishing") {
-      const { cut } = this.#phase;
+      const { barrier } = this.#phase;
       const afterKey = await circuit.run((this.#handover ?? circuit).publish(this.#phase.afterKey));
-      if (afterKey === undefined) return this.#endStep(cut);
-      this.#enter({ name: "publishing", cut, afterKey });
+      if (afterKey === undefined) return this.#endStep(barrier);
+      this.#enter({ name: "publishing", barrier, afterKey });
     }
     circuit.result?.storeUndoLog();
     this.#save();
@@ -241,11 +247,11 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   committed(): void {
-    this.#options.readTurns.committed(this);
+    this.#options.readPermits.committed(this);
     this.#handover?.committed();
     if (this.#committing === undefined || this.#last === undefined) return;
     this.circuit.result?.published(this.#step);
-    this.#options.cuts.published(this.#last.progress, this.#committing.offset);
+    this.#options.barriers.published(this.#last.progress, this.#committing.offset);
     this.#committing.ended.resolve();
     this.#committing = undefined;
   }
@@ -254,8 +260,8 @@ export class ViewTask implements WholeTaskProcessor {
     const message = `The task of ${this.#options.target.name} has moved or restarted during the query. Try again.`;
     this.circuit.result?.close(new ViewTaskMoved("REBALANCE_IN_PROGRESS", message, { retriable: true }));
     this.#handover?.close();
-    this.#options.readTurns.remove(this);
-    this.#options.cuts.closed(this);
+    this.#options.readPermits.remove(this);
+    this.#options.barriers.closed(this);
     this.#committing?.ended.resolve();
   }
 
@@ -270,93 +276,98 @@ export class ViewTask implements WholeTaskProcessor {
     return name === "publishing" || this.circuit.isFull() || this.circuit.hasBacklog || this.#context.inputs.isAtEnd;
   }
 
-  /** Returns whether a record can be read now. A view that waits for an epoch has a lag, but must not hold a turn. */
-  #takeTurn(): boolean {
-    return this.#context.inputs.hasRecord && this.#options.readTurns.request(this, this.#backlogKind);
+  /** Returns whether a record can be read now. A view that waits for an epoch has a lag, but must not hold a permit. */
+  #takePermit(): boolean {
+    return this.#context.inputs.hasRecord && this.#options.readPermits.request(this, this.#backlogKind);
   }
 
-  /** Undefined if it needs no turn. A version that has stopped the old one must not wait. */
+  /** Undefined if it needs no permit. A version that has stopped the old one must not wait. */
   get #backlogKind(): BacklogKind | undefined {
-    if (this.#handover?.ownsTopic || this.#context.inputs.lag < turnRecordsMin) return undefined;
+    if (this.#handover?.ownsTopic || this.#context.inputs.lag < permitRecordsMin) return undefined;
     if (this.isInFirstStep) return "firstLoad";
-    return this.#options.cuts.isUrgent ? undefined : "laterStep";
+    return this.#options.barriers.isUrgent ? undefined : "laterStep";
   }
 
   #enter(phase: Phase): void {
     assertFollows(this.#phase, phase);
     this.#phase = phase;
-    const cut = phase.name === "reading" ? phase.cut : undefined;
-    this.#epoch = Math.max(this.#epoch, cut?.epoch ?? 0);
-    this.#context.inputs.readUpTo(cut && endsOf(cut));
+    const barrier = phase.name === "reading" ? phase.barrier : undefined;
+    this.#epoch = Math.max(this.#epoch, barrier?.epoch ?? 0);
+    this.#context.inputs.readUpTo(barrier && endsOf(barrier));
   }
 
-  /** One fetch at the next cut replaces one for each commit of the sources. */
+  /** One fetch at the next barrier replaces one for each commit of the sources. */
   #paceFetches(): void {
     const [{ inputs }, phase] = [this.#context, this.#phase];
-    const cut = phase.name === "published" ? this.#last?.progress : phase.cut;
-    const isRead = cut !== undefined && (phase.name !== "reading" || inputs.isAtEnd);
-    inputs.suspendFetches(isRead && this.#options.cuts.pausesAfter(cut));
+    const barrier = phase.name === "published" ? this.#last?.progress : phase.barrier;
+    const isRead = barrier !== undefined && (phase.name !== "reading" || inputs.isAtEnd);
+    inputs.suspendFetches(isRead && this.#options.barriers.pausesAfter(barrier));
   }
 
-  #chooseCut(): void {
+  #chooseBarrier(): void {
     const { inputs, kafka } = this.#context;
-    const { cuts, stepIntervalMs } = this.#options;
+    const { barriers, stepIntervalMs } = this.#options;
     const phase = this.#phase;
     const nowMs = kafka.cluster.world.clock.monotonicMs();
     if (phase.name === "reading") {
-      if (phase.cut && this.#isReachable(phase.cut) && (!inputs.isAtEnd || inputs.isWithin(endsOf(phase.cut)))) return;
-      this.#enter({ name: "reading", cut: this.#possibleCuts().at(-1) });
+      if (
+        phase.barrier &&
+        this.#isReachable(phase.barrier) &&
+        (!inputs.isAtEnd || inputs.isWithin(endsOf(phase.barrier)))
+      )
+        return;
+      this.#enter({ name: "reading", barrier: this.#possibleBarriers().at(-1) });
     } else if (!this.#needsCommit && nowMs >= this.#nextStepMs) {
-      const cut = this.#nextCut();
-      if (cut === undefined) return;
+      const barrier = this.#nextBarrier();
+      if (barrier === undefined) return;
       // The records of a longer interval must not wait for a second one.
       const needsSecondStep =
         stepIntervalMs > 0 &&
         this.#aim === "shared" &&
-        !isSameCut(cut, this.#possibleCuts().findLast((each) => cuts.rankOf(each) > 0) ?? cut);
+        !isSameBarrier(barrier, this.#possibleBarriers().findLast((each) => barriers.rankOf(each) > 0) ?? barrier);
       this.#aim = needsSecondStep ? "newest" : "shared";
       if (!needsSecondStep) this.#nextStepMs = nowMs + stepIntervalMs;
-      this.#enter({ name: "reading", cut });
+      this.#enter({ name: "reading", barrier });
     }
   }
 
-  #possibleCuts(): Cut[] {
-    const { cuts } = this.#options;
-    return cuts
-      .cutsFrom(Math.max(this.#epoch, this.#handover?.firstEpoch ?? 0))
-      .filter((cut) => this.#isReachable(cut) && this.#context.inputs.isWithin(endsOf(cut)));
+  #possibleBarriers(): Barrier[] {
+    const { barriers } = this.#options;
+    return barriers
+      .barriersFrom(Math.max(this.#epoch, this.#handover?.firstEpoch ?? 0))
+      .filter((barrier) => this.#isReachable(barrier) && this.#context.inputs.isWithin(endsOf(barrier)));
   }
 
-  #isReachable(cut: Cut): boolean {
-    return this.circuit.tables?.canReach(cut) !== false && this.#options.cuts.isReachable(cut);
+  #isReachable(barrier: Barrier): boolean {
+    return this.circuit.tables?.canReach(barrier) !== false && this.#options.barriers.isReachable(barrier);
   }
 
-  #nextCut(): Cut | undefined {
+  #nextBarrier(): Barrier | undefined {
     const last = this.#last?.progress;
-    if (last && this.#options.cuts.isNewest(last) && !this.#context.inputs.isBefore(last.sources)) return undefined;
-    const possible = this.#possibleCuts();
+    if (last && this.#options.barriers.isNewest(last) && !this.#context.inputs.isBefore(last.sources)) return undefined;
+    const possible = this.#possibleBarriers();
     if (last === undefined) return possible.at(-1);
-    const sameIndex = possible.findLastIndex((cut) => isSameCut(cut, last));
+    const sameIndex = possible.findLastIndex((barrier) => isSameBarrier(barrier, last));
     this.#epoch = possible[sameIndex]?.epoch ?? this.#epoch;
-    const { cuts } = this.#options;
-    const later = possible.slice(sameIndex + 1).filter((cut) => cuts.rankOf(cut) > 0);
-    if (this.#aim === "shared") later.sort((one, other) => cuts.rankOf(one) - cuts.rankOf(other));
+    const { barriers } = this.#options;
+    const later = possible.slice(sameIndex + 1).filter((barrier) => barriers.rankOf(barrier) > 0);
+    if (this.#aim === "shared") later.sort((one, other) => barriers.rankOf(one) - barriers.rankOf(other));
     const { inputs } = this.#context;
     const hasChanges = inputs.watermarkMs > this.circuit.watermarkMs || inputs.isBefore(endsOf(last));
     return later.at(-1) ?? (hasChanges ? possible[sameIndex] : undefined);
   }
 
-  async #endStep(cut: Cut): Promise<void> {
-    const { epoch, completeMs, sources, views, hasPausedInput } = cut;
-    const clock = this.circuit.validityAt(cut);
+  async #endStep(barrier: Barrier): Promise<void> {
+    const { epoch, completeMs, sources, views, hasPausedInput } = barrier;
+    const clock = this.circuit.validityAt(barrier);
     const { writtenBytes } = this.circuit;
     this.#step = (this.#handover?.end() ?? this.#step) + 1;
     this.#handover = undefined;
     this.#enter({ name: "published" });
     this.#save();
-    const { topicId, ends } = await this.#endsOfTopic(cut);
-    const writer = this.#options.succession?.queryId;
-    const connectors = this.#options.cuts.connectorsOf(cut);
+    const { topicId, ends } = await this.#endsOfTopic(barrier);
+    const writer = this.#options.handoverHost?.queryId;
+    const connectors = this.#options.barriers.connectorsOf(barrier);
     const progress = {
       writer,
       step: this.#step,
@@ -377,7 +388,7 @@ export class ViewTask implements WholeTaskProcessor {
     if (offset !== undefined) this.#committing = { offset, ended: Promise.withResolvers() };
   }
 
-  #endsOfTopic({ sources }: Cut): TopicPosition | Promise<TopicPosition> {
+  #endsOfTopic({ sources }: Barrier): TopicPosition | Promise<TopicPosition> {
     const { topic, stored } = this.#options.target;
     const { inputs, endsOf } = this.#context;
     if (stored) return { topicId: inputs.savedOffsets[0]?.topicId ?? "", ends: sources.get(topic) ?? [] };
@@ -387,11 +398,11 @@ export class ViewTask implements WholeTaskProcessor {
   #save(): void {
     const phase = this.#phase;
     const write = (name: string, row: Row): void => this.#positions.set(name, row, this.circuit.timestamp);
-    const [cut, afterKey] =
+    const [barrier, afterKey] =
       phase.name === "publishing"
-        ? [encodeViewProgress({ ...phase.cut, step: 0, topicId: "", ends: [] }), phase.afterKey]
+        ? [encodeViewProgress({ ...phase.barrier, step: 0, topicId: "", ends: [] }), phase.afterKey]
         : ["", ""];
-    write(phaseKey, [this.#step, this.circuit.watermarkMs, phase.name, cut, afterKey] satisfies StoredPhase);
+    write(phaseKey, [this.#step, this.circuit.watermarkMs, phase.name, barrier, afterKey] satisfies StoredPhase);
     this.#context.inputs.save(write);
   }
 }

@@ -21,22 +21,22 @@ import type { ProcessingError, ProcessingLog } from "../../records/graph-context
 import { loadRecordSchemas } from "../../records/row-reader.ts";
 import { CommitWork } from "../stages/commit-work.ts";
 import {
-  createSourceFeeder,
+  createSourceDecoder,
   createTimeExtractor,
-  type FedOrigin,
-  type FedRecord,
+  type DecoderOrigin,
+  type DecoderRecord,
   type MigrationGuard,
   type ScanInlet,
   scansBySource,
-} from "../stages/source-feeder.ts";
+} from "../stages/source-decoder.ts";
 import type { ViewHost } from "../stages/stage-operator.ts";
 import { encodeViewRecord, type ViewRecordFormat } from "../stages/view-records.ts";
 import { SeenColumns } from "../table/seen-columns.ts";
-import { createTableFeeder } from "../table/table-feeder.ts";
+import { createTableDecoder } from "../table/table-decoder.ts";
 import { TableHistory } from "../table/table-history.ts";
 import { type SharingView, TableReader } from "../table/table-reader.ts";
 import { badCountsIn, outdatedPositionOf } from "../table/table-rows.ts";
-import { type BadValues, type Cut, clockSkewMsMax } from "./cuts.ts";
+import { type BadValues, type Barrier, clockSkewMsMax } from "./barriers.ts";
 import { ResultStore } from "./result-store.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
 import { StoredPositions } from "./stored-positions.ts";
@@ -63,7 +63,7 @@ export interface CircuitStart {
 
 /** A task that has buffered this much commits. */
 const bufferBytesMax = 16 * 1024 * 1024;
-/** The other members of a set wait for that commit. */
+/** The other members of a table set wait for that commit. */
 const memberBufferBytesMax = 4 * 1024 * 1024;
 /** What one transaction publishes of a large step. */
 export const publishing: { readonly rowsMax: number; readonly bytesMax: number } = {
@@ -180,8 +180,8 @@ export class WholeCircuit {
     return Array.from(byTopic, ([topic, sources]) => this.#createSource(topic, sources));
   }
 
-  /** Narrows the times of a cut that was flushed to those for which the rows hold. */
-  validityAt({ clock }: Cut): Cut["clock"] {
+  /** Narrows the times of a barrier that was flushed to those for which the rows hold. */
+  validityAt({ clock }: Barrier): Barrier["clock"] {
     if (clock === undefined) return undefined;
     const [fromMs, untilMs] = this.#circuit.validity;
     if (fromMs > clock[0] + clockSkewMsMax)
@@ -192,8 +192,8 @@ export class WholeCircuit {
     return [clock[0], Math.min(clock[1], untilMs)];
   }
 
-  /** Takes the changes of its stored tables up to the cut, as far as one transaction allows. A flush must follow. */
-  async readTables(cut: Cut | undefined): Promise<void> {
+  /** Takes the changes of its stored tables up to the barrier, as far as one transaction allows. A flush must follow. */
+  async readTables(barrier: Barrier | undefined): Promise<void> {
     const { tables } = this;
     if (tables === undefined || this.#circuit.hasBacklog) return;
     const { clock } = this.#context.kafka.cluster.world;
@@ -202,7 +202,7 @@ export class WholeCircuit {
       isInUsualChunk
         ? clock.monotonicMs() > endMs + slice.msMax
         : this.isFull() || tables.work > workMax || clock.monotonicMs() > endMs;
-    await this.run(tables.read(cut, isOver));
+    await this.run(tables.read(barrier, isOver));
     tables.pinSteps();
   }
 
@@ -289,10 +289,10 @@ export class WholeCircuit {
 
   #createSource(topic: string, sources: readonly (readonly [DataSource, ScanInlet[]])[]): WholeSource {
     const { plan, log, currentTable } = this.#view;
-    const feeders = sources.map(([source, scans]) =>
+    const decoders = sources.map(([source, scans]) =>
       this.#seenColumns
-        ? createTableFeeder(scans[0] as ScanInlet, log, (error) => this.#defer(error), this.#seenColumns, currentTable)
-        : createSourceFeeder(source, scans, log, this.#view.guard),
+        ? createTableDecoder(scans[0] as ScanInlet, log, (error) => this.#defer(error), this.#seenColumns, currentTable)
+        : createSourceDecoder(source, scans, log, this.#view.guard),
     );
     const [timed, scans = []] = sources.find(([, all]) => all.some(({ step }) => step.isTimed)) ?? [];
     const time = timed && plan.eventTimes.get(timed);
@@ -311,10 +311,10 @@ export class WholeCircuit {
               log,
             )
           : ({ timestamp }) => timestamp),
-      prepare: withSchemas.length === 0 ? undefined : (record) => loadSchemas(withSchemas, record as FedRecord),
+      prepare: withSchemas.length === 0 ? undefined : (record) => loadSchemas(withSchemas, record as DecoderRecord),
       process(record) {
         try {
-          for (const feed of feeders) feed(record as FedRecord, record as FedOrigin);
+          for (const decode of decoders) decode(record as DecoderRecord, record as DecoderOrigin);
         } catch (error) {
           if (error instanceof LostStateError) throw error;
           log({ code: "records-skipped", doing: "processing a record", reason: messageOf(error) });
@@ -333,7 +333,7 @@ export class WholeCircuit {
   }
 }
 
-function loadSchemas(sources: readonly DataSource[], record: FedRecord): Promise<unknown> | undefined {
+function loadSchemas(sources: readonly DataSource[], record: DecoderRecord): Promise<unknown> | undefined {
   const loading = sources.flatMap((source) => {
     const key = columnsWithRole(source, "key").length > 0 ? record.key : null;
     return loadRecordSchemas(source, { key, value: record.value as Buffer | null, headers: record.headers }) ?? [];

@@ -20,7 +20,7 @@ import { cast } from "../expressions/conversions.ts";
 import { clockTypeOf, isVolatile } from "../expressions/volatile.ts";
 import { conjunctsOf, disjunctsOf, isLongPlainList, isRow, operatorCall, simpleValueKindOf } from "../parser/nodes.ts";
 import { withColumn } from "../relations/build.ts";
-import { nullProofOf } from "../relations/not-null.ts";
+import { notNullTestOf } from "../relations/not-null.ts";
 import type { Relation, SortColumn } from "../relations/relation.ts";
 import {
   type Column,
@@ -257,7 +257,7 @@ export class ExpressionBinder {
       shift: ["TIMESTAMP", "BIGINT", "INT"].includes(type?.kind ?? "")
         ? shiftOf(expression, columns, plan.timeZone === undefined)
         : undefined,
-      isNotNull: nullProofOf(expression, columns),
+      isNotNull: notNullTestOf(expression, columns),
       strictIn: strictColumnsOf(expression, columns),
     };
   }

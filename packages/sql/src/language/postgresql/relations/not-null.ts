@@ -2,7 +2,7 @@
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import type { Relation, Scan } from "./relation.ts";
-import type { Column, NullProof, Scalar } from "./scalar.ts";
+import type { Column, NotNullTest, Scalar } from "./scalar.ts";
 
 export function notNullColumns(root: Relation, ofScan: (scan: Scan) => readonly Column[]): readonly Column[] {
   const known = new Map<Relation, readonly Column[]>();
@@ -59,7 +59,7 @@ const withAllArguments = /^(?:LOWER|UPPER|[BLR]TRIM|LENGTH|ABS|ROUND|CEIL|FLOOR|
 const always = /^(?:CONCAT|JSONB?_BUILD_(?:OBJECT|ARRAY)|IS TRUE|IS FALSE)$/;
 
 /** `columns` has the parts of the expression that are read from a column. */
-export function nullProofOf(root: Expression, columns: ReadonlyMap<Expression, Column>): NullProof {
+export function notNullTestOf(root: Expression, columns: ReadonlyMap<Expression, Column>): NotNullTest {
   return (known) => {
     const holds = (node: Expression): boolean => {
       const column = columns.get(node);

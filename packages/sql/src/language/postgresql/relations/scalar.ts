@@ -29,7 +29,7 @@ export interface Column {
 export type IndexOf = (column: Column) => number;
 
 /** Whether a value is never NULL if these columns are not. */
-export type NullProof = (notNull: readonly Column[]) => boolean;
+export type NotNullTest = (notNull: readonly Column[]) => boolean;
 
 export interface Scalar {
   /** Fingerprints hash it, so it never changes for a released statement. */
@@ -45,7 +45,7 @@ export interface Scalar {
   readonly shift?: { readonly column: Column; readonly ms: number } | undefined;
   /** NULL in one of these columns makes the value NULL. */
   readonly strictIn?: readonly Column[] | undefined;
-  readonly isNotNull?: NullProof | undefined;
+  readonly isNotNull?: NotNullTest | undefined;
   /** Set for a condition that only these values of a column satisfy. */
   readonly restriction?: { readonly column: Column; readonly values: readonly SqlValue[] } | undefined;
   /** Set for a condition of a one-off SELECT. */

@@ -2,8 +2,8 @@
  * Operators also compute values that no result needs, as for the other groups of a subquery. This rewrite turns the
  * errors of some expressions into values, which end with the rows and columns that a later step drops.
  *
- * A row whose condition has failed is kept, with the failure in a column of its own, its *doubt*. Whatever depends on
- * a doubtful row has that failure too. So a result without any failure is the same whatever those values would be.
+ * A row whose condition has failed is kept, with the failure in a column of its own, its *taint*. Whatever depends on
+ * a tainted row has that failure too. So a result without any failure is the same whatever those values would be.
  */
 
 import { booleanType, varcharType } from "../../../common/values/sql-type.ts";
@@ -40,7 +40,7 @@ import { leastRank, withFailures } from "./window-failures.ts";
 export interface Carried {
   readonly relation: Relation;
   /** A failure in one of these columns means that the row may not exist. */
-  readonly doubts: readonly Column[];
+  readonly taints: readonly Column[];
 }
 
 /** An error in a step with this text is certainly needed. */
@@ -72,17 +72,17 @@ export class FailureCarrier {
     return carried;
   }
 
-  /** A row whose place is unknown may come before all others, so it comes first, in doubt. */
+  /** A row whose place is unknown may come before all others, so it comes first, and is tainted. */
   sort(input: Carried, order: readonly SortColumn[]): Carried & { readonly order: readonly SortColumn[] } {
     const failing = this.#markedAmong(order.map(({ column }) => column));
     if (failing.length === 0) return { ...input, order };
     const [relation, column] = this.#extend(input.relation, failureAmong(failing));
     const first = { column, ...ascending, areNullsFirst: false };
-    return { relation, doubts: [...input.doubts, column], order: [first, ...order] };
+    return { relation, taints: [...input.taints, column], order: [first, ...order] };
   }
 
   #carryAnew(node: Relation): Carried {
-    if (node.type === "scan") return { relation: node, doubts: [] };
+    if (node.type === "scan") return { relation: node, taints: [] };
     if (node.type === "union") return this.#union(node);
     if (node.type === "join") return this.#join(node, this.carry(node.left), this.carry(node.right));
     const input = this.carry(node.input);
@@ -99,13 +99,13 @@ export class FailureCarrier {
         for (const [from, to] of renamed) if (this.#marked.has(from)) this.#marked.add(to);
         return {
           relation: rename(input.relation, renamed),
-          doubts: input.doubts.map((each) => renamed.get(each) ?? each),
+          taints: input.taints.map((each) => renamed.get(each) ?? each),
         };
       }
       case "filter": {
         const conditions = node.conditions.map((each) => this.#unlessRefuted(each));
         const relation = withFacts({ ...node, input: input.relation, conditions });
-        return this.#withDoubtOf(node.conditions, { ...input, relation });
+        return this.#withTaintOf(node.conditions, { ...input, relation });
       }
       case "expand":
         return this.#expand(node, input);
@@ -151,14 +151,14 @@ export class FailureCarrier {
   }
 
   /** The rows of an outer join count only if none of the columns `matched` is padding. */
-  #withDoubtOf(conditions: readonly Scalar[], input: Carried, matched: readonly Column[] = []): Carried {
+  #withTaintOf(conditions: readonly Scalar[], input: Carried, matched: readonly Column[] = []): Carried {
     const failing = conditions.filter((each) => this.#canFail(each)).map((each) => this.#caught(each));
     if (failing.length === 0) return input;
-    const doubtOf = (values: Row): SqlValue =>
+    const taintOf = (values: Row): SqlValue =>
       values.slice(0, matched.length).includes(null) ? null : firstFailureIn(values);
     const parts = [...matched.map(columnScalar), ...failing];
-    const [relation, doubt] = this.#extend(input.relation, computedScalar("failure", varcharType, parts, doubtOf));
-    return { relation, doubts: [...input.doubts, doubt] };
+    const [relation, taint] = this.#extend(input.relation, computedScalar("failure", varcharType, parts, taintOf));
+    return { relation, taints: [...input.taints, taint] };
   }
 
   /** Replaces the values of these columns where one of `causes` has a failure. */
@@ -199,47 +199,47 @@ export class FailureCarrier {
 
   #union(node: Union): Carried {
     const inputs = node.branches.map(({ input }) => this.carry(input));
-    const doubts = inputs.some(({ doubts }) => doubts.length > 0) ? [textColumn("failure")] : [];
-    const withDoubt = (columns: readonly Column[], own: readonly Column[]): Column[] =>
+    const taints = inputs.some(({ taints }) => taints.length > 0) ? [textColumn("failure")] : [];
+    const withTaint = (columns: readonly Column[], own: readonly Column[]): Column[] =>
       columns.toSpliced(-1, 0, ...own);
     const branches = node.branches.map(({ columns }, at) => {
-      const { relation, doubts: own } = inputs[at] as Carried;
-      const [input, ...doubt] = doubts.length > 0 ? this.#extend(relation, failureAmong(own)) : [relation];
-      return { input, columns: withDoubt(columns, doubt) };
+      const { relation, taints: own } = inputs[at] as Carried;
+      const [input, ...taint] = taints.length > 0 ? this.#extend(relation, failureAmong(own)) : [relation];
+      return { input, columns: withTaint(columns, taint) };
     });
-    const columns = withDoubt(node.columns, doubts);
+    const columns = withTaint(node.columns, taints);
     for (const [at, column] of columns.entries())
       if (branches.some((branch) => this.#marked.has(branch.columns[at] as Column))) this.#marked.add(column);
-    return { relation: withFacts({ type: "union", branches, columns }), doubts };
+    return { relation: withFacts({ type: "union", branches, columns }), taints };
   }
 
   #expand(node: Expand, input: Carried): Carried {
     const { tuples: given, added, window } = node;
     if (window !== undefined || !this.#canFail(given))
       return { ...input, relation: withFacts({ ...node, input: this.#require(input.relation, given.inputs) }) };
-    const doubt = textColumn("failure");
+    const taint = textColumn("failure");
     const tuples = computedScalar(given.text, given.type, [this.#caught(given)], ([list]) =>
       isFailure(list)
         ? [Array.from({ length: added.length + 1 }, () => list)]
         : ((list ?? []) as readonly Row[]).map((tuple) => [...tuple, null]),
     );
-    for (const column of [...added, doubt]) this.#marked.add(column);
-    const relation = withFacts({ ...node, input: input.relation, tuples, added: [...added, doubt] });
-    return { relation, doubts: [...input.doubts, doubt] };
+    for (const column of [...added, taint]) this.#marked.add(column);
+    const relation = withFacts({ ...node, input: input.relation, tuples, added: [...added, taint] });
+    return { relation, taints: [...input.taints, taint] };
   }
 
-  /** A row whose key has failed may belong to any group. It forms its own, which is in doubt and has no known result. */
-  #aggregate(node: Aggregate, { relation: input, doubts }: Carried): Carried {
+  /** A row whose key has failed may belong to any group. It forms its own, which is tainted and has no known result. */
+  #aggregate(node: Aggregate, { relation: input, taints }: Carried): Carried {
     if (node.mergesSessions) {
-      const read = [...doubts, ...node.calls.flatMap(({ value }) => value.inputs)];
+      const read = [...taints, ...node.calls.flatMap(({ value }) => value.inputs)];
       const sessions = input as Ordered & Relation;
       const checked = withFacts({ ...sessions, input: this.#require(sessions.input, read) });
-      return { relation: withFacts({ ...node, input: checked }), doubts: [] };
+      return { relation: withFacts({ ...node, input: checked }), taints: [] };
     }
-    const causes = [...doubts, ...this.#markedAmong(node.groupBy)];
+    const causes = [...taints, ...this.#markedAmong(node.groupBy)];
     const failures = new Map<Column, Column>();
     const calls = node.calls.flatMap((given): AggregateCall[] => {
-      // A group's doubt can end, so its row is retracted where it was only inserted before.
+      // A group's taint can end, so its row is retracted where it was only inserted before.
       const accumulator = (!input.isAppendOnly && given.withRetractions) || given.accumulator;
       const call = this.#withCaughtResult({ ...given, accumulator });
       if (causes.length === 0 && !this.#canFail(call.value)) return [call];
@@ -263,7 +263,7 @@ export class FailureCarrier {
     const causesOf = (column: Column): Column[] => [failures.get(column) as Column];
     return {
       relation: failures.size > 0 ? this.#overwrite(groups, [...failures.keys()], causesOf) : groups,
-      doubts: own,
+      taints: own,
     };
   }
 
@@ -278,9 +278,9 @@ export class FailureCarrier {
 
   #ordered(node: Ordered, given: Carried): Carried {
     const { partitionBy, session } = node;
-    const whole = session ? [...partitionBy, session.time, ...given.doubts] : partitionBy;
-    const required = { relation: this.#require(given.relation, whole), doubts: session ? [] : given.doubts };
-    const { relation: sorted, doubts, order } = this.sort(required, node.order);
+    const whole = session ? [...partitionBy, session.time, ...given.taints] : partitionBy;
+    const required = { relation: this.#require(given.relation, whole), taints: session ? [] : given.taints };
+    const { relation: sorted, taints, order } = this.sort(required, node.order);
     const read = [...node.order.map(({ column }) => column), ...node.calls.flatMap(({ inputs }) => inputs)];
     const [input, plain] = this.#withNulls(sorted, read);
     const over =
@@ -288,26 +288,26 @@ export class FailureCarrier {
       (column) =>
         indexOf(plain.get(column) ?? column);
     const calls = node.calls.map((call): WindowCall => {
-      const failing = [...doubts, ...this.#markedAmong(call.inputs)];
+      const failing = [...taints, ...this.#markedAmong(call.inputs)];
       if (failing.length === 0 && !this.#hasFailed(call.column.name)) return call;
       this.#marked.add(call.column);
       return {
         column: call.column,
         inputs: [...call.inputs, ...plain.values(), ...failing],
-        create: (indexOf) => withFailures(call.create(over(indexOf)), doubts.map(indexOf), failing.map(indexOf)),
+        create: (indexOf) => withFailures(call.create(over(indexOf)), taints.map(indexOf), failing.map(indexOf)),
       };
     });
-    // A doubtful row must not take the place of another one, and the rows after it may be beyond the limit.
-    const limited = node.calls.filter(({ limit }) => limit !== undefined && doubts.length > 0);
+    // A tainted row must not take the place of another one, and the rows after it may be beyond the limit.
+    const limited = node.calls.filter(({ limit }) => limit !== undefined && taints.length > 0);
     const least = limited.map(
       ({ column, create }): WindowCall => ({
         column: { ...column },
-        inputs: [...plain.values(), ...doubts],
-        create: (indexOf) => leastRank(create(over(indexOf)), doubts.map(indexOf)),
+        inputs: [...plain.values(), ...taints],
+        create: (indexOf) => leastRank(create(over(indexOf)), taints.map(indexOf)),
       }),
     );
     const ranked = withFacts({ ...node, input, order, calls: [...calls, ...least] });
-    if (limited.length === 0) return { relation: ranked, doubts };
+    if (limited.length === 0) return { relation: ranked, taints };
     const isWithin = (ranks: Row): boolean => limited.every(({ limit = 0 }, at) => (ranks[at] as number) <= limit);
     const conditions = [
       ofColumns(
@@ -318,7 +318,7 @@ export class FailureCarrier {
     ];
     return {
       relation: withFacts({ type: "filter", input: ranked, conditions }),
-      doubts: limited.map(({ column }) => column),
+      taints: limited.map(({ column }) => column),
     };
   }
 
@@ -347,53 +347,53 @@ export class FailureCarrier {
       comparisons: comparisons.map((each) => ({ ...each, left: plain.get(each.left) ?? each.left })),
       conditions: conditions.map((each) => this.#unlessRefuted(each)),
     };
-    const isCertain = failedKeys.length + right.doubts.length === 0 && !conditions.some((each) => this.#canFail(each));
+    const isCertain = failedKeys.length + right.taints.length === 0 && !conditions.some((each) => this.#canFail(each));
     if (node.kind === "inner" || (keepsLeft && isCertain))
-      return this.#withDoubtOf(conditions, { relation: withFacts(join), doubts: [...left.doubts, ...right.doubts] });
+      return this.#withTaintOf(conditions, { relation: withFacts(join), taints: [...left.taints, ...right.taints] });
     if (node.kind === "full") return this.#fullJoin(join, conditions, left, right);
     const [withMatch, matched] = extend(sides.right, present);
-    const pairs = this.#withDoubtOf(
+    const pairs = this.#withTaintOf(
       conditions,
       {
         relation: withFacts({ ...join, kind: "left", right: withMatch, mark: undefined }),
-        doubts: [...failedKeys, ...right.doubts],
+        taints: [...failedKeys, ...right.taints],
       },
       [matched],
     );
     if (node.kind === "mark")
-      return { relation: this.#mark(node.mark as Column, sides.left, pairs, matched), doubts: left.doubts };
-    // A doubtful match may be padding instead. If it is the only one, the row exists either way.
-    const [joined, doubt] = this.#extend(pairs.relation, failureAmong(pairs.doubts));
+      return { relation: this.#mark(node.mark as Column, sides.left, pairs, matched), taints: left.taints };
+    // A tainted match may be padding instead. If it is the only one, the row exists either way.
+    const [joined, taint] = this.#extend(pairs.relation, failureAmong(pairs.taints));
     const isSingle = isUniqueKey(
       comparisons.filter(isEquality).map((each) => each.right),
       sides.right,
     );
-    const relation = this.#overwrite(joined, node.right.columns, () => [doubt]);
-    return { relation, doubts: isSingle ? left.doubts : [...left.doubts, doubt] };
+    const relation = this.#overwrite(joined, node.right.columns, () => [taint]);
+    return { relation, taints: isSingle ? left.taints : [...left.taints, taint] };
   }
 
-  /** Either side of a doubtful pair may be padded instead, so all its values are unknown. */
+  /** Either side of a tainted pair may be padded instead, so all its values are unknown. */
   #fullJoin(join: Join, conditions: readonly Scalar[], left: Carried, right: Carried): Carried {
-    const doubts = [...left.doubts, ...right.doubts];
-    if (doubts.length === 0 && !conditions.some((each) => this.#canFail(each)))
-      return { relation: withFacts(join), doubts };
+    const taints = [...left.taints, ...right.taints];
+    if (taints.length === 0 && !conditions.some((each) => this.#canFail(each)))
+      return { relation: withFacts(join), taints };
     const [withMatch, matched] = extend(join.right, present);
-    const pairs = this.#withDoubtOf(conditions, { relation: withFacts({ ...join, right: withMatch }), doubts }, [
+    const pairs = this.#withTaintOf(conditions, { relation: withFacts({ ...join, right: withMatch }), taints }, [
       join.mark as Column,
       matched,
     ]);
-    const [joined, doubt] = this.#extend(pairs.relation, failureAmong(pairs.doubts));
+    const [joined, taint] = this.#extend(pairs.relation, failureAmong(pairs.taints));
     return {
-      relation: this.#overwrite(joined, [...join.left.columns, ...join.right.columns], () => [doubt]),
-      doubts: [doubt],
+      relation: this.#overwrite(joined, [...join.left.columns, ...join.right.columns], () => [taint]),
+      taints: [taint],
     };
   }
 
-  /** One certain match decides. Otherwise the mark is the failure of a doubtful one. */
-  #mark(mark: Column, left: Relation, { relation, doubts }: Carried, matched: Column): Relation {
+  /** One certain match decides. Otherwise the mark is the failure of a tainted one. */
+  #mark(mark: Column, left: Relation, { relation, taints }: Carried, matched: Column): Relation {
     const [input, constant] = extend(relation, present);
     const best = textColumn("match");
-    const value = ofColumns(varcharType, [matched, ...doubts], (all) => firstFailureIn(all) ?? (all[0] ? "" : null));
+    const value = ofColumns(varcharType, [matched, ...taints], (all) => firstFailureIn(all) ?? (all[0] ? "" : null));
     const groups = withFacts({
       type: "aggregate",
       input,

@@ -85,8 +85,8 @@ async function* runCarrying(
   const { fields, offset, limit } = plan;
   const carrier = new FailureCarrier((text) => failed.has(doingOf(text)));
   // This rule computes parts of a condition in steps of their own, whose texts the errors have.
-  const { relation, doubts, order } = carrier.sort(carrier.carry(joinSingleValues(plan.relation)), plan.order);
-  const hidden = doubts.map((column) => ({ ...column, written: column.name, column, isKey: false }));
+  const { relation, taints, order } = carrier.sort(carrier.carry(joinSingleValues(plan.relation)), plan.order);
+  const hidden = taints.map((column) => ({ ...column, written: column.name, column, isKey: false }));
   // Pages break their ties by the key, also if this one starts at the first row.
   const ties = offset === 0 ? [] : relation.keys[0].map((column) => ({ column, ...ascending }));
   const carrying = {

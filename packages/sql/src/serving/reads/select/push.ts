@@ -3,7 +3,7 @@
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { loadRecordSchemas } from "../../../engine/records/row-reader.ts";
 import { readTopicRecords } from "../../../engine/topics/topic-records.ts";
-import { createSourceFeeder, scansBySource } from "../../../engine/views/stages/source-feeder.ts";
+import { createSourceDecoder, scansBySource } from "../../../engine/views/stages/source-decoder.ts";
 import type { Change } from "../../../storage/stores/change-set.ts";
 import { keyOfColumns } from "../../../storage/stores/sort-keys.ts";
 import type { ResultRow } from "../../service/engine.ts";
@@ -56,9 +56,9 @@ async function* changesOf(
   if (shared !== undefined && (yield* shared)) return;
   const { kafka, from, log, signal } = options;
   const local = new LocalCircuit(root, isAppendOnly, { ...options, clock: kafka.cluster.world.clock });
-  const feeders = Array.from(scansBySource(local.circuit), ([source, scans]) => ({
+  const decoders = Array.from(scansBySource(local.circuit), ([source, scans]) => ({
     source,
-    feed: createSourceFeeder(source, scans, log),
+    feed: createSourceDecoder(source, scans, log),
   }));
   const hasTable = (topic: string): boolean => sources.some((each) => each.topic === topic && each.kind === "TABLE");
   const starts = new Map(sources.map(({ topic }) => [topic, hasTable(topic) ? "earliest" : from] as const));
@@ -67,7 +67,7 @@ async function* changesOf(
     isCaughtUp ||= batch.length === 0;
     for (const stored of batch) {
       const record = { ...stored, headers: stored.headers?.headers ?? [] };
-      for (const { source, feed } of feeders) {
+      for (const { source, feed } of decoders) {
         if (source.topic !== stored.topic || (stored.isOld && source.kind === "STREAM" && from === "latest")) continue;
         const preparing = loadRecordSchemas(source, record);
         if (preparing !== undefined) await preparing;

@@ -10,14 +10,14 @@ const failureAt = (row: Row | undefined, positions: readonly number[]): string |
 /** The result is the failure of any row that the function has looked at so far, since a state can build on the previous one. */
 export function withFailures(
   inner: WindowFunction,
-  doubts: readonly number[],
+  taints: readonly number[],
   failing: readonly number[],
 ): WindowFunction<readonly [own: SqlValue, failure: string | null]> {
   const resultOf = orFailure((state: SqlValue) => inner.result(state));
   return {
     ...inner,
     stateOf(rowAt, previous) {
-      let failure = previous?.[1] ?? failureAt(rowAt(0), doubts);
+      let failure = previous?.[1] ?? failureAt(rowAt(0), taints);
       const watched: RowAt = (distance) => {
         const row = rowAt(distance);
         failure ??= failureAt(row, failing);
@@ -30,17 +30,17 @@ export function withFailures(
   };
 }
 
-/** The rank that a row has at least, if none of the doubtful rows before it exists. */
+/** The rank that a row has at least, if none of the tainted rows before it exists. */
 export function leastRank(
   inner: WindowFunction,
-  doubts: readonly number[],
-): WindowFunction<readonly [own: SqlValue, doubtfulBefore: number]> {
+  taints: readonly number[],
+): WindowFunction<readonly [own: SqlValue, taintedBefore: number]> {
   return {
     stateOf: (rowAt, previous) => [
       inner.stateOf(rowAt, previous?.[0]),
-      (previous?.[1] ?? 0) + Number(failureAt(rowAt(-1), doubts) !== null),
+      (previous?.[1] ?? 0) + Number(failureAt(rowAt(-1), taints) !== null),
     ],
-    result: ([own, doubtfulBefore]) => (inner.result(own) as number) - doubtfulBefore,
+    result: ([own, taintedBefore]) => (inner.result(own) as number) - taintedBefore,
     seesEarlier: (_row, _earlier, distance) => distance >= -1,
   };
 }

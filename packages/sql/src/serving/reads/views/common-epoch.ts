@@ -4,7 +4,7 @@ import { KafkaError } from "@samsa/client";
 import { Deadline, fetchAvailableEnds, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
 import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
-import { fitsEpoch } from "../../../engine/views/task/cuts.ts";
+import { fitsEpoch } from "../../../engine/views/task/barriers.ts";
 import { waitTimeoutOf } from "../../../language/settings/settings.ts";
 import { isPostgresql, versionOfSession } from "../../../language/settings/statement-version.ts";
 import type { DataSource } from "../../../language/sources/source.ts";

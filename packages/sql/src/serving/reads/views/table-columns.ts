@@ -13,7 +13,7 @@ import { isText } from "../../../engine/catalogue/wider-types.ts";
 import { type ServiceEpochs, viewReplacedError } from "../../../engine/epochs/service-epochs.ts";
 import { columnNameOf, missingColumnCause } from "../../../engine/status/remedies.ts";
 import { badColumnsOf, outdatedPositionOf, type TableEntry } from "../../../engine/views/table/table-rows.ts";
-import type { StepProgress } from "../../../engine/views/task/cuts.ts";
+import type { StepProgress } from "../../../engine/views/task/barriers.ts";
 import type { PlanContext } from "../../../language/planning/plan-context.ts";
 import { relationOfSource } from "../../../language/planning/read-source.ts";
 import { isFreshRead, waitTimeoutOf } from "../../../language/settings/settings.ts";

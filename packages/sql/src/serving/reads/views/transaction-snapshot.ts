@@ -13,7 +13,7 @@ import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import { StepRecords } from "../../../engine/epochs/step-records.ts";
 import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
 import { partitionRangesOf } from "../../../engine/topics/topic-records.ts";
-import { type Epoch, stepsAt } from "../../../engine/views/task/cuts.ts";
+import { type Epoch, stepsAt } from "../../../engine/views/task/barriers.ts";
 import type { ResultSnapshot } from "../../../engine/views/task/result-snapshot.ts";
 import type { ReadStep } from "../../../language/planning/steps.ts";
 import { waitTimeoutOf } from "../../../language/settings/settings.ts";

@@ -151,7 +151,7 @@ async function requireUniqueKeys(records: RecordSpool, load: Load): Promise<Kept
 
 async function loadWholeTable(data: Spool, load: Load): Promise<number> {
   const { plan } = load;
-  // Serial numbers are only valid under the claim. Other rows are converted before the table is locked.
+  // Serial numbers are only valid under the fence. Other rows are converted before the table is locked.
   await using early = numberedColumnsOf(plan).length === 0 ? await encodeAll(data, load, undefined) : undefined;
   return await withWholeTable(load, async ({ lease, commit }) => {
     await using numbered = early === undefined ? await encodeAll(data, load, lease) : undefined;

@@ -1,7 +1,7 @@
 /**
  * Writes more rows than a transaction can lock and keep in memory.
  *
- * The lock of the whole table at the owner makes other writers wait. This server then claims the table for itself, so
+ * The lock of the whole table at the owner makes other writers wait. This server then takes an exclusive fence, so
  * the records need not pass through the owner, and the fence keeps them correct if the lock is lost.
  */
 import { Deadline } from "@samsa/client/internals";
@@ -19,7 +19,7 @@ import {
   type TableRecord,
   tableLockOf,
 } from "../../writes/pending-writes.ts";
-import { needsOwner } from "../../writes/table-claims.ts";
+import { needsOwner } from "../../writes/table-fences.ts";
 import { fetchStableEnds, keyIdentifier } from "../../writes/table-records.ts";
 import type { LocalLease, WriteLease } from "../../writes/write-lease.ts";
 import { stateOfSession } from "../sessions/session-state.ts";
@@ -30,7 +30,7 @@ export interface TableAccess extends WriteContext {
   readonly signal: AbortSignal;
 }
 
-export interface ClaimedTable {
+export interface FencedTable {
   readonly lease: LocalLease;
   /** Writes all records in their order, or none. */
   commit(spools: readonly RecordSpool[], keptPartitions: KeptPartitions): Promise<void>;
@@ -67,13 +67,13 @@ export async function withCurrentRows<Result>(
 /** Calls `work` again if another server takes the table before the commit. */
 export async function withWholeTable<Result>(
   access: TableAccess,
-  work: (table: ClaimedTable) => Promise<Result>,
+  work: (table: FencedTable) => Promise<Result>,
 ): Promise<Result> {
   const pending = new PendingWrites(access.memory.openAccount());
   try {
     return await withOwnLease(access, async (lease) => {
       await withOwner(pending, needsOwner(access.source), access, (atOwner) => lockTable(atOwner, access));
-      return work(await claimTable(lease, access));
+      return work(await fenceTable(lease, access));
     });
   } finally {
     pending.truncate();
@@ -111,7 +111,7 @@ async function lockTable(lease: WriteLease, { source, session, signal }: TableAc
   await lease.lock([tableLockOf(source.topic)], lockWaitOf(session, signal));
 }
 
-async function claimTable(lease: LocalLease, access: TableAccess): Promise<ClaimedTable> {
+async function fenceTable(lease: LocalLease, access: TableAccess): Promise<FencedTable> {
   const { source, session, signal, world } = access;
   if (needsOwner(source)) await lease.beginLoad(source, leaseWaitOf(session, signal));
   const idOf = keyIdentifier(source);

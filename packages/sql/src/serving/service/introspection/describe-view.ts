@@ -15,7 +15,7 @@ import { spellingOfColumn } from "../../../language/postgresql/binding/sources.t
 import { viewTasksOf } from "../../../language/settings/settings.ts";
 import { type DataSource, isStoredTable, type StoredTable, type ViewIndex } from "../../../language/sources/source.ts";
 import { QueryGroup } from "../../live-server/query-group.ts";
-import { ViewFeed } from "../../live-server/view-feed.ts";
+import { ViewFollower } from "../../live-server/view-follower.ts";
 import type { DescribedView } from "../entities.ts";
 import { hiddenReason, type IntrospectionContext } from "./introspection-context.ts";
 
@@ -41,7 +41,7 @@ export async function describeView(
     liveQueryCount:
       running?.view === undefined
         ? 0
-        : ViewFeed.subscriberCountOf(running.view) + QueryGroup.queryCountOf(running.view),
+        : ViewFollower.subscriberCountOf(running.view) + QueryGroup.queryCountOf(running.view),
     indexes: (source.view.indexes ?? []).map((index) => printIndex(index, source)),
     problems: running?.viewProblems ?? [],
     replacement: next && [replacementLine(next), ...(ofNext?.progress ?? [])].join("\n  "),
@@ -79,7 +79,7 @@ async function describeStoredTable(
     queryId: running.query.id,
     guarantee: `It is stored in the set ${set.name.toLowerCase()}, and is read at one epoch with other stored tables and consistent views.`,
     hasLiveQueries: true,
-    liveQueryCount: ViewFeed.subscriberCountOf(running.view),
+    liveQueryCount: ViewFollower.subscriberCountOf(running.view),
     indexes: indexes.map((index) => printIndex(index, source)),
     problems: [...running.viewProblems.map(hide), ...(running.watch?.sources.columnProblems ?? [])],
     replacement: ofNext && ["A new copy is being built.", ...ofNext.progress].join("\n  "),

@@ -1,18 +1,18 @@
 /**
  * Commits a transaction with large loads, as one Kafka transaction of this server.
  *
- * Their records do not pass through another owner, or a shared claim. This server claims the tables instead, while the transaction keeps
- * its locks there. The claims then say nothing about the time before, so the log is searched for conflicts.
+ * Their records do not pass through another owner, or a shared fence. This server fences the tables instead, while the transaction keeps
+ * its locks there. The fences then say nothing about the time before, so the log is searched for conflicts.
  */
 import { Deadline } from "@samsa/client/internals";
 import { type PendingWrites, pendingBytesOf, rowNameOf, type TableRecord } from "../../writes/pending-writes.ts";
-import { needsOwner } from "../../writes/table-claims.ts";
+import { needsOwner } from "../../writes/table-fences.ts";
 import { keyIdentifier } from "../../writes/table-records.ts";
 import { requireNoConflict, requireNoWriteSince } from "../../writes/write-conflicts.ts";
 import { LocalLease, type WriteLease } from "../../writes/write-lease.ts";
 import { leaseWaitOf, type WriteContext, withOwnLease } from "./write-owner.ts";
 
-/** The tombstones of a small table pass through the owner like any records, so that it keeps its claim. */
+/** The tombstones of a small table pass through the owner like any records, so that it keeps its fence. */
 const passedBytesMax = 128 * 1024;
 
 /** `requireValid` throws if a table no longer takes the records. */
@@ -56,7 +56,7 @@ export async function commitLoads(
     return lease.commit(all);
   }
   const commit = (own: LocalLease): Promise<void> => own.load({ topics: [...sources.keys()], sizeBytes, batches });
-  if (lease instanceof LocalLease && !lease.hasSharedClaim) return commit(lease);
+  if (lease instanceof LocalLease && !lease.hasSharedFence) return commit(lease);
   await withOwnLease(context, async (own) => {
     for (const source of sources.values()) if (needsOwner(source)) await own.beginLoad(source, wait);
     // The owner has given out the serial numbers, and it is still the same.

@@ -29,7 +29,7 @@ import type { PlannedWrite } from "../../writes/plan-write.ts";
 import { ReadOutdated } from "../../writes/retry-write.ts";
 import { reserveNumbers } from "../../writes/serial-numbers.ts";
 import type { TableReader } from "../../writes/table-cache.ts";
-import { needsOwner } from "../../writes/table-claims.ts";
+import { needsOwner } from "../../writes/table-fences.ts";
 import { keyIdentifier } from "../../writes/table-records.ts";
 import type { WriteLease } from "../../writes/write-lease.ts";
 import type { WriteRequest, WrittenRow } from "../../writes/write-target.ts";

@@ -6,7 +6,7 @@ import { waitTimeoutOf } from "../../../language/settings/settings.ts";
 import { lockNamerOf } from "../../writes/caseless-keys.ts";
 import { type PendingWrites, tableLockOf } from "../../writes/pending-writes.ts";
 import { OwnerChanged, retryWrite, takeoversError } from "../../writes/retry-write.ts";
-import { needsOwner } from "../../writes/table-claims.ts";
+import { needsOwner } from "../../writes/table-fences.ts";
 import { requireNoConflict, requireNoWriteSince } from "../../writes/write-conflicts.ts";
 import type { LeaseWait, LocalLease, WriteLease } from "../../writes/write-lease.ts";
 import type { Session } from "../engine.ts";

@@ -42,7 +42,7 @@ export async function checkViewAccess(
   return { needsStages, warnings: [warning] };
 }
 
-/** Warns of each set that gets a table, and whose topics the server may not use. */
+/** Warns of each table set that gets a table, and whose topics the server may not use. */
 export async function storedTableAccessWarnings(
   before: Catalogue,
   after: Catalogue,

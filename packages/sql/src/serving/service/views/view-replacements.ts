@@ -20,8 +20,8 @@ import {
   type ViewTransition,
   versionsOfView,
 } from "../../../engine/catalogue/view-versions.ts";
+import type { ViewVersionLog } from "../../../engine/epochs/handover-host.ts";
 import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
-import type { ViewVersionLog } from "../../../engine/epochs/succession.ts";
 import type { RunningQuery } from "../../../engine/running/running-query.ts";
 import { settingValueOf, watermarkOptionsOf } from "../../../language/settings/settings.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";

@@ -1,11 +1,11 @@
 /**
- * The progress topic of a set of stored tables. The key of a step is the id of its copy, and an idle table writes none.
+ * The progress topic of a table set. The key of a step is the id of its copy, and an idle table writes none.
  * So the last steps of all are repeated now and then after a marker, from which a server that starts can read.
  */
 
 import { decodeViewProgress, type RawRecord } from "@samsa/client/internals";
 import { tablesPerSetMax } from "../catalogue/stored-tables.ts";
-import type { BadValues, StepProgress } from "../views/task/cuts.ts";
+import type { BadValues, StepProgress } from "../views/task/barriers.ts";
 import { smallSegments } from "../views/task/shared-store.ts";
 import { leftKeyPrefix, workKeyPrefix } from "../views/task/shared-task.ts";
 import type { LongWork } from "../views/task/view-task.ts";
@@ -21,8 +21,8 @@ export interface LoggedStep {
   readonly isValid: boolean;
 }
 
-export interface SetProgressListener {
-  /** Those of the set's tables. */
+export interface TableSetProgressListener {
+  /** Those of its tables. */
   readonly topics: () => readonly string[];
   /** Called after the last steps were loaded. That is repeated if the topic is replaced. */
   readonly loaded: () => void;
@@ -35,11 +35,11 @@ const markerKey = "!";
 /** Between two markers, without the repeated steps. */
 const offsetsPerMarker = 2000;
 
-export class SetProgress {
+export class TableSetProgress {
   readonly tail: LogTail;
   readonly lease: StepLease;
   readonly #epochs: ServiceEpochs;
-  readonly #listener: SetProgressListener;
+  readonly #listener: TableSetProgressListener;
   readonly #last = new Map<string, LoggedStep & { readonly value: string }>();
   readonly #work = new Map<string, LongWork | undefined>();
   readonly #left = new Set<string>();
@@ -47,7 +47,7 @@ export class SetProgress {
   /** The offset from which the next marker is due. */
   #markerDueAt = offsetsPerMarker;
 
-  constructor(topic: string, epochs: ServiceEpochs, listener: SetProgressListener) {
+  constructor(topic: string, epochs: ServiceEpochs, listener: TableSetProgressListener) {
     this.#epochs = epochs;
     this.#listener = listener;
     this.tail = epochs.tails.follow(topic, {

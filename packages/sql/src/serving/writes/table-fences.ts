@@ -1,9 +1,9 @@
 /**
- * A server claims a table before a statement reads it.
+ * A server fences a table before a statement reads it.
  *
- * An exclusive claim makes it the only writer: rows, keys and serial numbers that it has read stay valid, and the brokers
- * refuse its records once another server has claimed the table. Servers that keep taking a table from each other share
- * one claim instead, and check each commit (`shared-writes.ts`).
+ * An exclusive fence makes it the only writer: rows, keys and serial numbers that it has read stay valid, and the brokers
+ * refuse its records once another server has fenced the table. Servers that keep taking a table from each other share
+ * one fence instead, and check each commit (`shared-writes.ts`).
  */
 
 import { type Kafka, KafkaError } from "@samsa/client";
@@ -14,35 +14,35 @@ import { columnsWithRole, type DataSource } from "../../language/sources/source.
 import { TransactionSupport } from "./transaction-support.ts";
 
 /** `unfenced` if the server lacks a permission, or the cluster has no transactions. */
-export type TableClaim = TopicFence | SharedFence | "unfenced";
+export type TableFence = TopicFence | SharedFence | "unfenced";
 
-type ClaimMode = "exclusive" | "any";
+type FenceMode = "exclusive" | "any";
 
 interface TableEntry {
-  claim?: TableClaim | undefined;
-  /** The definition for which the claim was last compared with the topic. */
+  fence?: TableFence | undefined;
+  /** The definition for which the fence was last compared with the topic. */
   source?: DataSource;
   updating?: Promise<void> | undefined;
   usedMs: number;
-  claimedMs: number;
+  acquiredMs: number;
   /** When another server last took the table. */
   takenMs: number;
-  /** The recent claims in a row that another server took before anything was written. */
-  unusedClaims: number;
+  /** How many times in a row another server has taken the table before anything was written. */
+  unusedFences: number;
   abandonedCheck?: Timer | undefined;
 }
 
-const claimTimeoutMs = 60_000;
+const fenceTimeoutMs = 60_000;
 /** A server waits this long before it takes a table back, so that the other one gets its writes done. */
-const turnMs = { min: 50, max: 250 };
-/** The wait doubles with each unused claim. Otherwise two servers of a slow cluster would interrupt each other for ever. */
+const backoffMs = { min: 50, max: 250 };
+/** The wait doubles with each unused fence. Otherwise two servers of a slow cluster would interrupt each other for ever. */
 const doublingsMax = 4;
 const contentionMsMax = 10_000;
 /** A table that is taken twice within this time is shared. After as long again, a server tries to have it alone. */
 const sharedMs = 120_000;
 /** A shared table has no takeover that would end the commit of a killed server. */
 const abandonedCheckMs = 3000;
-/** Idle claims are forgotten beyond this number, which is reached if many tables were dropped. */
+/** Idle fences are forgotten beyond this number, which is reached if many tables were dropped. */
 const entriesMax = 1000;
 const idleMsMax = 3_600_000;
 
@@ -53,7 +53,7 @@ export function isPermanentRefusal(error: unknown): boolean {
   return KafkaError.is(error) && /AUTHORIZATION_FAILED$|^UNSUPPORTED|^INVALID_REQUEST$/.test(error.code);
 }
 
-export const isLost = (claim: TableClaim): boolean => claim !== "unfenced" && claim.isLost;
+export const isLost = (fence: TableFence): boolean => fence !== "unfenced" && fence.isLost;
 
 /** Conflicts are found by the bytes of keys. So a serial number must be the whole key, or two rows could get it. */
 function canBeShared(source: DataSource): boolean {
@@ -64,7 +64,7 @@ function canBeShared(source: DataSource): boolean {
   return isChecked && !hasIrreproducibleKeyBytes(source);
 }
 
-export class TableClaims {
+export class TableFences {
   readonly #kafka: Kafka;
   readonly #idPrefix: string;
   readonly #logger: Logger;
@@ -81,31 +81,31 @@ export class TableClaims {
   }
 
   /** Takes the table from its owner, unless this server has it as far as it knows. */
-  async claim(source: DataSource, deadline: Deadline, wanted: ClaimMode = "any"): Promise<TableClaim> {
+  async acquire(source: DataSource, deadline: Deadline, wanted: FenceMode = "any"): Promise<TableFence> {
     if (await this.#transactions.isMissing(deadline)) return "unfenced";
     const mode = canBeShared(source) ? wanted : "exclusive";
     const entry = this.#entryOf(source.topic);
-    if (entry.claim instanceof TopicFence) await entry.claim.renew(deadline);
-    while (entry.claim === undefined || !this.#isUsable(entry, mode) || entry.source !== source) {
+    if (entry.fence instanceof TopicFence) await entry.fence.renew(deadline);
+    while (entry.fence === undefined || !this.#isUsable(entry, mode) || entry.source !== source) {
       entry.updating ??= this.#update(entry, source, mode).finally(() => {
         entry.updating = undefined;
       });
       await deadline.within(entry.updating, `The server did not become the writer of the topic ${source.topic}`);
     }
-    if (entry.claim instanceof SharedFence) this.#scheduleAbandonedCheck(entry, source.topic);
-    return entry.claim;
+    if (entry.fence instanceof SharedFence) this.#scheduleAbandonedCheck(entry, source.topic);
+    return entry.fence;
   }
 
-  #isUsable({ claim, claimedMs }: TableEntry, mode: ClaimMode): boolean {
-    if (claim === undefined || isLost(claim)) return false;
-    return !(claim instanceof SharedFence) || (mode === "any" && this.#nowMs - claimedMs < sharedMs);
+  #isUsable({ fence, acquiredMs }: TableEntry, mode: FenceMode): boolean {
+    if (fence === undefined || isLost(fence)) return false;
+    return !(fence instanceof SharedFence) || (mode === "any" && this.#nowMs - acquiredMs < sharedMs);
   }
 
   #entryOf(topic: string): TableEntry {
     const nowMs = this.#nowMs;
     const never = Number.NEGATIVE_INFINITY;
-    const entry = this.#entries.get(topic) ?? { usedMs: nowMs, claimedMs: never, takenMs: never, unusedClaims: 0 };
-    if (nowMs - entry.usedMs > contentionMsMax) entry.unusedClaims = 0;
+    const entry = this.#entries.get(topic) ?? { usedMs: nowMs, acquiredMs: never, takenMs: never, unusedFences: 0 };
+    if (nowMs - entry.usedMs > contentionMsMax) entry.unusedFences = 0;
     entry.usedMs = nowMs;
     if (!this.#entries.has(topic) && this.#entries.size >= entriesMax)
       for (const [name, { usedMs }] of this.#entries) if (nowMs - usedMs > idleMsMax) this.#entries.delete(name);
@@ -113,37 +113,37 @@ export class TableClaims {
     return entry;
   }
 
-  async #update(entry: TableEntry, source: DataSource, mode: ClaimMode): Promise<void> {
-    const deadline = new Deadline(this.#kafka.cluster.world.clock, claimTimeoutMs);
+  async #update(entry: TableEntry, source: DataSource, mode: FenceMode): Promise<void> {
+    const deadline = new Deadline(this.#kafka.cluster.world.clock, fenceTimeoutMs);
     const { topic } = source;
     try {
-      if (entry.claim instanceof TopicFence && !entry.claim.isLost) await entry.claim.checkTopic(deadline);
+      if (entry.fence instanceof TopicFence && !entry.fence.isLost) await entry.fence.checkTopic(deadline);
       if (!this.#isUsable(entry, mode)) {
-        entry.claim = await this.#acquire(entry, topic, mode, deadline);
-        entry.claimedMs = this.#nowMs;
-        if (entry.claim === undefined) await this.#awaitTurn(entry, deadline);
-        else if (entry.claim instanceof TopicFence) this.#abortAbandoned(topic);
+        entry.fence = await this.#acquireNew(entry, topic, mode, deadline);
+        entry.acquiredMs = this.#nowMs;
+        if (entry.fence === undefined) await this.#backOff(entry, deadline);
+        else if (entry.fence instanceof TopicFence) this.#abortAbandoned(topic);
       }
     } catch (error) {
       if (!isPermanentRefusal(error)) throw error;
       this.#logger.warn(
         `Writes to the topic ${topic} are not fenced until this server restarts, so send them to one server: ${messageOf(error)}`,
       );
-      entry.claim = "unfenced";
+      entry.fence = "unfenced";
     }
     entry.source = source;
   }
 
   /** Returns undefined if another server has come in between. */
-  async #acquire(
+  async #acquireNew(
     entry: TableEntry,
     topic: string,
-    mode: ClaimMode,
+    mode: FenceMode,
     deadline: Deadline,
-  ): Promise<TableClaim | undefined> {
+  ): Promise<TableFence | undefined> {
     const kafka = this.#kafka;
     const fence = { topic, transactionalId: `${this.#idPrefix}table-${topic}` };
-    const former = entry.claim === "unfenced" ? undefined : entry.claim;
+    const former = entry.fence === "unfenced" ? undefined : entry.fence;
     const isSharingOver = former instanceof SharedFence && !former.isLost;
     // Brokers before 3.0 cannot describe it, so their tables are never shared.
     const describe = async (): ReturnType<typeof describeFence> =>
@@ -154,7 +154,7 @@ export class TableClaims {
           );
     let current = await describe();
     if (former?.isLost && !current?.isShared) {
-      await this.#awaitTurn(entry, deadline);
+      await this.#backOff(entry, deadline);
       current = await describe();
     }
     if (current?.isShared) return new SharedFence(kafka, current);
@@ -164,12 +164,12 @@ export class TableClaims {
     return isContended ? TopicFence.acquireShared(kafka, fence, deadline) : TopicFence.acquire(kafka, fence, deadline);
   }
 
-  #awaitTurn(entry: TableEntry, deadline: Deadline): Promise<void> {
-    const { claim } = entry;
-    const wasUsed = claim instanceof SharedFence || (claim instanceof TopicFence && claim.hasWritten);
-    entry.unusedClaims = wasUsed ? 0 : Math.min(doublingsMax, entry.unusedClaims + 1);
-    const waitMs = turnMs.min + this.#kafka.cluster.world.random.integer(turnMs.max - turnMs.min);
-    return deadline.sleep(waitMs * 2 ** entry.unusedClaims);
+  #backOff(entry: TableEntry, deadline: Deadline): Promise<void> {
+    const { fence } = entry;
+    const wasUsed = fence instanceof SharedFence || (fence instanceof TopicFence && fence.hasWritten);
+    entry.unusedFences = wasUsed ? 0 : Math.min(doublingsMax, entry.unusedFences + 1);
+    const waitMs = backoffMs.min + this.#kafka.cluster.world.random.integer(backoffMs.max - backoffMs.min);
+    return deadline.sleep(waitMs * 2 ** entry.unusedFences);
   }
 
   #scheduleAbandonedCheck(entry: TableEntry, topic: string): void {

@@ -1,5 +1,5 @@
 /**
- * A cut is what a reader takes of an epoch: the ends of its sources, and the step of each view that has these ends.
+ * A barrier is what a reader takes of an epoch: the ends of its sources, and the step of each view that has these ends.
  *
  *     epoch        7    8    9   10   11   12
  *     view a       ●────●─────────●─────────●      ● a step's end. An idle view's last step fits later epochs too.
@@ -42,19 +42,19 @@ export interface PublishedView {
   readonly steps: readonly ViewProgress[];
 }
 
-export type Cut = Pick<ViewProgress, "epoch" | "completeMs" | "sources" | "views" | "clock" | "hasPausedInput">;
+export type Barrier = Pick<ViewProgress, "epoch" | "completeMs" | "sources" | "views" | "clock" | "hasPausedInput">;
 
 /** The clocks of servers may differ by this much. `now()` stands still instead of going back so little. */
 export const clockSkewMsMax = 60_000;
 const rankMax = 2 ** 14;
 
 /** Returns undefined if the epoch lacks one of the topics, or a view has no step for it. */
-export function cutAt(
+export function barrierAt(
   epoch: Epoch,
   topics: readonly string[],
   views: readonly PublishedView[],
   followsClock: boolean,
-): Cut | undefined {
+): Barrier | undefined {
   const steps = topics.every((topic) => epoch.ends.has(topic)) ? stepsAt(epoch, views) : undefined;
   if (steps === undefined) return undefined;
   const all = [...topics, ...steps.flatMap(({ sources }) => [...sources.keys()])];
@@ -108,15 +108,15 @@ export function isPartOf(some: TopicEnds, all: TopicEnds): boolean {
   return true;
 }
 
-export function holdsAt({ clock }: Pick<Cut, "clock">, clockMs: number): boolean {
+export function holdsAt({ clock }: Pick<Barrier, "clock">, clockMs: number): boolean {
   return clock === undefined || (clockMs >= clock[0] && clockMs < clock[1]);
 }
 
-export function fitsEpoch(step: Cut, { ends, clockMs }: Epoch): boolean {
+export function fitsEpoch(step: Barrier, { ends, clockMs }: Epoch): boolean {
   return isPartOf(step.sources, ends) && holdsAt(step, clockMs);
 }
 
-export function isSameCut(one: Cut, other: Cut): boolean {
+export function isSameBarrier(one: Barrier, other: Barrier): boolean {
   if (one.hasPausedInput !== other.hasPausedInput) return false;
   // A replaced view can have fewer sources.
   if (one.sources.size !== other.sources.size || one.views.size !== other.views.size) return false;
@@ -126,7 +126,7 @@ export function isSameCut(one: Cut, other: Cut): boolean {
   return isPartOf(one.sources, other.sources) && isPartOf(one.views, other.views);
 }
 
-export function endsOf({ sources, views }: Cut): TopicEnds {
+export function endsOf({ sources, views }: Barrier): TopicEnds {
   return new Map([...sources, ...views]);
 }
 

@@ -18,7 +18,7 @@ import { sharedTablesOf } from "../catalogue/view-sharing.ts";
 import type { ViewTransition } from "../catalogue/view-versions.ts";
 import type { RunningQuery } from "../running/running-query.ts";
 import { partitionRangesOf } from "../topics/topic-records.ts";
-import type { Inheritance, Succession } from "../views/task/handover.ts";
+import type { HandoverHost, Inheritance } from "../views/task/handover.ts";
 import type { ServiceEpochs } from "./service-epochs.ts";
 import { StepRecords } from "./step-records.ts";
 import type { TrackedView } from "./tracked-view.ts";
@@ -37,7 +37,7 @@ export interface ViewVersionLog {
 const pollMs = { min: 10, max: 500 };
 const attemptTimeoutMs = 10_000;
 
-export function createSuccession(view: TrackedView, epochs: ServiceEpochs, log: ViewVersionLog): Succession {
+export function createHandoverHost(view: TrackedView, epochs: ServiceEpochs, log: ViewVersionLog): HandoverHost {
   const { kafka } = epochs;
   const { cluster } = kafka;
   const { topic, running } = view;
@@ -47,7 +47,7 @@ export function createSuccession(view: TrackedView, epochs: ServiceEpochs, log: 
     for (const id of running.query.lineage?.predecessorIds ?? []) {
       const predecessor = log.catalogue.queries.get(id);
       if (predecessor?.retirement === "sealed") continue;
-      // The group of its set never empties.
+      // The group of its table set never empties.
       if (predecessor && sharedTablesOf(predecessor).length > 0) return undefined;
       if ((await describeStreamsGroup(kafka, running.applicationIdOf(id), deadline))?.members.length) return undefined;
     }

@@ -1,36 +1,36 @@
 /**
- * Paces the runs of a group's live queries by their cost. Each lane has its own queue, so a query waits only behind those
+ * Paces the runs of a group's live queries by their cost. Each class of cost has its own queue, so a query waits only behind those
  * of its own kind:
  *
  *     first      cheap, and without rows yet     no pause
  *     touched    cheap                           no pause
  *     clock      cheap, and due only to now()    ┐ after a round, a pause of four times its length,
- *     1, 2, …    each four times as costly       ┘ for this lane in all groups of the server
+ *     1, 2, …    each four times as costly       ┘ for this queue in all groups of the server
  *
- * A lane works in rounds. The runs of a round read the same cut, so that the queries of a page have states at one epoch.
+ * A queue works in rounds. The runs of a round read the same snapshot, so that the queries of a page have states at one epoch.
  */
 import { type Clock, foregroundSliceMs, sleep, TimeSlice } from "@samsa/env";
 import { RunMeter } from "./run-meter.ts";
 
-export interface PacedRun<Cut> {
+export interface PacedRun<Snapshot> {
   /** The expected cost of its next run. */
   readonly costMs: number;
   /** Never rejects. */
-  run(cut: Cut, meter: RunMeter): Promise<void>;
+  run(snapshot: Snapshot, meter: RunMeter): Promise<void>;
   /** Its run is not over, but has this cost at least. */
   noteCost(costMs: number): void;
 }
 
 export type RunReason = "first" | "touched" | "clock";
-type LaneName = RunReason | number;
+type QueueName = RunReason | number;
 
-interface Lane<Cut> {
-  readonly queue: Map<PacedRun<Cut>, RunReason>;
+interface RunQueue<Snapshot> {
+  readonly runs: Map<PacedRun<Snapshot>, RunReason>;
   isWorking: boolean;
 }
 
-interface LaneHost<Cut> {
-  readonly cut: Cut | undefined;
+interface QueueHost<Snapshot> {
+  readonly snapshot: Snapshot | undefined;
   readonly isLocal: boolean;
 }
 
@@ -39,21 +39,21 @@ const pauseFactor = 4;
 const roundMsMax = 1000;
 const remoteRunsMax = 8;
 
-/** For each server, by the monotonic clock: when the pause of each lane ends. */
-const pauseEnds = new WeakMap<Clock, Map<LaneName, number>>();
+/** For each server, by the monotonic clock: when the pause of each queue ends. */
+const pauseEnds = new WeakMap<Clock, Map<QueueName, number>>();
 
 const classOf = (costMs: number): number => Math.max(0, Math.ceil(Math.log2(costMs / cheapRunMs) / 2));
-const laneOf = ({ costMs }: PacedRun<never>, reason: RunReason): LaneName => classOf(costMs) || reason;
+const queueOf = ({ costMs }: PacedRun<never>, reason: RunReason): QueueName => classOf(costMs) || reason;
 
-export class RunLanes<Cut> {
-  readonly #host: LaneHost<Cut>;
+export class RunQueues<Snapshot> {
+  readonly #host: QueueHost<Snapshot>;
   readonly #clock: Clock;
   readonly #signal: AbortSignal;
   readonly #slice: TimeSlice;
-  readonly #lanes = new Map<LaneName, Lane<Cut>>();
-  readonly #pauseEnds: Map<LaneName, number>;
+  readonly #queues = new Map<QueueName, RunQueue<Snapshot>>();
+  readonly #pauseEnds: Map<QueueName, number>;
 
-  constructor(host: LaneHost<Cut>, clock: Clock, signal: AbortSignal) {
+  constructor(host: QueueHost<Snapshot>, clock: Clock, signal: AbortSignal) {
     this.#host = host;
     this.#clock = clock;
     this.#signal = signal;
@@ -62,60 +62,60 @@ export class RunLanes<Cut> {
     pauseEnds.set(clock, this.#pauseEnds);
   }
 
-  /** A query that waits in that lane already keeps its place. */
-  add(query: PacedRun<Cut>, reason: RunReason): void {
-    const name = laneOf(query, reason);
-    const lane = this.#lanes.get(name) ?? { queue: new Map(), isWorking: false };
-    if (lane.queue.has(query)) return;
+  /** A query that waits in that queue already keeps its place. */
+  add(query: PacedRun<Snapshot>, reason: RunReason): void {
+    const name = queueOf(query, reason);
+    const queue = this.#queues.get(name) ?? { runs: new Map(), isWorking: false };
+    if (queue.runs.has(query)) return;
     this.delete(query);
-    lane.queue.set(query, reason);
-    this.#lanes.set(name, lane);
+    queue.runs.set(query, reason);
+    this.#queues.set(name, queue);
     this.start();
   }
 
-  delete(query: PacedRun<Cut>): void {
-    for (const { queue } of this.#lanes.values()) queue.delete(query);
+  delete(query: PacedRun<Snapshot>): void {
+    for (const { runs } of this.#queues.values()) runs.delete(query);
   }
 
-  /** Called when the host has its first cut. */
+  /** Called when the host has its first snapshot. */
   start(): void {
-    if (this.#host.cut === undefined) return;
-    for (const [name, lane] of this.#lanes) if (!lane.isWorking && lane.queue.size > 0) void this.#work(name, lane);
+    if (this.#host.snapshot === undefined) return;
+    for (const [name, queue] of this.#queues) if (!queue.isWorking && queue.runs.size > 0) void this.#work(name, queue);
   }
 
-  async #work(name: LaneName, lane: Lane<Cut>): Promise<void> {
+  async #work(name: QueueName, queue: RunQueue<Snapshot>): Promise<void> {
     const signal = this.#signal;
-    lane.isWorking = true;
-    while (lane.queue.size > 0 && !signal.aborted) {
+    queue.isWorking = true;
+    while (queue.runs.size > 0 && !signal.aborted) {
       const pauseMs = (this.#pauseEnds.get(name) ?? 0) - this.#clock.monotonicMs();
       // Even without a pause it waits, because the step may touch further queries.
       await (pauseMs > 0 ? sleep(this.#clock, Math.ceil(pauseMs), { signal }) : undefined);
-      await this.#runRound(name, lane);
+      await this.#runRound(name, queue);
     }
-    lane.isWorking = false;
+    queue.isWorking = false;
   }
 
-  async #runRound(name: LaneName, { queue }: Lane<Cut>): Promise<void> {
-    const { cut, isLocal } = this.#host;
-    const due = [...queue].values();
+  async #runRound(name: QueueName, { runs }: RunQueue<Snapshot>): Promise<void> {
+    const { snapshot, isLocal } = this.#host;
+    const due = [...runs].values();
     const endMs = this.#clock.monotonicMs() + roundMsMax;
     let spentMs = 0;
     const runSome = async (): Promise<void> => {
       for (const [query, reason] of due) {
         // A run on the local store waits for nothing, so thousands would block the event loop.
         if (this.#slice.isOver) await this.#slice.pause();
-        if (this.#signal.aborted || !queue.delete(query)) continue;
+        if (this.#signal.aborted || !runs.delete(query)) continue;
         // The cost of a first run is estimated from the last runs of its statement.
-        if (laneOf(query, reason) !== name) this.add(query, reason);
-        else spentMs += await this.#run(query, cut as Cut, name);
+        if (queueOf(query, reason) !== name) this.add(query, reason);
+        else spentMs += await this.#run(query, snapshot as Snapshot, name);
         if (spentMs > roundMsMax || this.#clock.monotonicMs() > endMs) return;
       }
     };
     await Promise.all(Array.from({ length: isLocal || typeof name === "number" ? 1 : remoteRunsMax }, runSome));
   }
 
-  /** The lane does not wait for a run that turns out to be too costly for it. */
-  #run(query: PacedRun<Cut>, cut: Cut, name: LaneName): Promise<number> {
+  /** The queue does not wait for a run that turns out to be too costly for it. */
+  #run(query: PacedRun<Snapshot>, snapshot: Snapshot, name: QueueName): Promise<number> {
     const clock = this.#clock;
     const { promise, resolve } = Promise.withResolvers<number>();
     const costMsMax = cheapRunMs * 4 ** (typeof name === "number" ? name : 0);
@@ -123,11 +123,11 @@ export class RunLanes<Cut> {
       query.noteCost(2 * costMsMax);
       resolve(costMsMax);
     });
-    void query.run(cut, meter).then(() => {
+    void query.run(snapshot, meter).then(() => {
       const { costMs, durationMs } = meter;
       const isPaced = typeof name === "number" || name === "clock";
       const paused = classOf(costMs) || (name === "clock" ? name : undefined);
-      // In a lane without pauses, a long time is more likely a stall of the process.
+      // In a queue without pauses, a long time is more likely a stall of the process.
       const pauseMs = pauseFactor * (isPaced ? Math.max(costMs, durationMs) : costMs);
       if (paused !== undefined)
         this.#pauseEnds.set(paused, Math.max(this.#pauseEnds.get(paused) ?? 0, clock.monotonicMs()) + pauseMs);

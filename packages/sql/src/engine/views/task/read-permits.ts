@@ -1,5 +1,5 @@
 /**
- * The views of a server take turns at reading a backlog, for one transaction each. Reading all at once, each would hold
+ * The views of a server need a permit to read a backlog, for one transaction each. Reading all at once, each would hold
  * a buffer and commit a few records at a time, and small flushes cost more reads and merges.
  */
 import type { Clock } from "@samsa/env";
@@ -9,10 +9,10 @@ interface ReadingTask {
   notify(): void;
 }
 
-/** Each has its own turns, so a view that has readers never waits for a new one. */
+/** Each has its own permits, so a view that has readers never waits for a new one. */
 export type BacklogKind = "firstLoad" | "laterStep";
 
-interface Turn {
+interface Permit {
   readonly kind: BacklogKind;
   /** Undefined while the task waits. */
   expiresMs: number | undefined;
@@ -20,21 +20,21 @@ interface Turn {
 
 /** One computes while the other waits for the brokers. */
 const concurrency = 2;
-/** A view that waits for a partition then loses its turn. Each sample of the sources wakes the others. */
-const turnMsMax = { reading: 5000, committing: 20_000 };
-/** A view with fewer records left needs no turn, so it does not wait for large ones. */
-export const turnRecordsMin = 10_000;
+/** A view that waits for a partition then loses its permit. Each sample of the sources wakes the others. */
+const permitMsMax = { reading: 5000, committing: 20_000 };
+/** A view with fewer records left needs no permit, so it does not wait for large ones. */
+export const permitRecordsMin = 10_000;
 
-export class ReadTurns {
+export class ReadPermits {
   readonly #clock: Clock;
   /** In the order of the requests. */
-  readonly #queue = new Map<ReadingTask, Turn>();
+  readonly #queue = new Map<ReadingTask, Permit>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** If it returns false, the task is notified when it has its turn. Without a kind it needs none. */
+  /** If it returns false, the task is notified when it has its permit. Without a kind it needs none. */
   request(task: ReadingTask, kind: BacklogKind | undefined): boolean {
     if (kind === undefined) {
       if (this.isWaiting(task)) this.remove(task);
@@ -54,8 +54,8 @@ export class ReadTurns {
 
   /** Most of the work is done before the commit, and a further view would make it slower still. */
   committing(task: ReadingTask): void {
-    const turn = this.#queue.get(task);
-    if (turn?.expiresMs !== undefined) turn.expiresMs = this.#clock.monotonicMs() + turnMsMax.committing;
+    const permit = this.#queue.get(task);
+    if (permit?.expiresMs !== undefined) permit.expiresMs = this.#clock.monotonicMs() + permitMsMax.committing;
   }
 
   /** A waiting task keeps its place, because it also commits to renew its offsets. */
@@ -70,10 +70,10 @@ export class ReadTurns {
   #advance(): void {
     const nowMs = this.#clock.monotonicMs();
     const counts = { firstLoad: 0, laterStep: 0 };
-    for (const [task, turn] of this.#queue) {
-      if (task.isStopped || (turn.expiresMs !== undefined && turn.expiresMs <= nowMs)) this.#queue.delete(task);
-      else if (++counts[turn.kind] <= concurrency && turn.expiresMs === undefined) {
-        turn.expiresMs = nowMs + turnMsMax.reading;
+    for (const [task, permit] of this.#queue) {
+      if (task.isStopped || (permit.expiresMs !== undefined && permit.expiresMs <= nowMs)) this.#queue.delete(task);
+      else if (++counts[permit.kind] <= concurrency && permit.expiresMs === undefined) {
+        permit.expiresMs = nowMs + permitMsMax.reading;
         task.notify();
       }
     }

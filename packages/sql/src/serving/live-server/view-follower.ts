@@ -15,7 +15,7 @@ import { RowRouter } from "./row-router.ts";
 import { completeMsOf, progressIntervalMs, requireCurrent } from "./view-progress.ts";
 
 /** None of its methods throws. */
-export interface FeedSubscriber {
+export interface FollowingSubscriber {
   load(): Promise<void>;
   /** `row` is null for a deletion. */
   take(key: string, row: Row | null): void;
@@ -26,10 +26,10 @@ export interface FeedSubscriber {
 
 const loadsMax = 8;
 
-const feeds = new WeakMap<TrackedView, ViewFeed>();
+const followers = new WeakMap<TrackedView, ViewFollower>();
 
-export class ViewFeed {
-  readonly router: RowRouter<FeedSubscriber> = new RowRouter();
+export class ViewFollower {
+  readonly router: RowRouter<FollowingSubscriber> = new RowRouter();
   /** The last whole step; undefined before the view's first one. */
   step: ViewProgress | undefined;
   readonly frontier: Frontier = new Frontier();
@@ -37,22 +37,22 @@ export class ViewFeed {
   readonly #epochs: ServiceEpochs;
   readonly #clock: Clock;
   readonly #ending = new AbortController();
-  readonly #subscribers = new Set<FeedSubscriber>();
+  readonly #subscribers = new Set<FollowingSubscriber>();
   /** Those to publish after the step that is being read; undefined between steps. */
-  #due: Set<FeedSubscriber> | undefined;
-  readonly #queues = { refill: new Set<FeedSubscriber>(), first: new Set<FeedSubscriber>() };
+  #due: Set<FollowingSubscriber> | undefined;
+  readonly #queues = { refill: new Set<FollowingSubscriber>(), first: new Set<FollowingSubscriber>() };
   readonly #loadSlice: TimeSlice;
   #loads = 0;
 
   static subscriberCountOf(view: TrackedView): number {
-    const feed = feeds.get(view);
-    return feed === undefined ? 0 : feed.#subscribers.size;
+    const follower = followers.get(view);
+    return follower === undefined ? 0 : follower.#subscribers.size;
   }
 
-  static of(view: TrackedView, epochs: ServiceEpochs): ViewFeed {
-    const feed = feeds.get(view) ?? new ViewFeed(view, epochs);
-    feeds.set(view, feed);
-    return feed;
+  static of(view: TrackedView, epochs: ServiceEpochs): ViewFollower {
+    const follower = followers.get(view) ?? new ViewFollower(view, epochs);
+    followers.set(view, follower);
+    return follower;
   }
 
   private constructor(view: TrackedView, epochs: ServiceEpochs) {
@@ -67,22 +67,22 @@ export class ViewFeed {
     });
   }
 
-  add(subscriber: FeedSubscriber): void {
+  add(subscriber: FollowingSubscriber): void {
     this.#subscribers.add(subscriber);
     this.requestLoad(subscriber, "first");
   }
 
-  delete(subscriber: FeedSubscriber): void {
+  delete(subscriber: FollowingSubscriber): void {
     for (const set of [this.#subscribers, ...Object.values(this.#queues)]) set.delete(subscriber);
   }
 
-  requestLoad(subscriber: FeedSubscriber, reason: "first" | "refill"): void {
+  requestLoad(subscriber: FollowingSubscriber, reason: "first" | "refill"): void {
     this.#queues[reason].add(subscriber);
     this.#startLoads();
   }
 
   /** Publishes now, or after the step that is being read. */
-  requestPublish(subscribers: Iterable<FeedSubscriber>): void {
+  requestPublish(subscribers: Iterable<FollowingSubscriber>): void {
     const { step } = this;
     if (this.#due !== undefined) for (const subscriber of subscribers) this.#due.add(subscriber);
     else if (step !== undefined) {
@@ -104,7 +104,7 @@ export class ViewFeed {
   }
 
   #close(): void {
-    if (feeds.get(this.#view) === this) feeds.delete(this.#view);
+    if (followers.get(this.#view) === this) followers.delete(this.#view);
     this.#ending.abort();
   }
 
@@ -117,7 +117,7 @@ export class ViewFeed {
       }
   }
 
-  async #load(subscriber: FeedSubscriber): Promise<void> {
+  async #load(subscriber: FollowingSubscriber): Promise<void> {
     this.#loads++;
     // A load from the local store waits for nothing, so thousands would block the event loop.
     await (this.#loadSlice.isOver ? this.#loadSlice.pause() : undefined);

@@ -1,5 +1,5 @@
 /** Runs asynchronous work in the order of the calls, one at a time. */
-export class Turns {
+export class Mutex {
   #last: Promise<unknown> = Promise.resolve();
 
   run<Result>(work: () => Promise<Result>): Promise<Result> {

@@ -15,13 +15,13 @@ import { serializedKeyType } from "../../records/row-reader.ts";
 import { SourceChangeDecoder, type SourceRecord, timeColumnsOf } from "../../records/source-changes.ts";
 import { keepsValue, type RetypedColumn, retypedColumnsOf, withTypes } from "../../records/wider-types.ts";
 
-export interface FedRecord extends Omit<SourceRecord, "key"> {
+export interface DecoderRecord extends Omit<SourceRecord, "key"> {
   readonly key: Buffer | null;
 }
 
-export type SourceFeeder = (record: FedRecord, origin: FedOrigin) => void;
+export type SourceDecoder = (record: DecoderRecord, origin: DecoderOrigin) => void;
 
-export interface FedOrigin {
+export interface DecoderOrigin {
   readonly partition: number;
   readonly offset: number;
   /** From `createTimeExtractor`. Its row lacks the position, and is null if the record is skipped. */
@@ -76,7 +76,7 @@ function decoderOf(
   );
 }
 
-/** The time of a stream's record is needed before its turn, so its row is decoded then, and is kept for the feeder. */
+/** The time of a stream's record is needed before its turn, so its row is decoded then, and is kept for the decoder. */
 export function createTimeExtractor(
   source: DataSource,
   scans: readonly ScanStep[],
@@ -101,23 +101,23 @@ export function createTimeExtractor(
   };
 }
 
-export function createSourceFeeder(
+export function createSourceDecoder(
   source: DataSource,
   scans: readonly ScanInlet[],
   log: ProcessingLog,
   guard?: MigrationGuard,
-): SourceFeeder {
+): SourceDecoder {
   const steps = scans.map(({ step }) => step);
   const planned = decoderOf(source, steps, log, guard !== undefined);
   const wideningNow = followWidening(source, steps, log, guard);
-  const stopsAt = (fits: DecodedRecord["fits"], { partition, offset }: FedOrigin, timestamp: number): boolean => {
+  const stopsAt = (fits: DecodedRecord["fits"], { partition, offset }: DecoderOrigin, timestamp: number): boolean => {
     if (fits === undefined || guard === undefined) return false;
     guard.observe(source, fits, { partition, offset, timestamp });
     return guard.isStopped;
   };
   const windowedKeys = source.window && serializedKeyType(source.window);
   const previous = source.kind === "TABLE" ? (): Row => source.columns.map(() => unchanged) : undefined;
-  const decodeAndFeed: SourceFeeder = (given, origin) => {
+  const decodeAndEmit: SourceDecoder = (given, origin) => {
     let record: SourceRecord = given;
     try {
       if (windowedKeys !== undefined && given.key !== null) record = { ...given, key: windowedKeys.decode(given.key) };
@@ -147,7 +147,7 @@ export function createSourceFeeder(
   };
   return (record, origin) => {
     if (guard?.isStopped) return;
-    if (origin.decoded?.source !== source) return decodeAndFeed(record, origin);
+    if (origin.decoded?.source !== source) return decodeAndEmit(record, origin);
     const { row, fits, timestamp } = origin.decoded;
     if (stopsAt(fits, origin, timestamp) || row === null) return;
     planned.complete(row, record, origin);
@@ -159,7 +159,7 @@ interface Widening {
   /** It has the new types of the columns that the view does not read, so that these cost no row. */
   readonly decoder: SourceChangeDecoder | undefined;
   /** Stops the view if only the wider type has a value that it reads. `row` is undefined for a skipped record. */
-  check(record: SourceRecord, origin: FedOrigin, row: Row | undefined): void;
+  check(record: SourceRecord, origin: DecoderOrigin, row: Row | undefined): void;
 }
 
 /** The function returns undefined while the table has the types of the plan. */

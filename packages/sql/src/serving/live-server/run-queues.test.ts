@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sleep } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { type PacedRun, RunLanes } from "./run-lanes.ts";
+import { type PacedRun, RunQueues } from "./run-queues.ts";
 
 /** Each query is touched every 100 ms for a minute. Returns the number of its runs. */
 async function countRuns(
@@ -12,7 +12,7 @@ async function countRuns(
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("sql");
   const ending = new AbortController();
-  const lanes = new RunLanes({ cut: 0, isLocal: true }, clock, ending.signal);
+  const queues = new RunQueues({ snapshot: 0, isLocal: true }, clock, ending.signal);
   const runs = queries.map(({ rows, durationMs }) => {
     const own = {
       count: 0,
@@ -31,7 +31,7 @@ async function countRuns(
   });
   const touch = async (): Promise<void> => {
     for (let step = 0; step < 600; step++) {
-      for (const run of runs) if (!run.isRunning) lanes.add(run, "touched");
+      for (const run of runs) if (!run.isRunning) queues.add(run, "touched");
       await sleep(clock, 100);
     }
     ending.abort();

@@ -13,12 +13,12 @@ import type { ProcessingError, ProcessingLog } from "../../records/graph-context
 import { type RowChange, SourceChangeDecoder } from "../../records/source-changes.ts";
 import { keepsValue, type RetypedColumn, retypedColumnsOf, withTypes } from "../../records/wider-types.ts";
 import {
-  type FedOrigin,
-  type FedRecord,
+  type DecoderOrigin,
+  type DecoderRecord,
   type ScanInlet,
-  type SourceFeeder,
+  type SourceDecoder,
   unchanged,
-} from "../stages/source-feeder.ts";
+} from "../stages/source-decoder.ts";
 import type { SeenColumns } from "./seen-columns.ts";
 import { outdatedPositionOf } from "./table-rows.ts";
 
@@ -39,13 +39,13 @@ const none: readonly never[] = [];
  * The step's columns are those of the table, and then the offset. `defer` gets the errors of a row that lacks a column,
  * as from before a rename. They count only if no later record replaces such rows.
  */
-export function createTableFeeder(
+export function createTableDecoder(
   { step, emit }: ScanInlet,
   log: ProcessingLog,
   defer: ProcessingLog,
   seen: SeenColumns,
   currentTable: () => DataSource | undefined = () => undefined,
-): SourceFeeder {
+): SourceDecoder {
   const { source, columns, key = [] } = step;
   const errors: ProcessingError[] = [];
   const decode = createDecoder(source, seen, currentTable, (error) =>
@@ -81,7 +81,7 @@ function createDecoder(
   seen: SeenColumns,
   currentTable: () => DataSource | undefined,
   log: ProcessingLog,
-): (record: FedRecord, origin: FedOrigin) => DecodedRecord | undefined {
+): (record: DecoderRecord, origin: DecoderOrigin) => DecodedRecord | undefined {
   const decoderOf = (wider: readonly RetypedColumn[], own: ProcessingLog): SourceChangeDecoder =>
     new SourceChangeDecoder({ source: withTypes(source, wider), isWatched: true, ignoresKeyBytes: true }, own);
   const decodersOf = (table: DataSource | undefined) => {
@@ -102,7 +102,7 @@ function createDecoder(
   const names = columnsWithRole(source, "value").map(({ name }) => name);
   const previous = (): Row => source.columns.map(() => unchanged);
   const salvage = createSalvage(source, names);
-  const decode = (record: FedRecord, origin: FedOrigin): DecodedRecord | undefined => {
+  const decode = (record: DecoderRecord, origin: DecoderOrigin): DecodedRecord | undefined => {
     const decoder = decoders.own;
     const change = decoder.changeOf(record, origin, previous);
     if (change === undefined) return source.envelope === undefined ? salvage(record, origin) : undefined;
@@ -133,9 +133,13 @@ function createDecoder(
 function createSalvage(
   source: DataSource,
   names: readonly string[],
-): (record: FedRecord, origin: FedOrigin) => DecodedRecord | undefined {
+): (record: DecoderRecord, origin: DecoderOrigin) => DecodedRecord | undefined {
   const decoders = new BoundedMap<string, SourceChangeDecoder>(2 * names.length + 2);
-  const decodeWithout = (bad: readonly string[], record: FedRecord, origin: FedOrigin): DecodedRecord | undefined => {
+  const decodeWithout = (
+    bad: readonly string[],
+    record: DecoderRecord,
+    origin: DecoderOrigin,
+  ): DecodedRecord | undefined => {
     const id = JSON.stringify(bad);
     let decoder = decoders.get(id);
     if (decoder === undefined) {
