@@ -47,7 +47,7 @@ export async function runSqlPrompt({ keyboard, service, session, screen }: Promp
   };
   for (let isLeaving = false; !session.hasQuit; ) {
     const typed = await editor.next(
-      (session.isPostgresql ? (["samsa=> ", "samsa-> "] as const) : (["sql> ", "   > "] as const))[
+      (session.dialect.hasPsqlCommands ? (["samsa=> ", "samsa-> "] as const) : (["sql> ", "   > "] as const))[
         reader.isInside ? 1 : 0
       ],
     );
@@ -68,9 +68,10 @@ export async function runSqlPrompt({ keyboard, service, session, screen }: Promp
     }
     isLeaving = false;
     const command = reader.isInside ? "" : typed.text.replace(/;\s*$/, "").trim().toLowerCase();
-    if (command === "exit" || command === "quit" || (session.isPostgresql && typed.text.trim() === "\\q")) break;
+    if (command === "exit" || command === "quit" || (session.dialect.hasPsqlCommands && typed.text.trim() === "\\q"))
+      break;
     if (command === "help") {
-      screen.write(session.isPostgresql ? psqlHelp : help);
+      screen.write(session.dialect.hasPsqlCommands ? psqlHelp : help);
       continue;
     }
     let hasFailed = false;

@@ -2,11 +2,13 @@
  * A session with a SQL server: runs statements and shows their results. The values of SET and DEFINE are kept here,
  * because servers do not keep them between requests.
  */
+
 import { isUtf8 } from "node:buffer";
 import { accessSync, constants } from "node:fs";
 import { withLineFeeds } from "@samsa/env";
+import type { Dialect } from "@samsa/sql/dialects";
 import { RepeatedNotices } from "@samsa/sql/repeated-notices";
-import { dialectOf, dialectSetting } from "@samsa/sql/settings";
+import { dialectNameOf, dialectSetting, sessionDialectOf } from "@samsa/sql/settings";
 import { parseStatements } from "@samsa/sql/statements";
 import { substituteVariables } from "@samsa/sql/variables";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
@@ -67,12 +69,12 @@ export class SqlSession {
     this.#screen = screen;
   }
 
-  get isPostgresql(): boolean {
-    return dialectOf(this.#properties) === "postgresql";
+  get dialect(): Dialect {
+    return sessionDialectOf(this.#properties);
   }
 
   newSplitter(): SqlStatementSplitter {
-    return new SqlStatementSplitter(() => this.isPostgresql);
+    return new SqlStatementSplitter(() => this.dialect);
   }
 
   get state(): SqlSessionState {
@@ -92,15 +94,15 @@ export class SqlSession {
     };
     this.#screen.note(`sql> ${text}\n`);
     try {
-      if (this.isPostgresql && /^\\?copy\b/i.test(text)) {
+      if (this.dialect.hasUtilityStatements && /^\\?copy\b/i.test(text)) {
         linesBefore = 0;
         await this.#copy(statement, { signal, openInput, isInScript: readData !== undefined });
-      } else if (this.isPostgresql && setConfigCall.test(text))
+      } else if (this.dialect.hasUtilityStatements && setConfigCall.test(text))
         await this.#runOwn(margin + text.replace(setConfigCall, "SET $1 = $2"), signal);
-      else if (this.isPostgresql && setvalCall.test(text)) await this.#execute(margin + text, signal);
-      else if (this.isPostgresql && text.startsWith("\\")) await this.#runBackslashCommand(text, signal);
+      else if (this.dialect.hasUtilityStatements && setvalCall.test(text)) await this.#execute(margin + text, signal);
+      else if (this.dialect.hasPsqlCommands && text.startsWith("\\")) await this.#runBackslashCommand(text, signal);
       else if (ownStatement.test(text)) await this.#runOwn(margin + text, signal);
-      else if (this.isPostgresql && writeAfterWith.test(text.replaceAll(/'[^']*'|--.*/g, "")))
+      else if (this.dialect.hasRowWrites && writeAfterWith.test(text.replaceAll(/'[^']*'|--.*/g, "")))
         await this.#execute(margin + text, signal);
       else if (/^(?:(?:SELECT|WITH|VALUES)\b|\()/i.test(text)) await this.#select(margin + text, signal);
       else if (/^PRINT\b/i.test(text)) await this.#print(margin + text, signal);
@@ -144,7 +146,9 @@ export class SqlSession {
         if (lines === undefined) return await runAll(splitter.end());
         isValid &&= isUtf8(lines);
         const text =
-          kind === "file" && !this.isPostgresql ? withLineFeeds(String(lines)) : this.#withOwnLineEnds(String(lines));
+          kind === "file" && !this.dialect.hasPsqlCommands
+            ? withLineFeeds(String(lines))
+            : this.#withOwnLineEnds(String(lines));
         await runAll(splitter.add(text.endsWith("\n") ? text : `${text}\n`));
       }
     } finally {
@@ -162,7 +166,7 @@ export class SqlSession {
 
   /** As in psql, a literal keeps its CR LF. */
   #withOwnLineEnds(text: string): string {
-    return this.isPostgresql ? text : text.replaceAll("\r\n", "\n");
+    return this.dialect.hasPsqlCommands ? text : text.replaceAll("\r\n", "\n");
   }
 
   /** Sets the value of `${name}`, which is case-insensitive; undefined removes it. */
@@ -199,7 +203,7 @@ export class SqlSession {
 
   async #runOwn(written: string, signal: AbortSignal): Promise<void> {
     const variables = new Map(Array.from(this.#variables, ([name, value]) => [name.toUpperCase(), value]));
-    const dialect = dialectOf(this.#properties);
+    const dialect = dialectNameOf(this.#properties);
     const text = substituteVariables(written, variables, { dialect });
     const [statement] = parseStatements(text, { dialect });
     switch (statement?.type) {
@@ -209,16 +213,16 @@ export class SqlSession {
         return this.#execute(written, signal);
       case "set": {
         const [name, value] = [statement.name.value, statement.value.value];
-        if (!this.isPostgresql) await this.#service.checkProperty(name, signal);
+        if (!this.dialect.hasUtilityStatements) await this.#service.checkProperty(name, signal);
         // A server ignores an invalid value that comes with a statement, such as a dialect that it lacks.
-        if (this.isPostgresql || (name === dialectSetting && /^p/i.test(value)))
+        if (this.dialect.hasUtilityStatements || (name === dialectSetting && /^p/i.test(value)))
           await this.#service.execute(written, this.state, signal);
         this.#properties.set(name, value);
         return this.#screen.remark(`${name} is ${value} for the following statements.`);
       }
       case "unset": {
         const name = statement.name.value;
-        if (!this.#properties.delete(name) && !this.isPostgresql)
+        if (!this.#properties.delete(name) && !this.dialect.hasUtilityStatements)
           throw new StartError(`${name} is not set in this session.`);
         if (name === dialectSetting && this.#defaultDialect !== undefined)
           return void this.#properties.set(name, this.#defaultDialect);
@@ -246,7 +250,7 @@ export class SqlSession {
     const isPush = /\bEMIT\b/i.test(text);
     const count = await showQueryRows(this.#screen, this.#service.query(text, this.state, signal), isPush);
     this.#screen.remark(count === 1 ? "1 row" : `${count} rows`);
-    if (!isPush && !this.isPostgresql && this.#screen.isWatched) await this.#hintOnLookUp(text, signal);
+    if (!isPush && this.dialect.hasKsqldbSelect && this.#screen.isWatched) await this.#hintOnLookUp(text, signal);
   }
 
   /**
@@ -287,7 +291,7 @@ export class SqlSession {
   }
 
   #show(entity: unknown): void {
-    const text = formatKsqlEntityOrJson(entity, this.#screen.width, this.isPostgresql);
+    const text = formatKsqlEntityOrJson(entity, this.#screen.width, this.dialect);
     this.#screen.write(this.#screen.isJson ? `${JSON.stringify(entity)}\n` : text);
     const warnings = getJsonField(entity, "warnings");
     if (Array.isArray(warnings))

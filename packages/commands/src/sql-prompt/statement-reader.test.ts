@@ -1,6 +1,8 @@
 /** Statements are split correctly in any notation, and keep their position. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { postgresqlDialect } from "@samsa/sql/dialects";
 import { SqlStatementSplitter } from "./statement-reader.ts";
 
 const textsOf = (...lines: string[]): string[] => {
@@ -50,7 +52,7 @@ test("a carriage return ends a comment and a line, and is kept in a string", () 
 
 test("in PostgreSQL's dialect, dollar quotes, escapes and nested comments hide a semicolon, and a backslash command ends with its line", () => {
   const texts = ["DO $a$ x;\n$$; $a$;", "\\d it's", "SELECT E'''\\';', date'\\', a$b$;", "SELECT /* a /* b */\n; */ 1"];
-  const reader = new SqlStatementSplitter(() => true);
+  const reader = new SqlStatementSplitter(() => postgresqlDialect);
   const found = texts
     .join("\n")
     .split("\n")

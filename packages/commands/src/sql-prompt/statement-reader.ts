@@ -2,6 +2,7 @@
  * Splits lines into statements, which end with a semicolon. Semicolons in strings, quoted names and comments are
  * skipped. The text still contains variables, so the parser cannot do this.
  */
+import { autoDialect, type Dialect } from "@samsa/sql/dialects";
 import { StartError } from "../calling/start-error.ts";
 
 /** The maximum length of a statement, which is the limit of the server's parser. */
@@ -49,11 +50,11 @@ export class SqlStatementSplitter {
   #linesBefore = 0;
   #columnsBefore = 0;
 
-  readonly #isPostgresql: () => boolean;
+  readonly #dialect: () => Dialect;
 
   /** The dialect is asked for after each statement that was yielded, which may have changed it. */
-  constructor(isPostgresql: () => boolean = () => false) {
-    this.#isPostgresql = isPostgresql;
+  constructor(dialect: () => Dialect = () => autoDialect) {
+    this.#dialect = dialect;
   }
 
   /** Whether a statement has begun and not ended. */
@@ -84,22 +85,22 @@ export class SqlStatementSplitter {
 
   /** Returns the last statement, whose semicolon may be missing. */
   end(): EnteredSqlStatement[] {
-    if (this.#start === undefined && this.isInside && this.#isPostgresql())
+    if (this.#start === undefined && this.isInside && this.#dialect().nestsComments)
       throw new StartError("A comment is not closed. Each /* needs its own */.");
     return this.#start === undefined ? [] : [this.#take(this.#text.length)];
   }
 
   /** Returns the position after the next semicolon that ends a statement. */
   #nextEnd(): number | undefined {
-    const isPostgresql = this.#isPostgresql();
-    const [first, next] = isPostgresql ? [firstOfPostgresql, nextInPostgresql] : [firstOfStatement, nextInStatement];
-    while (this.#closeOpenings(isPostgresql)) {
+    const { hasDollarQuotes, hasPsqlCommands, nestsComments } = this.#dialect();
+    const [first, next] = hasDollarQuotes ? [firstOfPostgresql, nextInPostgresql] : [firstOfStatement, nextInStatement];
+    while (this.#closeOpenings(nestsComments)) {
       const found = this.#find(this.#start === undefined ? first : next);
       if (found === undefined) break;
       if (opening.test(found)) this.#openings.push(found);
       const isComment = found.startsWith("--") || found === "/*";
       if (!isComment) this.#start ??= this.#position - found.length;
-      if (found === ";" || (isPostgresql && found.startsWith("\\"))) return this.#position;
+      if (found === ";" || (hasPsqlCommands && found.startsWith("\\"))) return this.#position;
     }
     this.#position = this.#text.length;
     return undefined;

@@ -1,5 +1,6 @@
 /** Formats the results of statements other than queries for users. */
 
+import { autoDialect, type Dialect } from "@samsa/sql/dialects";
 import type { ConnectorDescription, Entity, FunctionDescription } from "@samsa/sql/entities";
 import { StartError } from "../../calling/start-error.ts";
 import { formatTimestamp } from "../../terminal/time.ts";
@@ -77,9 +78,12 @@ function describeConnector(
 }
 
 /** Servers of other versions may omit fields: then the result is shown as JSON. */
-export function formatKsqlEntityOrJson(entity: unknown, room: number, isPostgresql = false): string {
+export function formatKsqlEntityOrJson(entity: unknown, room: number, dialect: Dialect = autoDialect): string {
   try {
-    return formatKsqlEntity(isPostgresql ? withPostgresqlNames(entity as Entity) : (entity as Entity), room);
+    return formatKsqlEntity(
+      dialect.foldsToLowerCase ? withPostgresqlNames(entity as Entity) : (entity as Entity),
+      room,
+    );
   } catch (error) {
     if (Error.isError(error) && error.name !== "TypeError") throw error;
     return `${JSON.stringify(entity, undefined, 2)}\n`;

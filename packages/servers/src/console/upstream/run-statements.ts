@@ -13,7 +13,7 @@ import {
   throwIfQueryStreamError,
 } from "@samsa/commands/sql-service";
 import type { SqlOutput, SqlRunOptions } from "@samsa/console/server";
-import { dialectOf, dialectSetting } from "@samsa/sql/settings";
+import { dialectNameOf, dialectSetting, sessionDialectOf } from "@samsa/sql/settings";
 import { parseStatements } from "@samsa/sql/statements";
 import { substituteVariables } from "@samsa/sql/variables";
 import { printJson } from "@samsa/values";
@@ -80,7 +80,7 @@ function stepsOf(statements: string, { fromBeginning, isReadOnly, dialect }: Sql
   const properties = new Map<string, string>([["auto.offset.reset", fromBeginning ? "earliest" : "latest"]]);
   if (dialect !== undefined) properties.set(dialectSetting, dialect);
   const variables = new Map<string, string>();
-  const inputs = new SqlStatementSplitter(() => dialectOf(properties) === "postgresql").split(statements);
+  const inputs = new SqlStatementSplitter(() => sessionDialectOf(properties)).split(statements);
   let refusalOfMore: StartError | undefined;
   return Array.from(inputs, ({ margin, text: written }, index) => {
     if (index === statementsMax)
@@ -93,7 +93,7 @@ function stepsOf(statements: string, { fromBeginning, isReadOnly, dialect }: Sql
       new StartError(`Line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}: ${reason}`);
     // ksqlDB requires the semicolon. The line feed ends a comment.
     const text = `${margin}${written}${written.endsWith(";") ? "" : "\n;"}`;
-    const syntax = { dialect: dialectOf(properties) };
+    const syntax = { dialect: dialectNameOf(properties) };
     const [statement, ...others] = parseStatements(substituteVariables(text, variables, syntax), syntax);
     if (statement === undefined || others.length > 0)
       throw refusal("The value of a variable must not end the statement or add another one.");
@@ -107,7 +107,7 @@ function stepsOf(statements: string, { fromBeginning, isReadOnly, dialect }: Sql
     if (type === "unset") properties.delete(statement.name.value);
     if (type === "define") variables.set(statement.name.name.toUpperCase(), statement.value.value);
     if (type === "undefine") variables.delete(statement.name.name.toUpperCase());
-    if (dialect !== undefined && dialectOf(properties) === undefined) properties.set(dialectSetting, dialect);
+    if (dialect !== undefined && dialectNameOf(properties) === undefined) properties.set(dialectSetting, dialect);
     return { text, statement, properties: new Map(properties), variables: new Map(variables) };
   });
 }

@@ -22,7 +22,7 @@ const prefixBySign: ReadonlyMap<string, PrefixOperator> = new Map(
 
 /** Parses an expression whose operators have at least the precedence `powerMin`. */
 export function readExpression(reader: TokenReader, powerMin = 0): Expression {
-  if (reader.dialect !== undefined) return reader.dialect.readExpression(reader);
+  if (reader.grammar !== undefined) return reader.grammar.readExpression(reader);
   const { start } = reader.next;
   return reader.nested(() => {
     let left = readPrefixed(reader);

@@ -3,6 +3,7 @@
  *
  * Comments and white space are skipped. Variables such as `${name}` must already be replaced.
  */
+import { autoDialect, type Dialect } from "../dialects.ts";
 import { sqlTextLengthMax } from "./limits.ts";
 import { endOfNestedComment, tryReadPostgresqlToken } from "./postgresql-tokens.ts";
 import { SqlError } from "./sql-error.ts";
@@ -27,20 +28,20 @@ const quotes = new Map<string, Token["kind"]>([
 ]);
 
 /** Returns all tokens of the text; the last one marks its end. */
-export function readTokens(text: string, isPostgresql = false): Token[] {
-  return [...scanTokens(text, () => isPostgresql)];
+export function readTokens(text: string, dialect: Dialect = autoDialect): Token[] {
+  return [...scanTokens(text, () => dialect)];
 }
 
 /** Asks for the dialect before each token, because a SET can change it within a text. */
-export function* scanTokens(text: string, isPostgresql: () => boolean): Generator<Token, void, undefined> {
+export function* scanTokens(text: string, dialect: () => Dialect): Generator<Token, void, undefined> {
   if (text.length > sqlTextLengthMax) {
     throw new SqlError(text, sqlTextLengthMax, `the SQL text can have at most ${sqlTextLengthMax} characters`);
   }
-  let at = behindBlanks(text, 0, isPostgresql());
+  let at = behindBlanks(text, 0, dialect());
   while (at < text.length) {
-    const token = (isPostgresql() && tryReadPostgresqlToken(text, at)) || readToken(text, at, isPostgresql());
+    const token = (dialect().hasDollarQuotes && tryReadPostgresqlToken(text, at)) || readToken(text, at, dialect());
     yield token;
-    at = behindBlanks(text, token.end, isPostgresql());
+    at = behindBlanks(text, token.end, dialect());
   }
   yield { kind: "end", value: "", start: text.length, end: text.length };
 }
@@ -51,7 +52,7 @@ function endOf(pattern: RegExp, text: string, start: number): number {
   return pattern.test(text) ? pattern.lastIndex : start;
 }
 
-function behindBlanks(text: string, start: number, nestsComments: boolean): number {
+function behindBlanks(text: string, start: number, { nestsComments }: Dialect): number {
   for (let at = start; ; ) {
     const end =
       nestsComments && text.startsWith("/*", at) ? endOfNestedComment(text, at) : endOf(blankOrComment, text, at);
@@ -60,7 +61,7 @@ function behindBlanks(text: string, start: number, nestsComments: boolean): numb
   }
 }
 
-function readToken(text: string, start: number, isPostgresql: boolean): Token {
+function readToken(text: string, start: number, dialect: Dialect): Token {
   const first = text.charAt(start);
   const kind = quotes.get(first);
   if (kind !== undefined) return readQuoted(text, start, first, kind);
@@ -77,7 +78,8 @@ function readToken(text: string, start: number, isPostgresql: boolean): Token {
   const end = endOf(symbol, text, start);
   if (text.startsWith("/*", start)) throw new SqlError(text, start, "this comment is not closed");
   if (end > start) return { kind: "symbol", value: text.slice(start, end), start, end };
-  if (isPostgresql && "&|#@!".includes(first)) return { kind: "symbol", value: first, start, end: start + 1 };
+  if (dialect.hasCustomOperators && "&|#@!".includes(first))
+    return { kind: "symbol", value: first, start, end: start + 1 };
   throw new SqlError(text, start, reasonAgainst(text, start));
 }
 

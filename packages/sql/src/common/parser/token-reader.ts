@@ -3,6 +3,7 @@
  * expected, and suggest the one that a misspelt word was meant to be.
  */
 
+import { autoDialect, type Dialect } from "../dialects.ts";
 import { distinctErrorText, findDistinct } from "./distinct.ts";
 import type { Expression } from "./expression-tree.ts";
 import { readTokens, type Token } from "./lexer.ts";
@@ -19,15 +20,15 @@ const shownTokenLengthMax = 40;
 
 const kindNames = { number: "a number", text: "a text in quotes" } as const;
 
-/** What another dialect than ksqlDB's changes in the parsers that both share. */
-export interface Dialect {
+/** What a part of a statement in standard SQL changes in the parsers that it shares with ksqlDB's grammar. */
+export interface Grammar {
   readonly reservedWords: ReadonlySet<string>;
   readonly readExpression: (reader: TokenReader) => Expression;
 }
 
 /** One way to read the next tokens. */
 export interface Reading<Result> {
-  readonly dialect?: Dialect;
+  readonly grammar?: Grammar;
   readonly read: (reader: TokenReader) => Result;
 }
 
@@ -46,7 +47,7 @@ class ReadingPaused extends Error {}
 /** The state of a reader before an item of a long list. */
 interface ListCheckpoint {
   readonly readItem: unknown;
-  readonly dialect: Dialect | undefined;
+  readonly grammar: Grammar | undefined;
   readonly items: unknown[];
   count: number;
   position: number;
@@ -62,8 +63,7 @@ interface ReadingProgress {
 }
 
 export class TokenReader {
-  /** Whether the statement has the dialect `postgresql`, which alone has the syntax that is newer than 0.9. */
-  readonly isPostgresql: boolean;
+  readonly dialect: Dialect;
   #reading: Reading<unknown> | undefined;
   readonly #text: string;
   readonly #tokens: readonly Token[];
@@ -79,8 +79,8 @@ export class TokenReader {
   /** The previous token if it was read as a name, but may be a misspelt one of these keywords. */
   #ambiguous: { readonly token: Token; readonly keywords: ReadonlySet<string> } | undefined;
 
-  constructor(text: string, tokens: readonly Token[] = readTokens(text), isPostgresql = false) {
-    this.isPostgresql = isPostgresql;
+  constructor(text: string, tokens: readonly Token[] = readTokens(text), dialect: Dialect = autoDialect) {
+    this.dialect = dialect;
     this.#text = text;
     this.#tokens = tokens;
   }
@@ -101,15 +101,15 @@ export class TokenReader {
     }
   }
 
-  get dialect(): Dialect | undefined {
-    return this.#reading?.dialect;
+  get grammar(): Grammar | undefined {
+    return this.#reading?.grammar;
   }
 
   /** Returns the first reading that succeeds. Otherwise throws the error of the first of those that came furthest. */
   firstOf<Result>(...readings: readonly Reading<Result>[]): Result {
     let furthest = { position: -1, offset: 0, reason: "", condition: "syntax_error" as SqlCondition };
     for (const reading of readings) {
-      const reader = new TokenReader(this.#text, this.#tokens, this.isPostgresql);
+      const reader = new TokenReader(this.#text, this.#tokens, this.dialect);
       [reader.#reading, reader.#position, reader.#depth] = [reading, this.#position, this.#depth];
       reader.#progress = this.#progress;
       try {
@@ -150,12 +150,12 @@ export class TokenReader {
     if (kind !== "text" || this.#text[start] !== "$") this.fail("a block in dollar quotes");
     this.advance();
     const offset = this.#text.indexOf("$", start + 1) + 1;
-    const tokens = readTokens(value, true).map((each) => ({
+    const tokens = readTokens(value, this.dialect).map((each) => ({
       ...each,
       start: each.start + offset,
       end: each.end + offset,
     }));
-    return new TokenReader(this.#text, tokens, true);
+    return new TokenReader(this.#text, tokens, this.dialect);
   }
 
   get next(): Token {
@@ -233,7 +233,7 @@ export class TokenReader {
   isName(what = "a name"): boolean {
     this.#expected.push(what);
     const { kind, value } = this.next;
-    return kind === "quoted name" || (kind === "word" && !(this.dialect?.reservedWords ?? reservedWords).has(value));
+    return kind === "quoted name" || (kind === "word" && !(this.grammar?.reservedWords ?? reservedWords).has(value));
   }
 
   /** `keywords` are valid at this position too; an error later may suggest that the name is a misspelt one of them. */
@@ -250,8 +250,8 @@ export class TokenReader {
     const { kind, value: name, start, end } = this.next;
     if (kind !== "word" && kind !== "quoted name") this.fail("a name");
     this.advance();
-    if (this.dialect === undefined) return { name, at: { start, end } };
-    if (this.isPostgresql) return { ...foldName(name, this.#text.slice(start, end)), at: { start, end } };
+    if (this.grammar === undefined) return { name, at: { start, end } };
+    if (this.dialect.foldsToLowerCase) return { ...foldName(name, this.#text.slice(start, end)), at: { start, end } };
     return { name, written: kind === "word" ? this.#text.slice(start, end) : name, at: { start, end } };
   }
 
@@ -264,8 +264,8 @@ export class TokenReader {
 
   /** `[[AS] name]`. Without AS, the name may be a misspelt keyword, as in `SELECT id FORM orders`. */
   takeAlias(): Identifier | undefined {
-    if (this.takeWord("AS")) return this.dialect === undefined ? this.readName() : this.readLabel();
-    if (this.isPostgresql && this.wordAhead(0) === "RETURNING") return undefined;
+    if (this.takeWord("AS")) return this.grammar === undefined ? this.readName() : this.readLabel();
+    if (this.dialect.hasRowWrites && this.wordAhead(0) === "RETURNING") return undefined;
     return this.isName() ? this.readName(undefined, reservedWords) : undefined;
   }
 
@@ -287,10 +287,10 @@ export class TokenReader {
 
   /** A list that can have thousands of items. `readItem` is a constant function without other effects. */
   longList<Item>(readItem: (reader: TokenReader) => Item): Item[] {
-    const [progress, start, { dialect }] = [this.#progress, this.#position, this];
+    const [progress, start, { grammar }] = [this.#progress, this.#position, this];
     if (progress === undefined) return this.list(() => readItem(this));
     const all = progress.checkpoints.get(start) ?? [];
-    let checkpoint = all.find((each) => each.readItem === readItem && each.dialect === dialect);
+    let checkpoint = all.find((each) => each.readItem === readItem && each.grammar === grammar);
     const items = (checkpoint?.items ?? []) as Item[];
     if (checkpoint !== undefined) {
       ({ position: this.#position, relations: this.#relations, chainedOperators: this.#chainedOperators } = checkpoint);
@@ -308,7 +308,7 @@ export class TokenReader {
       };
       if (checkpoint !== undefined) Object.assign(checkpoint, state);
       else {
-        checkpoint = { readItem, dialect, items, ...state };
+        checkpoint = { readItem, grammar, items, ...state };
         progress.checkpoints.set(start, [...all, checkpoint]);
       }
       if (this.#position >= end) throw new ReadingPaused();
@@ -347,7 +347,7 @@ export class TokenReader {
   /** Throws an SqlError: the next token is none of the expected alternatives. */
   fail(what?: string): never {
     const distinct = findDistinct(this.#tokens.slice(Math.max(0, this.#position - 3), this.#position));
-    if (distinct !== undefined && this.dialect === undefined) this.refuse(distinctErrorText, distinct.start);
+    if (distinct !== undefined && this.grammar === undefined) this.refuse(distinctErrorText, distinct.start);
     if (what !== undefined) this.#expected.push(what);
     const expected = [...new Set(this.#expected)];
     const found = this.next;
@@ -357,7 +357,7 @@ export class TokenReader {
     const there = found.kind === "end" ? "the text ends" : `there is ${this.#shown(found)}`;
     const hint =
       meant === undefined
-        ? quotingHint(found, expected, this.isPostgresql ? "double quotes" : "backticks")
+        ? quotingHint(found, expected, this.dialect.foldsToLowerCase ? "double quotes" : "backticks")
         : `. Did you mean ${meant}?`;
     this.refuse(`expected ${listed(expected)}, but ${there}${hint}`);
   }

@@ -11,7 +11,7 @@ import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { spelling } from "../../language/postgresql/binding/scope.ts";
 import {
   defaultSqlSemanticsVersion,
-  isPostgresql,
+  dialectOf,
   postgresqlVersion,
   type SqlSemanticsVersion,
 } from "../../language/settings/statement-version.ts";
@@ -171,9 +171,9 @@ export function createPlanContext(
     functions,
     version,
     source: (name) => findSource(name, catalogue),
-    findPlainView: ({ name }) => (isPostgresql({ version }) ? catalogue.plainViews?.get(name) : undefined),
+    findPlainView: ({ name }) => (dialectOf({ version }).hasPlainViews ? catalogue.plainViews?.get(name) : undefined),
     resolveType: (type) => resolveType(type, catalogue.types),
-    findColumnEnum: (name) => (isPostgresql({ version }) ? findColumnEnum(name, catalogue) : undefined),
+    findColumnEnum: (name) => (dialectOf({ version }).hasExactTypes ? findColumnEnum(name, catalogue) : undefined),
   };
 }
 

@@ -5,7 +5,7 @@ import type { Identifier } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { pseudoColumnNames } from "../../language/planning/read-source.ts";
-import { isPostgresql } from "../../language/settings/statement-version.ts";
+import { dialectOf } from "../../language/settings/statement-version.ts";
 import type { DataSource, SourceColumn } from "../../language/sources/source.ts";
 import { readOnlyReason } from "../../language/sources/source.ts";
 import type { AlterSource, DropSource } from "../../language/statements/change-source.ts";
@@ -87,7 +87,7 @@ export function dropSource(
   const ended = dropped.flatMap((each) => queriesEndingWith(each, catalogue, isCascading === true, name));
   const sources = new Map([...catalogue.sources].filter(([, each]) => !dropped.includes(each)));
   const isShared = [...catalogue.sources.values()].some((each) => each !== source && each.topic === source.topic);
-  const losesRows = source.ownsTopic && isPostgresql(context) && !isShared;
+  const losesRows = source.ownsTopic && dialectOf(context).hasStandardDdl && !isShared;
   const subjects = [source.keyFormat, source.valueFormat].flatMap(({ schemas }) => schemas?.name ?? []);
   return {
     catalogue: { ...withoutQueries(ended, catalogue), sources },

@@ -6,7 +6,7 @@ import type { SelectStatement } from "../../language/ksqldb/parser/select.ts";
 import { planSelect } from "../../language/ksqldb/plan/plan-select.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { outputTopicPrefixOf } from "../../language/settings/settings.ts";
-import { isPostgresql } from "../../language/settings/statement-version.ts";
+import { versionOf } from "../../language/settings/statement-version.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { readOnlyReason } from "../../language/sources/source.ts";
 import type { SourceProperties } from "../../language/sources/source-properties.ts";
@@ -105,7 +105,7 @@ function withRowsKept(
 ): SourceProperties {
   if (kind !== "TABLE" || hasStatedCleanup) return properties;
   if (envelope !== undefined) return { ...properties, retentionMs: -1 };
-  if (isPostgresql(context)) return { ...properties, cleanupPolicy: "compact", compactionLagMs };
+  if (versionOf(context).onlyCompactsTables) return { ...properties, cleanupPolicy: "compact", compactionLagMs };
   return { ...properties, cleanupPolicy: "compact,delete", retentionMs: -1, retentionBytes: -1, compactionLagMs };
 }
 

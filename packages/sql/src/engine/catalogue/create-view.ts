@@ -11,7 +11,7 @@ import { spelling } from "../../language/postgresql/binding/scope.ts";
 import { planStandardQuery, type ResultField, type StandardPlan } from "../../language/postgresql/plan-query.ts";
 import { crossProductWarnings } from "../../language/postgresql/relations/cross-products.ts";
 import { outputTopicPrefixOf, viewTasksOf } from "../../language/settings/settings.ts";
-import { isPostgresql } from "../../language/settings/statement-version.ts";
+import { versionOf } from "../../language/settings/statement-version.ts";
 import {
   columnsWithRole,
   type DataSource,
@@ -128,7 +128,7 @@ export function createView(
     },
     message: `Created query with ID ${id}`,
     queryId: id,
-    warnings: isPostgresql(context) ? crossProductWarnings(plan.relation) : [],
+    warnings: versionOf(context).rules.includes("orderJoins") ? crossProductWarnings(plan.relation) : [],
     topic: {
       name: topic,
       properties: { ...properties, cleanupPolicy: properties.retentionMs === undefined ? "compact" : "compact,delete" },

@@ -8,7 +8,7 @@ import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { pseudoColumnNames, relationOfSource } from "../../language/planning/read-source.ts";
 import { planTimestampColumn } from "../../language/planning/row-time.ts";
 import { matchingName } from "../../language/postgresql/binding/scope.ts";
-import { isPostgresql } from "../../language/settings/statement-version.ts";
+import { dialectOf, versionOf } from "../../language/settings/statement-version.ts";
 import {
   columnsWithRole,
   type DataSource,
@@ -30,7 +30,7 @@ export function defineSource(
 ): { readonly source: DataSource; readonly properties: SourceProperties } {
   const { kind, name, columns: definitions, isReadOnly } = create;
   const given = readSourceProperties(create.properties);
-  const isDeclared = isPostgresql(context);
+  const isDeclared = dialectOf(context).hasStandardDdl;
   const ownsTopic = isDeclared && given.topic === undefined;
   if (definitions.length === 0)
     throw new StatementError(
@@ -145,10 +145,10 @@ export function resolveValueWrapping(
   columns: readonly Pick<SourceColumn, "role">[],
   { isWrapped }: DefaultFormats,
   valueFormat: FormatSettings["name"],
-  { version }: PlanContext,
+  context: PlanContext,
 ): Pick<SourceProperties, "isWrapped"> {
   const isSingle = columns.filter(({ role }) => role === "value").length === 1;
-  const hasBoth = (version > 2 ? ["JSON", "JSON_SR", "AVRO", "PROTOBUF_NOSR"] : ["JSON"]).includes(valueFormat);
+  const hasBoth = versionOf(context).wrappedFormats.includes(valueFormat);
   return isWrapped === undefined || !isSingle || !hasBoth ? {} : { isWrapped };
 }
 

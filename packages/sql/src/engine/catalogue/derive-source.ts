@@ -18,6 +18,7 @@ import {
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { planTimestampColumn } from "../../language/planning/row-time.ts";
 import type { PlannedExpression } from "../../language/planning/steps.ts";
+import { versionOf } from "../../language/settings/statement-version.ts";
 import { columnsWithRole, type DataSource, readOnlyReason, type SourceColumn } from "../../language/sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../language/statements/create-source.ts";
@@ -88,8 +89,7 @@ function derivedFormats(
   context: PlanContext,
   defaults: DefaultFormats,
 ): Pick<DataSource, "keyFormat" | "valueFormat"> {
-  const { source, version } = context;
-  const first = source(from.name);
+  const first = context.source(from.name);
   if (properties.isWrapped !== undefined && columns.length > 1)
     throw new StatementError(name, "WRAP_SINGLE_VALUE requires a value with a single column.");
   if (
@@ -99,17 +99,18 @@ function derivedFormats(
     properties.keyFormat !== properties.valueFormat
   )
     throw new StatementError(name, `${name.name} has no key column, so KEY_FORMAT is not allowed.`);
-  const defaultKey = version === 1 ? "KAFKA" : (defaults.key ?? "KAFKA");
+  const { inheritsKeyFormat, partitionByNullDropsKeyFormat } = versionOf(context);
+  const defaultKey = inheritsKeyFormat ? (defaults.key ?? "KAFKA") : "KAFKA";
   const ownKey = first.isOfDatabase === true && keys.length > 0 ? readableKeyFormat(keys) : first.keyFormat.name;
   const keptKey = ownKey === "NONE" && keys.length > 0 ? defaultKey : ownKey;
-  const inheritedKey = version > 2 && partitionBy.length > 0 && keys.length === 0 ? "NONE" : keptKey;
+  const inheritedKey = partitionByNullDropsKeyFormat && partitionBy.length > 0 && keys.length === 0 ? "NONE" : keptKey;
   const { keyFormat = inheritedKey, valueFormat = first.valueFormat.name } = properties;
   const { keyDelimiter = first.keyFormat.delimiter, valueDelimiter = first.valueFormat.delimiter } = properties;
   return keyAndValueFormatsOf({
     ...resolveValueWrapping(properties.columns, defaults, valueFormat, context),
     ...properties,
     // A source without a key still keeps the key format, for sources derived from it that have a key.
-    keyFormat: keys.length === 0 && version === 1 ? "NONE" : keyFormat,
+    keyFormat: keys.length === 0 && !inheritsKeyFormat ? "NONE" : keyFormat,
     valueFormat,
     ...(keyDelimiter === undefined || keyFormat !== "DELIMITED" ? {} : { keyDelimiter }),
     ...(valueDelimiter === undefined || valueFormat !== "DELIMITED" ? {} : { valueDelimiter }),

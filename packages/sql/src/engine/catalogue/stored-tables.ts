@@ -6,7 +6,7 @@
 import { defaultSpelling, spelledLike } from "../../common/parser/names.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
-import { isPostgresql, postgresqlVersion } from "../../language/settings/statement-version.ts";
+import { dialectOf, postgresqlVersion } from "../../language/settings/statement-version.ts";
 import {
   columnsWithRole,
   type DataSource,
@@ -39,7 +39,8 @@ const isStorageProperty = ({ name }: WithClauseProperty): boolean =>
 export function requireStorable(create: CreateSource, options: Pick<ApplyStatementOptions, "version">): void {
   const property = create.properties.find(isStorageProperty);
   const own = property ?? create.properties.find(({ name }) => name.name.toUpperCase() === "OMIT_COLUMNS");
-  if (own && !isPostgresql(options)) throw new StatementError(own, `${own.name.name} needs the dialect postgresql.`);
+  if (own && !dialectOf(options).hasStandardDdl)
+    throw new StatementError(own, `${own.name.name} needs the dialect postgresql.`);
   if (property === undefined) return;
   const isWindowed = readSourceProperties(create.properties).window !== undefined;
   if (create.kind !== "TABLE" || create.isReadOnly || create.query !== undefined || isWindowed)

@@ -4,7 +4,7 @@ import { scanTokens } from "../../common/parser/lexer.ts";
 import { SqlError } from "../../common/parser/sql-error.ts";
 import type { WithClauseProperty } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
-import { isPostgresql, syntaxOf } from "../../language/settings/statement-version.ts";
+import { dialectOf, syntaxOf } from "../../language/settings/statement-version.ts";
 import { parseStatements } from "../../language/statements/read-statements.ts";
 import type { CreateView } from "../../language/statements/views.ts";
 import type { Catalogue } from "./catalogue.ts";
@@ -48,7 +48,7 @@ export function hasSameQuery(create: CreateView, query: PersistentQuery): boolea
   const textOf = ({ queryText, columns, emit }: CreateView): string =>
     JSON.stringify([
       Array.from(
-        scanTokens(queryText, () => isPostgresql(query)),
+        scanTokens(queryText, () => dialectOf(query)),
         ({ kind, value }) => [kind, value],
       ),
       columns.map(({ name }) => name),

@@ -4,7 +4,7 @@ import { defaultSpelling } from "../../common/parser/names.ts";
 import type { WithClauseProperty } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
-import { isPostgresql } from "../../language/settings/statement-version.ts";
+import { versionOf } from "../../language/settings/statement-version.ts";
 import { type DataSource, isStoredTable, type StoredTable } from "../../language/sources/source.ts";
 import { booleanOf } from "../../language/sources/source-properties.ts";
 import type { CreateView } from "../../language/statements/views.ts";
@@ -51,7 +51,7 @@ export function formerCopyWarnings(before: Catalogue, after: Catalogue): string[
 }
 
 function obstacleOf(create: CreateView, sources: readonly DataSource[], context: PlanContext): string | undefined {
-  if (!isPostgresql(context)) return "that needs the dialect postgresql";
+  if (!versionOf(context).sharesTasks) return "that needs the dialect postgresql";
   if (declaredTasksOf(withDefaultTasks(create)) !== 1) return "it runs in stages";
   for (const { name, stored, watermark } of sources) {
     if (stored === undefined) return `${defaultSpelling(name)} is no stored table`;

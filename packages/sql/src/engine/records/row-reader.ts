@@ -215,7 +215,7 @@ function decodersOf(
         notes,
         keysAt,
         isStream: source.kind === "STREAM",
-        isPostgresql: source.declaration !== undefined,
+        isDeclared: source.declaration !== undefined,
         watched,
         formerColumns: source.formerColumns,
         omittedColumns: source.omittedColumns,

@@ -1,7 +1,9 @@
 /** The graph of a persistent query: from its source topics to its result topic. */
+
 import { Builder, type ValueAndTimestamp, type View } from "@samsa/streams";
 import type { Row } from "../../common/values/sql-value.ts";
 import { isTypesHeaderEnabled, lateRowsTopicOf, watermarksSetting } from "../../language/settings/settings.ts";
+import { versionOf } from "../../language/settings/statement-version.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
 import { formatHasSchema } from "../../storage/formats/create-format.ts";
 import { sourcesReadByStep } from "../catalogue/new-query.ts";
@@ -55,9 +57,9 @@ export function buildQueryTopology(
   }: Pick<TopologyContext, "onUnchangedValue"> & { readonly guard?: MigrationGuard | undefined } = {},
   host: ViewHost = {},
 ): QueryTopology {
-  const { plan, time, properties, starts, isKeeper, version } = query;
+  const { plan, time, properties, starts, isKeeper } = query;
   if ("relation" in plan) return buildViewTopology(query, plan, target, log, host, guard);
-  const isOfFirstRelease = version === 1;
+  const { hasRawKeys, inheritsKeyFormat, writesTypesHeader } = versionOf(query);
   const lateRecordsTopic = lateRowsTopicOf(properties, target.topic);
   const builder = new Builder(
     isKeeper
@@ -76,8 +78,8 @@ export function buildQueryTopology(
   );
   const context: TopologyContext = {
     builder,
-    keyFormat: innerKeyFormat(target, isOfFirstRelease),
-    hasRawKeys: isOfFirstRelease,
+    keyFormat: innerKeyFormat(target, inheritsKeyFormat),
+    hasRawKeys,
     from: (topic) => (firstOffsets.has(topic) ? "earliest" : (starts?.get(topic) ?? query.offsetReset)),
     firstOffsets,
     hashedTopics,
@@ -90,7 +92,7 @@ export function buildQueryTopology(
     nameOf: processorNameGenerator(),
   };
   const flow = buildTopologyOfStep(isKeeper ? plan.step.from : plan.step, context);
-  const header = version > 2 && isTypesHeaderEnabled(properties) ? buildResultTypesHeader(target) : undefined;
+  const header = writesTypesHeader && isTypesHeaderEnabled(properties) ? buildResultTypesHeader(target) : undefined;
   if (!isKeeper) writeRows(target, flow, { time, header }, context);
   return {
     builder,
@@ -128,8 +130,8 @@ function keptRows(
 }
 
 /** A result without a key may still need keys inside the graph, of any type. Keys with a schema get it at the end. */
-function innerKeyFormat(target: DataSource, isOfFirstRelease: boolean): TopologyContext["keyFormat"] {
+function innerKeyFormat(target: DataSource, inheritsKeyFormat: boolean): TopologyContext["keyFormat"] {
   const { keyFormat } = target;
-  const hasNone = isOfFirstRelease ? keyFormat.name === "NONE" : columnsWithRole(target, "key").length === 0;
+  const hasNone = inheritsKeyFormat ? columnsWithRole(target, "key").length === 0 : keyFormat.name === "NONE";
   return hasNone || formatHasSchema(keyFormat.name) ? { name: "JSON" } : keyFormat;
 }

@@ -17,6 +17,7 @@ import {
   type StateStorage,
 } from "@samsa/streams/internals";
 import { hasAmbiguousJsonForm } from "../../common/values/sql-type.ts";
+import { versionOf } from "../../language/settings/statement-version.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
 import { fetchWriterSchemas } from "../../language/sources/writer-schemas.ts";
 import { LostStateError } from "../../storage/stores/lsm/lsm-rows.ts";
@@ -597,9 +598,9 @@ export class RunningQuery {
  * Without a registry, records would be skipped as invalid, or times read in the wrong unit. Earlier releases read
  * JSON_SR without its schema, so their queries still run if no column depends on an encoding.
  */
-function requireRegistry(source: DataSource, { version }: PersistentQuery): void {
+function requireRegistry(source: DataSource, query: PersistentQuery): void {
   const isEncoded = source.columns.some(({ type }) => hasAmbiguousJsonForm(type));
-  const readsPlainJson = version < 3 && source.envelope === undefined && !isEncoded;
+  const readsPlainJson = !versionOf(query).readsJsonSchemas && source.envelope === undefined && !isEncoded;
   const formats = [source.valueFormat, ...(columnsWithRole(source, "key").length > 0 ? [source.keyFormat] : [])];
   const format = formats.find(
     ({ name, schemas }) => schemas?.registry.isConfigured === false && !(name === "JSON_SR" && readsPlainJson),

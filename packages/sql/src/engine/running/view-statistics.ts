@@ -5,7 +5,7 @@ import { completenessWaitMs, eventTimeOfOffset } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { formatTimestamp } from "../../common/values/time-text.ts";
-import { isPostgresql } from "../../language/settings/statement-version.ts";
+import { dialectOf } from "../../language/settings/statement-version.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { sourcesReadByPlan } from "../catalogue/new-query.ts";
 import { storeNames } from "../dataflow/steps.ts";
@@ -60,7 +60,7 @@ export async function progressLines(running: RunningQuery, kafka: Kafka): Promis
     return [all, left];
   };
   const lines = sources.map(({ name, topic }) =>
-    readLine(isPostgresql(query) ? defaultSpelling(name) : name, ...countsOf([topic])),
+    readLine(dialectOf(query).foldsToLowerCase ? defaultSpelling(name) : name, ...countsOf([topic])),
   );
   if (internal.length > 0) lines.push(`batches between its steps: ${countsOf(internal)[1]}`);
   const times = committed.map(({ metadata }) => eventTimeOfOffset(metadata));

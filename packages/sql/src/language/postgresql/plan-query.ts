@@ -9,7 +9,7 @@ import { plainConversion } from "../../common/values/plain-types.ts";
 import { exactType, isJsonType, withZone } from "../../common/values/postgresql-types.ts";
 import type { SqlType } from "../../common/values/sql-type.ts";
 import type { PlainView, PlanContext } from "../planning/plan-context.ts";
-import { isPostgresql } from "../settings/statement-version.ts";
+import { dialectOf, type RuleName, rulesOf } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";
 import { bindQuery } from "./binding/query.ts";
 import type { BindContext, Field, QueryKind } from "./binding/scope.ts";
@@ -65,6 +65,14 @@ export interface QueryToPlan {
   readonly emit?: "CHANGES" | "FINAL";
 }
 
+/** The table of versions says which of them run, and in which order. */
+const rules: Record<RuleName, (relation: Relation, query: Query) => Relation> = {
+  orderJoins,
+  propagateRestrictions,
+  requireFewSteps,
+  splitDisjunctions,
+};
+
 /** Each use of a WITH query counts with all its tables. */
 const tablesMax = 200;
 /** Stored fingerprints depend on it. */
@@ -112,14 +120,11 @@ export function planStandardQuery(given: QueryToPlan, plan: PlanContext, kind: Q
     );
   // Clients get instants in UTC.
   const results = bound.fields.map(({ column }) =>
-    isPostgresql(plan)
+    dialectOf(plan).hasExactTypes
       ? { ...columnScalar(column), type: withZone(exactType(column.type), undefined) }
       : resultScalar(column),
   );
-  // A stored view is planned again from its text, so an older version never gets a new rule.
-  const joined = isPostgresql(plan)
-    ? splitDisjunctions(propagateRestrictions(orderJoins(requireFewSteps(bound.relation, query))), query)
-    : bound.relation;
+  const joined = rulesOf(plan, kind).reduce((relation, name) => rules[name](relation, query), bound.relation);
   const { input: relation, columns } = withColumns(joined, results);
   // In a record's key, JSON would look like several columns, and its null like NULL.
   const isNested = (type: SqlType): boolean => ["ARRAY", "MAP", "STRUCT"].includes(type.kind) || isJsonType(type);
@@ -157,7 +162,7 @@ function contextOfText(
 ): Pick<BindContext, "rowNames" | "textOf" | "labelOf"> {
   const writtenAs = ({ at }: SyntaxNode): string => queryText.slice(at.start - query.at.start, at.end - query.at.start);
   return {
-    rowNames: isPostgresql(plan) ? possibleRowNames(query) : new Set(),
+    rowNames: dialectOf(plan).hasWholeRowReferences ? possibleRowNames(query) : new Set(),
     textOf: (node) => shortened(writtenAs(node), hashedTextLengthMax).replace(/\s+/g, " "),
     // Indentation does not count. The first cut bounds the work for the parts of a long expression.
     labelOf: (node) => shortened(shortened(writtenAs(node), 1000).replace(/\s+/g, " "), shownTextLengthMax),

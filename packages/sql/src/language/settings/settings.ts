@@ -1,5 +1,7 @@
 /** The properties that SET, requests and the server configuration accept, under ksqlDB's names. */
+
 import type { WatermarkOptions } from "@samsa/streams";
+import { type Dialect, dialectNamed } from "../../common/dialects.ts";
 import { findClosestName } from "../../common/parser/nearest-name.ts";
 import type { DefaultFormats } from "../../engine/catalogue/define-source.ts";
 import type { FormatName } from "../../storage/formats/row-format.ts";
@@ -165,9 +167,8 @@ export function outputTopicPrefixOf(properties: ReadonlyMap<string, string>): st
   return [...properties].find(([key]) => normalizeSettingName(key) === name)?.[1] ?? "";
 }
 
-/** Whether every one-off SELECT follows the standard, also one that is valid in ksqlDB's dialect. */
-export function isStandardDialect(properties: ReadonlyMap<string, string>): boolean {
-  return dialectOf(properties) === "standard";
+export function sessionDialectOf(properties: ReadonlyMap<string, string>): Dialect {
+  return dialectNamed(dialectNameOf(properties));
 }
 
 export function isDialectSetting(name: string): boolean {
@@ -175,7 +176,7 @@ export function isDialectSetting(name: string): boolean {
 }
 
 /** Undefined if the session has not chosen one. */
-export function dialectOf(properties: ReadonlyMap<string, string>): string | undefined {
+export function dialectNameOf(properties: ReadonlyMap<string, string>): string | undefined {
   return [...properties]
     .findLast(([name]) => isDialectSetting(name))?.[1]
     .trim()

@@ -1,26 +1,125 @@
-/** The versions of statements, and the one that a session writes. */
-
-import { dialectOf } from "./settings.ts";
-
 /**
- * The version that determines the meaning of a statement. It never changes afterwards, because the query continues with
- * its state and its topic.
+ * The table of versions. A stored statement has one number, which gives its dialect, the rules of its plan, and how its
+ * query runs. It is planned again at each start and continues with its state and its topic, so the row of a released
+ * version never changes, except for its `oneOffRules`.
  *
- * - Version 1 compares keys by their raw bytes, and does not pass on the key format of rows without a key.
- * - Before version 3, queries write no header `samsa.types`, PARTITION BY NULL keeps the key format, and
- *   `ksql.persistence.wrap.single.values` applies only to JSON.
- * - Version 4 is the dialect `postgresql`. Only its sessions write it, because 0.9 cannot read it.
- *
- * Version 2 is that of 0.4. New statements get it with `samsa.compatibility=0.4`.
+ * Code asks `versionOf(…)` for the property that it needs, and never compares the number. A new version copies the last
+ * row of its dialect. An earlier release cannot read it, so only a session that asks for it may write it.
  */
+
+import { type Dialect, dialectNamed } from "../../common/dialects.ts";
+import { dialectNameOf } from "./settings.ts";
+
 export type SqlSemanticsVersion = 1 | 2 | 3 | 4;
+
+/** The rules for whole plans. `plan-query.ts` has their functions. */
+export type RuleName = "requireFewSteps" | "orderJoins" | "propagateRestrictions" | "splitDisjunctions";
+
+const version1 = {
+  dialect: "auto",
+  /** In the order in which they run. */
+  rules: [] as readonly RuleName[],
+  /** A one-off SELECT runs these instead. It stores nothing, so it can have rules that no stored plan has. */
+  oneOffRules: [] as readonly RuleName[],
+  /** Common terms of an OR are factored out, and conditions with subqueries come last. */
+  rewritesConditions: false,
+  /** Any part of a subquery can use outer columns, which a rule removes. Otherwise only its WHERE can. */
+  unnestsSubqueries: false,
+  /** The window bounds of joined sources are ordinary columns. */
+  joinsKeepWindowBounds: false,
+  /** Keys are compared by their bytes. */
+  hasRawKeys: true,
+  /** Rows without a key pass on their key format, or take the default one. */
+  inheritsKeyFormat: false,
+  partitionByNullDropsKeyFormat: false,
+  /** The formats to which `ksql.persistence.wrap.single.values` applies. */
+  wrappedFormats: ["JSON"] as readonly string[],
+  /** Only value columns are inferred, only from the registry, and without the names of their fields. */
+  infersOnlyValues: false,
+  /** JSON_SR is always read with its schema. */
+  readsJsonSchemas: false,
+  /** Queries write the header `samsa.types`. */
+  writesTypesHeader: false,
+  /** The statement names the overloads that it calls. */
+  logsOverloads: false,
+  /** `$${name}` is the text `${name}`. */
+  hasVariableEscapes: false,
+  /** A table's topic has the policy `compact`, instead of `compact,delete` with endless retention. */
+  onlyCompactsTables: false,
+  /** A view waits for a paused or terminated input, instead of continuing with its last rows. */
+  waitsForInputs: false,
+  /** A view stops when a table or a column that it reads is gone or no longer fits, instead of warning. */
+  stopsAtSchemaChanges: false,
+  /** A view can run in the task of its stored tables. */
+  sharesTasks: false,
+};
+
+export type StatementVersion = Readonly<typeof version1>;
+
+/** That of 0.4. New statements get it with `samsa.compatibility=0.4`. */
+const version2: StatementVersion = {
+  ...version1,
+  joinsKeepWindowBounds: true,
+  hasRawKeys: false,
+  inheritsKeyFormat: true,
+  infersOnlyValues: true,
+};
+
+const version3: StatementVersion = {
+  ...version2,
+  partitionByNullDropsKeyFormat: true,
+  wrappedFormats: ["JSON", "JSON_SR", "AVRO", "PROTOBUF_NOSR"],
+  infersOnlyValues: false,
+  readsJsonSchemas: true,
+  writesTypesHeader: true,
+  logsOverloads: true,
+  hasVariableEscapes: true,
+};
+
+/** That of 0.10. */
+const version4: StatementVersion = {
+  ...version3,
+  dialect: "postgresql",
+  rules: ["requireFewSteps", "orderJoins", "propagateRestrictions", "splitDisjunctions"],
+  oneOffRules: ["requireFewSteps", "orderJoins", "propagateRestrictions", "splitDisjunctions"],
+  rewritesConditions: true,
+  unnestsSubqueries: true,
+  onlyCompactsTables: true,
+  waitsForInputs: true,
+  stopsAtSchemaChanges: true,
+  sharesTasks: true,
+};
+
+const versions: Record<SqlSemanticsVersion, StatementVersion> = { 1: version1, 2: version2, 3: version3, 4: version4 };
 
 export const defaultSqlSemanticsVersion: SqlSemanticsVersion = 3;
 export const postgresqlVersion: SqlSemanticsVersion = 4;
 
-/** Whether a statement, its context or its query has the dialect `postgresql`. */
-export function isPostgresql({ version }: { readonly version?: SqlSemanticsVersion | undefined }): boolean {
-  return version !== undefined && version >= postgresqlVersion;
+/** A statement, its context or its query. */
+interface Versioned {
+  readonly version?: SqlSemanticsVersion | undefined;
+}
+
+export function isKnownVersion(version: number): boolean {
+  return Number.isInteger(version) && version in versions;
+}
+
+export function versionOf({ version = defaultSqlSemanticsVersion }: Versioned): StatementVersion {
+  return versions[version];
+}
+
+export function dialectOf(of: Versioned): Dialect {
+  return dialectNamed(versionOf(of).dialect);
+}
+
+/** The options with which statements of that version are parsed. */
+export function syntaxOf(of: Versioned): { readonly dialect: string } {
+  return { dialect: versionOf(of).dialect };
+}
+
+/** `pull` is a one-off SELECT. */
+export function rulesOf(of: Versioned, kind: "pull" | "push" | "view"): readonly RuleName[] {
+  return kind === "pull" ? versionOf(of).oneOffRules : versionOf(of).rules;
 }
 
 /** The version of a session's statements. `older` is that of the other dialects. */
@@ -28,10 +127,10 @@ export function versionOfSession(
   properties: ReadonlyMap<string, string>,
   older: SqlSemanticsVersion = defaultSqlSemanticsVersion,
 ): SqlSemanticsVersion {
-  return dialectOf(properties) === "postgresql" ? postgresqlVersion : older;
+  return dialectNameOf(properties) === "postgresql" ? postgresqlVersion : older;
 }
 
-/** The options with which statements of that version are parsed. */
-export function syntaxOf(of: Parameters<typeof isPostgresql>[0]): { readonly dialect?: string } {
-  return isPostgresql(of) ? { dialect: "postgresql" } : {};
+/** Whether the session would store a statement in the same dialect. */
+export function hasDialectOfSession(of: Versioned, properties: ReadonlyMap<string, string>): boolean {
+  return versionOf(of).dialect === versionOf({ version: versionOfSession(properties) }).dialect;
 }

@@ -1,5 +1,5 @@
 /** The value of the setting TimeZone. */
-import { dialectOf } from "./settings.ts";
+import { sessionDialectOf } from "./settings.ts";
 
 const twoDigits = (count: number): string => String(count).padStart(2, "0");
 
@@ -35,5 +35,5 @@ export function withStoredTimeZone(properties: ReadonlyMap<string, string>): Rea
 function unlessUtc(given: string, properties: ReadonlyMap<string, string>): string | undefined {
   const zone = given.replace(/^<[^>]*>/, "UTC");
   const isUtc = /^(?:etc\/)?(?:utc|uct|gmt|z|zulu|universal)?[+-]?[0:]*$/i.test(zone);
-  return isUtc || dialectOf(properties) !== "postgresql" ? undefined : zone;
+  return isUtc || !sessionDialectOf(properties).hasExactTypes ? undefined : zone;
 }

@@ -48,7 +48,7 @@ export function tryReadAssertValuesOrSource(
   const name = reader.readName();
   const columns = readColumnDefinitions(
     reader,
-    reader.isPostgresql ? (own) => readColumn(own, { texts: [], foreignKeys: [] }) : undefined,
+    reader.dialect.hasStandardDdl ? (own) => readColumn(own, { texts: [], foreignKeys: [] }) : undefined,
   );
   return { type: "assert source", kind, name, columns, properties: readProperties(reader) };
 }

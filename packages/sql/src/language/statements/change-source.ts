@@ -59,7 +59,8 @@ export function readDropSource(reader: TokenReader): WithoutTextRange<DropSource
   const kind = isView ? "TABLE" : readSourceKind(reader);
   const isIfExists = reader.takeWord("IF", "EXISTS");
   const name = readCatalogueName(reader);
-  const others = reader.isPostgresql && reader.takeSymbol(",") && reader.list(() => readCatalogueName(reader));
+  const others =
+    reader.dialect.hasStandardDdl && reader.takeSymbol(",") && reader.list(() => readCatalogueName(reader));
   const isCascading = takePhrase(reader, "CASCADE");
   if (!isCascading) takePhrase(reader, "RESTRICT");
   return {

@@ -73,7 +73,7 @@ const storageParameter = /^(?:fillfactor|autovacuum_\w+|toast_tuple_target|paral
 export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSource> {
   const isReplacing = reader.takeWord("OR", "REPLACE");
   const isReadOnly = reader.takeWord("SOURCE");
-  const isUnlogged = reader.isPostgresql && takePhrase(reader, "UNLOGGED");
+  const isUnlogged = reader.dialect.hasStandardDdl && takePhrase(reader, "UNLOGGED");
   const kind = readSourceKind(reader);
   const isIfNotExists = reader.takeWord("IF", "NOT", "EXISTS");
   const name = readCatalogueName(reader);
@@ -81,17 +81,19 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
   const { key = [], ...elements }: ReturnType<typeof readElements> = hasElements
     ? inOwnDialect(reader, (own) => readElements(own, kind))
     : { columns: [] };
-  if (reader.isPostgresql) refuseUnsupported(reader, ["PARTITION BY", "PARTITION OF", "INHERITS"]);
+  if (reader.dialect.hasStandardDdl) refuseUnsupported(reader, ["PARTITION BY", "PARTITION OF", "INHERITS"]);
   const all = readProperties(reader);
-  const adoption = reader.isPostgresql ? all.find(({ name }) => name.name.toUpperCase() === "ADOPT_TOPIC") : undefined;
+  const adoption = reader.dialect.hasStandardDdl
+    ? all.find(({ name }) => name.name.toUpperCase() === "ADOPT_TOPIC")
+    : undefined;
   const given = all.filter((each) => each !== adoption);
-  const properties = given.filter(({ name }) => !reader.isPostgresql || !storageParameter.test(name.name));
+  const properties = given.filter(({ name }) => !reader.dialect.hasStandardDdl || !storageParameter.test(name.name));
   const notices =
     isUnlogged || properties.length < given.length
       ? [`UNLOGGED or a storage parameter has no effect: ${storageReason}.`]
       : [];
   const isQuery = !hasElements && !isReadOnly && reader.takeWord("AS");
-  if (isQuery && kind === "TABLE" && reader.isPostgresql) requireEmit(reader);
+  if (isQuery && kind === "TABLE" && reader.dialect.hasStandardDdl) requireEmit(reader);
   const query = isQuery ? { query: readSelect(reader) } : {};
   const create: WithoutTextRange<CreateSource> = {
     type: "create source",
@@ -107,7 +109,7 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
     properties,
     ...query,
   };
-  const complete = reader.isPostgresql && !isQuery ? withDefaultTopic(create) : create;
+  const complete = reader.dialect.hasStandardDdl && !isQuery ? withDefaultTopic(create) : create;
   if (adoption && (isQuery || complete.properties.some(({ name }) => name.name.toUpperCase() === "KAFKA_TOPIC")))
     reader.refuse("only a table with columns and no KAFKA_TOPIC can have ADOPT_TOPIC", adoption.at.start);
   return complete;
@@ -143,7 +145,7 @@ function readElements(
 } {
   const unenforced: UnenforcedConstraints = { texts: [], foreignKeys: [] };
   const readElement = () =>
-    reader.isPostgresql
+    reader.dialect.hasStandardDdl
       ? (tryReadDatabaseUnique(reader) ?? tryReadTableConstraint(reader, unenforced) ?? readColumn(reader, unenforced))
       : readColumnDefinition(reader);
   const elements = reader.inParentheses(() => reader.list(() => tryReadWatermark(reader) ?? readElement()));

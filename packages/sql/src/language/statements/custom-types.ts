@@ -28,13 +28,13 @@ export function readCreateType(reader: TokenReader): WithoutTextRange<CreateType
   const isIfNotExists = reader.takeWord("IF", "NOT", "EXISTS");
   const name = readCatalogueName(reader);
   reader.expectWord("AS");
-  if (reader.isPostgresql && reader.symbolAhead(0) === "(")
+  if (reader.dialect.hasPostgresqlTypeNames && reader.symbolAhead(0) === "(")
     reader.refuse("a composite type is not supported. Use STRUCT<name type, …>");
   return {
     type: "create type",
     isIfNotExists,
     name,
-    dataType: reader.isPostgresql ? readPostgresqlType(reader) : readDataType(reader),
+    dataType: reader.dialect.hasPostgresqlTypeNames ? readPostgresqlType(reader) : readDataType(reader),
   };
 }
 

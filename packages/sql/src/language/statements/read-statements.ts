@@ -1,12 +1,13 @@
 /** Parses a text into statements. */
 
 import type { Clock } from "@samsa/env";
+import { dialectNamed } from "../../common/dialects.ts";
 import { scanTokens, type Token } from "../../common/parser/lexer.ts";
 import { statementsPerTextMax } from "../../common/parser/limits.ts";
 import { TokenReader, tokensPerStep } from "../../common/parser/token-reader.ts";
 import type { WithoutTextRange } from "../../common/parser/tree.ts";
 import { runAtOnce, runInSlices, type WorkSteps } from "../../common/parser/work-steps.ts";
-import { standardDialect } from "../postgresql/parser/expressions.ts";
+import { standardGrammar } from "../postgresql/parser/expressions.ts";
 import { takePhrase } from "../postgresql/parser/words.ts";
 import { isDialectSetting } from "../settings/settings.ts";
 import { tryReadAssertValuesOrSource } from "./assert-content.ts";
@@ -82,8 +83,7 @@ export function parseStatementsInSlices(text: string, clock: Clock, options: Par
 }
 
 function* parseInSteps(text: string, options: ParseOptions): WorkSteps<Statement[]> {
-  let { dialect } = options;
-  const isPostgresql = (): boolean => dialect === "postgresql";
+  let dialect = dialectNamed(options.dialect);
   const statements: Statement[] = [];
   const read = (reader: TokenReader): Statement => {
     if (statements.length === statementsPerTextMax)
@@ -92,13 +92,15 @@ function* parseInSteps(text: string, options: ParseOptions): WorkSteps<Statement
     if (reader.next.kind !== "end") reader.expectSymbol(";");
     return statement;
   };
-  for (const tokens of splitTokens(options.tokens ?? scanTokens(text, isPostgresql))) {
+  for (const tokens of splitTokens(options.tokens ?? scanTokens(text, () => dialect))) {
     if (tokens === undefined || statements.length > 0) yield;
     if (tokens === undefined) continue;
-    const statement = yield* TokenReader.readInSteps(() => new TokenReader(text, tokens, isPostgresql()), read);
+    const statement = yield* TokenReader.readInSteps(() => new TokenReader(text, tokens, dialect), read);
     statements.push(statement);
     if ((statement.type === "set" || statement.type === "unset") && isDialectSetting(statement.name.value))
-      dialect = statement.type === "set" ? statement.value.value.trim().toLowerCase() : options.defaultDialect;
+      dialect = dialectNamed(
+        statement.type === "set" ? statement.value.value.trim().toLowerCase() : options.defaultDialect,
+      );
   }
   return statements;
 }
@@ -121,11 +123,11 @@ function startsQuery(reader: TokenReader): boolean {
 function readStatement(reader: TokenReader): Statement {
   const { kind, value, start } = reader.next;
   reader.expecting("a statement", firstWords);
-  if (reader.isPostgresql && startsWriteRows(reader)) return readWrite(reader);
-  if (reader.isPostgresql && startsQuery(reader) && isLockingSelect(reader))
-    return reader.firstOf({ dialect: standardDialect, read: readLockingSelect });
+  if (reader.dialect.hasRowWrites && startsWriteRows(reader)) return readWrite(reader);
+  if (reader.dialect.hasRowWrites && startsQuery(reader) && isLockingSelect(reader))
+    return reader.firstOf({ grammar: standardGrammar, read: readLockingSelect });
   if (startsQuery(reader)) return readTopLevelQuery(reader);
-  const own = reader.isPostgresql ? tryReadPostgresqlStatement(reader) : undefined;
+  const own = reader.dialect.hasUtilityStatements ? tryReadPostgresqlStatement(reader) : undefined;
   if (own !== undefined) return { ...own, at: reader.since(start) };
   if (reader.wordAhead(0) === "IMPORT") reader.refuse("IMPORT FOREIGN SCHEMA needs the dialect postgresql");
   const read = kind === "word" ? readers.get(value) : undefined;
@@ -173,7 +175,7 @@ function readCreate(reader: TokenReader): WithoutTextRange<Statement> {
 
 function readAlter(reader: TokenReader): WithoutTextRange<Statement> {
   if (reader.takeWord("SYSTEM")) return readSetProperty(reader, "system");
-  if (!reader.isPostgresql) return readAlterSource(reader);
+  if (!reader.dialect.hasStandardDdl) return readAlterSource(reader);
   return reader.takeWord("TYPE") ? readAlterType(reader) : inOwnDialect(reader, readAlterTable);
 }
 

@@ -45,7 +45,7 @@ export function readSetProperty(
   scope: SetProperty["scope"],
 ): WithoutTextRange<SetProperty | UnsetProperty> {
   // Each dialect can be left in PostgreSQL's syntax.
-  if (!reader.isPostgresql && reader.wordAhead(4) !== "DIALECT") {
+  if (!reader.dialect.hasUtilityStatements && reader.wordAhead(4) !== "DIALECT") {
     const name = readTextLiteral(reader);
     reader.expectSymbol("=");
     return { type: "set", scope, name, value: readTextLiteral(reader) };
@@ -83,7 +83,8 @@ const settingPhrases = Object.entries({
 
 export function readSettingName(reader: TokenReader): TextLiteral {
   const { kind, start } = reader.next;
-  if (kind === "text" || (!reader.isPostgresql && reader.wordAhead(4) !== "DIALECT")) return readTextLiteral(reader);
+  if (kind === "text" || (!reader.dialect.hasUtilityStatements && reader.wordAhead(4) !== "DIALECT"))
+    return readTextLiteral(reader);
   let value = settingPhrases.find(([phrase]) => takePhrase(reader, phrase))?.[1] ?? readLowerCase(reader);
   while (reader.takeSymbol(".")) value += `.${readLowerCase(reader)}`;
   return { type: "text", value, at: reader.since(start) };

@@ -2,6 +2,7 @@
  * Statements in a program: `` sql`SELECT * FROM orders WHERE id = ${id}` ``. Each piece of the text is tokenized
  * separately, and a value becomes a literal token, so no value can inject SQL.
  */
+import { type Dialect, dialectNamed } from "../../common/dialects.ts";
 import { readTokens, type Token } from "../../common/parser/lexer.ts";
 import { SqlError } from "../../common/parser/sql-error.ts";
 import { isDate } from "../../common/values/time-text.ts";
@@ -43,7 +44,7 @@ export function parseSqlTemplate(
       tokens.push(...literals);
       at = range.end;
     }
-    tokens.push(...tokensOfPiece(piece, at, text, options.dialect === "postgresql"));
+    tokens.push(...tokensOfPiece(piece, at, text, dialectNamed(options.dialect)));
     at += piece.length;
   }
   tokens.push({ kind: "end", value: "", start: text.length, end: text.length });
@@ -51,11 +52,11 @@ export function parseSqlTemplate(
 }
 
 /** The tokens without the end token. */
-function tokensOfPiece(piece: string, at: number, text: string, isPostgresql: boolean): Token[] {
+function tokensOfPiece(piece: string, at: number, text: string, dialect: Dialect): Token[] {
   const isLast = at + piece.length === text.length;
   try {
     // Inside a comment or quotes a value would become part of them. The extra word shows whether the piece ends in one.
-    const tokens = readTokens(`${piece} X`, isPostgresql).slice(0, -1);
+    const tokens = readTokens(`${piece} X`, dialect).slice(0, -1);
     const last = tokens.at(-1);
     if (last?.end === piece.length + 2) tokens.pop();
     else if (!isLast) throw new SqlError(text, at + piece.length, "a template parameter must not be inside a comment");

@@ -8,6 +8,7 @@
  *     query [EMIT CHANGES | FINAL [LIMIT number]]
  */
 
+import { autoDialect } from "../../common/dialects.ts";
 import { scanTokens, type Token } from "../../common/parser/lexer.ts";
 import { printAsWritten, printProperties, readProperties } from "../../common/parser/names.ts";
 import type { Query } from "../../common/parser/query-tree.ts";
@@ -21,7 +22,7 @@ import type {
 } from "../../common/parser/tree.ts";
 import { present } from "../../common/parser/tree.ts";
 import { readSelect, type SelectStatement, takeEmit, tryReadLimit } from "../ksqldb/parser/select.ts";
-import { standardDialect } from "../postgresql/parser/expressions.ts";
+import { standardGrammar } from "../postgresql/parser/expressions.ts";
 import { readColumnNames } from "../postgresql/parser/from.ts";
 import { readQuery } from "../postgresql/parser/query.ts";
 import { refuseUnsupported, takePhrase, takeSchema } from "../postgresql/parser/words.ts";
@@ -66,8 +67,8 @@ export interface StandardSelect extends SyntaxNode, EmittedQuery {
 
 /** Parses what follows CREATE, if that is a view. */
 export function tryReadCreateView(reader: TokenReader): WithoutTextRange<CreateView | CreatePlainView> | undefined {
-  if (reader.isPostgresql && takePhrase(reader, "VIEW")) return readPlainView(reader, false);
-  if (reader.isPostgresql && takePhrase(reader, "OR REPLACE VIEW")) return readPlainView(reader, true);
+  if (reader.dialect.hasPlainViews && takePhrase(reader, "VIEW")) return readPlainView(reader, false);
+  if (reader.dialect.hasPlainViews && takePhrase(reader, "OR REPLACE VIEW")) return readPlainView(reader, true);
   refuseUnsupported(reader, ["VIEW", "OR REPLACE VIEW"], " without MATERIALIZED");
   const { start } = reader.next;
   const isReplacing = takePhrase(reader, "OR REPLACE MATERIALIZED VIEW");
@@ -77,13 +78,13 @@ export function tryReadCreateView(reader: TokenReader): WithoutTextRange<CreateV
   takeSchema(reader);
   if (!reader.isName()) reader.fail();
   const names = reader.firstOf({
-    dialect: standardDialect,
+    grammar: standardGrammar,
     read: (standard) => ({ name: standard.readLabel(), columns: readColumnNames(standard) }),
   });
   const properties = readProperties(reader);
   reader.expectWord("AS");
-  const query = reader.firstOf({ dialect: standardDialect, read: readEmittedQuery });
-  if (!reader.isPostgresql) refuseUnsupported(reader, ["WITH NO DATA"]);
+  const query = reader.firstOf({ grammar: standardGrammar, read: readEmittedQuery });
+  if (!reader.dialect.hasStandardDdl) refuseUnsupported(reader, ["WITH NO DATA"]);
   const notices = takePhrase(reader, "WITH NO DATA") && ["WITH NO DATA has no effect: a view always has its rows."];
   if (!notices) reader.takeWord("WITH", "DATA");
   return {
@@ -99,12 +100,12 @@ export function tryReadCreateView(reader: TokenReader): WithoutTextRange<CreateV
 
 function readPlainView(reader: TokenReader, isReplacing: boolean): WithoutTextRange<CreatePlainView> {
   const name = readCatalogueName(reader);
-  const columns = reader.firstOf({ dialect: standardDialect, read: readColumnNames });
+  const columns = reader.firstOf({ grammar: standardGrammar, read: readColumnNames });
   const hasOptions = reader.takeWord("WITH");
   if (hasOptions) skipParentheses(reader);
   reader.expectWord("AS");
   const [query, queryText] = reader.firstOf({
-    dialect: standardDialect,
+    grammar: standardGrammar,
     read: (own) => own.withText(() => readQuery(own)),
   });
   const hasCheck = ["", "LOCAL ", "CASCADED "].some((level) => takePhrase(reader, `WITH ${level}CHECK OPTION`));
@@ -147,7 +148,7 @@ function readEmittedQuery(reader: TokenReader): EmittedQuery {
 }
 
 const standardReading: Reading<StandardSelect> = {
-  dialect: standardDialect,
+  grammar: standardGrammar,
   read: (reader) => {
     const { start } = reader.next;
     const query = readEmittedQuery(reader);
@@ -163,7 +164,7 @@ function ended<Result>(reader: TokenReader, statement: Result): Result {
 
 /** In the older dialects ksqlDB's comes first, so that its queries keep their meaning. */
 export function readTopLevelQuery(reader: TokenReader): SelectStatement | StandardSelect {
-  if (reader.isPostgresql) return reader.firstOf(standardReading);
+  if (!reader.dialect.hasKsqldbSelect) return reader.firstOf(standardReading);
   return reader.firstOf<SelectStatement | StandardSelect>(
     { read: (own) => ended(own, readSelect(own)) },
     standardReading,
@@ -174,7 +175,7 @@ export function readTopLevelQuery(reader: TokenReader): SelectStatement | Standa
 export function readAsStandardSelect(
   text: string,
   { start, end }: TextRange,
-  all: Iterable<Token> = scanTokens(" ".repeat(start) + text.slice(start, end), () => false),
+  all: Iterable<Token> = scanTokens(" ".repeat(start) + text.slice(start, end), () => autoDialect),
 ): StandardSelect {
   const tokens = [...all].filter((token) => token.start >= start && token.start < end);
   return new TokenReader(text, [...tokens, { kind: "end", value: "", start: end, end }]).firstOf(standardReading);

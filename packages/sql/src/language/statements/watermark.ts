@@ -3,7 +3,7 @@ import { printIdentifier } from "../../common/parser/names.ts";
 import type { TokenReader } from "../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode } from "../../common/parser/tree.ts";
 import { parseIntervalText } from "../../common/values/interval-text.ts";
-import { readStandardExpression, standardDialect } from "../postgresql/parser/expressions.ts";
+import { readStandardExpression, standardGrammar } from "../postgresql/parser/expressions.ts";
 
 export interface WatermarkClause extends SyntaxNode {
   readonly column: Identifier;
@@ -19,12 +19,12 @@ export function tryReadWatermark(reader: TokenReader): WatermarkClause | undefin
   const column = reader.readName();
   reader.expectWord("AS");
   const { name, at } = reader.readName();
-  const hint = reader.isPostgresql
+  const hint = reader.dialect.hasStandardDdl
     ? ". An expression needs a computed column, as in (at AS to_timestamp(seconds), WATERMARK FOR at AS at)"
     : "";
   if (name !== column.name)
     reader.refuse(`expected ${printIdentifier(column)}, the column of the WATERMARK${hint}`, at.start);
-  const delayMs = reader.takeSymbol("-") ? reader.firstOf({ dialect: standardDialect, read: readDelayMs }) : 0;
+  const delayMs = reader.takeSymbol("-") ? reader.firstOf({ grammar: standardGrammar, read: readDelayMs }) : 0;
   return { column, delayMs, at: reader.since(start) };
 }
 

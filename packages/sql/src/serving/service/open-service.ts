@@ -4,6 +4,7 @@ import { Kafka, type KafkaOptions } from "@samsa/client";
 import { loggerFromOptions, topicSizeLimits } from "@samsa/client/internals";
 import { createRealWorld, isReleaseUpTo, type Release } from "@samsa/env";
 import { sqlQueryPrefix, sqlStatusTopic } from "@samsa/health/problems";
+import { dialectNameUnlessAuto } from "../../common/dialects.ts";
 import { ServiceEpochs } from "../../engine/epochs/service-epochs.ts";
 import type { QueryEnvironment } from "../../engine/running/running-query.ts";
 import { StatusTopic } from "../../engine/status/status-topic.ts";
@@ -96,7 +97,7 @@ export async function openSqlService(
       clusterId: clusterId ?? "",
       forwardQuery,
       sendToConnect,
-      defaultDialect: dialect === "auto" ? undefined : dialect,
+      defaultDialect: dialectNameUnlessAuto(dialect),
       writesUpperCase: isReleaseUpTo(release ?? world.compatibility, "0.7"),
     });
   } catch (error) {

@@ -40,7 +40,12 @@ import type { AuthenticatedUser } from "../../engine/users/user.ts";
 import type { FunctionRegistry } from "../../language/expressions/calls/registry.ts";
 import type { PlainView } from "../../language/planning/plan-context.ts";
 import { defaultFormats, isCustomSetting, viewTasksProperty } from "../../language/settings/settings.ts";
-import { type SqlSemanticsVersion, syntaxOf, versionOfSession } from "../../language/settings/statement-version.ts";
+import {
+  type SqlSemanticsVersion,
+  syntaxOf,
+  versionOf,
+  versionOfSession,
+} from "../../language/settings/statement-version.ts";
 import { withStoredTimeZone } from "../../language/settings/time-zone.ts";
 import { isStoredTable } from "../../language/sources/source.ts";
 import { printStatement } from "../../language/statements/print-statement.ts";
@@ -409,8 +414,7 @@ export class SqlServiceState {
         ),
       );
       const names = called.filter((name) => !overloads.includes(name)).join(", ");
-      // Statements before version 3 name no overloads.
-      const areNew = (options.version ?? 3) >= 3;
+      const areNew = versionOf(options).logsOverloads;
       if (names !== "")
         for (const [id, { plan }] of result.catalogue.queries)
           if (plan !== this.#catalogue.queries.get(id)?.plan) this.#unloggedOverloads.set(plan, { names, areNew });

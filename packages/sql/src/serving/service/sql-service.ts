@@ -21,12 +21,13 @@ import { createUserProducer, type RecordProducer } from "../../engine/users/user
 import type { FunctionRegistry } from "../../language/expressions/calls/registry.ts";
 import type { SelectStatement } from "../../language/ksqldb/parser/select.ts";
 import {
-  dialectOf,
+  dialectNameOf,
   dialectSetting,
   isFreshRead,
   isVariableSubstitutionEnabled,
+  sessionDialectOf,
 } from "../../language/settings/settings.ts";
-import { isPostgresql, versionOfSession } from "../../language/settings/statement-version.ts";
+import { dialectOf, versionOf, versionOfSession } from "../../language/settings/statement-version.ts";
 import { timeZoneOf } from "../../language/settings/time-zone.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { isTransactionEnd } from "../../language/statements/postgresql/session-control.ts";
@@ -179,7 +180,7 @@ export class SqlService implements SqlEngine {
   }
 
   async *apply(given: string, session: Session, request: ApplyRequest): AsyncGenerator<ApplyEvent> {
-    if (dialectOf(session.properties) === undefined) session.properties.set(dialectSetting, "postgresql");
+    if (dialectNameOf(session.properties) === undefined) session.properties.set(dialectSetting, "postgresql");
     const { text, statements } = await this.#parse(withoutPsqlLines(withLineFeeds(given)), session);
     const state = await this.#state();
     try {
@@ -396,15 +397,18 @@ export class SqlService implements SqlEngine {
   /** Gives a session without a dialect that of the server. Returns how its next text is parsed. */
   resolveDialect({ properties }: Session): ParseOptions {
     const { defaultDialect } = this.#parts;
-    if (defaultDialect !== undefined && dialectOf(properties) === undefined)
+    if (defaultDialect !== undefined && dialectNameOf(properties) === undefined)
       properties.set(dialectSetting, defaultDialect);
-    return { dialect: dialectOf(properties), defaultDialect };
+    return { dialect: dialectNameOf(properties), defaultDialect };
   }
 
   async #parse(given: string, session: Session): Promise<Written> {
     const options = this.resolveDialect(session);
     const text = isVariableSubstitutionEnabled(session.properties)
-      ? substituteVariables(given, session.variables, { ...options, hasEscapes: this.#parts.state.version > 2 })
+      ? substituteVariables(given, session.variables, {
+          ...options,
+          hasEscapes: versionOf(this.#parts.state).hasVariableEscapes,
+        })
       : given;
     return { text, statements: await parseStatementsInSlices(text, this.#parts.world.clock, options) };
   }
@@ -425,9 +429,9 @@ export class SqlService implements SqlEngine {
       const applyOptions = state.applyOptions(properties);
       const { formats, version } = applyOptions;
       const context = { catalogue, formats, version, writesUpperCase, recordsOf };
-      if (isPostgresql(context) && statement.type === "drop source")
+      if (dialectOf(context).hasStandardDdl && statement.type === "drop source")
         for (const { name } of [statement.name, ...(statement.others ?? [])]) sources.delete(name);
-      const declared = isPostgresql(context)
+      const declared = dialectOf(context).hasStandardDdl
         ? await declareConnectorTables(statement, {
             catalogue,
             applyOptions,
@@ -453,7 +457,7 @@ export class SqlService implements SqlEngine {
     const kind = statement.emit === undefined ? "pull" : "push";
     const query = this.#newQuery(statement, kind === "pull" ? "query" : "transient");
     const problems = new QueryErrorLog(query.id, { clock: world.clock, logger });
-    const isStrict = dialectOf(properties) === "postgresql";
+    const isStrict = sessionDialectOf(properties).hasStrictReads;
     const isFresh = kind === "pull" && isFreshRead(properties);
     const warn = (sources: readonly DataSource[], faults?: readonly SourceFault[]): void => {
       const { epochs } = this.#parts.state;

@@ -1,4 +1,5 @@
 /** Replaces `${name}` by the value of the variable. Undefined variables stay as they are. `$${name}` is the text `${name}`. */
+import { dialectNamed } from "../../common/dialects.ts";
 import { sqlTextLengthMax } from "../../common/parser/limits.ts";
 import { SqlError } from "../../common/parser/sql-error.ts";
 
@@ -11,7 +12,7 @@ export function substituteVariables(
   let { length } = text;
   const older = hasEscapes ? /\$\$\{|\$\{([^}\s]+)\}/g : /\$\{([^}\s]+)\}/g;
   // There `$${` begins JSON or an array in dollar quotes.
-  const pattern = dialect === "postgresql" ? /(?<!\$)\$\{([^}\s]+)\}/g : older;
+  const pattern = dialectNamed(dialect).hasDollarQuotes ? /(?<!\$)\$\{([^}\s]+)\}/g : older;
   return text.replaceAll(pattern, (written, name: string | undefined, offset: number) => {
     const value = name === undefined ? written.slice(1) : (variables.get(name.toUpperCase()) ?? written);
     length += value.length - written.length;

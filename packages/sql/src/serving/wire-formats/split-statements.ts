@@ -1,5 +1,6 @@
 /** Finds the statements of a driver's text without parsing them, since each can depend on those before it. */
 
+import { postgresqlDialect } from "../../common/dialects.ts";
 import { readTokens, scanTokens } from "../../common/parser/lexer.ts";
 import { statementsPerTextMax } from "../../common/parser/limits.ts";
 import { SqlError } from "../../common/parser/sql-error.ts";
@@ -16,7 +17,7 @@ export function* splitStatements(text: string): WorkSteps<TextRange[]> {
   const ranges: TextRange[] = [];
   let start: number | undefined;
   let count = 0;
-  for (const token of scanTokens(text, () => true)) {
+  for (const token of scanTokens(text, () => postgresqlDialect)) {
     if (++count % tokensPerStep === 0) yield;
     if (token.kind !== "end" && (token.kind !== "symbol" || token.value !== ";")) start ??= token.start;
     else if (start !== undefined) {
@@ -31,14 +32,14 @@ export function* splitStatements(text: string): WorkSteps<TextRange[]> {
 
 /** Splits the text after the first such keyword, which is in upper case. Without one, the second part is empty. */
 export function splitAfterWord(text: string, word: string): readonly [string, string] {
-  for (const { kind, value, end } of scanTokens(text, () => true))
+  for (const { kind, value, end } of scanTokens(text, () => postgresqlDialect))
     if (kind === "word" && value === word) return [text.slice(0, end), text.slice(end)];
   return [text, ""];
 }
 
 /** The tokens of a statement. Unquoted names are in lower case. */
 export function wordsOf(text: string): string[] {
-  return readTokens(text, true)
+  return readTokens(text, postgresqlDialect)
     .slice(0, -1)
     .map(({ kind, value }) => (kind === "word" ? value.toLowerCase() : value));
 }

@@ -18,7 +18,7 @@ import { formatDidYouMeanHint } from "../../language/planning/relation.ts";
 import { scopeOfRelation } from "../../language/planning/stage.ts";
 import { compileAssignment } from "../../language/postgresql/binding/row-expressions.ts";
 import { refusingAt } from "../../language/postgresql/expressions/evaluation.ts";
-import { isPostgresql, postgresqlVersion } from "../../language/settings/statement-version.ts";
+import { dialectOf, postgresqlVersion } from "../../language/settings/statement-version.ts";
 import { columnsAsWritten } from "../../language/sources/field-names.ts";
 import { fieldNamesOf } from "../../language/sources/record-fields.ts";
 import {
@@ -91,7 +91,7 @@ export function withDefaults(
 ): Map<string, SqlValue> {
   for (const { name, type, default: initial } of columns)
     if (typeof initial === "object" && !given.has(name)) {
-      const own = isPostgresql(context) ? context : { ...context, version: postgresqlVersion };
+      const own = dialectOf(context).hasExactTypes ? context : { ...context, version: postgresqlVersion };
       given.set(name, compileAssignment(initial.expression, type, [], own).evaluate([]));
     }
   return given;
@@ -113,7 +113,7 @@ export function evaluateForColumn(
   context: PlanContext,
   losses?: Set<string>,
 ): SqlValue {
-  if (isPostgresql(context))
+  if (dialectOf(context).hasExactTypes)
     return refusingAt(expression, () => compileAssignment(expression, type, [], context).evaluate([]));
   // As in JSON, BYTES are Base64.
   if (type.kind === "BYTES" && expression.type === "text") {

@@ -1,5 +1,7 @@
 /** Compares the rows of a database's records with the columns that a view reads. */
+
 import { isPlainObject, type RecordTypes, type Type, withSqlType } from "@samsa/values";
+import type { Dialect } from "../../common/dialects.ts";
 import { formatPostgresqlType } from "../../common/values/postgresql-types.ts";
 import { isSameType, type SqlType } from "../../common/values/sql-type.ts";
 import { createDocumentRowReader, type DecodedDocument, memoizeByType, withHeaderTypes } from "./documents.ts";
@@ -28,7 +30,7 @@ interface FitOptions {
   readonly written: Type | undefined;
   /** The database's names of its types, without which an interval is a text. */
   readonly sqlTypes: RecordTypes["sqlTypes"];
-  readonly isPostgresql: boolean;
+  readonly dialect: Dialect;
   /** Those of the row that was read last. */
   readonly losses: Set<string>;
   /** The loss of each column that could not be read, by its name. */
@@ -39,7 +41,7 @@ interface FitOptions {
 
 /** The returned function is called after a row was read. */
 export function createFitCheck(options: FitOptions): (row: DecodedDocument) => readonly ColumnFit[] {
-  const { keys, columns, written, sqlTypes, isPostgresql, losses, failures, removesLosses } = options;
+  const { keys, columns, written, sqlTypes, dialect, losses, failures, removesLosses } = options;
   const all = [...keys, ...columns];
   const ofType = (isJson: boolean) =>
     memoizeByType((schema) => {
@@ -49,11 +51,11 @@ export function createFitCheck(options: FitOptions): (row: DecodedDocument) => r
       return all.map(({ name, type: declared }, index): ColumnFit => {
         const [field, isKey] = [fields[index], index < keys.length];
         if (field === undefined) return { name, isKey, state: "missing" };
-        const actual = sqlTypeOfValueType(field.type, { isPostgresql, isJson });
+        const actual = sqlTypeOfValueType(field.type, { dialect, isJson });
         if (isSameType(actual, declared)) return { name, isKey, state: "declared" };
         const change = `is ${formatPostgresqlType(declared)} in the view, but ${formatPostgresqlType(actual)} in the database`;
         const ownType = sqlTypeOfValueType(withSqlType(field.type, sqlTypes?.get(field.name)), {
-          isPostgresql,
+          dialect,
           isJson,
         });
         return { name, isKey, state: "converted", change, ownType };

@@ -1,8 +1,10 @@
 /** Key columns that are also in the value, and the fast path for change events. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultUnavailablePlaceholder, JsonScanner, parseType } from "@samsa/values";
 import fc from "fast-check";
+import { postgresqlDialect } from "../../common/dialects.ts";
 import { newRow } from "../../common/values/new-row.ts";
 import { parseFormatColumns } from "../../testing/parse-columns.ts";
 import {
@@ -42,7 +44,9 @@ const samples: Readonly<Record<string, readonly string[]>> = {
   "list<string>": ['["a",null]', "[]"],
 };
 const declaredTypes = [
-  ...Object.keys(samples).map((text) => sqlTypeOfValueType(parseType(text), { isPostgresql: true, isJson: true })),
+  ...Object.keys(samples).map((text) =>
+    sqlTypeOfValueType(parseType(text), { dialect: postgresqlDialect, isJson: true }),
+  ),
   ...parseFormatColumns("a TIMESTAMP, b TIME, c DECIMAL(3, 1)").map(({ type }) => type),
 ];
 
@@ -75,7 +79,7 @@ function eventReader(
     keysAt: columns.length,
     isPrimary: true,
     isStream: false,
-    isPostgresql: true,
+    isDeclared: true,
   };
   const readKey = changeEventKeyReader({ name: "JSON" }, keys, options);
   const readValue = changeEventValueReader({ name: "JSON" }, { keys, columns }, "DEBEZIUM", options);

@@ -16,6 +16,7 @@ import {
   type RecordTypes,
   rowTypeOfEnvelope,
 } from "@samsa/values";
+import { autoDialect, postgresqlDialect } from "../../common/dialects.ts";
 import { isSameValue } from "../../common/values/comparing.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { formatSqlValue } from "../../common/values/value-text.ts";
@@ -73,8 +74,8 @@ interface ReaderOptions {
 interface ValueReaderOptions extends ReaderOptions {
   readonly keysAt: number;
   readonly isStream: boolean;
-  /** Whether the source was declared in that dialect. */
-  readonly isPostgresql?: boolean;
+  /** Whether the source has a declaration in PostgreSQL's DDL, and so its types. */
+  readonly isDeclared?: boolean;
   /** The indexes of the value columns that a view reads. The others are NULL, and their changes are no loss. */
   readonly watched?: readonly number[] | undefined;
   readonly formerColumns?: FormerColumns | undefined;
@@ -201,7 +202,7 @@ function withFormerNames(
 function changedRowReader(
   { keys, columns, declared }: Readonly<Record<"keys" | "columns" | "declared", readonly FormatColumn[]>>,
   isWrapped: boolean,
-  { types, notes, isStream, isPostgresql = false, watched, formerColumns, omittedColumns = [] }: ValueReaderOptions,
+  { types, notes, isStream, isDeclared = false, watched, formerColumns, omittedColumns = [] }: ValueReaderOptions,
 ): ChangedRowReader {
   const isRead = (_: unknown, index: number): boolean => watched?.includes(index) !== false;
   const unread = [...keys, ...columns.filter((column, index) => !isRead(column, index))].map(({ name }) => name);
@@ -209,7 +210,7 @@ function changedRowReader(
   const isReadAgain = !isStream && types?.value !== undefined;
   const former = isReadAgain ? [...(formerColumns?.keys() ?? [])] : [];
   // Only the order of the records shows whether such a column is gone, which the view's watch finds out.
-  if (isReadAgain && isPostgresql && watched !== undefined) former.push(...columns.map(({ name }) => name));
+  if (isReadAgain && isDeclared && watched !== undefined) former.push(...columns.map(({ name }) => name));
   const ignored = [operationColumnName, ...unread, ...former, ...omittedColumns].map((name) => name.toUpperCase());
   const failures = new Map<string, string>();
   const guard = guardOf(types, notes, (index, loss) => failures.set(columns[index]?.name ?? "", loss));
@@ -218,7 +219,7 @@ function changedRowReader(
   const read = createDocumentRowReader(columns, isWrapped, {
     written,
     guard: (readField, index) => (isRead(readField, index) ? guard(readField, index) : () => null),
-    readsEmptyAsNull: isPostgresql,
+    readsEmptyAsNull: isDeclared,
     report: (loss) => void losses.add(loss),
     check: { part: "value", ignored, hasAllFields: true },
     firstMeanings,
@@ -226,13 +227,13 @@ function changedRowReader(
   if (watched === undefined || !isWrapped) return read;
   const isChecked = (column: FormatColumn, index: number): boolean =>
     isRead(column, index) && !isOperationColumn(column);
-  const removesLosses = isPostgresql && !isStream;
+  const removesLosses = isDeclared && !isStream;
   const fitsOf = createFitCheck({
     keys,
     columns: columns.filter(isChecked),
     written,
     sqlTypes: types?.sqlTypes,
-    isPostgresql,
+    dialect: isDeclared ? postgresqlDialect : autoDialect,
     losses,
     failures,
     removesLosses,

@@ -1,4 +1,5 @@
 /** The items of a SELECT, with `*` expanded and a name for each column. */
+
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
@@ -13,6 +14,7 @@ import {
   sourceColumnFilter,
 } from "../../planning/relation.ts";
 import type { PlanStage } from "../../planning/stage.ts";
+import { versionOf } from "../../settings/statement-version.ts";
 import type { AllColumnsItem, SelectItem } from "../parser/select.ts";
 import { defaultColumnName } from "./default-name.ts";
 
@@ -121,7 +123,7 @@ function allColumns(item: AllColumnsItem, relation: Relation, context: PlanConte
     expression: columnNode(column, item),
   });
   // Joined rows have no WINDOWSTART of their own, so those of the sources are normal columns.
-  const hasWindows = isJoin && context.version > 1;
+  const hasWindows = isJoin && versionOf(context).joinsKeepWindowBounds;
   if (isMeant !== undefined) return inOwnOrder(columns.filter(isMeant), hasWindows).map(columnOf);
   const keyColumns = keys.map((key): number =>
     columns.findIndex((_, index) => canonicalColumnText(index) === key.texts[0]),

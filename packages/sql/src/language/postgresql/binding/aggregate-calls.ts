@@ -12,7 +12,7 @@ import { ascending, orderedKeyOfColumns, sortKey } from "../../../storage/stores
 import type { ColumnScope } from "../../expressions/scope.ts";
 import { planAggregateCall } from "../../planning/plan-calls.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
-import { isPostgresql } from "../../settings/statement-version.ts";
+import { dialectOf } from "../../settings/statement-version.ts";
 import { withoutModifiers } from "../expressions/conversions.ts";
 import { jsonOf } from "../expressions/texts.ts";
 import { isInterval, secondDigitsOf, types } from "../expressions/types.ts";
@@ -69,7 +69,7 @@ const unsupported: ReadonlyMap<string, string> = new Map([
 export const isUnsupportedAggregate = (name: string): boolean => unsupported.has(name);
 
 const isObjectAggregate = (name: string, plan: PlanContext): boolean =>
-  isPostgresql(plan) && /^JSONB?_OBJECT_AGG$/.test(name);
+  dialectOf(plan).hasExtendedFunctions && /^JSONB?_OBJECT_AGG$/.test(name);
 
 export function isAggregateCall({ name: { name } }: FunctionCall, plan: PlanContext): boolean {
   const isOwn = [unaryAggregates, listFunctions, orderedSetFunctions].some((names) => names.has(name));
@@ -113,7 +113,7 @@ export function bindAggregateCall(call: FunctionCall, binder: ExpressionBinder, 
     column: {
       name: binder.context.textOf(call),
       label: binder.context.labelOf(call),
-      type: isPostgresql(binder.context.plan) ? exactType(type) : type,
+      type: dialectOf(binder.context.plan).hasExactTypes ? exactType(type) : type,
     },
     accumulator,
     ...((name === "MIN" || name === "MAX") &&
@@ -172,10 +172,10 @@ function bindUnary(call: FunctionCall, binder: ExpressionBinder, isAppendOnly: b
       : part;
   });
   const value = parts.length > 1 ? tupleScalar(parts) : (parts[0] ?? constantScalar(booleanType, true));
-  const isExact = isPostgresql(binder.context.plan) || hasExactType(value.type);
+  const isExact = dialectOf(binder.context.plan).hasExactTypes || hasExactType(value.type);
   const typed = unaryAggregates.get(name)?.(withoutModifiers(value.type), isAppendOnly, isExact);
   if (typed === undefined) {
-    const format = isPostgresql(binder.context.plan) ? formatPostgresqlType : formatSqlType;
+    const format = dialectOf(binder.context.plan).hasPostgresqlTypeNames ? formatPostgresqlType : formatSqlType;
     const cast = `${name.toLowerCase()}(x::${/^(?:BOOL_|EVERY)/.test(name) ? "boolean" : "numeric"})`;
     const hint = value.type.kind === "VARCHAR" ? ` Cast the value, as in ${cast}.` : "";
     throw new StatementError(call, `${name} does not take ${format(value.type)}.${hint}`, "undefined_function");
@@ -286,7 +286,7 @@ function jsonObject(tuples: readonly Row[], [keys, values]: readonly [Scalar, Sc
 
 /** PostgreSQL starts a line for each further row or array. */
 function jsonList(tuples: readonly Row[], type: SqlType, plan: PlanContext): string {
-  const breaksLines = isPostgresql(plan) && ["ARRAY", "STRUCT"].includes(type.kind) && !isInterval(type);
+  const breaksLines = dialectOf(plan).hasExactTypes && ["ARRAY", "STRUCT"].includes(type.kind) && !isInterval(type);
   const items = tuples.map(
     ([item = null], index) => (breaksLines && index > 0 && item !== null ? "\n " : "") + jsonOf(item, type),
   );

@@ -11,7 +11,7 @@ import { booleanType, varcharType } from "../../../common/values/sql-type.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { CompilerContext } from "../../expressions/compiler.ts";
 import type { ColumnScope } from "../../expressions/scope.ts";
-import { isPostgresql } from "../../settings/statement-version.ts";
+import { dialectOf, rulesOf, versionOf } from "../../settings/statement-version.ts";
 import { clockColumns } from "../clock/clock-columns.ts";
 import { continuousClockError, withClockUse } from "../clock/clock-use.ts";
 import { withImplicitClock } from "../expressions/calls.ts";
@@ -123,7 +123,7 @@ export class ExpressionBinder {
 
   #scalarOf(column: Column): Scalar {
     const scalar = columnScalar(column);
-    return isPostgresql(this.context.plan) ? { ...scalar, type: exactType(column.type) } : scalar;
+    return dialectOf(this.context.plan).hasExactTypes ? { ...scalar, type: exactType(column.type) } : scalar;
   }
 
   remember(expression: Expression, column: Column): void {
@@ -149,7 +149,9 @@ export class ExpressionBinder {
               this.context.kind === "pull" && !hasSubquery(node)
                 ? conditionBounds(node, (part) => this.#bind(part))
                 : undefined,
-            branches: isPostgresql(this.context.plan) ? this.#branchesOf(node) : undefined,
+            branches: rulesOf(this.context.plan, this.context.kind).includes("splitDisjunctions")
+              ? this.#branchesOf(node)
+              : undefined,
           };
     }
   }
@@ -174,17 +176,17 @@ export class ExpressionBinder {
     );
   }
 
-  /** Only the dialect `postgresql` lets any step read the columns of enclosing queries. */
+  /** Only a version that unnests subqueries lets any step read the columns of enclosing queries. */
   isOuter(column: Column): boolean {
     const { plan, outer, outerAggregates } = this.context;
     if ([...outerAggregates.values()].includes(column)) return true;
-    return isPostgresql(plan) && outer.some((fields) => fields.some((field) => field.column === column));
+    return versionOf(plan).unnestsSubqueries && outer.some((fields) => fields.some((field) => field.column === column));
   }
 
   contextOfSubquery(query: Query): BindContext {
     const { context, fields } = this;
     const outerAggregates = new Map(context.outerAggregates);
-    for (const call of isPostgresql(context.plan) ? findOuterAggregates(query, this) : []) {
+    for (const call of versionOf(context.plan).unnestsSubqueries ? findOuterAggregates(query, this) : []) {
       const column = this.#known.get(this.idOf(this.resolveNames(call)));
       if (column !== undefined) outerAggregates.set(call.at, column);
     }
@@ -302,7 +304,7 @@ export class ExpressionBinder {
         "An aggregate function is only allowed in SELECT, HAVING and ORDER BY, and not inside another one.",
         "grouping_error",
       );
-    if (kind !== "pull" && call.name.name === "COLLATE" && isPostgresql(plan))
+    if (kind !== "pull" && call.name.name === "COLLATE" && dialectOf(plan).hasCollations)
       throw new StatementError(
         call,
         "COLLATE with a language is not supported in a query that keeps running. Use it in the SELECT that reads a view.",
@@ -326,9 +328,9 @@ export class ExpressionBinder {
   #conjunctsOf(condition: Expression): Expression[] {
     const written = conjunctsOf(condition);
     // A one-off SELECT has no stored plan to keep.
-    if (!isPostgresql(this.context.plan) && this.context.kind !== "pull") return written;
+    if (!versionOf(this.context.plan).rewritesConditions && this.context.kind !== "pull") return written;
     const all = written.flatMap((node) => factorDisjunction(node, (part) => this.idOf(part)));
-    if (!isPostgresql(this.context.plan)) return all;
+    if (!versionOf(this.context.plan).rewritesConditions) return all;
     return [...all.filter((node) => !hasSubquery(node)), ...all.filter(hasSubquery)];
   }
 
@@ -412,7 +414,7 @@ export class ExpressionBinder {
     if (simpleValueKindOf(expression) !== undefined) return expression;
     const all = [this.fields, ...this.context.outer].flat();
     return replaceSubexpressions(expression, (part) => {
-      const row = isPostgresql(this.context.plan) ? resolveRow(part, this) : undefined;
+      const row = dialectOf(this.context.plan).hasWholeRowReferences ? resolveRow(part, this) : undefined;
       if (row !== undefined) return row;
       const call = part.type === "call" ? withImplicitClock(part, this.context.plan) : part;
       if (call !== part) return this.resolveNames(call);

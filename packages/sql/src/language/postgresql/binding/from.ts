@@ -10,7 +10,7 @@ import type {
 } from "../../../common/parser/query-tree.ts";
 import type { Identifier } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
-import { isPostgresql } from "../../settings/statement-version.ts";
+import { dialectOf, versionOf } from "../../settings/statement-version.ts";
 import { singleRow, withColumns } from "../relations/build.ts";
 import type { Relation } from "../relations/relation.ts";
 import {
@@ -74,7 +74,7 @@ function bindTable(
 }
 
 function lateralTo(preceding: readonly Field[], context: BindContext): BindContext {
-  return isPostgresql(context.plan) ? { ...context, outer: [preceding, ...context.outer] } : context;
+  return versionOf(context.plan).unnestsSubqueries ? { ...context, outer: [preceding, ...context.outer] } : context;
 }
 
 function bindNamed(node: NamedTable, context: BindContext): BoundTable {
@@ -107,7 +107,11 @@ function bindJoin(node: JoinedTable, context: BindContext, preceding: readonly F
   const left = bindFrom(node.left, context, preceding);
   const isOnTrue = on?.type === "boolean" && on.value;
   const canExpand = using === undefined && (isInner || isOnTrue);
-  if (node.right.type === "function" && (isInner || kind === "LEFT") && (canExpand || !isPostgresql(context.plan))) {
+  if (
+    node.right.type === "function" &&
+    (isInner || kind === "LEFT") &&
+    (canExpand || !dialectOf(context.plan).hasFunctionsInFrom)
+  ) {
     if (!canExpand)
       throw new StatementError(
         node.right,
@@ -131,7 +135,7 @@ function bindJoin(node: JoinedTable, context: BindContext, preceding: readonly F
   const fields = [...left.fields, ...right.fields];
   // PostgreSQL runs a LATERAL subquery for each left row in turn, and query builders rely on that order.
   const order = dependsOn(right.relation, left.relation) ? (left.order ?? []) : [];
-  if (isOnTrue && isPostgresql(context.plan))
+  if (isOnTrue && versionOf(context.plan).unnestsSubqueries)
     return { relation: joinAs(node, left.relation, right.relation, []), fields, order };
   if (!isInner) return { relation: outerJoin(node, left, right, context), fields, order };
   return filteredBy(
@@ -143,7 +147,7 @@ function bindJoin(node: JoinedTable, context: BindContext, preceding: readonly F
 function outerJoin(node: JoinedTable, left: BoundTable, right: BoundTable, context: BindContext): Relation {
   const { kind, on } = node;
   const fields = [...left.fields, ...right.fields];
-  if (isPostgresql(context.plan) && kind !== "FULL" && on !== undefined && hasSubquery(on)) {
+  if (versionOf(context.plan).unnestsSubqueries && kind !== "FULL" && on !== undefined && hasSubquery(on)) {
     // The condition filters the padded side, as in a LATERAL subquery.
     requireLateralKind(node, left.relation, right.relation);
     const [kept, padded] = kind === "LEFT" ? [left, right] : [right, left];
@@ -156,7 +160,7 @@ function outerJoin(node: JoinedTable, left: BoundTable, right: BoundTable, conte
   if (binder.relation !== cross)
     throw new StatementError(
       on ?? node,
-      `A subquery in the ON of ${isPostgresql(context.plan) ? "a FULL" : "an outer"} join is not supported. Move it into a subquery in FROM.`,
+      `A subquery in the ON of ${versionOf(context.plan).unnestsSubqueries ? "a FULL" : "an outer"} join is not supported. Move it into a subquery in FROM.`,
       "feature_not_supported",
     );
   return joinAs(node, left.relation, right.relation, conditions);

@@ -2,7 +2,7 @@
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { visitExpression } from "../../../common/parser/visit.ts";
-import { isPostgresql } from "../../settings/statement-version.ts";
+import { dialectOf, versionOf } from "../../settings/statement-version.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Aggregate, AggregateCall } from "../relations/relation.ts";
 import { type Column, columnScalar, computedScalar, distinctColumns, isSubset } from "../relations/scalar.ts";
@@ -21,7 +21,7 @@ export function findCalls(
   const calls = new Map<string, FunctionCall>();
   for (const expression of expressions)
     visitExpression(expression, (part) => {
-      if (part.type === "subquery" && kind === "aggregate" && isPostgresql(binder.context.plan))
+      if (part.type === "subquery" && kind === "aggregate" && versionOf(binder.context.plan).unnestsSubqueries)
         for (const call of findOuterAggregates(part.query, binder)) calls.set(binder.idOf(call), call);
       if (part.type !== "call") return undefined;
       if (binder.context.outerAggregates.has(part.at)) return false;
@@ -36,7 +36,7 @@ export function findCalls(
 }
 
 export function isGroupingCall({ name }: FunctionCall, { context }: ExpressionBinder): boolean {
-  return name.name === "GROUPING" && isPostgresql(context.plan);
+  return name.name === "GROUPING" && dialectOf(context.plan).hasGroupingSets;
 }
 
 /** A `citext` of GROUP BY. The sets have its lower case instead. */

@@ -4,7 +4,7 @@ import type { Expression } from "../../../common/parser/expression-tree.ts";
 import type { QueryItem, QuerySelect, SortItem } from "../../../common/parser/query-tree.ts";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
-import { isPostgresql } from "../../settings/statement-version.ts";
+import { versionOf } from "../../settings/statement-version.ts";
 import { defaultColumnName } from "../expressions/column-names.ts";
 import { isCitext } from "../expressions/types.ts";
 import { parameterIndexOf } from "../parser/nodes.ts";
@@ -156,7 +156,7 @@ function bindWhere({ where }: QuerySelect, binder: ExpressionBinder): Correlatio
   for (const condition of binder.conditions(where)) {
     const { relation } = binder;
     const across = comparisonAcross(condition, relation.columns);
-    if (isPostgresql(binder.context.plan) || isSubset(condition.inputs, relation.columns))
+    if (versionOf(binder.context.plan).unnestsSubqueries || isSubset(condition.inputs, relation.columns))
       binder.relation = filter(relation, condition);
     else if (across === undefined || !isEquality(across)) conditions.push(condition);
     else {

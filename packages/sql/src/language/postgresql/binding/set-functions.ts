@@ -6,7 +6,7 @@ import { visitExpression } from "../../../common/parser/visit.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { bigintType, type SqlType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
-import { isPostgresql } from "../../settings/statement-version.ts";
+import { dialectOf } from "../../settings/statement-version.ts";
 import { isSetFunction } from "../expressions/calls.ts";
 import { withFacts } from "../relations/facts.ts";
 import {
@@ -28,7 +28,7 @@ export function bindFunctionTable(
 ): BoundTable {
   const { name } = call.name;
   const isScalar = !isSetFunction(name, binder.context.plan);
-  if (isScalar && !isPostgresql(binder.context.plan))
+  if (isScalar && !dialectOf(binder.context.plan).hasFunctionsInFrom)
     throw new StatementError(
       call,
       `${name}(…) is not supported in FROM. The functions there are TUMBLE, HOP, SESSION, unnest, jsonb_array_elements and generate_series.`,
@@ -76,7 +76,7 @@ export function createResultExpander(
   return (value) => {
     for (const [id, call] of setCallsIn([value], binder)) {
       if (expanded === undefined) {
-        const all = isPostgresql(binder.context.plan) ? setCallsIn(results, binder) : undefined;
+        const all = dialectOf(binder.context.plan).hasExtendedFunctions ? setCallsIn(results, binder) : undefined;
         expanded = all?.has(id) ? all : new Map([[id, call]]);
         if (expanded.size === 1) binder.remember(call, expand(call, binder, false).item);
         else expandTogether([...expanded.values()], binder);

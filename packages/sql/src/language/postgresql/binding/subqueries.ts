@@ -6,7 +6,7 @@ import { StatementError } from "../../../common/statement-error.ts";
 import { booleanType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { sortKey } from "../../../storage/stores/sort-keys.ts";
-import { isPostgresql } from "../../settings/statement-version.ts";
+import { versionOf } from "../../settings/statement-version.ts";
 import type { CountedValues } from "../functions/accumulator.ts";
 import { emptyResult } from "../functions/accumulator.ts";
 import { aggregate, extend, withColumns } from "../relations/build.ts";
@@ -39,7 +39,7 @@ export function bindSubquery(node: SubqueryExpression, binder: ExpressionBinder,
   const { limit, ...unlimited } = node.query;
   const query = node.kind === "exists" && limit !== 0 ? unlimited : node.query;
   const bound = context.bindQuery(query, binder.contextOfSubquery(query));
-  const isUnnested = isPostgresql(context.plan);
+  const isUnnested = versionOf(context.plan).unnestsSubqueries;
   if (isUnnested) {
     requireFewSteps(binder.relation, node);
     for (const column of outerColumnsOf(requireFewSteps(bound.relation, node)))

@@ -5,7 +5,7 @@ import type { OverClause } from "../../../common/parser/query-tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { bigintType, doubleType, intType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
-import { isPostgresql } from "../../settings/statement-version.ts";
+import { dialectOf } from "../../settings/statement-version.ts";
 import { withoutModifiers } from "../expressions/conversions.ts";
 import type { Fold } from "../functions/accumulator.ts";
 import { cumulativeDistribution, ntile, percentRank } from "../functions/distributions.ts";
@@ -155,7 +155,7 @@ function bindWindowCall(call: OverCall, order: readonly SortColumn[], binder: Ex
     };
   }
   if (name === "LAG" || name === "LEAD") return bindShiftedValue(call, binder);
-  const added = isPostgresql(binder.context.plan) ? postgresqlCalls.get(name) : undefined;
+  const added = dialectOf(binder.context.plan).hasExtendedFunctions ? postgresqlCalls.get(name) : undefined;
   if (added !== undefined) return added(call, order, binder);
   const { column, value, accumulator } = bindFrameFunction(call, binder);
   const fold = accumulator.kind === "list" ? listFold(accumulator.result) : (accumulator as Fold);

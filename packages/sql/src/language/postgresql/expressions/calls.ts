@@ -9,7 +9,7 @@ import { applyFunction } from "../../expressions/calls/apply-function.ts";
 import { resolveCall } from "../../expressions/calls/compile-call.ts";
 import { asPlainOperand, type CompiledExpression } from "../../expressions/compiled.ts";
 import type { CompilerContext, ExpressionCompiler } from "../../expressions/compiler.ts";
-import { isPostgresql } from "../../settings/statement-version.ts";
+import { dialectOf } from "../../settings/statement-version.ts";
 import { operatorCall, parameterIndexOf } from "../parser/nodes.ts";
 import { callOnCitext } from "./citext.ts";
 import { collated } from "./collation.ts";
@@ -49,13 +49,16 @@ for (const overload of [
 ].flat())
   for (const name of overload.names) standardFunctions.set(name, [...(standardFunctions.get(name) ?? []), overload]);
 
+const isInDialect = ({ isExtended }: Overload, context: Pick<CompilerContext, "version">): boolean =>
+  !isExtended || dialectOf(context).hasExtendedFunctions;
+
 export function isSetFunction(
   name: string,
   context: Pick<CompilerContext, "version" | "functions" | "findSystemFunction">,
 ): boolean {
   if (context.findSystemFunction?.(`SETOF ${name}`) !== undefined) return true;
   const applies = (each: Overload): boolean =>
-    (isPostgresql(context) || !each.isPostgresql) && !(each.isAdded && context.functions.find(name).length > 0);
+    isInDialect(each, context) && !(each.isAdded && context.functions.find(name).length > 0);
   return standardFunctions.get(`SETOF ${name}`)?.some(applies) ?? false;
 }
 
@@ -66,7 +69,7 @@ export function withImplicitClock(
 ): FunctionCall {
   const { name, arguments: given, at } = call;
   if (name.name !== "AGE" || given === "*" || given.length !== 1) return call;
-  if (!isPostgresql(context) || context.functions.find(name.name).length > 0) return call;
+  if (!dialectOf(context).hasExtendedFunctions || context.functions.find(name.name).length > 0) return call;
   return { ...call, arguments: [operatorCall("CURRENT_DATE", [], at), ...given] };
 }
 
@@ -91,7 +94,7 @@ export function applyOperator(
   const ofTexts = callOnCitext(name, values);
   if (ofTexts !== undefined) return applyOperator(ofTexts.name, ofTexts.values, context);
   const shown = overloads
-    .filter((overload) => isPostgresql(context) || !overload.isPostgresql)
+    .filter((overload) => isInDialect(overload, context))
     .map(({ parameters }) => `(${parameters.join(", ")})`);
   const hint = /^\w/.test(name) ? `It accepts ${[...new Set(shown)].join(", ")}` : "Use a CAST";
   throw conditionError(
@@ -118,20 +121,20 @@ export function compileStandardCall(written: FunctionCall, compiler: ExpressionC
   }
   if (isVolatile(call)) return compileVolatile(call, compiler);
   const compileArguments = (): CompiledExpression[] => nodes.map((node) => compiler.compile(node));
-  if (name === "COLLATE" && isPostgresql(compiler.context) && nodes[1]?.type === "text")
+  if (name === "COLLATE" && dialectOf(compiler.context).hasCollations && nodes[1]?.type === "text")
     return collated(compiler.compile(nodes[0] as Expression), nodes[1].value, compiler.context);
   if (functions.find(name).length > 0) {
     const earlier = overloads?.filter(({ isAdded }) => !isAdded) ?? [];
     const standard = earlier.length > 0 ? tryApply(name, compileArguments(), compiler.context, earlier) : undefined;
     return standard ?? compileRegistered(call, compiler);
   }
-  if (overloads?.some((each) => isPostgresql(compiler.context) || !each.isAdded))
+  if (overloads?.some((each) => dialectOf(compiler.context).hasExtendedFunctions || !each.isAdded))
     return applyOperator(name, compileArguments(), compiler.context);
   const system = compiler.context.findSystemFunction?.(name);
   if (system !== undefined) return applyOperator(name, compileArguments(), compiler.context, [system]);
   if (isSetFunction(name, compiler.context))
     throw conditionError("feature_not_supported", `${name} returns several rows. Call it in FROM.`);
-  if (name.startsWith("TS_") && isPostgresql(compiler.context))
+  if (name.startsWith("TS_") && dialectOf(compiler.context).hasExtendedFunctions)
     throw conditionError("feature_not_supported", `${name} is not supported.`);
   if (name === "ROW")
     throw conditionError("feature_not_supported", "A row is only supported in comparisons. Use STRUCT(a := …).");

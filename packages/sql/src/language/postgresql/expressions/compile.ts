@@ -27,7 +27,7 @@ import type { CompilerContext, ExpressionCompiler, LambdaVariable } from "../../
 import { compileLiteral } from "../../expressions/literals.ts";
 import { compileAnd, compileCondition, compileNot, compileOr } from "../../expressions/logic.ts";
 import type { ColumnIndexAndType, ColumnScope } from "../../expressions/scope.ts";
-import { isPostgresql } from "../../settings/statement-version.ts";
+import { dialectOf } from "../../settings/statement-version.ts";
 import { rowItems } from "../parser/nodes.ts";
 import { applyOperator, compileStandardCall } from "./calls.ts";
 import { combine, compareRows, holding, isComparison, isDistinct, isIn } from "./comparisons.ts";
@@ -122,7 +122,7 @@ class StandardCompiler implements ExpressionCompiler {
   }
 
   #inDialect(value: CompiledExpression): CompiledExpression {
-    if (!isPostgresql(this.context) || value.type === null) return value;
+    if (!dialectOf(this.context).hasExactTypes || value.type === null) return value;
     const type = exactType(value.type);
     return inZone(type === value.type ? value : { ...value, type }, zoneOfSession(this.context));
   }
@@ -184,7 +184,7 @@ class StandardCompiler implements ExpressionCompiler {
       case "subquery":
         throw new StatementError(
           node,
-          `A ${node.type}${node.type === "lambda" && isPostgresql(this.context) ? " or a named argument" : ""} is not allowed here.`,
+          `A ${node.type}${node.type === "lambda" && dialectOf(this.context).hasNamedArguments ? " or a named argument" : ""} is not allowed here.`,
           "feature_not_supported",
         );
       case "number":
@@ -227,7 +227,7 @@ class StandardCompiler implements ExpressionCompiler {
     const value = { ...this.compile(node.value), exact: undefined };
     const type = this.#resolveType(node.to);
     if (type === types.numeric || type === numericType) return cast(value, numericTypeOf(value, type.isExact));
-    if (!isPostgresql(this.context)) return cast(value, type);
+    if (!dialectOf(this.context).hasExactTypes) return cast(value, type);
     const target = withZone(exactType(type), zoneOfSession(this.context));
     return { ...cast(shiftedFor(value, type, this.context.castZone), target), isCast: true };
   }

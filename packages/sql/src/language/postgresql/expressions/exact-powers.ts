@@ -9,7 +9,7 @@ import { numericType } from "../../../common/values/postgresql-types.ts";
 import type { DecimalSqlType } from "../../../common/values/sql-type.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { CompilerContext } from "../../expressions/compiler.ts";
-import { isPostgresql } from "../../settings/statement-version.ts";
+import { dialectOf } from "../../settings/statement-version.ts";
 import { cast, numericTypeOf } from "./conversions.ts";
 import { computed, constantOf, strict } from "./evaluation.ts";
 import { applyOverloads, type Overload } from "./overloads.ts";
@@ -34,7 +34,7 @@ export function withExactPowers(
   call: AppliedCall,
   context: CompilerContext,
 ): CompiledExpression {
-  if (plain.type?.kind !== "DOUBLE" || !isPostgresql(context) || context.keepsFunctions) return plain;
+  if (plain.type?.kind !== "DOUBLE" || !dialectOf(context).hasExactTypes || context.keepsFunctions) return plain;
   const exact = compileExact(call, context);
   if (exact?.type?.kind !== "DECIMAL") return plain;
   // A root alone is as near as before, so its view stays one that 0.10 can continue.

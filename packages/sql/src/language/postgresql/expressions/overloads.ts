@@ -14,7 +14,7 @@ import {
 import type { SqlType, Zone } from "../../../common/values/sql-type.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { CompilerContext } from "../../expressions/compiler.ts";
-import { isPostgresql } from "../../settings/statement-version.ts";
+import { dialectOf } from "../../settings/statement-version.ts";
 import { cast, isUntyped, numericTypeOf, withCollationOf, withoutModifiers } from "./conversions.ts";
 import { type Implementation, strict } from "./evaluation.ts";
 import { zoneOfSession } from "./times.ts";
@@ -32,8 +32,8 @@ export interface Overload {
   readonly compile: (...values: Argument[]) => CompiledExpression;
   /** Replaces `compile` in a session outside UTC, if no argument brings the zone. */
   readonly compileInZone?: (zone: Zone, ...values: Argument[]) => CompiledExpression;
-  /** Set if only the dialect `postgresql` has it. */
-  readonly isPostgresql?: true;
+  /** Set if only a dialect with `hasExtendedFunctions` has it. */
+  readonly isExtended?: true;
   /** Set if 0.10 lacked it. */
   readonly isAdded?: true;
 }
@@ -45,7 +45,7 @@ export function added(overloads: readonly Overload[]): Overload[] {
 
 /** They replace later overloads with the same parameters. */
 export function onlyPostgresql(overloads: readonly Overload[]): Overload[] {
-  return overloads.map((overload) => ({ ...overload, isPostgresql: true }));
+  return overloads.map((overload) => ({ ...overload, isExtended: true }));
 }
 
 /** Commas separate the names, and spaces the parameters. */
@@ -123,13 +123,11 @@ export function applyOverloads(
   context: Pick<CompilerContext, "version" | "timeZone">,
 ): CompiledExpression | undefined {
   // The standard dialect can read a source of the dialect `postgresql`.
-  const isExact = isPostgresql(context) || values.some(({ type }) => hasExactType(type));
+  const isExact = dialectOf(context).hasExtendedFunctions || values.some(({ type }) => hasExactType(type));
   const given = values.map(({ type }) => typeName(type));
   let best: Overload | undefined;
   let lowest = Number.POSITIVE_INFINITY;
-  for (const overload of overloads.filter(
-    (each) => takesCount(each, values.length) && (isExact || !each.isPostgresql),
-  )) {
+  for (const overload of overloads.filter((each) => takesCount(each, values.length) && (isExact || !each.isExtended))) {
     const cost = values.reduce((sum, value, index) => sum + costOf(value, parameterAt(overload, index), given), 0);
     if (cost < lowest) [best, lowest] = [overload, cost];
   }

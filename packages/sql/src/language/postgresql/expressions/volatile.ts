@@ -6,7 +6,7 @@ import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { compileCall } from "../../expressions/calls/compile-call.ts";
 import { type CompiledExpression, compiledLiteral } from "../../expressions/compiled.ts";
 import type { CompilerContext, ExpressionCompiler } from "../../expressions/compiler.ts";
-import { isPostgresql } from "../../settings/statement-version.ts";
+import { dialectOf } from "../../settings/statement-version.ts";
 import { cast, inZone } from "./conversions.ts";
 import { zoneOfSession } from "./times.ts";
 import { types } from "./types.ts";
@@ -39,7 +39,8 @@ const startTimes = new WeakMap<CompilerContext, CompiledExpression>();
 export function compileVolatile(call: FunctionCall, compiler: ExpressionCompiler): CompiledExpression {
   const callOf = (name: string): CompiledExpression => compileCall({ ...call, name: { ...call.name, name } }, compiler);
   const type = clockTypes.get(call.name.name);
-  if (call.name.name === "GEN_RANDOM_UUID" && isPostgresql(compiler.context)) return cast(callOf("UUID"), types.uuid);
+  if (call.name.name === "GEN_RANDOM_UUID" && dialectOf(compiler.context).hasExactTypes)
+    return cast(callOf("UUID"), types.uuid);
   if (type === undefined) return callOf(call.name.name.replace("GEN_RANDOM_", ""));
   const { parameters } = compiler.context;
   const { name } = call.name;

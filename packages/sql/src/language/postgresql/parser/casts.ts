@@ -30,8 +30,8 @@ const typeNames = Object.entries({
 /** Parses a type, and returns the cast of the value to it. */
 export function readCastTo(reader: TokenReader, value: Expression, start: number): Expression {
   // PostgreSQL prints a literal without a type in this way.
-  if (reader.isPostgresql && value.type === "null" && takePhrase(reader, "UNKNOWN")) return value;
-  const isInterval = reader.isPostgresql && reader.wordAhead(0) === "INTERVAL";
+  if (reader.dialect.hasPostgresqlTypeNames && value.type === "null" && takePhrase(reader, "UNKNOWN")) return value;
+  const isInterval = reader.dialect.hasPostgresqlTypeNames && reader.wordAhead(0) === "INTERVAL";
   const { to, modifier } = readType(reader);
   // It also prints the unit of a literal, whose text then has only whole units.
   const hasUnit = /^(?:YEAR|MONTH|DAY|HOUR|MINUTE|SECOND)$/.test(reader.wordAhead(0));
@@ -49,7 +49,7 @@ export function readCastTo(reader: TokenReader, value: Expression, start: number
 
 /** `modifier` is the length of a text, or the decimal places of a time. */
 function readType(reader: TokenReader): { readonly to: DataType; readonly modifier?: string | undefined } {
-  if (reader.isPostgresql) return { to: readPostgresqlType(reader) };
+  if (reader.dialect.hasPostgresqlTypeNames) return { to: readPostgresqlType(reader) };
   const { start } = reader.next;
   let name = typeNames.find(({ phrase }) => takePhrase(reader, phrase))?.type;
   if (name === undefined) {
@@ -77,7 +77,9 @@ export function tryReadTypedLiteral(reader: TokenReader): Expression | undefined
     reader.advance();
     reader.refuse("the length of an interval needs quotes, as in INTERVAL '5' SECOND", start);
   }
-  const isType = reader.isPostgresql ? isPostgresqlTypeWord(word) : typeNames.some(({ phrase }) => phrase === word);
+  const isType = reader.dialect.hasPostgresqlTypeNames
+    ? isPostgresqlTypeWord(word)
+    : typeNames.some(({ phrase }) => phrase === word);
   if (reader.peek(hasZone ? 4 : 1).kind !== "text" || !isType) return undefined;
   const { to } = readType(reader);
   const text = readTextLiteral(reader);

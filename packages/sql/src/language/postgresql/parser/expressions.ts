@@ -5,14 +5,14 @@ import { nestingDepthMax } from "../../../common/parser/limits.ts";
 import { readTextLiteral } from "../../../common/parser/names.ts";
 import { infixPrecedences } from "../../../common/parser/operators.ts";
 import type { SubqueryExpression } from "../../../common/parser/query-tree.ts";
-import type { Dialect, TokenReader } from "../../../common/parser/token-reader.ts";
+import type { Grammar, TokenReader } from "../../../common/parser/token-reader.ts";
 import { readCastTo } from "./casts.ts";
 import { negatedIf, operatorCall, rowItems } from "./nodes.ts";
 import { readStandardOperand } from "./operands.ts";
 import { isAtSubquery, readSubquery } from "./query.ts";
 import { refuseUnsupported, standardReservedWords, takePhrase, takeSchema } from "./words.ts";
 
-export const standardDialect: Dialect = {
+export const standardGrammar: Grammar = {
   reservedWords: standardReservedWords,
   readExpression: readStandardExpression,
 };
@@ -103,7 +103,7 @@ function nextOperator(reader: TokenReader, left: Expression): string {
   if (!["", "!=", "=>"].includes(signs) && !operators.has(signs)) refuseOperator(reader);
   const operator = signs || (reader.symbolAhead(0) ?? reader.wordAhead(0));
   if (operator === "AT" && reader.wordAhead(1) !== "TIME") return "";
-  if (operator === "OPERATOR" && !(reader.isPostgresql && reader.symbolAhead(1) === "(")) return "";
+  if (operator === "OPERATOR" && !(reader.dialect.hasCustomOperators && reader.symbolAhead(1) === "(")) return "";
   if (operator !== "->") return operator === "!=" ? "<>" : operator;
   if (reader.symbolAhead(1) === "*") reader.refuse("->* is not supported in standard SQL");
   // ksqlDB's `struct->field` binds as tightly as a dot. In `struct->'a'->b` it does not belong to the literal.
@@ -117,7 +117,7 @@ const operatorLengthMax = 63;
 /** The tokens of the next operator in the dialect `postgresql`. The lexer cannot join them, since `>>` also ends two types. */
 function operatorSigns(reader: TokenReader): string[] {
   const signs: string[] = [];
-  for (let end = reader.next.start; reader.isPostgresql && signs.length < operatorLengthMax; ) {
+  for (let end = reader.next.start; reader.dialect.hasCustomOperators && signs.length < operatorLengthMax; ) {
     const token = reader.peek(signs.length);
     if (token.kind !== "symbol" || token.start !== end || !/^[-+*/<>=~!@#%^&|?]/.test(token.value)) break;
     signs.push(token.value);
@@ -139,9 +139,9 @@ function refuseOperator(reader: TokenReader): never {
 function readPrefixed(reader: TokenReader): Expression {
   const { start } = reader.next;
   const operator = reader.symbolAhead(0) ?? reader.wordAhead(0);
-  if (reader.isPostgresql && operator === "~" && reader.advance())
+  if (reader.dialect.hasCustomOperators && operator === "~" && reader.advance())
     return operatorCall("~", [readStandardExpression(reader, precedences.sum)], reader.since(start));
-  if (reader.isPostgresql && /^[@|!#]/.test(operator)) refuseOperator(reader);
+  if (reader.dialect.hasCustomOperators && /^[@|!#]/.test(operator)) refuseOperator(reader);
   if (operator !== "NOT" && operator !== "-" && operator !== "+") return readStandardOperand(reader);
   reader.advance();
   const operand = readStandardExpression(reader, operator === "NOT" ? precedences.not : precedences.sign);
@@ -223,7 +223,12 @@ function takeQuantified(reader: TokenReader, { operator, left, start }: Operatio
   const test = readIn(reader, left, start);
   if (operator === (quantifier === "ANY" ? "=" : "<>")) return negatedIf(quantifier === "ALL", test);
   const anyOf = quantifiedComparisons[`${operator} ${quantifier}`];
-  if (reader.isPostgresql && anyOf !== undefined && test.type === "subquery" && test.values.length === 1)
+  if (
+    reader.dialect.hasSubqueryExpressions &&
+    anyOf !== undefined &&
+    test.type === "subquery" &&
+    test.values.length === 1
+  )
     return negatedIf(quantifier === "ALL", { ...test, kind: "any", anyOf });
   return reader.refuse(`${operator} ${quantifier} is not supported with a subquery. Use min, max or EXISTS`, start);
 }
@@ -279,9 +284,9 @@ function readTimeZone(reader: TokenReader, { left, start }: Operation): Expressi
 }
 
 function readCollation(reader: TokenReader, { left, start }: Operation): Expression {
-  if (reader.isPostgresql && takePhrase(reader, "PG_CATALOG")) reader.expectSymbol(".");
+  if (reader.dialect.hasSchemas && takePhrase(reader, "PG_CATALOG")) reader.expectSymbol(".");
   const { name, at, written = name } = reader.readName();
-  if (reader.isPostgresql)
+  if (reader.dialect.hasCollations)
     return /^(?:C(?:\.utf-?8)?|POSIX|default|ucs_basic)$/i.test(name)
       ? left
       : operatorCall("COLLATE", [left, { type: "text", value: written, at }], reader.since(start));

@@ -67,7 +67,7 @@ function readJoinCondition(reader: TokenReader): Pick<JoinedTable, "on" | "using
 function readTable(reader: TokenReader): FromItem {
   const { start } = reader.next;
   if (takePhrase(reader, "LATERAL") && reader.isSymbol("(")) {
-    if (reader.isPostgresql) return { ...(readSource(reader) as DerivedTable), isLateral: true };
+    if (reader.dialect.hasLateralSubqueries) return { ...(readSource(reader) as DerivedTable), isLateral: true };
     reader.advance();
     reader.refuse(
       "a LATERAL subquery is not supported. Join with one that has GROUP BY, DISTINCT ON or row_number",
@@ -82,12 +82,12 @@ function readTable(reader: TokenReader): FromItem {
   reader.advance();
   if (name === "TUMBLE" || name === "HOP" || name === "SESSION") return readWindowTable(reader, name, start);
   if (name === "TABLE") reader.refuse("TABLE(…) is not supported. Write FROM TUMBLE(source, time, size)", start);
-  const given = reader.isPostgresql && reader.symbolAhead(0) === ")" ? [] : readExpressions(reader);
+  const given = reader.dialect.hasFunctionsInFrom && reader.symbolAhead(0) === ")" ? [] : readExpressions(reader);
   reader.expectSymbol(")");
-  if (reader.isPostgresql && /^JSONB?_TO_RECORD(?:SET)?$/.test(name))
+  if (reader.dialect.hasFunctionsInFrom && /^JSONB?_TO_RECORD(?:SET)?$/.test(name))
     return readRecordTable(reader, name, given, start);
   const call = operatorCall(name, given, reader.since(start));
-  const hasOrdinality = reader.isPostgresql && takePhrase(reader, "WITH ORDINALITY");
+  const hasOrdinality = reader.dialect.hasFunctionsInFrom && takePhrase(reader, "WITH ORDINALITY");
   refuseUnsupported(reader, ["WITH ORDINALITY"]);
   return {
     type: "function",
@@ -130,7 +130,7 @@ function readSource(reader: TokenReader): NamedTable | DerivedTable {
   const name = hasSchema ? reader.readLabel() : reader.readName();
   if (reader.symbolAhead(0) === "." && reader.advance())
     reader.refuse(
-      `a schema ${reader.isPostgresql ? "other than public " : ""}is not supported. Write only the name of the stream, table or view`,
+      `a schema ${reader.dialect.hasSchemas ? "other than public " : ""}is not supported. Write only the name of the stream, table or view`,
       start,
     );
   return { type: "named", name, ...(hasSchema && { schema }), ...takeTableAlias(reader), at: reader.since(start) };

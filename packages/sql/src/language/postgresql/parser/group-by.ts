@@ -15,7 +15,7 @@ const setValuesMax = 100_000;
 
 export function readGroupBy(reader: TokenReader): Pick<QuerySelect, "groupBy" | "groupingSets"> {
   if (!reader.takeWord("GROUP", "BY")) return { groupBy: [] };
-  if (!reader.isPostgresql) return { groupBy: reader.list(() => readPlainElement(reader)).flat() };
+  if (!reader.dialect.hasGroupingSets) return { groupBy: reader.list(() => readPlainElement(reader)).flat() };
   const isDistinct = !takePhrase(reader, "ALL") && takePhrase(reader, "DISTINCT");
   let sets = readElement(reader);
   while (reader.takeSymbol(",")) sets = product(reader, sets, readElement(reader));

@@ -26,13 +26,14 @@ export function readStandardOperand(reader: TokenReader): Expression {
   if (word === "N" && reader.peek(1).kind === "text" && reader.peek(1).start === end) return readNationalText(reader);
   if (!reader.isName("a value") && word !== "LEFT" && word !== "RIGHT") return readOperand(reader);
   if (reader.symbolAhead(1) === "(" && word !== "MAP" && word !== "STRUCT") return readCall(reader);
-  if (callsWithoutParentheses.includes(word) || (reader.isPostgresql && sessionCalls.includes(word)))
+  if (callsWithoutParentheses.includes(word) || (reader.dialect.hasExtendedFunctions && sessionCalls.includes(word)))
     return { type: "call", name: reader.readName(), arguments: [], at: { start, end } };
   if (reader.symbolAhead(1) !== ".") return tryReadTypedLiteral(reader) ?? readOperand(reader);
   const source = reader.readName();
   reader.advance();
   if (reader.symbolAhead(0) === "*" && reader.advance()) {
-    if (!reader.isPostgresql) reader.refuse("a whole row is not supported as a value. Name one of its columns", start);
+    if (!reader.dialect.hasWholeRowReferences)
+      reader.refuse("a whole row is not supported as a value. Name one of its columns", start);
     return { type: "column", source, name: { name: wholeRowName, at: source.at }, at: reader.since(start) };
   }
   return { type: "column", source, name: reader.readLabel(), at: reader.since(start) };
@@ -88,9 +89,12 @@ const roundedClockTypes = new Map([
 function readCall(reader: TokenReader): Expression {
   const word = reader.wordAhead(0);
   const label = reader.readLabel();
-  const name = reader.isPostgresql && label.name === "UUID_GENERATE_V4" ? { ...label, name: "GEN_RANDOM_UUID" } : label;
+  const name =
+    reader.dialect.hasExtendedFunctions && label.name === "UUID_GENERATE_V4"
+      ? { ...label, name: "GEN_RANDOM_UUID" }
+      : label;
   const { start } = name.at;
-  const clockType = reader.isPostgresql ? roundedClockTypes.get(word) : undefined;
+  const clockType = reader.dialect.hasExtendedFunctions ? roundedClockTypes.get(word) : undefined;
   if (clockType !== undefined) {
     const modifiers = [reader.inParentheses(() => reader.takeKind("number") ?? reader.fail())];
     const at = reader.since(start);
@@ -104,7 +108,7 @@ function readCall(reader: TokenReader): Expression {
   if (word === "EXISTS")
     return { type: "subquery", kind: "exists", values: [], query: readSubquery(reader), at: reader.since(start) };
   if (word === "CAST") return { ...reader.inParentheses(() => readCast(reader, start)), at: reader.since(start) };
-  if (word === "ARRAY" && reader.isPostgresql)
+  if (word === "ARRAY" && reader.dialect.hasSubqueryExpressions)
     return { type: "subquery", kind: "array", values: [], query: readSubquery(reader), at: reader.since(start) };
   if (word === "ARRAY" && readSubquery(reader)) reader.refuse("ARRAY(SELECT …) is not supported. Use array_agg", start);
   const inside = reader.inParentheses(() => (argumentReaders.get(word) ?? readArguments)(reader, name));
@@ -181,11 +185,11 @@ function readArgument(reader: TokenReader): Expression | Expression[] {
 function readArguments(reader: TokenReader, name: Identifier): Arguments {
   if (reader.takeSymbol("*")) return { arguments: "*" };
   if (reader.isSymbol(")")) return { arguments: [] };
-  const names = reader.isPostgresql ? parameterNames.get(name.name) : undefined;
+  const names = reader.dialect.hasNamedArguments ? parameterNames.get(name.name) : undefined;
   if (names !== undefined) return { arguments: readNamedArguments(reader, name, names) };
   const isDistinct = !takePhrase(reader, "ALL") && takePhrase(reader, "DISTINCT");
   return {
-    arguments: reader.isPostgresql ? reader.longList(readArgument).flat() : readExpressions(reader),
+    arguments: reader.dialect.hasNamedArguments ? reader.longList(readArgument).flat() : readExpressions(reader),
     ...(isDistinct && { isDistinct }),
     ...(reader.isWord("ORDER") && { orderBy: readOrderBy(reader) }),
   };

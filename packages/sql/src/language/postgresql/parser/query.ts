@@ -85,7 +85,7 @@ function readSetOperations(
 function readBody(reader: TokenReader): QueryBody {
   const { start } = reader.next;
   if (reader.takeWord("SELECT")) return readSelect(reader, start);
-  if (reader.isPostgresql) refuseUnsupported(reader, ["INSERT", "UPDATE", "DELETE"], " inside a query");
+  if (reader.dialect.hasRowWrites) refuseUnsupported(reader, ["INSERT", "UPDATE", "DELETE"], " inside a query");
   if (!reader.takeWord("VALUES")) return readSubquery(reader);
   const rows = reader.longList(readRow);
   return { type: "values", rows, at: reader.since(start) };
@@ -93,7 +93,8 @@ function readBody(reader: TokenReader): QueryBody {
 
 function readSelect(reader: TokenReader, start: number): QuerySelect {
   // `EXISTS (SELECT FROM …)` needs no columns.
-  const hasNoItems = reader.isPostgresql && reader.wordAhead(-3) === "EXISTS" && reader.wordAhead(0) === "FROM";
+  const hasNoItems =
+    reader.dialect.hasSubqueryExpressions && reader.wordAhead(-3) === "EXISTS" && reader.wordAhead(0) === "FROM";
   const at = reader.since(start);
   const distinct = takeDistinct(reader);
   const items: QueryItem[] = hasNoItems
@@ -155,7 +156,7 @@ function takeLimit(reader: TokenReader): number | Expression | undefined {
 
 function readCount(reader: TokenReader, clause: string): number | Expression {
   const { kind, value } = reader.next;
-  if (reader.isPostgresql && (kind !== "number" || /[^;)]/.test(reader.symbolAhead(1) ?? "")))
+  if (reader.dialect.hasLimitExpressions && (kind !== "number" || /[^;)]/.test(reader.symbolAhead(1) ?? "")))
     return readStandardExpression(reader);
   if (kind !== "number" || !/^\d+$/.test(value)) reader.refuse(`${clause} must be a whole number`);
   reader.advance();

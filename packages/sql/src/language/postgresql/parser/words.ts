@@ -30,6 +30,6 @@ export const anySchema: RegExp = /^(?:public|pg_catalog|information_schema)$/i;
 
 /** Skips `public.` or `pg_catalog.`, since all names are in one schema. */
 export function takeSchema(reader: TokenReader, schemas: RegExp = /^(?:public|pg_catalog)$/i): boolean {
-  if (!reader.isPostgresql || reader.symbolAhead(1) !== ".") return false;
+  if (!reader.dialect.hasSchemas || reader.symbolAhead(1) !== ".") return false;
   return schemas.test(reader.next.value) && reader.advance() && reader.advance();
 }

@@ -10,7 +10,7 @@
 import type { Query } from "../../../common/parser/query-tree.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
-import { standardDialect } from "../../postgresql/parser/expressions.ts";
+import { standardGrammar } from "../../postgresql/parser/expressions.ts";
 import { readColumnNames } from "../../postgresql/parser/from.ts";
 import { readQuery } from "../../postgresql/parser/query.ts";
 import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
@@ -43,7 +43,7 @@ export interface CopyOption extends SyntaxNode {
 
 export function readCopy(reader: TokenReader): CopyStatement {
   const { start } = reader.next;
-  const [parts, text] = reader.withText(() => reader.firstOf({ dialect: standardDialect, read: readParts }));
+  const [parts, text] = reader.withText(() => reader.firstOf({ grammar: standardGrammar, read: readParts }));
   return { type: "copy", ...parts, text, at: reader.since(start) };
 }
 

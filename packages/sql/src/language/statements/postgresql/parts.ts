@@ -1,32 +1,32 @@
 /** The names and expressions in statements of the dialect `postgresql`. */
 import type { WrittenExpression } from "../../../common/parser/columns.ts";
-import type { Dialect, TokenReader } from "../../../common/parser/token-reader.ts";
+import type { Grammar, TokenReader } from "../../../common/parser/token-reader.ts";
 import type { Identifier } from "../../../common/parser/tree.ts";
-import { readStandardExpression, standardDialect } from "../../postgresql/parser/expressions.ts";
+import { readStandardExpression, standardGrammar } from "../../postgresql/parser/expressions.ts";
 import { takeSchema } from "../../postgresql/parser/words.ts";
 
 /** No word is reserved outside of expressions, because the log has inferred columns without quotes. */
-const declarationDialect: Dialect = {
+const declarationGrammar: Grammar = {
   reservedWords: new Set(),
-  readExpression: (reader) => reader.firstOf({ dialect: standardDialect, read: readStandardExpression }),
+  readExpression: (reader) => reader.firstOf({ grammar: standardGrammar, read: readStandardExpression }),
 };
 
 /** In the dialect `postgresql`, `read` gets its names and expressions. */
 export function inOwnDialect<Result>(reader: TokenReader, read: (reader: TokenReader) => Result): Result {
-  return reader.isPostgresql ? reader.firstOf({ dialect: declarationDialect, read }) : read(reader);
+  return reader.dialect.hasStandardDdl ? reader.firstOf({ grammar: declarationGrammar, read }) : read(reader);
 }
 
 /** The name of a stream, table, view or type, in any dialect. */
 export function readCatalogueName(reader: TokenReader, what?: string): Identifier {
   takeSchema(reader);
-  if (reader.isPostgresql && reader.symbolAhead(1) === ".")
+  if (reader.dialect.hasSchemas && reader.symbolAhead(1) === ".")
     reader.refuse("a schema other than public is not supported");
   return inOwnDialect(reader, (own) => own.readName(what));
 }
 
 export function readWrittenExpression(reader: TokenReader, precedenceMin = 0): WrittenExpression {
   const read = (own: TokenReader) => own.withText(() => readStandardExpression(own, precedenceMin));
-  const [expression, text] = reader.firstOf({ dialect: standardDialect, read });
+  const [expression, text] = reader.firstOf({ grammar: standardGrammar, read });
   return { expression, text };
 }
 

@@ -16,7 +16,7 @@ import type { CommonTable, FromItem, Query, QueryItem, QuerySelect } from "../..
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
 import { present } from "../../../common/parser/tree.ts";
-import { standardDialect } from "../../postgresql/parser/expressions.ts";
+import { standardGrammar } from "../../postgresql/parser/expressions.ts";
 import { readColumnNames, readFrom } from "../../postgresql/parser/from.ts";
 import { isAtSubquery, readCommonTables, readItem, readQuery } from "../../postgresql/parser/query.ts";
 import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
@@ -80,7 +80,7 @@ export function startsWriteRows(reader: TokenReader): boolean {
 /** `INSERT INTO name SELECT` is ksqlDB's persistent query for a stream. Only the catalogue knows, so it gets both readings. */
 export function readWrite(reader: TokenReader): WriteRows | InsertSelect {
   const { start } = reader.next;
-  const oneOff = { dialect: standardDialect, read: readWriteRows };
+  const oneOff = { grammar: standardGrammar, read: readWriteRows };
   const afterName = reader.wordAhead(reader.symbolAhead(3) === "." ? 5 : 3);
   if (reader.wordAhead(0) !== "INSERT" || !["SELECT", "WITH"].includes(afterName)) return reader.firstOf(oneOff);
   let asWrite: WriteRows | undefined;

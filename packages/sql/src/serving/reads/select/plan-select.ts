@@ -15,8 +15,8 @@ import { planSelect } from "../../../language/ksqldb/plan/plan-select.ts";
 import type { PlanContext } from "../../../language/planning/plan-context.ts";
 import { compileRowCount } from "../../../language/postgresql/binding/row-counts.ts";
 import { planStandardQuery, type StandardPlan } from "../../../language/postgresql/plan-query.ts";
-import { isStandardDialect } from "../../../language/settings/settings.ts";
-import { isPostgresql } from "../../../language/settings/statement-version.ts";
+import { sessionDialectOf } from "../../../language/settings/settings.ts";
+import { dialectOf } from "../../../language/settings/statement-version.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { readAsStandardSelect, type StandardSelect } from "../../../language/statements/views.ts";
 
@@ -56,7 +56,10 @@ export function chooseDialect(
   const asStandard = (): PlannedStandardSelect =>
     planStandardSelect(readAsStandardSelect(text, select.at, tokens), context);
   const tables = [select.from, ...select.joins.map(({ source }) => source)];
-  if (isStandardDialect(properties) || tables.some(({ name }) => catalogue.sources.get(name.name)?.view))
+  if (
+    sessionDialectOf(properties).plansKsqldbSelectAsStandard ||
+    tables.some(({ name }) => catalogue.sources.get(name.name)?.view)
+  )
     return asStandard();
   try {
     if (select.emit === undefined) planPullQuery(select, plan);
@@ -88,7 +91,7 @@ export function planStandardSelect(
   const { text, plan: given, catalogue, properties, principal, connection } = selectContext;
   const kind = statement.emit === undefined ? "pull" : "push";
   const context =
-    kind === "pull" && isPostgresql(given) && !selectContext.omitsSystemCatalog
+    kind === "pull" && dialectOf(given).hasSchemas && !selectContext.omitsSystemCatalog
       ? withSystemCatalog(given, catalogue, { properties, principal, connection })
       : given;
   const { limit, offset, ...unlimited } = statement.query;

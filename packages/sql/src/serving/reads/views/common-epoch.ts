@@ -5,8 +5,7 @@ import { Deadline, fetchAvailableEnds, type TopicEnds, type ViewProgress } from 
 import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
 import { fitsEpoch } from "../../../engine/views/task/barriers.ts";
-import { waitTimeoutOf } from "../../../language/settings/settings.ts";
-import { isPostgresql, versionOfSession } from "../../../language/settings/statement-version.ts";
+import { sessionDialectOf, waitTimeoutOf } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { AcknowledgedCommits } from "../commits/acknowledged-commits.ts";
 import type { RowBatches } from "../pull/execute-step.ts";
@@ -152,7 +151,7 @@ async function chooserOf(
 ): Promise<() => Steps | undefined> {
   const common = (): Steps | undefined => epochs.commonSteps(views);
   const arePublished = (): boolean => views.every(({ steps }) => steps.length > 0);
-  if (isPostgresql({ version: versionOfSession(properties) }) || views.some(({ running }) => running.target.stored)) {
+  if (sessionDialectOf(properties).hasStrictReads || views.some(({ running }) => running.target.stored)) {
     const deadline = within(waitTimeoutOf(properties, firstReadTimeoutMs));
     await epochs.until(() => arePublished() || views.some(({ isStopped }) => isStopped) || undefined, deadline, views);
     if (deadline.hasEnded && !arePublished()) throw timeoutError(deadline, explainLag(views, epochs));

@@ -8,7 +8,7 @@ import { versionsOfView } from "../../../engine/catalogue/view-versions.ts";
 import { spellingOfColumn } from "../../../language/postgresql/binding/sources.ts";
 import { defaultColumnName } from "../../../language/postgresql/expressions/column-names.ts";
 import { quoteName } from "../../../language/postgresql/parser/words.ts";
-import { isPostgresql, versionOfSession } from "../../../language/settings/statement-version.ts";
+import { hasDialectOfSession } from "../../../language/settings/statement-version.ts";
 import { type DataSource, isGeneratedKey } from "../../../language/sources/source.ts";
 import type { CreateView } from "../../../language/statements/views.ts";
 import { viewSettingsOf } from "../views/view-replacements.ts";
@@ -31,7 +31,7 @@ export function hasDefinition({ statement, properties }: InSession<CreateView>, 
   const partsOf = ({ query, columns, emit }: CreateView) => [query, columns, emit === "FINAL"];
   const merged = [...stored.properties, ...withoutReplacing(statement).properties];
   return (
-    isPostgresql(current) === isPostgresql({ version: versionOfSession(properties) }) &&
+    hasDialectOfSession(current, properties) &&
     isSameSyntax(partsOf(stored), partsOf(statement)) &&
     isSameSyntax({ properties: stored.properties }, { properties: merged }) &&
     isSameSyntax(viewSettingsOf(current.properties), viewSettingsOf(properties))

@@ -20,7 +20,7 @@ import { plainViewsTextOf } from "../../../engine/catalogue/plain-views.ts";
 import { formerCopiesOf } from "../../../engine/catalogue/view-sharing.ts";
 import { withDefaultTasks } from "../../../engine/catalogue/view-tasks.ts";
 import { versionsOfView, withCompletedReplacements } from "../../../engine/catalogue/view-versions.ts";
-import { dialectOf, dialectSetting } from "../../../language/settings/settings.ts";
+import { dialectNameOf, dialectSetting } from "../../../language/settings/settings.ts";
 import { indexesOf } from "../../../language/sources/source.ts";
 import type { AlterTable } from "../../../language/statements/postgresql/alter-table.ts";
 import type { CreateIndex } from "../../../language/statements/postgresql/indexes.ts";
@@ -283,7 +283,7 @@ function addInterimVersion(
   });
   if (queryText === undefined) return;
   const text = printCreateView({ ...create, queryText, isReplacing: true, ifNotExists: false });
-  const [parsed] = parseStatements(text, { dialect: dialectOf(properties) }) as [CreateView];
+  const [parsed] = parseStatements(text, { dialect: dialectNameOf(properties) }) as [CreateView];
   const step = { change: changeOf("replace", create), properties, statement: { ...parsed, name } };
   const after = plan.after(step);
   if (readsStoppedView(name.name, after, declared)) throw tooEarlyError(create);

@@ -6,7 +6,7 @@ import { sourcesReadByPlan } from "../../../engine/catalogue/new-query.ts";
 import { hasOtherKeyColumns } from "../../../engine/catalogue/replace.ts";
 import { changedColumnsOf, readsEarlierType } from "../../../engine/catalogue/replacement-checks.ts";
 import { versionsOfView } from "../../../engine/catalogue/view-versions.ts";
-import { dialectOf } from "../../../language/settings/settings.ts";
+import { dialectNameOf } from "../../../language/settings/settings.ts";
 import type { CreateView } from "../../../language/statements/views.ts";
 import { viewSettingsOf } from "../views/view-replacements.ts";
 import type { InSession } from "./declarations.ts";
@@ -80,7 +80,7 @@ export function inlinedQuery(
     !haveSameColumns(findSource(name, catalogue), findSource(name, target)) ||
     stopsAtMigration(name.name, catalogue, declared) ||
     readsStoppedView(name.name, catalogue, declared);
-  const settingsOf = (each: ReadonlyMap<string, string>): unknown[] => [dialectOf(each), viewSettingsOf(each)];
+  const settingsOf = (each: ReadonlyMap<string, string>): unknown[] => [dialectNameOf(each), viewSettingsOf(each)];
   const needed = new Set(readsOf(statement.name.name, target));
   const inlined: string[] = [];
   for (const view of views.toReversed()) {

@@ -7,7 +7,7 @@ import { type Catalogue, queriesUsingSource } from "../../../engine/catalogue/ca
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
 import type { PlainView } from "../../../language/planning/plan-context.ts";
 import { spellingOfColumn } from "../../../language/postgresql/binding/sources.ts";
-import { dialectOf } from "../../../language/settings/settings.ts";
+import { sessionDialectOf } from "../../../language/settings/settings.ts";
 import { type DataSource, isGeneratedKey } from "../../../language/sources/source.ts";
 import { printSourceDefinition } from "../../../language/statements/print-source.ts";
 import { printCreatePlainView } from "../../../language/statements/views.ts";
@@ -53,7 +53,7 @@ function describePlain(source: DataSource, context: IntrospectionContext): Sourc
   const { readers, writers } = queriesUsingSource(source, context.state.catalogue);
   return {
     name,
-    ...(dialectOf(context.session.properties) === "postgresql" && { postgresql: describeAsPostgresql(source) }),
+    ...(sessionDialectOf(context.session.properties).hasStandardDdl && { postgresql: describeAsPostgresql(source) }),
     windowType: window?.type ?? null,
     readQueries: readers.map((query) => toQueryInfo(query, context)),
     writeQueries: writers.map((query) => toQueryInfo(query, context)),

@@ -1,7 +1,7 @@
 /** Read-only statements: SHOW, DESCRIBE and EXPLAIN. */
 import { findSource } from "../../../engine/catalogue/catalogue.ts";
 import { type FunctionList, listPostgresqlFunctions } from "../../../language/postgresql/function-list.ts";
-import { dialectOf } from "../../../language/settings/settings.ts";
+import { sessionDialectOf } from "../../../language/settings/settings.ts";
 import type { DescribeFunctionOrConnector, DescribeStatement } from "../../../language/statements/describe.ts";
 import type { ShowStatement } from "../../../language/statements/show.ts";
 import type { ExplainStatement, Statement } from "../../../language/statements/statement.ts";
@@ -50,7 +50,7 @@ export async function executeIntrospection(
 }
 
 function functionsOf({ functions, session }: IntrospectionContext): FunctionList {
-  return dialectOf(session.properties) === "postgresql" ? listPostgresqlFunctions(functions) : functions;
+  return sessionDialectOf(session.properties).hasExtendedFunctions ? listPostgresqlFunctions(functions) : functions;
 }
 
 async function show(statement: ShowStatement, context: IntrospectionContext): Promise<KsqlEntityBody> {
@@ -70,7 +70,7 @@ async function show(statement: ShowStatement, context: IntrospectionContext): Pr
     case "FUNCTIONS":
       return showFunctions(functionsOf(context));
     case "TYPES":
-      return showTypes(state.catalogue.types, dialectOf(session.properties) === "postgresql");
+      return showTypes(state.catalogue.types, sessionDialectOf(session.properties));
     case "PROPERTIES":
       return showProperties(session.properties);
     case "VARIABLES":

@@ -11,7 +11,11 @@ import type { ForeignKey } from "../../../engine/catalogue/foreign-keys.ts";
 import type { HistoryStart } from "../../../engine/catalogue/persistent-query.ts";
 import type { ViewTransition } from "../../../engine/catalogue/view-versions.ts";
 import type { StatementAuthor } from "../../../engine/users/user.ts";
-import { defaultSqlSemanticsVersion, type SqlSemanticsVersion } from "../../../language/settings/statement-version.ts";
+import {
+  defaultSqlSemanticsVersion,
+  isKnownVersion,
+  type SqlSemanticsVersion,
+} from "../../../language/settings/statement-version.ts";
 import type { StatementTopic } from "./statement-topic.ts";
 
 /** The fields that all versions share: all releases must agree on which statements count. */
@@ -258,5 +262,5 @@ function shuttingDown(): Error {
 }
 
 function isReadable(command: Envelope): command is Command {
-  return [1, 2, 3, 4].includes(command.version);
+  return isKnownVersion(command.version);
 }

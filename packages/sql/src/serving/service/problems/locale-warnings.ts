@@ -8,7 +8,7 @@ import { sourcesReadByPlan } from "../../../engine/catalogue/new-query.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
 import { storedDefinitionOf } from "../../../engine/catalogue/view-definition.ts";
 import { findZone, hourMs } from "../../../language/postgresql/expressions/times.ts";
-import { isPostgresql } from "../../../language/settings/statement-version.ts";
+import { dialectOf } from "../../../language/settings/statement-version.ts";
 import { storedTimeZoneOf } from "../../../language/settings/time-zone.ts";
 import type { IntrospectionContext } from "../introspection/introspection-context.ts";
 import { ConnectApi, type DatabaseLocale } from "../statements/connect-api.ts";
@@ -24,7 +24,7 @@ export async function findLocaleWarnings(
   catalogue: Catalogue,
   { functions, sendToConnect, world }: Pick<IntrospectionContext, "functions" | "sendToConnect" | "world">,
 ): Promise<string[]> {
-  if (!isPostgresql(query) || !("relation" in query.plan) || sendToConnect === undefined) return [];
+  if (!dialectOf(query).hasCollations || !("relation" in query.plan) || sendToConnect === undefined) return [];
   const topics = topicsByConnector(query, catalogue);
   if (topics.size === 0) return [];
   const create = storedDefinitionOf(query);

@@ -1,6 +1,8 @@
 /** Names the columns of a stream or table that do not get everything that its topic has. */
+
 import { findRetypedFields, hasOtherNumbers, schemaToAnnotatedType } from "@samsa/registry/types";
 import { isPlainObject, type Type } from "@samsa/values";
+import { postgresqlDialect } from "../../../common/dialects.ts";
 import { hasOtherOrderThanText } from "../../../common/values/plain-types.ts";
 import { formatSqlType, type SqlType } from "../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
@@ -130,7 +132,7 @@ function textComparisonWarnings({ name, columns }: DataSource, row: Type | undef
   const itemsOf = (type: SqlType): SqlType => (type.kind === "ARRAY" ? itemsOf(type.items) : type);
   const texts = columns.flatMap((column, index) => {
     const [field, own] = [fields[index], itemsOf(column.type)];
-    const type = field && itemsOf(sqlTypeOfValueType(field.type, { isPostgresql: true }));
+    const type = field && itemsOf(sqlTypeOfValueType(field.type, { dialect: postgresqlDialect }));
     const isText = own.kind === "VARCHAR" && !own.isExact;
     return isText && type && hasOtherOrderThanText(type) ? [`${column.name} (${type.name || type.variant})`] : [];
   });

@@ -1,6 +1,7 @@
 /** Gives a CREATE the columns, key and formats of a database's table. */
 
 import { type Field, parseType, withSqlType } from "@samsa/values";
+import { postgresqlDialect } from "../../../common/dialects.ts";
 import type { ColumnDefinition } from "../../../common/parser/columns.ts";
 import { printDataType } from "../../../common/parser/data-types.ts";
 import type { WithClauseProperty } from "../../../common/parser/tree.ts";
@@ -81,7 +82,7 @@ function columnsOfTable({ kind, name: { at } }: CreateSource, table: DefinedTabl
   if (kind === "STREAM")
     fields.unshift({ name: fields.some(({ name }) => name === "__op") ? "__OP" : "__op", type: { kind: "string" } });
   const role = kind === "TABLE" ? "PRIMARY KEY" : "KEY";
-  const options = { isPostgresql: true, isJson: table.valueFormat.startsWith("JSON") };
+  const options = { dialect: postgresqlDialect, isJson: table.valueFormat.startsWith("JSON") };
   return columnsOfFields(fields, options).map(({ type, ...name }) => ({
     name: { ...name, at },
     dataType: postgresqlDataType(type, at),

@@ -16,7 +16,7 @@ import { type Catalogue, queriesUsingSource } from "../../../engine/catalogue/ca
 import type { DefaultFormats } from "../../../engine/catalogue/define-source.ts";
 import { tryDecodePrintableText } from "../../../engine/topics/detected-format.ts";
 import type { SampleRecord } from "../../../engine/topics/newest-records.ts";
-import { isPostgresql, type SqlSemanticsVersion } from "../../../language/settings/statement-version.ts";
+import { dialectOf, type SqlSemanticsVersion, versionOf } from "../../../language/settings/statement-version.ts";
 import { type ChangeEnvelopeKind, columnsWithRole } from "../../../language/sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
@@ -86,7 +86,7 @@ async function completed(
   const isKeyOptional =
     create.kind === "STREAM" && !isOpen && (given.window ?? given.keySchemaId ?? given.keyFullName) === undefined;
   // 0.4 inferred only value columns, and only from the registry.
-  const isAsIn04 = context.version === 2 && !isOpen && (hasKeys || isKeyOptional);
+  const isAsIn04 = versionOf(context).infersOnlyValues && !isOpen && (hasKeys || isKeyOptional);
   // A key before the listed columns would shift the values of INSERT and SELECT *.
   const staysKeyless =
     old === undefined ? isKeyOptional && (hasValues || isAsIn04) : columnsWithRole(old, "key").length === 0;
@@ -94,7 +94,7 @@ async function completed(
     keyFormat === undefined ? guessesKey : !hasKeys && !staysKeyless && (guessesKey || isRegistryFormat(keyFormat));
   if (topic === undefined || formats.registry === undefined || !(needsValues || needsKeys)) return create;
   const records = withoutWindows(await recordsOf(topic), given).filter(
-    (record) => !(isPostgresql(context) && isBlankText(record.value)),
+    (record) => !(dialectOf(context).infersTypesFromText && isBlankText(record.value)),
   );
   const types = new TopicTypeDetector(topic, isAsIn04 ? [] : records, formats.registry);
   let value = needsValues
@@ -109,7 +109,7 @@ async function completed(
   let envelope = given.envelope ?? (isOpen && value ? await envelopeOf(create, value, types, keyFormat) : undefined);
   const detected = hasValues || value === undefined ? [] : valueColumns(create, value, given, envelope, context);
   const sampled =
-    isPostgresql(context) && !hasValues && given.isWrapped !== false && value?.samples !== undefined
+    dialectOf(context).infersTypesFromText && !hasValues && given.isWrapped !== false && value?.samples !== undefined
       ? sampleColumns(
           value.samples,
           create.watermark?.column.name ?? given.timestampColumn,
@@ -155,8 +155,14 @@ async function completed(
     WRAP_SINGLE_VALUE: isSingle ? "TRUE" : undefined,
   };
   const noted = sampled ? { ...create, notices: [...(create.notices ?? []), ...sampled.notices] } : create;
-  const complete = withAdded(noted, keys, values, properties, isPostgresql(context) ? postgresqlDataType : dataTypeOf);
-  if (context.version === 2 || context.writesUpperCase === true) return complete;
+  const complete = withAdded(
+    noted,
+    keys,
+    values,
+    properties,
+    dialectOf(context).hasPostgresqlTypeNames ? postgresqlDataType : dataTypeOf,
+  );
+  if (versionOf(context).infersOnlyValues || context.writesUpperCase === true) return complete;
   const jsonKey = key?.format === "JSON" ? await types.of("key", { name: "JSON" }) : undefined;
   return withAdded(complete, [], [], {
     KEY_FIELD_NAMES: inferFieldNames(complete, "key", jsonKey, context.catalogue),
@@ -224,7 +230,7 @@ function valueColumns(
 ): InferredColumn[] {
   const options = {
     keepsCase: valueSchemaId !== undefined,
-    isPostgresql: isPostgresql(context),
+    dialect: dialectOf(context),
     isJson: format.startsWith("JSON"),
   };
   if (isWrapped === false) return [{ name: "ROWVAL", type: sqlTypeOfValueType(type, options) }];
@@ -240,7 +246,10 @@ function valueColumns(
     envelope === "DEBEZIUM" && kind === "STREAM"
       ? [
           {
-            name: options.isPostgresql && !fields.some(({ name }) => name === "__op") ? "__op" : operationColumnName,
+            name:
+              options.dialect.foldsToLowerCase && !fields.some(({ name }) => name === "__op")
+                ? "__op"
+                : operationColumnName,
             type: { kind: "string" },
           },
         ]
@@ -270,7 +279,7 @@ async function keyOf(
     throw new Error("The keys of the topic are windowed. Add WINDOW_TYPE, and WINDOW_SIZE unless they are sessions.");
   const named = envelope === undefined ? fieldsOf(header?.key) : undefined;
   if (named !== undefined && header?.keyFormat === "kafka" && (name ?? "KAFKA") === "KAFKA") {
-    const columns = columnsOfFields(named, { keepsCase: true, isPostgresql: isPostgresql({ version }) });
+    const columns = columnsOfFields(named, { keepsCase: true, dialect: dialectOf({ version }) });
     const written = columns[0]?.type.kind;
     if (keyKinds.some((each) => each !== written && each !== "BYTES"))
       throw new Error(`The keys are ${written} in the format KAFKA. List that type, or add KEY_FORMAT.`);
@@ -306,7 +315,7 @@ async function keyOf(
     throw new Error(`The keys are text in the format ${format}. List a VARCHAR, or add KEY_FORMAT.`);
   const options = {
     isKey: true,
-    isPostgresql: isPostgresql({ version }),
+    dialect: dialectOf({ version }),
     keepsCase: schemaId !== undefined,
     isJson: format.startsWith("JSON"),
   };

@@ -1,5 +1,7 @@
 /** The columns of JSON without declared types, in the dialect `postgresql`. They must also fit the values that come later. */
+
 import { getOwnField, isRawJsonNumber, type PlainObject } from "@samsa/values";
+import { postgresqlDialect } from "../../../common/dialects.ts";
 import { parseDecimal } from "../../../common/values/decimals.ts";
 import {
   isUndetermined,
@@ -33,7 +35,7 @@ export function sampleColumns(
   const fields = fieldNamesOf(rows).map((name) => ({ name, type: { kind: "string" } as const }));
   const columns = new Map(old && valueColumnsOf(old).map((column) => [column.name, column]));
   const [undetermined, converted, mixed]: [string[], string[], string[]] = [[], [], []];
-  for (const column of columnsOfFields(fields, { isPostgresql: true })) {
+  for (const column of columnsOfFields(fields, { dialect: postgresqlDialect })) {
     const { name, written = name } = column;
     const earlier = columns.get(name) ?? (old && columns.get(name.toUpperCase()));
     if (earlier !== undefined && !isUndetermined(earlier.type)) continue;

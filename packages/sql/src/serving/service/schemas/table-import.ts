@@ -5,7 +5,7 @@ import { StatementError } from "../../../common/statement-error.ts";
 import { type ApplyStatementOptions, applyStatement } from "../../../engine/catalogue/apply-statement.ts";
 import { type Catalogue, findSource, queriesUsingSource } from "../../../engine/catalogue/catalogue.ts";
 import { hasOtherKeyColumns } from "../../../engine/catalogue/replace.ts";
-import { isPostgresql } from "../../../language/settings/statement-version.ts";
+import { versionOf } from "../../../language/settings/statement-version.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import type { ImportSchema } from "../../../language/statements/postgresql/import-schema.ts";
@@ -120,7 +120,7 @@ function findRefreshes(
 ): RefreshView[] | undefined {
   const { readers, writers } = queriesUsingSource(old, catalogue);
   const isConsistent = (query: (typeof readers)[number]): boolean =>
-    isPostgresql(query) && catalogue.sources.get(query.into)?.view?.hasEpochs === true;
+    versionOf(query).stopsAtSchemaChanges && catalogue.sources.get(query.into)?.view?.hasEpochs === true;
   if (writers.length > 0 || !readers.every(isConsistent)) return undefined;
   const { at } = create;
   const refreshes = [...new Set(readers.map(({ into }) => into))].map(

@@ -13,9 +13,9 @@ import type { PlanContext } from "../../../language/planning/plan-context.ts";
 import type { ReadStep } from "../../../language/planning/steps.ts";
 import {
   autoOffsetResetSetting,
-  dialectOf,
   isFreshRead,
   isTableScanEnabled,
+  sessionDialectOf,
   waitTimeoutOf,
 } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
@@ -89,7 +89,7 @@ export function startStandardSelect(
     kind === "pull"
       ? pullResults(withScanReader(plan, options, runStandardPull), plan.sources, options)
       : runStandardPush(plan, { ...options, from: autoOffsetResetSetting(options.properties) }, shared);
-  const isTyped = dialectOf(options.properties) === "postgresql";
+  const isTyped = sessionDialectOf(options.properties).hasPostgresqlTypeNames;
   return {
     columns,
     ...(isTyped && { postgresqlTypes: columns.map(({ type }) => formatPostgresqlType(type)) }),

@@ -1,6 +1,7 @@
 /** Prepares any statement but SELECT for a driver. */
 
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
+import { postgresqlDialect } from "../../../common/dialects.ts";
 import { readTokens } from "../../../common/parser/lexer.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { runInSlices, wrapSteps } from "../../../common/parser/work-steps.ts";
@@ -162,7 +163,7 @@ function executeSet(
 
 /** The verb, and for a definition the kind of its object. */
 function commandTagOf(text: string): string {
-  const words = readTokens(text, true).filter(
+  const words = readTokens(text, postgresqlDialect).filter(
     ({ kind, value }) => kind === "word" && !["OR", "REPLACE", "UNIQUE", "SOURCE", "SINK"].includes(value),
   );
   const [verb = "", kind, last] = words.map(({ value }) => value);

@@ -1,5 +1,6 @@
 /** SET, RESET and SHOW in the dialect `postgresql`. */
 
+import { isDriverDialect } from "../../../common/dialects.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { findZone } from "../../../language/postgresql/expressions/times.ts";
 import {
@@ -55,7 +56,7 @@ export function changeSetting(
 /** For SET and `set_config` of a driver, whose session keeps its dialect. */
 export function changeDriverSetting(name: string, value: string | undefined, change: SettingChange): void {
   if (!isDialectSetting(name)) changeSetting(name, value, change);
-  else if (value !== undefined && value.toLowerCase() !== "postgresql")
+  else if (value !== undefined && !isDriverDialect(value))
     throw conditionError("cant_change_runtime_param", "The session of a driver always has the dialect postgresql.");
 }
 

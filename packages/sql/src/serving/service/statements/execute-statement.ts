@@ -22,8 +22,8 @@ import type { FunctionRegistry } from "../../../language/expressions/calls/regis
 import { refusingAt } from "../../../language/postgresql/expressions/evaluation.ts";
 import { allNodes } from "../../../language/postgresql/parser/nodes.ts";
 import {
-  dialectOf,
   isSettingEffective,
+  sessionDialectOf,
   settingValueError,
   waitTimeoutOf,
 } from "../../../language/settings/settings.ts";
@@ -104,7 +104,7 @@ export function* validateStatements(
     else if (statement.type === "insert values") checkInsert(statement, catalogue, functions);
     else if (statement.type === "write rows")
       yield* planWithoutRows(statement, { text, catalogue, properties: session }, functions);
-    else if (statement.type === "set" && dialectOf(session) === "postgresql")
+    else if (statement.type === "set" && sessionDialectOf(session).hasUtilityStatements)
       refusingAt(statement, () => checkedSetting(propertyNameOf(statement), statement.value.value));
     else if (statement.type === "set") {
       const invalidReason = settingValueError(statement.name.value, statement.value.value);

@@ -3,7 +3,7 @@
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
-import { isPostgresql } from "../../../language/settings/statement-version.ts";
+import { versionOf } from "../../../language/settings/statement-version.ts";
 import type { IntrospectionContext } from "../introspection/introspection-context.ts";
 
 export function terminatedViewTopics({ sources, queries }: Catalogue): Set<string> {
@@ -22,7 +22,7 @@ export function describePausedInputs(
     catalogue.sources.has(name) ? defaultSpelling(name) : undefined;
   const sentences = readers.flatMap(({ plan, into, isPaused, version }) => {
     if (!("relation" in plan) || isPaused) return [];
-    const keepsEpochs = isPostgresql({ version }) && plan.isOneTask;
+    const keepsEpochs = versionOf({ version }).waitsForInputs && plan.isOneTask;
     const inputs = new Set(plan.sources);
     const found: string[] = [];
     for (const input of inputs) {

@@ -1,5 +1,7 @@
 /** Maps between SQL's types and those of `@samsa/values`. A SQL value is also a value of its type there. */
+
 import { type Field, isNestedType, type StructType, type Type, withSqlType } from "@samsa/values";
+import type { Dialect } from "../../../common/dialects.ts";
 import { foldName } from "../../../common/parser/names.ts";
 import type { Identifier } from "../../../common/parser/tree.ts";
 import { decimalPrecisionMax } from "../../../common/values/limits.ts";
@@ -75,14 +77,14 @@ export interface TypeInferenceOptions {
   readonly isKey?: boolean;
   /** The maps of JSON have only keys of VARCHAR. */
   readonly isJson?: boolean;
-  /** Gives PostgreSQL's types and spelling. It uses the `sqlType` of each value's type: see `withSqlType`. */
-  readonly isPostgresql?: boolean;
+  /** Decides on types and spelling. Exact types use the `sqlType` of each value's type: see `withSqlType`. */
+  readonly dialect?: Dialect;
 }
 
 export function sqlTypeOfValueType(type: Type, options: TypeInferenceOptions = {}): SqlType {
   const own = typeOfKind(type, options);
   const isFinerKey = options.isKey === true && own.kind === "VARCHAR" && "digits" in type && type.digits > 6;
-  return options.isPostgresql && !isNestedType(type) && !isFinerKey ? postgresqlTypeOfScalar(type, own) : own;
+  return options.dialect?.hasExactTypes && !isNestedType(type) && !isFinerKey ? postgresqlTypeOfScalar(type, own) : own;
 }
 
 function typeOfKind(type: Type, options: TypeInferenceOptions): SqlType {
@@ -145,7 +147,7 @@ export function columnsOfFields(fields: readonly Field[], options: TypeInference
   const byUpperCase = Map.groupBy(fields, ({ name }) => name.toUpperCase());
   return fields.map(({ name, type }) => {
     const isUnique = byUpperCase.get(name.toUpperCase())?.length === 1;
-    if (options.isPostgresql) {
+    if (options.dialect?.foldsToLowerCase) {
       const quote = isUnique ? '"' : "`";
       const token = quote + name.replaceAll(quote, quote + quote) + quote;
       return { ...foldName(name, token), type: sqlTypeOfValueType(type, options) };
