@@ -29,6 +29,15 @@ export async function compareWithKafka(
   return printComparison(run.name, rounds, run.rows).markdown;
 }
 
+/** Yields each participant with each round, counted from 0. Every second round has the reverse order. */
+export function* inTurns<Participant>(
+  participants: readonly Participant[],
+  rounds: number,
+): Generator<[round: number, participant: Participant]> {
+  for (let round = 0; round < rounds; round++)
+    for (const participant of round % 2 === 0 ? participants : participants.toReversed()) yield [round, participant];
+}
+
 export function bundleSamsa(): void {
   execFileSync(process.execPath, [join(root, "packages/samsa/tools/bundle.ts")], {
     stdio: ["ignore", process.stderr, "inherit"],

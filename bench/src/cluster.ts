@@ -3,7 +3,6 @@
  * in-sync replicas acknowledge it. Measures the CPU and memory of all nodes together, and how long a partition is
  * unavailable after its leader was killed.
  */
-import { tmpdir } from "node:os";
 import { install } from "@samsa/interop-tests/install";
 import type { BrokerKind } from "@samsa/interop-tests/targets";
 import { compareWithKafka } from "./beside-kafka.ts";
@@ -50,7 +49,7 @@ const short: Size = { rounds: 3, warmBytes: 300e6, bytes: 600e6, kills: 1, fills
 export async function runClusterBench(isShort: boolean): Promise<void> {
   const [name, size] = isShort ? ["short", short] : ["full", full];
   install(["kafka", "python"]);
-  using ballast = new PageCacheBallast(tmpdir());
+  using ballast = new PageCacheBallast();
   const table = await compareWithKafka({ name, rounds: size.rounds, rows: clusterRows }, (kind) => {
     if (size.fillsMemory) ballast.fill();
     return measure(kind, size);

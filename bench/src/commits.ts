@@ -3,11 +3,11 @@ import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { join } from "node:path";
 import { buildCommit } from "./against/earlier-build.ts";
+import { releaseCommits } from "./broker-names.ts";
 import { root } from "./brokers.ts";
 import { cpuSecondsOf } from "./cpu.ts";
 import { median, percentile } from "./report.ts";
 import { psql, run, type Server, startServer } from "./sql-processes.ts";
-import { releaseCommits } from "./sweep/options.ts";
 
 const rows = 100_000;
 const commitsPerSecond = 200;

@@ -26,6 +26,13 @@ function secondsAt(file: string, field: number): number {
   return (Number(fields[field]) + Number(fields[field + 1])) / clockTicksPerSecond;
 }
 
+/** The time of all cores so far, in ticks. A core that waits for the disk is idle. */
+export function machineTicks(): { busy: number; idle: number } {
+  const ticks = readFileSync("/proc/stat", "utf8").split(/\s+/, 9).slice(1).map(Number);
+  const idle = ticks[3]! + ticks[4]!;
+  return { busy: ticks.reduce((sum, each) => sum + each) - idle, idle };
+}
+
 /** An option of the JVM. The time of a compiler thread that has ended could not be read. */
 export const keepCompilerThreads = "-XX:-UseDynamicNumberOfCompilerThreads";
 

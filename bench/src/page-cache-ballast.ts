@@ -5,10 +5,11 @@
  * pages, which the kernel evicts first.
  *
  * The file is a hole of the size of the memory, so reading it uses pages but no disk. Reading continues where it ended,
- * over the pages that were evicted longest ago.
+ * over the pages that were evicted longest ago. The file is kept, because filling all memory takes a minute. Its
+ * first bytes say where the next run continues.
  */
-import { closeSync, ftruncateSync, openSync, readFileSync, readSync, rmSync } from "node:fs";
-import { totalmem } from "node:os";
+import { closeSync, constants, ftruncateSync, mkdirSync, openSync, readFileSync, readSync, writeSync } from "node:fs";
+import { homedir, totalmem } from "node:os";
 import { join } from "node:path";
 
 /** Stays free: the kernel starts to reclaim pages below a part of that. */
@@ -19,14 +20,15 @@ const block = Buffer.alloc(16 * 1024 * 1024);
 export class PageCacheBallast implements Disposable {
   readonly #file: number;
   readonly #sizeBytes = Math.floor(totalmem() / block.length) * block.length;
-  #at = 0;
+  #at: number;
 
-  constructor(directory: string) {
-    const path = join(directory, `samsa-bench-ballast-${process.pid}`);
-    this.#file = openSync(path, "w+");
-    // The file is removed when this process ends.
-    rmSync(path);
+  constructor() {
+    const folder = join(homedir(), ".cache", "samsa-bench");
+    mkdirSync(folder, { recursive: true });
+    this.#file = openSync(join(folder, "ballast"), constants.O_RDWR | constants.O_CREAT);
     ftruncateSync(this.#file, this.#sizeBytes);
+    readSync(this.#file, block, 0, 8, 0);
+    this.#at = block.readDoubleLE() % this.#sizeBytes;
   }
 
   /** Reads until hardly any memory is free, or the kernel evicts pages. With fragmented memory it does that earlier. */
@@ -46,6 +48,8 @@ export class PageCacheBallast implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    block.writeDoubleLE(this.#at);
+    writeSync(this.#file, block, 0, 8, 0);
     closeSync(this.#file);
   }
 }

@@ -2,7 +2,6 @@
  * `npm run bench -- against COMMIT`: the hot path beside that of another commit. The brokers keep running, so that they
  * stay warm, and take turns at each load.
  */
-import { tmpdir } from "node:os";
 import { install } from "@samsa/interop-tests/install";
 import { bundleSamsa, printComparison } from "../beside-kafka.ts";
 import type { Measurements } from "../broker-turn.ts";
@@ -13,7 +12,7 @@ import { apacheKafka } from "../report.ts";
 import type { BenchmarkRow } from "../rows.ts";
 import { buildClients, LoadedBroker } from "../steady/loaded-broker.ts";
 import { type PhaseContext, phases } from "../steady/phases.ts";
-import { runPhase } from "../steady/steady.ts";
+import { runPhase } from "../steady/run-phase.ts";
 import { warmUp } from "../warm-up.ts";
 import { buildCommit } from "./earlier-build.ts";
 
@@ -51,7 +50,7 @@ export async function runAgainstBench([commit, ...words]: readonly string[]): Pr
     [commit, started.use(await LoadedBroker.start("samsa", {}, entry))],
   ]);
   if (hasKafka) nodes.set(apacheKafka.key, started.use(await LoadedBroker.start("apache-kafka", {})));
-  using ballast = new PageCacheBallast(tmpdir());
+  using ballast = new PageCacheBallast();
   const rounds = Array.from({ length: Number(options.rounds ?? 3) }, () => new Map<string, Measurements>());
   for (const [key, node] of nodes)
     for (const name of names)

@@ -6,8 +6,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { install } from "@samsa/interop-tests/install";
 import { run } from "@samsa/interop-tests/processes";
 import { buildCommit } from "../against/earlier-build.ts";
+import { releaseCommits } from "../broker-names.ts";
 import { root } from "../brokers.ts";
-import { releaseCommits } from "../sweep/options.ts";
 import { type Figures, measure, measurePostgresql } from "./meter.ts";
 import {
   type ApplicationOptions,

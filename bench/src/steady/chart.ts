@@ -1,15 +1,13 @@
 /** Draws the p99 of each second on a logarithmic scale, with the phases side by side and a line for each run. */
-import type { BrokerKind } from "@samsa/interop-tests/targets";
-import { apacheKafka } from "../report.ts";
+import { type BrokerName, colours, titleOf } from "../broker-names.ts";
 
 export interface LatencySeries {
   readonly phase: string;
-  readonly kind: BrokerKind;
+  readonly broker: BrokerName;
   readonly p99Ms: readonly number[];
 }
 
 const [width, height, left, top, bottom] = [1100, 400, 70, 60, 350];
-const colours: Record<BrokerKind, string> = { samsa: "#1a7f37", "apache-kafka": "#8250df" };
 
 export function drawLatencyChart(series: readonly LatencySeries[], caption: string): string {
   const decades = Math.ceil(Math.log10(Math.max(100, ...series.flatMap(({ p99Ms }) => p99Ms))));
@@ -28,19 +26,19 @@ export function drawLatencyChart(series: readonly LatencySeries[], caption: stri
       `<text x="${xOf(secondsOf(lines) / 2)}" y="${y}" text-anchor="middle">${text}</text>`;
     parts.push(`<path d="M${xOf(0)} ${top}V${bottom}" stroke="#d0d7de"/>`);
     parts.push(label(bottom + 18, phase), label(bottom + 34, `${secondsOf(lines)} s`));
-    for (const { kind, p99Ms } of lines) {
+    for (const { broker, p99Ms } of lines) {
       const points = p99Ms.map((ms, second) => `${xOf(second + 0.5)},${yOf(ms)}`).join(" ");
-      parts.push(`<polyline points="${points}" fill="none" stroke="${colours[kind]}" stroke-opacity="0.8"/>`);
+      parts.push(`<polyline points="${points}" fill="none" stroke="${colours[broker]}" stroke-opacity="0.8"/>`);
     }
     start += secondsOf(lines);
   }
-  const legend = [...new Set(series.map(({ kind }) => kind))].map(
-    (kind) => `<tspan fill="${colours[kind]}">${kind === "samsa" ? "Samsa" : apacheKafka.title}</tspan>`,
+  const legend = [...new Set(series.map(({ broker }) => broker))].map(
+    (broker) => `<tspan fill="${colours[broker]}">${titleOf(broker)}</tspan>`,
   );
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" font-family="sans-serif" font-size="11">`,
     `<rect width="${width}" height="${height}" fill="white"/>`,
-    `<text x="12" y="22" font-size="15">End-to-end latency, p99 of each second: ${legend.join(" and ")}</text>`,
+    `<text x="12" y="22" font-size="15">End-to-end latency, p99 of each second: ${legend.join(", ")}</text>`,
     `<text x="12" y="40" fill="#57606a">${caption}</text>`,
     ...parts,
     "</svg>\n",

@@ -8,6 +8,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { createTopics, deleteTopics } from "@samsa/interop-tests/admin";
 import { type Daemon, run, startDaemon } from "@samsa/interop-tests/processes";
 import { type BrokerKind, freePorts, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
+import { buildCommit } from "../against/earlier-build.ts";
+import { type BrokerName, releaseCommits } from "../broker-names.ts";
 import { Broker } from "../brokers.ts";
 import type { PageCacheBallast } from "../page-cache-ballast.ts";
 import type { Load } from "../prepared/loads.ts";
@@ -39,6 +41,12 @@ export class LoadedBroker implements AsyncDisposable {
     this.broker = broker;
     this.tlsFlags = tlsFlags;
     this.metricsUrl = metricsUrl;
+  }
+
+  static startByName(name: BrokerName, settings: Readonly<Record<string, string>>): Promise<LoadedBroker> {
+    const commit = releaseCommits[name];
+    const entry = commit === undefined ? undefined : buildCommit(commit);
+    return LoadedBroker.start(name === "kafka" ? "apache-kafka" : "samsa", settings, entry);
   }
 
   static async start(

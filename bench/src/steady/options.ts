@@ -1,42 +1,45 @@
 /** The words after `npm run bench -- steady`. */
 import { join } from "node:path";
-import type { BrokerKind } from "@samsa/interop-tests/targets";
+import { choose } from "../arguments.ts";
+import { type BrokerName, brokerNames } from "../broker-names.ts";
 import { phases } from "./phases.ts";
 
 export interface SteadyOptions {
   readonly phaseNames: readonly string[];
-  readonly kinds: readonly BrokerKind[];
+  readonly brokers: readonly BrokerName[];
   /** Replaces the duration of each phase. */
   readonly seconds: number | undefined;
-  /** Of each step. */
-  readonly warmUpSeconds: number;
+  /** Replaces the duration of each step. */
+  readonly warmUpSeconds: number | undefined;
   readonly runs: number;
-  readonly bulkMegabytesPerSecond: number;
+  /** Replaces each phase's share of the capacity, which is then not measured. */
+  readonly bulkMegabytesPerSecond: number | undefined;
   /** The path of the results without its extension. Only a whole benchmark with three runs has one by default. */
   readonly out: string | undefined;
   readonly settings: Readonly<Record<string, string>>;
 }
 
 const allNames = Object.keys(phases);
-const validWord = /^((seconds|runs|bulk)=[1-9]\d*|warm=\d+|broker=(samsa|apache-kafka)|(phases|out|\w+\.[\w.]+)=.+)$/;
+const validWord = /^((seconds|runs|bulk)=[1-9]\d*|warm=\d+|(broker|phases|out|\w+\.[\w.]+)=.+)$/;
 
-export const steadyUsage = `steady takes: phases=${allNames.join()} broker=samsa|apache-kafka seconds=N runs=N warm=SECONDS bulk=MB_PER_SECOND out=PATH, and broker settings as KEY=VALUE`;
+export const steadyUsage = `steady takes: phases=${allNames.join()} broker=${brokerNames.join()} seconds=N runs=N warm=SECONDS bulk=MB_PER_SECOND out=PATH, and broker settings as KEY=VALUE`;
 
-/** Returns undefined if a word is invalid. */
-export function parseSteadyOptions(words: readonly string[]): SteadyOptions | undefined {
+/** Throws if a word is invalid. */
+export function parseSteadyOptions(words: readonly string[]): SteadyOptions {
+  const invalid = words.find((word) => !validWord.test(word));
+  if (invalid !== undefined) throw new Error(`"${invalid}" is invalid`);
   const values: Record<string, string> = Object.fromEntries(words.map((word) => word.split(/=(.*)/)));
-  const { phases: names, broker, seconds, warm, runs, bulk, out, ...settings } = values;
-  const phaseNames = names?.split(",") ?? allNames.filter((name) => name !== "soak");
-  if (!words.every((word) => validWord.test(word)) || !phaseNames.every((name) => allNames.includes(name)))
-    return undefined;
+  const { phases: names, broker = "samsa,kafka", seconds, warm, runs, bulk, out, ...settings } = values;
+  const phaseNames = names === undefined ? allNames.filter((name) => name !== "soak") : choose(allNames, names);
   const isWhole = words.every((word) => word.startsWith("runs=")) && Number(runs ?? 3) >= 3;
+  const numberOf = (text: string | undefined): number | undefined => (text === undefined ? undefined : Number(text));
   return {
     phaseNames,
-    kinds: (["samsa", "apache-kafka"] as const).filter((kind) => kind === (broker ?? kind)),
-    seconds: seconds === undefined ? undefined : Number(seconds),
-    warmUpSeconds: Number(warm ?? 20),
-    runs: Number(runs ?? (isWhole ? 3 : 1)),
-    bulkMegabytesPerSecond: Number(bulk ?? 150),
+    brokers: choose(brokerNames, broker.replace("apache-kafka", "kafka")),
+    seconds: numberOf(seconds),
+    warmUpSeconds: numberOf(warm),
+    runs: Number(runs ?? (phaseNames.includes("soak") ? 1 : 3)),
+    bulkMegabytesPerSecond: numberOf(bulk),
     out: out ?? (isWhole ? join(import.meta.dirname, "../../results/steady") : undefined),
     settings,
   };

@@ -21,6 +21,8 @@ export interface Phase {
   readonly load?: "tls" | "none";
   /** It writes gigabytes, so the page cache is filled first, as on a broker that has run for hours. */
   readonly isBulk?: true;
+  /** Its `bulkMegabytesPerSecond` as a share of the capacity, which is the highest rate of the slowest broker. */
+  readonly share?: number;
   readonly isSamsaOnly?: true;
   /** The phase that warms a broker up for this one, if not this one. It has a fixed load, and runs the same code. */
   readonly warmedBy?: string;
@@ -29,7 +31,8 @@ export interface Phase {
 
 const valueBytes = 10_000;
 /** As a rate of the load client. */
-const unlimited = 0;
+export const unlimited = 0;
+const bulkShare = 0.5;
 const manyPartitions = 3000;
 const bulkRetention = { "retention.bytes": String(2 ** 30) };
 
@@ -39,11 +42,14 @@ const idle = async (): Promise<Work> => async () => ({});
 async function bulk(
   { node, seconds, bulkMegabytesPerSecond }: PhaseContext,
   partitions: number,
-  share = 1,
+  factor = 1,
 ): Promise<Work> {
   const topic = await node.createTopic(partitions, bulkRetention);
-  return () =>
-    node.runClient("produce", { topic, seconds, valueBytes, rate: recordsPerSecond(share * bulkMegabytesPerSecond) });
+  const offered = factor * bulkMegabytesPerSecond;
+  return async () => ({
+    ...(offered !== unlimited && { offeredMegabytesPerSecond: offered }),
+    ...(await node.runClient("produce", { topic, seconds, valueBytes, rate: recordsPerSecond(offered) })),
+  });
 }
 
 async function replay({ node, seconds, bulkMegabytesPerSecond }: PhaseContext): Promise<Work> {
@@ -96,13 +102,16 @@ async function mixed(context: PhaseContext): Promise<Work> {
   return async () => (await Promise.all([main(), ...others.map((work) => work())]))[0];
 }
 
+const bulkPhase = { seconds: 48, isBulk: true, share: bulkShare } as const;
+
 /** Those with many files come last, because ext4 is slower for minutes after they were removed. */
 export const phases: Readonly<Record<string, Phase>> = {
   quiet: { seconds: 15, prepare: idle },
-  "bulk-3": { seconds: 48, isBulk: true, prepare: (context) => bulk(context, 3) },
-  "half-bulk-100": { seconds: 48, isBulk: true, warmedBy: "bulk-100", prepare: (context) => bulk(context, 100, 0.5) },
-  "bulk-100": { seconds: 48, isBulk: true, prepare: (context) => bulk(context, 100) },
-  replay: { seconds: 12, prepare: replay },
+  "bulk-3": { ...bulkPhase, prepare: (context) => bulk(context, 3) },
+  "half-bulk-100": { ...bulkPhase, warmedBy: "bulk-100", prepare: (context) => bulk(context, 100, 0.5) },
+  "bulk-100": { ...bulkPhase, prepare: (context) => bulk(context, 100) },
+  "near-capacity": { ...bulkPhase, share: 0.9, warmedBy: "bulk-100", prepare: (context) => bulk(context, 100) },
+  replay: { seconds: 12, share: bulkShare, prepare: replay },
   compaction: { seconds: 20, prepare: compaction },
   connect: { seconds: 10, prepare: connect },
   tls: { seconds: 15, load: "tls", prepare: idle },
@@ -110,5 +119,5 @@ export const phases: Readonly<Record<string, Phase>> = {
   create: { seconds: 10, prepare: create },
   metadata: { seconds: 10, prepare: metadata },
   metrics: { seconds: 10, isSamsaOnly: true, prepare: metrics },
-  soak: { seconds: 3600, isSamsaOnly: true, prepare: mixed },
+  soak: { seconds: 3600, share: bulkShare, isSamsaOnly: true, prepare: mixed },
 };

@@ -1,18 +1,9 @@
 /** Draws a figure over the batch size on logarithmic scales, with a panel for each kind of record and codec. */
-import type { BrokerName } from "./options.ts";
-import { type Figures, type Summary, titleOf } from "./summary.ts";
+import { colours, titleOf } from "../broker-names.ts";
+import type { Figures, Summary } from "./summary.ts";
 
 const panel = { width: 230, height: 230, left: 42, right: 212, top: 26, bottom: 200 };
 const headHeight = 76;
-const colours: Record<BrokerName, string> = {
-  samsa: "#1a7f37",
-  kafka: "#8250df",
-  "0.11": "#1b7c83",
-  "0.10": "#bf3989",
-  "0.9": "#0969da",
-  "0.8": "#d4760a",
-  "0.7": "#8c959f",
-};
 const titles = {
   rate: "Million records a second (higher is better)",
   cpu: "CPU-µs for a record (lower is better)",

@@ -3,17 +3,8 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { choose, parseCount } from "../arguments.ts";
+import { type BrokerName, brokerNames } from "../broker-names.ts";
 import { type CodecName, codecNames, type RecordKind, recordKinds } from "../prepared/batches.ts";
-
-const brokerNames = ["samsa", "kafka", "0.11", "0.10", "0.9", "0.8", "0.7"] as const;
-export type BrokerName = (typeof brokerNames)[number];
-export const releaseCommits: Partial<Record<BrokerName, string>> = {
-  "0.11": "3733b0976",
-  "0.10": "6e750f644",
-  "0.9": "a3c705ed7",
-  "0.8": "bbdd6cc5d",
-  "0.7": "59422ee7a",
-};
 
 export interface SweepOptions {
   readonly kinds: readonly RecordKind[];

@@ -1,8 +1,8 @@
 /** The verdicts of a sweep. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { BrokerName } from "../broker-names.ts";
 import { drawSweep } from "./chart.ts";
-import type { BrokerName } from "./options.ts";
 import { formatSummary, type Sample, summarize } from "./summary.ts";
 
 const rounds = (broker: BrokerName, size: number, rates: number[]): Sample[] =>

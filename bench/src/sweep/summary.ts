@@ -1,6 +1,6 @@
 /** The medians of a sweep's cells, Samsa's ratios to its peers, and the page that shows them. */
-import { apacheKafka, geometricMean, median } from "../report.ts";
-import type { BrokerName } from "./options.ts";
+import { type BrokerName, titleOf } from "../broker-names.ts";
+import { geometricMean, median } from "../report.ts";
 
 /** `rate` is in million records a second, and `cpu` in µs for a record; or both are ratios. */
 export type Figures = Readonly<Record<"rate" | "cpu", number>>;
@@ -30,8 +30,6 @@ export interface Summary {
 const cellRateMin = 0.9;
 const neededOfKafka: Figures = { rate: 1.2, cpu: 0.7 };
 
-export const titleOf = (broker: BrokerName): string =>
-  broker === "kafka" ? apacheKafka.title : broker === "samsa" ? "Samsa" : `Samsa ${broker}`;
 const nameOf = ({ kind, codec, size }: Cell | Sample): string => `${kind}, ${codec}, batches of ${size}`;
 
 export function summarize(samples: readonly Sample[]): Summary {

@@ -3,7 +3,7 @@
  * earlier releases. The results are written after each turn, so a failure or an interruption loses only that turn.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
-import { cpus, tmpdir } from "node:os";
+import { cpus } from "node:os";
 import { dirname } from "node:path";
 import { install } from "@samsa/interop-tests/install";
 import { bundleSamsa } from "../beside-kafka.ts";
@@ -36,7 +36,7 @@ export async function runSweepBench(words: readonly string[]): Promise<void> {
   mkdirSync(dirname(options.out), { recursive: true });
   if (options.brokers.includes("kafka")) install(["kafka"], console.error);
   bundleSamsa();
-  using ballast = new PageCacheBallast(tmpdir());
+  using ballast = new PageCacheBallast();
   await using started = new AsyncDisposableStack();
   const warmUpLoads = allSeries.filter(({ kind }) => kind === allSeries[0]?.kind).flatMap(({ loads }) => loads);
   const brokers = options.brokers.map((name) => started.use(new SweptBroker(name, warmUpLoads, ballast)));

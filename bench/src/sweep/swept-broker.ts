@@ -1,11 +1,10 @@
 /** A broker of the sweep. It keeps running between its turns, so that it stays warm. */
-import { buildCommit } from "../against/earlier-build.ts";
+import type { BrokerName } from "../broker-names.ts";
 import type { PageCacheBallast } from "../page-cache-ballast.ts";
 import type { Load } from "../prepared/loads.ts";
 import { geometricMean } from "../report.ts";
 import { LoadedBroker } from "../steady/loaded-broker.ts";
 import { warmUp } from "../warm-up.ts";
-import { type BrokerName, releaseCommits } from "./options.ts";
 import type { Figures } from "./summary.ts";
 
 /** Over all loads. The JVM's compilers need longer than V8's. */
@@ -13,15 +12,12 @@ const warmUpStepMs = { samsa: 3000, "apache-kafka": 12_000 };
 
 export class SweptBroker implements AsyncDisposable {
   readonly name: BrokerName;
-  readonly #entry: string | undefined;
   readonly #warmUpLoads: readonly Load[];
   readonly #ballast: PageCacheBallast;
   #node: LoadedBroker | undefined;
 
   constructor(name: BrokerName, warmUpLoads: readonly Load[], ballast: PageCacheBallast) {
-    const commit = releaseCommits[name];
     this.name = name;
-    this.#entry = commit === undefined ? undefined : buildCommit(commit);
     this.#warmUpLoads = warmUpLoads;
     this.#ballast = ballast;
   }
@@ -29,12 +25,15 @@ export class SweptBroker implements AsyncDisposable {
   /** Starts the broker and warms it up, unless it is running. */
   async start(): Promise<LoadedBroker> {
     if (this.#node !== undefined) return this.#node;
-    const kind = this.name === "kafka" ? "apache-kafka" : "samsa";
-    const node = await LoadedBroker.start(kind, { "log.segment.delete.delay.ms": "100" }, this.#entry);
+    const node = await LoadedBroker.startByName(this.name, { "log.segment.delete.delay.ms": "100" });
     this.#node = node;
     const loads = this.#warmUpLoads;
     await warmUp(this.name, async () => {
-      const figures = await node.measureAtFullSpeed(loads, warmUpStepMs[kind] / loads.length, this.#ballast);
+      const figures = await node.measureAtFullSpeed(
+        loads,
+        warmUpStepMs[node.broker.kind] / loads.length,
+        this.#ballast,
+      );
       return geometricMean(figures.map(({ cpu }) => cpu));
     });
     return node;

@@ -1,0 +1,28 @@
+/** The brokers that a benchmark can compare: this checkout, Apache Kafka, and the releases. */
+import { apacheKafka } from "./report.ts";
+
+export const brokerNames = ["samsa", "kafka", "0.11", "0.10", "0.9", "0.8", "0.7"] as const;
+export type BrokerName = (typeof brokerNames)[number];
+
+export const releaseCommits: Partial<Record<BrokerName, string>> = {
+  "0.11": "3733b0976",
+  "0.10": "6e750f644",
+  "0.9": "a3c705ed7",
+  "0.8": "bbdd6cc5d",
+  "0.7": "59422ee7a",
+};
+
+/** For the charts. */
+export const colours: Record<BrokerName, string> = {
+  samsa: "#1a7f37",
+  kafka: "#8250df",
+  "0.11": "#1b7c83",
+  "0.10": "#bf3989",
+  "0.9": "#0969da",
+  "0.8": "#d4760a",
+  "0.7": "#8c959f",
+};
+
+const titles: Partial<Record<BrokerName, string>> = { samsa: "Samsa", kafka: apacheKafka.title };
+
+export const titleOf = (broker: BrokerName): string => titles[broker] ?? `Samsa ${broker}`;
