@@ -1,5 +1,6 @@
 /** Runs rounds of the same work on Samsa and on Apache Kafka, which take turns at going first. */
 import { execFileSync } from "node:child_process";
+import { existsSync, statSync, writeFileSync } from "node:fs";
 import { cpus, loadavg } from "node:os";
 import { join } from "node:path";
 import type { BrokerKind } from "@samsa/interop-tests/targets";
@@ -38,10 +39,19 @@ export function* inTurns<Participant>(
     for (const participant of round % 2 === 0 ? participants : participants.toReversed()) yield [round, participant];
 }
 
+/** It takes half a minute, so it is skipped if no source has changed. Each other build removes the stamp. */
 export function bundleSamsa(): void {
+  const list = ["ls-files", "-z", "--cached", "--others", "--exclude-standard", "packages", "package-lock.json"];
+  const changedMs = execFileSync("git", list, { cwd: root, encoding: "utf8" })
+    .split("\0")
+    .slice(0, -1)
+    .reduce((latest, path) => Math.max(latest, statSync(join(root, path), { throwIfNoEntry: false })?.ctimeMs ?? 0), 0);
+  const stamp = join(root, "dist", `.bench-${changedMs}`);
+  if (existsSync(stamp)) return;
   execFileSync(process.execPath, [join(root, "packages/samsa/tools/bundle.ts")], {
     stdio: ["ignore", process.stderr, "inherit"],
   });
+  writeFileSync(stamp, "");
 }
 
 /** Returns the figures without their limits, as Markdown. The exit code is 1 if a limit is missed. */

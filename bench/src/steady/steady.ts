@@ -3,11 +3,13 @@
  * brokers keep running, so that they stay warm, and take turns at each phase.
  */
 import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { install } from "@samsa/interop-tests/install";
 import { parseOrExit } from "../arguments.ts";
 import { bundleSamsa, inTurns, printComparison } from "../beside-kafka.ts";
 import { type BrokerName, titleOf } from "../broker-names.ts";
 import type { Measurements } from "../broker-turn.ts";
+import { root } from "../brokers.ts";
 import { PageCacheBallast } from "../page-cache-ballast.ts";
 import type { Rounds } from "../report.ts";
 import { warmUp } from "../warm-up.ts";
@@ -36,12 +38,16 @@ export async function runSteadyBench(words: readonly string[]): Promise<void> {
   const options = parseOrExit(() => parseSteadyOptions(words), steadyUsage);
   install(options.brokers.includes("kafka") ? ["kafka", "franz"] : ["franz"]);
   await buildClients();
-  bundleSamsa();
+  if (options.isBundled) bundleSamsa();
   using ballast = new PageCacheBallast();
   await using started = new AsyncDisposableStack();
   const participants: Participant[] = [];
   for (const name of options.brokers) {
-    const node = started.use(await LoadedBroker.startByName(name, options.settings));
+    const node = started.use(
+      name === "samsa" && !options.isBundled
+        ? await LoadedBroker.start(name, options.settings, join(root, "packages/samsa/src/main.ts"))
+        : await LoadedBroker.startByName(name, options.settings),
+    );
     participants.push({ name, node, ballast, warmed: new Set() });
   }
   const capacities = await measureCapacities(participants, options);
