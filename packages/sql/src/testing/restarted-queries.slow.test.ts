@@ -9,7 +9,7 @@ import { silentLogger } from "@samsa/env";
 import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
 import { createAuthenticator, createRegistryServer } from "@samsa/servers/registry";
 import { startNode } from "samsa";
-import { partitionOfKey } from "../engine/topology/partition-samples.ts";
+import { partitionOfKey } from "../engine/records/partition-samples.ts";
 import { type SqlFunction, scalar } from "../language/functions/sql-function.ts";
 import { openSql } from "../serving/program/open-sql.ts";
 

@@ -9,7 +9,7 @@ import { nullOperandError } from "../../language/expressions/compiled.ts";
 import type { PlannedExpression } from "../../language/planning/steps.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { FormatSettings } from "../../storage/formats/row-format.ts";
-import type { PartitionSample } from "../topology/partition-samples.ts";
+import type { PartitionSample } from "./partition-samples.ts";
 
 export interface TopologyContext {
   readonly builder: Builder;

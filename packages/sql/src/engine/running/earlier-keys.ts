@@ -1,7 +1,7 @@
 /** Samples the keys of a joined table from its topic, because a restarted query has its rows and does not read them. */
 import type { Kafka } from "@samsa/client";
+import type { PartitionSample } from "../records/partition-samples.ts";
 import { readTopicRecords } from "../topics/topic-records.ts";
-import type { PartitionSample } from "../topology/partition-samples.ts";
 
 const offsetsPerPartition = 50;
 

@@ -8,10 +8,10 @@ import { columnsWithRole, type DataSource, type KeyWindow } from "../../language
 import { rowValueType } from "../../storage/formats/row-bytes.ts";
 import { type RowStreamOrTable, type SerializedKey, tombstoneRow } from "../records/flow.ts";
 import type { TopologyContext } from "../records/graph-context.ts";
+import { partitionOfKey } from "../records/partition-samples.ts";
 import { createRowReader, type RecordHeader, rawBytesValueType, serializedKeyType } from "../records/row-reader.ts";
 import { isRowDeletedByTruncate, SourceChangeDecoder, type SourceRecord } from "../records/source-changes.ts";
 import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns } from "../records/source-keys.ts";
-import { partitionOfKey } from "./partition-samples.ts";
 import { storedRowType } from "./stored-row-type.ts";
 
 type Records = Stream<SerializedKey, Uint8Array>;

@@ -5,8 +5,8 @@
 import { murmur2PartitionForKey } from "@samsa/client/internals";
 import { BoundedMap } from "@samsa/env";
 import { toBufferView } from "@samsa/values";
-import type { SerializedKey } from "../records/flow.ts";
-import { keyWithoutWindow } from "../records/row-reader.ts";
+import type { SerializedKey } from "./flow.ts";
+import { keyWithoutWindow } from "./row-reader.ts";
 
 /** The first records are all sampled, and later ones at an interval. It is prime, because keys often repeat in cycles. */
 const sampling = { firstRecords: 10_000, interval: 251 };
