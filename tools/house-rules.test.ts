@@ -10,7 +10,7 @@ import { extname, join } from "node:path";
 import { test } from "node:test";
 import { isolatedDeclarationSync } from "rolldown/experimental";
 import { glob } from "./glob.ts";
-import { findImportCycles, findUpwardImports, folderOf } from "./import-circles.ts";
+import { findFileCycles, findImportCycles, findUpwardImports, folderOf } from "./import-circles.ts";
 import { filesOfTier, testFiles } from "./tests/tiers.ts";
 
 const root = join(import.meta.dirname, "..");
@@ -147,14 +147,31 @@ test("the folders of a package import only from folders in lower layers", (conte
   assert.deepEqual(findImportCycles(path), [["down", "up"]], "a circle is found");
 });
 
-test("the folders of sql import only those above them in its README", () => {
+test("the folders of sql import only those above them in its README, types included", () => {
   const src = join(root, "packages/sql/src");
   const table = /^\| folder \| .*?\n\n/ms.exec(readFileSync(join(src, "../README.md"), "utf8"))?.[0] ?? "";
   const order = Array.from(table.matchAll(/^\| `([\w/-]+)\/`/gm), ([, folder = ""]) => folder);
   const folders = glob("*/**/*.ts", { cwd: src }).map((path) => folderOf(path, order));
   assert.deepEqual(order.toSorted(), [...new Set(folders)].sort());
   assert.deepEqual(findUpwardImports(src, order), []);
-  assert(findUpwardImports(src, order.toReversed()).length > 0, "an upward import is found");
+});
+
+/** The largest is the binder of PostgreSQL's expressions, which is recursive because subqueries are. */
+const sqlCycleFilesMax = 9;
+
+test("the cycles among the files of sql are small, types included", () => {
+  const large = findFileCycles(join(root, "packages/sql/src")).filter(({ length }) => length > sqlCycleFilesMax);
+  assert.deepEqual(large, [], "move a type down, or declare the few members that a file uses");
+});
+
+test("an import of a type is found if it goes upwards within a layer or closes a cycle", (context) => {
+  const src = mkdtempSync(join(tmpdir(), "samsa-types-"));
+  context.after(() => rmSync(src, { recursive: true }));
+  for (const folder of ["low", "high"]) mkdirSync(join(src, "layer", folder), { recursive: true });
+  writeFileSync(join(src, "layer/low/a.ts"), 'import type { B } from "../high/b.ts";\n');
+  writeFileSync(join(src, "layer/high/b.ts"), 'import { a } from "../low/a.ts";\n');
+  assert.deepEqual(findUpwardImports(src, ["layer/low", "layer/high"]), ["layer/low/a.ts → layer/high/b.ts"]);
+  assert.deepEqual(findFileCycles(src), [["layer/high/b.ts", "layer/low/a.ts"]]);
 });
 
 test("private members use #names; only constructors use the private keyword", () => {

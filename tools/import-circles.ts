@@ -22,11 +22,16 @@ export function findImportCycles(src: string): string[][] {
   );
 }
 
-/** Returns the imports that go against `order`, which has the lowest folder first. */
+/** Returns the groups of files that all import each other, directly or not. Types count. */
+export function findFileCycles(src: string): string[][] {
+  return cyclesOf(importsIn(src));
+}
+
+/** Returns the imports, also of types, that go against `order`, which has the lowest folder first. */
 export function findUpwardImports(src: string, order: readonly string[]): string[] {
   const rankOf = (path: string) => (path.includes("/") ? order.indexOf(folderOf(path, order)) : order.length);
   return importsIn(src)
-    .filter(({ from, to, isOfTypes }) => !isOfTypes && rankOf(from) < rankOf(to))
+    .filter(({ from, to }) => rankOf(from) < rankOf(to))
     .map(({ from, to }) => `${from} → ${to}`);
 }
 

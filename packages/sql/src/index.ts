@@ -5,22 +5,23 @@ export { sqlStateOf } from "./common/parser/sql-state.ts";
 export { rowToJson } from "./common/values/json-text.ts";
 export { plainType } from "./common/values/plain-types.ts";
 export { formatSqlType, type SqlType } from "./common/values/sql-type.ts";
-export type { AclLoader, StatementAuthor, TopicAccess, TopicAccessAuthorizer } from "./engine/users/user.ts";
+export type { AclLoader, TopicAccess, TopicAccessAuthorizer } from "./engine/users/user.ts";
 export { createFunctionRegistry } from "./language/expressions/calls/registry.ts";
 export { isSqlFunction, type SqlFunction } from "./language/functions/sql-function.ts";
 export { durationSettingMs, postgresqlSettingOf } from "./language/settings/postgresql-settings.ts";
 export { settingNameError } from "./language/settings/settings.ts";
+export type { StatementAuthor } from "./language/sources/source.ts";
 export { printStatement } from "./language/statements/print-statement.ts";
 export { parseStatements, parseStatementsInSlices } from "./language/statements/read-statements.ts";
 export { isQueryStatement, type Statement } from "./language/statements/statement.ts";
 export type { QueryForwarder } from "./serving/reads/pull/forward-query.ts";
+export type { ResultRow } from "./serving/reads/result-row.ts";
 export type { AppliedChange, ApplyEvent } from "./serving/service/apply/changes.ts";
 export type {
   CopyDescription,
   PreparedStatement,
   PrintResult,
   QueryResult,
-  ResultRow,
   RowInserter,
   Session,
   SqlEngine,

@@ -4,7 +4,8 @@ import { formatDecimal } from "@samsa/values";
 import type { SqlType, StructField } from "../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../common/values/sql-value.ts";
 import { formatSqlValue } from "../common/values/value-text.ts";
-import type { FormatColumn, FormatSettings } from "../storage/formats/row-format.ts";
+import type { FormatSettings } from "../storage/formats/format-settings.ts";
+import type { FormatColumn } from "../storage/formats/row-format.ts";
 
 const byteOrderMark = "\ufeff";
 

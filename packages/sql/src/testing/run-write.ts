@@ -9,8 +9,8 @@ import { QueryMemory } from "../serving/reads/query-memory.ts";
 import { LocalCircuit, type LocalQueryContext } from "../serving/reads/select/local-circuit.ts";
 import type { PlannedStandardSelect } from "../serving/reads/select/plan-select.ts";
 import { createStatementLog } from "../serving/service/sessions/statement-log.ts";
-import { highestNumber } from "../serving/writes/plan-insert.ts";
 import type { PlannedWrite } from "../serving/writes/plan-write.ts";
+import { highestNumber } from "../serving/writes/table-records.ts";
 import type { WriteRequest, WrittenRow } from "../serving/writes/write-target.ts";
 import { compareKeys, orderedKeyOfColumns } from "../storage/stores/sort-keys.ts";
 

@@ -6,14 +6,9 @@ import type { SyntaxNode } from "../common/parser/tree.ts";
 import { runAtOnce } from "../common/parser/work-steps.ts";
 import { StatementError } from "../common/statement-error.ts";
 import type { Row } from "../common/values/sql-value.ts";
-import {
-  type ApplyStatementOptions,
-  applyStatement,
-  createPlanContext,
-  isCatalogueStatement,
-  type StatementOutcome,
-} from "../engine/catalogue/apply-statement.ts";
+import { applyStatement, createPlanContext, isCatalogueStatement } from "../engine/catalogue/apply-statement.ts";
 import { type Catalogue, emptyCatalogue, findSource } from "../engine/catalogue/catalogue.ts";
+import type { ApplyStatementOptions, StatementOutcome } from "../engine/catalogue/catalogue-statement.ts";
 import { sourcesReadByPlan } from "../engine/catalogue/new-query.ts";
 import type { PersistentQuery } from "../engine/catalogue/persistent-query.ts";
 import { splitDrop } from "../engine/catalogue/split-drop.ts";

@@ -15,22 +15,8 @@ import { fieldNamesOf } from "../../language/sources/record-fields.ts";
 import { type DataSource, hasJsonFields, type SourceColumn } from "../../language/sources/source.ts";
 import { jsonOfValue } from "../../storage/formats/json.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
-import type { CatalogueStatement, StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, withMapEntry } from "./catalogue.ts";
-
-/** A new column whose default differs from row to row. */
-export interface FilledColumn {
-  readonly column: SourceColumn;
-  readonly default: NonNullable<ColumnDefinition["default"]>;
-  /** It is among the warnings, and no longer true once the rows are written. */
-  readonly notice: string;
-}
-
-export interface AddedColumns {
-  /** By field, in JSON. */
-  readonly missingFields: Readonly<Record<string, string>>;
-  readonly filledColumns: readonly FilledColumn[];
-}
+import type { CatalogueStatement, FilledColumn, StatementOutcome } from "./catalogue-statement.ts";
 
 /** `logged` has the values of a statement that is replayed. Those of 0.11 have none, so their rows keep NULL. */
 export function withAddedDefaults(

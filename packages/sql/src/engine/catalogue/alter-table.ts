@@ -5,6 +5,7 @@ import type { Identifier, SyntaxNode } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { matchingName } from "../../language/postgresql/binding/scope.ts";
+import type { DefaultFormats } from "../../language/settings/settings.ts";
 import {
   columnsWithRole,
   type DataSource,
@@ -18,11 +19,11 @@ import {
 import { type CreateSource, hasStoredProperty } from "../../language/statements/create-source.ts";
 import type { AlterTable, TableChange } from "../../language/statements/postgresql/alter-table.ts";
 import { withKeyOrder, withPrimaryKey } from "../../language/statements/postgresql/columns.ts";
-import type { ApplyStatementOptions, StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, findSource, queriesUsingSource, tryFindSource, withMapEntry } from "./catalogue.ts";
+import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
 import { alterSource } from "./change-source.ts";
 import { followsDatabase, withFormerColumns } from "./database-columns.ts";
-import { type DefaultFormats, defineSource } from "./define-source.ts";
+import { defineSource } from "./define-source.ts";
 import { migrateTable } from "./migrate-table.ts";
 import { sequenceOf } from "./sequences.ts";
 import { refreshTable, withStorageProperties } from "./stored-tables.ts";

@@ -5,14 +5,14 @@ import type { Identifier } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { resolveType } from "../../common/values/resolve-type.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
+import type { DefaultFormats } from "../../language/settings/settings.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { CreateSource } from "../../language/statements/create-source.ts";
 import type { AddedLabel, AlterType } from "../../language/statements/custom-types.ts";
 import { redefineSource, requireUnused } from "./alter-table.ts";
-import type { StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, withoutMapEntry } from "./catalogue.ts";
+import type { StatementOutcome } from "./catalogue-statement.ts";
 import { withFormerColumns } from "./database-columns.ts";
-import type { DefaultFormats } from "./define-source.ts";
 import { readersOfColumn } from "./replacement-checks.ts";
 
 export function alterType(

@@ -8,9 +8,8 @@ import { findClosestName } from "../../common/parser/nearest-name.ts";
 import type { Identifier } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import type { SqlType } from "../../common/values/sql-type.ts";
-import type { PlainView } from "../../language/planning/plan-context.ts";
+import type { PlainView } from "../../language/planning/plain-view.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import type { ForeignKey } from "./foreign-keys.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
 
 export interface Catalogue {
@@ -102,4 +101,10 @@ export function findColumnEnum({ name, written }: Identifier, { sources, types }
     .flatMap(({ columns }) => columns.map(({ type }) => (type.kind === "ARRAY" ? type.items : type)))
     .filter((type) => type.variant === "enum" && type.name === written)
     .sort((one, other) => (other.labels?.length ?? 0) - (one.labels?.length ?? 0))[0];
+}
+
+export interface ForeignKey {
+  readonly name: string;
+  readonly columns: readonly string[];
+  readonly referencedTable: string;
 }

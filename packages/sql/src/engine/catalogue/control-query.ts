@@ -2,8 +2,8 @@
 
 import { StatementError } from "../../common/statement-error.ts";
 import type { QueryControlStatement } from "../../language/statements/running-queries.ts";
-import type { StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, findQuery } from "./catalogue.ts";
+import type { StatementOutcome } from "./catalogue-statement.ts";
 import { withoutQueries } from "./view-versions.ts";
 
 const done = { TERMINATE: "terminated", PAUSE: "paused", RESUME: "resumed" } as const;

@@ -10,6 +10,7 @@ import { spelling } from "../../language/postgresql/binding/scope.ts";
 import { nestedPaths } from "../../language/postgresql/binding/sources.ts";
 import { isVolatile } from "../../language/postgresql/expressions/volatile.ts";
 import { operatorCall } from "../../language/postgresql/parser/nodes.ts";
+import type { DefaultFormats } from "../../language/settings/settings.ts";
 import {
   columnsWithRole,
   type DataSource,
@@ -18,7 +19,6 @@ import {
 } from "../../language/sources/source.ts";
 import type { SourceProperties } from "../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../language/statements/create-source.ts";
-import type { DefaultFormats } from "./define-source.ts";
 
 /** A compacted topic needs keys, so each row of a table without a PRIMARY KEY gets a random one. */
 export function withGeneratedKey(columns: readonly SourceColumn[], { at }: CreateSource): readonly SourceColumn[] {

@@ -8,6 +8,7 @@ import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { pseudoColumnNames, relationOfSource } from "../../language/planning/read-source.ts";
 import { planTimestampColumn } from "../../language/planning/row-time.ts";
 import { matchingName } from "../../language/postgresql/binding/scope.ts";
+import type { DefaultFormats } from "../../language/settings/settings.ts";
 import { dialectOf, versionOf } from "../../language/settings/statement-version.ts";
 import {
   columnsWithRole,
@@ -18,9 +19,8 @@ import {
 import { readSourceProperties, type SourceProperties } from "../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../language/statements/create-source.ts";
 import { createRowFormat, isRegistryFormat, type RecordPart } from "../../storage/formats/create-format.ts";
-import type { SchemaRegistry } from "../../storage/formats/registry/schema-registry.ts";
+import type { FormatSettings } from "../../storage/formats/format-settings.ts";
 import { RegistrySubject } from "../../storage/formats/registry/subject.ts";
-import type { FormatSettings } from "../../storage/formats/row-format.ts";
 import { withDeclaration, withDeclaredDefaults, withGeneratedKey } from "./declared-source.ts";
 
 export function defineSource(
@@ -128,16 +128,6 @@ export function withRegistrySubjects(
     return { ...format, schemas: new RegistrySubject(registry, `${topic}-${part}`, { ...format, name }) };
   };
   return { keyFormat: withSubject(keyFormat, "key"), valueFormat: withSubject(valueFormat, "value") };
-}
-
-/** The formats of statements that name none. */
-export interface DefaultFormats {
-  readonly key?: FormatSettings["name"];
-  readonly value?: FormatSettings["name"];
-  /** Whether a single value column is wrapped in an object or a record. */
-  readonly isWrapped?: boolean;
-  /** Undefined where statements are only checked. */
-  readonly registry?: SchemaRegistry;
 }
 
 /** The default applies to formats that support both wrapped and unwrapped values. */

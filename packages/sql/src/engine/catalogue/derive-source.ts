@@ -18,6 +18,7 @@ import {
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { planTimestampColumn } from "../../language/planning/row-time.ts";
 import type { PlannedExpression } from "../../language/planning/steps.ts";
+import type { DefaultFormats } from "../../language/settings/settings.ts";
 import { versionOf } from "../../language/settings/statement-version.ts";
 import { columnsWithRole, type DataSource, readOnlyReason, type SourceColumn } from "../../language/sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../../language/sources/source-properties.ts";
@@ -25,7 +26,6 @@ import type { CreateSource } from "../../language/statements/create-source.ts";
 import type { InsertSelect } from "../../language/statements/insert.ts";
 import {
   checkSourceFormats,
-  type DefaultFormats,
   keyAndValueFormatsOf,
   resolveValueWrapping,
   timestampColumnOf,

@@ -7,17 +7,11 @@
 
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { matchingName } from "../../language/postgresql/binding/scope.ts";
+import type { ForeignKeyChange } from "../../language/sources/declaration.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { TableChange } from "../../language/statements/postgresql/alter-table.ts";
-import type { ForeignKeyChange } from "../../language/statements/postgresql/columns.ts";
-import type { CatalogueStatement, StatementOutcome } from "./apply-statement.ts";
-import { type Catalogue, tryFindSource, withMapEntry } from "./catalogue.ts";
-
-export interface ForeignKey {
-  readonly name: string;
-  readonly columns: readonly string[];
-  readonly referencedTable: string;
-}
+import { type Catalogue, type ForeignKey, tryFindSource, withMapEntry } from "./catalogue.ts";
+import type { CatalogueStatement, StatementOutcome } from "./catalogue-statement.ts";
 
 /** `logged` are the new keys of the statement's table, from the log. */
 export function withForeignKeys(

@@ -16,8 +16,8 @@ import {
   type ViewIndex,
 } from "../../language/sources/source.ts";
 import type { CreateIndex, DropIndex } from "../../language/statements/postgresql/indexes.ts";
-import type { StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, findSource, withMapEntry } from "./catalogue.ts";
+import type { StatementOutcome } from "./catalogue-statement.ts";
 
 /** Each has a copy of all rows. */
 export const indexesMax = 32;

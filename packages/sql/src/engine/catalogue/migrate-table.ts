@@ -16,8 +16,8 @@ import { fieldNamesOf } from "../../language/sources/record-fields.ts";
 import { type DataSource, isGeneratedKey, type SourceColumn, type ViewIndex } from "../../language/sources/source.ts";
 import type { AlterTable } from "../../language/statements/postgresql/alter-table.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
-import type { StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, withMapEntry } from "./catalogue.ts";
+import type { StatementOutcome } from "./catalogue-statement.ts";
 import { type Conversion, conversionOf } from "./column-types.ts";
 import { earlierTypeNotice, readersOfColumn } from "./replacement-checks.ts";
 

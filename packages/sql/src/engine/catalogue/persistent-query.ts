@@ -4,8 +4,7 @@ import type { PlannedQuery } from "../../language/ksqldb/plan/plan-select.ts";
 import type { PlannedExpression } from "../../language/planning/steps.ts";
 import type { StandardPlan } from "../../language/postgresql/plan-query.ts";
 import type { SqlSemanticsVersion } from "../../language/settings/statement-version.ts";
-import type { DataSource } from "../../language/sources/source.ts";
-import type { StatementAuthor } from "../users/user.ts";
+import type { DataSource, StatementAuthor } from "../../language/sources/source.ts";
 
 export type StartOffsets = ReadonlyMap<string, readonly number[]>;
 

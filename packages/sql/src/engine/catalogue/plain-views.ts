@@ -4,14 +4,14 @@ import assert from "node:assert";
 import { defaultSpelling } from "../../common/parser/names.ts";
 import type { Query } from "../../common/parser/query-tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
-import type { KnownColumn, PlainView, PlanContext } from "../../language/planning/plan-context.ts";
+import type { CreatePlainView, KnownColumn, PlainView } from "../../language/planning/plain-view.ts";
+import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { matchingName } from "../../language/postgresql/binding/scope.ts";
 import { planStandardQuery } from "../../language/postgresql/plan-query.ts";
 import type { DropSource } from "../../language/statements/change-source.ts";
 import type { TableChange } from "../../language/statements/postgresql/alter-table.ts";
-import type { CreatePlainView } from "../../language/statements/views.ts";
-import type { CatalogueStatement, StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, findSource, tryFindSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
+import type { CatalogueStatement, StatementOutcome } from "./catalogue-statement.ts";
 import { dropSource } from "./change-source.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
 

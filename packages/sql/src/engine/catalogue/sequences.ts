@@ -9,8 +9,8 @@ import type { AlterTable } from "../../language/statements/postgresql/alter-tabl
 import { isSerialNumber, type SequenceRestart } from "../../language/statements/postgresql/sequences.ts";
 import { parseStatements } from "../../language/statements/read-statements.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
-import type { CatalogueStatement, StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, withMapEntry } from "./catalogue.ts";
+import type { CatalogueStatement, StatementOutcome } from "./catalogue-statement.ts";
 
 /** Undefined unless the column is serial. */
 export function sequenceOf({ name }: Pick<DataSource, "name">, column: ColumnDefinition): string | undefined {

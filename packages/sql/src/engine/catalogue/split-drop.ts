@@ -2,8 +2,9 @@
 
 import { StatementError } from "../../common/statement-error.ts";
 import type { DropSource } from "../../language/statements/change-source.ts";
-import { type ApplyStatementOptions, applyStatement } from "./apply-statement.ts";
+import { applyStatement } from "./apply-statement.ts";
 import type { Catalogue } from "./catalogue.ts";
+import type { ApplyStatementOptions } from "./catalogue-statement.ts";
 
 const has = ({ sources, plainViews }: Catalogue, { name: { name } }: DropSource): boolean =>
   sources.has(name) || plainViews?.has(name) === true;

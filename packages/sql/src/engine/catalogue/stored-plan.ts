@@ -3,8 +3,8 @@
 import { viewTasksOf } from "../../language/settings/settings.ts";
 import { buildViewDataflow } from "../dataflow/build-dataflow.ts";
 import { fingerprintOf } from "../dataflow/fingerprint.ts";
-import type { StatementOutcome } from "./apply-statement.ts";
 import { withMapEntry } from "./catalogue.ts";
+import type { StatementOutcome } from "./catalogue-statement.ts";
 import { hasCorrections } from "./persistent-query.ts";
 
 /** Returns undefined unless the statement has created a view. `tasks` replaces the number that it was planned with. */

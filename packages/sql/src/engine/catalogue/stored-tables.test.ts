@@ -6,7 +6,8 @@ import { sortedKeyOf } from "../../language/sources/source.ts";
 import { printSourceDefinition } from "../../language/statements/print-source.ts";
 import { parseStatements } from "../../language/statements/read-statements.ts";
 import { openTestService, runStatements } from "../../testing/open-test-service.ts";
-import { applyStatement, type CatalogueStatement } from "./apply-statement.ts";
+import { applyStatement } from "./apply-statement.ts";
+import type { CatalogueStatement } from "./catalogue-statement.ts";
 
 function open() {
   const service = openTestService();

@@ -19,8 +19,8 @@ import { readSourceProperties, withProperties } from "../../language/sources/sou
 import type { CreateSource } from "../../language/statements/create-source.ts";
 import type { AlterTable } from "../../language/statements/postgresql/alter-table.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
-import type { ApplyStatementOptions, CatalogueStatement, StatementOutcome } from "./apply-statement.ts";
 import { type Catalogue, withMapEntry } from "./catalogue.ts";
+import type { ApplyStatementOptions, CatalogueStatement, StatementOutcome } from "./catalogue-statement.ts";
 import { canHaveIndex } from "./indexes.ts";
 import { allowsHistoryLoss } from "./view-definition.ts";
 import { formerCopyWarnings } from "./view-sharing.ts";

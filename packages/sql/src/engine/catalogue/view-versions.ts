@@ -9,8 +9,8 @@
  */
 
 import type { DataSource } from "../../language/sources/source.ts";
-import type { StatementOutcome } from "./apply-statement.ts";
 import type { Catalogue } from "./catalogue.ts";
+import type { StatementOutcome } from "./catalogue-statement.ts";
 import { canHaveIndex, withIndexes } from "./indexes.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
 

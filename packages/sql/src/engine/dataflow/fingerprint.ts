@@ -6,11 +6,10 @@
 import { hash } from "node:crypto";
 import { formatSqlType } from "../../common/values/sql-type.ts";
 import type { Column, IndexOf, Scalar } from "../../language/postgresql/relations/scalar.ts";
-import type { ViewDataflow } from "./build-dataflow.ts";
 import type { TimeIndex } from "./operators/operator.ts";
 import type { DataflowStep, Signature } from "./steps.ts";
 
-export function fingerprintOf({ root, key }: ViewDataflow): string {
+export function fingerprintOf({ root, key }: { readonly root: DataflowStep; readonly key: readonly number[] }): string {
   return hash("sha256", JSON.stringify([stepSignature(root, new Map()), key])).slice(0, 16);
 }
 

@@ -7,9 +7,10 @@
  *     urgent view   ●────────●─────────●───────●
  *     other views   ●──────────────────────────●
  */
+
+import type { ViewProgress } from "@samsa/client/internals";
 import type { Clock } from "@samsa/env";
 import { type Epoch, fitsEpoch } from "../views/task/barriers.ts";
-import type { TrackedView } from "./tracked-view.ts";
 
 /** The least time between two epochs, unless a fresh read waits for one. */
 export const epochIntervalMs = 100;
@@ -17,16 +18,26 @@ export const epochIntervalMs = 100;
 export const partialEpochsMax = 32;
 const pause = { msPerView: 20, msMax: 1000 };
 
+interface PacedView {
+  readonly topic: string;
+  readonly steps: readonly ViewProgress[];
+  readonly isStopped: boolean;
+  /** Views with the same one share a transaction. */
+  readonly tail: object;
+  readonly inputViews: readonly PacedView[];
+  readonly copies: readonly { readonly view: PacedView | undefined }[];
+}
+
 export class EpochPacing {
   /** By the monotonic clock. */
   pauseEndMs: number = Number.NEGATIVE_INFINITY;
   readonly #clock: Clock;
-  readonly #views: ReadonlyMap<string, TrackedView>;
+  readonly #views: ReadonlyMap<string, PacedView>;
   /** The number of readers that wait for each view. */
-  readonly #readers = new Map<TrackedView, number>();
+  readonly #readers = new Map<PacedView, number>();
   #fullEpoch = 0;
 
-  constructor(clock: Clock, views: ReadonlyMap<string, TrackedView>) {
+  constructor(clock: Clock, views: ReadonlyMap<string, PacedView>) {
     this.#clock = clock;
     this.#views = views;
   }
@@ -44,7 +55,7 @@ export class EpochPacing {
   }
 
   /** The views are urgent until the returned function is called. */
-  hurry(views: readonly TrackedView[]): () => void {
+  hurry(views: readonly PacedView[]): () => void {
     const count = (change: number): void => {
       for (const view of views) {
         const readers = (this.#readers.get(view) ?? 0) + change;
@@ -57,14 +68,14 @@ export class EpochPacing {
   }
 
   /** Whether a view that has taken this epoch gets no other before the pause ends. */
-  pausesAfter(epoch: number, view: TrackedView): boolean {
+  pausesAfter(epoch: number, view: PacedView): boolean {
     return epoch >= this.#fullEpoch && this.isPausing && !this.#readers.has(view);
   }
 
   readonly arrived = (epoch: Epoch): void => {
     const nowMs = this.#clock.monotonicMs();
     if (epoch.only === undefined) {
-      const needsStep = ({ steps, isStopped }: TrackedView): boolean =>
+      const needsStep = ({ steps, isStopped }: PacedView): boolean =>
         !isStopped && steps.slice(-1).some((step) => !fitsEpoch(step, epoch));
       // The tables of a table set have one progress topic, and one transaction.
       const tasks = new Set([...this.#views.values()].filter(needsStep).map(({ tail }) => tail));

@@ -16,11 +16,11 @@ import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { sharedTablesOf } from "../catalogue/view-sharing.ts";
 import type { ViewTransition } from "../catalogue/view-versions.ts";
-import type { RunningQuery } from "../running/running-query.ts";
 import { partitionRangesOf } from "../topics/topic-records.ts";
 import type { HandoverHost, Inheritance } from "../views/task/handover.ts";
 import type { ServiceEpochs } from "./service-epochs.ts";
 import { StepRecords } from "./step-records.ts";
+import type { TrackedQuery } from "./tracked-query.ts";
 import type { TrackedView } from "./tracked-view.ts";
 
 /** What the queries of views need from the log of statements. */
@@ -101,7 +101,7 @@ export function createHandoverHost(view: TrackedView, epochs: ServiceEpochs, log
 export function withRetirement(
   task: WholeTaskProcessor,
   { requestCommit }: WholeTaskContext,
-  running: RunningQuery,
+  running: TrackedQuery,
   log: ViewVersionLog,
 ): WholeTaskProcessor {
   let stage: "working" | "sealing" | "sealed" = running.query.retirement ? "sealing" : "working";

@@ -4,7 +4,6 @@ import type { Kafka } from "@samsa/client";
 import { Deadline, SourceBoundaries, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf } from "@samsa/env";
 import { type DataSource, kindInWords } from "../../language/sources/source.ts";
-import type { RunningQuery } from "../running/running-query.ts";
 import { Mutex } from "../topics/mutex.ts";
 import { type Epoch, fitsEpoch, stepsAt } from "../views/task/barriers.ts";
 import { ReadPermits } from "../views/task/read-permits.ts";
@@ -13,6 +12,7 @@ import type { CommitParts } from "./commit-log.ts";
 import { EpochLog } from "./epoch-log.ts";
 import { EpochPacing, epochIntervalMs } from "./epoch-pacing.ts";
 import { isLoaded, LogTails } from "./log-tails.ts";
+import type { TrackedQuery } from "./tracked-query.ts";
 import type { TrackedView } from "./tracked-view.ts";
 import { type ClockSample, sampleClock } from "./view-clock.ts";
 
@@ -28,7 +28,7 @@ export class ServiceEpochs {
   /** Also those that are being built, or have just been replaced. */
   readonly versions: Set<TrackedView> = new Set();
   /** Also those in stages, which can be between a view and its original sources. */
-  readonly queries: Set<RunningQuery> = new Set();
+  readonly queries: Set<TrackedQuery> = new Set();
   /** Those of the consistent views without a query. */
   terminatedTopics: ReadonlySet<string> = new Set();
   readonly kafka: Kafka;

@@ -2,9 +2,10 @@
  * A server answers from its own task without asking the brokers. After a pause of its process, another server can have
  * that task and later steps. So reads rely on the known steps only for a short time after these were compared with the topic.
  */
+
+import type { Kafka } from "@samsa/client";
 import { Deadline, fetchAvailableEnds } from "@samsa/client/internals";
-import type { LogTail } from "./log-tails.ts";
-import type { ServiceEpochs } from "./service-epochs.ts";
+import type { LogTail, LogTails } from "./log-tails.ts";
 
 /** Less than any session timeout, which must pass before a task is taken away. */
 const leaseMs = 2000;
@@ -12,13 +13,21 @@ const timeoutMs = 1000;
 /** A server without brokers must not delay each read. Its reads get a warning instead. */
 const leaseWithoutResponseMs = 10_000;
 
+/** Follows the progress topics on this server. */
+export interface ProgressReader {
+  readonly kafka: Kafka;
+  readonly tails: LogTails;
+  /** Calls `find` after each change until it has a result. Returns undefined at the deadline. */
+  until<Result>(find: () => Result | undefined, deadline: Deadline): Promise<Result | undefined>;
+}
+
 export class StepLease {
   readonly #tail: LogTail;
-  readonly #epochs: ServiceEpochs;
+  readonly #epochs: ProgressReader;
   #endMs = Number.NEGATIVE_INFINITY;
   #renewing: Promise<void> | undefined;
 
-  constructor(tail: LogTail, epochs: ServiceEpochs) {
+  constructor(tail: LogTail, epochs: ProgressReader) {
     this.#tail = tail;
     this.#epochs = epochs;
   }

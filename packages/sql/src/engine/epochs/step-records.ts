@@ -2,8 +2,7 @@
 import type { Kafka } from "@samsa/client";
 import { type ConsumedPartitionState, type PartitionReader, StepCursor } from "@samsa/client/internals";
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
-import type { StoredRecord } from "../../serving/reads/pull/latest-records.ts";
-import { partitionRangesOf } from "../topics/topic-records.ts";
+import { partitionRangesOf, type StoredRecord } from "../topics/topic-records.ts";
 
 const batchMax = 500;
 const bufferBytes = 8 * 1024 * 1024;

@@ -11,8 +11,7 @@ import { leftKeyPrefix, workKeyPrefix } from "../views/task/shared-task.ts";
 import type { LongWork } from "../views/task/view-task.ts";
 import { ensureInternalTopic } from "./epoch-log.ts";
 import { isLoaded, type LogTail } from "./log-tails.ts";
-import type { ServiceEpochs } from "./service-epochs.ts";
-import { StepLease } from "./step-lease.ts";
+import { type ProgressReader, StepLease } from "./step-lease.ts";
 
 export interface LoggedStep {
   readonly progress: StepProgress;
@@ -38,7 +37,7 @@ const offsetsPerMarker = 2000;
 export class TableSetProgress {
   readonly tail: LogTail;
   readonly lease: StepLease;
-  readonly #epochs: ServiceEpochs;
+  readonly #epochs: ProgressReader;
   readonly #listener: TableSetProgressListener;
   readonly #last = new Map<string, LoggedStep & { readonly value: string }>();
   readonly #work = new Map<string, LongWork | undefined>();
@@ -47,7 +46,7 @@ export class TableSetProgress {
   /** The offset from which the next marker is due. */
   #markerDueAt = offsetsPerMarker;
 
-  constructor(topic: string, epochs: ServiceEpochs, listener: TableSetProgressListener) {
+  constructor(topic: string, epochs: ProgressReader, listener: TableSetProgressListener) {
     this.#epochs = epochs;
     this.#listener = listener;
     this.tail = epochs.tails.follow(topic, {

@@ -16,7 +16,6 @@ import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { sharedTablesOf } from "../catalogue/view-sharing.ts";
 import { tableLookupsOf } from "../dataflow/lookup-plan.ts";
 import { allSteps, hasClock } from "../dataflow/steps.ts";
-import type { RunningQuery } from "../running/running-query.ts";
 import { offsetsBetween } from "../topics/offsets-between.ts";
 import { fetchRowBytesMax } from "../topics/topic-settings.ts";
 import type { SharedTables } from "../views/table/table-reader.ts";
@@ -46,6 +45,7 @@ import { type ServiceEpochs, viewKeyOf } from "./service-epochs.ts";
 import { SilentOwner } from "./silent-owner.ts";
 import { StepLease } from "./step-lease.ts";
 import type { TableSetProgress } from "./table-set-progress.ts";
+import type { TrackedQuery } from "./tracked-query.ts";
 
 /** Beyond `max`, only the `recent` steps and those of remembered epochs are kept. */
 const keptSteps = { recent: 32, max: 256 };
@@ -53,7 +53,7 @@ const openTimeoutMs = 10_000;
 export const idleFetchWaitMs = 5000;
 
 export class TrackedView implements BarrierSource {
-  readonly running: RunningQuery;
+  readonly running: TrackedQuery;
   /** Its key in the service's `views`. That of a stored table is no topic, since views can read the table's own. */
   readonly topic: string;
   readonly graph: ReturnType<typeof buildWholeTopology>;
@@ -92,7 +92,7 @@ export class TrackedView implements BarrierSource {
 
   /** A stored table has the `shared` progress of its table set, which passes it its steps, and decides whether it is read. */
   constructor(
-    running: RunningQuery,
+    running: TrackedQuery,
     query: PersistentQuery,
     epochs: ServiceEpochs,
     versions: ViewVersionLog,
@@ -233,7 +233,7 @@ export class TrackedView implements BarrierSource {
   }
 
   /** Those whose task it shares. */
-  get copies(): RunningQuery[] {
+  get copies(): TrackedQuery[] {
     return this.#copyIds.flatMap((id) => this.running.tableSet?.copyOf(id) ?? []);
   }
 

@@ -1,6 +1,7 @@
 /** The value of `now()` in views, and when it needs an epoch. It needs none until the rows of a view would change. */
+
+import type { ViewProgress } from "@samsa/client/internals";
 import { clockSkewMsMax, type Epoch, holdsAt } from "../views/task/barriers.ts";
-import type { TrackedView } from "./tracked-view.ts";
 
 export interface ClockSample {
   readonly clockMs: number;
@@ -9,7 +10,11 @@ export interface ClockSample {
   readonly dueInMs: number;
 }
 
-export function sampleClock(nowMs: number, newest: Epoch | undefined, views: Iterable<TrackedView>): ClockSample {
+export function sampleClock(
+  nowMs: number,
+  newest: Epoch | undefined,
+  views: Iterable<{ readonly steps: readonly ViewProgress[] }>,
+): ClockSample {
   const lastMs = newest?.clockMs ?? 0;
   const clockMs = nowMs < lastMs - clockSkewMsMax ? nowMs : Math.max(nowMs, lastMs);
   let dueInMs = Number.POSITIVE_INFINITY;

@@ -6,7 +6,8 @@
 import type { Stream, Table, View, Windowed } from "@samsa/streams";
 import type { Row } from "../../common/values/sql-value.ts";
 import type { KeyWindow } from "../../language/sources/source.ts";
-import type { FormatColumn, FormatSettings } from "../../storage/formats/row-format.ts";
+import type { FormatSettings } from "../../storage/formats/format-settings.ts";
+import type { FormatColumn } from "../../storage/formats/row-format.ts";
 
 export type SerializedKey = Uint8Array | Windowed<Uint8Array>;
 

@@ -8,7 +8,7 @@ import { takeValueLosses } from "../../common/values/value-losses.ts";
 import { nullOperandError } from "../../language/expressions/compiled.ts";
 import type { PlannedExpression } from "../../language/planning/steps.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import type { FormatSettings } from "../../storage/formats/row-format.ts";
+import type { FormatSettings } from "../../storage/formats/format-settings.ts";
 import type { PartitionSample } from "./partition-samples.ts";
 
 export interface TopologyContext {

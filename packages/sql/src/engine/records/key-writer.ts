@@ -7,7 +7,8 @@ import { isSameType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { wideningConversion } from "../../common/values/widening.ts";
 import { createRowFormat, formatHasSchema } from "../../storage/formats/create-format.ts";
-import { type FormatReadOptions, type FormatSettings, fieldNameOf } from "../../storage/formats/row-format.ts";
+import type { FormatSettings } from "../../storage/formats/format-settings.ts";
+import { type FormatReadOptions, fieldNameOf } from "../../storage/formats/row-format.ts";
 import type { KeyFormatAndColumns, SerializedKey } from "./flow.ts";
 
 /** Gets the values that the format does not keep. */

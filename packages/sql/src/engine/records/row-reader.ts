@@ -32,11 +32,11 @@ import {
   changeEventKeyReader,
   changeEventValueReader,
 } from "../../storage/formats/database-format.ts";
+import type { FormatSettings } from "../../storage/formats/format-settings.ts";
 import { valueOfJson } from "../../storage/formats/json.ts";
 import {
   type FormatColumn,
   type FormatReadOptions,
-  type FormatSettings,
   fieldNameOf,
   type RowFormat,
 } from "../../storage/formats/row-format.ts";

@@ -1,5 +1,6 @@
 /** The application id of a query, which is the name of its group and the prefix of its internal topics. */
-import type { QueryEnvironment } from "./running-query.ts";
+import type { Kafka } from "@samsa/client";
+import type { Logger } from "@samsa/env";
 
 /**
  * Query ids may have any character, topic names may not, so others are escaped. `-` is escaped too: it separates the id
@@ -20,7 +21,10 @@ export const initialRebalanceDelayConfigs: readonly string[] = [
  * Lets the group start with its first member. If the cluster does not allow these configs, it waits for further
  * members first.
  */
-export async function skipInitialRebalanceDelay({ admin, logger }: QueryEnvironment, group: string): Promise<void> {
+export async function skipInitialRebalanceDelay(
+  { admin, logger }: { readonly admin: Kafka; readonly logger: Logger },
+  group: string,
+): Promise<void> {
   const changes = initialRebalanceDelayConfigs.map(
     (delay) => ({ type: "group", name: group, set: { [delay]: "0" } }) as const,
   );

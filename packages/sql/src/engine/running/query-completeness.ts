@@ -8,8 +8,8 @@ import {
 } from "@samsa/client/internals";
 import { sourcesReadByPlan } from "../catalogue/new-query.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
+import type { TrackedQuery } from "../epochs/tracked-query.ts";
 import { clockSkewMsMax } from "../views/task/barriers.ts";
-import type { RunningQuery } from "./running-query.ts";
 
 /** An outage must not delay the list of problems. */
 const boundariesWaitMs = 500;
@@ -17,20 +17,20 @@ const boundariesWaitMs = 500;
 const staleMsMin = 15_000;
 
 export class QueryCompleteness {
-  readonly #running: RunningQuery;
+  readonly #running: TrackedQuery;
   readonly #epochs: ServiceEpochs;
   readonly #probe: CompletenessProbe;
   readonly #createdMs: number;
 
-  constructor(running: RunningQuery, epochs: ServiceEpochs, signal: AbortSignal) {
+  constructor(running: TrackedQuery, epochs: ServiceEpochs, signal: AbortSignal) {
     this.#running = running;
     this.#epochs = epochs;
     this.#createdMs = epochs.kafka.cluster.world.clock.monotonicMs();
     this.#probe = new CompletenessProbe(epochs.kafka, signal, async () => {
-      const ofWriters = this.#writersOf(this.#inputs).map(({ completeness }) =>
+      const ofWriters = this.#writersOf(this.inputs).map(({ completeness }) =>
         completeness.completeMs(completenessWaitMs.single),
       );
-      const [{ completeMs }, ...others] = await Promise.all([this.#fetch(this.#inputs), ...ofWriters]);
+      const [{ completeMs }, ...others] = await Promise.all([this.#fetch(this.inputs), ...ofWriters]);
       const { tableSet, view } = running;
       // The group of a table set has no offsets of its members.
       const isRead = (): true | undefined => (view?.completeMs ?? 0) >= completeMs || undefined;
@@ -85,10 +85,10 @@ export class QueryCompleteness {
 
   /** The topics that it reads, also through other queries. */
   get upstreamTopics(): string[] {
-    const topics = new Set(this.#inputs);
+    const topics = new Set(this.inputs);
     for (const topic of topics)
       for (const { completeness } of this.#writersOf([topic]))
-        for (const input of completeness.#inputs) topics.add(input);
+        for (const input of completeness.inputs) topics.add(input);
     return [...topics];
   }
 
@@ -102,11 +102,11 @@ export class QueryCompleteness {
     return this.#epochs.boundaries.silentConnectorsOf(topics);
   }
 
-  get #inputs(): string[] {
+  get inputs(): string[] {
     return sourcesReadByPlan(this.#running.query.plan).map(({ topic }) => topic);
   }
 
-  #writersOf(topics: readonly string[]): RunningQuery[] {
+  #writersOf(topics: readonly string[]): TrackedQuery[] {
     return [...this.#epochs.queries].filter(
       (each) =>
         each !== this.#running && !each.query.isKeeper && !each.query.replacement && topics.includes(each.target.topic),

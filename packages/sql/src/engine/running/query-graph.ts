@@ -1,48 +1,24 @@
 /** The graph of a persistent query: from its source topics to its result topic. */
 
-import { Builder, type ValueAndTimestamp, type View } from "@samsa/streams";
-import type { Row } from "../../common/values/sql-value.ts";
+import { Builder } from "@samsa/streams";
 import { isTypesHeaderEnabled, lateRowsTopicOf, watermarksSetting } from "../../language/settings/settings.ts";
 import { versionOf } from "../../language/settings/statement-version.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
 import { formatHasSchema } from "../../storage/formats/create-format.ts";
 import { sourcesReadByStep } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import type { MaterializedStore, RowTable, SerializedKey } from "../records/flow.ts";
+import type { MaterializedStore, RowTable } from "../records/flow.ts";
 import { type ProcessingLog, processorNameGenerator, type TopologyContext } from "../records/graph-context.ts";
 import { createKeyReader, createKeyWriter } from "../records/key-writer.ts";
 import { PartitionSample } from "../records/partition-samples.ts";
 import { keyWithoutWindow } from "../records/row-reader.ts";
 import { buildTopologyOfStep } from "../topology/build-graph.ts";
+import type { MaterializedRows, QueryTopology } from "../topology/query-topology.ts";
 import { buildResultTypesHeader } from "../topology/result-types.ts";
 import { writeRows } from "../topology/write-rows.ts";
 import type { MigrationGuard } from "../views/stages/source-decoder.ts";
 import type { ViewHost } from "../views/stages/stage-operator.ts";
 import { buildViewTopology } from "../views/stages/view-graph.ts";
-
-export interface QueryTopology {
-  readonly builder: Builder;
-  /** Where the rows of the resulting table can be looked up. */
-  readonly rows: MaterializedRows | undefined;
-  /** The topics whose keys a join expects in the partition of their hash. The start sets their partition counts. */
-  readonly hashedTopics: Map<string, number | undefined>;
-  /** See `TopologyContext`. The query removes a topic that was recreated. */
-  readonly firstOffsets: Map<string, readonly number[]>;
-  /** By topic. The start sets the partition counts of those that are joined without repartitioning. */
-  readonly partitionSamples: ReadonlyMap<string, PartitionSample>;
-}
-
-/** The materialized rows of a query's table, laid out as in `ReadStep`, as if they came from its topic. */
-export interface MaterializedRows extends Omit<MaterializedStore, "rowOf"> {
-  readonly view: View<SerializedKey, Row>;
-  /** Returns null if there is no such row. */
-  readonly rowOf: (key: SerializedKey, stored: ValueAndTimestamp<Row>) => Row | null;
-  /**
-   * Serializes the values of the key columns; returns null if no row can have that key. Undefined if rows cannot be
-   * looked up by key.
-   */
-  readonly keyOf: ((values: Row) => Uint8Array | null) | undefined;
-}
 
 /** Of each query. */
 const cacheBytes = 4 * 1024 * 1024;

@@ -26,6 +26,7 @@ import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { historyLossProperty } from "../catalogue/view-definition.ts";
 import type { ViewVersionLog } from "../epochs/handover-host.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
+import type { QueryFailure, QueryState, TrackedQuery } from "../epochs/tracked-query.ts";
 import { TrackedView } from "../epochs/tracked-view.ts";
 import type { ProcessingError } from "../records/graph-context.ts";
 import { refreshStatementOf } from "../status/remedies.ts";
@@ -40,6 +41,7 @@ import {
   recreatedTopicError,
 } from "../topics/deleted-records.ts";
 import { createViewChangelog, raiseTopicLimits } from "../topics/topic-settings.ts";
+import type { QueryTopology } from "../topology/query-topology.ts";
 import { topicsAccessedByQuery } from "../users/authorship.ts";
 import type { AclLoader, TopicAccessAuthorizer } from "../users/user.ts";
 import { sharedStoreName } from "../views/task/shared-store.ts";
@@ -51,7 +53,7 @@ import { ProblemFile } from "./problem-file.ts";
 import { ProgressCheck, progressSampleIntervalMs } from "./progress-check.ts";
 import { QueryCompleteness } from "./query-completeness.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
-import { buildQueryTopology, type QueryTopology } from "./query-graph.ts";
+import { buildQueryTopology } from "./query-graph.ts";
 import { toStreamsRunOptions } from "./run-settings.ts";
 import type { TableSet } from "./table-set.ts";
 import { type ViewStatistics, viewStatistics } from "./view-statistics.ts";
@@ -78,13 +80,6 @@ export interface QueryEnvironment {
   readonly readRules: AclLoader | undefined;
 }
 
-export interface QueryFailure {
-  readonly reason: string;
-  readonly timeMs: number;
-}
-
-export type QueryState = "RUNNING" | "PAUSED" | "ERROR" | "STARTING";
-
 /** The delay of the first restart after a failure; it doubles with each further one. */
 export const restartMs: { readonly min: number; readonly max: number } = { min: 1000, max: 60_000 };
 /**
@@ -101,16 +96,12 @@ const sealWaitMs = 5000;
 /** It first works on for the SELECTs that only it can answer. Later ones wait for the switch. */
 const retirementGraceMs = 500;
 
-export class RunningQuery {
+export class RunningQuery implements TrackedQuery {
   #query: PersistentQuery;
-  /** The stream or table that the query writes to. */
   target: DataSource;
-  /** Aborts when the next version of its view has taken its place. */
   readonly replaced: AbortController = new AbortController();
   readonly graph: QueryTopology;
-  /** Set for a consistent view. */
   readonly view: TrackedView | undefined;
-  /** Set for any view. */
   readonly watch: ViewWatch | undefined;
   readonly tableSet: TableSet | undefined;
   readonly problems: QueryErrorLog;
@@ -119,8 +110,7 @@ export class RunningQuery {
   readonly diskFailure: DiskFailure;
   /** True if the query is not new, so that its group should have offsets. */
   expectsOffsets = false;
-  /** How far this server has followed `query.retirement`. */
-  duty: "writing" | "serving" | "left" = "writing";
+  duty: TrackedQuery["duty"] = "writing";
   readonly #environment: QueryEnvironment;
   readonly #versions: ViewVersionLog;
   readonly #problemFile: ProblemFile;

@@ -64,7 +64,7 @@ export class StoredTables {
   /** Returns the copy that is read, or else the one that is built. */
   copyOf(source: DataSource): RunningQuery | undefined {
     const { stored } = source;
-    return stored && (this.#options.environment.epochs.viewOf(source)?.running ?? this.#copies.get(stored.id));
+    return stored && this.#copies.get(this.#options.environment.epochs.viewOf(source)?.running.query.id ?? stored.id);
   }
 
   /** Resolves when reads use the newest copy of the table. Returns the reason if they do not yet, and have waited enough. */

@@ -15,6 +15,7 @@ import type { ViewVersionLog } from "../epochs/handover-host.ts";
 import { withRetirement } from "../epochs/handover-host.ts";
 import { isLoaded } from "../epochs/log-tails.ts";
 import { TableSetProgress, type TableSetProgressListener } from "../epochs/table-set-progress.ts";
+import type { QueryFailure } from "../epochs/tracked-query.ts";
 import { idleFetchWaitMs, type TrackedView } from "../epochs/tracked-view.ts";
 import { createTableSetChangelog, raiseTopicLimits } from "../topics/topic-settings.ts";
 import { buildTableSetTopology } from "../views/table/table-topology.ts";
@@ -23,13 +24,7 @@ import { MemberLeftError, SharedTask, type SharedTaskOptions, type TaskMember } 
 import { applicationIdOf, skipInitialRebalanceDelay } from "./application-id.ts";
 import { DiskFailure } from "./disk-failure.ts";
 import { viewRunOptions } from "./run-settings.ts";
-import {
-  type QueryEnvironment,
-  type QueryFailure,
-  type RunningQuery,
-  restartMs,
-  startTimeoutMs,
-} from "./running-query.ts";
+import { type QueryEnvironment, type RunningQuery, restartMs, startTimeoutMs } from "./running-query.ts";
 
 export interface TableSetOptions extends TableSetProgressListener, Pick<SharedTaskOptions, "isObsolete"> {
   /** Those of the copies that are read or built. */

@@ -9,9 +9,9 @@ import { dialectOf } from "../../language/settings/statement-version.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { sourcesReadByPlan } from "../catalogue/new-query.ts";
 import { storeNames } from "../dataflow/steps.ts";
+import type { TrackedQuery } from "../epochs/tracked-query.ts";
 import { expiredStartNotices } from "../status/expired-starts.ts";
 import { partitionRangesOf } from "../topics/topic-records.ts";
-import type { RunningQuery } from "./running-query.ts";
 
 export interface ViewStatistics {
   readonly progress: readonly string[];
@@ -22,7 +22,7 @@ export interface ViewStatistics {
 }
 
 /** `kafka` is the server's client, because users need no permission for a query's group. */
-export async function viewStatistics(running: RunningQuery, kafka: Kafka): Promise<ViewStatistics> {
+export async function viewStatistics(running: TrackedQuery, kafka: Kafka): Promise<ViewStatistics> {
   const { query, completeness } = running;
   const progress = await progressLines(running, kafka).catch((error: unknown) => [
     `progress unknown: ${messageOf(error)}`,
@@ -37,7 +37,7 @@ export async function viewStatistics(running: RunningQuery, kafka: Kafka): Promi
   return { progress: [...progress, ...expiredStartNotices(query)], sizes, completeMs, silentConnectors };
 }
 
-export async function progressLines(running: RunningQuery, kafka: Kafka): Promise<string[]> {
+export async function progressLines(running: TrackedQuery, kafka: Kafka): Promise<string[]> {
   if (running.target.stored) return tableProgressLines(running, kafka);
   if (running.tableSet !== undefined) return sharedProgressLines(running, kafka);
   const { query, applicationId, graph } = running;
@@ -76,7 +76,7 @@ function readLine(name: string, all: number, left: number): string {
 }
 
 /** A view has nothing to read before its tables have their rows and its indexes. */
-async function sharedProgressLines({ view, longWork }: RunningQuery, kafka: Kafka): Promise<string[]> {
+async function sharedProgressLines({ view, longWork }: TrackedQuery, kafka: Kafka): Promise<string[]> {
   const { copies = [], steps = [] } = view ?? {};
   const last = steps.at(-1);
   if (last !== undefined) {
@@ -102,7 +102,7 @@ async function topicLine({ name, topic }: DataSource, position: number | "end", 
 }
 
 /** The group of a table set has no offsets of its tables. */
-async function tableProgressLines({ target, view, longWork }: RunningQuery, kafka: Kafka): Promise<string[]> {
+async function tableProgressLines({ target, view, longWork }: TrackedQuery, kafka: Kafka): Promise<string[]> {
   const last = view?.steps.at(-1);
   const position = last && view?.isNewest(last) ? "end" : Math.max(longWork?.position ?? 0, sumOf(last?.ends));
   const ofIndexes = (longWork?.indexes ?? []).map(([id, built]) => {
@@ -113,7 +113,7 @@ async function tableProgressLines({ target, view, longWork }: RunningQuery, kafk
   return [await topicLine(target, position, kafka), ...ofIndexes];
 }
 
-async function storeSizes({ application, graph, view }: RunningQuery): Promise<Map<string, string>> {
+async function storeSizes({ application, graph, view }: TrackedQuery): Promise<Map<string, string>> {
   const rowsText = (count: number | undefined): string =>
     count === undefined ? "not open" : `${count} ${count === 1 ? "row" : "rows"}`;
   const sizes = new Map<string, string>();

@@ -4,12 +4,12 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import { Deadline, fetchAvailableEnds } from "@samsa/client/internals";
 import { type Logger, messageOf, sleep } from "@samsa/env";
 import { type DataSource, kindInWords } from "../../language/sources/source.ts";
-import type { RunningQuery } from "../running/running-query.ts";
+import type { TrackedQuery } from "../epochs/tracked-query.ts";
 import { refreshStatementOf } from "./remedies.ts";
 import type { ViewStatus } from "./view-status.ts";
 
 export interface WatchOptions {
-  readonly running: RunningQuery;
+  readonly running: TrackedQuery;
   readonly sources: readonly DataSource[];
   readonly status: ViewStatus;
   readonly kafka: Kafka;

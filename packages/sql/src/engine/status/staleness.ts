@@ -4,8 +4,8 @@ import { defaultSpelling } from "../../common/parser/names.ts";
 import { formatTimestamp } from "../../common/values/time-text.ts";
 import { type DataSource, kindInWords } from "../../language/sources/source.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
+import type { TrackedQuery } from "../epochs/tracked-query.ts";
 import type { ProcessingError } from "../records/graph-context.ts";
-import type { RunningQuery } from "../running/running-query.ts";
 
 /** For a read that has not waited. */
 export function findStaleness(sources: readonly DataSource[], epochs: ServiceEpochs): ProcessingError[] {
@@ -26,7 +26,7 @@ export function warningsOfFaults(faults: readonly SourceFault[], known: readonly
 }
 
 /** Whole sentences; none if this server knows no cause. */
-function causesOfStaleness({ completeness, query, target, failure }: RunningQuery, epochs: ServiceEpochs): string[] {
+function causesOfStaleness({ completeness, query, target, failure }: TrackedQuery, epochs: ServiceEpochs): string[] {
   const { boundaries, problem } = epochs;
   const topics = completeness.upstreamTopics;
   const faults = topics.flatMap((topic) => boundaries.faultOf(topic) ?? []);
@@ -43,7 +43,7 @@ function causesOfStaleness({ completeness, query, target, failure }: RunningQuer
   ];
 }
 
-function viewStalenessOf(running: RunningQuery, epochs: ServiceEpochs): string | undefined {
+function viewStalenessOf(running: TrackedQuery, epochs: ServiceEpochs): string | undefined {
   const { completeness } = running;
   // A statement does not wait for the commits of a table that has failed.
   const hasFailed = running.target.stored !== undefined && running.failure !== undefined;
@@ -62,7 +62,7 @@ function tableFaultOf(topic: string, { boundaries }: ServiceEpochs): string | un
   return fault && fault.kind !== "unknown" ? `It may differ from its database. ${fault.reason}` : undefined;
 }
 
-function writerOf(topic: string, { views, queries }: ServiceEpochs): RunningQuery | undefined {
+function writerOf(topic: string, { views, queries }: ServiceEpochs): TrackedQuery | undefined {
   return (
     views.get(topic)?.running ??
     [...queries].find(({ target, query }) => target.topic === topic && !query.isKeeper && !query.replacement)

@@ -1,8 +1,13 @@
 /** All that decides whether a view is right. */
-import type { QueryEnvironment, RunningQuery } from "../running/running-query.ts";
+
+import type { Kafka } from "@samsa/client";
+import type { Logger } from "@samsa/env";
+import type { ServiceEpochs } from "../epochs/service-epochs.ts";
+import type { TrackedQuery } from "../epochs/tracked-query.ts";
 import { InputWatch } from "./input-watch.ts";
 import { MigrationWatch } from "./migration-watch.ts";
 import { SourceWatch } from "./source-watch.ts";
+import type { StatusTopic } from "./status-topic.ts";
 import { ViewStatus } from "./view-status.ts";
 
 export interface ViewWatch {
@@ -12,10 +17,17 @@ export interface ViewWatch {
   readonly sources: SourceWatch;
 }
 
+interface WatchEnvironment {
+  readonly admin: Kafka;
+  readonly logger: Logger;
+  readonly epochs: ServiceEpochs;
+  readonly statusTopic: StatusTopic;
+}
+
 /** Returns undefined unless the query is that of a view. */
 export function watchView(
-  running: RunningQuery,
-  { admin: kafka, logger, epochs, statusTopic }: QueryEnvironment,
+  running: TrackedQuery,
+  { admin: kafka, logger, epochs, statusTopic }: WatchEnvironment,
   signal: AbortSignal,
 ): ViewWatch | undefined {
   const { plan, id } = running.query;

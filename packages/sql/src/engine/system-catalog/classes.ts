@@ -2,7 +2,7 @@
 
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { bigintType, type SqlType } from "../../common/values/sql-type.ts";
-import type { PlainView } from "../../language/planning/plan-context.ts";
+import type { PlainView } from "../../language/planning/plain-view.ts";
 import { relationOfSource, windowColumnNames } from "../../language/planning/read-source.ts";
 import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
 import { notNullColumns } from "../../language/postgresql/relations/not-null.ts";

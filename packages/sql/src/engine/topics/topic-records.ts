@@ -3,8 +3,8 @@
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { ConsumedPartitionState, RawRecord } from "@samsa/client/internals";
 import { foregroundSliceMs, type Timer, TimeSlice } from "@samsa/env";
-import type { MemoryAccount } from "../../serving/reads/query-memory.ts";
 import type { ProcessingLog } from "../records/graph-context.ts";
+import type { RecordHeader } from "../records/row-reader.ts";
 import { deletedRecordsError, recreatedTopicError } from "./deleted-records.ts";
 
 export interface TopicRecord extends RawRecord {
@@ -32,7 +32,8 @@ export interface TopicReadOptions {
   /** Gets the report if records are deleted before they are read. */
   readonly log?: ProcessingLog;
   /** Counts the prefetched records. */
-  readonly memory?: MemoryAccount;
+  /** Counts the buffered bytes. */
+  readonly memory?: { add(bytes: number): void };
   readonly isolation?: "read_committed" | "read_uncommitted";
 }
 
@@ -239,4 +240,13 @@ async function firstOffset(kafka: Kafka, { topic, partition }: ConsumedPartition
   if (first === undefined) throw new KafkaError("UNKNOWN_TOPIC_OR_PARTITION", `${topic} has no partition ${partition}`);
   if (first.error !== undefined) throw first.error;
   return first.offset;
+}
+
+export interface StoredRecord {
+  readonly key: Buffer | null;
+  readonly value: Buffer | null;
+  readonly timestamp: number;
+  readonly headers: { readonly headers: readonly RecordHeader[] } | undefined;
+  readonly partition: number;
+  readonly offset: number;
 }

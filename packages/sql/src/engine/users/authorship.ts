@@ -1,11 +1,11 @@
 /** The authors of streams, tables, types and queries. */
 
 import { lateRowsTopicOf } from "../../language/settings/settings.ts";
-import type { DataSource } from "../../language/sources/source.ts";
+import type { DataSource, StatementAuthor } from "../../language/sources/source.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import { sourcesReadByPlan } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import type { StatementAuthor, TopicAccess } from "./user.ts";
+import type { TopicAccess } from "./user.ts";
 
 /** Sets the author of what the statement has created. Changed streams and tables keep their original author. */
 export function withStatementAuthor(

@@ -1,5 +1,6 @@
 /** Authenticated users, and the authors of queries. */
 import type { Kafka } from "@samsa/client";
+import type { StatementAuthor } from "../../language/sources/source.ts";
 
 /** An authenticated user. */
 export interface AuthenticatedUser {
@@ -9,25 +10,6 @@ export interface AuthenticatedUser {
   readonly kafka: Kafka;
   /** Resolves to the groups of the user's current login, such as `Group:payments`. */
   readonly groups?: () => Promise<readonly string[]>;
-}
-
-/** The creator of a stream, a table or a query. The user may no longer exist. */
-export interface StatementAuthor {
-  readonly principal: string;
-  /**
-   * Why the brokers allow operations without an ACL: the user is in `super.users`, or everybody is allowed what has no
-   * ACL.
-   */
-  readonly beyondRules?: "super user" | "no rule";
-  /** The author had SCRAM credentials, so the query stops when these are removed. */
-  readonly isScramUser?: true;
-  /**
-   * The group whose ACLs allow the query. It must allow everything by itself, because the author may have left it: the
-   * query must not copy the group's records to a topic that only the author has.
-   */
-  readonly group?: string;
-  /** The groups of the login that created the query. A DENY for one of them stops it, but their ALLOW does not count. */
-  readonly groups?: readonly string[];
 }
 
 /** The topics that a query reads and writes. */

@@ -14,6 +14,7 @@ import { isNumericType } from "../../common/values/widening.ts";
 import { type CompiledExpression, nullOperandError } from "../expressions/compiled.ts";
 import type { CompilerContext } from "../expressions/compiler.ts";
 import type { ColumnScope } from "../expressions/scope.ts";
+import type { ExpressionUse } from "../planning/plan-context.ts";
 import { isComparison } from "../postgresql/expressions/comparisons.ts";
 import { compileStandardExpression } from "../postgresql/expressions/compile.ts";
 import { isVolatile } from "../postgresql/expressions/volatile.ts";
@@ -31,9 +32,6 @@ export const standardResults: ReadonlyMap<string, StandardResult> = new Map<stri
 
 /** For the row of a group, the one with the standard's aggregates. `COALESCE(SUM(a), 0)` is the same for both. */
 export const standardRows: WeakMap<Row, Row> = new WeakMap();
-
-/** In a condition, NULL has the same effect as false. */
-export type ExpressionUse = "value" | "condition";
 
 export function withDifferenceWarning(
   own: CompiledExpression,

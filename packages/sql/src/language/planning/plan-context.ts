@@ -7,34 +7,16 @@ import type { Identifier } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import type { SqlType, StructField } from "../../common/values/sql-type.ts";
 import type { Row } from "../../common/values/sql-value.ts";
+import type { Overload } from "../expressions/calls/overload.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { compileExpression } from "../expressions/compile.ts";
 import type { CompiledExpression } from "../expressions/compiled.ts";
 import type { CompilerContext } from "../expressions/compiler.ts";
 import type { ColumnScope } from "../expressions/scope.ts";
-import type { ExpressionUse, withDifferenceWarning } from "../ksqldb/differences.ts";
-import type { Overload } from "../postgresql/expressions/overloads.ts";
 import type { SqlSemanticsVersion } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";
-import type { CreatePlainView } from "../statements/views.ts";
+import type { PlainView } from "./plain-view.ts";
 import type { PlannedExpression } from "./steps.ts";
-
-export interface KnownColumn {
-  /** The name that it has in its table now. */
-  readonly name: string;
-  /** The name that the view's query has for it. */
-  readonly inView: { readonly name: string; readonly written: string };
-}
-
-/** A named query, which is bound like a WITH query in each use. */
-export interface PlainView {
-  /** It is one object until the view is replaced. */
-  readonly create: CreatePlainView;
-  /** The names that it has in FROM, with their columns at its creation. Later columns do not exist for it. */
-  readonly reads: Map<string, readonly KnownColumn[]>;
-  readonly columns: readonly StructField[];
-  readonly principal?: string | undefined;
-}
 
 export interface PlanContext
   extends Pick<CompilerContext, "timeZone" | "castZone" | "keepsFunctions" | "onCorrection" | "observer"> {
@@ -59,7 +41,13 @@ export interface PlanContext
   /** The types whose SUM is wider than its argument. By default none is, as in ksqlDB. */
   readonly wideSums?: readonly ("INT" | "DECIMAL")[];
   /** Reports the results that differ in standard SQL. */
-  readonly withDifferenceWarning?: typeof withDifferenceWarning;
+  readonly withDifferenceWarning?: (
+    own: CompiledExpression,
+    node: Expression,
+    scope: ColumnScope,
+    context: CompilerContext,
+    use: ExpressionUse,
+  ) => CompiledExpression;
 }
 
 export function compileForPlan(
@@ -96,3 +84,6 @@ export function planCondition(
     throw new StatementError(expression, `${clause} needs a condition, but ${result.text} is not a BOOLEAN.`);
   return result;
 }
+
+/** In a condition, NULL has the same effect as false. */
+export type ExpressionUse = "value" | "condition";

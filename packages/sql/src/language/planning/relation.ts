@@ -9,8 +9,8 @@ import { findClosestName } from "../../common/parser/nearest-name.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import type { SqlType } from "../../common/values/sql-type.ts";
 import type { ColumnIndexAndType } from "../expressions/scope.ts";
+import type { SourceKind } from "../sources/declaration.ts";
 import type { KeyWindow } from "../sources/source.ts";
-import type { SourceKind } from "../statements/create-source.ts";
 
 export interface Relation {
   readonly kind: SourceKind;

@@ -3,7 +3,8 @@
 import type { WatermarkOptions } from "@samsa/streams";
 import { type Dialect, dialectNamed } from "../../common/dialects.ts";
 import { findClosestName } from "../../common/parser/nearest-name.ts";
-import type { DefaultFormats } from "../../engine/catalogue/define-source.ts";
+import type { FormatSettings } from "../../storage/formats/format-settings.ts";
+import type { SchemaRegistry } from "../../storage/formats/registry/schema-registry.ts";
 import type { FormatName } from "../../storage/formats/row-format.ts";
 import { ignoredSettings } from "./ignored-settings.ts";
 
@@ -203,4 +204,14 @@ export const viewTasksProperty = "samsa.view.tasks";
 /** A view that is only planned gets two, so that EXPLAIN shows its repartitions. */
 export function viewTasksOf(properties: ReadonlyMap<string, string>): number {
   return Number(properties.get(viewTasksProperty) ?? 2);
+}
+
+/** The formats of statements that name none. */
+export interface DefaultFormats {
+  readonly key?: FormatSettings["name"];
+  readonly value?: FormatSettings["name"];
+  /** Whether a single value column is wrapped in an object or a record. */
+  readonly isWrapped?: boolean;
+  /** Undefined where statements are only checked. */
+  readonly registry?: SchemaRegistry;
 }

@@ -6,9 +6,10 @@ import type { WithClauseProperty } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { parseDurationMs } from "../../common/values/durations.ts";
 import { parseFormatName } from "../../storage/formats/create-format.ts";
+import type { ChangeEnvelopeKind } from "../../storage/formats/database-format.ts";
 import type { FormatName } from "../../storage/formats/row-format.ts";
 import type { ProtobufNullRepresentation } from "../../storage/formats/typed/generated-schema.ts";
-import type { ChangeEnvelopeKind, KeyWindow } from "./source.ts";
+import type { KeyWindow } from "./source.ts";
 
 export interface SourceProperties {
   readonly topic?: string;

@@ -3,10 +3,10 @@
 import type { CompressionName } from "@samsa/client";
 import { type ColumnDefinition, orderedKeyOf } from "../../common/parser/columns.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
-import type { StatementAuthor } from "../../engine/users/user.ts";
-import type { FormerColumns } from "../../storage/formats/database-format.ts";
-import type { FormatColumn, FormatSettings } from "../../storage/formats/row-format.ts";
-import type { CreateSource, SourceKind } from "../statements/create-source.ts";
+import type { ChangeEnvelopeKind, FormerColumns } from "../../storage/formats/database-format.ts";
+import type { FormatSettings } from "../../storage/formats/format-settings.ts";
+import type { FormatColumn } from "../../storage/formats/row-format.ts";
+import type { SourceDeclaration, SourceKind } from "./declaration.ts";
 
 /** The numbers that a serial column gives out, through all versions of its table. */
 export interface SerialCounter {
@@ -56,7 +56,7 @@ export interface DataSource {
   /** Set for a table with STORED = true. */
   readonly stored?: TableCopy | undefined;
   /** Set if it was declared in the dialect `postgresql`. It includes the changes of ALTER. */
-  readonly declaration?: CreateSource;
+  readonly declaration?: SourceDeclaration;
   /** The table was declared without a topic. INSERT enforces its key, and DROP deletes its rows. */
   readonly ownsTopic?: true;
   /** Set once ALTER TABLE has migrated its rows: the fields of its dropped columns. See `record-fields.ts`. */
@@ -131,9 +131,6 @@ export const hasJsonFields = ({ keyFormat, valueFormat }: DataSource): boolean =
 /** For messages about something that follows epochs. */
 export const kindInWords = ({ stored }: DataSource): "table" | "view" => (stored ? "table" : "view");
 
-/** DEBEZIUM: the row is in `before` and `after`. UNWRAPPED: the value is the row. Keys are structs in both. */
-export type ChangeEnvelopeKind = "DEBEZIUM" | "UNWRAPPED";
-
 export interface SourceColumn extends FormatColumn {
   readonly role: SourceColumnRole;
   readonly isNotNull?: boolean;
@@ -202,4 +199,23 @@ export interface IndexColumn {
 /** The topic of such a view has each key once, so its records need not be collected. */
 export function isLogOfRows({ view }: DataSource): boolean {
   return view?.isAppendOnly === true && !view.isStored;
+}
+
+/** The creator of a stream, a table or a query. The user may no longer exist. */
+export interface StatementAuthor {
+  readonly principal: string;
+  /**
+   * Why the brokers allow operations without an ACL: the user is in `super.users`, or everybody is allowed what has no
+   * ACL.
+   */
+  readonly beyondRules?: "super user" | "no rule";
+  /** The author had SCRAM credentials, so the query stops when these are removed. */
+  readonly isScramUser?: true;
+  /**
+   * The group whose ACLs allow the query. It must allow everything by itself, because the author may have left it: the
+   * query must not copy the group's records to a topic that only the author has.
+   */
+  readonly group?: string;
+  /** The groups of the login that created the query. A DENY for one of them stops it, but their ALLOW does not count. */
+  readonly groups?: readonly string[];
 }

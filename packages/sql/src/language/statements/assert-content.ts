@@ -11,7 +11,8 @@ import { printIdentifier, printProperties, readProperties } from "../../common/p
 import { printExpressions } from "../../common/parser/print-expression.ts";
 import type { TokenReader } from "../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../../common/parser/tree.ts";
-import { readSourceKind, type SourceKind } from "./create-source.ts";
+import type { SourceKind } from "../sources/declaration.ts";
+import { readSourceKind } from "./create-source.ts";
 import { printColumnNames, readColumnNames, readValuesClause } from "./insert.ts";
 import { readColumn } from "./postgresql/columns.ts";
 

@@ -10,7 +10,8 @@ import { printAsWritten, printIdentifier } from "../../common/parser/names.ts";
 import type { TokenReader } from "../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithoutTextRange } from "../../common/parser/tree.ts";
 import { takePhrase } from "../postgresql/parser/words.ts";
-import { readSourceKind, type SourceKind } from "./create-source.ts";
+import type { SourceKind } from "../sources/declaration.ts";
+import { readSourceKind } from "./create-source.ts";
 import { readCatalogueName } from "./postgresql/parts.ts";
 
 export interface AlterSource extends SyntaxNode {

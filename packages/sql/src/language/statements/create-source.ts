@@ -4,20 +4,15 @@
  *     CREATE [OR REPLACE] [SOURCE] STREAM | TABLE [IF NOT EXISTS] name [(columns)] [WITH (…)] [AS SELECT …]
  */
 
-import {
-  type ColumnDefinition,
-  orderedKeyOf,
-  printColumnDefinition,
-  readColumnDefinition,
-} from "../../common/parser/columns.ts";
+import { orderedKeyOf, printColumnDefinition, readColumnDefinition } from "../../common/parser/columns.ts";
 import { printAsWritten, printIdentifier, printProperties, readProperties } from "../../common/parser/names.ts";
 import type { TokenReader } from "../../common/parser/token-reader.ts";
-import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../../common/parser/tree.ts";
+import type { Identifier, WithClauseProperty, WithoutTextRange } from "../../common/parser/tree.ts";
 import { printSelect, readSelect, type SelectStatement } from "../ksqldb/parser/select.ts";
 import { refuseUnsupported, takePhrase } from "../postgresql/parser/words.ts";
+import type { SourceDeclaration, SourceKind } from "../sources/declaration.ts";
 import { booleanOf } from "../sources/source-properties.ts";
 import {
-  type ForeignKeyChange,
   noticesOfUnenforced,
   printDatabaseUnique,
   readColumn,
@@ -29,36 +24,11 @@ import {
 } from "./postgresql/columns.ts";
 import { inOwnDialect, readCatalogueName } from "./postgresql/parts.ts";
 import { storageReason } from "./postgresql/without-effect.ts";
-import { printWatermark, tryReadWatermark, type WatermarkClause } from "./watermark.ts";
+import { printWatermark, tryReadWatermark } from "./watermark.ts";
 
-export interface CreateSource extends SyntaxNode {
-  readonly type: "create source";
-  readonly kind: SourceKind;
-  readonly isReplacing: boolean;
-  /** CREATE SOURCE STREAM or TABLE: SQL cannot write to it. */
-  readonly isReadOnly: boolean;
-  readonly isIfNotExists: boolean;
-  readonly name: Identifier;
-  readonly columns: readonly ColumnDefinition[];
-  readonly watermark?: WatermarkClause;
-  /** The unique constraints that the table's database enforces. */
-  readonly uniqueKeys?: readonly (readonly Identifier[])[] | undefined;
-  /** The printed statement lacks them. */
-  readonly foreignKeys?: readonly ForeignKeyChange[];
-  readonly properties: readonly WithClauseProperty[];
+export interface CreateSource extends SourceDeclaration {
   readonly query?: SelectStatement;
-  /** The KAFKA_TOPIC is created if it is missing. */
-  readonly createsTopic?: boolean;
-  /** ADOPT_TOPIC: the table's own topic may have records. The log lacks it, so earlier releases can replay the statement. */
-  readonly adoptsTopic?: true;
-  /** The columns are those of a database's table. Each deploy repeats such a statement, so only a change is logged. */
-  readonly isFromDefinition?: boolean;
-  /** The connector of that table. The log has it beside the text, which earlier releases must be able to parse. */
-  readonly connector?: string | undefined;
-  readonly notices?: readonly string[];
 }
-
-export type SourceKind = "STREAM" | "TABLE";
 
 export function readSourceKind(reader: TokenReader): SourceKind {
   if (reader.takeWord("STREAM")) return "STREAM";

@@ -2,6 +2,7 @@
 
 import type { Identifier, SyntaxNode } from "../../common/parser/tree.ts";
 import type { SelectStatement } from "../ksqldb/parser/select.ts";
+import type { CreatePlainView } from "../planning/plain-view.ts";
 import type { AssertSourceStatement, AssertValuesStatement } from "./assert-content.ts";
 import type { AssertSchema, AssertTopic } from "./assert-existence.ts";
 import type { AlterSource, DropSource } from "./change-source.ts";
@@ -22,7 +23,7 @@ import type { PrintStatement } from "./print-topic.ts";
 import type { QueryControlStatement } from "./running-queries.ts";
 import type { DefineVariable, SetProperty, UndefineVariable, UnsetProperty } from "./settings.ts";
 import type { ShowStatement } from "./show.ts";
-import type { CreatePlainView, CreateView, RefreshView, StandardSelect } from "./views.ts";
+import type { CreateView, RefreshView, StandardSelect } from "./views.ts";
 
 export type Statement =
   | SelectStatement

@@ -22,6 +22,7 @@ import type {
 } from "../../common/parser/tree.ts";
 import { present } from "../../common/parser/tree.ts";
 import { readSelect, type SelectStatement, takeEmit, tryReadLimit } from "../ksqldb/parser/select.ts";
+import type { CreatePlainView } from "../planning/plain-view.ts";
 import { standardGrammar } from "../postgresql/parser/expressions.ts";
 import { readColumnNames } from "../postgresql/parser/from.ts";
 import { readQuery } from "../postgresql/parser/query.ts";
@@ -43,14 +44,6 @@ export interface CreateView extends SyntaxNode, EmittedQuery {
   readonly isReplacing?: boolean;
   readonly notices?: readonly string[];
   readonly properties: readonly WithClauseProperty[];
-}
-
-export interface CreatePlainView extends SyntaxNode, Omit<EmittedQuery, "emit"> {
-  readonly type: "create plain view";
-  readonly name: Identifier;
-  readonly columns: readonly Identifier[];
-  readonly isReplacing: boolean;
-  readonly notices?: readonly string[];
 }
 
 export interface RefreshView extends SyntaxNode {

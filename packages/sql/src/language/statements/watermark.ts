@@ -1,14 +1,10 @@
 /** `WATERMARK FOR column AS column [- INTERVAL '5' SECOND]` among the columns of a stream. */
 import { printIdentifier } from "../../common/parser/names.ts";
 import type { TokenReader } from "../../common/parser/token-reader.ts";
-import type { Identifier, SyntaxNode } from "../../common/parser/tree.ts";
+import type { Identifier } from "../../common/parser/tree.ts";
 import { parseIntervalText } from "../../common/values/interval-text.ts";
 import { readStandardExpression, standardGrammar } from "../postgresql/parser/expressions.ts";
-
-export interface WatermarkClause extends SyntaxNode {
-  readonly column: Identifier;
-  readonly delayMs: number;
-}
+import type { WatermarkClause } from "../sources/declaration.ts";
 
 export function tryReadWatermark(reader: TokenReader): WatermarkClause | undefined {
   const { start } = reader.next;

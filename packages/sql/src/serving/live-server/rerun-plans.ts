@@ -13,7 +13,7 @@ import { intType, type SqlType, varcharType } from "../../common/values/sql-type
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { allSteps } from "../../engine/dataflow/steps.ts";
 import { QueryParameters } from "../../language/expressions/parameters.ts";
-import type { PlainView } from "../../language/planning/plan-context.ts";
+import type { PlainView } from "../../language/planning/plain-view.ts";
 import { findStandardCast } from "../../language/postgresql/expressions/casts.ts";
 import { withoutModifiers } from "../../language/postgresql/expressions/conversions.ts";
 import { zoneOfSession } from "../../language/postgresql/expressions/times.ts";

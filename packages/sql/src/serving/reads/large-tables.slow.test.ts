@@ -9,9 +9,9 @@ import {
   startTestNodeFixture,
   waitUntil,
 } from "../../../tools/node-fixture.ts";
-import type { ResultRow } from "../service/engine.ts";
 import { openSqlService } from "../service/open-service.ts";
 import type { SqlService } from "../service/sql-service.ts";
+import type { ResultRow } from "./result-row.ts";
 
 const { brokers, kafka, directory } = await startTestNodeFixture();
 const common = { brokers, logger: silentLogger, metadataAgeMsMax: 200 };

@@ -15,8 +15,8 @@ import { readTopicRecords, type StartPositions } from "../../engine/topics/topic
 import { buildTopologyOfStep } from "../../engine/topology/build-graph.ts";
 import type { PlannedQuery } from "../../language/ksqldb/plan/plan-select.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import type { ResultRow } from "../service/engine.ts";
 import type { MemoryAccount } from "./query-memory.ts";
+import type { ResultRow } from "./result-row.ts";
 
 export interface PushQueryOptions {
   readonly kafka: Kafka;

@@ -5,6 +5,7 @@ import type { SqlType } from "../../common/values/sql-type.ts";
 import type { Row } from "../../common/values/sql-value.ts";
 import type { LiveSource } from "../../live-client/protocol.ts";
 import type { LiveStatement } from "../live-server/statement-costs.ts";
+import type { ResultRow } from "../reads/result-row.ts";
 import type { ApplyEvent } from "./apply/changes.ts";
 import type { Entity } from "./entities.ts";
 
@@ -118,12 +119,6 @@ export interface QueryResultColumn {
   readonly type: SqlType;
   /** A column of the row's key, or of its window. */
   readonly isKey: boolean;
-}
-
-export interface ResultRow {
-  readonly columns: Row;
-  /** The row of a table was deleted. Only the key columns have values. */
-  readonly isDeletion?: true;
 }
 
 export interface PrintResult {

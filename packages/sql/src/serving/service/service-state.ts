@@ -7,14 +7,13 @@ import type { Kafka } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { type Logger, toError } from "@samsa/env";
 import type { ProblemSource } from "@samsa/health/problems";
-import {
-  type ApplyStatementOptions,
-  applyStatement,
-  type CatalogueStatement,
-  isCatalogueStatement,
-  type StatementOutcome,
-} from "../../engine/catalogue/apply-statement.ts";
+import { applyStatement, isCatalogueStatement } from "../../engine/catalogue/apply-statement.ts";
 import { type Catalogue, emptyCatalogue, findSource } from "../../engine/catalogue/catalogue.ts";
+import type {
+  ApplyStatementOptions,
+  CatalogueStatement,
+  StatementOutcome,
+} from "../../engine/catalogue/catalogue-statement.ts";
 import { withDefaultGuarantee } from "../../engine/catalogue/default-guarantee.ts";
 import { requireOneTask } from "../../engine/catalogue/indexes.ts";
 import { UnavailableSources } from "../../engine/catalogue/outdated-sources.ts";
@@ -38,7 +37,7 @@ import { hasRecords as topicHasRecords } from "../../engine/topics/topic-records
 import { withStatementAuthor } from "../../engine/users/authorship.ts";
 import type { AuthenticatedUser } from "../../engine/users/user.ts";
 import type { FunctionRegistry } from "../../language/expressions/calls/registry.ts";
-import type { PlainView } from "../../language/planning/plan-context.ts";
+import type { PlainView } from "../../language/planning/plain-view.ts";
 import { defaultFormats, isCustomSetting, viewTasksProperty } from "../../language/settings/settings.ts";
 import {
   type SqlSemanticsVersion,

@@ -1,8 +1,6 @@
 /** A server of a service: executes statements and runs queries. */
 
-import type { Kafka } from "@samsa/client";
 import { Deadline, type SourceFault, waitForSink } from "@samsa/client/internals";
-import type { FileLock, Logger, World } from "@samsa/env";
 import { foregroundSliceMs, TimeSlice, withLineFeeds } from "@samsa/env";
 import type { ProblemSource } from "@samsa/health/problems";
 import type { Token } from "../../common/parser/lexer.ts";
@@ -17,8 +15,7 @@ import { replaceTypeLookup } from "../../engine/system-catalog/type-lookup.ts";
 import { fetchNewestRecords } from "../../engine/topics/newest-records.ts";
 import { requirePermissions } from "../../engine/users/require-permissions.ts";
 import type { AuthenticatedUser } from "../../engine/users/user.ts";
-import { createUserProducer, type RecordProducer } from "../../engine/users/user-producer.ts";
-import type { FunctionRegistry } from "../../language/expressions/calls/registry.ts";
+import { createUserProducer } from "../../engine/users/user-producer.ts";
 import type { SelectStatement } from "../../language/ksqldb/parser/select.ts";
 import {
   dialectNameOf,
@@ -38,19 +35,19 @@ import { applySetting } from "../../language/statements/settings.ts";
 import type { Statement } from "../../language/statements/statement.ts";
 import { printTopic } from "../reads/print-topic.ts";
 import { isForwardedRequest, type QueryForwarder } from "../reads/pull/forward-query.ts";
-import { type QueryMemory, withAccount } from "../reads/query-memory.ts";
+import { withAccount } from "../reads/query-memory.ts";
 import { chooseDialect, type PlannedStandardSelect } from "../reads/select/plan-select.ts";
 import { awaitSwitches } from "../reads/select/replaced-views.ts";
 import { awaitFresh } from "../reads/views/fresh-reads.ts";
 import { pendingColumnsOf } from "../reads/views/table-columns.ts";
 import { decodeLeaseRequest, leaseRequestProperty } from "../writes/lease-messages.ts";
-import type { TableWriter } from "../writes/table-writer.ts";
 import { applyStatements } from "./apply/apply-statements.ts";
 import type { ApplyEvent } from "./apply/changes.ts";
 import { withMergedAlterations, withoutPsqlLines } from "./apply/dumped-schema.ts";
 import { awaitSources, findAwaitedSources } from "./await-sources.ts";
 import { prepareExport } from "./copy/prepare-export.ts";
 import { prepareLoad } from "./copy/prepare-load.ts";
+import type { SqlServiceDependencies } from "./dependencies.ts";
 import type {
   ApplyRequest,
   PreparedStatement,
@@ -79,32 +76,8 @@ import { groupTransactions, retryTransaction, withWholeTransactions } from "./se
 import type { ConnectRequestSender } from "./statements/connect-api.ts";
 import { executeStatement, type StatementContext, validateStatements } from "./statements/execute-statement.ts";
 import { createRowInserter, withAcknowledgement } from "./statements/inserter.ts";
-import type { ExpiringTables } from "./topics/expiring-tables.ts";
 import { substituteVariables } from "./variables.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "./visible-state.ts";
-
-export interface SqlServiceDependencies {
-  readonly kafka: Kafka;
-  readonly producer: RecordProducer;
-  readonly memory: QueryMemory;
-  readonly writer: TableWriter;
-  readonly expiringTables: ExpiringTables;
-  readonly world: World;
-  readonly logger: Logger;
-  readonly functions: FunctionRegistry;
-  readonly state: SqlServiceState;
-  readonly stateLock: FileLock | undefined;
-  readonly serviceId: string;
-  readonly clusterId: string;
-  readonly forwardQuery: QueryForwarder | undefined;
-  readonly sendToConnect: ConnectRequestSender | undefined;
-  /** Whether newly inferred sources write their field names in upper case, as up to 0.7. */
-  readonly writesUpperCase: boolean;
-  /** The dialect of sessions that choose none. */
-  readonly defaultDialect?: string | undefined;
-  /** The authenticated user, whose credentials `kafka` has. Undefined if authentication is off. */
-  readonly user?: AuthenticatedUser;
-}
 
 export class SqlService implements SqlEngine {
   readonly serviceId: string;

@@ -14,9 +14,8 @@ import { isCitext } from "../../language/postgresql/expressions/types.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
 import { LatestByKey } from "../reads/pull/latest-records.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
-import type { CurrentRowsOptions } from "./current-copy.ts";
 import { encodeKey } from "./insert-values.ts";
-import { rowNameOf } from "./pending-writes.ts";
+import { rowNameOf } from "./row-locks.ts";
 import { fetchStableEnds, keyIdentifier, type TableReadOptions } from "./table-records.ts";
 
 /** Only a table with its own topic enforces its key. */
@@ -53,26 +52,6 @@ export function lockNamerOf(source: DataSource): (key: Uint8Array, headers?: rea
 
 export const idOfKey = (key: Row, source: DataSource): string =>
   Buffer.from(encodeKey(key, source) ?? []).toString("latin1");
-
-/** Returns the keys with every spelling that a committed row or one of the transaction can have. */
-export async function withAllSpellings(
-  source: DataSource,
-  keys: readonly Row[],
-  options: CurrentRowsOptions,
-): Promise<readonly Row[]> {
-  if (!hasCaselessKey(source)) return keys;
-  const [read, fold] = [createKeyReader(sourceKeyFormatAndColumns(source)), idFolderOf(source)];
-  const folded = new Set(keys.map((key) => fold(idOfKey(key, source))));
-  const ids = new Set([...folded, ...(await options.tables.spellings(source, folded, options))]);
-  const own = options.pending?.sources.has(source.topic) ? options.pending.recordsOf(source.topic) : [];
-  for await (const records of own)
-    for (const { key } of records) {
-      const id = key?.toString("latin1") ?? "";
-      // Only a capital letter or a character beyond ASCII can have another lower case.
-      if (/[A-Z\\\x80-\xff]/.test(id) && folded.has(fold(id))) ids.add(id);
-    }
-  return Array.from(ids, (id) => read(Buffer.from(id, "latin1")));
-}
 
 /** The committed keys that are not in lower case. The first use reads the topic, and later ones what was appended. */
 export class KeySpellings {

@@ -19,11 +19,11 @@ import type { AuthenticatedUser } from "../../engine/users/user.ts";
 import { explainRefusal, type RecordProducer } from "../../engine/users/user-producer.ts";
 import { type AcknowledgedCommits, endsOfRecord } from "../reads/commits/acknowledged-commits.ts";
 import { awaitStable } from "../reads/views/fresh-reads.ts";
-import type { TableRecord } from "./pending-writes.ts";
 import { OwnerChanged } from "./retry-write.ts";
 import { hasConcurrentWrite, type ReadOffsets } from "./shared-writes.ts";
 import type { TableCache } from "./table-cache.ts";
 import { isLost, isPermanentRefusal, type TableFence } from "./table-fences.ts";
+import type { TableRecord } from "./table-records.ts";
 
 /** The clients of whoever writes. They have the user's credentials, if there is one. */
 export interface WriteCredentials {

@@ -1,8 +1,10 @@
 /** Opens any step of a stored table's copy, here or on another server, together with the records after it. */
 
 import { coversEnds, Deadline, type ViewProgress } from "@samsa/client/internals";
+import type { Row } from "../../common/values/sql-value.ts";
 import { viewReplacedError } from "../../engine/epochs/service-epochs.ts";
-import { hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
+import { createKeyReader } from "../../engine/records/key-writer.ts";
+import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns } from "../../engine/records/source-keys.ts";
 import { ViewTaskMoved } from "../../engine/views/task/result-snapshot.ts";
 import { relationOfSource } from "../../language/planning/read-source.ts";
 import { type DataSource, extensionOffsetsOf } from "../../language/sources/source.ts";
@@ -11,6 +13,7 @@ import type { StoreReader } from "../reads/select/feed-runner.ts";
 import type { EpochReadOptions } from "../reads/views/common-epoch.ts";
 import { TableColumns } from "../reads/views/table-columns.ts";
 import { ViewRead } from "../reads/views/view-read.ts";
+import { hasCaselessKey, idFolderOf, idOfKey } from "./caseless-keys.ts";
 import { extendedColumnsOf } from "./extended-copy.ts";
 import type { PendingWrites } from "./pending-writes.ts";
 import type { TableReader } from "./table-cache.ts";
@@ -112,4 +115,24 @@ export async function withCurrentCopy<Taken, Result>(
 /** Those of its rows, which are laid out as in `ReadStep`. */
 export function namesOf(source: DataSource): string[] {
   return relationOfSource(source, source.name).columns.map(({ name }) => name);
+}
+
+/** Returns the keys with every spelling that a committed row or one of the transaction can have. */
+export async function withAllSpellings(
+  source: DataSource,
+  keys: readonly Row[],
+  options: CurrentRowsOptions,
+): Promise<readonly Row[]> {
+  if (!hasCaselessKey(source)) return keys;
+  const [read, fold] = [createKeyReader(sourceKeyFormatAndColumns(source)), idFolderOf(source)];
+  const folded = new Set(keys.map((key) => fold(idOfKey(key, source))));
+  const ids = new Set([...folded, ...(await options.tables.spellings(source, folded, options))]);
+  const own = options.pending?.sources.has(source.topic) ? options.pending.recordsOf(source.topic) : [];
+  for await (const records of own)
+    for (const { key } of records) {
+      const id = key?.toString("latin1") ?? "";
+      // Only a capital letter or a character beyond ASCII can have another lower case.
+      if (/[A-Z\\\x80-\xff]/.test(id) && folded.has(fold(id))) ids.add(id);
+    }
+  return Array.from(ids, (id) => read(Buffer.from(id, "latin1")));
 }

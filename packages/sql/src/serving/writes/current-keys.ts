@@ -8,7 +8,7 @@ import { KeyShare } from "../reads/pull/key-share.ts";
 import { LatestByKey } from "../reads/pull/latest-records.ts";
 import { type CurrentRowsOptions, hasCurrentCopy, namesOf } from "./current-copy.ts";
 import { encodeKey } from "./insert-values.ts";
-import { rowNameOf } from "./pending-writes.ts";
+import { rowNameOf } from "./row-locks.ts";
 import { keyPickerOf, openCurrentStore, readAllRows } from "./stored-rows.ts";
 import { fetchStableEnds, keyIdentifier } from "./table-records.ts";
 

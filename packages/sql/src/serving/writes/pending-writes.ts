@@ -3,16 +3,12 @@
 import assert from "node:assert";
 import { conditionError } from "../../common/parser/sql-state.ts";
 import { entryBytes } from "../../common/values/value-bytes.ts";
+import type { StoredRecord } from "../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import type { StoredRecord } from "../reads/pull/latest-records.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
+import { rowNameOf } from "./row-locks.ts";
+import type { TableRecord } from "./table-records.ts";
 import type { WriteLease } from "./write-lease.ts";
-
-export interface TableRecord extends Omit<StoredRecord, "partition" | "offset"> {
-  readonly source: DataSource;
-  /** Set if the row is not in the partition of its key's hash. Compaction needs all its records in one partition. */
-  readonly keptPartition?: number | undefined;
-}
 
 /**
  * What a record depends on, for a change of the owner: nothing, its row as of these end offsets, or a serial number that
@@ -65,13 +61,7 @@ export interface WriteMark {
   readonly locks: number;
 }
 
-export const rowNameOf = ({ topic }: DataSource, keyId: string): string => `${topic} ${keyId}`;
-
-export const topicOfRow = (row: string): string => row.slice(0, row.indexOf(" "));
-
 export const keyIdOfRow = (row: string): string => row.slice(row.indexOf(" ") + 1);
-/** The name of the lock on all rows. No row has it, because the ids of keys are in Latin-1. */
-export const tableLockOf = (topic: string): string => `${topic} ∀`;
 
 export const pendingBytesOf = ({ key, value }: TableRecord): number =>
   8 * entryBytes + 3 * (key?.length ?? 0) + (value?.length ?? 0);

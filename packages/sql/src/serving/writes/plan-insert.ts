@@ -16,6 +16,7 @@ import type { AssignedValue, InsertAction, UpdateAction } from "../../language/s
 import { rowText } from "../../storage/stores/sort-keys.ts";
 import { hasCaselessKey, keyFolderOf } from "./caseless-keys.ts";
 import { evaluateForColumn, insertedColumns, withDefaults } from "./insert-values.ts";
+import { highestNumber } from "./table-records.ts";
 import {
   assignField,
   type ColumnValues,
@@ -135,13 +136,6 @@ export function* numberRows(
   yield* mapInSteps(missing, (values) =>
     values.set(column.name, evaluateForColumn({ type: "number", digits: String(next++), at }, column, context)),
   );
-}
-
-/** At least zero. */
-export function highestNumber(values: readonly (SqlValue | undefined)[]): bigint {
-  return values
-    .map((value) => BigInt((value ?? 0) as number | bigint))
-    .reduce((one, other) => (other > one ? other : one), 0n);
 }
 
 function planConflicts(

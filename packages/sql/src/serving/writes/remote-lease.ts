@@ -21,8 +21,8 @@ import {
   leaseRequestProperty,
   leaseTimeoutMs,
 } from "./lease-messages.ts";
-import type { TableRecord } from "./pending-writes.ts";
 import { OwnerChanged } from "./retry-write.ts";
+import type { TableRecord } from "./table-records.ts";
 import type { LeaseWait, SerialRequest, WriteLease } from "./write-lease.ts";
 
 /** The value of the entry in the status topic. */

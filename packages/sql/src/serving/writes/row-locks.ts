@@ -11,7 +11,7 @@ import assert from "node:assert";
 import type { Deadline } from "@samsa/client/internals";
 import { type Clock, foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { conditionError } from "../../common/parser/sql-state.ts";
-import { tableLockOf, topicOfRow } from "./pending-writes.ts";
+import type { DataSource } from "../../language/sources/source.ts";
 
 export class RowLocks {
   readonly #owners = new Map<string, LockOwner>();
@@ -108,3 +108,10 @@ export class LockOwner {
   /** Resolves when it next releases locks. */
   release: PromiseWithResolvers<void> = Promise.withResolvers();
 }
+
+export const rowNameOf = ({ topic }: DataSource, keyId: string): string => `${topic} ${keyId}`;
+
+export const topicOfRow = (row: string): string => row.slice(0, row.indexOf(" "));
+
+/** The name of the lock on all rows. No row has it, because the ids of keys are in Latin-1. */
+export const tableLockOf = (topic: string): string => `${topic} ∀`;

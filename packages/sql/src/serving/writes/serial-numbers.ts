@@ -2,8 +2,8 @@
 
 import type { DataSource } from "../../language/sources/source.ts";
 import { type CurrentRowsOptions, hasCurrentCopy } from "./current-copy.ts";
-import { highestNumber } from "./plan-insert.ts";
 import { readHighestNumber } from "./stored-rows.ts";
+import { highestNumber } from "./table-records.ts";
 import type { LeaseWait, SerialRequest, WriteLease } from "./write-lease.ts";
 
 /** Returns the first of the numbers. */

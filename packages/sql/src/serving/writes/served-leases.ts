@@ -22,9 +22,11 @@ import {
   type LeaseResult,
   leaseTimeoutMs,
 } from "./lease-messages.ts";
-import { pendingBytesOf, type TableRecord, topicOfRow } from "./pending-writes.ts";
+import { pendingBytesOf } from "./pending-writes.ts";
 import { OwnerChanged } from "./retry-write.ts";
+import { topicOfRow } from "./row-locks.ts";
 import { needsOwner } from "./table-fences.ts";
+import type { TableRecord } from "./table-records.ts";
 import { LocalLease, type OwnerState } from "./write-lease.ts";
 
 export interface LeaseContext extends WriteCredentials {

@@ -10,8 +10,8 @@ import { coversEnds, type TopicEnds } from "@samsa/client/internals";
 import { offsetsBetween } from "../../engine/topics/offsets-between.ts";
 import { readTopicRecords } from "../../engine/topics/topic-records.ts";
 import { lockNamerOf } from "./caseless-keys.ts";
-import { type TableRecord, topicOfRow } from "./pending-writes.ts";
-import type { TableReadOptions } from "./table-records.ts";
+import { topicOfRow } from "./row-locks.ts";
+import type { TableReadOptions, TableRecord } from "./table-records.ts";
 
 type Offsets = readonly number[];
 

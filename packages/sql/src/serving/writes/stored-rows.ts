@@ -9,6 +9,7 @@ import type { Row } from "../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../common/values/value-bytes.ts";
 import { createKeyReader } from "../../engine/records/key-writer.ts";
 import { sourceKeyFormatAndColumns } from "../../engine/records/source-keys.ts";
+import type { StoredRecord } from "../../engine/topics/topic-records.ts";
 import { indexPrefix, rowsPrefix } from "../../engine/views/task/result-indexes.ts";
 import type { RangeRequest } from "../../engine/views/task/result-snapshot.ts";
 import { columnsWithRole, type DataSource, sortedKeyOf } from "../../language/sources/source.ts";
@@ -23,7 +24,6 @@ import {
   sortKey,
 } from "../../storage/stores/sort-keys.ts";
 import { flatMapInBatches } from "../reads/pull/execute-step.ts";
-import type { StoredRecord } from "../reads/pull/latest-records.ts";
 import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
 import { withEventLoopYields } from "../reads/pull/time-slices.ts";
 import type { StoreReader } from "../reads/select/feed-runner.ts";
@@ -36,9 +36,9 @@ import {
   withCurrentCopy,
 } from "./current-copy.ts";
 import { encodeKey } from "./insert-values.ts";
-import { keyIdOfRow, rowNameOf } from "./pending-writes.ts";
-import { highestNumber } from "./plan-insert.ts";
-import { counterOf, keyIdentifier } from "./table-records.ts";
+import { keyIdOfRow } from "./pending-writes.ts";
+import { rowNameOf } from "./row-locks.ts";
+import { counterOf, highestNumber, keyIdentifier } from "./table-records.ts";
 import type { TailState } from "./table-tail.ts";
 
 const keysPerRead = 2000;

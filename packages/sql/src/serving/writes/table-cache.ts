@@ -8,24 +8,17 @@ import { partitionByKey, type ViewProgress } from "@samsa/client/internals";
 import type { Timer } from "@samsa/env";
 import { hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
 import { Mutex } from "../../engine/topics/mutex.ts";
-import { readTopicRecords } from "../../engine/topics/topic-records.ts";
+import { readTopicRecords, type StoredRecord } from "../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { flatMapInBatches } from "../reads/pull/execute-step.ts";
-import {
-  LatestByKey,
-  type PackedRecord,
-  packedBytes,
-  packRecord,
-  type StoredRecord,
-  unpackRecord,
-} from "../reads/pull/latest-records.ts";
+import { LatestByKey, type PackedRecord, packedBytes, packRecord, unpackRecord } from "../reads/pull/latest-records.ts";
 import { defaultQueryBytesMax, type MemoryAccount, QueryMemory } from "../reads/query-memory.ts";
 import { KeySpellings } from "./caseless-keys.ts";
-import { highestNumber } from "./plan-insert.ts";
 import { firstNumberAbove } from "./serial-stripes.ts";
 import {
   counterOf,
   fetchStableEnds,
+  highestNumber,
   keyIdentifier,
   raiseNumbers,
   serialColumnsOf,

@@ -3,17 +3,16 @@
 import type { Kafka } from "@samsa/client";
 import { type Deadline, fetchHighWatermarks, type TopicEnds } from "@samsa/client/internals";
 import { toBufferView } from "@samsa/values";
+import type { SqlValue } from "../../common/values/sql-value.ts";
 import { keyWithoutWindow, type RecordHeader } from "../../engine/records/row-reader.ts";
 import { createKeyNormalizer, hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
-import { partitionRangesOf } from "../../engine/topics/topic-records.ts";
+import { partitionRangesOf, type StoredRecord } from "../../engine/topics/topic-records.ts";
 import { fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
 import type { DataSource, SerialCounter } from "../../language/sources/source.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
-import type { StoredRecord } from "../reads/pull/latest-records.ts";
 import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
 import { awaitStable } from "../reads/views/fresh-reads.ts";
-import { highestNumber } from "./plan-insert.ts";
 
 export interface TableReadOptions {
   readonly kafka: Kafka;
@@ -70,4 +69,17 @@ export async function raiseNumbers(
   for await (const rows of decodeRecordsToRows({ type: "read", source }, [records], { log() {}, memory }))
     for (const [name, number] of highest)
       highest.set(name, highestNumber([number, ...rows.map((row) => row[names.indexOf(name)])]));
+}
+
+/** At least zero. */
+export function highestNumber(values: readonly (SqlValue | undefined)[]): bigint {
+  return values
+    .map((value) => BigInt((value ?? 0) as number | bigint))
+    .reduce((one, other) => (other > one ? other : one), 0n);
+}
+
+export interface TableRecord extends Omit<StoredRecord, "partition" | "offset"> {
+  readonly source: DataSource;
+  /** Set if the row is not in the partition of its key's hash. Compaction needs all its records in one partition. */
+  readonly keptPartition?: number | undefined;
 }

@@ -3,9 +3,9 @@
 import { coversEnds, type ViewProgress } from "@samsa/client/internals";
 import { Mutex } from "../../engine/topics/mutex.ts";
 import { offsetsBetween } from "../../engine/topics/offsets-between.ts";
-import { partitionRangesOf, readTopicRecords } from "../../engine/topics/topic-records.ts";
+import { partitionRangesOf, readTopicRecords, type StoredRecord } from "../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import { LatestByKey, type StoredRecord } from "../reads/pull/latest-records.ts";
+import { LatestByKey } from "../reads/pull/latest-records.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
 import { pendingBytesOf } from "./pending-writes.ts";
 import {

@@ -4,13 +4,13 @@ import assert from "node:assert";
 import { Deadline, fetchHighWatermarks, SharedFence, TopicFence } from "@samsa/client/internals";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { CommitScope, Commits, LargeCommit, WriteCredentials } from "./commits.ts";
-import type { TableRecord } from "./pending-writes.ts";
 import { OwnerChanged } from "./retry-write.ts";
 import { LockOwner, type RowLocks } from "./row-locks.ts";
 import type { SerialStripes } from "./serial-stripes.ts";
 import { ReadOffsets } from "./shared-writes.ts";
 import type { TableCache } from "./table-cache.ts";
 import { isLost, needsOwner, type TableFence, type TableFences } from "./table-fences.ts";
+import type { TableRecord } from "./table-records.ts";
 
 export interface LeaseWait {
   readonly timeoutMs: number;

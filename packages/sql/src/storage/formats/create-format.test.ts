@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { SqlValue } from "../../common/values/sql-value.ts";
 import { parseFormatColumns } from "../../testing/parse-columns.ts";
 import { createRowFormat, parseFormatName } from "./create-format.ts";
-import type { FormatSettings } from "./row-format.ts";
+import type { FormatSettings } from "./format-settings.ts";
 
 test("SQL format names are case-insensitive", () => {
   assert.equal(parseFormatName("Delimited"), "DELIMITED");

@@ -2,17 +2,11 @@
 import { findClosestName } from "../../common/parser/nearest-name.ts";
 import { formatSqlType, type SqlType } from "../../common/values/sql-type.ts";
 import { delimitedFormat } from "./delimited.ts";
+import type { FormatSettings } from "./format-settings.ts";
 import { jsonFormat } from "./json.ts";
 import { kafkaFormat } from "./kafka.ts";
 import { noneFormat } from "./none.ts";
-import type {
-  FormatColumn,
-  FormatName,
-  FormatReadOptions,
-  FormatSettings,
-  RegistryFormatName,
-  RowFormat,
-} from "./row-format.ts";
+import type { FormatColumn, FormatName, FormatReadOptions, RegistryFormatName, RowFormat } from "./row-format.ts";
 import { createTypeChangeDetector, detectTypesHeaderChanges } from "./typed/changed-types.ts";
 import { protobufNosrFormat } from "./typed/protobuf-nosr.ts";
 

@@ -20,12 +20,12 @@ import { autoDialect, postgresqlDialect } from "../../common/dialects.ts";
 import { isSameValue } from "../../common/values/comparing.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { formatSqlValue } from "../../common/values/value-text.ts";
-import type { ChangeEnvelopeKind } from "../../language/sources/source.ts";
 import { withFastEnvelopes, withFastKeys } from "./change-events/fast-event-readers.ts";
 import { type ColumnFit, createFitCheck } from "./column-fits.ts";
 import { createRowFormat, hasWrappedColumns } from "./create-format.ts";
 import { createDocumentRowReader, createJsonDocumentParser, type DecodedDocument, memoizeByType } from "./documents.ts";
-import type { FormatColumn, FormatReadOptions, FormatSettings, RowFormat } from "./row-format.ts";
+import type { FormatSettings } from "./format-settings.ts";
+import type { FormatColumn, FormatReadOptions, RowFormat } from "./row-format.ts";
 import type { FieldMeanings } from "./typed/changed-types.ts";
 import { structTypeOfColumns } from "./typed/sql-types.ts";
 import type { ColumnReaderWrapper } from "./typed/typed-readers.ts";
@@ -310,3 +310,6 @@ function guardOf(
     }
   };
 }
+
+/** DEBEZIUM: the row is in `before` and `after`. UNWRAPPED: the value is the row. Keys are structs in both. */
+export type ChangeEnvelopeKind = "DEBEZIUM" | "UNWRAPPED";

@@ -3,9 +3,7 @@ import type { RecordOrigin } from "@samsa/client";
 import type { Type } from "@samsa/values";
 import type { SqlType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
-import type { RegistrySubject } from "./registry/subject.ts";
 import type { FieldMeanings } from "./typed/changed-types.ts";
-import type { ProtobufNullRepresentation } from "./typed/generated-schema.ts";
 import type { FieldMismatchOptions } from "./typed/unread-fields.ts";
 
 export interface FormatColumn {
@@ -47,20 +45,3 @@ export interface FormatReadOptions {
 /** Formats whose schemas are in a registry. */
 export type RegistryFormatName = "AVRO" | "JSON_SR" | "PROTOBUF";
 export type FormatName = "JSON" | "DELIMITED" | "KAFKA" | "NONE" | "PROTOBUF_NOSR" | RegistryFormatName;
-
-export interface FormatSettings {
-  readonly name: FormatName;
-  /** The delimiter of DELIMITED; a comma by default. */
-  readonly delimiter?: string;
-  /** Whether a single value column is wrapped in an object or a record; true by default. */
-  readonly isWrapped?: boolean;
-  /** The spelling of the fields that JSON is written with; see `sources/field-names.ts`. */
-  readonly fieldNames?: readonly string[];
-  /** The schema that is written, instead of the newest one of the subject. */
-  readonly schemaId?: number | undefined;
-  /** The name of the Avro record or the Protobuf message. */
-  readonly fullName?: string | undefined;
-  readonly nullable?: ProtobufNullRepresentation | undefined;
-  /** Set if the schemas are in a registry. */
-  readonly schemas?: RegistrySubject;
-}

@@ -7,6 +7,7 @@
 
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { estimateBytes } from "../../../common/values/value-bytes.ts";
+import type { JoinKind } from "../../../language/postgresql/relations/relation.ts";
 import type { Backlog } from "../../../storage/stores/backlog.ts";
 import { type Change, ChangeSet, consolidate } from "../../../storage/stores/change-set.ts";
 import { ExpiryIndex } from "../../../storage/stores/expiry-index.ts";
@@ -27,9 +28,6 @@ import {
   type Work,
 } from "./operator.ts";
 import { clearClosedGroups, groupPrefixFunction } from "./window-groups.ts";
-
-/** `mark` returns each left row once, and whether it has a match. */
-export type JoinKind = "inner" | "left" | "full" | "mark";
 
 /** A column plus a constant. */
 export interface JoinBound {

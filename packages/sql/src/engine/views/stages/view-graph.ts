@@ -17,7 +17,7 @@ import { type ResultKey, resultStoreKey } from "../../dataflow/operators/result-
 import { storeNames } from "../../dataflow/steps.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import { rawBytesValueType } from "../../records/row-reader.ts";
-import type { MaterializedRows, QueryTopology } from "../../running/query-graph.ts";
+import type { MaterializedRows, QueryTopology } from "../../topology/query-topology.ts";
 import type { ChangeBatch } from "./change-batches.ts";
 import { createTimeExtractor } from "./source-decoder.ts";
 import { StageOperator, sinkName, type ViewHost, type ViewParts } from "./stage-operator.ts";

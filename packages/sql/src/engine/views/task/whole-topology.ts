@@ -7,7 +7,7 @@ import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-qu
 import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
 import { allSteps } from "../../dataflow/steps.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
-import type { QueryTopology } from "../../running/query-graph.ts";
+import type { QueryTopology } from "../../topology/query-topology.ts";
 import { materializedRows } from "../stages/view-graph.ts";
 import { viewRecordFormat } from "../stages/view-records.ts";
 import { sharedStoreDefinition, sharedStoreName, smallSegments } from "./shared-store.ts";

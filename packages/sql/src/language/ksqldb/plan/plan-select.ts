@@ -12,8 +12,8 @@ import { pseudoColumnNames, windowColumnNames } from "../../planning/read-source
 import { findColumnIndex, type KeyColumn, type Relation } from "../../planning/relation.ts";
 import { type PlanStage, scopeOfRelation } from "../../planning/stage.ts";
 import type { KeyExpression, ProjectStep } from "../../planning/steps.ts";
+import type { SourceKind } from "../../sources/declaration.ts";
 import type { KeyWindow } from "../../sources/source.ts";
-import type { SourceKind } from "../../statements/create-source.ts";
 import type { SelectStatement } from "../parser/select.ts";
 import { defaultColumnName } from "./default-name.ts";
 import { planGroupBy } from "./plan-groups.ts";

@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sqlStateOf } from "../../../common/parser/sql-state.ts";
-import { applyStatement, type CatalogueStatement } from "../../../engine/catalogue/apply-statement.ts";
+import { applyStatement } from "../../../engine/catalogue/apply-statement.ts";
+import type { CatalogueStatement } from "../../../engine/catalogue/catalogue-statement.ts";
 import { viewFingerprintOf } from "../../../engine/catalogue/stored-plan.ts";
 import { queryFinalRows } from "../../../testing/final-rows.ts";
 import { openTestService, runStatements } from "../../../testing/open-test-service.ts";

@@ -7,6 +7,7 @@ import { conditionError, conditionOf } from "../../../common/parser/sql-state.ts
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { applyFunction } from "../../expressions/calls/apply-function.ts";
 import { resolveCall } from "../../expressions/calls/compile-call.ts";
+import type { Overload } from "../../expressions/calls/overload.ts";
 import { asPlainOperand, type CompiledExpression } from "../../expressions/compiled.ts";
 import type { CompilerContext, ExpressionCompiler } from "../../expressions/compiler.ts";
 import { dialectOf } from "../../settings/statement-version.ts";
@@ -27,7 +28,7 @@ import { setFunctions } from "./functions/sets.ts";
 import { textFunctions } from "./functions/text.ts";
 import { textSearchFunctions } from "./functions/text-search.ts";
 import { timeFunctions } from "./functions/time.ts";
-import { applyOverloads, argumentsMax, type Overload } from "./overloads.ts";
+import { applyOverloads, argumentsMax } from "./overloads.ts";
 import { typeName } from "./types.ts";
 import { compileVolatile, isVolatile } from "./volatile.ts";
 

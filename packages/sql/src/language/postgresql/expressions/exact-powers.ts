@@ -7,12 +7,13 @@ import { powerOfTen } from "@samsa/values";
 import { decimalOfDouble, divideRounded, doubleOfDecimal, rescaleDecimal } from "../../../common/values/decimals.ts";
 import { numericType } from "../../../common/values/postgresql-types.ts";
 import type { DecimalSqlType } from "../../../common/values/sql-type.ts";
+import type { Overload } from "../../expressions/calls/overload.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { CompilerContext } from "../../expressions/compiler.ts";
 import { dialectOf } from "../../settings/statement-version.ts";
 import { cast, numericTypeOf } from "./conversions.ts";
 import { computed, constantOf, strict } from "./evaluation.ts";
-import { applyOverloads, type Overload } from "./overloads.ts";
+import { applyOverloads } from "./overloads.ts";
 import { shownDecimal } from "./quotients.ts";
 
 const arithmetic = /^(?:[-+*/]|ABS|FLOOR|CEIL|CEILING|ROUND|TRUNC)$/;

@@ -12,6 +12,7 @@ import {
   withZone,
 } from "../../../common/values/postgresql-types.ts";
 import type { SqlType, Zone } from "../../../common/values/sql-type.ts";
+import type { Argument, Overload } from "../../expressions/calls/overload.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { CompilerContext } from "../../expressions/compiler.ts";
 import { dialectOf } from "../../settings/statement-version.ts";
@@ -19,24 +20,6 @@ import { cast, isUntyped, numericTypeOf, withCollationOf, withoutModifiers } fro
 import { type Implementation, strict } from "./evaluation.ts";
 import { zoneOfSession } from "./times.ts";
 import { typeName, types, typesByName } from "./types.ts";
-
-/** A value that was converted to its parameter's type. A NULL for `any` is a text. */
-export type Argument = CompiledExpression & { readonly type: SqlType };
-
-export interface Overload {
-  readonly names: readonly string[];
-  /** Names of types, or `any`. One with `?` is optional, and a last one with `*` repeats. */
-  readonly parameters: readonly string[];
-  /** For DESCRIBE FUNCTION. Undefined if it depends on the arguments. */
-  readonly result?: string | undefined;
-  readonly compile: (...values: Argument[]) => CompiledExpression;
-  /** Replaces `compile` in a session outside UTC, if no argument brings the zone. */
-  readonly compileInZone?: (zone: Zone, ...values: Argument[]) => CompiledExpression;
-  /** Set if only a dialect with `hasExtendedFunctions` has it. */
-  readonly isExtended?: true;
-  /** Set if 0.10 lacked it. */
-  readonly isAdded?: true;
-}
 
 /** A user's function of the same name comes before these, because stored views call it. */
 export function added(overloads: readonly Overload[]): Overload[] {

@@ -1,6 +1,5 @@
 /** The plan of a standard query: a tree of a few relational operators, each with the facts that are known of its rows. */
 
-import type { JoinKind } from "../../../engine/dataflow/operators/join.ts";
 import type { SortOrder } from "../../../storage/stores/sort-keys.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { Accumulator } from "../functions/accumulator.ts";
@@ -142,3 +141,6 @@ export interface WindowCall {
   /** Rows with a greater result are left out. */
   readonly limit?: number;
 }
+
+/** `mark` returns each left row once, and whether it has a match. */
+export type JoinKind = "inner" | "left" | "full" | "mark";

@@ -8,10 +8,9 @@
  */
 
 import { booleanType } from "../../../common/values/sql-type.ts";
-import type { JoinKind } from "../../../engine/dataflow/operators/join.ts";
 import { extend, withColumn } from "../relations/build.ts";
 import { withFacts } from "../relations/facts.ts";
-import type { Join, Relation } from "../relations/relation.ts";
+import type { Join, JoinKind, Relation } from "../relations/relation.ts";
 import {
   type Column,
   columnScalar,

@@ -16,9 +16,9 @@ import { readPostgresqlType } from "../../../common/parser/postgresql-types.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../../../common/parser/tree.ts";
 import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
-import { readSourceKind, type SourceKind } from "../create-source.ts";
+import type { ForeignKeyChange, SourceKind } from "../../sources/declaration.ts";
+import { readSourceKind } from "../create-source.ts";
 import {
-  type ForeignKeyChange,
   noticesOfUnenforced,
   readColumn,
   takeColumnOption,

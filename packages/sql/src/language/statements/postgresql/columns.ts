@@ -16,6 +16,7 @@ import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { Identifier } from "../../../common/parser/tree.ts";
 import { precedences } from "../../postgresql/parser/expressions.ts";
 import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
+import type { ForeignKeyChange } from "../../sources/declaration.ts";
 import { readWrittenExpression, skipParentheses } from "./parts.ts";
 import { readSequenceOptions, sequenceNameOf } from "./sequences.ts";
 
@@ -32,16 +33,6 @@ const constraintOptions =
   `MATCH FULL,MATCH SIMPLE,ON DELETE,ON UPDATE,CASCADE,RESTRICT,NO ACTION,SET NULL,SET DEFAULT,DEFERRABLE,NOT DEFERRABLE,INITIALLY DEFERRED,INITIALLY IMMEDIATE,NOT VALID,NO INHERIT`.split(
     ",",
   );
-
-export type ForeignKeyChange =
-  | {
-      readonly type: "add";
-      readonly name: Identifier | undefined;
-      readonly columns: readonly Identifier[];
-      readonly referencedTable: Identifier;
-    }
-  | { readonly type: "drop"; readonly name: Identifier }
-  | { readonly type: "rename"; readonly name: Identifier; readonly to: Identifier };
 
 export interface UnenforcedConstraints {
   readonly texts: string[];

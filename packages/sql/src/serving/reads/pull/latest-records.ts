@@ -1,19 +1,10 @@
 /** The latest record or row of each key of a table, in the order of their last updates. */
 
 import { entryBytes } from "../../../common/values/value-bytes.ts";
-import type { RecordHeader } from "../../../engine/records/row-reader.ts";
+import type { StoredRecord } from "../../../engine/topics/topic-records.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import { bufferedRowsMax } from "./execute-step.ts";
 import type { KeyShare } from "./key-share.ts";
-
-export interface StoredRecord {
-  readonly key: Buffer | null;
-  readonly value: Buffer | null;
-  readonly timestamp: number;
-  readonly headers: { readonly headers: readonly RecordHeader[] } | undefined;
-  readonly partition: number;
-  readonly offset: number;
-}
 
 /** Its bytes are latin1 strings, because a buffer would keep its whole response alive. */
 export interface PackedRecord extends Pick<StoredRecord, "timestamp" | "partition" | "offset"> {

@@ -20,20 +20,14 @@ import {
   hasIrreproducibleKeyBytes,
   sourceKeyFormatAndColumns,
 } from "../../../engine/records/source-keys.ts";
+import type { StoredRecord } from "../../../engine/topics/topic-records.ts";
 import type { ReadStep } from "../../../language/planning/steps.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import { flatMapInBatches, type RowBatches } from "./execute-step.ts";
 import type { LookupKey } from "./key-lookup.ts";
 import type { KeyShare } from "./key-share.ts";
-import {
-  LatestByKey,
-  type PackedRecord,
-  packedBytes,
-  packRecord,
-  type StoredRecord,
-  unpackRecord,
-} from "./latest-records.ts";
+import { LatestByKey, type PackedRecord, packedBytes, packRecord, unpackRecord } from "./latest-records.ts";
 
 type Batches = AsyncIterable<readonly StoredRecord[]> | Iterable<readonly StoredRecord[]>;
 

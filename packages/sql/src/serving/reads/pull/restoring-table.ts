@@ -1,6 +1,6 @@
 /** Lets pull queries wait while the query of their table starts or restores its state. */
 import { type Kafka, KafkaError } from "@samsa/client";
-import type { RunningQuery } from "../../../engine/running/running-query.ts";
+import type { TrackedQuery } from "../../../engine/epochs/tracked-query.ts";
 import { countTopicOffsets } from "../../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 
@@ -20,7 +20,7 @@ export class TableRestoring extends KafkaError {
 /** Returns undefined if the table has no query on this server that is about to have its rows. */
 export function restoreErrorOf(
   source: DataSource,
-  queries: ReadonlyMap<string, RunningQuery>,
+  queries: ReadonlyMap<string, TrackedQuery>,
 ): TableRestoring | undefined {
   for (const running of queries.values()) {
     const error = running.target === source && running.graph.rows !== undefined && restoreErrorOfQuery(running);
@@ -29,7 +29,7 @@ export function restoreErrorOf(
   return undefined;
 }
 
-export function restoreErrorOfQuery({ target, state, application }: RunningQuery): TableRestoring | undefined {
+export function restoreErrorOfQuery({ target, state, application }: TrackedQuery): TableRestoring | undefined {
   const { restored = 0, remaining = 0 } = application?.restoreProgress ?? {};
   const reason = `The table ${target.name} is not available yet`;
   if (restored + remaining > 0)

@@ -2,8 +2,8 @@
 import { KafkaError } from "@samsa/streams";
 import type { Row } from "../../../common/values/sql-value.ts";
 import type { SerializedKey } from "../../../engine/records/flow.ts";
-import type { MaterializedRows } from "../../../engine/running/query-graph.ts";
 import type { RunningQuery } from "../../../engine/running/running-query.ts";
+import type { MaterializedRows } from "../../../engine/topology/query-topology.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { RemoteKeyLookup } from "./forward-query.ts";
 import type { LookupKey } from "./key-lookup.ts";

@@ -1,11 +1,15 @@
 /** All rows of a table without a store, in limited memory: its topic is read once for each share of its keys. */
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { createCompactionCheck } from "../../../engine/topics/compacted-topics.ts";
-import { partitionRangesOf, readTopicRecords, type TopicRecord } from "../../../engine/topics/topic-records.ts";
+import {
+  partitionRangesOf,
+  readTopicRecords,
+  type StoredRecord,
+  type TopicRecord,
+} from "../../../engine/topics/topic-records.ts";
 import type { ReadStep } from "../../../language/planning/steps.ts";
 import type { RowBatches } from "./execute-step.ts";
 import { KeyShare } from "./key-share.ts";
-import type { StoredRecord } from "./latest-records.ts";
 import { decodeRecordsToRows } from "./record-rows.ts";
 import type { TopicRowsOptions } from "./source-rows.ts";
 

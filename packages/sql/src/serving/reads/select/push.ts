@@ -6,8 +6,8 @@ import { readTopicRecords } from "../../../engine/topics/topic-records.ts";
 import { createSourceDecoder, scansBySource } from "../../../engine/views/stages/source-decoder.ts";
 import type { Change } from "../../../storage/stores/change-set.ts";
 import { keyOfColumns } from "../../../storage/stores/sort-keys.ts";
-import type { ResultRow } from "../../service/engine.ts";
 import type { PushQueryOptions } from "../push-query.ts";
+import type { ResultRow } from "../result-row.ts";
 import { LocalCircuit } from "./local-circuit.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
 

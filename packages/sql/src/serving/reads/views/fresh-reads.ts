@@ -14,14 +14,14 @@ import { conditionError } from "../../../common/parser/sql-state.ts";
 import { sourcesReadByPlan } from "../../../engine/catalogue/new-query.ts";
 import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import { viewReplacedError } from "../../../engine/epochs/service-epochs.ts";
+import type { TrackedQuery } from "../../../engine/epochs/tracked-query.ts";
 import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
-import type { RunningQuery } from "../../../engine/running/running-query.ts";
 import { ViewTaskMoved } from "../../../engine/views/task/result-snapshot.ts";
 import { type DataSource, kindInWords } from "../../../language/sources/source.ts";
 
 export interface FreshContext {
   readonly epochs: ServiceEpochs;
-  readonly queries: ReadonlyMap<string, RunningQuery>;
+  readonly queries: ReadonlyMap<string, TrackedQuery>;
   readonly deadline: Deadline;
   /** The sources are all topics of a sink. */
   readonly isOfSink?: boolean;
@@ -38,7 +38,7 @@ const pollMs = { min: 2, max: 100 };
 export async function awaitFresh(
   sources: readonly Pick<DataSource, "topic">[],
   context: FreshContext,
-  path: readonly RunningQuery[] = [],
+  path: readonly TrackedQuery[] = [],
 ): Promise<SourceFault[]> {
   for (;;)
     try {
@@ -52,7 +52,7 @@ export async function awaitFresh(
 async function awaitCurrentVersions(
   sources: readonly Pick<DataSource, "topic">[],
   context: FreshContext,
-  path: readonly RunningQuery[],
+  path: readonly TrackedQuery[],
 ): Promise<SourceFault[]> {
   const { epochs, queries, deadline } = context;
   const nowMs = epochs.nowMs();
@@ -126,7 +126,7 @@ function requireReadSources(
   return boundaries.requireRead(counted.flatMap((topic) => views.get(topic)?.allSourceTopics ?? topic));
 }
 
-function throwIfStopped({ stopReason, target, view }: RunningQuery): void {
+function throwIfStopped({ stopReason, target, view }: TrackedQuery): void {
   if (stopReason !== undefined)
     throw conditionError(
       "object_not_in_prerequisite_state",
@@ -140,7 +140,7 @@ function hasVersion(view: TrackedView | undefined, ends: readonly number[]): boo
   return view?.running.query.lineage === undefined || (view.isKnown && coversEnds(ends, view.steps[0]?.ends));
 }
 
-async function awaitCaughtUp(writer: RunningQuery, { epochs, deadline }: FreshContext): Promise<void> {
+async function awaitCaughtUp(writer: TrackedQuery, { epochs, deadline }: FreshContext): Promise<void> {
   const { remaining } = deadline;
   const signal = AbortSignal.any([writer.replaced.signal, remaining.signal ?? []].flat());
   try {

@@ -9,12 +9,9 @@
 import { defaultSpelling, printIdentifier } from "../../../common/parser/names.ts";
 import { SqlError } from "../../../common/parser/sql-error.ts";
 import { StatementError } from "../../../common/statement-error.ts";
-import {
-  type ApplyStatementOptions,
-  applyStatement,
-  type CatalogueStatement,
-} from "../../../engine/catalogue/apply-statement.ts";
+import { applyStatement } from "../../../engine/catalogue/apply-statement.ts";
 import { type Catalogue, findSource } from "../../../engine/catalogue/catalogue.ts";
+import type { ApplyStatementOptions, CatalogueStatement } from "../../../engine/catalogue/catalogue-statement.ts";
 import { dropIndex } from "../../../engine/catalogue/indexes.ts";
 import { plainViewsTextOf } from "../../../engine/catalogue/plain-views.ts";
 import { formerCopiesOf } from "../../../engine/catalogue/view-sharing.ts";

@@ -3,8 +3,8 @@
  * their fields to the record of each row, and then the statement is logged. The old definition ignores these fields, so
  * a crash between both steps loses nothing.
  */
-import type { FilledColumn } from "../../../engine/catalogue/added-columns.ts";
 import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts";
+import type { FilledColumn } from "../../../engine/catalogue/catalogue-statement.ts";
 import { hasRecords, readTopicRecords } from "../../../engine/topics/topic-records.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import { compileAssignment } from "../../../language/postgresql/binding/row-expressions.ts";

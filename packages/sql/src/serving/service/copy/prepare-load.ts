@@ -27,9 +27,8 @@ import { type LoadedRow, type LoadPlan, readLoadedRows } from "../../copy/read-r
 import { RecordSpool } from "../../copy/record-spool.ts";
 import { Spool } from "../../copy/spool.ts";
 import type { KeptPartitions, PendingWrites } from "../../writes/pending-writes.ts";
-import { highestNumber } from "../../writes/plan-insert.ts";
 import { reserveNumbers } from "../../writes/serial-numbers.ts";
-import { serialColumnsOf } from "../../writes/table-records.ts";
+import { highestNumber, serialColumnsOf } from "../../writes/table-records.ts";
 import type { WriteLease } from "../../writes/write-lease.ts";
 import type { PreparedStatement, StatementRun } from "../engine.ts";
 import { executeWrite, noteReplacedRows } from "../sessions/execute-write.ts";

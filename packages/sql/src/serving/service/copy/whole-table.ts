@@ -12,15 +12,10 @@ import type { DataSource } from "../../../language/sources/source.ts";
 import type { RecordSpool } from "../../copy/record-spool.ts";
 import type { CurrentRowsOptions } from "../../writes/current-copy.ts";
 import { keptPartitionsInTopic } from "../../writes/current-rows.ts";
-import {
-  type KeptPartitions,
-  PendingWrites,
-  rowNameOf,
-  type TableRecord,
-  tableLockOf,
-} from "../../writes/pending-writes.ts";
+import { type KeptPartitions, PendingWrites } from "../../writes/pending-writes.ts";
+import { rowNameOf, tableLockOf } from "../../writes/row-locks.ts";
 import { needsOwner } from "../../writes/table-fences.ts";
-import { fetchStableEnds, keyIdentifier } from "../../writes/table-records.ts";
+import { fetchStableEnds, keyIdentifier, type TableRecord } from "../../writes/table-records.ts";
 import type { LocalLease, WriteLease } from "../../writes/write-lease.ts";
 import { stateOfSession } from "../sessions/session-state.ts";
 import { leaseWaitOf, lockWaitOf, type WriteContext, withOwner, withOwnLease } from "../sessions/write-owner.ts";

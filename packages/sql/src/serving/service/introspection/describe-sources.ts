@@ -5,7 +5,7 @@ import { formatPostgresqlType } from "../../../common/values/postgresql-types.ts
 import { formatTimestamp } from "../../../common/values/time-text.ts";
 import { type Catalogue, queriesUsingSource } from "../../../engine/catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
-import type { PlainView } from "../../../language/planning/plan-context.ts";
+import type { PlainView } from "../../../language/planning/plain-view.ts";
 import { spellingOfColumn } from "../../../language/postgresql/binding/sources.ts";
 import { sessionDialectOf } from "../../../language/settings/settings.ts";
 import { type DataSource, isGeneratedKey } from "../../../language/sources/source.ts";

@@ -3,8 +3,8 @@
 import type { Kafka } from "@samsa/client";
 import type { World } from "@samsa/env";
 import type { Token } from "../../../common/parser/lexer.ts";
-import type { ApplyStatementOptions } from "../../../engine/catalogue/apply-statement.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
+import type { ApplyStatementOptions } from "../../../engine/catalogue/catalogue-statement.ts";
 import type { RunningQuery } from "../../../engine/running/running-query.ts";
 import type { StoredTables } from "../../../engine/running/stored-tables.ts";
 import type { FunctionRegistry } from "../../../language/expressions/calls/registry.ts";

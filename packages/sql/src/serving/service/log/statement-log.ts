@@ -7,15 +7,15 @@
 import { KafkaError } from "@samsa/client";
 import { Deadline, type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf, type Random } from "@samsa/env";
-import type { ForeignKey } from "../../../engine/catalogue/foreign-keys.ts";
+import type { ForeignKey } from "../../../engine/catalogue/catalogue.ts";
 import type { HistoryStart } from "../../../engine/catalogue/persistent-query.ts";
 import type { ViewTransition } from "../../../engine/catalogue/view-versions.ts";
-import type { StatementAuthor } from "../../../engine/users/user.ts";
 import {
   defaultSqlSemanticsVersion,
   isKnownVersion,
   type SqlSemanticsVersion,
 } from "../../../language/settings/statement-version.ts";
+import type { StatementAuthor } from "../../../language/sources/source.ts";
 import type { StatementTopic } from "./statement-topic.ts";
 
 /** The fields that all versions share: all releases must agree on which statements count. */

@@ -6,7 +6,8 @@ import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import { isInstant } from "../../../common/values/postgresql-types.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import type { CompiledExpression } from "../../../language/expressions/compiled.ts";
-import type { PlainView, PlanContext } from "../../../language/planning/plan-context.ts";
+import type { CreatePlainView, PlainView } from "../../../language/planning/plain-view.ts";
+import type { PlanContext } from "../../../language/planning/plan-context.ts";
 import { isUntyped } from "../../../language/postgresql/expressions/conversions.ts";
 import { constantOf } from "../../../language/postgresql/expressions/evaluation.ts";
 import { unitName } from "../../../language/postgresql/expressions/functions/time-fields.ts";
@@ -15,7 +16,7 @@ import { isLocal, typeName } from "../../../language/postgresql/expressions/type
 import { isClockCall } from "../../../language/postgresql/expressions/volatile.ts";
 import { allNodes } from "../../../language/postgresql/parser/nodes.ts";
 import { planStandardQuery } from "../../../language/postgresql/plan-query.ts";
-import type { CreatePlainView, CreateView } from "../../../language/statements/views.ts";
+import type { CreateView } from "../../../language/statements/views.ts";
 
 export interface ZoneUse {
   readonly written: string;

@@ -4,11 +4,8 @@ import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { rowToJson } from "../../../common/values/json-text.ts";
 import { formatPostgresqlType } from "../../../common/values/postgresql-types.ts";
-import {
-  type ApplyStatementOptions,
-  applyStatement,
-  type CatalogueStatement,
-} from "../../../engine/catalogue/apply-statement.ts";
+import { applyStatement } from "../../../engine/catalogue/apply-statement.ts";
+import type { ApplyStatementOptions, CatalogueStatement } from "../../../engine/catalogue/catalogue-statement.ts";
 import { SourceChangeDecoder } from "../../../engine/records/source-changes.ts";
 import { createFunctionRegistry } from "../../../language/expressions/calls/registry.ts";
 import { postgresqlVersion, syntaxOf } from "../../../language/settings/statement-version.ts";

@@ -13,16 +13,17 @@ import { resolveType } from "../../../common/values/resolve-type.ts";
 import { type SqlType, type StructField, varcharType } from "../../../common/values/sql-type.ts";
 import { typeAsInRelease04 } from "../../../compat/inferred-columns.ts";
 import { type Catalogue, queriesUsingSource } from "../../../engine/catalogue/catalogue.ts";
-import type { DefaultFormats } from "../../../engine/catalogue/define-source.ts";
 import { tryDecodePrintableText } from "../../../engine/topics/detected-format.ts";
 import type { SampleRecord } from "../../../engine/topics/newest-records.ts";
+import type { DefaultFormats } from "../../../language/settings/settings.ts";
 import { dialectOf, type SqlSemanticsVersion, versionOf } from "../../../language/settings/statement-version.ts";
-import { type ChangeEnvelopeKind, columnsWithRole } from "../../../language/sources/source.ts";
+import { columnsWithRole } from "../../../language/sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import type { Statement } from "../../../language/statements/statement.ts";
 import { hasMap, isRegistryFormat } from "../../../storage/formats/create-format.ts";
 import {
+  type ChangeEnvelopeKind,
   hasMongoDocumentStrings,
   mongoDocumentStringsErrorText,
   operationColumnName,

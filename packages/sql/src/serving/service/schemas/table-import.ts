@@ -2,8 +2,9 @@
 
 import type { Identifier } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
-import { type ApplyStatementOptions, applyStatement } from "../../../engine/catalogue/apply-statement.ts";
+import { applyStatement } from "../../../engine/catalogue/apply-statement.ts";
 import { type Catalogue, findSource, queriesUsingSource } from "../../../engine/catalogue/catalogue.ts";
+import type { ApplyStatementOptions } from "../../../engine/catalogue/catalogue-statement.ts";
 import { hasOtherKeyColumns } from "../../../engine/catalogue/replace.ts";
 import { versionOf } from "../../../language/settings/statement-version.ts";
 import type { DataSource } from "../../../language/sources/source.ts";

@@ -24,10 +24,11 @@ import { tryDecodePrintableText } from "../../../engine/topics/detected-format.t
 import type { SampleRecord } from "../../../engine/topics/newest-records.ts";
 import { isRegistryFormat, type RecordPart } from "../../../storage/formats/create-format.ts";
 import { createJsonDocumentParser, type DecodedDocument } from "../../../storage/formats/documents.ts";
+import type { FormatSettings } from "../../../storage/formats/format-settings.ts";
 import { formatOfSchema, tryDecodeWithRegistry } from "../../../storage/formats/registry/schema-documents.ts";
 import type { SchemaRegistry } from "../../../storage/formats/registry/schema-registry.ts";
 import { RegistrySubject } from "../../../storage/formats/registry/subject.ts";
-import type { FormatName, FormatSettings } from "../../../storage/formats/row-format.ts";
+import type { FormatName } from "../../../storage/formats/row-format.ts";
 
 /** The keys or the values of a topic. */
 export interface DetectedKeyOrValueType {

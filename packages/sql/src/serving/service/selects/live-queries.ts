@@ -47,9 +47,9 @@ import { type FollowOptions, liveRowsMax, runSubscription } from "../../live-ser
 import { followChanges } from "../../live-server/view-changes.ts";
 import type { PlannedStandardSelect, SelectContext } from "../../reads/select/plan-select.ts";
 import type { SharedChanges } from "../../reads/select/push.ts";
+import type { SqlServiceDependencies } from "../dependencies.ts";
 import { findViewWarning } from "../problems/query-problems.ts";
 import { failingAtErrors } from "../sessions/statement-log.ts";
-import type { SqlServiceDependencies } from "../sql-service.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
 import { awaitFreshEpoch } from "./fresh-epochs.ts";
 import { PreparedSelect } from "./prepared-select.ts";

@@ -24,6 +24,7 @@ import { runPullQuery } from "../../reads/pull/pull-query.ts";
 import { createSourceReader } from "../../reads/pull/source-rows.ts";
 import { withEventLoopYields } from "../../reads/pull/time-slices.ts";
 import { runPushQuery } from "../../reads/push-query.ts";
+import type { ResultRow } from "../../reads/result-row.ts";
 import { distinctNames } from "../../reads/select/distinct-names.ts";
 import type { PlannedStandardSelect } from "../../reads/select/plan-select.ts";
 import { runStandardPull } from "../../reads/select/pull.ts";
@@ -32,7 +33,7 @@ import { requireKeyLookups, withScanReader } from "../../reads/select/scan-rows.
 import type { EpochReadOptions } from "../../reads/views/common-epoch.ts";
 import { awaitFresh } from "../../reads/views/fresh-reads.ts";
 import { isRangeRequest, serveRanges } from "../../reads/views/remote-view.ts";
-import type { QueryResult, ResultRow } from "../engine.ts";
+import type { QueryResult } from "../engine.ts";
 
 export interface SelectOptions extends EpochReadOptions {
   readonly clock: Clock;

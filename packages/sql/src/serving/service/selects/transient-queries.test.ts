@@ -9,7 +9,7 @@ import {
   fromBeginningSession as session,
   startTestNodeFixture,
 } from "../../../../tools/node-fixture.ts";
-import type { ResultRow } from "../engine.ts";
+import type { ResultRow } from "../../reads/result-row.ts";
 import { openSqlService } from "../open-service.ts";
 
 const { brokers, kafka, directory } = await startTestNodeFixture();

@@ -5,9 +5,10 @@
  * its locks there. The fences then say nothing about the time before, so the log is searched for conflicts.
  */
 import { Deadline } from "@samsa/client/internals";
-import { type PendingWrites, pendingBytesOf, rowNameOf, type TableRecord } from "../../writes/pending-writes.ts";
+import { type PendingWrites, pendingBytesOf } from "../../writes/pending-writes.ts";
+import { rowNameOf } from "../../writes/row-locks.ts";
 import { needsOwner } from "../../writes/table-fences.ts";
-import { keyIdentifier } from "../../writes/table-records.ts";
+import { keyIdentifier, type TableRecord } from "../../writes/table-records.ts";
 import { requireNoConflict, requireNoWriteSince } from "../../writes/write-conflicts.ts";
 import { LocalLease, type WriteLease } from "../../writes/write-lease.ts";
 import { leaseWaitOf, type WriteContext, withOwnLease } from "./write-owner.ts";

@@ -2,7 +2,7 @@
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
-import type { StatementOutcome } from "../../../engine/catalogue/apply-statement.ts";
+import type { StatementOutcome } from "../../../engine/catalogue/catalogue-statement.ts";
 import { isDialectSetting } from "../../../language/settings/settings.ts";
 import { isTransactionEnd, type SessionControl } from "../../../language/statements/postgresql/session-control.ts";
 import { PendingWrites } from "../../writes/pending-writes.ts";

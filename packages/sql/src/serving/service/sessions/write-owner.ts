@@ -4,13 +4,14 @@ import { Deadline } from "@samsa/client/internals";
 import { durationSettingMs } from "../../../language/settings/postgresql-settings.ts";
 import { waitTimeoutOf } from "../../../language/settings/settings.ts";
 import { lockNamerOf } from "../../writes/caseless-keys.ts";
-import { type PendingWrites, tableLockOf } from "../../writes/pending-writes.ts";
+import type { PendingWrites } from "../../writes/pending-writes.ts";
 import { OwnerChanged, retryWrite, takeoversError } from "../../writes/retry-write.ts";
+import { tableLockOf } from "../../writes/row-locks.ts";
 import { needsOwner } from "../../writes/table-fences.ts";
 import { requireNoConflict, requireNoWriteSince } from "../../writes/write-conflicts.ts";
 import type { LeaseWait, LocalLease, WriteLease } from "../../writes/write-lease.ts";
+import type { SqlServiceDependencies } from "../dependencies.ts";
 import type { Session } from "../engine.ts";
-import type { SqlServiceDependencies } from "../sql-service.ts";
 
 export interface WriteContext extends SqlServiceDependencies {
   readonly session: Session;

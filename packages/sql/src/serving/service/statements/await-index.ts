@@ -2,7 +2,7 @@
 
 import { Deadline } from "@samsa/client/internals";
 import type { World } from "@samsa/env";
-import type { RunningQuery } from "../../../engine/running/running-query.ts";
+import type { TrackedQuery } from "../../../engine/epochs/tracked-query.ts";
 import { waitTimeoutOf } from "../../../language/settings/settings.ts";
 import type { QueryForwarder } from "../../reads/pull/forward-query.ts";
 import { RemoteView } from "../../reads/views/remote-view.ts";
@@ -20,7 +20,7 @@ const pollIntervalMs = 50;
 /** Returns a notice if the wait has timed out. */
 export async function awaitIndex(
   id: number,
-  queries: () => readonly RunningQuery[],
+  queries: () => readonly TrackedQuery[],
   { world, session, forwardQuery, signal }: IndexWaitContext,
 ): Promise<string[]> {
   const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
@@ -31,7 +31,7 @@ export async function awaitIndex(
 /** Returns false at the deadline. A view that is not running builds its indexes when it is, so it is not awaited. */
 export async function awaitIndexUntil(
   id: number,
-  queries: () => readonly RunningQuery[],
+  queries: () => readonly TrackedQuery[],
   deadline: Deadline,
   forwardQuery: QueryForwarder | undefined,
 ): Promise<boolean> {

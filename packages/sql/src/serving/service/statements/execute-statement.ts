@@ -4,13 +4,9 @@ import { Deadline } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import { runInSlices, type WorkSteps } from "../../../common/parser/work-steps.ts";
 import { StatementError, withSqlErrors } from "../../../common/statement-error.ts";
-import {
-  applyStatement,
-  type CatalogueStatement,
-  createPlanContext,
-  isCatalogueStatement,
-} from "../../../engine/catalogue/apply-statement.ts";
+import { applyStatement, createPlanContext, isCatalogueStatement } from "../../../engine/catalogue/apply-statement.ts";
 import { type Catalogue, findSource } from "../../../engine/catalogue/catalogue.ts";
+import type { CatalogueStatement } from "../../../engine/catalogue/catalogue-statement.ts";
 import { splitDrop } from "../../../engine/catalogue/split-drop.ts";
 import { tablesWithNewCopies } from "../../../engine/catalogue/stored-tables.ts";
 import { guaranteeOf } from "../../../engine/catalogue/view-tasks.ts";

@@ -4,8 +4,8 @@
 
 import { type Kafka, KafkaError } from "@samsa/client";
 import { conditionError } from "../../../common/parser/sql-state.ts";
-import type { StatementOutcome } from "../../../engine/catalogue/apply-statement.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
+import type { StatementOutcome } from "../../../engine/catalogue/catalogue-statement.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
 import { topicsOfNewPlainViews } from "../../../engine/catalogue/plain-views.ts";
 import { tablesWithNewCopies } from "../../../engine/catalogue/stored-tables.ts";
@@ -14,8 +14,8 @@ import { buildQueryTopology } from "../../../engine/running/query-graph.ts";
 import { hasRecords } from "../../../engine/topics/topic-records.ts";
 import { topicsAccessedByQuery, topicsOfOtherAuthors } from "../../../engine/users/authorship.ts";
 import { hasAllPermissions, requirePermissions } from "../../../engine/users/require-permissions.ts";
-import type { AclLoader, AuthenticatedUser, StatementAuthor, TopicAccess } from "../../../engine/users/user.ts";
-import type { DataSource } from "../../../language/sources/source.ts";
+import type { AclLoader, AuthenticatedUser, TopicAccess } from "../../../engine/users/user.ts";
+import type { DataSource, StatementAuthor } from "../../../language/sources/source.ts";
 import type { StatementToLog } from "../log/statement-log.ts";
 import { registerSchemas } from "../schemas/register-schemas.ts";
 import { checkQueryTopics, ensureTopic, fetchQueryStartOffsets, fetchTopicIds } from "../topics/source-topics.ts";

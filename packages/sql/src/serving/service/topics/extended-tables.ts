@@ -1,7 +1,7 @@
 /** A statement that only adds columns to a large stored table does not wait for its new copy. */
 import type { Kafka } from "@samsa/client";
-import type { CatalogueStatement, StatementOutcome } from "../../../engine/catalogue/apply-statement.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
+import type { CatalogueStatement, StatementOutcome } from "../../../engine/catalogue/catalogue-statement.ts";
 import { tablesWithNewCopies } from "../../../engine/catalogue/stored-tables.ts";
 import { fetchNewestRecords } from "../../../engine/topics/newest-records.ts";
 import { partitionRangesOf } from "../../../engine/topics/topic-records.ts";

@@ -1,7 +1,7 @@
 /** Creates the missing topics of new streams, tables and queries, and checks that existing ones match. */
 import { type Kafka, KafkaError } from "@samsa/client";
 import { checkTopics } from "@samsa/streams";
-import type { SourceTopic } from "../../../engine/catalogue/apply-statement.ts";
+import type { SourceTopic } from "../../../engine/catalogue/catalogue-statement.ts";
 import { sourcesReadByPlan } from "../../../engine/catalogue/new-query.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
 import { buildQueryTopology } from "../../../engine/running/query-graph.ts";

@@ -3,8 +3,8 @@
  * of 0.10 lack the topics of stored tables.
  */
 import { missingTopicOperations } from "@samsa/client/internals";
-import type { CatalogueStatement, StatementOutcome } from "../../../engine/catalogue/apply-statement.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
+import type { CatalogueStatement, StatementOutcome } from "../../../engine/catalogue/catalogue-statement.ts";
 import { declaredTasksOf } from "../../../engine/catalogue/view-tasks.ts";
 import { buildViewDataflow } from "../../../engine/dataflow/build-dataflow.ts";
 import { hasClock } from "../../../engine/dataflow/steps.ts";

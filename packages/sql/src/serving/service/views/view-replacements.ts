@@ -6,8 +6,8 @@ import { backoffMs, type Clock, type Logger, messageOf, sleep } from "@samsa/env
 import { printIdentifier, spelledLike } from "../../../common/parser/names.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { printPostgresqlType } from "../../../common/values/postgresql-types.ts";
-import type { CatalogueStatement, StatementOutcome } from "../../../engine/catalogue/apply-statement.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
+import type { CatalogueStatement, StatementOutcome } from "../../../engine/catalogue/catalogue-statement.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
 import { plainViewsTextOf } from "../../../engine/catalogue/plain-views.ts";
 import { readsEarlierType } from "../../../engine/catalogue/replacement-checks.ts";

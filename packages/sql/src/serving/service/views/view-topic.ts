@@ -1,6 +1,6 @@
 /** The topic of a new materialized view, or of a table that will own it. */
 import type { Kafka } from "@samsa/client";
-import type { SourceTopic, StatementOutcome } from "../../../engine/catalogue/apply-statement.ts";
+import type { SourceTopic, StatementOutcome } from "../../../engine/catalogue/catalogue-statement.ts";
 import { countTopicOffsets } from "../../../engine/topics/topic-records.ts";
 import { viewTopicSettings } from "../../../engine/topics/topic-settings.ts";
 import { partitionsOf } from "../topics/source-topics.ts";

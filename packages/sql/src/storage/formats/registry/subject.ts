@@ -17,8 +17,9 @@ import {
   withColumnEncodings,
   withHeaderTypes,
 } from "../documents.ts";
+import type { FormatSettings } from "../format-settings.ts";
 import { jsonFormat } from "../json.ts";
-import type { FormatColumn, FormatReadOptions, FormatSettings, RegistryFormatName, RowFormat } from "../row-format.ts";
+import type { FormatColumn, FormatReadOptions, RegistryFormatName, RowFormat } from "../row-format.ts";
 import { typedRowWriter } from "../typed/typed-writers.ts";
 import { decodeWithRegistrySchema, formatOfSchema, schemaReadOptionsOf } from "./schema-documents.ts";
 import type { SchemaRegistry } from "./schema-registry.ts";

@@ -1,7 +1,8 @@
 /** The bit operators of integers. They wrap around, and never overflow. */
 import { normalizeInteger } from "@samsa/values";
 import type { BigintValue } from "../../../../common/values/bigints.ts";
-import { type Overload, onlyPostgresql, simple } from "../overloads.ts";
+import type { Overload } from "../../../expressions/calls/overload.ts";
+import { onlyPostgresql, simple } from "../overloads.ts";
 
 function operatorsOf(type: "int2" | "integer" | "bigint", bits: number): Overload[] {
   const define = (name: string, parameters: string, call: (one: bigint, other: bigint) => bigint): Overload =>

@@ -1,9 +1,11 @@
 /** The functions that choose among values, and those that test for NULL. */
+
+import type { Overload } from "../../../expressions/calls/overload.ts";
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import { compare, holding, testOf } from "../comparisons.ts";
 import { unify } from "../conversions.ts";
 import { computed, lenient } from "../evaluation.ts";
-import { added, type Overload, prepared } from "../overloads.ts";
+import { added, prepared } from "../overloads.ts";
 import { types } from "../types.ts";
 
 export const conditionalFunctions: readonly Overload[] = [

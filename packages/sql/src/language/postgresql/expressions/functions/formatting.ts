@@ -7,10 +7,11 @@ import { addMs, padded, type SecondDigits } from "../../../../common/values/micr
 import { postgresqlTypes } from "../../../../common/values/postgresql-types.ts";
 import type { DecimalSqlType } from "../../../../common/values/sql-type.ts";
 import { calendarNamesByLetter } from "../../../../common/values/time-patterns/names.ts";
+import type { Overload } from "../../../expressions/calls/overload.ts";
 import { memoizeLast } from "../../../functions/collections/memoize-last.ts";
 import { asInstant, asLocalTime, cast, numericTypeOf } from "../conversions.ts";
 import { strict } from "../evaluation.ts";
-import { type Overload, onlyPostgresql, prepared } from "../overloads.ts";
+import { onlyPostgresql, prepared } from "../overloads.ts";
 import { dayMs, dayOf, hourOfHalfDay, makeDate, makeTime } from "../times.ts";
 import { types } from "../types.ts";
 import { preparing } from "./patterns.ts";

@@ -5,9 +5,10 @@ import { splitJsonArray, splitJsonObject } from "../../../../common/values/json-
 import { jsonDepthMax } from "../../../../common/values/jsonb.ts";
 import type { SqlType } from "../../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../../common/values/sql-value.ts";
+import type { Overload } from "../../../expressions/calls/overload.ts";
 import { cast } from "../conversions.ts";
 import { constantOf, strict } from "../evaluation.ts";
-import { added, type Overload, prepared } from "../overloads.ts";
+import { added, prepared } from "../overloads.ts";
 import { types } from "../types.ts";
 
 /** Returns what it selects of one value. */

@@ -6,10 +6,11 @@ import { jsonbObjectText, jsonbOf, jsonDepthMax, objectText } from "../../../../
 import { checkValueSize } from "../../../../common/values/limits.ts";
 import { findEqualMapKey } from "../../../../common/values/maps.ts";
 import type { Row, SqlValue } from "../../../../common/values/sql-value.ts";
+import type { Argument, Overload } from "../../../expressions/calls/overload.ts";
 import { type CompiledExpression, compiledLiteral } from "../../../expressions/compiled.ts";
 import { cast } from "../conversions.ts";
 import { constantOf, lenient, strict } from "../evaluation.ts";
-import { type Argument, added, type Overload, onlyPostgresql, prepared, simple } from "../overloads.ts";
+import { added, onlyPostgresql, prepared, simple } from "../overloads.ts";
 import { jsonOf, textOf } from "../texts.ts";
 import { typeName, types } from "../types.ts";
 

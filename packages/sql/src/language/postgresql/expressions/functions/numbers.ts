@@ -9,11 +9,12 @@ import { roundHalfEven } from "../../../../common/values/microseconds.ts";
 import { openScale, postgresqlTypes } from "../../../../common/values/postgresql-types.ts";
 import type { DecimalSqlType } from "../../../../common/values/sql-type.ts";
 import { realOf } from "../../../../common/values/variant-values.ts";
+import type { Overload } from "../../../expressions/calls/overload.ts";
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import { checkedBigint, checkedInt } from "../casts.ts";
 import { cast, numericTypeOf, unify } from "../conversions.ts";
 import { constantOf, strict } from "../evaluation.ts";
-import { added, type Overload, onlyPostgresql, prepared, simple } from "../overloads.ts";
+import { added, onlyPostgresql, prepared, simple } from "../overloads.ts";
 import { numericDivision } from "../quotients.ts";
 import { decimalType, types } from "../types.ts";
 

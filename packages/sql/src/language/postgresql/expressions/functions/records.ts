@@ -6,11 +6,12 @@ import { splitJsonArray, splitJsonObject } from "../../../../common/values/json-
 import { isJsonType } from "../../../../common/values/postgresql-types.ts";
 import type { SqlType } from "../../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../../common/values/sql-value.ts";
+import type { Argument, Overload } from "../../../expressions/calls/overload.ts";
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import { findStandardCast } from "../casts.ts";
 import { cast, convertAssigned } from "../conversions.ts";
 import { constantOf, strict } from "../evaluation.ts";
-import { type Argument, added, type Overload, prepared } from "../overloads.ts";
+import { added, prepared } from "../overloads.ts";
 import { types } from "../types.ts";
 import { unquotedJson } from "./json.ts";
 

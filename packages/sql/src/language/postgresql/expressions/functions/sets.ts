@@ -5,11 +5,12 @@ import type { Interval } from "../../../../common/values/intervals.ts";
 import { splitJsonArray, splitJsonObject } from "../../../../common/values/json-parts.ts";
 import type { SqlType } from "../../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../../common/values/sql-value.ts";
+import type { Argument, Overload } from "../../../expressions/calls/overload.ts";
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import { cast } from "../conversions.ts";
 import { lenient, strict } from "../evaluation.ts";
 import { shiftTimestamp } from "../intervals.ts";
-import { type Argument, type Overload, onlyPostgresql, prepared } from "../overloads.ts";
+import { onlyPostgresql, prepared } from "../overloads.ts";
 import { types } from "../types.ts";
 import { unquotedJson } from "./json.ts";
 

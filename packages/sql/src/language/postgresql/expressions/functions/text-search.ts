@@ -2,6 +2,7 @@
 
 import { conditionError } from "../../../../common/parser/sql-state.ts";
 import { opaqueType } from "../../../../common/values/postgresql-types.ts";
+import type { Overload } from "../../../expressions/calls/overload.ts";
 import { type CompiledExpression, compiledLiteral } from "../../../expressions/compiled.ts";
 import { memoizeLast } from "../../../functions/collections/memoize-last.ts";
 import { findSearchConfiguration, type SearchConfiguration } from "../../text-search/lexemes.ts";
@@ -9,7 +10,7 @@ import { matchesSearch } from "../../text-search/match.ts";
 import { parseSearchQuery, parseWebSearch, printSearchQuery, queryOfLexemes } from "../../text-search/tsquery.ts";
 import { parseVector, printVector, vectorOfLexemes } from "../../text-search/tsvector.ts";
 import { strict } from "../evaluation.ts";
-import { type Overload, onlyPostgresql, prepared, simple } from "../overloads.ts";
+import { onlyPostgresql, prepared, simple } from "../overloads.ts";
 import { types } from "../types.ts";
 import { preparing } from "./patterns.ts";
 

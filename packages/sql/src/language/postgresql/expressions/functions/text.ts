@@ -4,10 +4,11 @@ import { hash } from "node:crypto";
 import { conditionError } from "../../../../common/parser/sql-state.ts";
 import { checkTextLength } from "../../../../common/values/limits.ts";
 import type { SqlValue } from "../../../../common/values/sql-value.ts";
+import type { Argument, Overload } from "../../../expressions/calls/overload.ts";
 import { quoteName } from "../../parser/words.ts";
 import { cast } from "../conversions.ts";
 import { lenient, strict } from "../evaluation.ts";
-import { type Argument, added, type Overload, prepared, simple } from "../overloads.ts";
+import { added, prepared, simple } from "../overloads.ts";
 import { lower, textOf } from "../texts.ts";
 import { types } from "../types.ts";
 

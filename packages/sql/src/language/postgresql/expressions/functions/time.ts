@@ -6,11 +6,12 @@ import { type Interval, intervalOf, partsOf } from "../../../../common/values/in
 import { addMs, type SecondDigits, withMicros } from "../../../../common/values/microseconds.ts";
 import { isInstant } from "../../../../common/values/postgresql-types.ts";
 import type { Zone } from "../../../../common/values/sql-type.ts";
+import type { Argument, Overload } from "../../../expressions/calls/overload.ts";
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import { asInstant, asLocalTime, cast } from "../conversions.ts";
 import { constantOf, strict } from "../evaluation.ts";
 import { addIntervals, divideInterval, multiplyInterval, negateInterval, shiftTimestamp } from "../intervals.ts";
-import { type Argument, added, type Overload, onlyPostgresql, prepared, simple } from "../overloads.ts";
+import { added, onlyPostgresql, prepared, simple } from "../overloads.ts";
 import {
   checkedTimestamp,
   dayMs,

@@ -1,0 +1,29 @@
+/** The topology of a persistent query, and how the rows of its result are looked up. */
+import type { Builder, ValueAndTimestamp, View } from "@samsa/streams";
+import type { Row } from "../../common/values/sql-value.ts";
+import type { MaterializedStore, SerializedKey } from "../records/flow.ts";
+import type { PartitionSample } from "../records/partition-samples.ts";
+
+export interface QueryTopology {
+  readonly builder: Builder;
+  /** Where the rows of the resulting table can be looked up. */
+  readonly rows: MaterializedRows | undefined;
+  /** The topics whose keys a join expects in the partition of their hash. The start sets their partition counts. */
+  readonly hashedTopics: Map<string, number | undefined>;
+  /** See `TopologyContext`. The query removes a topic that was recreated. */
+  readonly firstOffsets: Map<string, readonly number[]>;
+  /** By topic. The start sets the partition counts of those that are joined without repartitioning. */
+  readonly partitionSamples: ReadonlyMap<string, PartitionSample>;
+}
+
+/** The materialized rows of a query's table, laid out as in `ReadStep`, as if they came from its topic. */
+export interface MaterializedRows extends Omit<MaterializedStore, "rowOf"> {
+  readonly view: View<SerializedKey, Row>;
+  /** Returns null if there is no such row. */
+  readonly rowOf: (key: SerializedKey, stored: ValueAndTimestamp<Row>) => Row | null;
+  /**
+   * Serializes the values of the key columns; returns null if no row can have that key. Undefined if rows cannot be
+   * looked up by key.
+   */
+  readonly keyOf: ((values: Row) => Uint8Array | null) | undefined;
+}

@@ -1,0 +1,47 @@
+/** What CREATE says about a stream or a table. A source keeps it, because ALTER changes it and defines the source again. */
+
+import type { ColumnDefinition } from "../../common/parser/columns.ts";
+import type { Identifier, SyntaxNode, WithClauseProperty } from "../../common/parser/tree.ts";
+
+export type SourceKind = "STREAM" | "TABLE";
+
+export interface WatermarkClause extends SyntaxNode {
+  readonly column: Identifier;
+  readonly delayMs: number;
+}
+
+export type ForeignKeyChange =
+  | {
+      readonly type: "add";
+      readonly name: Identifier | undefined;
+      readonly columns: readonly Identifier[];
+      readonly referencedTable: Identifier;
+    }
+  | { readonly type: "drop"; readonly name: Identifier }
+  | { readonly type: "rename"; readonly name: Identifier; readonly to: Identifier };
+
+export interface SourceDeclaration extends SyntaxNode {
+  readonly type: "create source";
+  readonly kind: SourceKind;
+  readonly isReplacing: boolean;
+  /** CREATE SOURCE STREAM or TABLE: SQL cannot write to it. */
+  readonly isReadOnly: boolean;
+  readonly isIfNotExists: boolean;
+  readonly name: Identifier;
+  readonly columns: readonly ColumnDefinition[];
+  readonly watermark?: WatermarkClause;
+  /** The unique constraints that the table's database enforces. */
+  readonly uniqueKeys?: readonly (readonly Identifier[])[] | undefined;
+  /** The printed statement lacks them. */
+  readonly foreignKeys?: readonly ForeignKeyChange[];
+  readonly properties: readonly WithClauseProperty[];
+  /** The KAFKA_TOPIC is created if it is missing. */
+  readonly createsTopic?: boolean;
+  /** ADOPT_TOPIC: the table's own topic may have records. The log lacks it, so earlier releases can replay the statement. */
+  readonly adoptsTopic?: true;
+  /** The columns are those of a database's table. Each deploy repeats such a statement, so only a change is logged. */
+  readonly isFromDefinition?: boolean;
+  /** The connector of that table. The log has it beside the text, which earlier releases must be able to parse. */
+  readonly connector?: string | undefined;
+  readonly notices?: readonly string[];
+}

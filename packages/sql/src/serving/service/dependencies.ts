@@ -1,0 +1,35 @@
+/** What the statements of a server share, and the user for whom they run. */
+import type { Kafka } from "@samsa/client";
+import type { FileLock, Logger, World } from "@samsa/env";
+import type { AuthenticatedUser } from "../../engine/users/user.ts";
+import type { RecordProducer } from "../../engine/users/user-producer.ts";
+import type { FunctionRegistry } from "../../language/expressions/calls/registry.ts";
+import type { QueryForwarder } from "../reads/pull/forward-query.ts";
+import type { QueryMemory } from "../reads/query-memory.ts";
+import type { TableWriter } from "../writes/table-writer.ts";
+import type { SqlServiceState } from "./service-state.ts";
+import type { ConnectRequestSender } from "./statements/connect-api.ts";
+import type { ExpiringTables } from "./topics/expiring-tables.ts";
+
+export interface SqlServiceDependencies {
+  readonly kafka: Kafka;
+  readonly producer: RecordProducer;
+  readonly memory: QueryMemory;
+  readonly writer: TableWriter;
+  readonly expiringTables: ExpiringTables;
+  readonly world: World;
+  readonly logger: Logger;
+  readonly functions: FunctionRegistry;
+  readonly state: SqlServiceState;
+  readonly stateLock: FileLock | undefined;
+  readonly serviceId: string;
+  readonly clusterId: string;
+  readonly forwardQuery: QueryForwarder | undefined;
+  readonly sendToConnect: ConnectRequestSender | undefined;
+  /** Whether newly inferred sources write their field names in upper case, as up to 0.7. */
+  readonly writesUpperCase: boolean;
+  /** The dialect of sessions that choose none. */
+  readonly defaultDialect?: string | undefined;
+  /** The authenticated user, whose credentials `kafka` has. Undefined if authentication is off. */
+  readonly user?: AuthenticatedUser;
+}
