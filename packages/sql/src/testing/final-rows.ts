@@ -8,7 +8,7 @@ import type { ProcessingLog } from "../engine/records/graph-context.ts";
 import type { StoredRecord } from "../engine/topics/topic-records.ts";
 import { planPullQuery } from "../language/ksqldb/plan/plan-pull.ts";
 import type { ResultColumn } from "../language/ksqldb/plan/plan-select.ts";
-import type { ReadStep } from "../language/planning/steps.ts";
+import type { ReadNode } from "../language/planning/plan-nodes.ts";
 import { syntaxOf } from "../language/settings/statement-version.ts";
 import { parseStatements } from "../language/statements/read-statements.ts";
 import { lookupKeysOf } from "../serving/reads/pull/key-lookup.ts";
@@ -36,8 +36,8 @@ export async function queryFinalRows(
   const { catalogue, properties, context } = service;
   const select = withSqlErrors(text, () => chooseDialect(statement, { text, properties, catalogue, plan: context }));
   const keys = "root" in select ? undefined : lookupKeysOf(select, context);
-  const read = (step: ReadStep) =>
-    decodeRecordsToRows(step, [service.records(step.source.topic).map(storedRecord)], { log, memory, keys });
+  const read = (node: ReadNode) =>
+    decodeRecordsToRows(node, [service.records(node.source.topic).map(storedRecord)], { log, memory, keys });
   const rows: Row[] = [];
   if ("root" in select) {
     const local = {

@@ -24,8 +24,8 @@ export function runWrite({ source, run }: PlannedWrite, rowsOf: RowsOf): Written
     const index = fieldsOfRow(source).findIndex(({ name }) => name === request.column);
     return [[highestNumber([request.above, ...rowsOf(source).map((row) => row[index])]) + 1n]];
   };
-  const steps = run();
-  for (let step = steps.next(); ; step = steps.next(rowsFor(step.value))) if (step.done) return step.value;
+  const work = run();
+  for (let next = work.next(); ; next = work.next(rowsFor(next.value))) if (next.done) return next.value;
 }
 
 function selectRows({ root, isAppendOnly, fields, order }: PlannedStandardSelect, rowsOf: RowsOf): Row[] {
@@ -33,8 +33,8 @@ function selectRows({ root, isAppendOnly, fields, order }: PlannedStandardSelect
   const context = { clock, log: createStatementLog(undefined), memory: new QueryMemory().openAccount() };
   // Only its own flush needs a signal.
   const local = new LocalCircuit(root, isAppendOnly, context as LocalQueryContext);
-  for (const [step, emit] of local.circuit.inlets)
-    if (step.type === "scan") for (const row of rowsOf(step.source)) emit(pickColumns(row, step.columns), 1);
+  for (const [next, emit] of local.circuit.inlets)
+    if (next.type === "scan") for (const row of rowsOf(next.source)) emit(pickColumns(row, next.columns), 1);
   Array.from(local.circuit.flush());
   const indexes = order.map((each, index) => ({ ...each, index: fields.length + index }));
   return local

@@ -2,8 +2,8 @@
 
 import { bytes, type TestDriver, test, type ValueType } from "@samsa/streams";
 import { toBufferView } from "@samsa/values";
+import { runAtOnce } from "../common/parser/incremental-work.ts";
 import type { SyntaxNode } from "../common/parser/tree.ts";
-import { runAtOnce } from "../common/parser/work-steps.ts";
 import { StatementError } from "../common/statement-error.ts";
 import type { Row } from "../common/values/sql-value.ts";
 import { applyStatement, createPlanContext, isCatalogueStatement } from "../engine/catalogue/apply-statement.ts";
@@ -13,7 +13,7 @@ import { sourcesReadByPlan } from "../engine/catalogue/new-query.ts";
 import type { PersistentQuery } from "../engine/catalogue/persistent-query.ts";
 import { splitDrop } from "../engine/catalogue/split-drop.ts";
 import { buildViewDataflow } from "../engine/dataflow/build-dataflow.ts";
-import { hasClock } from "../engine/dataflow/steps.ts";
+import { hasClock } from "../engine/dataflow/nodes.ts";
 import type { ProcessingError } from "../engine/records/graph-context.ts";
 import { keyWithoutWindow } from "../engine/records/row-reader.ts";
 import { SourceChangeDecoder } from "../engine/records/source-changes.ts";

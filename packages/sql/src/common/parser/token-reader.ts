@@ -6,6 +6,7 @@
 import { autoDialect, type Dialect } from "../dialects.ts";
 import { distinctErrorText, findDistinct } from "./distinct.ts";
 import type { Expression } from "./expression-tree.ts";
+import type { IncrementalWork } from "./incremental-work.ts";
 import { readTokens, type Token } from "./lexer.ts";
 import { chainedOperatorsMax, nestingDepthMax, relationsMax } from "./limits.ts";
 import { foldName, printTextLiteral, reservedWords } from "./names.ts";
@@ -13,7 +14,6 @@ import { findClosestName } from "./nearest-name.ts";
 import { replaceControlCharacters, SqlError } from "./sql-error.ts";
 import { type SqlCondition, withCondition } from "./sql-state.ts";
 import type { Identifier, TextRange } from "./tree.ts";
-import type { WorkSteps } from "./work-steps.ts";
 
 /** Characters of an unexpected token that an error shows. */
 const shownTokenLengthMax = 40;
@@ -38,10 +38,10 @@ class ReadingRefused extends Error {
   condition: SqlCondition = "syntax_error";
 }
 
-/** Tokens that are scanned or parsed in one step. */
-export const tokensPerStep = 2000;
+/** Tokens that are scanned or parsed between two yields. */
+export const tokensPerYield = 2000;
 
-/** Ends a pass of `readInSteps`. */
+/** Ends a pass of `readIncrementally`. */
 class ReadingPaused extends Error {}
 
 /** The state of a reader before an item of a long list. */
@@ -89,7 +89,10 @@ export class TokenReader {
    * A recursive parser cannot yield. So a long list throws when it has read enough, and the next pass parses the
    * statement from its start again, but skips the items that the list has.
    */
-  static *readInSteps<Result>(create: () => TokenReader, read: (reader: TokenReader) => Result): WorkSteps<Result> {
+  static *readIncrementally<Result>(
+    create: () => TokenReader,
+    read: (reader: TokenReader) => Result,
+  ): IncrementalWork<Result> {
     for (const checkpoints: ReadingProgress["checkpoints"] = new Map(); ; yield) {
       const reader = create();
       reader.#progress = { checkpoints, tokensOfPass: 0 };
@@ -297,7 +300,7 @@ export class TokenReader {
       [items.length, this.#expected, this.#possible, this.#ambiguous] = [checkpoint.count, [], [], undefined];
     }
     // A pass reads at least as many new tokens as it has read again, so all passes together take linear time.
-    const end = this.#position + Math.max(tokensPerStep, progress.tokensOfPass);
+    const end = this.#position + Math.max(tokensPerYield, progress.tokensOfPass);
     for (items.push(readItem(this)); this.takeSymbol(","); items.push(readItem(this))) {
       if (checkpoint === undefined && this.#position < end) continue;
       const state = {

@@ -169,7 +169,7 @@ function createAs(
         `${name.name} is not the result of a single query, so it cannot be replaced by one.`,
       );
     checkReplacedSource(old, source, name);
-    checkReplacedQuery(writer.plan.step, planned.step, name);
+    checkReplacedQuery(writer.plan.node, planned.node, name);
   }
   const id = writer?.id ?? `${kind === "STREAM" ? "CSAS" : "CTAS"}_${name.name}_${number}`;
   const query = createPersistentQuery({
@@ -195,8 +195,8 @@ function createAs(
     message: `Created query with ID ${id}`,
     queryId: id,
     warnings:
-      writer && old && "step" in writer.plan
-        ? replacedQueryWarnings(writer.plan.step, planned.step, [old, source])
+      writer && old && "node" in writer.plan
+        ? replacedQueryWarnings(writer.plan.node, planned.node, [old, source])
         : missingGraceWarnings(select),
     topic: {
       name: source.topic,

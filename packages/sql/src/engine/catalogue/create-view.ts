@@ -23,7 +23,7 @@ import { readSourceProperties } from "../../language/sources/source-properties.t
 import { printStatement } from "../../language/statements/print-statement.ts";
 import type { CreateView } from "../../language/statements/views.ts";
 import { buildViewDataflow, storesResult } from "../dataflow/build-dataflow.ts";
-import { hasClock, storeNames } from "../dataflow/steps.ts";
+import { hasClock, storeNames } from "../dataflow/nodes.ts";
 import { type Catalogue, withMapEntry } from "./catalogue.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
 import { checkSourceFormats } from "./define-source.ts";
@@ -92,7 +92,7 @@ export function createView(
     ...context,
     keepsFunctions: options.keepsFunctions,
   });
-  // The limits count each use of a shared step.
+  // The limits count each use of a shared node.
   const { root } = buildViewDataflow({ ...plan, isOneTask: false, isShared: false }, viewTasksOf(options.properties));
   if (hasClock(root) && declaredTasksOf(options.keepsStages ? create : withDefaultTasks(create)) !== 1)
     throw new StatementError(

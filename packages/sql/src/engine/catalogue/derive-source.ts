@@ -16,8 +16,8 @@ import {
   readsChangeEvents,
 } from "../../language/ksqldb/plan/plan-select.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
+import type { PlannedExpression } from "../../language/planning/plan-nodes.ts";
 import { planTimestampColumn } from "../../language/planning/row-time.ts";
-import type { PlannedExpression } from "../../language/planning/steps.ts";
 import type { DefaultFormats } from "../../language/settings/settings.ts";
 import { versionOf } from "../../language/settings/statement-version.ts";
 import { columnsWithRole, type DataSource, readOnlyReason, type SourceColumn } from "../../language/sources/source.ts";
@@ -160,9 +160,9 @@ export function planInsert(insert: InsertSelect, target: DataSource, context: Pl
     throw new StatementError(query, `The result of this query is a table, but ${target.name} is a stream.`);
   const [keys, values] = [columnsWithRole(target, "key"), columnsWithRole(target, "value")];
   conversionsTo(keys, plan.keys, "key", target, query);
-  const given = plan.columns.map((column, index) => withTypeOfLiteral(column, plan.step.columns[index], values[index]));
+  const given = plan.columns.map((column, index) => withTypeOfLiteral(column, plan.node.columns[index], values[index]));
   const conversions = conversionsTo(values, given, "value", target, query);
-  const columns = plan.step.columns.map((column, index): PlannedExpression => {
+  const columns = plan.node.columns.map((column, index): PlannedExpression => {
     const { type } = values[index] ?? column;
     const evaluate = (row: Row): SqlValue => {
       const value = column.evaluate(row);
@@ -173,7 +173,7 @@ export function planInsert(insert: InsertSelect, target: DataSource, context: Pl
       lossyInsertWarnings(column.evaluate(row), column.type, type, values[index]?.name ?? "");
     return { ...column, type, evaluate, lossesOf: formatSqlType(type).includes("STRUCT<") ? lossesOf : undefined };
   });
-  return { ...plan, step: { ...plan.step, columns } };
+  return { ...plan, node: { ...plan.node, columns } };
 }
 
 /** An integer literal for a DECIMAL column has only the digits that are written, as in ksqlDB. */

@@ -1,6 +1,6 @@
 /** Creates a persistent query from its plan. */
 
-import type { PlanStep } from "../../language/planning/steps.ts";
+import type { PlanNode } from "../../language/planning/plan-nodes.ts";
 import { autoOffsetResetSetting } from "../../language/settings/settings.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { PersistentQuery, StartOffsets } from "./persistent-query.ts";
@@ -22,13 +22,13 @@ export function createPersistentQuery({
   };
 }
 
-/** All sources that the steps read, in the order of the statement. */
-export function sourcesReadByStep(step: PlanStep): DataSource[] {
-  if (step.type === "read") return [step.source];
-  if (step.type === "join") return [...sourcesReadByStep(step.left.step), ...sourcesReadByStep(step.right.step)];
-  return sourcesReadByStep(step.from);
+/** All sources that the nodes read, in the order of the statement. */
+export function sourcesReadByNode(node: PlanNode): DataSource[] {
+  if (node.type === "read") return [node.source];
+  if (node.type === "join") return [...sourcesReadByNode(node.left.node), ...sourcesReadByNode(node.right.node)];
+  return sourcesReadByNode(node.from);
 }
 
 export function sourcesReadByPlan(plan: PersistentQuery["plan"]): readonly DataSource[] {
-  return "relation" in plan ? plan.sources : sourcesReadByStep(plan.step);
+  return "relation" in plan ? plan.sources : sourcesReadByNode(plan.node);
 }

@@ -1,7 +1,7 @@
 /** A query that runs until it is terminated, and writes its result to a stream or table. */
 
 import type { PlannedQuery } from "../../language/ksqldb/plan/plan-select.ts";
-import type { PlannedExpression } from "../../language/planning/steps.ts";
+import type { PlannedExpression } from "../../language/planning/plan-nodes.ts";
 import type { StandardPlan } from "../../language/postgresql/plan-query.ts";
 import type { SqlSemanticsVersion } from "../../language/settings/statement-version.ts";
 import type { DataSource, StatementAuthor } from "../../language/sources/source.ts";

@@ -3,32 +3,36 @@
 import type { SyntaxNode } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { isSameType } from "../../common/values/sql-type.ts";
-import type { PlanStep } from "../../language/planning/steps.ts";
+import type { PlanNode } from "../../language/planning/plan-nodes.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
-import { sourcesReadByStep } from "./new-query.ts";
+import { sourcesReadByNode } from "./new-query.ts";
 import { hasAllValuesOf, isExactNumber, isWiderKey } from "./wider-types.ts";
 
 /** `mayWiden`: no query writes the topic, so its producer may have wider values by now. */
 export function checkReplacedSource(
   old: DataSource,
   next: DataSource,
-  node: SyntaxNode,
+  statement: SyntaxNode,
   { mayWiden = false, followsDatabase = false } = {},
 ): void {
   if (old.kind !== next.kind)
     throw new StatementError(
-      node,
+      statement,
       `${old.name} is a ${old.kind.toLowerCase()}, and cannot be replaced by a ${next.kind.toLowerCase()}.`,
     );
   if (old.topic !== next.topic)
-    throw new StatementError(node, `The topic of ${old.name} cannot be changed from ${old.topic}.`);
-  if (old.envelope !== next.envelope) throw new StatementError(node, `The ENVELOPE of ${old.name} cannot be changed.`);
+    throw new StatementError(statement, `The topic of ${old.name} cannot be changed from ${old.topic}.`);
+  if (old.envelope !== next.envelope)
+    throw new StatementError(statement, `The ENVELOPE of ${old.name} cannot be changed.`);
   for (const part of ["key", "value"] as const) {
     const formats = part === "key" ? [old.keyFormat, next.keyFormat] : [old.valueFormat, next.valueFormat];
     const columns = columnsWithRole(next, part);
     const before = columnsWithRole(old, part);
     if (before.length > 0 && formats[0]?.name !== formats[1]?.name)
-      throw new StatementError(node, `The ${part} format of ${old.name} cannot be changed from ${formats[0]?.name}.`);
+      throw new StatementError(
+        statement,
+        `The ${part} format of ${old.name} cannot be changed from ${formats[0]?.name}.`,
+      );
     if (followsDatabase && (part === "value" || hasOtherKeyColumns(old, next))) continue;
     for (const [index, column] of before.entries()) {
       const other = columns[index];
@@ -36,12 +40,12 @@ export function checkReplacedSource(
       const widensKey = followsDatabase && old.kind === "TABLE" && isWiderKey(other?.type ?? column.type, column.type);
       if (other === undefined || other.name !== column.name || !(widensKey || fits(other.type, column.type)))
         throw new StatementError(
-          node,
+          statement,
           `Column ${column.name} of ${old.name} cannot be changed or moved. Add new columns at the end.`,
         );
     }
     if (part === "key" && columns.length > before.length)
-      throw new StatementError(node, `The key of ${old.name} cannot be changed.`);
+      throw new StatementError(statement, `The key of ${old.name} cannot be changed.`);
   }
 }
 
@@ -58,22 +62,22 @@ export function hasOtherKeyColumns(old: DataSource, next: DataSource): boolean {
 }
 
 /** Throws StatementError if the new query cannot use the state of the old one. */
-export function checkReplacedQuery(old: PlanStep, next: PlanStep, node: SyntaxNode): void {
-  const typesOf = (step: PlanStep) =>
-    sourcesReadByStep(step).flatMap(({ name, columns }) =>
+export function checkReplacedQuery(old: PlanNode, next: PlanNode, statement: SyntaxNode): void {
+  const typesOf = (node: PlanNode) =>
+    sourcesReadByNode(node).flatMap(({ name, columns }) =>
       columns.map((each) => [`${name}.${each.name}`, each.type] as const),
     );
   const types = new Map(typesOf(next));
   const [widened] = typesOf(old).find(([name, type]) => !isSameType(types.get(name) ?? type, type)) ?? [];
-  if (widened !== undefined && (isTable(next) || sourcesReadByStep(next).length > 1))
+  if (widened !== undefined && (isTable(next) || sourcesReadByNode(next).length > 1))
     throw new StatementError(
-      node,
+      statement,
       `The query has stored rows with the earlier type of ${widened}. DROP the result with DELETE TOPIC and create it anew.`,
     );
-  const [before, after] = [keptSteps(old), keptSteps(next)];
+  const [before, after] = [keptNodes(old), keptNodes(next)];
   if (before.length === after.length && before.every((text, index) => text === after[index])) return;
   throw new StatementError(
-    node,
+    statement,
     "CREATE OR REPLACE can only add columns and change WHERE. For another source, key, join or group create a new stream or table.",
   );
 }
@@ -81,9 +85,9 @@ export function checkReplacedQuery(old: PlanStep, next: PlanStep, node: SyntaxNo
 type SourceVersions = readonly [old: DataSource, next: DataSource];
 
 /** The new query does not process the stored rows of the old one again. */
-export function replacedQueryWarnings(old: PlanStep, next: PlanStep, results: SourceVersions): string[] {
-  const before = sourcesReadByStep(old);
-  const added = sourcesReadByStep(next).flatMap(({ name, kind, columns }, index) =>
+export function replacedQueryWarnings(old: PlanNode, next: PlanNode, results: SourceVersions): string[] {
+  const before = sourcesReadByNode(old);
+  const added = sourcesReadByNode(next).flatMap(({ name, kind, columns }, index) =>
     kind === "STREAM" && before.length === 1
       ? []
       : columns
@@ -92,7 +96,7 @@ export function replacedQueryWarnings(old: PlanStep, next: PlanStep, results: So
   );
   const warnings =
     added.length === 0 ? [] : [`Rows that the query has already stored have NULL in ${added.join(", ")}.`];
-  const sources = sourcesReadByStep(next).map((source, index): SourceVersions => [before[index] ?? source, source]);
+  const sources = sourcesReadByNode(next).map((source, index): SourceVersions => [before[index] ?? source, source]);
   for (const [was, now] of sources)
     if ((now.kind === "TABLE" || sources.length > 1) && !headerLayoutOf(now).startsWith(headerLayoutOf(was)))
       warnings.push(`The HEADER columns of ${now.name} have changed, so stored rows can be misread.`);
@@ -119,34 +123,34 @@ function keyLayoutOf({ keyFormat, window }: DataSource): string {
 }
 
 /** The text of the conditions on a table's rows. A change of a row is only passed on if its old or new value meets them. */
-function tableConditionsOf(step: PlanStep): string {
-  if (!("from" in step)) return "";
-  return tableConditionsOf(step.from) + (step.type === "filter" && isTable(step) ? `${step.condition.text};` : "");
+function tableConditionsOf(node: PlanNode): string {
+  if (!("from" in node)) return "";
+  return tableConditionsOf(node.from) + (node.type === "filter" && isTable(node) ? `${node.condition.text};` : "");
 }
 
-function isTable(step: PlanStep): boolean {
-  if (step.type === "read") return step.source.kind === "TABLE";
-  return step.type === "join" ? step.left.isTable : step.type === "aggregate" || isTable(step.from);
+function isTable(node: PlanNode): boolean {
+  if (node.type === "read") return node.source.kind === "TABLE";
+  return node.type === "join" ? node.left.isTable : node.type === "aggregate" || isTable(node.from);
 }
 
-/** A text for each step that must not change. */
-function keptSteps(step: PlanStep): string[] {
-  switch (step.type) {
+/** A text for each node that must not change. */
+function keptNodes(node: PlanNode): string[] {
+  switch (node.type) {
     case "read":
-      return [`read ${step.source.name}`];
+      return [`read ${node.source.name}`];
     case "join": {
-      const { kind, left, right, within } = step;
+      const { kind, left, right, within } = node;
       const on = `join ${kind} ${left.on.text} = ${right.on.text} ${JSON.stringify(within ?? null)}`;
-      return [...keptSteps(left.step), ...keptSteps(right.step), on];
+      return [...keptNodes(left.node), ...keptNodes(right.node), on];
     }
     case "aggregate": {
-      const { groupBy, calls, window, isFinal, from } = step;
+      const { groupBy, calls, window, isFinal, from } = node;
       const texts = [...groupBy, ...calls].map(({ text }) => text).join(", ");
-      return [...keptSteps(from), `aggregate ${texts} ${JSON.stringify(window ?? null)} ${isFinal}`];
+      return [...keptNodes(from), `aggregate ${texts} ${JSON.stringify(window ?? null)} ${isFinal}`];
     }
     case "rekey":
-      return [...keptSteps(step.from), `rekey ${step.by.map(({ text }) => text).join(", ")}`];
+      return [...keptNodes(node.from), `rekey ${node.by.map(({ text }) => text).join(", ")}`];
     default:
-      return keptSteps(step.from);
+      return keptNodes(node.from);
   }
 }

@@ -10,7 +10,7 @@ import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
 import { columnsWithRole, type DataSource, type SourceColumn } from "../../language/sources/source.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
 import { buildViewDataflow } from "../dataflow/build-dataflow.ts";
-import { allSteps } from "../dataflow/steps.ts";
+import { allNodes } from "../dataflow/nodes.ts";
 import { type Catalogue, queriesUsingSource } from "./catalogue.ts";
 import { sourcesReadByPlan } from "./new-query.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
@@ -115,11 +115,11 @@ export function readersOfColumn(source: DataSource, column: string, catalogue: C
 /** A query in ksqlDB's dialect counts as reading all columns. */
 function columnsReadBy({ plan }: PersistentQuery, name: string): readonly ReadColumn[] {
   if (!("relation" in plan)) return sourcesReadByPlan(plan).find((source) => source.name === name)?.columns ?? [];
-  return allSteps(buildViewDataflow(plan, 1).root).flatMap((step) => {
-    if (step.type !== "scan" || step.source.name !== name) return [];
-    const read = [...step.columns, ...(step.key ?? [])];
-    return relationOfSource(step.source, name)
+  return allNodes(buildViewDataflow(plan, 1).root).flatMap((node) => {
+    if (node.type !== "scan" || node.source.name !== name) return [];
+    const read = [...node.columns, ...(node.key ?? [])];
+    return relationOfSource(node.source, name)
       .columns.filter((_, index) => read.includes(index))
-      .map((column) => step.source.columns.find((each) => each.name === column.name) ?? column);
+      .map((column) => node.source.columns.find((each) => each.name === column.name) ?? column);
   });
 }

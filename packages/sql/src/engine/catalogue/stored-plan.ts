@@ -14,9 +14,9 @@ export function viewFingerprintOf(
 ): string | undefined {
   const query = catalogue.queries.get(queryId);
   if (query === undefined || !("relation" in query.plan)) return undefined;
-  const ofSteps = fingerprintOf(buildViewDataflow(query.plan, tasks ?? viewTasksOf(query.properties)));
+  const ofNodes = fingerprintOf(buildViewDataflow(query.plan, tasks ?? viewTasksOf(query.properties)));
   // 0.10 could not retract the rows of corrected functions, so it must stop such a view.
-  return hasCorrections(query) ? `${ofSteps}+0.11` : ofSteps;
+  return hasCorrections(query) ? `${ofNodes}+0.11` : ofNodes;
 }
 
 /** Stops the view if its plan differs. Statements of 0.9 have no fingerprint, and stored-plans.test.ts guards theirs. */

@@ -1,4 +1,4 @@
-/** The steps of aggregates: rows are combined where they are, and the partial results meet in the task of their group. */
+/** The nodes of aggregates: rows are combined where they are, and the partial results meet in the task of their group. */
 
 import { bigintType } from "../../common/values/sql-type.ts";
 import type { Row } from "../../common/values/sql-value.ts";

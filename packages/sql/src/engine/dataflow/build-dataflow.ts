@@ -1,10 +1,10 @@
-/** Turns a plan into steps, from the result down, so that each step has only the columns that are needed above it. */
+/** Turns a plan into nodes, from the result down, so that each node has only the columns that are needed above it. */
 
 import type { StandardPlan } from "../../language/postgresql/plan-query.ts";
 import { areFixedByKey, followsClock } from "../../language/postgresql/relations/facts.ts";
 import type { Relation } from "../../language/postgresql/relations/relation.ts";
 import { type Column, distinctColumns } from "../../language/postgresql/relations/scalar.ts";
-import { stepsMax, tooManyStepsError } from "../../language/postgresql/relations/traverse.ts";
+import { nodesMax, tooManyNodesError } from "../../language/postgresql/relations/traverse.ts";
 import { aggregateFlow } from "./aggregate-flow.ts";
 import { clockExtendFlow, clockFilterFlow } from "./clock-flow.ts";
 import { timeSignature } from "./fingerprint.ts";
@@ -22,28 +22,28 @@ import {
 } from "./flow.ts";
 import { joinFlow } from "./join-flow.ts";
 import { withLookups } from "./lookup-plan.ts";
+import type { RepartitionNode } from "./nodes.ts";
 import { finalRowsOperator } from "./operators/final-rows.ts";
 import { type ResultKey, resultRowsOperator } from "./operators/result-rows.ts";
 import { orderedFlow } from "./ordered-flow.ts";
 import { expandFlow, extendFlow, filterFlow, renameFlow, scanFlow, unionFlow } from "./row-flows.ts";
 import { SharedFlows } from "./shared-flows.ts";
-import type { RepartitionStep } from "./steps.ts";
 
 export interface ViewDataflow {
   /** The view's topic. Its rows have the fields, and then the key's columns that are none. */
-  readonly root: RepartitionStep;
+  readonly root: RepartitionNode;
   readonly key: readonly number[];
   /** Undefined if the rows are only in the topic. */
   readonly storedBy: ResultKey | undefined;
 }
 
-/** The steps of a query that runs in one process. Its rows have these columns. `flows` gets that of each relation. */
+/** The nodes of a query that runs in one process. Its rows have these columns. `flows` gets that of each relation. */
 export function buildQueryDataflow(
   plan: StandardPlan,
   columns: readonly Column[],
   flows?: Map<Relation, Flow>,
-): RepartitionStep {
-  return resultStep(project(buildFlow(plan, { columns, times: [] }, 1, flows).flow, columns));
+): RepartitionNode {
+  return resultNode(project(buildFlow(plan, { columns, times: [] }, 1, flows).flow, columns));
 }
 
 /** A view whose rows only accumulate needs no store, unless they can be looked up by a key and no window bounds them. */
@@ -88,11 +88,11 @@ export function buildViewDataflow(plan: StandardPlan, partitions: number): ViewD
       create: (own) => resultRowsOperator(resultKey, own, { reportsDuplicates: plan.keyNeedsConstraint }),
     });
   }
-  const root = resultStep(flow);
+  const root = resultNode(flow);
   return { root: plan.isShared ? withLookups(root) : root, key: key.map(indexOf), storedBy };
 }
 
-function resultStep({ branches }: Flow): RepartitionStep {
+function resultNode({ branches }: Flow): RepartitionNode {
   return { type: "repartition", text: "", inputs: branches, partitions: 1, groupOf: () => "" };
 }
 
@@ -105,7 +105,7 @@ function buildFlow(
   const shared = plan.isOneTask ? new SharedFlows(plan.twins) : undefined;
   if (shared !== undefined) {
     createContext(plan, 1, shared).flowOf(plan.relation, demand);
-    shared.forgetSteps();
+    shared.forgetNodes();
   }
   const context = createContext(plan, shared ? 1 : partitions, shared, flows);
   return { context, flow: context.flowOf(plan.relation, demand) };
@@ -119,7 +119,7 @@ function createContext(
 ): FlowContext {
   let count = 0;
   const ownDemand = (relation: Relation, { columns, times }: Demand): Demand => {
-    if (++count > stepsMax) throw tooManyStepsError(plan);
+    if (++count > nodesMax) throw tooManyNodesError(plan);
     return {
       columns: distinctColumns(columns).filter((column) => relation.columns.includes(column)),
       times: distinctColumns(times).filter((column) => relation.times.has(column)),
@@ -127,12 +127,12 @@ function createContext(
   };
   const belowLateRows: FlowContext = {
     partitions,
-    sharesSteps: false,
+    sharesNodes: false,
     flowOf: (relation, demand) => flowOf(relation, ownDemand(relation, demand), belowLateRows),
   };
   const context: FlowContext = {
     partitions,
-    sharesSteps: shared !== undefined,
+    sharesNodes: shared !== undefined,
     flowOf(relation, given) {
       const { columns, times } = ownDemand(relation, given);
       if (times.length === 0 || !runsWithSource(relation)) {

@@ -2,18 +2,18 @@
 
 import { Backlog, type TransactionBudget } from "../../storage/stores/backlog.ts";
 import type { OperatorStore } from "../../storage/stores/operator-store.ts";
+import type { DataflowNode, OperatorContext, OperatorNode } from "./nodes.ts";
 import type { ChangeOperator, Emit, RowOrigin, Work } from "./operators/operator.ts";
 import { SmallStateOperator } from "./operators/small-state.ts";
-import type { DataflowStep, OperatorStep, StepContext } from "./steps.ts";
 
-export interface CircuitHost extends Pick<StepContext, "isFinal" | "reportLate" | "partitionCount"> {
-  readonly openStore: (step: OperatorStep) => OperatorStore;
+export interface CircuitHost extends Pick<OperatorContext, "isFinal" | "reportLate" | "partitionCount"> {
+  readonly openStore: (node: OperatorNode) => OperatorStore;
   /** Whether the inputs of a repartition are in this circuit too. */
   readonly isWhole: boolean;
   /** Set for a query that runs once and sorts its results. */
   readonly startsSmall?: boolean | undefined;
-  /** They also get what a step emits. */
-  readonly observers?: ReadonlyMap<DataflowStep, readonly Emit[]> | undefined;
+  /** They also get what a node emits. */
+  readonly observers?: ReadonlyMap<DataflowNode, readonly Emit[]> | undefined;
   /** The buffered bytes above which a flush is due. */
   readonly bufferBytesMax: () => number;
   /** Set if a flush may leave work to the next one. */
@@ -29,7 +29,7 @@ export interface RowErrors {
 }
 
 interface FlushedOperator {
-  readonly step: DataflowStep;
+  readonly node: DataflowNode;
   readonly operator: ChangeOperator;
   readonly store: OperatorStore | undefined;
   readonly backlog: Backlog | undefined;
@@ -40,7 +40,7 @@ const withoutJobs = -1;
 
 export class Circuit {
   /** Where changes enter. */
-  readonly inlets: Map<Exclude<DataflowStep, OperatorStep>, Emit> = new Map();
+  readonly inlets: Map<Exclude<DataflowNode, OperatorNode>, Emit> = new Map();
   readonly stores: OperatorStore[] = [];
   readonly origin: RowOrigin = { timestamp: -1 };
   /** Since the last flush began. */
@@ -53,22 +53,22 @@ export class Circuit {
   /** Their positions are the ids of their stored jobs. */
   readonly #backlogs: Backlog[] = [];
   readonly #sharedBacklogs: Backlog[] = [];
-  /** Only steps with state are shared. */
-  readonly #readers = new Map<DataflowStep, Emit[]>();
+  /** Only nodes with state are shared. */
+  readonly #readers = new Map<DataflowNode, Emit[]>();
   readonly #errors = new Map<string, RowErrors>();
 
   constructor(host: CircuitHost) {
     this.#host = host;
   }
 
-  /** Adds a step and its inputs. */
-  add(step: DataflowStep, next: Emit): void {
-    const known = this.#readers.get(step);
+  /** Adds a node and its inputs. */
+  add(node: DataflowNode, next: Emit): void {
+    const known = this.#readers.get(node);
     if (known !== undefined) return void known.push(next);
-    const observe = this.#host.observers?.get(step);
+    const observe = this.#host.observers?.get(node);
     const readers = observe === undefined ? [next] : [...observe, next];
-    const canBeShared = this.#host.isWhole && step.type === "operator" && step.state !== undefined;
-    if (canBeShared) this.#readers.set(step, readers);
+    const canBeShared = this.#host.isWhole && node.type === "operator" && node.state !== undefined;
+    if (canBeShared) this.#readers.set(node, readers);
     const emit: Emit =
       observe === undefined && !canBeShared
         ? next
@@ -76,11 +76,11 @@ export class Circuit {
             for (const read of readers) read(row, weight);
           };
     const { isWhole, openStore, isFinal, reportLate, partitionCount, budget } = this.#host;
-    if (step.type === "operator") {
-      const store = step.state && openStore(step);
+    if (node.type === "operator") {
+      const store = node.state && openStore(node);
       if (store !== undefined) this.stores.push(store);
       let backlog: Backlog | undefined;
-      const context: StepContext = {
+      const context: OperatorContext = {
         emit,
         origin: this.origin,
         store: store as OperatorStore,
@@ -101,12 +101,12 @@ export class Circuit {
           return backlog;
         },
       };
-      const small = this.#host.startsSmall ? step.createSmall?.(context) : undefined;
-      const operator = small === undefined ? step.create(context) : new SmallStateOperator(step, small, context);
-      for (const [index, input] of step.inputs.entries()) this.add(input, operator.inputs[index] as Emit);
-      if (operator.flush !== undefined) this.#operators.push({ step, operator, store, backlog });
-    } else if (step.type === "repartition" && isWhole) for (const input of step.inputs) this.add(input, emit);
-    else this.inlets.set(step, emit);
+      const small = this.#host.startsSmall ? node.createSmall?.(context) : undefined;
+      const operator = small === undefined ? node.create(context) : new SmallStateOperator(node, small, context);
+      for (const [index, input] of node.inputs.entries()) this.add(input, operator.inputs[index] as Emit);
+      if (operator.flush !== undefined) this.#operators.push({ node, operator, store, backlog });
+    } else if (node.type === "repartition" && isWhole) for (const input of node.inputs) this.add(input, emit);
+    else this.inlets.set(node, emit);
   }
 
   get isFull(): boolean {
@@ -141,13 +141,13 @@ export class Circuit {
   }
 
   /**
-   * A flush for a query that runs once: of some steps with all their inputs, or of all. Stores are only saved when the
+   * A flush for a query that runs once: of some nodes with all their inputs, or of all. Stores are only saved when the
    * buffers are full, so until then `bufferedBytes` also counts what the stores have got.
    */
-  *advance(steps?: ReadonlySet<DataflowStep>): Work {
+  *advance(nodes?: ReadonlySet<DataflowNode>): Work {
     let wasFull = false;
-    for (const [index, { step, operator }] of this.#operators.entries())
-      if (steps === undefined || steps.has(step))
+    for (const [index, { node, operator }] of this.#operators.entries())
+      if (nodes === undefined || nodes.has(node))
         for (const _ of operator.flush?.() ?? []) {
           wasFull ||= this.isFull;
           if (this.isFull) yield* this.#flushFrom(index + 1);
@@ -169,7 +169,7 @@ export class Circuit {
           if (this.isFull) yield* this.#flushFrom(index + 1);
           yield;
         }
-      if (store?.saveInSteps) yield* store.saveInSteps();
+      if (store?.saveIncrementally) yield* store.saveIncrementally();
       else store?.save();
     }
     this.bufferedBytes = 0;
@@ -188,7 +188,7 @@ export class Circuit {
     return errors;
   }
 
-  readonly report: StepContext["report"] = (doing, reason, weight, cause) => {
+  readonly report: OperatorContext["report"] = (doing, reason, weight, cause) => {
     const errors = this.#errors.get(doing) ?? { doing, reason, rows: 0 };
     errors.rows += weight;
     if (weight > 0) errors.reason = reason;

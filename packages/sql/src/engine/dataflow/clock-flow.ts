@@ -1,4 +1,4 @@
-/** The steps of conditions and values that read the clock. */
+/** The nodes of conditions and values that read the clock. */
 
 import { StatementError } from "../../common/statement-error.ts";
 import type { Row } from "../../common/values/sql-value.ts";
@@ -17,9 +17,9 @@ import {
   repartition,
   withOperator,
 } from "./flow.ts";
+import type { OperatorContext } from "./nodes.ts";
 import { ClockOperator, type ClockOptions } from "./operators/clock.ts";
 import { concatRows } from "./operators/operator.ts";
-import type { StepContext } from "./steps.ts";
 
 type Evaluation = Omit<ClockOptions, "nowMs">;
 type Layout = Pick<Flow, "layout">;
@@ -41,14 +41,14 @@ export function clockFilterFlow(node: Filter | Join, demand: Demand, context: Fl
   const input = node.type === "filter" && conditions.length === 0 ? node.input : withFacts({ ...node, conditions });
   const columns = [...demand.columns, ...timed.flatMap(({ inputs }) => inputs)];
   const flow = narrow(context.flowOf(input, { columns, times: [] }), columns);
-  return withClockStep(flow, timed, [], context, (own) => filtering(timed, withClock(flow), own));
+  return withClockNode(flow, timed, [], context, (own) => filtering(timed, withClock(flow), own));
 }
 
 export function clockExtendFlow({ input, column, definition }: Extend, demand: Demand, context: FlowContext): Flow {
   if (!demand.columns.includes(column)) return context.flowOf(input, demand);
   const columns = [...demand.columns, ...definition.inputs];
   const flow = narrow(context.flowOf(input, { columns, times: [] }), columns);
-  return withClockStep(flow, [definition], [column], context, (own) => {
+  return withClockNode(flow, [definition], [column], context, (own) => {
     const evaluate = evaluator(definition, withClock(flow), own);
     const next = (definition.clock as ClockUse).compile(indexIn(withClock(flow)));
     return {
@@ -58,7 +58,7 @@ export function clockExtendFlow({ input, column, definition }: Extend, demand: D
   });
 }
 
-function filtering(conditions: readonly Scalar[], layout: Layout, context: StepContext): Evaluation {
+function filtering(conditions: readonly Scalar[], layout: Layout, context: OperatorContext): Evaluation {
   const parts = conditions.map((condition) => ({
     holds: evaluator(condition, layout, context),
     next: (condition.clock as ClockUse).compile(indexIn(layout)),
@@ -82,12 +82,12 @@ function filtering(conditions: readonly Scalar[], layout: Layout, context: StepC
   };
 }
 
-function withClockStep(
+function withClockNode(
   flow: Flow,
   scalars: readonly Scalar[],
   added: readonly Column[],
   context: FlowContext,
-  evaluation: (own: StepContext) => Evaluation,
+  evaluation: (own: OperatorContext) => Evaluation,
 ): Flow {
   const placed = flow.partitionedBy.length > 0 ? flow : repartition(flow, flow.layout, context);
   const texts = [...new Set(scalars.map(labelOf))].join(" AND ");

@@ -1,4 +1,4 @@
-/** The steps that produce the rows of a relation, and in which tasks these rows are. */
+/** The nodes that produce the rows of a relation, and in which tasks these rows are. */
 
 import { messageOf } from "@samsa/env";
 import { takeValueLosses } from "../../common/values/value-losses.ts";
@@ -12,6 +12,7 @@ import {
 } from "../../language/postgresql/relations/scalar.ts";
 import { keyOfColumns } from "../../storage/stores/sort-keys.ts";
 import { layoutSignature, timeSignature } from "./fingerprint.ts";
+import type { DataflowNode, OperatorContext, OperatorNode, RepartitionNode } from "./nodes.ts";
 import {
   type ChangeContext,
   type Emit,
@@ -20,11 +21,10 @@ import {
   pickColumns,
   type TimeIndex,
 } from "./operators/operator.ts";
-import type { DataflowStep, OperatorStep, RepartitionStep, StepContext } from "./steps.ts";
 
 export interface Flow {
   /** A union has several until the next repartition. */
-  readonly branches: readonly DataflowStep[];
+  readonly branches: readonly DataflowNode[];
   readonly layout: readonly Column[];
   /**
    * The hash of each of these lists gives a row's task, and an empty list means a single task. There is none in the
@@ -33,7 +33,7 @@ export interface Flow {
   readonly partitionedBy: readonly (readonly Column[])[];
 }
 
-/** What the steps above need of a relation. */
+/** What the nodes above need of a relation. */
 export interface Demand {
   readonly columns: readonly Column[];
   /** The columns whose time facts they rely on. */
@@ -42,7 +42,7 @@ export interface Demand {
 
 export interface FlowContext {
   readonly partitions: number;
-  readonly sharesSteps: boolean;
+  readonly sharesNodes: boolean;
   /** Ignores the columns of the demand that the relation does not have. */
   readonly flowOf: (relation: Relation, demand: Demand) => Flow;
 }
@@ -89,21 +89,21 @@ export function evaluator(
   };
 }
 
-export function withOperator(flow: Flow, layout: readonly Column[], step: Omit<OperatorStep, "type" | "inputs">): Flow {
-  const signature = [layoutSignature(layout), step.signature];
+export function withOperator(flow: Flow, layout: readonly Column[], node: Omit<OperatorNode, "type" | "inputs">): Flow {
+  const signature = [layoutSignature(layout), node.signature];
   return {
     ...flow,
     layout,
-    branches: flow.branches.map((input) => ({ type: "operator", inputs: [input], ...step, signature })),
+    branches: flow.branches.map((input) => ({ type: "operator", inputs: [input], ...node, signature })),
   };
 }
 
 /** Adds an operator that takes one change at a time. EXPLAIN leaves out one without a text. */
-export function withRowStep(
+export function withRowNode(
   flow: Flow,
   layout: readonly Column[],
-  description: Pick<OperatorStep, "text" | "signature" | "origins">,
-  create: (context: StepContext) => Emit,
+  description: Pick<OperatorNode, "text" | "signature" | "origins">,
+  create: (context: OperatorContext) => Emit,
 ): Flow {
   return withOperator(flow, layout, { ...description, create: (context) => ({ inputs: [create(context)] }) });
 }
@@ -111,7 +111,7 @@ export function withRowStep(
 export function project(flow: Flow, layout: readonly Column[]): Flow {
   if (isSameList(layout, flow.layout)) return flow;
   const indexes = layout.map(indexIn(flow));
-  return withRowStep(
+  return withRowNode(
     flow,
     layout,
     { text: "", signature: indexes, origins: indexes },
@@ -131,7 +131,7 @@ export function narrow(flow: Flow, columns: readonly Column[]): Flow {
 
 export function withoutLateRows(flow: Flow, times: readonly TimeIndex[], text = ""): Flow {
   if (times.length === 0) return flow;
-  return withRowStep(
+  return withRowNode(
     flow,
     flow.layout,
     { text, signature: times.map(timeSignature) },
@@ -146,7 +146,7 @@ export function withoutLateRows(flow: Flow, times: readonly TimeIndex[], text = 
 export interface RepartitionOptions {
   /** The sources have dropped their late rows. But a partition that was added to one can still bring closed windows. */
   readonly closing?: readonly TimeIndex[];
-  readonly groupOf?: RepartitionStep["groupOf"];
+  readonly groupOf?: RepartitionNode["groupOf"];
 }
 
 export function repartition(
@@ -157,7 +157,7 @@ export function repartition(
 ): Flow {
   const partitions = by.length === 0 ? 1 : context.partitions;
   const indexes = groupOf ? [] : by.map(indexIn(flow));
-  const step: RepartitionStep = {
+  const node: RepartitionNode = {
     type: "repartition",
     text: partitions === 1 ? "REPARTITION to one task" : `REPARTITION BY ${namesOf(by)}`,
     inputs: flow.branches,
@@ -166,7 +166,7 @@ export function repartition(
     groupOf: groupOf ?? ((row) => keyOfColumns(row, indexes)),
   };
   return withoutLateRows(
-    { branches: [step], layout: flow.layout, partitionedBy: [partitions === 1 ? [] : by] },
+    { branches: [node], layout: flow.layout, partitionedBy: [partitions === 1 ? [] : by] },
     closing,
   );
 }

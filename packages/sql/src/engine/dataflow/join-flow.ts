@@ -1,4 +1,4 @@
-/** The steps of a join. Its equalities choose the task, and an inequality the order of the stored rows. */
+/** The nodes of a join. Its equalities choose the task, and an inequality the order of the stored rows. */
 
 import {
   completeSides,
@@ -26,9 +26,9 @@ import {
   narrow,
   repartition,
 } from "./flow.ts";
+import type { OperatorContext, OperatorNode, Signature } from "./nodes.ts";
 import { type JoinBound, type JoinInput, JoinOperator, type JoinOptions, type ReleaseUnit } from "./operators/join.ts";
 import { smallJoin } from "./operators/small-state.ts";
-import type { OperatorStep, Signature, StepContext } from "./steps.ts";
 
 type Pair<Item> = readonly [Item, Item];
 
@@ -55,13 +55,14 @@ export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow
     joinInput(side, flows[index], releases[index], kind === "inner" ? shown : columns),
   );
   const texts = [...comparisons.map(columnComparison), ...join.conditions].map(labelOf);
-  const conditionsFor = (own: Pick<StepContext, "report">) => conditions.map((each) => evaluator(each, joined, own));
-  const optionsOf = (own: StepContext): JoinOptions => ({
+  const conditionsFor = (own: Pick<OperatorContext, "report">) =>
+    conditions.map((each) => evaluator(each, joined, own));
+  const optionsOf = (own: OperatorContext): JoinOptions => ({
     kind,
     sides: withSharedWindow(inputs),
     conditions: conditionsFor(own),
   });
-  const step: OperatorStep = {
+  const node: OperatorNode = {
     type: "operator",
     text: `${kindNames[kind]} ON ${texts.join(" AND ") || "TRUE"}`,
     inputs: flows.flatMap(({ branches }) => branches),
@@ -78,7 +79,7 @@ export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow
       kind !== "full" && comparisons.every(isEquality) ? (own) => smallJoin(optionsOf(own), own.emit) : undefined,
   };
   return {
-    branches: [step],
+    branches: [node],
     layout: kind === "mark" ? [...flows[0].layout, mark as Column] : joined.layout,
     partitionedBy: isSingle ? [[]] : keys.slice(0, completeSides[kind]),
   };

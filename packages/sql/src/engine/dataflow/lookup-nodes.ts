@@ -1,27 +1,27 @@
-/** A part of a plan without state: stored tables, steps over single rows, and the joins of these. */
+/** A part of a plan without state: stored tables, nodes over single rows, and the joins of these. */
 
 import type { ViewIndex } from "../../language/sources/source.ts";
 import type { SortIndex } from "../../storage/stores/sort-keys.ts";
-import type { OperatorStep, ScanStep } from "./steps.ts";
+import type { OperatorNode, ScanNode } from "./nodes.ts";
 
-export type LookupNode = TableUse | RowNode | JoinNode;
+export type LookupNode = TableUse | RowNode | LookupJoinNode;
 
 /** A self-join has two uses of one table. */
 export interface TableUse {
   readonly type: "table";
-  readonly scan: ScanStep;
+  readonly scan: ScanNode;
 }
 
 export interface RowNode {
   readonly type: "row";
-  readonly step: OperatorStep;
+  readonly flowNode: OperatorNode;
   readonly input: LookupNode;
 }
 
-export interface JoinNode {
+export interface LookupJoinNode {
   readonly type: "join";
-  readonly step: OperatorStep;
-  readonly join: NonNullable<OperatorStep["join"]>;
+  readonly flowNode: OperatorNode;
+  readonly join: NonNullable<OperatorNode["join"]>;
   readonly inputs: readonly [LookupNode, LookupNode];
   /** How the rows of each input are found by the join's key. */
   readonly lookups: readonly [Lookup, Lookup];
@@ -31,7 +31,7 @@ export interface JoinNode {
 export type Lookup =
   | TableLookup
   | { readonly type: "row"; readonly node: RowNode; readonly input: Lookup }
-  | { readonly type: "join"; readonly node: JoinNode; readonly side: 0 | 1; readonly input: Lookup };
+  | { readonly type: "join"; readonly node: LookupJoinNode; readonly side: 0 | 1; readonly input: Lookup };
 
 export interface TableLookup {
   readonly type: "table";

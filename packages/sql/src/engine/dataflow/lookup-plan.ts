@@ -1,6 +1,6 @@
 /**
- * Rewrites the steps of a view that shares the task of its stored tables. It keeps no table, and a join keeps nothing if
- * the rows of both sides can be looked up: those of a table, of a step over single rows, or of another such join.
+ * Rewrites the nodes of a view that shares the task of its stored tables. It keeps no table, and a join keeps nothing if
+ * the rows of both sides can be looked up: those of a table, of a node over single rows, or of another such join.
  */
 
 import { hash } from "node:crypto";
@@ -8,34 +8,34 @@ import { defaultSpelling } from "../../common/parser/names.ts";
 import { relationOfSource } from "../../language/planning/read-source.ts";
 import { type DataSource, indexesOf, sortedKeyOf, type ViewIndex } from "../../language/sources/source.ts";
 import { ascending, type SortIndex } from "../../storage/stores/sort-keys.ts";
-import type { JoinNode, Lookup, LookupNode, TableLookup, TableUse } from "./lookup-nodes.ts";
-import type { DataflowStep, LookupStep, OperatorStep, RepartitionStep, ScanStep } from "./steps.ts";
+import type { Lookup, LookupJoinNode, LookupNode, TableLookup, TableUse } from "./lookup-nodes.ts";
+import type { DataflowNode, LookupInputNode, OperatorNode, RepartitionNode, ScanNode } from "./nodes.ts";
 
-type Rewritten = { readonly node: LookupNode } | { readonly step: DataflowStep };
+type Rewritten = { readonly node: LookupNode } | { readonly flowNode: DataflowNode };
 
 /** The id of any other index is the number of a statement. */
 const firstDerivedId = 2 ** 46;
 
-export function withLookups(root: RepartitionStep): RepartitionStep {
-  const stateful = new Map<DataflowStep, Rewritten>();
-  const stepOf = (each: Rewritten, above: DataflowStep): DataflowStep =>
-    "step" in each ? each.step : lookupStepOf(each.node, above);
+export function withLookups(root: RepartitionNode): RepartitionNode {
+  const stateful = new Map<DataflowNode, Rewritten>();
+  const flowNodeOf = (each: Rewritten, above: DataflowNode): DataflowNode =>
+    "flowNode" in each ? each.flowNode : lookupInputOf(each.node, above);
 
-  function rewrite(step: DataflowStep): Rewritten {
-    const known = stateful.get(step);
+  function rewrite(flowNode: DataflowNode): Rewritten {
+    const known = stateful.get(flowNode);
     if (known !== undefined) return known;
-    if (step.type === "operator" && step.state?.kind === "table")
-      return { node: { type: "table", scan: step.inputs[0]?.inputs[0] as ScanStep } };
-    const inputs = step.inputs.map(rewrite);
+    if (flowNode.type === "operator" && flowNode.state?.kind === "table")
+      return { node: { type: "table", scan: flowNode.inputs[0]?.inputs[0] as ScanNode } };
+    const inputs = flowNode.inputs.map(rewrite);
     const nodes = inputs.flatMap((input) => ("node" in input ? input.node : []));
-    const node = nodes.length === inputs.length ? nodeOf(step, nodes) : undefined;
+    const node = nodes.length === inputs.length ? nodeOf(flowNode, nodes) : undefined;
     if (node !== undefined) return { node };
-    const copy = { step: { ...step, inputs: inputs.map((input) => stepOf(input, step)) } };
-    if (step.type === "operator" && step.state !== undefined) stateful.set(step, copy);
+    const copy = { flowNode: { ...flowNode, inputs: inputs.map((input) => flowNodeOf(input, flowNode)) } };
+    if (flowNode.type === "operator" && flowNode.state !== undefined) stateful.set(flowNode, copy);
     return copy;
   }
 
-  return { ...root, inputs: root.inputs.map((input) => stepOf(rewrite(input), root)) };
+  return { ...root, inputs: root.inputs.map((input) => flowNodeOf(rewrite(input), root)) };
 }
 
 /** The lookups in tables that its joins make. Those of lower joins come first. */
@@ -52,18 +52,23 @@ export function tableUsesOf(node: LookupNode): TableUse[] {
   return node.type === "row" ? tableUsesOf(node.input) : node.inputs.flatMap(tableUsesOf);
 }
 
-export function columnNamesOf({ source, columns }: ScanStep): string[] {
+export function columnNamesOf({ source, columns }: ScanNode): string[] {
   const layout = relationOfSource(source, source.name).columns;
   return columns.map((at) => layout[at]?.name ?? "");
 }
 
-function nodeOf(step: DataflowStep, [left, right]: readonly LookupNode[]): LookupNode | undefined {
-  if (left === undefined || step.type !== "operator") return undefined;
-  if (step.origins !== undefined) return { type: "row", step, input: left };
-  return step.join && right && joinOf(step, step.join, left, right);
+function nodeOf(flowNode: DataflowNode, [left, right]: readonly LookupNode[]): LookupNode | undefined {
+  if (left === undefined || flowNode.type !== "operator") return undefined;
+  if (flowNode.origins !== undefined) return { type: "row", flowNode, input: left };
+  return flowNode.join && right && joinOf(flowNode, flowNode.join, left, right);
 }
 
-function joinOf(step: OperatorStep, join: JoinNode["join"], left: LookupNode, right: LookupNode): JoinNode | undefined {
+function joinOf(
+  flowNode: OperatorNode,
+  join: LookupJoinNode["join"],
+  left: LookupNode,
+  right: LookupNode,
+): LookupJoinNode | undefined {
   const { kind, sides } = join;
   // Only a stored side is sorted for an inequality.
   if (kind === "full" || sides.some(({ keys, sortedBy }) => keys.length === 0 || sortedBy !== undefined))
@@ -71,14 +76,14 @@ function joinOf(step: OperatorStep, join: JoinNode["join"], left: LookupNode, ri
   // A row without a match depends on all changes of its key, which fit into memory only for a single table.
   if (kind !== "inner" && tableUsesOf(right).length > 1) return undefined;
   const [one, other] = [lookupOf(left, sides[0].keys), lookupOf(right, sides[1].keys)];
-  return one && other && { type: "join", step, join, inputs: [left, right], lookups: [one, other] };
+  return one && other && { type: "join", flowNode, join, inputs: [left, right], lookups: [one, other] };
 }
 
 /** Returns undefined if its rows cannot be found by these columns. */
 function lookupOf(node: LookupNode, key: readonly number[]): Lookup | undefined {
   if (node.type === "table") return tableLookupOf(node, key);
   if (node.type === "row") {
-    const below = key.map((at) => node.step.origins?.[at] ?? -1);
+    const below = key.map((at) => node.flowNode.origins?.[at] ?? -1);
     const input = below.includes(-1) ? undefined : lookupOf(node.input, below);
     return input && { type: "row", node, input };
   }
@@ -117,13 +122,13 @@ function indexOn(source: DataSource, names: readonly string[]): ViewIndex {
 }
 
 /** Its inputs are for EXPLAIN and the fingerprint. */
-function lookupStepOf(root: LookupNode, above: DataflowStep): LookupStep {
+function lookupInputOf(root: LookupNode, above: DataflowNode): LookupInputNode {
   const lookups = tableLookupsOf(root);
-  const describe = (node: LookupNode): DataflowStep => {
-    if (node.type === "row") return { ...node.step, inputs: [describe(node.input)] };
+  const describe = (node: LookupNode): DataflowNode => {
+    if (node.type === "row") return { ...node.flowNode, inputs: [describe(node.input)] };
     if (node.type === "join") {
-      const { state: _, ...step } = node.step;
-      return { ...step, text: `LOOKUP ${step.text}`, inputs: node.inputs.map(describe) };
+      const { state: _, ...flowNode } = node.flowNode;
+      return { ...flowNode, text: `LOOKUP ${flowNode.text}`, inputs: node.inputs.map(describe) };
     }
     const { scan } = node;
     const own = lookups.filter(({ use }) => use === node);
@@ -144,7 +149,7 @@ function lookupStepOf(root: LookupNode, above: DataflowStep): LookupStep {
 }
 
 /** A load by that key then writes each row once, at the end of its store. That saves more than ordered lookups do. */
-function isStoredByFirstKey(root: LookupNode, above: DataflowStep): boolean {
+function isStoredByFirstKey(root: LookupNode, above: DataflowNode): boolean {
   const [first] = (above.type === "operator" && above.storedBy) || [];
   const lookup = first === undefined ? undefined : lookupOf(root, [first]);
   const { use, index } = (lookup && tableLookupIn(lookup)) ?? {};

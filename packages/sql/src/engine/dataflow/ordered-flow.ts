@@ -1,4 +1,4 @@
-/** The steps of window functions and of top-N. */
+/** The nodes of window functions and of top-N. */
 
 import { countFold } from "../../language/postgresql/functions/folds.ts";
 import { closingColumn } from "../../language/postgresql/relations/facts.ts";

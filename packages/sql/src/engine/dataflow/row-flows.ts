@@ -1,4 +1,4 @@
-/** The steps of sources, and of the relations that take one row at a time. */
+/** The nodes of sources, and of the relations that take one row at a time. */
 
 import type { Row } from "../../common/values/sql-value.ts";
 import type {
@@ -24,12 +24,12 @@ import {
   project,
   repartition,
   withOperator,
-  withRowStep,
+  withRowNode,
 } from "./flow.ts";
+import type { ScanNode } from "./nodes.ts";
 import { ExpandOperator } from "./operators/expand.ts";
 import { latestRowsOperator, type TableRecord } from "./operators/latest-rows.ts";
 import { concatRows } from "./operators/operator.ts";
-import type { ScanStep } from "./steps.ts";
 
 const oneColumn: Row = [null];
 
@@ -42,7 +42,7 @@ export function scanFlow(scan: Scan, demand: Demand, context: FlowContext, condi
   } = scan;
   const layout = scan.columns.filter((column) => demand.columns.includes(column));
   const indexOf = indexIn({ layout: scan.columns });
-  const step: ScanStep = {
+  const scanNode: ScanNode = {
     type: "scan",
     text: `READ ${source.name} (${namesOf(layout)})`,
     inputs: [],
@@ -53,7 +53,7 @@ export function scanFlow(scan: Scan, demand: Demand, context: FlowContext, condi
     restrictionOf: (index) => restrictedValues(scan.columns[index] as Column, conditions),
     isTimed: demand.times.length > 0,
   };
-  const read: Flow = { branches: [step], layout, partitionedBy: [] };
+  const read: Flow = { branches: [scanNode], layout, partitionedBy: [] };
   if (isAppendOnly) return read;
   const groupOf = (record: Row): string | undefined => (record as TableRecord)[0]?.map(sortKey).join("");
   return withOperator(repartition(read, key, context, { groupOf }), layout, {
@@ -80,7 +80,7 @@ export function extendFlow({ input, column, definition }: Extend, demand: Demand
   const flow = flowOf(input, { columns: [...demand.columns, ...definition.inputs], times });
   const signature = scalarSignature(definition, indexIn(flow));
   const origins = [...flow.layout.keys(), -1];
-  return withRowStep(flow, [...flow.layout, column], { text: "", signature, origins }, (context) => {
+  return withRowNode(flow, [...flow.layout, column], { text: "", signature, origins }, (context) => {
     const evaluate = evaluator(definition, flow, context);
     return (row, weight) => {
       const extended = concatRows(row, oneColumn);
@@ -99,9 +99,9 @@ export function renameFlow({ input, renamed }: Rename, { columns, times }: Deman
 
 export function filterFlow({ input, conditions }: Filter, { columns, times }: Demand, context: FlowContext): Flow {
   const demand = { columns: [...columns, ...conditions.flatMap(({ inputs }) => inputs)], times };
-  const isOwnScan = input.type === "scan" && (input.isAppendOnly || !context.sharesSteps);
+  const isOwnScan = input.type === "scan" && (input.isAppendOnly || !context.sharesNodes);
   const flow = isOwnScan ? scanFlow(input, demand, context, conditions) : context.flowOf(input, demand);
-  return withRowStep(
+  return withRowNode(
     flow,
     flow.layout,
     {
@@ -136,7 +136,7 @@ export function expandFlow(
       signature,
       create: (own) => new ExpandOperator(evaluator(tuples, flow, own), expansionsOf(input), own),
     });
-  return withRowStep(flow, [...flow.layout, ...added], { text: labelOf(tuples), signature }, (context) => {
+  return withRowNode(flow, [...flow.layout, ...added], { text: labelOf(tuples), signature }, (context) => {
     const evaluate = evaluator(tuples, flow, context);
     const lagMs = facts.get(added[1] as Column)?.lagMs ?? Number.POSITIVE_INFINITY;
     /** A row that is late for some of its windows goes to each alone. The first window is the last of the list. */

@@ -21,7 +21,7 @@ export class SharedFlows {
   }
 
   /** Keeps only the needed columns. They are known once the whole plan was built. */
-  forgetSteps(): void {
+  forgetNodes(): void {
     for (const byTimes of this.#flows.values()) for (const shared of byTimes.values()) shared.built = undefined;
   }
 

@@ -2,15 +2,15 @@
 
 import { relationOfSource } from "../../language/planning/read-source.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import { allSteps, type DataflowStep, type ScanStep } from "../dataflow/steps.ts";
+import { allNodes, type DataflowNode, type ScanNode } from "../dataflow/nodes.ts";
 import { timeColumnsOf } from "../records/source-changes.ts";
 
 /** Columns match in any case, and Avro and Protobuf replace some characters. So similar names count as equal. */
 const comparableName = (name: string): string => name.toUpperCase().replaceAll(/[^A-Z0-9]/g, "");
 
 /** Returns a test of whether the dataflow reads one of these columns of a topic. */
-export function createColumnTest(root: DataflowStep): (topic: string, columns: readonly string[]) => boolean {
-  const scans = allSteps(root).flatMap((step) =>
+export function createColumnTest(root: DataflowNode): (topic: string, columns: readonly string[]) => boolean {
+  const scans = allNodes(root).flatMap((step) =>
     step.type === "scan" ? { topic: step.source.topic, names: namesReadBy(step) } : [],
   );
   return (topic, columns) =>
@@ -30,8 +30,8 @@ export const isAmong = ({ source, name }: ReadColumn, topic: string, names: read
   source.topic === topic && names.some((each) => each.toUpperCase() === name.toUpperCase());
 
 /** Those that it reads from the tables of databases, without keys. */
-export function listReadColumns(root: DataflowStep): ReadColumn[] {
-  return allSteps(root).flatMap((step) => {
+export function listReadColumns(root: DataflowNode): ReadColumn[] {
+  return allNodes(root).flatMap((step) => {
     if (step.type !== "scan" || step.source.envelope !== "DEBEZIUM" || step.source.kind !== "TABLE") return [];
     const { source, columns } = step;
     const read = relationOfSource(source, source.name).columns.filter((_, index) => columns.includes(index));
@@ -41,7 +41,7 @@ export function listReadColumns(root: DataflowStep): ReadColumn[] {
   });
 }
 
-function namesReadBy({ source, columns, key = [] }: ScanStep): ReadonlySet<string> | "all" {
+function namesReadBy({ source, columns, key = [] }: ScanNode): ReadonlySet<string> | "all" {
   // Without the envelope, one column has the whole row. A computed column can depend on any other.
   if (source.envelope !== "DEBEZIUM" || source.columns.some(({ role }) => role === "computed")) return "all";
   const indexes = [...columns, ...key, ...timeColumnsOf(source)];

@@ -15,7 +15,7 @@ import type { DataSource, ViewIndex } from "../../language/sources/source.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { sharedTablesOf } from "../catalogue/view-sharing.ts";
 import { tableLookupsOf } from "../dataflow/lookup-plan.ts";
-import { allSteps, hasClock } from "../dataflow/steps.ts";
+import { allNodes, hasClock } from "../dataflow/nodes.ts";
 import { offsetsBetween } from "../topics/offsets-between.ts";
 import { fetchRowBytesMax } from "../topics/topic-settings.ts";
 import type { SharedTables } from "../views/table/table-reader.ts";
@@ -263,7 +263,7 @@ export class TrackedView implements BarrierSource {
   }
 
   get runOptions(): Pick<InternalRunOptions, "openWholeTask" | "fetchWaitMsMax"> {
-    const isTimed = allSteps(this.graph.view.dataflow.root).some((step) => step.type === "scan" && step.isTimed);
+    const isTimed = allNodes(this.graph.view.dataflow.root).some((step) => step.type === "scan" && step.isTimed);
     return {
       openWholeTask: this.openTask,
       // An open transaction holds back the watermark, and only the end of a fetch reports it.
@@ -323,7 +323,7 @@ export class TrackedView implements BarrierSource {
     const { task } = this;
     if (task === undefined) return;
     const ofReaders = this.#readers
-      .flatMap(({ graph }) => allSteps(graph.view.dataflow.root))
+      .flatMap(({ graph }) => allNodes(graph.view.dataflow.root))
       .flatMap((step) => (step.type === "lookup" ? tableLookupsOf(step.root) : []))
       .flatMap(({ use, index }) => (index && use.scan.source.stored?.id === this.running.query.id ? index : []));
     task.setIndexes([...this.indexes, ...ofReaders]);

@@ -1,5 +1,5 @@
 /**
- * What connects two steps of a graph: a stream or a table of rows.
+ * What connects two nodes of a graph: a stream or a table of rows.
  *
  * Keys stay serialized throughout, since joins and groups only compare them for equality.
  */

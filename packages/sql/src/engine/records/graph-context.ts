@@ -1,4 +1,4 @@
-/** What the steps of a graph share. */
+/** What the nodes of a graph share. */
 
 import { messageOf } from "@samsa/env";
 import type { ProblemCode } from "@samsa/health/problems";
@@ -6,7 +6,7 @@ import type { Builder } from "@samsa/streams";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { takeValueLosses } from "../../common/values/value-losses.ts";
 import { nullOperandError } from "../../language/expressions/compiled.ts";
-import type { PlannedExpression } from "../../language/planning/steps.ts";
+import type { PlannedExpression } from "../../language/planning/plan-nodes.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { FormatSettings } from "../../storage/formats/format-settings.ts";
 import type { PartitionSample } from "./partition-samples.ts";
@@ -35,7 +35,7 @@ export interface TopologyContext {
   readonly lateRowsHint?: () => string;
   /**
    * Returns a name for a store or a topic. It is stable across restarts, and across changes of the query that keep its
-   * steps.
+   * nodes.
    */
   readonly nameOf: (what: string) => string;
 }

@@ -1,4 +1,4 @@
-/** Decodes a record into a row, laid out as in `ReadStep`. */
+/** Decodes a record into a row, laid out as in `ReadNode`. */
 import type { RecordOrigin } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 import { readSchemaPrefix } from "@samsa/registry/values";

@@ -7,7 +7,7 @@ import { messageOf } from "@samsa/env";
 import { nullKeyHeaderName, supersededHeaderName } from "@samsa/values";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { takeValueLosses } from "../../common/values/value-losses.ts";
-import type { ReadStep } from "../../language/planning/steps.ts";
+import type { ReadNode } from "../../language/planning/plan-nodes.ts";
 import { columnsWithRole, type DataSource, eventTimeColumnOf } from "../../language/sources/source.ts";
 import type { FormatColumn } from "../../storage/formats/row-format.ts";
 import { type FieldMeanings, isTypeChangeWarning } from "../../storage/formats/typed/changed-types.ts";
@@ -78,7 +78,7 @@ function missingValueReason(headers: readonly RecordHeader[]): string {
 /** What an error has done to its record. */
 type Outcome = "skipped" | "changed";
 
-interface DecodedSource extends Pick<ReadStep, "source" | "time"> {
+interface DecodedSource extends Pick<ReadNode, "source" | "time"> {
   /** The positions of the columns that are read; all by default. */
   readonly used?: readonly number[];
   readonly isWatched?: boolean;
@@ -96,7 +96,7 @@ export class SourceChangeDecoder {
   /** The row of the last change. That of a deletion has the key columns. */
   lastRow: Row = [];
   readonly #source: DataSource;
-  readonly #time: ReadStep["time"];
+  readonly #time: ReadNode["time"];
   readonly #log: ProcessingLog;
   readonly #reader: RowReader;
   /** Times are read ahead of the rows. With one reader, losses that are reported only once would be lost. */

@@ -12,7 +12,7 @@ import type { DataSource, SourceColumn } from "../../language/sources/source.ts"
 export interface RetypedColumn {
   readonly column: SourceColumn;
   readonly type: SqlType;
-  /** Its position in a row that is laid out as in `ReadStep`. */
+  /** Its position in a row that is laid out as in `ReadNode`. */
   readonly at: number;
 }
 

@@ -5,14 +5,14 @@ import { isTypesHeaderEnabled, lateRowsTopicOf, watermarksSetting } from "../../
 import { versionOf } from "../../language/settings/statement-version.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
 import { formatHasSchema } from "../../storage/formats/create-format.ts";
-import { sourcesReadByStep } from "../catalogue/new-query.ts";
+import { sourcesReadByNode } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import type { MaterializedStore, RowTable } from "../records/flow.ts";
 import { type ProcessingLog, processorNameGenerator, type TopologyContext } from "../records/graph-context.ts";
 import { createKeyReader, createKeyWriter } from "../records/key-writer.ts";
 import { PartitionSample } from "../records/partition-samples.ts";
 import { keyWithoutWindow } from "../records/row-reader.ts";
-import { buildTopologyOfStep } from "../topology/build-graph.ts";
+import { buildTopologyOfNode } from "../topology/build-graph.ts";
 import type { MaterializedRows, QueryTopology } from "../topology/query-topology.ts";
 import { buildResultTypesHeader } from "../topology/result-types.ts";
 import { writeRows } from "../topology/write-rows.ts";
@@ -45,12 +45,12 @@ export function buildQueryTopology(
   builder.topologyBuilder.keepsOriginals = lateRecordsTopic !== undefined;
   // A stream and a table over the same topic share one source, and the table needs all records.
   const tableTopics = new Set(
-    sourcesReadByStep(plan.step).flatMap(({ kind, topic }) => (kind === "TABLE" ? [topic] : [])),
+    sourcesReadByNode(plan.node).flatMap(({ kind, topic }) => (kind === "TABLE" ? [topic] : [])),
   );
   const firstOffsets = new Map([...(starts ?? [])].filter(([topic]) => tableTopics.has(topic)));
   const hashedTopics = new Map<string, number | undefined>();
   const partitionSamples = new Map(
-    sourcesReadByStep(plan.step).map(({ topic }) => [topic, new PartitionSample(topic)]),
+    sourcesReadByNode(plan.node).map(({ topic }) => [topic, new PartitionSample(topic)]),
   );
   const context: TopologyContext = {
     builder,
@@ -67,7 +67,7 @@ export function buildQueryTopology(
     log,
     nameOf: processorNameGenerator(),
   };
-  const flow = buildTopologyOfStep(isKeeper ? plan.step.from : plan.step, context);
+  const flow = buildTopologyOfNode(isKeeper ? plan.node.from : plan.node, context);
   const header = writesTypesHeader && isTypesHeaderEnabled(properties) ? buildResultTypesHeader(target) : undefined;
   if (!isKeeper) writeRows(target, flow, { time, header }, context);
   return {

@@ -8,7 +8,7 @@ import { formatTimestamp } from "../../common/values/time-text.ts";
 import { dialectOf } from "../../language/settings/statement-version.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { sourcesReadByPlan } from "../catalogue/new-query.ts";
-import { storeNames } from "../dataflow/steps.ts";
+import { storeNames } from "../dataflow/nodes.ts";
 import type { TrackedQuery } from "../epochs/tracked-query.ts";
 import { expiredStartNotices } from "../status/expired-starts.ts";
 import { partitionRangesOf } from "../topics/topic-records.ts";

@@ -3,7 +3,7 @@ import { type Deadline, isUnread } from "@samsa/client/internals";
 import { createProblem, type Problem, problemIfAny } from "@samsa/health/problems";
 import { versionOf } from "../../language/settings/statement-version.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import { allSteps } from "../dataflow/steps.ts";
+import { allNodes } from "../dataflow/nodes.ts";
 import { isAmong } from "../epochs/read-columns.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { badColumnsReadBy, findMigratedColumn } from "../views/table/migrated-columns.ts";
@@ -86,7 +86,7 @@ export class SourceWatch {
     for (const { target: table, view: copy } of view?.copies ?? []) {
       const badValues = copy?.steps.at(-1)?.badValues;
       if (badValues === undefined || view === undefined) continue;
-      const scans = allSteps(view.graph.view.dataflow.root).filter((step) => step.type === "scan");
+      const scans = allNodes(view.graph.view.dataflow.root).filter((step) => step.type === "scan");
       const bad = badColumnsReadBy(scans, table, badValues);
       const { name, retyped } = findMigratedColumn(bad, table, this.#epochs.sources.get(table.name)) ?? {};
       if (retyped !== undefined) return widerValueReasonOf(table, retyped, target);

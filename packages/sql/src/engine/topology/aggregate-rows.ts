@@ -2,7 +2,7 @@
 import { messageOf } from "@samsa/env";
 import { bytes, hopping, session, type Table, type ValueType, type Windowed } from "@samsa/streams";
 import type { Row } from "../../common/values/sql-value.ts";
-import { type AggregateStep, toKeyWindow } from "../../language/planning/steps.ts";
+import { type AggregateNode, toKeyWindow } from "../../language/planning/plan-nodes.ts";
 import { rowValueType } from "../../storage/formats/row-bytes.ts";
 import {
   type KeyFormatAndColumns,
@@ -18,13 +18,13 @@ import { createKeyReader, createKeyWriter } from "../records/key-writer.ts";
 import { keyWithoutWindow } from "../records/row-reader.ts";
 import { createGroupAggregator, type GroupAggregator, nullGroupKeyReason } from "./group-aggregator.ts";
 
-export function aggregateRows(step: AggregateStep, flow: RowStreamOrTable, context: TopologyContext): RowStreamOrTable {
-  const { groupBy, window } = step;
+export function aggregateRows(node: AggregateNode, flow: RowStreamOrTable, context: TopologyContext): RowStreamOrTable {
+  const { groupBy, window } = node;
   const columns = groupBy.map(({ type }, index) => ({ name: `KEY_${index}`, type }));
-  const key = step.isKey ? flow.key : { format: context.keyFormat, columns };
-  const totals = createGroupAggregator(step.calls, context.log);
+  const key = node.isKey ? flow.key : { format: context.keyFormat, columns };
+  const totals = createGroupAggregator(node.calls, context.log);
   const stored =
-    flow.kind === "stream" ? ofStream(step, flow, key, totals, context) : ofTable(step, flow, key, totals, context);
+    flow.kind === "stream" ? ofStream(node, flow, key, totals, context) : ofTable(node, flow, key, totals, context);
   const rowOf = rowMaker(totals, key, context.log);
   return {
     kind: "table",
@@ -32,15 +32,15 @@ export function aggregateRows(step: AggregateStep, flow: RowStreamOrTable, conte
     key,
     window: toKeyWindow(window),
     // The store also has results that are not final yet, which must not be visible.
-    rows: step.isFinal
+    rows: node.isFinal
       ? undefined
-      : { view: stored.view, rowOf, hasOwnKeys: !step.isKey, hasWindows: window !== undefined },
+      : { view: stored.view, rowOf, hasOwnKeys: !node.isKey, hasWindows: window !== undefined },
   };
 }
 
 /** The group key of a row, and the arguments of the aggregate functions. A null key excludes the row. */
 function grouping(
-  { groupBy, calls }: AggregateStep,
+  { groupBy, calls }: AggregateNode,
   key: KeyFormatAndColumns,
   log: ProcessingLog,
 ): { readonly keyOf: (row: Row) => Uint8Array | null; readonly valuesOf: (row: Row) => Row } {
@@ -61,22 +61,22 @@ function grouping(
 type StoredTotals = Table<SerializedKey, Row>;
 
 function ofStream(
-  step: AggregateStep,
+  node: AggregateNode,
   { stream }: RowStream,
   key: KeyFormatAndColumns,
   { initial, add, merge }: GroupAggregator,
   { log, nameOf, builder, cacheBytes = 0 }: TopologyContext,
 ): StoredTotals {
-  const { keyOf, valuesOf } = grouping(step, key, log);
-  const doing = `grouping by ${step.groupBy.map(({ text }) => text).join(", ")}`;
+  const { keyOf, valuesOf } = grouping(node, key, log);
+  const doing = `grouping by ${node.groupBy.map(({ text }) => text).join(", ")}`;
   const rows = stream.filter((row, ownKey) => {
     // Records of a stream may have no key, although the type does not show it.
-    if (row === null || ownKey !== null || !step.isKey) return row !== null;
+    if (row === null || ownKey !== null || !node.isKey) return row !== null;
     log({ doing, reason: nullGroupKeyReason });
     return false;
   });
   const keyType = bytes as ValueType<Uint8Array>;
-  const keyed = step.isKey
+  const keyed = node.isKey
     ? (rows.mapValues(valuesOf, { value: rowValueType }) as unknown as ReturnType<typeof withNewKey>)
     : withNewKey();
   function withNewKey() {
@@ -90,7 +90,7 @@ function ofStream(
   const store = nameOf("aggregate");
   const grouped = keyed.groupByKey({ name: store });
   const options = { store, value: rowValueType };
-  const { window, isFinal } = step;
+  const { window, isFinal } = node;
   if (window === undefined) return grouped.aggregate(initial, add, options) as unknown as StoredTotals;
   const kept = { ...(window.retentionMs === undefined ? {} : { retentionMs: window.retentionMs }) };
   const how = { ...kept, emit: isFinal ? "close" : "update" } as const;
@@ -108,13 +108,13 @@ function ofStream(
 }
 
 function ofTable(
-  step: AggregateStep,
+  node: AggregateNode,
   { table }: RowTable,
   key: KeyFormatAndColumns,
   { initial, add, subtract }: GroupAggregator,
   { log, nameOf }: TopologyContext,
 ): StoredTotals {
-  const { keyOf, valuesOf } = grouping(step, key, log);
+  const { keyOf, valuesOf } = grouping(node, key, log);
   const store = nameOf("aggregate");
   const keyType = bytes as ValueType<Uint8Array>;
   const grouped = table.groupBy((row) => [keyOf(row), valuesOf(row)], {

@@ -1,43 +1,43 @@
-/** Builds a streams graph from the steps of a query. */
+/** Builds a streams graph from the nodes of a query. */
 import { addLateRecordListener } from "@samsa/streams/internals";
-import type { PlanStep } from "../../language/planning/steps.ts";
+import type { PlanNode } from "../../language/planning/plan-nodes.ts";
 import type { RowStream, RowStreamOrTable } from "../records/flow.ts";
 import type { TopologyContext } from "../records/graph-context.ts";
 import { aggregateRows } from "./aggregate-rows.ts";
 import { joinRows } from "./join-rows.ts";
 import { readRows } from "./read-rows.ts";
-import { explodeRows, filterRows, projectRows, rekeyRows } from "./row-steps.ts";
+import { explodeRows, filterRows, projectRows, rekeyRows } from "./row-nodes.ts";
 
-export function buildTopologyOfStep(step: PlanStep, context: TopologyContext): RowStreamOrTable {
+export function buildTopologyOfNode(node: PlanNode, context: TopologyContext): RowStreamOrTable {
   addLateRecordListener(context.builder, (reason) =>
     context.log({
       doing: "processing a row after the GRACE PERIOD",
       reason: reason + (context.lateRowsHint?.() ?? ""),
     }),
   );
-  return flowOf(step, context);
+  return flowOf(node, context);
 }
 
-function flowOf(step: PlanStep, context: TopologyContext): RowStreamOrTable {
-  switch (step.type) {
+function flowOf(node: PlanNode, context: TopologyContext): RowStreamOrTable {
+  switch (node.type) {
     case "read":
-      return readRows(step, context);
+      return readRows(node, context);
     case "join":
-      return joinRows(step, flowOf(step.left.step, context), flowOf(step.right.step, context), context);
+      return joinRows(node, flowOf(node.left.node, context), flowOf(node.right.node, context), context);
     case "filter":
-      return filterRows(step, flowOf(step.from, context), context);
+      return filterRows(node, flowOf(node.from, context), context);
     case "project":
-      return projectRows(step, flowOf(step.from, context), context);
+      return projectRows(node, flowOf(node.from, context), context);
     case "aggregate":
-      return aggregateRows(step, flowOf(step.from, context), context);
+      return aggregateRows(node, flowOf(node.from, context), context);
     case "explode":
-      return explodeRows(step, streamOf(flowOf(step.from, context)), context);
+      return explodeRows(node, streamOf(flowOf(node.from, context)), context);
     case "rekey":
-      return rekeyRows(step, streamOf(flowOf(step.from, context)), context);
+      return rekeyRows(node, streamOf(flowOf(node.from, context)), context);
   }
 }
 
 function streamOf(flow: RowStreamOrTable): RowStream {
   if (flow.kind === "stream") return flow;
-  throw new Error("the query plan applies a step for streams to a table");
+  throw new Error("the query plan applies a node for streams to a table");
 }

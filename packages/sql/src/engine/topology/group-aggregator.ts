@@ -3,7 +3,7 @@
 import { messageOf } from "@samsa/env";
 import type { Row } from "../../common/values/sql-value.ts";
 import { takeValueLosses } from "../../common/values/value-losses.ts";
-import type { AggregateCall } from "../../language/planning/steps.ts";
+import type { AggregateCall } from "../../language/planning/plan-nodes.ts";
 import { logValueLosses, type ProcessingLog } from "../records/graph-context.ts";
 
 export const nullGroupKeyReason = "a GROUP BY value is NULL";

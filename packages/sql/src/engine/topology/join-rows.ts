@@ -1,48 +1,48 @@
 /** Joins: two rows with the same key become one, with the columns of the left side first. */
 import { delayJoinUntilTableCatchesUp } from "@samsa/streams/internals";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
-import type { JoinSide, JoinStep } from "../../language/planning/steps.ts";
+import type { JoinNode, JoinSide } from "../../language/planning/plan-nodes.ts";
 import type { KeyFormatAndColumns, RowStream, RowStreamOrTable, RowTable, SerializedKey } from "../records/flow.ts";
 import { evaluateOrLog, type ProcessingLog, type TopologyContext } from "../records/graph-context.ts";
 import { createKeyConverter, createKeyWriter, isSameFormat } from "../records/key-writer.ts";
 import { serializedKeyType } from "../records/row-reader.ts";
 import { hasIrreproducibleKeyBytes } from "../records/source-keys.ts";
 import { repartitionIfWindowed } from "./read-rows.ts";
-import { rekeyStream } from "./row-steps.ts";
+import { rekeyStream } from "./row-nodes.ts";
 import { storedRowType } from "./stored-row-type.ts";
 
 type Joiner = (left: Row | null, right: Row | null) => Row;
 
 export function joinRows(
-  step: JoinStep,
+  node: JoinNode,
   left: RowStreamOrTable,
   right: RowStreamOrTable,
   context: TopologyContext,
 ): RowStreamOrTable {
-  const joiner = joinerOf(step, context.log);
-  if (left.kind === "table" && right.kind === "table") return joinTables(step, [left, right], joiner, context);
+  const joiner = joinerOf(node, context.log);
+  if (left.kind === "table" && right.kind === "table") return joinTables(node, [left, right], joiner, context);
   if (left.kind === "table") throw new Error("the query plan joins a table with a stream, which is not supported");
-  const key = sharedKey(step, left, right, context);
-  const { step: read, isTable } = step.right;
+  const key = sharedKey(node, left, right, context);
+  const { node: read, isTable } = node.right;
   const repartitioned =
     isTable && read.type === "read" && hasIrreproducibleKeyBytes(read.source) ? read.source : undefined;
   // The table has lost the partitions of its producer, which those of the stream may match.
-  const isKey = step.left.isKey && (repartitioned === undefined || left.window !== undefined);
-  const leftStream = keyedAs(key, { ...step.left, isKey }, left, context.log);
+  const isKey = node.left.isKey && (repartitioned === undefined || left.window !== undefined);
+  const leftStream = keyedAs(key, { ...node.left, isKey }, left, context.log);
   const rowOfKey = (): Row => [];
   if (right.kind === "table") {
     const rightTable = tableKeyedAs(key, right, context);
     const { table } = rightTable;
     if (repartitioned !== undefined) delayJoinUntilTableCatchesUp(context.builder, table, repartitioned.topic);
-    const options = { value: storedRowType(step, context) };
+    const options = { value: storedRowType(node, context) };
     const stream =
-      step.kind === "left"
+      node.kind === "left"
         ? leftStream.stream.leftJoin(table, joiner, options)
         : leftStream.stream.join(table, joiner, options);
     return { ...leftStream, stream, rowOfKey, partitionedLike: copartition(leftStream, rightTable, context) };
   }
-  const rightStream = keyedAs(key, step.right, right, context.log);
-  const stream = joinStreams(step, leftStream, rightStream, joiner, context);
+  const rightStream = keyedAs(key, node.right, right, context.log);
+  const stream = joinStreams(node, leftStream, rightStream, joiner, context);
   return { ...leftStream, stream, rowOfKey, partitionedLike: copartition(leftStream, rightStream, context) };
 }
 
@@ -63,7 +63,7 @@ function copartition(
   return undefined;
 }
 
-function joinerOf({ left, right, hasKeyColumn }: JoinStep, log: ProcessingLog): Joiner {
+function joinerOf({ left, right, hasKeyColumn }: JoinNode, log: ProcessingLog): Joiner {
   const noLeft = new Array<SqlValue>(left.width).fill(null);
   const noRight = new Array<SqlValue>(right.width).fill(null);
   return (leftRow, rightRow) => {
@@ -78,7 +78,7 @@ function joinerOf({ left, right, hasKeyColumn }: JoinStep, log: ProcessingLog): 
  * The key format that both sides are converted to. A side that is already partitioned by its key keeps it if possible.
  */
 function sharedKey(
-  { left, right }: JoinStep,
+  { left, right }: JoinNode,
   leftFlow: RowStreamOrTable,
   rightFlow: RowStreamOrTable,
   { keyFormat }: TopologyContext,
@@ -91,14 +91,14 @@ function sharedKey(
 
 function keyedAs(
   key: KeyFormatAndColumns,
-  { on, isKey, step }: JoinSide,
+  { on, isKey, node }: JoinSide,
   flow: RowStreamOrTable,
   log: ProcessingLog,
 ): RowStream {
   if (flow.kind === "table") throw new Error("the query plan repartitions a table for a join, which is not supported");
   if (isKey && isSameFormat(flow.key.format, key.format))
     // An earlier join has partitioned its result already.
-    return flow.partitionedLike === undefined && step.type !== "join"
+    return flow.partitionedLike === undefined && node.type !== "join"
       ? { ...flow, stream: repartitionIfWindowed(flow.stream, flow.window) }
       : flow;
   if (flow.window === undefined) return rekeyStream([on], key, flow, log);
@@ -123,16 +123,16 @@ function tableKeyedAs(key: KeyFormatAndColumns, flow: RowTable, { nameOf, log }:
 }
 
 function joinStreams(
-  step: JoinStep,
+  node: JoinNode,
   { stream: left }: RowStream,
   { stream: right }: RowStream,
   joiner: Joiner,
   context: TopologyContext,
 ): RowStream["stream"] {
-  const { kind, within } = step;
+  const { kind, within } = node;
   if (within === undefined) throw new Error("the query plan joins two streams without WITHIN");
   const { beforeMs, afterMs, ...grace } = within;
-  const options = { value: storedRowType(step, context), store: context.nameOf("join"), ...grace };
+  const options = { value: storedRowType(node, context), store: context.nameOf("join"), ...grace };
   const withinMs = { beforeMs, afterMs };
   switch (kind) {
     case "inner":
@@ -149,17 +149,17 @@ function joinStreams(
 }
 
 function joinTables(
-  step: JoinStep,
+  node: JoinNode,
   [left, right]: readonly [RowTable, RowTable],
   joiner: Joiner,
   context: TopologyContext,
 ): RowTable {
-  const { kind, isForeign } = step;
-  const options = { value: storedRowType(step, context), store: context.nameOf("joined-table") };
+  const { kind, isForeign } = node;
+  const options = { value: storedRowType(node, context), store: context.nameOf("joined-table") };
   const rowsOf = (table: RowTable["table"]): RowTable["rows"] => ({ view: table.view, rowOf: (_key, row) => row });
   if (isForeign) {
     copartition({ partitionedLike: undefined }, right, context);
-    const on = foreignKey(step.left, right.key, context.log);
+    const on = foreignKey(node.left, right.key, context.log);
     const table =
       kind === "left"
         ? left.table.leftJoin(right.table, joiner, { ...options, on })

@@ -16,7 +16,7 @@ export interface QueryTopology {
   readonly partitionSamples: ReadonlyMap<string, PartitionSample>;
 }
 
-/** The materialized rows of a query's table, laid out as in `ReadStep`, as if they came from its topic. */
+/** The materialized rows of a query's table, laid out as in `ReadNode`, as if they came from its topic. */
 export interface MaterializedRows extends Omit<MaterializedStore, "rowOf"> {
   readonly view: View<SerializedKey, Row>;
   /** Returns null if there is no such row. */

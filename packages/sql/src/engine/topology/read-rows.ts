@@ -3,7 +3,7 @@ import { keyValueStore, type Stream, type ValueType } from "@samsa/streams";
 import { typesHeaderName } from "@samsa/values";
 import type { SqlType } from "../../common/values/sql-type.ts";
 import type { Row } from "../../common/values/sql-value.ts";
-import type { ReadStep } from "../../language/planning/steps.ts";
+import type { ReadNode } from "../../language/planning/plan-nodes.ts";
 import { columnsWithRole, type DataSource, type KeyWindow } from "../../language/sources/source.ts";
 import { rowValueType } from "../../storage/formats/row-bytes.ts";
 import { type RowStreamOrTable, type SerializedKey, tombstoneRow } from "../records/flow.ts";
@@ -20,10 +20,10 @@ type ChangeOf = SourceChangeDecoder["changeOf"];
 const misplacedKeyWarning =
   "Its key is not in the partition of its murmur2 hash, so the join misses it. Join a copy instead (CREATE … AS SELECT), or produce with partitioner=murmur2_random.";
 
-export function readRows(step: ReadStep, context: TopologyContext): RowStreamOrTable {
-  const { source, time } = step;
+export function readRows(node: ReadNode, context: TopologyContext): RowStreamOrTable {
+  const { source, time } = node;
   const { builder, from, log, nameOf } = context;
-  const changes = new SourceChangeDecoder(step, log, context.hasRawKeys);
+  const changes = new SourceChangeDecoder(node, log, context.hasRawKeys);
   const timeOf = (record: SourceRecord): number => {
     const timeMs = changes.timeOf(record);
     if (timeMs <= Number.MAX_SAFE_INTEGER) return timeMs;
@@ -42,7 +42,7 @@ export function readRows(step: ReadStep, context: TopologyContext): RowStreamOrT
   });
   const hasOwnKeys = hasIrreproducibleKeyBytes(source);
   const changeOf = checkedChanges(source, changes, context);
-  const rowType = storedRowType(step, context);
+  const rowType = storedRowType(node, context);
   const stream = hasOwnKeys
     ? rekeyedRows(records, source, changeOf, rowType, context)
     : rowsOf(records, changeOf, rowType);
@@ -113,7 +113,7 @@ function rowsOf(records: Records, changeOf: ChangeOf, rowType: ValueType<Row>): 
 const smallKinds: readonly SqlType["kind"][] = ["BOOLEAN", "INT", "BIGINT", "DOUBLE", "DATE", "TIME", "TIMESTAMP"];
 
 /**
- * The rows get new keys, so they are repartitioned before a step that needs equal keys together. A database's table
+ * The rows get new keys, so they are repartitioned before a node that needs equal keys together. A database's table
  * keeps its keys, their partition and large values in a store before that, for updates without them and for TRUNCATE.
  */
 function rekeyedRows(

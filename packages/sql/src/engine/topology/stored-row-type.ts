@@ -1,18 +1,18 @@
 /** A replaced query keeps its stores and repartition topics, whose rows lack the columns that sources have got since. */
 import type { ValueType } from "@samsa/streams";
 import type { Row } from "../../common/values/sql-value.ts";
+import type { JoinNode, PlanNode, ReadNode } from "../../language/planning/plan-nodes.ts";
 import { relationOfSource } from "../../language/planning/read-source.ts";
-import type { JoinStep, PlanStep, ReadStep } from "../../language/planning/steps.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { rowValueType } from "../../storage/formats/row-bytes.ts";
 import type { TopologyContext } from "../records/graph-context.ts";
 
-/** The type of the step's rows. It recognizes an earlier layout by its width, because columns are only added. */
-export function storedRowType(step: ReadStep | JoinStep, { earlierSources = [] }: TopologyContext): ValueType<Row> {
-  const names = columnPathsOf(step, []);
+/** The type of the node's rows. It recognizes an earlier layout by its width, because columns are only added. */
+export function storedRowType(node: ReadNode | JoinNode, { earlierSources = [] }: TopologyContext): ValueType<Row> {
+  const names = columnPathsOf(node, []);
   const indexesByWidth = new Map<number, readonly number[]>();
   for (const sources of earlierSources) {
-    const earlier = columnPathsOf(step, sources);
+    const earlier = columnPathsOf(node, sources);
     const indexes = names.map((name) => earlier.indexOf(name));
     if (earlier.length !== names.length) indexesByWidth.set(earlier.length, indexes);
   }
@@ -30,15 +30,15 @@ export function storedRowType(step: ReadStep | JoinStep, { earlierSources = [] }
   };
 }
 
-/** A unique text for each column of the step's rows, if it reads these definitions of its sources. */
-function columnPathsOf(step: PlanStep, sources: readonly DataSource[], path = ""): string[] {
-  if (step.type === "join")
+/** A unique text for each column of the node's rows, if it reads these definitions of its sources. */
+function columnPathsOf(node: PlanNode, sources: readonly DataSource[], path = ""): string[] {
+  if (node.type === "join")
     return [
-      ...columnPathsOf(step.left.step, sources, `${path}left `),
-      ...columnPathsOf(step.right.step, sources, `${path}right `),
-      ...(step.hasKeyColumn ? [`${path}key`] : []),
+      ...columnPathsOf(node.left.node, sources, `${path}left `),
+      ...columnPathsOf(node.right.node, sources, `${path}right `),
+      ...(node.hasKeyColumn ? [`${path}key`] : []),
     ];
-  if (step.type !== "read") throw new Error(`the query plan joins the step ${step.type}, which is not supported`);
-  const source = sources.find(({ name }) => name === step.source.name) ?? step.source;
+  if (node.type !== "read") throw new Error(`the query plan joins the node ${node.type}, which is not supported`);
+  const source = sources.find(({ name }) => name === node.source.name) ?? node.source;
   return relationOfSource(source, source.name).columns.map(({ name }) => `${path}.${name}`);
 }

@@ -4,7 +4,7 @@ import { messageOf } from "@samsa/env";
 import { bytes } from "@samsa/streams";
 import type { Row } from "../../common/values/sql-value.ts";
 import { takeValueLosses } from "../../common/values/value-losses.ts";
-import type { PlannedExpression } from "../../language/planning/steps.ts";
+import type { PlannedExpression } from "../../language/planning/plan-nodes.ts";
 import { columnsAsWritten } from "../../language/sources/field-names.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { columnsWithRole } from "../../language/sources/source.ts";

@@ -12,8 +12,8 @@ import type { ColumnIndexAndType, ColumnScope } from "../expressions/scope.ts";
 import type { SqlFunction } from "../functions/sql-function.ts";
 import { canonicalExpressionText } from "./expression-text.ts";
 import { compileForPlan, type PlanContext } from "./plan-context.ts";
+import type { AggregateCall, PlannedExpression, TableFunctionCall } from "./plan-nodes.ts";
 import type { Relation } from "./relation.ts";
-import type { AggregateCall, PlannedExpression, TableFunctionCall } from "./steps.ts";
 
 /** The calls of that kind in the expressions, without duplicates, by their texts. */
 export function findFunctionCalls(

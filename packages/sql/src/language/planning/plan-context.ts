@@ -16,7 +16,7 @@ import type { ColumnScope } from "../expressions/scope.ts";
 import type { SqlSemanticsVersion } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";
 import type { PlainView } from "./plain-view.ts";
-import type { PlannedExpression } from "./steps.ts";
+import type { PlannedExpression } from "./plan-nodes.ts";
 
 export interface PlanContext
   extends Pick<CompilerContext, "timeZone" | "castZone" | "keepsFunctions" | "onCorrection" | "observer"> {

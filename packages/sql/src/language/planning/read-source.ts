@@ -18,7 +18,7 @@ export const windowColumnNames = ["WINDOWSTART", "WINDOWEND"] as const;
 /** Names that are reserved for pseudocolumns. */
 export const pseudoColumnNames: ReadonlySet<string> = new Set([...pseudoColumns.keys(), ...windowColumnNames]);
 
-/** The columns are laid out as in `ReadStep`. */
+/** The columns are laid out as in `ReadNode`. */
 export function relationOfSource(source: DataSource, alias: string): Relation {
   const named = { source: alias, ...(alias === source.name ? {} : { sourceName: source.name }) };
   const own = (columns: readonly { name: string; type: SqlType }[], isKey: boolean): RelationColumn[] =>

@@ -1,5 +1,5 @@
 /**
- * What the clauses of a query refer to: rows with named columns, and the key of their records. Each step of a plan
+ * What the clauses of a query refer to: rows with named columns, and the key of their records. Each node of a plan
  * returns one for the next.
  */
 

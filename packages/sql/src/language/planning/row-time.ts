@@ -7,9 +7,9 @@ import { plainConversion } from "../../common/values/plain-types.ts";
 import { formatSqlType } from "../../common/values/sql-type.ts";
 import type { TimestampColumn } from "../sources/source.ts";
 import { type PlanContext, planExpression } from "./plan-context.ts";
+import type { PlannedExpression } from "./plan-nodes.ts";
 import { type Relation, resolveColumnReference } from "./relation.ts";
 import { scopeOfRelation } from "./stage.ts";
-import type { PlannedExpression } from "./steps.ts";
 
 const nowhere: SyntaxNode = { at: { start: 0, end: 0 } };
 

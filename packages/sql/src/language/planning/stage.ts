@@ -1,11 +1,11 @@
-/** An intermediate result of the planner: the last step, its columns, and the scope of expressions. */
+/** An intermediate result of the planner: the last node, its columns, and the scope of expressions. */
 import type { ColumnIndexAndType, ColumnScope } from "../expressions/scope.ts";
 import { canonicalExpressionText } from "./expression-text.ts";
+import type { PlanNode } from "./plan-nodes.ts";
 import { type Relation, resolveColumnReference } from "./relation.ts";
-import type { PlanStep } from "./steps.ts";
 
 export interface PlanStage {
-  readonly step: PlanStep;
+  readonly node: PlanNode;
   readonly relation: Relation;
   readonly scope: ColumnScope;
 }

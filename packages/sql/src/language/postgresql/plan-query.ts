@@ -22,7 +22,7 @@ import { isUniqueKey } from "./relations/dependencies.ts";
 import { closingColumn } from "./relations/facts.ts";
 import type { Relation, SortColumn, UniqueKey } from "./relations/relation.ts";
 import { type Column, columnScalar, isSubset, type Scalar, withoutRow } from "./relations/scalar.ts";
-import { requireFewSteps } from "./relations/traverse.ts";
+import { requireFewNodes } from "./relations/traverse.ts";
 import { Twins } from "./relations/twins.ts";
 import { orderJoins } from "./rules/order-joins.ts";
 import { propagateRestrictions } from "./rules/propagate-restriction.ts";
@@ -47,7 +47,7 @@ export interface StandardPlan extends SyntaxNode {
   readonly isAppendOnly: boolean;
   /** The view has a store, even if its rows only accumulate. */
   readonly isStored?: boolean;
-  /** The view is consistent, so its twins can share their steps. */
+  /** The view is consistent, so its twins can share their nodes. */
   readonly isOneTask?: boolean;
   /** The view runs in the task of its stored tables. */
   readonly isShared?: boolean;
@@ -70,7 +70,7 @@ export interface QueryToPlan {
 const rules: Record<RuleName, (relation: Relation, query: Query) => Relation> = {
   orderJoins,
   propagateRestrictions,
-  requireFewSteps,
+  requireFewNodes,
   splitDisjunctions,
 };
 

@@ -13,7 +13,7 @@ import { dialectNameOf } from "./settings.ts";
 export type SqlSemanticsVersion = 1 | 2 | 3 | 4;
 
 /** The rules for whole plans. `plan-query.ts` has their functions. */
-export type RuleName = "requireFewSteps" | "orderJoins" | "propagateRestrictions" | "splitDisjunctions";
+export type RuleName = "requireFewNodes" | "orderJoins" | "propagateRestrictions" | "splitDisjunctions";
 
 const version1 = {
   dialect: "auto",
@@ -80,8 +80,8 @@ const version3: StatementVersion = {
 const version4: StatementVersion = {
   ...version3,
   dialect: "postgresql",
-  rules: ["requireFewSteps", "orderJoins", "propagateRestrictions", "splitDisjunctions"],
-  oneOffRules: ["requireFewSteps", "orderJoins", "propagateRestrictions", "splitDisjunctions"],
+  rules: ["requireFewNodes", "orderJoins", "propagateRestrictions", "splitDisjunctions"],
+  oneOffRules: ["requireFewNodes", "orderJoins", "propagateRestrictions", "splitDisjunctions"],
   rewritesConditions: true,
   unnestsSubqueries: true,
   onlyCompactsTables: true,

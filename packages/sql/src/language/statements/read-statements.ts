@@ -2,11 +2,11 @@
 
 import type { Clock } from "@samsa/env";
 import { dialectNamed } from "../../common/dialects.ts";
+import { type IncrementalWork, runAtOnce, runInSlices } from "../../common/parser/incremental-work.ts";
 import { scanTokens, type Token } from "../../common/parser/lexer.ts";
 import { statementsPerTextMax } from "../../common/parser/limits.ts";
-import { TokenReader, tokensPerStep } from "../../common/parser/token-reader.ts";
+import { TokenReader, tokensPerYield } from "../../common/parser/token-reader.ts";
 import type { WithoutTextRange } from "../../common/parser/tree.ts";
-import { runAtOnce, runInSlices, type WorkSteps } from "../../common/parser/work-steps.ts";
 import { standardGrammar } from "../postgresql/parser/expressions.ts";
 import { takePhrase } from "../postgresql/parser/words.ts";
 import { isDialectSetting } from "../settings/settings.ts";
@@ -74,15 +74,15 @@ export interface ParseOptions {
 
 /** Parses all statements of a text. The last semicolon is optional. A SET of the dialect applies to those after it. */
 export function parseStatements(text: string, options: ParseOptions = {}): Statement[] {
-  return runAtOnce(parseInSteps(text, options));
+  return runAtOnce(parseIncrementally(text, options));
 }
 
 /** Like `parseStatements`, but yields to the event loop while it parses a long text. */
 export function parseStatementsInSlices(text: string, clock: Clock, options: ParseOptions = {}): Promise<Statement[]> {
-  return runInSlices(parseInSteps(text, options), clock);
+  return runInSlices(parseIncrementally(text, options), clock);
 }
 
-function* parseInSteps(text: string, options: ParseOptions): WorkSteps<Statement[]> {
+function* parseIncrementally(text: string, options: ParseOptions): IncrementalWork<Statement[]> {
   let dialect = dialectNamed(options.dialect);
   const statements: Statement[] = [];
   const read = (reader: TokenReader): Statement => {
@@ -95,7 +95,7 @@ function* parseInSteps(text: string, options: ParseOptions): WorkSteps<Statement
   for (const tokens of splitTokens(options.tokens ?? scanTokens(text, () => dialect))) {
     if (tokens === undefined || statements.length > 0) yield;
     if (tokens === undefined) continue;
-    const statement = yield* TokenReader.readInSteps(() => new TokenReader(text, tokens, dialect), read);
+    const statement = yield* TokenReader.readIncrementally(() => new TokenReader(text, tokens, dialect), read);
     statements.push(statement);
     if ((statement.type === "set" || statement.type === "unset") && isDialectSetting(statement.name.value))
       dialect = dialectNamed(
@@ -105,11 +105,11 @@ function* parseInSteps(text: string, options: ParseOptions): WorkSteps<Statement
   return statements;
 }
 
-/** Yields the tokens of each statement, with its semicolon and an end, and undefined between the steps of a long one. */
+/** Yields the tokens of each statement, with its semicolon and an end, and undefined now and then within a long one. */
 function* splitTokens(all: Iterable<Token>): Generator<Token[] | undefined, void, undefined> {
   let tokens: Token[] = [];
   for (const token of all) {
-    if (tokens.push(token) % tokensPerStep === 0) yield;
+    if (tokens.push(token) % tokensPerYield === 0) yield;
     if (token.kind !== "end" && (token.kind !== "symbol" || token.value !== ";")) continue;
     if (tokens.push({ kind: "end", value: "", start: token.end, end: token.end }) > 2) yield tokens;
     tokens = [];

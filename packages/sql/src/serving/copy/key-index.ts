@@ -64,9 +64,9 @@ export class KeyIndex {
 
   /** Yields the hashes that several records have, for about one run's worth of entries at a time. */
   async *repeatedHashes(): AsyncGenerator<Set<number>, void, undefined> {
-    const step = Math.ceil(bucketCount / this.#runs.length);
-    for (let first = 0; first < bucketCount; first += step) {
-      const entries = await this.#read(first, Math.min(first + step, bucketCount));
+    const stride = Math.ceil(bucketCount / this.#runs.length);
+    for (let first = 0; first < bucketCount; first += stride) {
+      const entries = await this.#read(first, Math.min(first + stride, bucketCount));
       sort(entries);
       const hashes = new Set<number>();
       for (let at = 2; at < entries.length; at += 2)

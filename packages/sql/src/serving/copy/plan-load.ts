@@ -1,8 +1,8 @@
 /** COPY FROM as an INSERT: the records of its rows, with their defaults and serial numbers, and their duplicate keys. */
 import { messageOf } from "@samsa/env";
+import { mapIncrementally } from "../../common/parser/incremental-work.ts";
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { conditionOf } from "../../common/parser/sql-state.ts";
-import { mapInSteps } from "../../common/parser/work-steps.ts";
 import type { Row } from "../../common/values/sql-value.ts";
 import { formatSqlValue } from "../../common/values/value-text.ts";
 import { compileAssignment, fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
@@ -20,8 +20,8 @@ import {
   findTargetColumns,
   primaryKeyOf,
   requireAssignable,
-  type WriteSteps,
   type WriteTarget,
+  type WriteWork,
   type WrittenRow,
   writtenRowOf,
 } from "../writes/write-target.ts";
@@ -66,8 +66,8 @@ export function enforcesKey(source: DataSource): boolean {
   return source.ownsTopic === true && !source.columns.some(({ name }) => isGeneratedKey(source, name));
 }
 
-/** The steps can run again. They ask only for serial numbers. */
-export function* encodeLoadedRows(rows: readonly LoadedRow[], plan: LoadPlan): WriteSteps<WrittenRow[]> {
+/** The work can run again. It asks only for serial numbers. */
+export function* encodeLoadedRows(rows: readonly LoadedRow[], plan: LoadPlan): WriteWork<WrittenRow[]> {
   const { target, columns } = plan;
   const { source, context } = target;
   const defaults = source.columns.flatMap((column) => {
@@ -76,14 +76,14 @@ export function* encodeLoadedRows(rows: readonly LoadedRow[], plan: LoadPlan): W
     if (initial === undefined) return source.ownsTopic && role !== "computed" ? { name, evaluate: () => null } : [];
     return { name, evaluate: compileAssignment(initial.expression, type, [], context).evaluate };
   });
-  const all = yield* mapInSteps(rows, ({ values }) => {
+  const all = yield* mapIncrementally(rows, ({ values }) => {
     const own: ColumnValues = new Map();
     for (const [index, { name }] of columns.entries()) own.set(name, values[index] ?? null);
     for (const { name, evaluate } of defaults) own.set(name, evaluate([]));
     return own;
   });
   for (const column of numberedColumnsOf(plan)) yield* numberRows(all, column, target);
-  return yield* mapInSteps(rows, ({ line }, index) => {
+  return yield* mapIncrementally(rows, ({ line }, index) => {
     try {
       return writtenRowOf(all[index] as ColumnValues, target);
     } catch (error) {
@@ -93,17 +93,17 @@ export function* encodeLoadedRows(rows: readonly LoadedRow[], plan: LoadPlan): W
 }
 
 /** Like `encodeLoadedRows`, but also refuses duplicate keys. */
-export function* insertLoadedRows(rows: readonly LoadedRow[], plan: LoadPlan): WriteSteps<WrittenRow[]> {
+export function* insertLoadedRows(rows: readonly LoadedRow[], plan: LoadPlan): WriteWork<WrittenRow[]> {
   const { target } = plan;
   const written = yield* encodeLoadedRows(rows, plan);
   if (!enforcesKey(target.source)) return written;
-  const keys = yield* mapInSteps(written, ({ row }) => primaryKeyOf(row, target));
+  const keys = yield* mapIncrementally(written, ({ row }) => primaryKeyOf(row, target));
   const fold = keyFolderOf(target.source);
   const lines = new Map<string, number | undefined>();
-  yield* mapInSteps(yield { type: "keys", keys }, (row) =>
+  yield* mapIncrementally(yield { type: "keys", keys }, (row) =>
     lines.set(rowText(fold(primaryKeyOf(row, target))), undefined),
   );
-  yield* mapInSteps(rows, ({ line }, index) => {
+  yield* mapIncrementally(rows, ({ line }, index) => {
     const key = keys[index] as Row;
     const id = rowText(fold(key));
     if (lines.has(id)) throw duplicateKeyError(target.source, key, line, lines.get(id));

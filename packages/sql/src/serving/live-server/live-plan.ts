@@ -22,7 +22,7 @@ export interface LivePlan extends Pick<StandardPlan, "plainViews"> {
   readonly offset: number;
   readonly limit: number | undefined;
   readonly equalities: Equalities;
-  /** Takes a row of the view, laid out as in `ReadStep`. Returns undefined if it fails a condition. */
+  /** Takes a row of the view, laid out as in `ReadNode`. Returns undefined if it fails a condition. */
   readonly resultOf: (row: Row) => Row | undefined;
   readonly planFirstRows: (count: number | undefined) => PlannedStandardSelect;
 }
@@ -38,7 +38,7 @@ const equalityKeysMax = 1000;
 
 /** Whether the plan takes one consistent view row by row. */
 export function isLivePlan({ relation }: StandardPlan): boolean {
-  const [first] = rowStepsOf(relation);
+  const [first] = rowNodesOf(relation);
   return first.type === "scan" && first.source.view?.hasEpochs === true;
 }
 
@@ -46,7 +46,7 @@ export function isLivePlan({ relation }: StandardPlan): boolean {
 export function planLiveQuery(statement: StandardSelect, context: SelectContext, log: ProcessingLog): LivePlan {
   const { limit, offset, ...query } = statement.query;
   const plan = planStandardQuery({ query, queryText: context.text.slice(query.at.start) }, context.plan, "push");
-  const [first, ...steps] = rowStepsOf(plan.relation);
+  const [first, ...nodes] = rowNodesOf(plan.relation);
   if (first.type !== "scan" || !isLivePlan(plan))
     throw new StatementError(query, "The query no longer takes one consistent view row by row. Start it again.");
   const { fields, order } = plan;
@@ -58,21 +58,21 @@ export function planLiveQuery(statement: StandardSelect, context: SelectContext,
     key: first.keys[0].map((_, index) => fields.length + order.length + index),
     offset: plannedRowCount(offset, context.plan) ?? 0,
     limit: plannedRowCount(limit, context.plan),
-    equalities: equalitiesOf(first, steps),
-    resultOf: compileSteps(first, steps, resultColumnsOf(plan), log),
+    equalities: equalitiesOf(first, nodes),
+    resultOf: compileNodes(first, nodes, resultColumnsOf(plan), log),
     planFirstRows: planFirstRows.bind(undefined, { ...statement, query }, context),
   };
 }
 
-/** Returns the steps at the end that take one row at a time, after their input. */
-function rowStepsOf(relation: Relation): [Relation, ...(Filter | Extend)[]] {
+/** Returns the nodes at the end that take one row at a time, after their input. */
+function rowNodesOf(relation: Relation): [Relation, ...(Filter | Extend)[]] {
   return relation.type === "filter" || relation.type === "extend"
-    ? [...rowStepsOf(relation.input), relation]
+    ? [...rowNodesOf(relation.input), relation]
     : [relation];
 }
 
 function resultColumnsOf({ relation, fields, order }: StandardPlan): Column[] {
-  const [scan] = rowStepsOf(relation);
+  const [scan] = rowNodesOf(relation);
   return [...[...fields, ...order].map(({ column }) => column), ...scan.keys[0]];
 }
 
@@ -86,8 +86,8 @@ function planFirstRows(
   return { ...plan, fields, limit };
 }
 
-function equalitiesOf(scan: Scan, steps: readonly (Filter | Extend)[]): Equalities {
-  const conditions = steps.flatMap((step) => (step.type === "filter" ? step.conditions : []));
+function equalitiesOf(scan: Scan, nodes: readonly (Filter | Extend)[]): Equalities {
+  const conditions = nodes.flatMap((node) => (node.type === "filter" ? node.conditions : []));
   const columns: number[] = [];
   let keys = [""];
   for (const [index, column] of scan.columns.entries()) {
@@ -99,18 +99,18 @@ function equalitiesOf(scan: Scan, steps: readonly (Filter | Extend)[]): Equaliti
   return { columns, keys };
 }
 
-function compileSteps(
+function compileNodes(
   scan: Scan,
-  steps: readonly (Filter | Extend)[],
+  nodes: readonly (Filter | Extend)[],
   results: readonly Column[],
   log: ProcessingLog,
 ): LivePlan["resultOf"] {
-  const layout = [...scan.columns, ...steps.flatMap((step) => (step.type === "extend" ? [step.column] : []))];
+  const layout = [...scan.columns, ...nodes.flatMap((node) => (node.type === "extend" ? [node.column] : []))];
   const context = { report: reporterOf(log) };
-  const expressions = steps.flatMap((step) =>
-    step.type === "filter"
-      ? step.conditions.map((condition) => ({ evaluate: evaluator(condition, { layout }, context) }))
-      : [{ evaluate: evaluator(step.definition, { layout }, context), index: layout.indexOf(step.column) }],
+  const expressions = nodes.flatMap((node) =>
+    node.type === "filter"
+      ? node.conditions.map((condition) => ({ evaluate: evaluator(condition, { layout }, context) }))
+      : [{ evaluate: evaluator(node.definition, { layout }, context), index: layout.indexOf(node.column) }],
   );
   return evaluateRow.bind(
     undefined,

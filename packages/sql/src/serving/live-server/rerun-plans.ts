@@ -11,7 +11,7 @@ import { StatementError, withSqlErrors } from "../../common/statement-error.ts";
 import { exactType, withZone } from "../../common/values/postgresql-types.ts";
 import { intType, type SqlType, varcharType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
-import { allSteps } from "../../engine/dataflow/steps.ts";
+import { allNodes } from "../../engine/dataflow/nodes.ts";
 import { QueryParameters } from "../../language/expressions/parameters.ts";
 import type { PlainView } from "../../language/planning/plain-view.ts";
 import { findStandardCast } from "../../language/postgresql/expressions/casts.ts";
@@ -139,11 +139,11 @@ function requireLive({ select }: BoundPlan): void {
       );
   }
   for (const reason of select.sources.map(refusalOfSource)) if (reason !== undefined) refuse(reason);
-  if (!allSteps(select.root).some(({ type }) => type === "scan")) refuse("A live query must read a table or a view.");
+  if (!allNodes(select.root).some(({ type }) => type === "scan")) refuse("A live query must read a table or a view.");
 }
 
 function describe(select: PlannedStandardSelect): Description {
-  const scanned = new Set(allSteps(select.root).flatMap((step) => (step.type === "scan" ? [step.source] : [])));
+  const scanned = new Set(allNodes(select.root).flatMap((node) => (node.type === "scan" ? [node.source] : [])));
   return {
     sources: select.sources,
     scanned: [...scanned].sort((one, other) => compareKeys(one.name, other.name)),

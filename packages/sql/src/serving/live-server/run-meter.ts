@@ -1,5 +1,5 @@
 /**
- * Measures the cost of a run by its work: the rows and ranges that it reads, and the steps of its operators. Its time
+ * Measures the cost of a run by its work: the rows and ranges that it reads, and the yields of its operators. Its time
  * counts only a tenth. Otherwise every query of a busy machine would look costly, and be paced when it is late already.
  */
 import type { Clock } from "@samsa/env";

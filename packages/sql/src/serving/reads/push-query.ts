@@ -6,13 +6,13 @@ import type { Kafka } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 import { Builder, bytes, test, type ValueType } from "@samsa/streams";
 import { isSameValue } from "../../common/values/comparing.ts";
-import { sourcesReadByStep } from "../../engine/catalogue/new-query.ts";
+import { sourcesReadByNode } from "../../engine/catalogue/new-query.ts";
 import { type ProcessingLog, processorNameGenerator } from "../../engine/records/graph-context.ts";
 import { createKeyReader } from "../../engine/records/key-writer.ts";
 import { keyWithoutWindow, loadRecordSchemas } from "../../engine/records/row-reader.ts";
 import { createCompactionCheck } from "../../engine/topics/compacted-topics.ts";
 import { readTopicRecords, type StartPositions } from "../../engine/topics/topic-records.ts";
-import { buildTopologyOfStep } from "../../engine/topology/build-graph.ts";
+import { buildTopologyOfNode } from "../../engine/topology/build-graph.ts";
 import type { PlannedQuery } from "../../language/ksqldb/plan/plan-select.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { MemoryAccount } from "./query-memory.ts";
@@ -45,14 +45,14 @@ function isDeletedIn(rows: readonly ResultRow[], { columns, isDeletion }: Result
 
 /** A slow consumer pauses the reading of the topics, so rows do not accumulate. */
 export async function* runPushQuery(
-  { step, columns }: PlannedQuery,
+  { node, columns }: PlannedQuery,
   { kafka, from, limit = Number.POSITIVE_INFINITY, signal, log, memory }: PushQueryOptions,
 ): AsyncGenerator<ResultRow, void, undefined> {
   if (limit === 0) return;
   const builder = new Builder();
   const checkCompaction = createCompactionCheck(kafka, log);
   const topicsToCheck: string[] = [];
-  const flow = buildTopologyOfStep(step, {
+  const flow = buildTopologyOfNode(node, {
     builder,
     keyFormat: { name: "JSON" },
     from: () => from,
@@ -76,7 +76,7 @@ export async function* runPushQuery(
       }
   });
   const driver = test(builder, { keepsWritten: false });
-  const sources = sourcesReadByStep(step);
+  const sources = sourcesReadByNode(node);
   const starts = startsOf(sources, from);
   const envelopeTopics = new Set(sources.filter(({ envelope }) => envelope === "DEBEZIUM").map(({ topic }) => topic));
   let previous: ResultRow[] = [];

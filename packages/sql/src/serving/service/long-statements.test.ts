@@ -1,8 +1,8 @@
-/** Long statements are parsed, planned and run in steps. The clock of these tests ends a time slice after each step. */
+/** Long statements are parsed, planned and run incrementally. The clock of these tests ends a time slice at each yield. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Clock } from "@samsa/env";
-import { runAtOnce } from "../../common/parser/work-steps.ts";
+import { runAtOnce } from "../../common/parser/incremental-work.ts";
 import type { WriteRows } from "../../language/statements/postgresql/write-rows.ts";
 import { parseStatements, parseStatementsInSlices } from "../../language/statements/read-statements.ts";
 import { openTestService, runStatements } from "../../testing/open-test-service.ts";
@@ -75,9 +75,9 @@ test("an INSERT yields while it plans and computes its rows", () => {
   const { catalogue, properties, context: plan } = service;
   const planning = () => planWrite(statement, { text, catalogue, properties, plan });
   assert([...planning()].length >= 20);
-  const steps = runAtOnce(planning()).run();
-  let [count, step] = [0, steps.next()];
-  for (; !step.done; step = steps.next([])) count++;
+  const work = runAtOnce(planning()).run();
+  let [count, next] = [0, work.next()];
+  for (; !next.done; next = work.next([])) count++;
   assert(count >= 20);
-  assert.equal(step.value.length, 320);
+  assert.equal(next.value.length, 320);
 });

@@ -3,9 +3,9 @@
 import { Deadline, type SourceFault, waitForSink } from "@samsa/client/internals";
 import { foregroundSliceMs, TimeSlice, withLineFeeds } from "@samsa/env";
 import type { ProblemSource } from "@samsa/health/problems";
+import { runInSlices, wrapWork } from "../../common/parser/incremental-work.ts";
 import type { Token } from "../../common/parser/lexer.ts";
 import { SqlError } from "../../common/parser/sql-error.ts";
-import { runInSlices, wrapSteps } from "../../common/parser/work-steps.ts";
 import { StatementError, withSqlErrors } from "../../common/statement-error.ts";
 import { type SqlType, varcharType } from "../../common/values/sql-type.ts";
 import { createPlanContext } from "../../engine/catalogue/apply-statement.ts";
@@ -136,7 +136,7 @@ export class SqlService implements SqlEngine {
       signal,
     };
     const { clock } = this.#parts.world;
-    const validation = wrapSteps(validateStatements(statements, context), (step) => withSqlErrors(text, step));
+    const validation = wrapWork(validateStatements(statements, context), (resume) => withSqlErrors(text, resume));
     await runInSlices(validation, clock);
     const slice = new TimeSlice(clock, foregroundSliceMs);
     for (const group of groupTransactions(statements)) {

@@ -1,15 +1,15 @@
 /** Finds the statements of a driver's text without parsing them, since each can depend on those before it. */
 
 import { postgresqlDialect } from "../../common/dialects.ts";
+import type { IncrementalWork } from "../../common/parser/incremental-work.ts";
 import { readTokens, scanTokens } from "../../common/parser/lexer.ts";
 import { statementsPerTextMax } from "../../common/parser/limits.ts";
 import { SqlError } from "../../common/parser/sql-error.ts";
-import { tokensPerStep } from "../../common/parser/token-reader.ts";
+import { tokensPerYield } from "../../common/parser/token-reader.ts";
 import type { TextRange } from "../../common/parser/tree.ts";
-import type { WorkSteps } from "../../common/parser/work-steps.ts";
 
 /** Each range begins with a token, and has no semicolon at its end. */
-export function* splitStatements(text: string): WorkSteps<TextRange[]> {
+export function* splitStatements(text: string): IncrementalWork<TextRange[]> {
   const semicolon = text.indexOf(";");
   // Most texts need no lexer.
   if (/^\w/.test(text) && (semicolon === -1 || semicolon === text.length - 1))
@@ -18,7 +18,7 @@ export function* splitStatements(text: string): WorkSteps<TextRange[]> {
   let start: number | undefined;
   let count = 0;
   for (const token of scanTokens(text, () => postgresqlDialect)) {
-    if (++count % tokensPerStep === 0) yield;
+    if (++count % tokensPerYield === 0) yield;
     if (token.kind !== "end" && (token.kind !== "symbol" || token.value !== ";")) start ??= token.start;
     else if (start !== undefined) {
       if (ranges.length === statementsPerTextMax)

@@ -112,7 +112,7 @@ export async function withCurrentCopy<Taken, Result>(
   return undefined;
 }
 
-/** Those of its rows, which are laid out as in `ReadStep`. */
+/** Those of its rows, which are laid out as in `ReadNode`. */
 export function namesOf(source: DataSource): string[] {
   return relationOfSource(source, source.name).columns.map(({ name }) => name);
 }

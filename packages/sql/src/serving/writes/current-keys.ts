@@ -3,7 +3,7 @@
 import { toBufferView } from "@samsa/values";
 import { readTopicRecords } from "../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import { flatMapInBatches } from "../reads/pull/execute-step.ts";
+import { flatMapInBatches } from "../reads/pull/execute-node.ts";
 import { KeyShare } from "../reads/pull/key-share.ts";
 import { LatestByKey } from "../reads/pull/latest-records.ts";
 import { type CurrentRowsOptions, hasCurrentCopy, namesOf } from "./current-copy.ts";

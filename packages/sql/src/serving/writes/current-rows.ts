@@ -1,13 +1,13 @@
 /** The rows of a stream or table as a transaction sees them: the committed records, and then its own. */
 
 import { coversEnds } from "@samsa/client/internals";
-import { mapInSteps, runInSlices } from "../../common/parser/work-steps.ts";
+import { mapIncrementally, runInSlices } from "../../common/parser/incremental-work.ts";
 import type { Row } from "../../common/values/sql-value.ts";
 import { hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
 import { readTopicRecords, type StoredRecord } from "../../engine/topics/topic-records.ts";
-import type { ReadStep } from "../../language/planning/steps.ts";
+import type { ReadNode } from "../../language/planning/plan-nodes.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import { flatMapInBatches, type RowBatches } from "../reads/pull/execute-step.ts";
+import { flatMapInBatches, type RowBatches } from "../reads/pull/execute-node.ts";
 import { type PackedRecord, unpackRecord } from "../reads/pull/latest-records.ts";
 import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
 import { withEventLoopYields } from "../reads/pull/time-slices.ts";
@@ -28,7 +28,7 @@ export async function* readCurrentRows(
   const ids = new Map<string, Row>();
   if (source.kind === "TABLE" && keys !== undefined && !hasIrreproducibleKeyBytes(source)) {
     const idOf = keyIdentifier(source);
-    const encoding = mapInSteps(keys, (values) => {
+    const encoding = mapIncrementally(keys, (values) => {
       const key = encodeKey(values, source);
       if (key !== null) ids.set(idOf(key), values);
     });
@@ -51,14 +51,14 @@ export async function* readCurrentRows(
   const cached = truncation ? new Map<string, PackedRecord>() : await readCachedRecords(source, options);
   const ranges = ends && new Map(ends.map((end, partition) => [partition, { start: 0, end }]));
   const positions = new Map([[source.topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
-  const step: ReadStep = { type: "read", source };
+  const node: ReadNode = { type: "read", source };
   if (cached !== undefined && isLookup && !hasIrreproducibleKeyBytes(source)) {
     // One pass without a pause sees all rows of another commit or none.
     const found = Array.from(ids.keys(), (id) => pending?.latest.get(rowNameOf(source, id)) ?? cached.get(id));
     const batches = flatMapInBatches(found, (record) =>
       record === undefined ? [] : ["source" in record ? record : unpackRecord(record)],
     );
-    return yield* decodeRecordsToRows(step, withEventLoopYields(batches, clock), options);
+    return yield* decodeRecordsToRows(node, withEventLoopYields(batches, clock), options);
   }
   async function* records(): AsyncGenerator<readonly StoredRecord[]> {
     if (cached !== undefined) yield* flatMapInBatches([...cached.values()], (packed) => [unpackRecord(packed)]);
@@ -68,7 +68,7 @@ export async function* readCurrentRows(
       yield pending.records.slice(truncation?.position).filter((record) => record.source.topic === source.topic);
     else yield* pending.recordsOf(source.topic);
   }
-  yield* decodeRecordsToRows(step, withEventLoopYields(records(), clock), {
+  yield* decodeRecordsToRows(node, withEventLoopYields(records(), clock), {
     ...options,
     keys: (readsLoadsApart && isLookup ? [...ids.values()] : keys)?.map((values) => ({ values, condition: "" })),
   });

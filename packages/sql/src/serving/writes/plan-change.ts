@@ -5,9 +5,9 @@
  */
 
 import type { ColumnReference, Expression } from "../../common/parser/expression-tree.ts";
+import { mapIncrementally } from "../../common/parser/incremental-work.ts";
 import type { FromItem } from "../../common/parser/query-tree.ts";
 import { present } from "../../common/parser/tree.ts";
-import { mapInSteps } from "../../common/parser/work-steps.ts";
 import type { Row } from "../../common/values/sql-value.ts";
 import { type Field, findField } from "../../language/postgresql/binding/scope.ts";
 import { allNodes } from "../../language/postgresql/parser/nodes.ts";
@@ -22,15 +22,15 @@ import {
   primaryKeyOf,
   typedFor,
   updateRow,
-  type WriteSteps,
   type WriteTarget,
+  type WriteWork,
   type WrittenRow,
 } from "./write-target.ts";
 
 export interface PlannedRows {
   /** Those of the written rows: the table's, and then those of FROM. */
   readonly fields: readonly Field[];
-  readonly run: () => WriteSteps<WrittenRow[]>;
+  readonly run: () => WriteWork<WrittenRow[]>;
 }
 
 export function planChange(action: UpdateAction | DeleteAction, target: WriteTarget): PlannedRows {
@@ -97,8 +97,8 @@ export function planChange(action: UpdateAction | DeleteAction, target: WriteTar
       const rows = yield { type: "select", select };
       // A row with several matches in FROM is changed once.
       const distinct = new Map<string, Row>();
-      yield* mapInSteps(rows, (row) => distinct.set(rowText(primaryKeyOf(row, target)), row));
-      return yield* mapInSteps(distinct.values(), (found) => {
+      yield* mapIncrementally(rows, (row) => distinct.set(rowText(primaryKeyOf(row, target)), row));
+      return yield* mapIncrementally(distinct.values(), (found) => {
         const { record, row } = change(found);
         return { record, row: [...row, ...found.slice(items.length)] };
       });

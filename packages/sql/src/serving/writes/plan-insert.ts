@@ -1,9 +1,9 @@
 /** INSERT: the given rows with their defaults and serial numbers, and then their conflicts. */
 
 import type { Expression } from "../../common/parser/expression-tree.ts";
+import { type IncrementalWork, mapIncrementally } from "../../common/parser/incremental-work.ts";
 import { defaultSpelling } from "../../common/parser/names.ts";
 import type { Query } from "../../common/parser/query-tree.ts";
-import { mapInSteps, type WorkSteps } from "../../common/parser/work-steps.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { booleanType, type SqlType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
@@ -27,14 +27,14 @@ import {
   requireAssignable,
   typedFor,
   updateRow,
-  type WriteSteps,
   type WriteTarget,
+  type WriteWork,
   type WrittenRow,
   withoutSubquery,
   writtenRowOf,
 } from "./write-target.ts";
 
-export function* planInsert(insert: InsertAction, target: WriteTarget): WorkSteps<() => WriteSteps<WrittenRow[]>> {
+export function* planInsert(insert: InsertAction, target: WriteTarget): IncrementalWork<() => WriteWork<WrittenRow[]>> {
   const { source, keys, context } = target;
   const { rows, onConflict } = insert;
   const given = "body" in rows ? planSelected(insert, rows, target) : yield* planValues(insert, rows, target);
@@ -43,14 +43,14 @@ export function* planInsert(insert: InsertAction, target: WriteTarget): WorkStep
     (source.ownsTopic ?? onConflict) !== undefined && !keys.some(({ name }) => isGeneratedKey(source, name));
   return function* () {
     const inserted = yield* given();
-    yield* mapInSteps(inserted, (values) => withDefaults(values, source, context));
+    yield* mapIncrementally(inserted, (values) => withDefaults(values, source, context));
     for (const column of insertedColumns(source))
       if (column.default === "identity") yield* numberRows(inserted, column, target);
       else if (source.ownsTopic)
-        yield* mapInSteps(inserted, (values) => values.set(column.name, values.get(column.name) ?? null));
-    const written = yield* mapInSteps(inserted, (values) => writtenRowOf(values, target));
+        yield* mapIncrementally(inserted, (values) => values.set(column.name, values.get(column.name) ?? null));
+    const written = yield* mapIncrementally(inserted, (values) => writtenRowOf(values, target));
     if (!checksKeys) return written;
-    const writtenKeys = yield* mapInSteps(written, ({ row }) => primaryKeyOf(row, target));
+    const writtenKeys = yield* mapIncrementally(written, ({ row }) => primaryKeyOf(row, target));
     return yield* resolveConflicts(written, yield { type: "keys", keys: writtenKeys });
   };
 }
@@ -63,12 +63,14 @@ function* planValues(
   insert: InsertAction,
   rows: readonly (readonly AssignedValue[])[],
   target: WriteTarget,
-): WorkSteps<() => WriteSteps<ColumnValues[]>> {
+): IncrementalWork<() => WriteWork<ColumnValues[]>> {
   const { statement, context } = target;
   const columns = columnsOf(insert, target, rows[0]?.length);
   // One query computes all values that have a subquery.
   const queried: Expression[] = [];
-  yield* mapInSteps(rows, (row) => queried.push(...row.filter((value) => value !== "default").filter(hasSubquery)));
+  yield* mapIncrementally(rows, (row) =>
+    queried.push(...row.filter((value) => value !== "default").filter(hasSubquery)),
+  );
   const select =
     queried[0] &&
     planQueryOfWrite({ type: "select", items: queried.map(itemOfValue), groupBy: [], at: statement.at }, target);
@@ -77,7 +79,7 @@ function* planValues(
     if (select && queried.includes(value)) return assignField(select, queried.indexOf(value), column, target);
     return compileAssignment(value, column.type, [], context).evaluate;
   };
-  const compiled = yield* mapInSteps(rows, (row, number) => {
+  const compiled = yield* mapIncrementally(rows, (row, number) => {
     if (row.length !== columns.length)
       throw new StatementError(
         statement,
@@ -91,11 +93,14 @@ function* planValues(
   });
   return function* () {
     const [results = []]: readonly Row[] = select === undefined ? [] : yield { type: "select", select };
-    return yield* mapInSteps(compiled, (row) => new Map(row.map(({ name, evaluate }) => [name, evaluate(results)])));
+    return yield* mapIncrementally(
+      compiled,
+      (row) => new Map(row.map(({ name, evaluate }) => [name, evaluate(results)])),
+    );
   };
 }
 
-function planSelected(insert: InsertAction, query: Query, target: WriteTarget): () => WriteSteps<ColumnValues[]> {
+function planSelected(insert: InsertAction, query: Query, target: WriteTarget): () => WriteWork<ColumnValues[]> {
   if (target.source.kind === "STREAM" && insert.columns.length === 0)
     throw new StatementError(
       query,
@@ -112,7 +117,7 @@ function planSelected(insert: InsertAction, query: Query, target: WriteTarget): 
   const setters = columns.map((column, index) => [column.name, assignField(select, index, column, target)] as const);
   return function* () {
     const rows = yield { type: "select", select };
-    return yield* mapInSteps(rows, (row) => new Map(setters.map(([name, get]) => [name, get(row)])));
+    return yield* mapIncrementally(rows, (row) => new Map(setters.map(([name, get]) => [name, get(row)])));
   };
 }
 
@@ -127,13 +132,13 @@ export function* numberRows(
   inserted: readonly ColumnValues[],
   column: SourceColumn,
   { statement: { at }, context }: WriteTarget,
-): WriteSteps<void> {
+): WriteWork<void> {
   const missing = inserted.filter((values) => !values.has(column.name));
   if (missing.length === 0) return;
   const above = highestNumber([(column.firstNumber ?? 1) - 1, ...inserted.map((values) => values.get(column.name))]);
   const [first] = yield { type: "numbers", column: column.name, count: missing.length, above };
   let next = first?.[0] as bigint;
-  yield* mapInSteps(missing, (values) =>
+  yield* mapIncrementally(missing, (values) =>
     values.set(column.name, evaluateForColumn({ type: "number", digits: String(next++), at }, column, context)),
   );
 }
@@ -141,7 +146,7 @@ export function* numberRows(
 function planConflicts(
   { onConflict }: InsertAction,
   target: WriteTarget,
-): (written: readonly WrittenRow[], existing: readonly Row[]) => WorkSteps<WrittenRow[]> {
+): (written: readonly WrittenRow[], existing: readonly Row[]) => IncrementalWork<WrittenRow[]> {
   const { statement, keys } = target;
   const named = findTargetColumns(onConflict?.columns ?? [], target);
   if (named.length > 0 && (named.length !== keys.length || named.some(({ role }) => role !== "key")))
@@ -158,12 +163,12 @@ function planConflicts(
     const existing = new Map<string, Row>();
     // Of several rows with the same key in lower case, that with the same spelling counts.
     const spellings = new Set(hasCaselessKey(target.source) ? written.map(({ row }) => spellingOf(row)) : []);
-    yield* mapInSteps(rows, (row) => {
+    yield* mapIncrementally(rows, (row) => {
       const id = idOf(row);
       if (!existing.has(id) || spellings.has(spellingOf(row))) existing.set(id, row);
     });
     const seen = new Set<string>();
-    const resolved = yield* mapInSteps(written, (each) => {
+    const resolved = yield* mapIncrementally(written, (each) => {
       const id = idOf(each.row);
       const [old, isRepeated] = [existing.get(id), seen.has(id)];
       seen.add(id);

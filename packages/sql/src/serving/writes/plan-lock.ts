@@ -3,8 +3,8 @@
  * commit fail then.
  */
 
+import { mapIncrementally } from "../../common/parser/incremental-work.ts";
 import type { QueryItem } from "../../common/parser/query-tree.ts";
-import { mapInSteps } from "../../common/parser/work-steps.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import type { LockAction } from "../../language/statements/postgresql/write-rows.ts";
 import { planStandardSelect } from "../reads/select/plan-select.ts";
@@ -40,7 +40,7 @@ export function planLock({ query }: LockAction, target: WriteTarget): PlannedWri
     source,
     columns: select.fields.slice(0, count).map(({ written, type }) => ({ name: written, type })),
     *run() {
-      return yield* mapInSteps(yield { type: "select", select }, (row) => ({
+      return yield* mapIncrementally(yield { type: "select", select }, (row) => ({
         record: { ...updateRow(row.slice(count), new Map(), target).record, isLock: true },
         row: row.slice(0, count),
       }));

@@ -1,7 +1,7 @@
 /** INSERT, UPDATE and DELETE: the records that a statement writes, and the rows that it returns. */
 
+import { type IncrementalWork, mapIncrementally, wrapWork } from "../../common/parser/incremental-work.ts";
 import type { QueryItem } from "../../common/parser/query-tree.ts";
-import { mapInSteps, type WorkSteps, wrapSteps } from "../../common/parser/work-steps.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { exactType, withZone } from "../../common/values/postgresql-types.ts";
 import { type SqlType, varcharType } from "../../common/values/sql-type.ts";
@@ -22,14 +22,14 @@ import { checkSourceWritable } from "./insert-values.ts";
 import { planChange } from "./plan-change.ts";
 import { planInsert } from "./plan-insert.ts";
 import { planLock } from "./plan-lock.ts";
-import { type WriteSteps, type WriteTarget, type WrittenRow, withoutSubquery } from "./write-target.ts";
+import { type WriteTarget, type WriteWork, type WrittenRow, withoutSubquery } from "./write-target.ts";
 
 export interface PlannedWrite {
   readonly source: DataSource;
   /** Those of RETURNING. */
   readonly columns: readonly Omit<ReturnedColumn, "evaluate">[] | undefined;
   /** Throws if any row is invalid, so that none is written. The rows have the values of `columns`. */
-  readonly run: () => WriteSteps<WrittenRow[]>;
+  readonly run: () => WriteWork<WrittenRow[]>;
   /** For the further tables of a TRUNCATE: the named ones, and then those of CASCADE. */
   readonly others?: readonly PlannedWrite[];
 }
@@ -46,7 +46,7 @@ export function resolveInsert(statement: Statement, catalogue: Catalogue): State
   return (isOneOff && statement.asWrite) || statement;
 }
 
-export function* planWrite(statement: WriteRows, selectContext: SelectContext): WorkSteps<PlannedWrite> {
+export function* planWrite(statement: WriteRows, selectContext: SelectContext): IncrementalWork<PlannedWrite> {
   const context = { ...selectContext.plan, timeZone: timeZoneOf(selectContext.properties) };
   const { into, alias, action, returning } = statement;
   const source = context.source(into);
@@ -68,7 +68,7 @@ export function* planWrite(statement: WriteRows, selectContext: SelectContext): 
   if (action.command === "SELECT") return refusingAt(statement, () => planLock(action, target));
   const { fields, run } =
     action.command === "INSERT"
-      ? { fields: own, run: yield* wrapSteps(planInsert(action, target), (step) => refusingAt(statement, step)) }
+      ? { fields: own, run: yield* wrapWork(planInsert(action, target), (resume) => refusingAt(statement, resume)) }
       : refusingAt(statement, () => planChange(action, target));
   const columns = returning?.flatMap((item) => compileReturned(item, { ...target, fields }));
   const others: PlannedWrite[] = [];
@@ -85,7 +85,7 @@ export function* planWrite(statement: WriteRows, selectContext: SelectContext): 
     columns,
     others,
     *run() {
-      return yield* mapInSteps(yield* run(), ({ record, row }) => ({
+      return yield* mapIncrementally(yield* run(), ({ record, row }) => ({
         record,
         row: columns?.map(({ evaluate }) => evaluate(row)) ?? [],
       }));

@@ -4,7 +4,7 @@
  */
 
 import { partitionByKey } from "@samsa/client/internals";
-import { mapInSteps, runInSlices } from "../../common/parser/work-steps.ts";
+import { mapIncrementally, runInSlices } from "../../common/parser/incremental-work.ts";
 import type { Row } from "../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../common/values/value-bytes.ts";
 import { createKeyReader } from "../../engine/records/key-writer.ts";
@@ -23,7 +23,7 @@ import {
   orderedKeyOfColumns,
   sortKey,
 } from "../../storage/stores/sort-keys.ts";
-import { flatMapInBatches } from "../reads/pull/execute-step.ts";
+import { flatMapInBatches } from "../reads/pull/execute-node.ts";
 import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
 import { withEventLoopYields } from "../reads/pull/time-slices.ts";
 import type { StoreReader } from "../reads/select/feed-runner.ts";
@@ -123,7 +123,7 @@ async function withNewerRows(
 ): Promise<StoreReader> {
   for (const record of options.pending?.latest.values() ?? [])
     if (record.source.topic === source.topic) taken.records.set(keyIdOfRow(record.row as string), record);
-  const hiding = mapInSteps(taken.records.keys(), storeKeyReader(source));
+  const hiding = mapIncrementally(taken.records.keys(), storeKeyReader(source));
   const hidden = new Set(await runInSlices(hiding, options.kafka.cluster.world.clock));
   const newer = await decode(source, [...taken.records.values()], taken.ends.length, options);
   const names = namesOf(source);

@@ -10,7 +10,7 @@ import { hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
 import { Mutex } from "../../engine/topics/mutex.ts";
 import { readTopicRecords, type StoredRecord } from "../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import { flatMapInBatches } from "../reads/pull/execute-step.ts";
+import { flatMapInBatches } from "../reads/pull/execute-node.ts";
 import { LatestByKey, type PackedRecord, packedBytes, packRecord, unpackRecord } from "../reads/pull/latest-records.ts";
 import { defaultQueryBytesMax, type MemoryAccount, QueryMemory } from "../reads/query-memory.ts";
 import { KeySpellings } from "./caseless-keys.ts";

@@ -25,8 +25,8 @@ export type WriteRequest =
   | { readonly type: "keys"; readonly keys: readonly Row[] }
   | { readonly type: "numbers"; readonly column: string; readonly count: number; readonly above: bigint };
 
-/** A write does no I/O. It yields what it needs, and its caller resumes it with the rows. It yields undefined between the steps of long work. */
-export type WriteSteps<Result> = Generator<WriteRequest | undefined, Result, readonly Row[]>;
+/** A write does no I/O. It yields what it needs, and its caller resumes it with the rows. It yields undefined now and then during long work. */
+export type WriteWork<Result> = Generator<WriteRequest | undefined, Result, readonly Row[]>;
 
 export interface WrittenRow {
   /** `isLock` if it has the row unchanged. */
@@ -42,7 +42,7 @@ export interface WriteTarget {
   readonly selectContext: SelectContext;
   readonly source: DataSource;
   readonly keys: readonly SourceColumn[];
-  /** Laid out as in `ReadStep`. */
+  /** Laid out as in `ReadNode`. */
   readonly fields: readonly Field[];
   readonly context: PlanContext;
 }

@@ -1,8 +1,8 @@
 /** Changes that wait for a flush. Those of identical rows add up, so an insertion and its retraction cancel out. */
 import type { Row } from "../../common/values/sql-value.ts";
+import { sortIncrementally } from "./incremental-sort.ts";
 import { groupPrefix } from "./operator-store.ts";
 import { identityId, isIdentical, RowMap } from "./row-map.ts";
-import { sortInSteps } from "./sort-in-steps.ts";
 import { keyOfColumns } from "./sort-keys.ts";
 
 /** A positive weight inserts the row that many times, and a negative one retracts it. */
@@ -21,7 +21,7 @@ export interface ChangeGroup {
 
 /** Up to this many changes are compared with each other, which costs less than a map. */
 const fewChanges = 8;
-const changesPerStep = 256;
+const changesPerYield = 256;
 
 export class ChangeSet {
   #changes: Change[] = [];
@@ -53,13 +53,13 @@ export class ChangeSet {
     for (let index = 0; index < all.length; index++) {
       const change = all[index] as Change;
       hasRetractions ||= change.weight < 0;
-      if ((index + 1) % changesPerStep === 0) yield;
+      if ((index + 1) % changesPerYield === 0) yield;
       const group = byColumns.entryOf(change.row);
       // Most groups have one change, and `push` would reserve memory for 17.
       if (group.changes.length === 0) group.changes = [change];
       else group.changes.push(change);
     }
-    const groups = yield* sortInSteps(byColumns.take(), (group) => {
+    const groups = yield* sortIncrementally(byColumns.take(), (group) => {
       if (hasRetractions) group.changes = withoutCancelled(group.changes);
       return group;
     });

@@ -25,7 +25,7 @@ export interface OperatorStore {
   /** Must be called before a commit. */
   save(): void;
   /** Does the work of `save`, if that can take long. Others may read in between, but not write. */
-  saveInSteps?(): Generator<void, void, undefined>;
+  saveIncrementally?(): Generator<void, void, undefined>;
 }
 
 export type StoreEntry = readonly [key: string, value: Row];

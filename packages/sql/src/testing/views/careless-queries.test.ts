@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import type { Row } from "../../common/values/sql-value.ts";
 import { CommitWork } from "../../engine/views/stages/commit-work.ts";
-import { sortInSteps } from "../../storage/stores/sort-in-steps.ts";
+import { sortIncrementally } from "../../storage/stores/incremental-sort.ts";
 import { compareKeys } from "../../storage/stores/sort-keys.ts";
 import { TestCircuit } from "./test-circuit.ts";
 
@@ -67,11 +67,11 @@ test("one change that renumbers a partition takes many transactions, and no more
   for (const circuit of [whole, cut]) {
     for (let id = 0; id < 2000; id++) circuit.write("s", [id, id, ""]);
     circuit.settle();
-    circuit.transactions = circuit.steps = 0;
+    circuit.transactions = circuit.yields = 0;
     circuit.write("s", [1999, -1, ""]);
   }
   assert.deepEqual(cut.settle(), whole.settle());
-  assert(cut.transactions >= 20 && cut.steps < 1.2 * whole.steps, `${cut.transactions}, ${cut.steps}`);
+  assert(cut.transactions >= 20 && cut.yields < 1.2 * whole.yields, `${cut.transactions}, ${cut.yields}`);
 });
 
 test("changes of many groups with a percentile take many transactions", () => {
@@ -117,14 +117,14 @@ test("the watermark releases the state of a join only after its deferred changes
   assert.equal(circuit.stateSize, 0);
 });
 
-test("a sort in steps is stable and yields, with any length of keys and of their shared beginnings", () => {
+test("an incremental sort is stable and yields, with any length of keys and of their shared beginnings", () => {
   const { random } = createSimulation({ seed: 1 }).world("keys");
   const part = (): string => ["", "\0", "\xff", "aaaaa", "a".repeat(5 * random.integer(30))][random.integer(5)] ?? "";
   for (const length of [16, 17, 300, 3000, 66_000]) {
     const items = Array.from({ length }, (_, index) => ({
       key: length > 3000 ? `${index % 7}` : part() + part() + part(),
     }));
-    const sorting = sortInSteps(items, (item) => item);
+    const sorting = sortIncrementally(items, (item) => item);
     let [step, count] = [sorting.next(), 0];
     for (; !step.done; count++) step = sorting.next();
     const expected = items.toSorted((one, other) => compareKeys(one.key, other.key));
@@ -144,7 +144,7 @@ test("long work ends when its view closes, is reported at the transaction's time
       closing,
     });
     try {
-      for (; nowMs < 70_000; nowMs += 50) await work.afterStep();
+      for (; nowMs < 70_000; nowMs += 50) await work.afterYield();
     } catch {
       events.push(`failed at ${Math.floor(nowMs / 1000)} s`);
     }

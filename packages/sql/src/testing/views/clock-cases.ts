@@ -55,14 +55,14 @@ export const clockQueries: readonly string[] = [
   "SELECT d::date::text, count(id) FROM generate_series(CURRENT_DATE - 2, CURRENT_DATE, interval '1 day') d LEFT JOIN s ON due = d::date GROUP BY 1",
 ];
 
-interface ClockStep {
+interface ClockNode {
   readonly nowMs: number;
   /** The stream gets each, and the table each with its id modulo 8. */
   readonly rows: readonly (readonly [id: number, n: number, atMs: number | null, day: number])[];
 }
 
 /** Some times are those of a row, or a millisecond beside it. */
-export function clockSteps(seed: number, count: number): ClockStep[] {
+export function clockSteps(seed: number, count: number): ClockNode[] {
   const { random } = createSimulation({ seed }).world("clock");
   const [start, gridMs] = seed % 2 === 0 ? ["2026-03-27", 6 * hourMs] : ["2026-10-24 22:00", hourMs / 4];
   const startMs = timestampOfText(start, "applied", 3);
@@ -81,7 +81,7 @@ export function clockSteps(seed: number, count: number): ClockStep[] {
 }
 
 /** Returns the rows after each step. A transaction takes only a few rows, and each is followed by a restart. */
-export function runClockView(query: string, steps: readonly ClockStep[]): string[][] {
+export function runClockView(query: string, steps: readonly ClockNode[]): string[][] {
   const circuit = new TestCircuit(clockSources, query, 3);
   return steps.map(({ nowMs, rows }) => {
     for (const [id, ...values] of rows) {

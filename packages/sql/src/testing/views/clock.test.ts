@@ -16,11 +16,11 @@ test("the work follows the rows that expire, also after a pause, and they releas
   circuit.write("t", [0, 0, null, null]);
   for (let id = 0; id < 500; id++) circuit.write("s", [id, 0, startMs - id, null]);
   assert.equal(circuit.settle(startMs).length, 500);
-  const { steps } = circuit;
+  const { yields } = circuit;
   assert.equal(circuit.settle(startMs + 7 * dayMs - 499).length, 500);
-  assert.equal(circuit.steps, steps);
+  assert.equal(circuit.yields, yields);
   assert.equal(circuit.settle(startMs + 7 * dayMs - 498).length, 499);
-  assert(circuit.steps < steps + 10);
+  assert(circuit.yields < yields + 10);
   const { transactions } = circuit;
   assert.deepEqual(circuit.settle(startMs + 900 * dayMs), []);
   assert(circuit.transactions >= transactions + 5);

@@ -75,8 +75,8 @@ test("CREATE warns of a cross product, unless one side is bounded or the join ha
 
 test("the nested relations of query builders keep their table's key, and need no domain or sorted lookup", () => {
   for (const [name, query] of Object.entries(builderQueries)) {
-    const { key, steps, keylessJoins } = planOfView(postgresql, query);
-    const needless = steps.filter((text) => /^(DISTINCT|TOP 1) /.test(text));
+    const { key, nodes, keylessJoins } = planOfView(postgresql, query);
+    const needless = nodes.filter((text) => /^(DISTINCT|TOP 1) /.test(text));
     assert.deepEqual({ name, key, needless, keylessJoins }, { name, key: ["a"], needless: [], keylessJoins: 0 });
   }
 });
@@ -125,7 +125,7 @@ test("EMIT FINAL takes windows with grouping sets, and subqueries that are bound
     `SELECT a FROM s x WHERE NOT EXISTS (SELECT 1 ${soon})`,
     `SELECT y.a FROM s x LEFT JOIN LATERAL (SELECT a ${soon}) y ON true`,
   ])
-    assert.ok(planOfView(postgresql, `${query} EMIT FINAL`).steps.includes("EMIT FINAL"), query);
+    assert.ok(planOfView(postgresql, `${query} EMIT FINAL`).nodes.includes("EMIT FINAL"), query);
 });
 
 test("a scalar subquery with two rows is an error only for the outer row that reads them", () => {

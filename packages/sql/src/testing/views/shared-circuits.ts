@@ -5,7 +5,7 @@ import { createSimulation } from "@samsa/env/simulated";
 import { InMemoryStoreRows, type WholeTaskContext } from "@samsa/streams/internals";
 import type { Row } from "../../common/values/sql-value.ts";
 import { tableLookupsOf } from "../../engine/dataflow/lookup-plan.ts";
-import { allSteps } from "../../engine/dataflow/steps.ts";
+import { allNodes } from "../../engine/dataflow/nodes.ts";
 import { TableHistory } from "../../engine/views/table/table-history.ts";
 import type { TableEntry } from "../../engine/views/table/table-rows.ts";
 import type { Barrier } from "../../engine/views/task/barriers.ts";
@@ -42,7 +42,7 @@ export class SharedCircuits {
       const target = sources.get(query.into);
       if (target === undefined || target.stored) continue;
       const { view } = buildWholeTopology(query, target, "", ({ reason }) => assert.fail(reason));
-      for (const step of allSteps(view.dataflow.root))
+      for (const step of allNodes(view.dataflow.root))
         for (const { use, index } of step.type === "lookup" ? tableLookupsOf(step.root) : [])
           if (index) indexes.set(use.scan.source.name, [...(indexes.get(use.scan.source.name) ?? []), index]);
       const shared = {

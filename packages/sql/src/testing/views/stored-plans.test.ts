@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { buildViewDataflow } from "../../engine/dataflow/build-dataflow.ts";
 import { fingerprintOf } from "../../engine/dataflow/fingerprint.ts";
-import { printDataflow } from "../../engine/dataflow/steps.ts";
+import { printDataflow } from "../../engine/dataflow/nodes.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
 import { send, viewOf } from "./case-views.ts";
 import { parseStoredPlans, recordPlan, storedPlanSources } from "./stored-plans.ts";
@@ -43,14 +43,14 @@ test("a new label changes EXPLAIN, and leaves the fingerprint of 0.10", () => {
     relabel(plan.relation);
     const dataflow = buildViewDataflow(plan, 1);
     assert.equal(fingerprintOf(dataflow), fingerprint, query);
-    for (const step of printDataflow(dataflow.root).split("\n"))
-      if (/^ *(FILTER|CLOCK|AGGREGATE|DISTINCT|RESULT BY)/.test(step)) assert.match(step, /¤|SESSION/, query);
+    for (const node of printDataflow(dataflow.root).split("\n"))
+      if (/^ *(FILTER|CLOCK|AGGREGATE|DISTINCT|RESULT BY)/.test(node)) assert.match(node, /¤|SESSION/, query);
   }
 });
 
 test("EXPLAIN shows all of a short condition that has a deep indentation", () => {
-  const { steps } = planOfView(service, `SELECT id FROM t WHERE a = 1 OR${" ".repeat(200)}b = 2`);
-  assert(steps.includes("FILTER a = 1 OR b = 2"), steps.join("\n"));
+  const { nodes } = planOfView(service, `SELECT id FROM t WHERE a = 1 OR${" ".repeat(200)}b = 2`);
+  assert(nodes.includes("FILTER a = 1 OR b = 2"), nodes.join("\n"));
 });
 
 test("the statements of 0.9 keep their plans, the entries of their stores and the records of their topics", async () => {

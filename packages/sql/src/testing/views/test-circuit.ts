@@ -4,8 +4,8 @@ import { InMemoryStoreRows } from "@samsa/streams/internals";
 import type { Row } from "../../common/values/sql-value.ts";
 import { buildQueryDataflow } from "../../engine/dataflow/build-dataflow.ts";
 import { Circuit } from "../../engine/dataflow/circuit.ts";
+import type { DataflowNode } from "../../engine/dataflow/nodes.ts";
 import { pickColumns, requireWeight } from "../../engine/dataflow/operators/operator.ts";
-import type { DataflowStep } from "../../engine/dataflow/steps.ts";
 import { createSourceDecoder, scansBySource } from "../../engine/views/stages/source-decoder.ts";
 import { relationOfSource } from "../../language/planning/read-source.ts";
 import { planStandardQuery } from "../../language/postgresql/plan-query.ts";
@@ -19,11 +19,11 @@ import type { SimulatedInput } from "./simulated-view.ts";
 
 export class TestCircuit {
   transactions = 0;
-  steps = 0;
+  yields = 0;
   changelogBytes = 0;
   /** The most results between two yields. */
   resultsInStepMax = 0;
-  readonly #root: DataflowStep;
+  readonly #root: DataflowNode;
   readonly #rowsMax: number;
   readonly #stores = new Map<unknown, InMemoryStoreRows>();
   readonly #weights = new Map<string, number>();
@@ -47,14 +47,14 @@ export class TestCircuit {
 
   /** The values are in the order of the declaration. The first is a table's key, or a stream's offset too. */
   write(name: string, values: Row, isDeletion = false): void {
-    for (const [step, emit] of this.#circuit.inlets) {
-      if (step.type !== "scan" || step.source.topic !== name) continue;
-      const names = step.source.columns.map((column) => column.name);
-      const all = relationOfSource(step.source, name).columns.map(
+    for (const [node, emit] of this.#circuit.inlets) {
+      if (node.type !== "scan" || node.source.topic !== name) continue;
+      const names = node.source.columns.map((column) => column.name);
+      const all = relationOfSource(node.source, name).columns.map(
         (column) => values[Math.max(0, names.indexOf(column.name))] ?? null,
       );
-      const row = pickColumns(all, step.columns);
-      emit(step.key === undefined ? row : [values.slice(0, 1), 0, 0, isDeletion ? null : row, []], 1);
+      const row = pickColumns(all, node.columns);
+      emit(node.key === undefined ? row : [values.slice(0, 1), 0, 0, isDeletion ? null : row, []], 1);
     }
   }
 
@@ -84,7 +84,7 @@ export class TestCircuit {
       this.#circuit.nowMs = nowMs;
       for (const _ of this.#circuit.flush(watermarkMs)) {
         this.#resultsInStep = 0;
-        this.steps++;
+        this.yields++;
       }
       for (const { reason } of this.#circuit.takeErrors()) throw new Error(reason);
       hasBacklog = this.#circuit.hasBacklog;

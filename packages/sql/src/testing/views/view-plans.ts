@@ -1,6 +1,6 @@
 /** The plan of a view, without running it. */
 import { buildViewDataflow } from "../../engine/dataflow/build-dataflow.ts";
-import { allSteps } from "../../engine/dataflow/steps.ts";
+import { allNodes } from "../../engine/dataflow/nodes.ts";
 import { planStandardQuery, type StandardPlan } from "../../language/postgresql/plan-query.ts";
 import type { Relation } from "../../language/postgresql/relations/relation.ts";
 import { isEquality } from "../../language/postgresql/relations/scalar.ts";
@@ -12,7 +12,7 @@ import type { TestService } from "../test-service.ts";
 
 interface ViewPlan {
   /** As EXPLAIN names them. */
-  readonly steps: readonly string[];
+  readonly nodes: readonly string[];
   readonly key: readonly string[];
   /** The joins without an equality, except those with a single row. */
   readonly keylessJoins: number;
@@ -26,7 +26,7 @@ export function planView(service: TestService, query: string): StandardPlan {
 export function planOfView(service: TestService, query: string): ViewPlan {
   const plan = planView(service, query);
   return {
-    steps: allSteps(buildViewDataflow(plan, 3).root).map(({ text }) => text),
+    nodes: allNodes(buildViewDataflow(plan, 3).root).map(({ text }) => text),
     key: plan.fields.filter(({ isKey }) => isKey).map(({ written }) => written),
     keylessJoins: countKeylessJoins(plan.relation),
   };

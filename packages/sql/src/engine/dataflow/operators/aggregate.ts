@@ -11,9 +11,9 @@ import {
 } from "../../../language/postgresql/functions/accumulator.ts";
 import { type Change, ChangeSet } from "../../../storage/stores/change-set.ts";
 import { ExpiryIndex } from "../../../storage/stores/expiry-index.ts";
+import { sortAtOnce } from "../../../storage/stores/incremental-sort.ts";
 import { groupPrefix } from "../../../storage/stores/operator-store.ts";
 import { isIdentical } from "../../../storage/stores/row-map.ts";
-import { sortAtOnce } from "../../../storage/stores/sort-in-steps.ts";
 import { rowId } from "../../../storage/stores/sort-keys.ts";
 import { bufferedInput } from "./buffered-input.ts";
 import { countValue, type ValueCounts } from "./combine.ts";

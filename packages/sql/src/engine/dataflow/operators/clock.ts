@@ -8,9 +8,9 @@
 import type { Row } from "../../../common/values/sql-value.ts";
 import type { Backlog } from "../../../storage/stores/backlog.ts";
 import { ChangeSet } from "../../../storage/stores/change-set.ts";
+import { sortIncrementally } from "../../../storage/stores/incremental-sort.ts";
 import { groupPrefix } from "../../../storage/stores/operator-store.ts";
 import { isIdentical } from "../../../storage/stores/row-map.ts";
-import { sortInSteps } from "../../../storage/stores/sort-in-steps.ts";
 import { rowId, sortKey } from "../../../storage/stores/sort-keys.ts";
 import { bufferedInput } from "./buffered-input.ts";
 import { type ChangeContext, type ChangeOperator, type Emit, requireWeight, type Work } from "./operator.ts";
@@ -93,7 +93,10 @@ export class ClockOperator implements ChangeOperator {
       if (result !== null) this.#context.emit(result, weight);
       yield void entries.push([weight, row, nextChangeMs(row, this.#timeMs)]);
     }
-    for (const { key, entry } of yield* sortInSteps(entries, (each) => ({ key: keyOf(each[1], each[2]), entry: each })))
+    for (const { key, entry } of yield* sortIncrementally(entries, (each) => ({
+      key: keyOf(each[1], each[2]),
+      entry: each,
+    })))
       yield this.#keep(key, entry);
   }
 

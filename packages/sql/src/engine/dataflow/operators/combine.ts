@@ -4,7 +4,13 @@ import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
 import type { Accumulator } from "../../../language/postgresql/functions/accumulator.ts";
 import { equalityId, RowMap } from "../../../storage/stores/row-map.ts";
-import { type ChangeContext, type ChangeOperator, type Evaluate, pickColumns, stepForEach } from "./operator.ts";
+import {
+  type ChangeContext,
+  type ChangeOperator,
+  type Evaluate,
+  forEachIncrementally,
+  pickColumns,
+} from "./operator.ts";
 
 interface CombinedCall {
   readonly accumulator: Accumulator;
@@ -67,7 +73,7 @@ export function combineOperator(
     }
   }
 
-  return { inputs: [add], flush: () => stepForEach(groups.take(), passOn) };
+  return { inputs: [add], flush: () => forEachIncrementally(groups.take(), passOn) };
 }
 
 /** Returns true if the value is new. */

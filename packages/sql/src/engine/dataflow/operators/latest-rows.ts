@@ -8,9 +8,9 @@
 import type { Row } from "../../../common/values/sql-value.ts";
 import type { Backlog } from "../../../storage/stores/backlog.ts";
 import { ChangeSet } from "../../../storage/stores/change-set.ts";
+import { sortIncrementally } from "../../../storage/stores/incremental-sort.ts";
 import { groupPrefix, type OperatorStore } from "../../../storage/stores/operator-store.ts";
 import { isIdentical } from "../../../storage/stores/row-map.ts";
-import { sortInSteps } from "../../../storage/stores/sort-in-steps.ts";
 import { sortKey } from "../../../storage/stores/sort-keys.ts";
 import { bufferedInput } from "./buffered-input.ts";
 import type { ChangeContext, ChangeOperator, Emit, Work } from "./operator.ts";
@@ -102,7 +102,7 @@ export function latestRowsOperator(
   /** The sort is stable, so the records of one key keep their order. */
   function* apply(batch: readonly TableRecord[]): Work {
     const withKey = (record: TableRecord) => ({ key: keyOf(record[0] as Row), record });
-    for (const { key, record } of layout.isPacked ? yield* sortInSteps(batch, withKey) : batch.map(withKey)) {
+    for (const { key, record } of layout.isPacked ? yield* sortIncrementally(batch, withKey) : batch.map(withKey)) {
       const [, partition, timestamp, given, unchanged] = record;
       const before = (store.get(key) ?? []) as readonly Version[];
       const row = given === null || unchanged.length === 0 ? given : completed(given, unchanged, currentRow(before));

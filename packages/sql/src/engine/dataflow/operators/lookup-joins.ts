@@ -7,10 +7,10 @@
 
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import type { Change } from "../../../storage/stores/change-set.ts";
-import { sortAtOnce } from "../../../storage/stores/sort-in-steps.ts";
+import { sortAtOnce } from "../../../storage/stores/incremental-sort.ts";
 import { ascending, compareRows, keyOfColumns, sortKey } from "../../../storage/stores/sort-keys.ts";
-import type { JoinNode, Lookup, LookupNode, RowNode, TableLookup, TableUse } from "../lookup-nodes.ts";
-import type { StepContext } from "../steps.ts";
+import type { Lookup, LookupJoinNode, LookupNode, RowNode, TableLookup, TableUse } from "../lookup-nodes.ts";
+import type { OperatorContext } from "../nodes.ts";
 import { concatRows, type Emit, type Evaluate, pickColumns } from "./operator.ts";
 
 /** Only for the use that changes: its rows before or after these changes. */
@@ -28,7 +28,7 @@ export interface TimedChange extends Change {
   readonly timestamp: number;
 }
 
-export interface LookupHost extends Pick<StepContext, "report"> {
+export interface LookupHost extends Pick<OperatorContext, "report"> {
   readonly open: (lookup: TableLookup) => TableFinder;
   /** A load sees most rows only in lookups. Later, their errors would be counted again. */
   readonly isLoading: () => boolean;
@@ -48,9 +48,9 @@ export class LookupJoins {
   /** Counts lookups, rows and pairs of rows. */
   work = 0;
   readonly #host: LookupHost;
-  readonly #rowSteps = new Map<RowNode, Emit>();
+  readonly #rowOperators = new Map<RowNode, Emit>();
   readonly #finders = new Map<Lookup, TableFinder>();
-  readonly #conditions = new Map<JoinNode, readonly Evaluate[]>();
+  readonly #conditions = new Map<LookupJoinNode, readonly Evaluate[]>();
   #emitted: Row | undefined;
   #yieldedAt = 0;
 
@@ -71,19 +71,19 @@ export class LookupJoins {
   }
 
   *#mapChanges(node: RowNode, input: Changes): Generator<readonly TimedChange[]> {
-    const step = this.#stepOf(node);
+    const operator = this.#operatorOf(node);
     for (const batch of input) {
       const mapped: TimedChange[] = [];
       for (const change of batch) {
         const { weight, timestamp } = change;
-        const row = this.#apply(step, change.row, weight);
+        const row = this.#apply(operator, change.row, weight);
         if (row !== undefined) mapped.push(row === change.row ? change : { row, weight, timestamp });
       }
       yield mapped;
     }
   }
 
-  *#joinChanges(node: JoinNode, side: Side, input: Changes): Generator<readonly TimedChange[]> {
+  *#joinChanges(node: LookupJoinNode, side: Side, input: Changes): Generator<readonly TimedChange[]> {
     const { kind } = node.join;
     const find = this.#finderOf(node.lookups[1 - side] as Lookup);
     const conditions = this.#conditionsOf(node);
@@ -127,7 +127,7 @@ export class LookupJoins {
   }
 
   /** For the right side of an outer join. No count of matches is stored, so it looks whether another one exists. */
-  *#changedMatches(node: JoinNode, key: Row, changes: readonly Change[]): Generator<TimedChange | undefined> {
+  *#changedMatches(node: LookupJoinNode, key: Row, changes: readonly Change[]): Generator<TimedChange | undefined> {
     const conditions = this.#conditionsOf(node);
     const isMark = node.join.kind === "mark";
     /** Without conditions, all rows of the key have the same matches. */
@@ -154,7 +154,7 @@ export class LookupJoins {
     }
   }
 
-  *#hasMatch(node: JoinNode, left: Row, key: Row, moment: Moment): Generator<undefined, boolean> {
+  *#hasMatch(node: LookupJoinNode, left: Row, key: Row, moment: Moment): Generator<undefined, boolean> {
     const conditions = this.#conditionsOf(node);
     for (const rights of this.#finderOf(node.lookups[1])(key, moment)) {
       if (rights.some((right) => this.#pair(conditions, left, right, 0) !== undefined)) return true;
@@ -169,13 +169,14 @@ export class LookupJoins {
     return find;
   }
 
-  /** `steps` are those above the lookup, the lowest first. A row passes them all at once. */
-  #createFinder(lookup: Lookup, steps: readonly Emit[]): TableFinder {
-    if (lookup.type === "row") return this.#createFinder(lookup.input, [this.#stepOf(lookup.node), ...steps]);
+  /** `operators` are those above the lookup, the lowest first. A row passes them all at once. */
+  #createFinder(lookup: Lookup, operators: readonly Emit[]): TableFinder {
+    if (lookup.type === "row") return this.#createFinder(lookup.input, [this.#operatorOf(lookup.node), ...operators]);
     const applyAll = (found: Row): Row | undefined => {
       const weight = Number(this.#host.isLoading());
       let row: Row | undefined = found;
-      for (let at = 0; at < steps.length && row !== undefined; at++) row = this.#apply(steps[at] as Emit, row, weight);
+      for (let at = 0; at < operators.length && row !== undefined; at++)
+        row = this.#apply(operators[at] as Emit, row, weight);
       return row;
     };
     if (lookup.type === "join") {
@@ -190,7 +191,7 @@ export class LookupJoins {
     };
   }
 
-  *#findJoined(node: JoinNode, side: Side, input: Rows): Generator<Row[]> {
+  *#findJoined(node: LookupJoinNode, side: Side, input: Rows): Generator<Row[]> {
     const { kind } = node.join;
     const weight = Number(this.#host.isLoading());
     const [find, conditions] = [this.#finderOf(node.lookups[1 - side] as Lookup), this.#conditionsOf(node)];
@@ -220,7 +221,7 @@ export class LookupJoins {
     return joined;
   }
 
-  #conditionsOf(node: JoinNode): readonly Evaluate[] {
+  #conditionsOf(node: LookupJoinNode): readonly Evaluate[] {
     const known = this.#conditions.get(node);
     if (known !== undefined) return known;
     const conditions = node.join.conditionsFor(this.#host);
@@ -228,22 +229,22 @@ export class LookupJoins {
     return conditions;
   }
 
-  /** Such a step emits one row at most, and needs no more of a context. */
-  #stepOf(node: RowNode): Emit {
-    const known = this.#rowSteps.get(node);
+  /** Such an operator emits one row at most, and needs no more of a context. */
+  #operatorOf(node: RowNode): Emit {
+    const known = this.#rowOperators.get(node);
     if (known !== undefined) return known;
     const emit: Emit = (result) => {
       this.#emitted = result;
     };
-    const step = node.step.create({ emit, report: this.#host.report } as StepContext).inputs[0] as Emit;
-    this.#rowSteps.set(node, step);
-    return step;
+    const operator = node.flowNode.create({ emit, report: this.#host.report } as OperatorContext).inputs[0] as Emit;
+    this.#rowOperators.set(node, operator);
+    return operator;
   }
 
-  #apply(step: Emit, row: Row, weight: number): Row | undefined {
+  #apply(operator: Emit, row: Row, weight: number): Row | undefined {
     this.work++;
     this.#emitted = undefined;
-    step(row, weight);
+    operator(row, weight);
     return this.#emitted;
   }
 
@@ -261,14 +262,14 @@ function passesChecks({ checks }: TableLookup, key: Row, row: Row): boolean {
   return true;
 }
 
-function keyOf({ join }: JoinNode, side: Side, row: Row): Row | undefined {
+function keyOf({ join }: LookupJoinNode, side: Side, row: Row): Row | undefined {
   const { keys, required } = join.sides[side];
   for (const at of required) if (row[at] === null) return undefined;
   return pickColumns(row, keys);
 }
 
 /** They are sorted, because a store is quickest in order. */
-function groupsOf(node: JoinNode, side: Side, changes: readonly Change[]): KeyGroup[] {
+function groupsOf(node: LookupJoinNode, side: Side, changes: readonly Change[]): KeyGroup[] {
   const { keys } = node.join.sides[side];
   const order = keys.map((index) => ({ index, ...ascending }));
   const groupOf = (own: readonly Change[]): KeyGroup => ({
@@ -295,7 +296,7 @@ function splitSorted<Item>(items: readonly Item[], compare: (one: Item, other: I
 }
 
 /** What an outer join returns for a left row beside its pairs. */
-function preserved({ join }: JoinNode, row: Row, hasMatch: boolean): Row | undefined {
+function preserved({ join }: LookupJoinNode, row: Row, hasMatch: boolean): Row | undefined {
   if (join.kind === "mark") return concatRows(row, [hasMatch]);
   return hasMatch ? undefined : concatRows(row, new Array<SqlValue>(join.sides[1].width).fill(null));
 }

@@ -19,10 +19,10 @@ export type Evaluate = (row: Row, weight: number) => SqlValue;
 export type Work = Generator<void, void, undefined>;
 
 /**
- * Does one step for each item. Operators that a SELECT creates must not have a generator function of their own: V8 gives
+ * Yields after each item. Operators that a SELECT creates must not have a generator function of their own: V8 gives
  * each one a hidden class, which keeps all rows of the SELECT until the next full collection.
  */
-export function* stepForEach<Item>(items: readonly Item[], work: (item: Item) => void): Work {
+export function* forEachIncrementally<Item>(items: readonly Item[], work: (item: Item) => void): Work {
   for (let at = 0; at < items.length; at++) yield work(items[at] as Item);
 }
 
@@ -53,7 +53,7 @@ export function timestampOfRow({ timestamp }: RowOrigin, newestMs: number): numb
 export interface ChangeContext {
   readonly emit: Emit;
   readonly origin: RowOrigin;
-  /** Only for steps that keep something. */
+  /** Only for nodes that keep something. */
   readonly store: OperatorStore;
   /** Counts memory that is kept until the next flush. */
   readonly buffer: (bytes: number) => void;

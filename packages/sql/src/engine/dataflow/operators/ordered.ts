@@ -9,9 +9,9 @@ import type { Row } from "../../../common/values/sql-value.ts";
 import type { WindowFunction } from "../../../language/postgresql/functions/window-function.ts";
 import { ChangeSet } from "../../../storage/stores/change-set.ts";
 import { ExpiryIndex } from "../../../storage/stores/expiry-index.ts";
+import { sortIncrementally } from "../../../storage/stores/incremental-sort.ts";
 import { groupPrefixOf } from "../../../storage/stores/operator-store.ts";
 import { isIdentical } from "../../../storage/stores/row-map.ts";
-import { sortInSteps } from "../../../storage/stores/sort-in-steps.ts";
 import { orderedKeyOfColumns, rowId, type SortIndex } from "../../../storage/stores/sort-keys.ts";
 import { bufferedInput } from "./buffered-input.ts";
 import { DeferredChanges, type PartitionChanges } from "./deferred-changes.ts";
@@ -84,7 +84,7 @@ export class OrderedOperator implements ChangeOperator {
     const deferred = this.#deferred;
     const idOf = this.#options.changes === "appending" ? (): string => "" : rowId;
     for (const { key: prefix, changes: unsorted } of yield* this.#changes.takeGroups(partitionBy)) {
-      const changes = yield* sortInSteps(unsorted.reverse(), ({ row, weight }) => ({
+      const changes = yield* sortIncrementally(unsorted.reverse(), ({ row, weight }) => ({
         row,
         weight,
         key: prefix + orderedKeyOfColumns(row, order) + idOf(row),

@@ -17,22 +17,22 @@ import {
   mapKeyOfColumns,
   type SortIndex,
 } from "../../../storage/stores/sort-keys.ts";
-import type { OperatorStep, StepContext } from "../steps.ts";
+import type { OperatorContext, OperatorNode } from "../nodes.ts";
 import type { AggregateOptions } from "./aggregate.ts";
 import type { JoinOptions } from "./join.ts";
-import { type ChangeOperator, concatRows, type Emit, stepForEach, type Work } from "./operator.ts";
+import { type ChangeOperator, concatRows, type Emit, forEachIncrementally, type Work } from "./operator.ts";
 
 /** Takes the rows that each input has inserted since the last call. Returns undefined, without a result, if it cannot. */
 export type SmallOperator = (inputs: readonly (readonly Change[])[]) => Work | undefined;
 
 const smallBytesMax = 512 * 1024;
-/** A step passes several generators, which costs more than the work for one row. */
-const rowsPerStep = 8;
+/** A yield passes several generators, which costs more than the work for one row. */
+const rowsPerYield = 8;
 
 export class SmallStateOperator implements ChangeOperator {
   readonly inputs: readonly Emit[];
-  readonly #step: OperatorStep;
-  readonly #context: StepContext;
+  readonly #node: OperatorNode;
+  readonly #context: OperatorContext;
   readonly #small: SmallOperator;
   #general: ChangeOperator | undefined;
   /** Both by input. */
@@ -41,13 +41,13 @@ export class SmallStateOperator implements ChangeOperator {
   #bytes = 0;
   #hasOnlyInsertions = true;
 
-  constructor(step: OperatorStep, small: SmallOperator, context: StepContext) {
-    this.#step = step;
+  constructor(node: OperatorNode, small: SmallOperator, context: OperatorContext) {
+    this.#node = node;
     this.#small = small;
     this.#context = context;
-    this.#taken = step.inputs.map(() => []);
-    this.#waiting = step.inputs.map(() => []);
-    this.inputs = step.inputs.map((_, input) => (row, weight) => this.#add(input, row, weight));
+    this.#taken = node.inputs.map(() => []);
+    this.#waiting = node.inputs.map(() => []);
+    this.inputs = node.inputs.map((_, input) => (row, weight) => this.#add(input, row, weight));
   }
 
   *flush(): Work {
@@ -76,7 +76,7 @@ export class SmallStateOperator implements ChangeOperator {
   *#handOver(waiting: readonly (readonly Change[])[]): Work {
     const { emit, report, buffer } = this.#context;
     let isRepeating = true;
-    const general = this.#step.create({
+    const general = this.#node.create({
       ...this.#context,
       emit: (row, weight) => (isRepeating ? undefined : emit(row, weight)),
       report: (...error) => (isRepeating ? undefined : report(...error)),
@@ -142,7 +142,7 @@ class HashJoin {
         if (group[side] === undefined) group[side] = [own];
         else group[side].push(own);
         if (side === 0) this.#emitLeft(own.row, own.hasMatch, 1);
-        if (at % rowsPerStep === 0) yield;
+        if (at % rowsPerYield === 0) yield;
       }
     }
   }
@@ -197,7 +197,7 @@ export function smallAggregate({ keyCount, calls }: AggregateOptions, emit: Emit
       }
       groups.push({ key: groupPrefix(keyOfColumns(partial, keys)), row });
     }
-    return stepForEach(groups.sort(byKey), ({ row }) => emit(row, 1));
+    return forEachIncrementally(groups.sort(byKey), ({ row }) => emit(row, 1));
   };
 }
 
@@ -239,6 +239,6 @@ export function smallTop(order: readonly SortIndex[], limit: number, isNumbered:
 function* emitNumbered(changes: readonly Change[], isNumbered: boolean, emit: Emit): Work {
   for (let at = 0; at < changes.length; at++) {
     emit(concatRows((changes[at] as Change).row, [isNumbered ? at + 1 : null]), 1);
-    if (at % rowsPerStep === 0) yield;
+    if (at % rowsPerYield === 0) yield;
   }
 }

@@ -10,9 +10,9 @@ import { rowBytesVersion } from "../../../storage/formats/row-bytes-form.ts";
 import { writeValue } from "../../../storage/formats/write-row.ts";
 import { ChangeSet } from "../../../storage/stores/change-set.ts";
 import { groupLengthMax, groupPrefix } from "../../../storage/stores/operator-store.ts";
+import type { RepartitionNode } from "../../dataflow/nodes.ts";
 import { bufferedInput } from "../../dataflow/operators/buffered-input.ts";
 import type { ChangeContext, ChangeOperator, Emit } from "../../dataflow/operators/operator.ts";
-import type { RepartitionStep } from "../../dataflow/steps.ts";
 
 export interface ChangeBatch {
   readonly partition: number;
@@ -35,7 +35,7 @@ const hashed = Buffer.alloc(1 + groupLengthMax);
 const hashedByLength = Array.from({ length: hashed.length + 1 }, (_, length) => hashed.subarray(0, length));
 
 export function batchingOperator(
-  { partitions, groupOf }: RepartitionStep,
+  { partitions, groupOf }: RepartitionNode,
   { inlet, isAppendOnly, send }: BatchingOptions,
   context: ChangeContext,
 ): ChangeOperator {

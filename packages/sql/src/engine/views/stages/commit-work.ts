@@ -12,8 +12,8 @@ export interface CommitWorkOptions {
 
 /** One change of a view in stages can have very many results, which belong to one transaction. */
 export const viewTransactionTimeoutMs = 60_000;
-/** Steps of work between two looks at the clock. */
-const stepsPerCheck = 16;
+/** Yields between two looks at the clock. */
+const yieldsPerCheck = 16;
 /** Shorter work is finished and committed when the view closes. */
 const closingMsMax = 250;
 const tooLong = `The results of one commit take more than ${viewTransactionTimeoutMs / 1000} s, which is the timeout of its transaction. Check the conditions of the view's joins. With TASKS = 1 a join can take any time.`;
@@ -24,7 +24,7 @@ export class CommitWork {
   readonly #options: CommitWorkOptions;
   readonly #slice: TimeSlice;
   #countedMs: number;
-  #steps = 0;
+  #yields = 0;
   /** The brokers count the timeout from the transaction's first record. */
   #firstWriteMs = Number.POSITIVE_INFINITY;
 
@@ -34,9 +34,9 @@ export class CommitWork {
     this.#countedMs = options.clock.monotonicMs();
   }
 
-  /** Returns a promise if the next step must wait. Throws if the transaction must be aborted. */
-  afterStep(): Promise<void> | undefined {
-    if (++this.#steps % stepsPerCheck > 0) return undefined;
+  /** Returns a promise if the work must wait. Throws if the transaction must be aborted. */
+  afterYield(): Promise<void> | undefined {
+    if (++this.#yields % yieldsPerCheck > 0) return undefined;
     const { clock, outputRoom } = this.#options;
     const room = outputRoom();
     if (room === undefined && !this.#slice.isOver) return undefined;

@@ -3,13 +3,13 @@
 import { messageOf } from "@samsa/env";
 import type { ExtractedRecord } from "@samsa/streams/internals";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
-import type { PlannedExpression } from "../../../language/planning/steps.ts";
+import type { PlannedExpression } from "../../../language/planning/plan-nodes.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { ColumnFit } from "../../../storage/formats/column-fits.ts";
 import type { Circuit } from "../../dataflow/circuit.ts";
+import type { ScanNode } from "../../dataflow/nodes.ts";
 import type { TableRecord } from "../../dataflow/operators/latest-rows.ts";
 import { type Emit, pickColumns, type RowOrigin } from "../../dataflow/operators/operator.ts";
-import type { ScanStep } from "../../dataflow/steps.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import { serializedKeyType } from "../../records/row-reader.ts";
 import { SourceChangeDecoder, type SourceRecord, timeColumnsOf } from "../../records/source-changes.ts";
@@ -48,7 +48,7 @@ export interface MigrationGuard {
 }
 
 export interface ScanInlet {
-  readonly step: ScanStep;
+  readonly node: ScanNode;
   readonly emit: Emit;
   readonly origin: RowOrigin;
 }
@@ -57,13 +57,13 @@ export interface ScanInlet {
 export const unchanged: SqlValue = [];
 
 export function scansBySource({ inlets, origin }: Circuit): Map<DataSource, ScanInlet[]> {
-  const scans = [...inlets].flatMap(([step, emit]) => (step.type === "scan" ? [{ step, emit, origin }] : []));
-  return Map.groupBy(scans, ({ step }) => step.source);
+  const scans = [...inlets].flatMap(([node, emit]) => (node.type === "scan" ? [{ node, emit, origin }] : []));
+  return Map.groupBy(scans, ({ node }) => node.source);
 }
 
 function decoderOf(
   source: DataSource,
-  scans: readonly ScanStep[],
+  scans: readonly ScanNode[],
   log: ProcessingLog,
   isWatched = true,
 ): SourceChangeDecoder {
@@ -79,7 +79,7 @@ function decoderOf(
 /** The time of a stream's record is needed before its turn, so its row is decoded then, and is kept for the decoder. */
 export function createTimeExtractor(
   source: DataSource,
-  scans: readonly ScanStep[],
+  scans: readonly ScanNode[],
   time: PlannedExpression,
   log: ProcessingLog,
 ): (record: ExtractedRecord, partitionTimeMs: number) => number {
@@ -88,7 +88,7 @@ export function createTimeExtractor(
     try {
       return Number(time.evaluate(row));
     } catch {
-      // The step that needs the time reports this.
+      // The node that needs the time reports this.
       return -1;
     }
   };
@@ -107,9 +107,9 @@ export function createSourceDecoder(
   log: ProcessingLog,
   guard?: MigrationGuard,
 ): SourceDecoder {
-  const steps = scans.map(({ step }) => step);
-  const planned = decoderOf(source, steps, log, guard !== undefined);
-  const wideningNow = followWidening(source, steps, log, guard);
+  const nodes = scans.map(({ node }) => node);
+  const planned = decoderOf(source, nodes, log, guard !== undefined);
+  const wideningNow = followWidening(source, nodes, log, guard);
   const stopsAt = (fits: DecodedRecord["fits"], { partition, offset }: DecoderOrigin, timestamp: number): boolean => {
     if (fits === undefined || guard === undefined) return false;
     guard.observe(source, fits, { partition, offset, timestamp });
@@ -133,8 +133,8 @@ export function createSourceDecoder(
     if (stopsAt(decoder.fits, origin, record.timestamp) || change === undefined) return;
     const { partition } = origin;
     for (const scan of scans) {
-      const { step, emit } = scan;
-      const { columns, key } = step;
+      const { node, emit } = scan;
+      const { columns, key } = node;
       const row = change === "truncate" ? null : change.row && pickColumns(change.row, columns);
       if (key === undefined) {
         if (row !== null) emitAt(scan, row, record.timestamp);
@@ -151,7 +151,7 @@ export function createSourceDecoder(
     const { row, fits, timestamp } = origin.decoded;
     if (stopsAt(fits, origin, timestamp) || row === null) return;
     planned.complete(row, record, origin);
-    for (const scan of scans) emitAt(scan, pickColumns(row, scan.step.columns), record.timestamp);
+    for (const scan of scans) emitAt(scan, pickColumns(row, scan.node.columns), record.timestamp);
   };
 }
 
@@ -165,7 +165,7 @@ interface Widening {
 /** The function returns undefined while the table has the types of the plan. */
 function followWidening(
   source: DataSource,
-  scans: readonly ScanStep[],
+  scans: readonly ScanNode[],
   log: ProcessingLog,
   guard: MigrationGuard | undefined,
 ): () => Widening | undefined {

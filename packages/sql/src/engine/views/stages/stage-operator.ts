@@ -5,8 +5,8 @@
 import type { Operator, OperatorContext, StreamRecord } from "@samsa/streams/internals";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { Circuit } from "../../dataflow/circuit.ts";
+import type { DataflowNode } from "../../dataflow/nodes.ts";
 import { type Emit, timestampOfRow, type Work } from "../../dataflow/operators/operator.ts";
-import type { DataflowStep } from "../../dataflow/steps.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import { batchingOperator, receiveBatch } from "./change-batches.ts";
 import { CommitWork } from "./commit-work.ts";
@@ -31,7 +31,7 @@ export interface ViewHost {
 
 export interface ViewParts extends ViewHost {
   readonly stages: readonly Stage[];
-  readonly storeNames: ReadonlyMap<DataflowStep, string>;
+  readonly storeNames: ReadonlyMap<DataflowNode, string>;
   readonly format: ViewRecordFormat;
   readonly log: ProcessingLog;
   readonly guard: MigrationGuard | undefined;
@@ -54,7 +54,7 @@ export class StageOperator implements Operator {
   #inlets: readonly Emit[] = [];
   /** A new task flushes without input too, because an aggregate without GROUP BY has a row then. */
   #needsFlush = true;
-  #flush: { readonly steps: Work; readonly pacing: CommitWork } | undefined;
+  #flush: { readonly work: Work; readonly pacing: CommitWork } | undefined;
   #watermarkMs: number | undefined;
   /** The last reading of the clock, which a backlog does not need for each row. */
   #nowMs = 0;
@@ -66,7 +66,7 @@ export class StageOperator implements Operator {
     this.#circuit = new Circuit({
       isWhole: false,
       bufferBytesMax: () => bufferBytesMax,
-      openStore: (step) => context.store<ViewStore>(parts.storeNames.get(step) as string).state,
+      openStore: (node) => context.store<ViewStore>(parts.storeNames.get(node) as string).state,
       isFinal: (finalAfterMs) => finalAfterMs < this.#rowWatermarkMs,
       reportLate: (finalAfterMs) =>
         context.reportLate(
@@ -77,16 +77,16 @@ export class StageOperator implements Operator {
 
   start(): void {
     const [circuit, stage] = [this.#circuit, this.#stage];
-    for (const { step, to } of stage.outlets) {
-      const next = this.#parts.stages.find(({ steps }) => steps.includes(to));
+    for (const { node, to } of stage.outlets) {
+      const next = this.#parts.stages.find(({ nodes }) => nodes.includes(to));
       const sink = sinkName(stage, next);
-      if (next === undefined) circuit.add(step, (row, weight) => this.#write(sink, row, weight));
+      if (next === undefined) circuit.add(node, (row, weight) => this.#write(sink, row, weight));
       else {
         const send = (batch: unknown): void =>
           this.#context.forwardTo(sink, { key: null, value: batch, timestamp: this.#timestamp, headers: [] });
         const options = { inlet: inletsOf(next).indexOf(to), isAppendOnly: inletsOf(stage).length === 0, send };
         circuit.add(
-          { type: "operator", text: "", inputs: [step], create: (own) => batchingOperator(to, options, own) },
+          { type: "operator", text: "", inputs: [node], create: (own) => batchingOperator(to, options, own) },
           () => {},
         );
       }
@@ -94,7 +94,7 @@ export class StageOperator implements Operator {
     this.#decoders = Array.from(scansBySource(circuit), ([source, scans]) =>
       createSourceDecoder(source, scans, this.#parts.log, this.#parts.guard),
     );
-    this.#inlets = inletsOf(stage).map((step) => circuit.inlets.get(step) as Emit);
+    this.#inlets = inletsOf(stage).map((node) => circuit.inlets.get(node) as Emit);
   }
 
   get isFull(): boolean {
@@ -123,9 +123,9 @@ export class StageOperator implements Operator {
     if (this.#flush === undefined && !this.#needsFlush) return;
     const { clock, outputRoom, hold } = this.#context;
     const { log, closing } = this.#parts;
-    this.#flush ??= { steps: this.#flushAll(), pacing: new CommitWork({ clock, outputRoom, log, closing }) };
-    while (!this.#flush.steps.next().done) {
-      const pause = this.#flush.pacing.afterStep();
+    this.#flush ??= { work: this.#flushAll(), pacing: new CommitWork({ clock, outputRoom, log, closing }) };
+    while (!this.#flush.work.next().done) {
+      const pause = this.#flush.pacing.afterYield();
       if (pause === undefined) continue;
       const resume = hold();
       // The commit reports a failure of the output.

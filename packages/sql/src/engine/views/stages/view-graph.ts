@@ -12,9 +12,9 @@ import { type DataSource, generatedKeyName } from "../../../language/sources/sou
 import { keyBytes } from "../../../storage/stores/operator-store.ts";
 import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-query.ts";
 import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
+import { storeNames } from "../../dataflow/nodes.ts";
 import { pickColumns } from "../../dataflow/operators/operator.ts";
 import { type ResultKey, resultStoreKey } from "../../dataflow/operators/result-rows.ts";
-import { storeNames } from "../../dataflow/steps.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import { rawBytesValueType } from "../../records/row-reader.ts";
 import type { MaterializedRows, QueryTopology } from "../../topology/query-topology.ts";
@@ -54,7 +54,7 @@ export function buildViewTopology(
       topology.repartitionPartitions.set(stage.topic, inletsOf(stage)[0]?.partitions ?? 1);
       topology.addSource(source, [stage.topic], { key: bytes, value: bytes });
     }
-    const stores = stage.steps.flatMap((step) => parts.storeNames.get(step) ?? []);
+    const stores = stage.nodes.flatMap((node) => parts.storeNames.get(node) ?? []);
     for (const store of stores) topology.addStore(store, viewStoreDefinition);
     topology.addProcessor(stage.name, [source], (context) => new StageOperator(stage, parts, context), ...stores);
     for (const next of receiversOf(stage, stages))
@@ -75,7 +75,7 @@ export function buildViewTopology(
 
 /** Undefined stands for the view's topic. */
 function receiversOf(stage: Stage, stages: readonly Stage[]): Set<Stage | undefined> {
-  const receivers = stage.outlets.map(({ to }) => stages.find(({ steps }) => steps.includes(to)));
+  const receivers = stage.outlets.map(({ to }) => stages.find(({ nodes }) => nodes.includes(to)));
   // The stage of VALUES gets no rows, but brokers create only repartition topics that have a writer.
   const unwritten = stages.filter(
     (each) => scansOf(each).length === 0 && inletsOf(each).every(({ inputs }) => inputs.length === 0),

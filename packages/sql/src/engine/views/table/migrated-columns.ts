@@ -2,11 +2,11 @@
 
 import type { DataSource } from "../../../language/sources/source.ts";
 import { columnNamesOf } from "../../dataflow/lookup-plan.ts";
-import type { ScanStep } from "../../dataflow/steps.ts";
+import type { ScanNode } from "../../dataflow/nodes.ts";
 import { type RetypedColumn, retypedColumnsOf } from "../../records/wider-types.ts";
 import type { BadValues } from "../task/barriers.ts";
 
-export function badColumnsReadBy(scans: readonly ScanStep[], copy: DataSource, badValues: BadValues = []): string[] {
+export function badColumnsReadBy(scans: readonly ScanNode[], copy: DataSource, badValues: BadValues = []): string[] {
   const isRead = (name: string): boolean =>
     scans.some((scan) => scan.source.stored?.id === copy.stored?.id && columnNamesOf(scan).includes(name));
   return badValues.map(([name]) => name).filter(isRead);

@@ -36,17 +36,17 @@ interface DecodedRecord {
 const none: readonly never[] = [];
 
 /**
- * The step's columns are those of the table, and then the offset. `defer` gets the errors of a row that lacks a column,
+ * The node's columns are those of the table, and then the offset. `defer` gets the errors of a row that lacks a column,
  * as from before a rename. They count only if no later record replaces such rows.
  */
 export function createTableDecoder(
-  { step, emit }: ScanInlet,
+  { node, emit }: ScanInlet,
   log: ProcessingLog,
   defer: ProcessingLog,
   seen: SeenColumns,
   currentTable: () => DataSource | undefined = () => undefined,
 ): SourceDecoder {
-  const { source, columns, key = [] } = step;
+  const { source, columns, key = [] } = node;
   const errors: ProcessingError[] = [];
   const decode = createDecoder(source, seen, currentTable, (error) =>
     (error.rows ?? 1) < 0 ? log(error) : void errors.push(error),

@@ -20,6 +20,7 @@ import { afterAllKeys, orderedKeyOfColumns } from "../../../storage/stores/sort-
 import type { Circuit } from "../../dataflow/circuit.ts";
 import type { LookupNode, TableLookup, TableUse } from "../../dataflow/lookup-nodes.ts";
 import { columnNamesOf, tableLookupsOf, tableUsesOf } from "../../dataflow/lookup-plan.ts";
+import type { LookupInputNode } from "../../dataflow/nodes.ts";
 import {
   LookupJoins,
   type Moment,
@@ -29,7 +30,6 @@ import {
   type TimedChange,
 } from "../../dataflow/operators/lookup-joins.ts";
 import type { Emit, Work } from "../../dataflow/operators/operator.ts";
-import type { LookupStep } from "../../dataflow/steps.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import type { BadValues, Barrier } from "../task/barriers.ts";
 import { indexPrefix, rowsPrefix } from "../task/result-indexes.ts";
@@ -109,7 +109,7 @@ export class TableReader {
     this.#log = log;
     const isLoading = (): boolean => this.#passage?.from === null;
     this.#joins = new LookupJoins({ open: this.#open, report: circuit.report, isLoading });
-    for (const [step, emit] of circuit.inlets) if (step.type === "lookup") this.#addTree(step, emit);
+    for (const [node, emit] of circuit.inlets) if (node.type === "lookup") this.#addTree(node, emit);
     const stored = positions.get(passageKey)?.at(-1);
     this.#passage = stored === undefined ? undefined : JSON.parse(stored as string);
   }
@@ -188,7 +188,7 @@ export class TableReader {
     });
   }
 
-  #addTree({ root, loadsByKey }: LookupStep, emit: Emit): void {
+  #addTree({ root, loadsByKey }: LookupInputNode, emit: Emit): void {
     const lookups = tableLookupsOf(root);
     this.#lookups.push(...lookups);
     const [leftmost] = tableUsesOf(root);

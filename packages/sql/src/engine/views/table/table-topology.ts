@@ -4,8 +4,8 @@ import { Builder, bytes } from "@samsa/streams";
 import { relationOfSource } from "../../../language/planning/read-source.ts";
 import { type DataSource, sortedKeyOf } from "../../../language/sources/source.ts";
 import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-query.ts";
+import type { OperatorNode, ScanNode } from "../../dataflow/nodes.ts";
 import { latestRowsOperator } from "../../dataflow/operators/latest-rows.ts";
-import type { OperatorStep, ScanStep } from "../../dataflow/steps.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import { memberStoreDefinition, sharedStoreName, smallSegments } from "../task/shared-store.ts";
 import { type buildWholeTopology, unreachable } from "../task/whole-topology.ts";
@@ -28,7 +28,7 @@ export function buildTableTopology(
   log: ProcessingLog,
 ): ReturnType<typeof buildWholeTopology> {
   const layout = relationOfSource(target, target.name).columns.map(({ name }) => name);
-  const scan: ScanStep = {
+  const scan: ScanNode = {
     type: "scan",
     text: `READ ${target.name}`,
     inputs: [],
@@ -38,7 +38,7 @@ export function buildTableTopology(
     restrictionOf: () => undefined,
     isTimed: false,
   };
-  const table: OperatorStep = {
+  const table: OperatorNode = {
     type: "operator",
     text: `TABLE ${target.name}`,
     inputs: [scan],

@@ -10,8 +10,8 @@
 import type { Row } from "../../../common/values/sql-value.ts";
 import { estimateBytes } from "../../../common/values/value-bytes.ts";
 import type { DataSource, ViewIndex } from "../../../language/sources/source.ts";
+import { sortAtOnce } from "../../../storage/stores/incremental-sort.ts";
 import type { LsmStore } from "../../../storage/stores/lsm/lsm-store.ts";
-import { sortAtOnce } from "../../../storage/stores/sort-in-steps.ts";
 import { orderedKeyOfColumns, type SortIndex, sortKey } from "../../../storage/stores/sort-keys.ts";
 import type { Work } from "../../dataflow/operators/operator.ts";
 import { currentResult } from "../../dataflow/operators/result-rows.ts";
@@ -106,7 +106,7 @@ export class ResultIndexes {
       if (state[1] === "building" && this.#wanted.has(id) && !this.#outdated.has(id))
         yield* this.#build(id, state[2], state[3] ?? 0, step);
     }
-    yield* this.#store.saveInSteps();
+    yield* this.#store.saveIncrementally();
   }
 
   #keyOf(id: number, rowKey: string, entry: Row): string {

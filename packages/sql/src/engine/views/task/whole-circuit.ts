@@ -14,9 +14,9 @@ import { isIdentical } from "../../../storage/stores/row-map.ts";
 import type { PlannedView } from "../../catalogue/persistent-query.ts";
 import type { ViewDataflow } from "../../dataflow/build-dataflow.ts";
 import { Circuit } from "../../dataflow/circuit.ts";
+import { storeNames } from "../../dataflow/nodes.ts";
 import { timestampOfRow, type Work } from "../../dataflow/operators/operator.ts";
 import { currentResult } from "../../dataflow/operators/result-rows.ts";
-import { storeNames } from "../../dataflow/steps.ts";
 import type { ProcessingError, ProcessingLog } from "../../records/graph-context.ts";
 import { loadRecordSchemas } from "../../records/row-reader.ts";
 import { CommitWork } from "../stages/commit-work.ts";
@@ -261,7 +261,7 @@ export class WholeCircuit {
     for (;;) {
       const { done, value } = work.next();
       if (done) return value;
-      const pause = pacing.afterStep();
+      const pause = pacing.afterYield();
       if (pause === undefined) continue;
       await pause;
       if (pacing.elapsedMs > (this.tables ? slice : computing).msMax) this.#budget.isSpent = true;
@@ -294,7 +294,7 @@ export class WholeCircuit {
         ? createTableDecoder(scans[0] as ScanInlet, log, (error) => this.#defer(error), this.#seenColumns, currentTable)
         : createSourceDecoder(source, scans, log, this.#view.guard),
     );
-    const [timed, scans = []] = sources.find(([, all]) => all.some(({ step }) => step.isTimed)) ?? [];
+    const [timed, scans = []] = sources.find(([, all]) => all.some(({ node }) => node.isTimed)) ?? [];
     const time = timed && plan.eventTimes.get(timed);
     const withSchemas = sources.flatMap(([source]) =>
       source.keyFormat.schemas || source.valueFormat.schemas ? [source] : [],
@@ -306,7 +306,7 @@ export class WholeCircuit {
         (time
           ? createTimeExtractor(
               timed,
-              scans.map(({ step }) => step),
+              scans.map(({ node }) => node),
               time,
               log,
             )

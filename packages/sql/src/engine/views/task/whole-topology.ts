@@ -1,11 +1,11 @@
-/** What a consistent view declares to its group. Its records take no step of this topology: see `WholeTask`. */
+/** What a consistent view declares to its group. Its records pass no node of this topology: see `WholeTask`. */
 import { Builder, bytes } from "@samsa/streams";
 import { addLateRecordListener, type Operator } from "@samsa/streams/internals";
 import { isTypesHeaderEnabled, lateRowsTopicOf } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-query.ts";
 import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
-import { allSteps } from "../../dataflow/steps.ts";
+import { allNodes } from "../../dataflow/nodes.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import type { QueryTopology } from "../../topology/query-topology.ts";
 import { materializedRows } from "../stages/view-graph.ts";
@@ -30,7 +30,7 @@ export function buildWholeTopology(
   const plan = query.plan as PlannedView;
   const dataflow = buildViewDataflow(plan, 1);
   const format = viewRecordFormat(target, dataflow.key, isTypesHeaderEnabled(properties));
-  const scans = allSteps(dataflow.root).filter((step) => step.type === "scan");
+  const scans = allNodes(dataflow.root).filter((step) => step.type === "scan");
   const lateRecordsTopic = scans.some(({ isTimed }) => isTimed) && lateRowsTopicOf(properties, target.topic);
   const builder = new Builder(lateRecordsTopic ? { lateRecordsTopic } : {});
   addLateRecordListener(builder, (reason) => log({ doing: "leaving out a late row", reason }));

@@ -88,12 +88,12 @@ export function correlationOf([count, nonFinite, , x, y, xx, yy, xy]: Moments): 
   return (both < 0n ? -1 : 1) * powerOfQuotient(both * both, spreadX * spreadY, 0.5);
 }
 
-const placesPerStep = 16;
+const placesPerYield = 16;
 
 /** Enough places to make the value an integer. */
 export function binaryPlaces(value: number): number {
   let places = 0;
-  for (let shifted = value; !Number.isInteger(shifted); shifted *= 2 ** placesPerStep) places += placesPerStep;
+  for (let shifted = value; !Number.isInteger(shifted); shifted *= 2 ** placesPerYield) places += placesPerYield;
   return places;
 }
 

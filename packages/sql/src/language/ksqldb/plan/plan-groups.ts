@@ -10,10 +10,15 @@ import type { ColumnIndexAndType } from "../../expressions/scope.ts";
 import { canonicalExpressionText } from "../../planning/expression-text.ts";
 import { callResultColumns, planAggregateCall } from "../../planning/plan-calls.ts";
 import { type PlanContext, planExpression } from "../../planning/plan-context.ts";
+import {
+  type AggregateCall,
+  type AggregateNode,
+  type AggregationWindow,
+  toKeyWindow,
+} from "../../planning/plan-nodes.ts";
 import { windowColumnNames } from "../../planning/read-source.ts";
 import type { KeyColumn, Relation, RelationColumn } from "../../planning/relation.ts";
 import type { PlanStage } from "../../planning/stage.ts";
-import { type AggregateCall, type AggregateStep, type AggregationWindow, toKeyWindow } from "../../planning/steps.ts";
 import type { SelectStatement } from "../parser/select.ts";
 import { defaultColumnName } from "./default-name.ts";
 
@@ -41,9 +46,9 @@ export function planGroupBy(
     texts.length > 0 &&
     texts.length === relation.keys.length &&
     relation.keys.every((key, index) => isEqual(key, texts[index]));
-  const step: AggregateStep = {
+  const node: AggregateNode = {
     type: "aggregate",
-    from: stage.step,
+    from: stage.node,
     groupBy: by,
     isKey: isKey && relation.window === undefined,
     calls: aggregates,
@@ -61,7 +66,7 @@ export function planGroupBy(
       const type = by[index]?.type ?? bigintType;
       return { type, name: defaultColumnName(expression), texts: [texts[index] ?? ""], expression };
     }),
-    window: toKeyWindow(step.window),
+    window: toKeyWindow(node.window),
   };
   const windowTexts = windowed.map(({ name }) => canonicalExpressionText(columnNamed(name), named));
   const known = new Map<string, ColumnIndexAndType>([
@@ -70,7 +75,7 @@ export function planGroupBy(
     ...callResultColumns(windowTexts, windowed, by.length + aggregates.length),
   ]);
   return {
-    step,
+    node,
     relation: named,
     scope: {
       known: (expression) => known.get(canonicalExpressionText(expression, named)),

@@ -11,11 +11,11 @@ import { haveSameJson } from "../../../common/values/postgresql-types.ts";
 import { formatSqlType, isSameType } from "../../../common/values/sql-type.ts";
 import { canonicalColumnText, canonicalExpressionText } from "../../planning/expression-text.ts";
 import { type PlanContext, planExpression } from "../../planning/plan-context.ts";
+import type { JoinKind, JoinNode, JoinSide } from "../../planning/plan-nodes.ts";
 import { relationOfSource } from "../../planning/read-source.ts";
 import { type KeyColumn, type Relation, type RelationColumn, requireColumnIndex } from "../../planning/relation.ts";
 import { planTimestampColumn } from "../../planning/row-time.ts";
 import { type PlanStage, scopeOfRelation } from "../../planning/stage.ts";
-import type { JoinKind, JoinSide, JoinStep } from "../../planning/steps.ts";
 import type { JoinClause, AliasedSource as SourceClause } from "../parser/joins.ts";
 
 const kinds: Readonly<Record<JoinClause["kind"], JoinKind>> = {
@@ -33,7 +33,7 @@ function planSource({ name, alias = name }: SourceClause, context: PlanContext):
   const source = context.source(name);
   const relation = relationOfSource(source, alias.name);
   const time = source.timestamp === undefined ? {} : { time: planTimestampColumn(source.timestamp, relation, context) };
-  return { step: { type: "read", source, ...time }, relation, scope: scopeOfRelation(relation) };
+  return { node: { type: "read", source, ...time }, relation, scope: scopeOfRelation(relation) };
 }
 
 function planJoin(left: PlanStage, clause: JoinClause, context: PlanContext): PlanStage {
@@ -76,8 +76,8 @@ function planJoin(left: PlanStage, clause: JoinClause, context: PlanContext): Pl
     window: left.relation.window,
   };
   const within = clause.within === undefined ? {} : { within: withinOf(clause.within) };
-  const step: JoinStep = { type: "join", kind, left: leftSide, right: rightSide, hasKeyColumn, isForeign, ...within };
-  return { step, relation, scope: scopeOfRelation(relation) };
+  const node: JoinNode = { type: "join", kind, left: leftSide, right: rightSide, hasKeyColumn, isForeign, ...within };
+  return { node, relation, scope: scopeOfRelation(relation) };
 }
 
 function refuseTwice({ columns }: Relation, name: Identifier): void {
@@ -119,11 +119,11 @@ function sideOf(
   return side;
 }
 
-function joinSide({ step, relation, scope }: PlanStage, on: Expression, context: PlanContext): JoinSide {
+function joinSide({ node, relation, scope }: PlanStage, on: Expression, context: PlanContext): JoinSide {
   const text = canonicalExpressionText(on, relation);
   const [key, ...others] = relation.keys;
   const isKey = others.length === 0 && key !== undefined && textsOf(key).includes(text);
-  const side = { step, width: relation.columns.length, isTable: relation.kind === "TABLE" };
+  const side = { node, width: relation.columns.length, isTable: relation.kind === "TABLE" };
   const result = { ...side, on: planExpression(on, scope, context), isKey };
   if (!isKey && relation.window !== undefined)
     throw new StatementError(on, "A source with windowed keys can only be joined by its key.");
@@ -211,7 +211,7 @@ function freeName(columns: readonly RelationColumn[]): string {
   }
 }
 
-function withinOf({ before, after, grace }: WithinClause): NonNullable<JoinStep["within"]> {
+function withinOf({ before, after, grace }: WithinClause): NonNullable<JoinNode["within"]> {
   const graceMs = grace === undefined ? {} : { graceMs: durationToMs(grace) };
   return { beforeMs: durationToMs(before), afterMs: durationToMs(after), ...graceMs };
 }

@@ -32,9 +32,9 @@ export function planPullQuery(select: SelectStatement, given: PlanContext): Plan
   const plan = planProjection(select, stage, [...items, ...orders], context, undefined);
   return {
     ...plan,
-    step: {
-      ...plan.step,
-      columns: plan.step.columns.map((each, at) => (at < items.length ? each : reportingTextOrder(each))),
+    node: {
+      ...plan.node,
+      columns: plan.node.columns.map((each, at) => (at < items.length ? each : reportingTextOrder(each))),
     },
     columns: plan.columns.slice(0, items.length),
     shownColumns: items.length,

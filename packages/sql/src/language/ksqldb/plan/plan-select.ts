@@ -1,4 +1,4 @@
-/** Plans a SELECT as steps, clause by clause in the order of evaluation. */
+/** Plans a SELECT as nodes, clause by clause in the order of evaluation. */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import { printExpression } from "../../../common/parser/print-expression.ts";
@@ -8,10 +8,10 @@ import { type SqlType, varcharType } from "../../../common/values/sql-type.ts";
 import { canonicalColumnText, canonicalExpressionText } from "../../planning/expression-text.ts";
 import { callResultColumns, findFunctionCalls, planTableFunctionCall } from "../../planning/plan-calls.ts";
 import { type PlanContext, planCondition, planExpression } from "../../planning/plan-context.ts";
+import type { KeyExpression, ProjectNode } from "../../planning/plan-nodes.ts";
 import { pseudoColumnNames, windowColumnNames } from "../../planning/read-source.ts";
 import { findColumnIndex, type KeyColumn, type Relation } from "../../planning/relation.ts";
 import { type PlanStage, scopeOfRelation } from "../../planning/stage.ts";
-import type { KeyExpression, ProjectStep } from "../../planning/steps.ts";
 import type { SourceKind } from "../../sources/declaration.ts";
 import type { KeyWindow } from "../../sources/source.ts";
 import type { SelectStatement } from "../parser/select.ts";
@@ -35,7 +35,7 @@ export interface OutputColumn extends ResultColumn {
 
 export interface PlannedQuery {
   readonly kind: SourceKind;
-  readonly step: ProjectStep;
+  readonly node: ProjectNode;
   /** The columns of the record's key. Empty for queries that only return rows: these have all columns in the row. */
   readonly keys: readonly ResultColumn[];
   /** The columns of the row. */
@@ -75,7 +75,7 @@ export function planProjection(
     keyIndexes === undefined ? {} : { keyIndex: keyIndexes.get(canonicalExpressionText(expression, stage.relation)) };
   return {
     kind: stage.relation.kind,
-    step: { type: "project", from: stage.step, columns },
+    node: { type: "project", from: stage.node, columns },
     keys: keys.map(({ name }, index) => ({ name, type: typeOfKey(stage.relation.keys[index]) })),
     columns: values.map((item, index) => ({
       name: item.name,
@@ -155,12 +155,12 @@ function refuseUnknownCalls(expressions: readonly Expression[], { functions }: P
 }
 
 function filtered(stage: PlanStage, where: Expression, context: PlanContext, clause: string): PlanStage {
-  const step = {
+  const node = {
     type: "filter",
-    from: stage.step,
+    from: stage.node,
     condition: planCondition(where, stage.scope, context, clause),
   } as const;
-  return { ...stage, step };
+  return { ...stage, node };
 }
 
 function exploded(stage: PlanStage, found: ReturnType<typeof findFunctionCalls>, context: PlanContext): PlanStage {
@@ -174,7 +174,7 @@ function exploded(stage: PlanStage, found: ReturnType<typeof findFunctionCalls>,
   }
   const calls = [...found.values()].map((call) => planTableFunctionCall(call, scope, context));
   const known = callResultColumns(found.keys(), calls, relation.columns.length);
-  return { step: { type: "explode", from: stage.step, calls }, relation, scope: scopeOfRelation(relation, known) };
+  return { node: { type: "explode", from: stage.node, calls }, relation, scope: scopeOfRelation(relation, known) };
 }
 
 function rekeyed(
@@ -183,7 +183,7 @@ function rekeyed(
   groupBy: readonly Expression[],
   context: PlanContext,
 ): PlanStage {
-  const { relation, scope, step } = stage;
+  const { relation, scope, node } = stage;
   const [first, second] = partitionBy;
   if (first === undefined) return stage;
   if (relation.kind === "TABLE")
@@ -194,7 +194,7 @@ function rekeyed(
   if (first.type === "null" && second === undefined)
     return {
       ...stage,
-      step: { type: "rekey", from: step, by: [] },
+      node: { type: "rekey", from: node, by: [] },
       relation: { ...relation, keys: [], isRekeyed: true },
     };
   const by = partitionBy.map((expression): KeyExpression => {
@@ -214,7 +214,7 @@ function rekeyed(
   const isSame =
     keys.length === relation.keys.length && keys.every((key, index) => isSameKey(key, relation.keys[index]));
   if (isSame) return stage;
-  return { step: { type: "rekey", from: step, by }, relation: { ...relation, keys, isRekeyed: true }, scope };
+  return { node: { type: "rekey", from: node, by }, relation: { ...relation, keys, isRekeyed: true }, scope };
 }
 
 function isOfKey(expression: Expression, relation: Relation): boolean {

@@ -2,10 +2,10 @@
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
+import type { PlannedExpression } from "../../planning/plan-nodes.ts";
 import type { Relation } from "../../planning/relation.ts";
 import { planTimestampColumn } from "../../planning/row-time.ts";
 import { scopeOfRelation } from "../../planning/stage.ts";
-import type { PlannedExpression } from "../../planning/steps.ts";
 import type { TimestampColumn } from "../../sources/source.ts";
 import { compileStandardExpression } from "../expressions/compile.ts";
 

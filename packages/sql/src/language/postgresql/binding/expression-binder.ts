@@ -176,7 +176,7 @@ export class ExpressionBinder {
     );
   }
 
-  /** Only a version that unnests subqueries lets any step read the columns of enclosing queries. */
+  /** Only a version that unnests subqueries lets any node read the columns of enclosing queries. */
   isOuter(column: Column): boolean {
     const { plan, outer, outerAggregates } = this.context;
     if ([...outerAggregates.values()].includes(column)) return true;

@@ -21,7 +21,7 @@ import {
   type Scalar,
   unifyScalars,
 } from "../relations/scalar.ts";
-import { dependsOn, requireFewSteps } from "../relations/traverse.ts";
+import { dependsOn, requireFewNodes } from "../relations/traverse.ts";
 import { join } from "../rules/place-join-condition.ts";
 import { filter } from "../rules/push-down-filter.ts";
 import { unnestLateralJoin } from "../rules/unnest-lateral-join.ts";
@@ -176,7 +176,7 @@ function joinAs(node: JoinedTable, left: Relation, right: Relation, conditions: 
   requireLateralKind(node, left, right);
   if (node.kind === "RIGHT") return join("left", right, left, conditions);
   if (node.kind === "FULL") return join("full", left, right, conditions);
-  if (dependsOn(right, left)) for (const side of [left, right]) requireFewSteps(side, node);
+  if (dependsOn(right, left)) for (const side of [left, right]) requireFewNodes(side, node);
   return unnestLateralJoin(node.kind === "LEFT" ? "left" : "inner", left, right, conditions);
 }
 

@@ -18,7 +18,7 @@ import { shiftedFor } from "../expressions/stored-zone.ts";
 import { zoneOfSession } from "../expressions/times.ts";
 import { type Field, fieldsOfTable, findField, unknownColumnError } from "./scope.ts";
 
-/** The columns of a row that is laid out as in `ReadStep`. */
+/** The columns of a row that is laid out as in `ReadNode`. */
 export function fieldsOfRow(source: DataSource, table: string = source.name): Field[] {
   return relationOfSource(source, table).columns.map(({ name, type }) => ({
     name,

@@ -165,7 +165,7 @@ export function requireUncorrelated(bound: BoundQuery, node: SyntaxNode, where: 
   );
 }
 
-/** Returns the keys by which a step that works on several rows must be partitioned in a correlated subquery. */
+/** Returns the keys by which a node that works on several rows must be partitioned in a correlated subquery. */
 export function correlationKeys({ conditions, keys }: Correlation, node: SyntaxNode): readonly Column[] {
   if (conditions.length === keys.length) return keys;
   throw new StatementError(

@@ -24,7 +24,7 @@ import {
   tupleScalar,
   tupleType,
 } from "../relations/scalar.ts";
-import { outerColumnsOf, requireFewSteps } from "../relations/traverse.ts";
+import { outerColumnsOf, requireFewNodes } from "../relations/traverse.ts";
 import { join } from "../rules/place-join-condition.ts";
 import { decorrelate, unnestLateralJoin } from "../rules/unnest-lateral-join.ts";
 import { comparedScalars } from "./comparable.ts";
@@ -41,8 +41,8 @@ export function bindSubquery(node: SubqueryExpression, binder: ExpressionBinder,
   const bound = context.bindQuery(query, binder.contextOfSubquery(query));
   const isUnnested = versionOf(context.plan).unnestsSubqueries;
   if (isUnnested) {
-    requireFewSteps(binder.relation, node);
-    for (const column of outerColumnsOf(requireFewSteps(bound.relation, node)))
+    requireFewNodes(binder.relation, node);
+    for (const column of outerColumnsOf(requireFewNodes(bound.relation, node)))
       binder.requireOwn(columnScalar(column), node);
   }
   const inner =

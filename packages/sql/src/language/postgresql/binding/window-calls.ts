@@ -1,4 +1,4 @@
-/** Calls with OVER. Those with the same partitions and order share one step. */
+/** Calls with OVER. Those with the same partitions and order share one node. */
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import type { OverClause } from "../../../common/parser/query-tree.ts";
@@ -70,8 +70,8 @@ const postgresqlCalls: ReadonlyMap<string, typeof bindWindowCall> = new Map([
   ["NTH_VALUE", bindNthValue],
 ]);
 
-/** In this order: a filter on a rank reaches only the last step. */
-const stepKinds = ["whole partition", "neighbours", "ranking"] as const;
+/** In this order: a filter on a rank reaches only the last node. */
+const nodeKinds = ["whole partition", "neighbours", "ranking"] as const;
 
 /** `outerKeys` partition the rows of a correlated subquery. */
 export function bindWindowCalls(
@@ -79,12 +79,12 @@ export function bindWindowCalls(
   outerKeys: readonly Column[],
   binder: ExpressionBinder,
 ): void {
-  const kindOf = (call: OverCall): (typeof stepKinds)[number] => {
+  const kindOf = (call: OverCall): (typeof nodeKinds)[number] => {
     if (rankings.has(call.name.name)) return "ranking";
     const isWhole = call.over.orderBy.length === 0 && call.over.frame === undefined;
     return isWhole && isAggregateCall(call, binder.context.plan) ? "whole partition" : "neighbours";
   };
-  for (const kind of stepKinds) {
+  for (const kind of nodeKinds) {
     const ofKind = (nodes as readonly OverCall[]).filter((call) => kindOf(call) === kind);
     for (const group of Map.groupBy(ofKind, ({ over }) => binder.idOf([over.partitionBy, over.orderBy])).values()) {
       const { over } = group[0] as OverCall;
@@ -95,7 +95,7 @@ export function bindWindowCalls(
       const calls =
         kind === "whole partition"
           ? joinWithTotals(group, partitionBy, binder)
-          : addOrderedStep(group, partitionBy, binder);
+          : addOrderedNode(group, partitionBy, binder);
       for (const [index, node] of group.entries()) binder.remember(node, calls[index]?.column as Column);
     }
   }
@@ -117,7 +117,7 @@ function joinWithTotals(
   return calls;
 }
 
-function addOrderedStep(
+function addOrderedNode(
   nodes: readonly OverCall[],
   partitionBy: readonly Column[],
   binder: ExpressionBinder,

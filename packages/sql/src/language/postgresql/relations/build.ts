@@ -1,4 +1,4 @@
-/** Builds the steps of a plan. Filters and joins are built by the rules that place their conditions. */
+/** Builds the nodes of a plan. Filters and joins are built by the rules that place their conditions. */
 import { bigintType, intType } from "../../../common/values/sql-type.ts";
 import { rowNumber } from "../functions/window-function.ts";
 import { withFacts } from "./facts.ts";

@@ -8,7 +8,7 @@ type Columns = readonly Column[];
 type Matched = Columns | undefined;
 
 /**
- * It finds more keys than the facts of a step have. Those decide a stored view's plan, so they cannot grow.
+ * It finds more keys than the facts of a node have. Those decide a stored view's plan, so they cannot grow.
  * `usesConstraints`: whether the unique constraints of a database count, which can be dropped later.
  */
 export function isUniqueKey(columns: Columns, relation: Relation, { usesConstraints = false } = {}): boolean {

@@ -19,7 +19,7 @@ export function domainOf(relation: Relation, wanted: readonly Column[]): Relatio
   return isSubset(source.columns, columns) ? source : aggregate(source, columns);
 }
 
-/** A use of a step can have its own state, so this leaves out the joins that the columns do not come from. */
+/** A use of a node can have its own state, so this leaves out the joins that the columns do not come from. */
 function sourceOf(node: Relation, columns: readonly Column[]): Relation {
   if (node.type === "filter") {
     const input = sourceOf(node.input, columns);

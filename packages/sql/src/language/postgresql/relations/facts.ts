@@ -1,4 +1,4 @@
-/** Derives the facts of a step from those of its inputs. */
+/** Derives the facts of a node from those of its inputs. */
 import { joinFacts } from "./join-facts.ts";
 import type {
   Aggregate,
@@ -32,7 +32,7 @@ export function withFacts(node: RelationNode): Relation {
   return { ...node, columns, keys: [keys[0] as UniqueKey, ...keys.slice(1, keysMax)], isAppendOnly, times };
 }
 
-/** Whether this step changes its rows without input. No watermark makes them final. */
+/** Whether this node changes its rows without input. No watermark makes them final. */
 export function followsClock(node: RelationNode): boolean {
   if (node.type === "extend") return readsClock(node.definition);
   return (node.type === "filter" || node.type === "join") && node.conditions.some(readsClock);

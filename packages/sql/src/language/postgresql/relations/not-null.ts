@@ -7,7 +7,7 @@ import type { Column, NotNullTest, Scalar } from "./scalar.ts";
 export function notNullColumns(root: Relation, ofScan: (scan: Scan) => readonly Column[]): readonly Column[] {
   const known = new Map<Relation, readonly Column[]>();
   const of = (node: Relation): readonly Column[] => {
-    const found = known.get(node) ?? (node.type === "scan" ? ofScan(node) : ofStep(node, of));
+    const found = known.get(node) ?? (node.type === "scan" ? ofScan(node) : ofNode(node, of));
     known.set(node, found);
     return found;
   };
@@ -16,7 +16,7 @@ export function notNullColumns(root: Relation, ofScan: (scan: Scan) => readonly 
 
 const requiredBy = (conditions: readonly Scalar[]): Column[] => conditions.flatMap(({ strictIn = [] }) => strictIn);
 
-function ofStep(node: Exclude<Relation, Scan>, of: (node: Relation) => readonly Column[]): readonly Column[] {
+function ofNode(node: Exclude<Relation, Scan>, of: (node: Relation) => readonly Column[]): readonly Column[] {
   if (node.type === "union")
     return node.columns.filter((_, at) =>
       node.branches.every(({ input, columns }) => of(input).includes(columns[at] as Column)),

@@ -27,7 +27,7 @@ export interface TimeFact {
   readonly isWindow: boolean;
 }
 
-/** Its columns are laid out as in `ReadStep`. */
+/** Its columns are laid out as in `ReadNode`. */
 export interface Scan extends RelationFacts {
   readonly type: "scan";
   readonly source: DataSource;
@@ -43,7 +43,7 @@ export interface Extend {
   readonly definition: Scalar;
 }
 
-/** Gives some columns another identity. It has no step at run time. */
+/** Gives some columns another identity. It has no node at run time. */
 export interface Rename {
   readonly type: "rename";
   readonly input: Relation;

@@ -1,4 +1,4 @@
-/** Columns, and expressions over them. A column is known by its identity, so steps can move without renumbering. */
+/** Columns, and expressions over them. A column is known by its identity, so nodes can move without renumbering. */
 
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import { identityConversion } from "../../../common/values/casts.ts";
@@ -25,7 +25,7 @@ export interface Column {
   readonly windowEnd?: Column;
 }
 
-/** Returns the position of a column in the rows of a step. */
+/** Returns the position of a column in the rows of a node. */
 export type IndexOf = (column: Column) => number;
 
 /** Whether a value is never NULL if these columns are not. */

@@ -1,25 +1,26 @@
-/** The inputs of a step, and the columns that it reads. */
+/** The inputs of a node, and the columns that it reads. */
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { withFacts } from "./facts.ts";
 import type { Relation } from "./relation.ts";
 import { type Column, distinctColumns, type Scalar } from "./scalar.ts";
 
-/** A step can be the input of two others, so a short query can have very many. */
-export const stepsMax = 2000;
+/** A node can be the input of two others, so a short query can have very many. */
+export const nodesMax = 2000;
 
-export function tooManyStepsError(node: SyntaxNode): StatementError {
+export function tooManyNodesError(node: SyntaxNode): StatementError {
   return new StatementError(
     node,
-    `The query has more than ${stepsMax} steps. Make a part of it a view.`,
+    // The released message calls the nodes steps.
+    `The query has more than ${nodesMax} steps. Make a part of it a view.`,
     "program_limit_exceeded",
   );
 }
 
-/** Bounds the work of a rule that visits a shared step once for each use. */
-export function requireFewSteps(relation: Relation, node: SyntaxNode): Relation {
-  const steps = [relation];
-  for (const step of steps) if (steps.push(...inputsOf(step)) > stepsMax) throw tooManyStepsError(node);
+/** Bounds the work of a rule that visits a shared node once for each use. */
+export function requireFewNodes(relation: Relation, node: SyntaxNode): Relation {
+  const nodes = [relation];
+  for (const current of nodes) if (nodes.push(...inputsOf(current)) > nodesMax) throw tooManyNodesError(node);
   return relation;
 }
 
@@ -29,7 +30,7 @@ export function inputsOf(node: Relation): readonly Relation[] {
   return node.type === "union" ? node.branches.map(({ input }) => input) : [node.input];
 }
 
-/** A step whose inputs stay is not copied, so it keeps its twins. */
+/** A node whose inputs stay is not copied, so it keeps its twins. */
 export function mapInputs(node: Relation, map: (input: Relation) => Relation): Relation {
   const inputs = inputsOf(node).map((input) => map(input));
   if (node.type === "scan" || inputsOf(node).every((input, index) => input === inputs[index])) return node;
@@ -39,7 +40,7 @@ export function mapInputs(node: Relation, map: (input: Relation) => Relation): R
   return withFacts({ ...node, branches: node.branches.map((branch, index) => ({ ...branch, input: at(index) })) });
 }
 
-/** The columns in the expressions of this step alone. */
+/** The columns in the expressions of this node alone. */
 export function columnsReadBy(node: Relation): Column[] {
   return scalarsOf(node).flatMap(({ inputs }) => inputs);
 }

@@ -22,7 +22,7 @@ import { columnsReadBy, mapInputs } from "../relations/traverse.ts";
 import { join } from "./place-join-condition.ts";
 import { filter } from "./push-down-filter.ts";
 
-/** A step that adds columns to each row of its first input, and so can move past inner joins. */
+/** A node that adds columns to each row of its first input, and so can move past inner joins. */
 type Attachment = (Extend | Expand | Join) & RelationFacts;
 
 interface JoinGraph {
@@ -52,19 +52,19 @@ function isAttachment(node: Relation): boolean {
   return node.type === "join" ? node.kind === "left" || node.kind === "mark" : ["extend", "expand"].includes(node.type);
 }
 
-function firstInputOf(step: Attachment): Relation {
-  return step.type === "join" ? step.left : step.input;
+function firstInputOf(current: Attachment): Relation {
+  return current.type === "join" ? current.left : current.input;
 }
 
 function innerJoinsOf(node: Relation): Join[] {
   const joins: Join[] = [];
-  const steps = [node];
-  for (const step of steps)
-    if (step.type === "filter") steps.push(step.input);
-    else if (step.type === "join" && step.kind === "inner") {
-      joins.push(step);
-      steps.push(step.left, step.right);
-    } else if (isAttachment(step)) steps.push(firstInputOf(step as Attachment));
+  const nodes = [node];
+  for (const current of nodes)
+    if (current.type === "filter") nodes.push(current.input);
+    else if (current.type === "join" && current.kind === "inner") {
+      joins.push(current);
+      nodes.push(current.left, current.right);
+    } else if (isAttachment(current)) nodes.push(firstInputOf(current as Attachment));
   return joins;
 }
 
@@ -138,33 +138,34 @@ function joinPair(graph: JoinGraph, [left, right]: Pair): void {
   parts.splice(parts.indexOf(right), 1);
 }
 
-function requiredColumns(step: Attachment): Column[] {
-  const compared = step.type === "join" ? step.comparisons.map(({ left }) => left) : [];
-  return [...compared, ...columnsReadBy(step)].filter((column) => firstInputOf(step).columns.includes(column));
+function requiredColumns(current: Attachment): Column[] {
+  const compared = current.type === "join" ? current.comparisons.map(({ left }) => left) : [];
+  return [...compared, ...columnsReadBy(current)].filter((column) => firstInputOf(current).columns.includes(column));
 }
 
 /** Those that conditions wait for. The others come last, so that they see no row that a join drops. */
 function neededAttachments({ attachments, conditions }: JoinGraph): Attachment[] {
   const columns = new Set(conditions.flatMap(({ inputs }) => inputs));
   const needed: Attachment[] = [];
-  for (const step of attachments.toReversed()) {
-    if (!step.columns.some((column) => columns.has(column) && !firstInputOf(step).columns.includes(column))) continue;
-    needed.unshift(step);
-    for (const column of requiredColumns(step)) columns.add(column);
+  for (const current of attachments.toReversed()) {
+    if (!current.columns.some((column) => columns.has(column) && !firstInputOf(current).columns.includes(column)))
+      continue;
+    needed.unshift(current);
+    for (const column of requiredColumns(current)) columns.add(column);
   }
   return needed;
 }
 
-/** Returns false if no part has the columns for one of the steps. */
-function attachFirst({ parts, attachments }: JoinGraph, steps: readonly Attachment[]): boolean {
-  for (const step of steps) {
-    const required = requiredColumns(step);
+/** Returns false if no part has the columns for one of the nodes. */
+function attachFirst({ parts, attachments }: JoinGraph, nodes: readonly Attachment[]): boolean {
+  for (const current of nodes) {
+    const required = requiredColumns(current);
     const input = parts.find(({ columns }) => isSubset(required, columns));
     if (input === undefined) continue;
     parts[parts.indexOf(input)] = withFacts(
-      step.type === "join" ? { ...step, left: input, right: orderJoins(step.right) } : { ...step, input },
+      current.type === "join" ? { ...current, left: input, right: orderJoins(current.right) } : { ...current, input },
     );
-    attachments.splice(attachments.indexOf(step), 1);
+    attachments.splice(attachments.indexOf(current), 1);
     return true;
   }
   return false;

@@ -12,23 +12,23 @@ import type { Extend, Filter, Join, Relation } from "../relations/relation.ts";
 import { isSubset } from "../relations/scalar.ts";
 import { columnsReadBy, inputsOf, mapInputs } from "../relations/traverse.ts";
 
-type Step = (Extend | Filter | Join) & Relation;
+type Movable = (Extend | Filter | Join) & Relation;
 
 export function postponeSubqueries(plan: Relation): Relation {
   const node = mapInputs(plan, postponeSubqueries);
   if (node.type !== "ordered" || node.session || node.calls.every(({ limit }) => limit === undefined)) return node;
   const sorted = [...node.partitionBy, ...node.order.map(({ column }) => column)];
   const needed = new Set([...sorted, ...node.calls.flatMap(({ inputs }) => inputs)]);
-  const [kept, postponed]: [Step[], Step[]] = [[], []];
+  const [kept, postponed]: [Movable[], Movable[]] = [[], []];
   let base = node.input;
-  while (isStep(base)) {
-    const step = base;
-    const input = inputsOf(step)[0] as Relation;
+  while (isMovable(base)) {
+    const current = base;
+    const input = inputsOf(current)[0] as Relation;
     const isNeeded =
-      step.type === "filter" || step.columns.some((each) => needed.has(each) && !input.columns.includes(each));
-    (isNeeded ? kept : postponed).unshift(step);
-    const compared = step.type === "join" ? step.comparisons.map(({ left }) => left) : [];
-    if (isNeeded) for (const column of [...compared, ...columnsReadBy(step)]) needed.add(column);
+      current.type === "filter" || current.columns.some((each) => needed.has(each) && !input.columns.includes(each));
+    (isNeeded ? kept : postponed).unshift(current);
+    const compared = current.type === "join" ? current.comparisons.map(({ left }) => left) : [];
+    if (isNeeded) for (const column of [...compared, ...columnsReadBy(current)]) needed.add(column);
     base = input;
   }
   if (!postponed.some(({ type }) => type === "join")) return node;
@@ -36,11 +36,11 @@ export function postponeSubqueries(plan: Relation): Relation {
 }
 
 /** Whether it returns each row of its first input at most once, and only a filter drops any. */
-function isStep(node: Relation): node is Step {
+function isMovable(node: Relation): node is Movable {
   if (node.type !== "join") return node.type === "extend" || node.type === "filter";
   return node.kind === "mark" || (node.kind === "left" && node.keys.some((key) => isSubset(key, node.left.columns)));
 }
 
-function attach(input: Relation, step: Step): Relation {
-  return withFacts(step.type === "join" ? { ...step, left: input } : { ...step, input });
+function attach(input: Relation, current: Movable): Relation {
+  return withFacts(current.type === "join" ? { ...current, left: input } : { ...current, input });
 }

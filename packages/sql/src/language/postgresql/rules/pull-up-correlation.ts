@@ -1,5 +1,5 @@
 /**
- * The conditions that refer to the outer query move to the top of a subquery, and become those of its join. A step
+ * The conditions that refer to the outer query move to the top of a subquery, and become those of its join. A node
  * over several rows lets an equality pass by working on each of its values.
  *
  *     TOP 3 ORDER BY p.day                  … ON p.author = u.id

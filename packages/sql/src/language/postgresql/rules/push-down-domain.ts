@@ -1,6 +1,6 @@
 /**
- * Any correlated subquery runs for all different outer values at once: their domain is joined below the steps that
- * read them, and partitions the steps above. This is the general unnesting of Neumann and Kemper.
+ * Any correlated subquery runs for all different outer values at once: their domain is joined below the nodes that
+ * read them, and partitions the nodes above. This is the general unnesting of Neumann and Kemper.
  *
  *     TOP 1 ORDER BY r.day DESC          TOP 1 PARTITION BY o.day ORDER BY r.day DESC
  *       FILTER r.day <= o.day     ─▶       JOIN ON r.day <= o.day

@@ -23,11 +23,11 @@ export function filter(input: Relation, condition: Scalar): Relation {
   return withFacts({ type: "filter", input, conditions: [condition] });
 }
 
-/** Returns undefined if the condition must stay above the step. */
+/** Returns undefined if the condition must stay above the node. */
 function pushDown(node: Relation, condition: Scalar): Relation | undefined {
-  const below = (step: Relation & { readonly input: Relation }, allowed: readonly Column[]): Relation | undefined =>
+  const below = (current: Relation & { readonly input: Relation }, allowed: readonly Column[]): Relation | undefined =>
     allowed.length > 0 && isSubset(condition.inputs, allowed)
-      ? withFacts({ ...step, input: filter(step.input, condition) } as Relation)
+      ? withFacts({ ...current, input: filter(current.input, condition) } as Relation)
       : undefined;
   if (readsClock(condition) && !takesClock(node)) return undefined;
   switch (node.type) {

@@ -1,5 +1,5 @@
 /**
- * An upper bound of a rank makes its step a top-N, which does not number the rows beyond it.
+ * An upper bound of a rank makes its node a top-N, which does not number the rows beyond it.
  *
  *     FILTER rank <= 3
  *       OVER ORDER BY votes      ─▶     TOP 3 ORDER BY votes

@@ -25,7 +25,7 @@ import {
   type Scalar,
   tupleType,
 } from "../relations/scalar.ts";
-import { columnsReadBy, mapInputs, requireFewSteps } from "../relations/traverse.ts";
+import { columnsReadBy, mapInputs, requireFewNodes } from "../relations/traverse.ts";
 import { join } from "./place-join-condition.ts";
 
 /** A row is stored once for each branch. */
@@ -42,7 +42,7 @@ export function splitDisjunctions(plan: Relation, query: SyntaxNode): Relation {
   if (kind === "inner") return joinByAny(left, right, equalities, conditions);
   const domain = domainOf(left, columnsReadBy(node));
   const matches = detachDomain(joinByAny(domain, right, equalities, conditions), domain);
-  return requireFewSteps(join(kind, left, matches.relation, matches.conditions, mark), query);
+  return requireFewNodes(join(kind, left, matches.relation, matches.conditions, mark), query);
 }
 
 function equalityOf(branch: readonly Scalar[], left: Relation): Comparison<Scalar> | undefined {

@@ -1,5 +1,5 @@
 /**
- * A join whose right input reads the columns of the left one becomes a plain join. The steps that take one row at a
+ * A join whose right input reads the columns of the left one becomes a plain join. The nodes that take one row at a
  * time move above it, and the rest is decorrelated.
  *
  *     JOIN LATERAL                        EXTEND a.n * b.n

@@ -10,7 +10,7 @@ import { sortedKeyOf, type ViewIndex } from "../../../language/sources/source.ts
 import { ascending } from "../../../storage/stores/sort-keys.ts";
 import { matchOrder, type OrderNeeds, type PathOrder } from "./path-order.ts";
 
-/** What the steps above a scan can make use of. */
+/** What the nodes above a scan can make use of. */
 export interface AccessNeeds extends OrderNeeds {
   /** A join has values for these columns, and needs no other rows. */
   readonly keys: readonly (Column | undefined)[];

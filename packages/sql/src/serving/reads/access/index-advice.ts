@@ -16,7 +16,7 @@ import type { AccessPath } from "./access-path.ts";
 import { allFeeds } from "./feeds.ts";
 import type { IndexesOf } from "./plan-feeds.ts";
 
-/** What the steps above a relation could make use of. */
+/** What the nodes above a relation could make use of. */
 interface Uses {
   /** The columns by which each join or group finds its rows. */
   readonly keys: readonly (readonly Column[])[];
@@ -31,8 +31,8 @@ export function printHints(plan: PlannedStandardSelect): string[] {
   const indexes = adviseIndexes(plan, declaredIndexes);
   if (indexes.length > 0) return indexes.map((statement) => `Hint: It would read fewer rows after ${statement}`);
   const { flows, isBuffered } = planReads(plan, declaredIndexes);
-  const names = [...flows].flatMap(([feed, { firstStep }]) =>
-    feed.type === "range" && firstStep.type === "scan" && feed.paths.some(isWhole) ? [firstStep.source.name] : [],
+  const names = [...flows].flatMap(([feed, { firstNode }]) =>
+    feed.type === "range" && firstNode.type === "scan" && feed.paths.some(isWhole) ? [firstNode.source.name] : [],
   );
   if (!isBuffered || names.length === 0) return [];
   const whole = [...new Set(names)].map(defaultSpelling).join(", ");

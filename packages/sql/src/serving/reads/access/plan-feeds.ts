@@ -17,7 +17,7 @@ import { type AccessNeeds, type AccessPath, chooseAccessPaths, tableRows } from 
 import type { Feed } from "./feeds.ts";
 
 export interface FedRelation extends Pick<Choice, "feed" | "order"> {
-  /** A copy in which no step is the input of two others. */
+  /** A copy in which no node is the input of two others. */
   readonly relation: Relation;
 }
 

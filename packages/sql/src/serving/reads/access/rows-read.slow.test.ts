@@ -58,7 +58,7 @@ test("the groups of a few sorted rows need no store, and keep their rows, order 
   await assert.rejects(small.select(textOf("jsonb_object_agg(assignee, id)", "1 ORDER BY 1")), /cannot be NULL/);
 });
 
-test("a list that is too long for one step is expanded whole", async () => {
+test("a list that is too long for one time slice is expanded whole", async () => {
   assert.equal((await small.select("SELECT generate_series(1, 300 + id) FROM users WHERE id = 1")).rows.length, 301);
 });
 

@@ -5,16 +5,16 @@ import type { Row } from "../../../common/values/sql-value.ts";
 import { estimateBytes } from "../../../common/values/value-bytes.ts";
 import type { PlannedPullQuery } from "../../../language/ksqldb/plan/plan-pull.ts";
 import type { MemoryAccount } from "../query-memory.ts";
-import { bufferedRowsMax, executePullStep, type PullQueryContext, type RowBatches } from "./execute-step.ts";
+import { bufferedRowsMax, executePullNode, type PullQueryContext, type RowBatches } from "./execute-node.ts";
 
 export async function* runPullQuery(
   plan: PlannedPullQuery,
   context: PullQueryContext,
 ): AsyncGenerator<Row, void, undefined> {
-  const { step, orders, shownColumns, limit = Number.POSITIVE_INFINITY } = plan;
+  const { node, orders, shownColumns, limit = Number.POSITIVE_INFINITY } = plan;
   if (limit === 0) return;
   let count = 0;
-  const batches = executePullStep(step, context);
+  const batches = executePullNode(node, context);
   for await (const rows of orders.length === 0 ? batches : sorted(batches, plan, context.memory))
     for (const row of rows) {
       yield row.length === shownColumns ? row : row.slice(0, shownColumns);

@@ -21,10 +21,10 @@ import {
   sourceKeyFormatAndColumns,
 } from "../../../engine/records/source-keys.ts";
 import type { StoredRecord } from "../../../engine/topics/topic-records.ts";
-import type { ReadStep } from "../../../language/planning/steps.ts";
+import type { ReadNode } from "../../../language/planning/plan-nodes.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { MemoryAccount } from "../query-memory.ts";
-import { flatMapInBatches, type RowBatches } from "./execute-step.ts";
+import { flatMapInBatches, type RowBatches } from "./execute-node.ts";
 import type { LookupKey } from "./key-lookup.ts";
 import type { KeyShare } from "./key-share.ts";
 import { LatestByKey, type PackedRecord, packedBytes, packRecord, unpackRecord } from "./latest-records.ts";
@@ -45,13 +45,13 @@ export interface RecordRowsOptions {
 type PositionedRow = PartitionAndTimestamp & { readonly row: Row };
 
 /** For a table, returns only the latest row of each key, without deleted ones. */
-export async function* decodeRecordsToRows(step: ReadStep, records: Batches, options: RecordRowsOptions): RowBatches {
-  const { source } = step;
+export async function* decodeRecordsToRows(node: ReadNode, records: Batches, options: RecordRowsOptions): RowBatches {
+  const { source } = node;
   if (source.kind === "TABLE" && hasIrreproducibleKeyBytes(source)) {
-    yield* flatMapInBatches(await latestRows(step, records, options), ({ row }) => [row]);
+    yield* flatMapInBatches(await latestRows(node, records, options), ({ row }) => [row]);
     return;
   }
-  const changesOf = changeReader(step, options.log);
+  const changesOf = changeReader(node, options.log);
   // Only the latest record of each key is decoded.
   const batches =
     source.kind === "TABLE"
@@ -69,7 +69,7 @@ export async function* decodeRecordsToRows(step: ReadStep, records: Batches, opt
 }
 
 function changeReader(
-  step: ReadStep,
+  node: ReadNode,
   log: ProcessingLog,
   previous?: (key: SerializedKey) => Row | undefined,
 ): (
@@ -77,26 +77,26 @@ function changeReader(
   apply: (change: RowChange, position: PartitionAndTimestamp) => void,
 ) => Promise<void> {
   // `collectLatestRecords` has checked the keys of a table.
-  const changes = new SourceChangeDecoder(step, log, step.source.kind === "TABLE");
-  const keys = serializedKeyType(step.source.window);
+  const changes = new SourceChangeDecoder(node, log, node.source.kind === "TABLE");
+  const keys = serializedKeyType(node.source.window);
   return async (batch, apply) => {
     for (const stored of batch) {
       const { value, timestamp } = stored;
       const headers = stored.headers?.headers ?? [];
-      const preparing = loadRecordSchemas(step.source, { key: stored.key, value, headers });
+      const preparing = loadRecordSchemas(node.source, { key: stored.key, value, headers });
       if (preparing !== undefined) await preparing;
       let key: SerializedKey | null;
       try {
         key = stored.key === null ? null : keys.decode(stored.key);
       } catch (error) {
-        log({ doing: `reading a record of ${step.source.topic}`, reason: messageOf(error) });
+        log({ doing: `reading a record of ${node.source.topic}`, reason: messageOf(error) });
         continue;
       }
       const timeMs = changes.timeOf({ key, value, timestamp, headers });
       const change =
         timeMs < 0
           ? undefined
-          : changes.changeOf({ key, value, timestamp: step.time ? timeMs : timestamp, headers }, stored, previous);
+          : changes.changeOf({ key, value, timestamp: node.time ? timeMs : timestamp, headers }, stored, previous);
       if (change !== undefined) apply(change, stored);
     }
   };
@@ -104,21 +104,21 @@ function changeReader(
 
 /** Such keys are only known after decoding, and a row may depend on the one before it. */
 async function latestRows(
-  step: ReadStep,
+  node: ReadNode,
   records: Batches,
   { log, memory, keys: neededKeys, share, checkCompaction }: RecordRowsOptions,
 ): Promise<Iterable<PositionedRow>> {
   const latest = new LatestByKey<PositionedRow>(
-    step.source.name,
+    node.source.name,
     memory,
     ({ row }) => entryBytes + estimateBytes(row),
     share,
   );
-  const isNeeded = keyFilterOf(step.source, neededKeys);
-  const keys = serializedKeyType(step.source.window);
+  const isNeeded = keyFilterOf(node.source, neededKeys);
+  const keys = serializedKeyType(node.source.window);
   const textOf = (key: SerializedKey): string => latin1(keys.encode(key));
   let usesPreviousRow = false;
-  const changesOf = changeReader(step, log, (key) => {
+  const changesOf = changeReader(node, log, (key) => {
     const previous = latest.items.get(textOf(key))?.row;
     usesPreviousRow ||= previous !== undefined;
     return previous;
@@ -127,7 +127,7 @@ async function latestRows(
     for (const [key, each] of latest.items) if (isRowDeletedByTruncate(each, position)) latest.set(key, null);
     if (latest.items.size === 0) return;
     const reason = `The table was truncated. Rows of other partitions with the same timestamp remain: ${latest.items.size}.`;
-    log({ doing: `reading a record of ${step.source.topic}`, reason });
+    log({ doing: `reading a record of ${node.source.topic}`, reason });
   };
   for await (const batch of records)
     await changesOf(batch, (change, { partition, timestamp }) => {
@@ -135,7 +135,7 @@ async function latestRows(
       else if (change.key !== null && isNeeded(change.key))
         latest.set(textOf(change.key), change.row && { row: change.row, partition, timestamp });
     });
-  if (usesPreviousRow) await checkCompaction?.(step.source.topic);
+  if (usesPreviousRow) await checkCompaction?.(node.source.topic);
   return latest.take();
 }
 

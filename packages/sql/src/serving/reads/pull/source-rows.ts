@@ -10,9 +10,9 @@ import { createCompactionCheck } from "../../../engine/topics/compacted-topics.t
 import { readTopicRecords } from "../../../engine/topics/topic-records.ts";
 import { expressionsOfSelect, type SelectStatement } from "../../../language/ksqldb/parser/select.ts";
 import type { PlanContext } from "../../../language/planning/plan-context.ts";
-import type { ReadStep } from "../../../language/planning/steps.ts";
+import type { ReadNode } from "../../../language/planning/plan-nodes.ts";
 import type { MemoryAccount } from "../query-memory.ts";
-import type { PullQueryContext, RowBatches } from "./execute-step.ts";
+import type { PullQueryContext, RowBatches } from "./execute-node.ts";
 import {
   createRemoteKeyLookup,
   type QueryForwarder,
@@ -58,17 +58,17 @@ export function createSourceReader(
   options: SourceRowsOptions,
 ): PullQueryContext["read"] {
   const needs = { keys: lookupKeysOf(select, context), needsPosition: selectsRecordPosition(select) };
-  return (step) => readSourceRows(step, needs, options);
+  return (node) => readSourceRows(node, needs, options);
 }
 
 export function readSourceRows(
-  step: ReadStep,
+  node: ReadNode,
   { keys, needsPosition }: Pick<RowsRequest, "keys"> & { readonly needsPosition: boolean },
   options: SourceRowsOptions,
 ): RowBatches {
-  if (needsPosition) return topicRows(step, options, keys);
+  if (needsPosition) return topicRows(node, options, keys);
   const { forwardQuery, signal } = options;
-  return sourceRows(step, {
+  return sourceRows(node, {
     ...options,
     keys,
     remoteKeyLookup: forwardQuery && createRemoteKeyLookup(forwardQuery, signal),
@@ -92,17 +92,17 @@ interface RowsRequest extends SourceRowsOptions {
   readonly remoteKeyLookup: RemoteKeyLookup | undefined;
 }
 
-async function* sourceRows(step: ReadStep, options: RowsRequest): RowBatches {
+async function* sourceRows(node: ReadNode, options: RowsRequest): RowBatches {
   const { kafka, queries, signal, isForwarded } = options;
   const { clock } = kafka.cluster.world;
   const endMs = clock.monotonicMs() + (isForwarded ? 0 : restoreWaitMsMax);
   for (let tries = 0; !signal.aborted; tries++) {
-    const unavailable = yield* storedRowsIfAvailable(step, options);
+    const unavailable = yield* storedRowsIfAvailable(node, options);
     if (unavailable === undefined) return;
-    const restoring = unavailable instanceof TableRestoring ? unavailable : restoreErrorOf(step.source, queries);
+    const restoring = unavailable instanceof TableRestoring ? unavailable : restoreErrorOf(node.source, queries);
     // Without a restore the query has failed, or the server that has the task cannot be reached.
-    if (restoring === undefined || (tries === 0 && !isForwarded && (await hasSmallTopic(kafka, step.source)))) {
-      yield* topicRows(step, options, options.keys);
+    if (restoring === undefined || (tries === 0 && !isForwarded && (await hasSmallTopic(kafka, node.source)))) {
+      yield* topicRows(node, options, options.keys);
       return;
     }
     if (clock.monotonicMs() >= endMs) throw restoring;
@@ -112,12 +112,12 @@ async function* sourceRows(step: ReadStep, options: RowsRequest): RowBatches {
 
 /** Returns the reason if no store has the rows now. */
 async function* storedRowsIfAvailable(
-  step: ReadStep,
+  node: ReadNode,
   options: RowsRequest,
 ): AsyncGenerator<readonly Row[], KafkaError | undefined, undefined> {
   let hasBegun = false;
   try {
-    for await (const rows of storedRows(step, options)) {
+    for await (const rows of storedRows(node, options)) {
       hasBegun = true;
       yield rows;
     }
@@ -130,7 +130,7 @@ async function* storedRowsIfAvailable(
 
 /** Throws a retriable KafkaError if the stores are not available. */
 async function* storedRows(
-  { source, time }: ReadStep,
+  { source, time }: ReadNode,
   { queries, keys, remoteKeyLookup, log }: RowsRequest,
 ): RowBatches {
   const store = findTableStore(source, queries);
@@ -149,15 +149,15 @@ async function* storedRows(
   yield batch;
 }
 
-function topicRows(step: ReadStep, options: TopicRowsOptions, keys: RowsRequest["keys"]): RowBatches {
+function topicRows(node: ReadNode, options: TopicRowsOptions, keys: RowsRequest["keys"]): RowBatches {
   const { kafka, signal, log, memory, passBytesMax } = options;
-  if (passBytesMax !== undefined && keys === undefined && step.source.kind === "TABLE")
-    return readTableInPasses(step, options, passBytesMax);
-  const records = readTopicRecords(kafka, new Map([[step.source.topic, "earliest"]]), {
+  if (passBytesMax !== undefined && keys === undefined && node.source.kind === "TABLE")
+    return readTableInPasses(node, options, passBytesMax);
+  const records = readTopicRecords(kafka, new Map([[node.source.topic, "earliest"]]), {
     endsWithLast: true,
     signal,
     log,
     memory,
   });
-  return decodeRecordsToRows(step, records, { log, memory, keys, checkCompaction: createCompactionCheck(kafka, log) });
+  return decodeRecordsToRows(node, records, { log, memory, keys, checkCompaction: createCompactionCheck(kafka, log) });
 }

@@ -7,15 +7,15 @@ import {
   type StoredRecord,
   type TopicRecord,
 } from "../../../engine/topics/topic-records.ts";
-import type { ReadStep } from "../../../language/planning/steps.ts";
-import type { RowBatches } from "./execute-step.ts";
+import type { ReadNode } from "../../../language/planning/plan-nodes.ts";
+import type { RowBatches } from "./execute-node.ts";
 import { KeyShare } from "./key-share.ts";
 import { decodeRecordsToRows } from "./record-rows.ts";
 import type { TopicRowsOptions } from "./source-rows.ts";
 
-export async function* readTableInPasses(step: ReadStep, options: TopicRowsOptions, bytesMax: number): RowBatches {
+export async function* readTableInPasses(node: ReadNode, options: TopicRowsOptions, bytesMax: number): RowBatches {
   const { kafka, signal, log, memory } = options;
-  const { topic } = step.source;
+  const { topic } = node.source;
   const whole = new Map([[topic, "earliest" as const]]);
   const first = await partitionRangesOf(kafka, whole);
   const ranges = new Map(first.map(({ partition, endOffset }) => [partition, { start: 0, end: endOffset }]));
@@ -35,18 +35,18 @@ export async function* readTableInPasses(step: ReadStep, options: TopicRowsOptio
     if (now.some(({ partition, endOffset }) => endOffset !== ranges.get(partition)?.end))
       throw conditionError("serialization_failure", `The topic ${topic} was compacted while it was read. Try again.`);
   }
-  yield* decodeInPasses(step, records, options, bytesMax);
+  yield* decodeInPasses(node, records, options, bytesMax);
 }
 
 /** Each call of `records` must yield the same ones. */
 export async function* decodeInPasses(
-  step: ReadStep,
+  node: ReadNode,
   records: () => AsyncIterable<readonly StoredRecord[]>,
   { kafka, log, memory }: TopicRowsOptions,
   bytesMax: number,
 ): RowBatches {
   const share = new KeyShare(bytesMax);
   const checkCompaction = createCompactionCheck(kafka, log);
-  do yield* decodeRecordsToRows(step, records(), { log, memory, share, checkCompaction });
+  do yield* decodeRecordsToRows(node, records(), { log, memory, share, checkCompaction });
   while (share.advance());
 }

@@ -1,6 +1,6 @@
 /**
  * Operators also compute values that no result needs, as for the other groups of a subquery. This rewrite turns the
- * errors of some expressions into values, which end with the rows and columns that a later step drops.
+ * errors of some expressions into values, which end with the rows and columns that a later node drops.
  *
  * A row whose condition has failed is kept, with the failure in a column of its own, its *taint*. Whatever depends on
  * a tainted row has that failure too. So a result without any failure is the same whatever those values would be.
@@ -43,7 +43,7 @@ export interface Carried {
   readonly taints: readonly Column[];
 }
 
-/** An error in a step with this text is certainly needed. */
+/** An error in a node with this text is certainly needed. */
 export const neededFailureText = "a needed value";
 
 /** The smallest text, so "" wins over all failures. */
@@ -185,7 +185,7 @@ export class FailureCarrier {
     return [added.input, new Map(marked.map((column, at) => [column, added.columns[at] as Column]))];
   }
 
-  /** For a step that any failure in these columns affects as a whole. */
+  /** For a node that any failure in these columns affects as a whole. */
   #require(input: Relation, columns: readonly Column[]): Relation {
     const marked = this.#markedAmong(columns);
     if (marked.length === 0) return input;

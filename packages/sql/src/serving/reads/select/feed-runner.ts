@@ -2,8 +2,8 @@
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import { indexIn } from "../../../engine/dataflow/flow.ts";
+import type { DataflowNode, ScanNode } from "../../../engine/dataflow/nodes.ts";
 import { type Emit, pickColumns } from "../../../engine/dataflow/operators/operator.ts";
-import type { DataflowStep, ScanStep } from "../../../engine/dataflow/steps.ts";
 import type { RangeRequest } from "../../../engine/views/task/result-snapshot.ts";
 import type { Relation } from "../../../language/postgresql/relations/relation.ts";
 import type { DataSource, ViewIndex } from "../../../language/sources/source.ts";
@@ -22,7 +22,7 @@ export interface StoreReader {
   read(request: RangeRequest): Iterable<readonly StoreEntry[]> | AsyncIterable<readonly StoreEntry[]>;
   /** Gets the first entries of each range in one round trip, for reads of single ranges. Only for another server. */
   readonly prefetch?: ((request: RangeRequest) => Promise<void>) | undefined;
-  /** It is laid out as in `ReadStep`. */
+  /** It is laid out as in `ReadNode`. */
   rowOf(entry: StoreEntry): Row;
 }
 
@@ -58,11 +58,11 @@ export class FeedRunner {
     storeOf: (source: DataSource) => StoreReader | undefined,
     context: LocalQueryContext,
   ) {
-    const observers = new Map<DataflowStep, Emit[]>();
+    const observers = new Map<DataflowNode, Emit[]>();
     for (const [feed, flow] of reads.flows) {
       if (feed.type !== "lookup" && (feed.type !== "limit" || this.#counts.has(feed.relation))) continue;
       const observe = feed.type === "lookup" ? this.#keyObserver(feed, flow) : this.#counter(feed.relation);
-      for (const step of flow.branches) observers.set(step, [...(observers.get(step) ?? []), observe]);
+      for (const node of flow.branches) observers.set(node, [...(observers.get(node) ?? []), observe]);
     }
     this.local = new LocalCircuit(reads.root, reads.isAppendOnly, context, {
       observers,
@@ -87,11 +87,11 @@ export class FeedRunner {
     }
   }
 
-  *emit(scans: readonly ScanStep[], rows: readonly Row[]): Generator<Wait, void, undefined> {
+  *emit(scans: readonly ScanNode[], rows: readonly Row[]): Generator<Wait, void, undefined> {
     const { local } = this;
-    for (const step of scans) {
-      const emit = local.circuit.inlets.get(step) as Emit;
-      for (const row of rows) emit(pickColumns(row, step.columns), 1);
+    for (const node of scans) {
+      const emit = local.circuit.inlets.get(node) as Emit;
+      for (const row of rows) emit(pickColumns(row, node.columns), 1);
     }
     local.account();
     if (local.circuit.isFull) yield* local.run(local.circuit.flush());
@@ -103,7 +103,7 @@ export class FeedRunner {
    * pad the rows whose matches are read next.
    */
   flush(feed?: Feed): Generator<Wait, void, undefined> {
-    return this.local.run(this.local.circuit.advance(feed && this.#flowOf(feed).steps));
+    return this.local.run(this.local.circuit.advance(feed && this.#flowOf(feed).nodes));
   }
 
   *#sequence(feeds: readonly Feed[], keys: readonly Row[], count: number | undefined): Feeding {
@@ -111,7 +111,7 @@ export class FeedRunner {
   }
 
   *#range(feed: RangeFeed, keys: readonly Row[], count: number | undefined): Feeding {
-    const scans = [this.#flowOf(feed).firstStep as ScanStep];
+    const scans = [this.#flowOf(feed).firstNode as ScanNode];
     const { batches, isOrdered } = this.#readerOf(feed).read(keys, count);
     const holdsTies = isOrdered && count !== undefined && feed.order === "first columns";
     let [passed, due] = [0, (isOrdered ? count : undefined) ?? Number.POSITIVE_INFINITY];
@@ -184,7 +184,7 @@ export class FeedRunner {
   }
 
   #readerOf(feed: RangeFeed): RangeReader {
-    const { source } = this.#flowOf(feed).firstStep as ScanStep;
+    const { source } = this.#flowOf(feed).firstNode as ScanNode;
     const reader =
       this.#readers.get(feed) ?? new RangeReader(feed, this.#storeOf(source) as StoreReader, this.#context.memory);
     this.#readers.set(feed, reader);

@@ -5,8 +5,8 @@ import { InMemoryStoreRows } from "@samsa/streams/internals";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
 import { Circuit, type CircuitHost } from "../../../engine/dataflow/circuit.ts";
+import type { RepartitionNode } from "../../../engine/dataflow/nodes.ts";
 import type { Work } from "../../../engine/dataflow/operators/operator.ts";
-import type { RepartitionStep } from "../../../engine/dataflow/steps.ts";
 import type { ProcessingLog } from "../../../engine/records/graph-context.ts";
 import type { Change } from "../../../storage/stores/change-set.ts";
 import { groupPrefixLength } from "../../../storage/stores/operator-store.ts";
@@ -20,13 +20,13 @@ export interface LocalQueryContext {
   readonly memory: MemoryAccount;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** Gets the number of further steps that the operators have taken. */
-  readonly onWork?: (steps: number) => void;
+  /** Gets the number of further yields of the operators. */
+  readonly onWork?: (yields: number) => void;
 }
 
 const bufferBytesMin = 4 * 1024 * 1024;
-/** Steps of work between two checks of the clock and the memory. */
-const stepsPerCheck = 16;
+/** Yields between two checks of the clock and the memory. */
+const yieldsPerCheck = 16;
 /** Up to this many insertions, equal results are not merged. */
 const unmergedMax = 1000;
 
@@ -42,7 +42,7 @@ export class LocalCircuit {
   #accountedBytes = 0;
 
   constructor(
-    root: RepartitionStep,
+    root: RepartitionNode,
     isAppendOnly: boolean,
     context: LocalQueryContext,
     options?: Pick<CircuitHost, "observers" | "startsSmall">,
@@ -78,11 +78,11 @@ export class LocalCircuit {
 
   /** Throws if the query needs too much memory. */
   *run(work: Work): Generator<Wait, void, undefined> {
-    let steps = 0;
+    let yields = 0;
     for (const _ of work) {
-      if (++steps % stepsPerCheck > 0) continue;
+      if (++yields % yieldsPerCheck > 0) continue;
       this.account();
-      this.#context.onWork?.(stepsPerCheck);
+      this.#context.onWork?.(yieldsPerCheck);
       if (this.slice.isOver) yield this.slice.pause();
     }
     this.account();

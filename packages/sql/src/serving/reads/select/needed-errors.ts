@@ -84,7 +84,7 @@ async function* runCarrying(
 ): RowBatches {
   const { fields, offset, limit } = plan;
   const carrier = new FailureCarrier((text) => failed.has(doingOf(text)));
-  // This rule computes parts of a condition in steps of their own, whose texts the errors have.
+  // This rule computes parts of a condition in nodes of their own, whose texts the errors have.
   const { relation, taints, order } = carrier.sort(carrier.carry(joinSingleValues(plan.relation)), plan.order);
   const hidden = taints.map((column) => ({ ...column, written: column.name, column, isKey: false }));
   // Pages break their ties by the key, also if this one starts at the first row.

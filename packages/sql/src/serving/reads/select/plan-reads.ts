@@ -3,12 +3,12 @@
 import { buildQueryDataflow } from "../../../engine/dataflow/build-dataflow.ts";
 import type { Flow } from "../../../engine/dataflow/flow.ts";
 import {
-  allSteps,
-  type DataflowStep,
+  allNodes,
+  type DataflowNode,
   printDataflow,
-  type RepartitionStep,
-  type ScanStep,
-} from "../../../engine/dataflow/steps.ts";
+  type RepartitionNode,
+  type ScanNode,
+} from "../../../engine/dataflow/nodes.ts";
 import { isClockCall, isVolatile } from "../../../language/postgresql/expressions/volatile.ts";
 import { callsOfPlan } from "../../../language/postgresql/plan-query.ts";
 import { firstRows } from "../../../language/postgresql/relations/build.ts";
@@ -25,12 +25,12 @@ import type { PlannedStandardSelect } from "./plan-select.ts";
 
 export interface PlannedReads {
   /** Its rows have the fields, and then the values by which they must be sorted. */
-  readonly root: RepartitionStep;
+  readonly root: RepartitionNode;
   readonly order: readonly SortIndex[];
   readonly feed: Feed;
   readonly flows: ReadonlyMap<Feed, FeedFlow>;
   /** The scans of each source that has no feed. */
-  readonly wholeScans: readonly (readonly [ScanStep, ...ScanStep[]])[];
+  readonly wholeScans: readonly (readonly [ScanNode, ...ScanNode[]])[];
   readonly isAppendOnly: boolean;
   /** Each result is final and in its place when it arrives. */
   readonly isStreamed: boolean;
@@ -41,8 +41,8 @@ export interface PlannedReads {
 
 /** That of a feed's relation. */
 export interface FeedFlow extends Flow {
-  readonly firstStep: DataflowStep;
-  readonly steps: ReadonlySet<DataflowStep>;
+  readonly firstNode: DataflowNode;
+  readonly nodes: ReadonlySet<DataflowNode>;
   /** Its rows can wait for a flush. */
   readonly isBuffered: boolean;
 }
@@ -113,18 +113,18 @@ function buildReads(
     if (each.type === "sequence") continue;
     const flow = byRelation.get(each.relation);
     if (flow === undefined) throw new Error("the query plan has lost the input of a feed");
-    const steps = flow.branches.flatMap(allSteps);
+    const nodes = flow.branches.flatMap(allNodes);
     flows.set(each, {
       ...flow,
-      firstStep: steps[0] as DataflowStep,
-      steps: new Set(steps),
+      firstNode: nodes[0] as DataflowNode,
+      nodes: new Set(nodes),
       isBuffered: isBuffered(each.relation),
     });
   }
-  const ranged = [...flows].flatMap(([{ type }, { firstStep }]) => (type === "range" ? [firstStep] : []));
-  const whole = allSteps(root).filter((step): step is ScanStep => step.type === "scan" && !ranged.includes(step));
+  const ranged = [...flows].flatMap(([{ type }, { firstNode }]) => (type === "range" ? [firstNode] : []));
+  const whole = allNodes(root).filter((node): node is ScanNode => node.type === "scan" && !ranged.includes(node));
   // The right sides of joins come first, so that few rows are padded and retracted again.
-  const wholeScans = [...Map.groupBy(whole, ({ source }) => source).values()].reverse() as [ScanStep][];
+  const wholeScans = [...Map.groupBy(whole, ({ source }) => source).values()].reverse() as [ScanNode][];
   return {
     root,
     feed,
@@ -149,8 +149,8 @@ export const declaredIndexes: IndexesOf = (source) => (hasStore(source) ? indexe
 /** For EXPLAIN. */
 export function printReads(plan: PlannedStandardSelect): string {
   const { root, flows } = planReads(plan, declaredIndexes);
-  const notes = new Map<DataflowStep, string>();
-  for (const [feed, { firstStep }] of flows)
-    if (feed.type === "range") notes.set(firstStep, (notes.get(firstStep) ?? "") + printAccessPaths(feed.paths));
+  const notes = new Map<DataflowNode, string>();
+  for (const [feed, { firstNode }] of flows)
+    if (feed.type === "range") notes.set(firstNode, (notes.get(firstNode) ?? "") + printAccessPaths(feed.paths));
   return printDataflow(root, 0, notes);
 }

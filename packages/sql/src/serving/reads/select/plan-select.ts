@@ -6,7 +6,7 @@ import { StatementError } from "../../../common/statement-error.ts";
 import { isSameType } from "../../../common/values/sql-type.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import { buildQueryDataflow } from "../../../engine/dataflow/build-dataflow.ts";
-import type { RepartitionStep } from "../../../engine/dataflow/steps.ts";
+import type { RepartitionNode } from "../../../engine/dataflow/nodes.ts";
 import { withSystemCatalog } from "../../../engine/system-catalog/system-catalog.ts";
 import type { SystemSession } from "../../../engine/system-catalog/system-functions.ts";
 import type { SelectStatement } from "../../../language/ksqldb/parser/select.ts";
@@ -24,7 +24,7 @@ export interface PlannedStandardSelect extends StandardPlan {
   readonly statement: StandardSelect;
   readonly kind: "pull" | "push";
   /** Its rows have the fields, and in a pull query then the values of ORDER BY. */
-  readonly root: RepartitionStep;
+  readonly root: RepartitionNode;
   /** The number of results after which the query ends. */
   readonly limit: number | undefined;
   /** The results that a pull query skips. Neither this nor its limit is in `relation`, and both can be parameters. */

@@ -1,11 +1,11 @@
 /** Runs a pull query in standard SQL: the operators of a view, over the current rows. */
 
 import type { Row } from "../../../common/values/sql-value.ts";
+import type { ScanNode } from "../../../engine/dataflow/nodes.ts";
 import type { Work } from "../../../engine/dataflow/operators/operator.ts";
-import type { ScanStep } from "../../../engine/dataflow/steps.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { Change } from "../../../storage/stores/change-set.ts";
-import { sortInSteps } from "../../../storage/stores/sort-in-steps.ts";
+import { sortIncrementally } from "../../../storage/stores/incremental-sort.ts";
 import { compareRows, orderedKeyOfColumns, type SortIndex } from "../../../storage/stores/sort-keys.ts";
 import { FeedRunner, type StoreReader } from "./feed-runner.ts";
 import type { LocalQueryContext } from "./local-circuit.ts";
@@ -15,14 +15,14 @@ import type { PlannedStandardSelect } from "./plan-select.ts";
 import { isWait, type Wait } from "./waits.ts";
 
 export interface ScanReader {
-  /** Returns the rows that the scans of one source need, laid out as in `ReadStep`. */
-  (scans: readonly [ScanStep, ...ScanStep[]]): AsyncIterable<readonly Row[]>;
+  /** Returns the rows that the scans of one source need, laid out as in `ReadNode`. */
+  (scans: readonly [ScanNode, ...ScanNode[]]): AsyncIterable<readonly Row[]>;
   /** Returns undefined unless the source can be read by ranges. */
   readonly storeOf?: (source: DataSource) => StoreReader | undefined;
 }
 
 const batchLengthMax = 1000;
-/** More results are sorted by keys, and in steps. */
+/** More results are sorted by keys, and incrementally. */
 const comparedMax = 200;
 
 export async function* runStandardPull(...query: Parameters<typeof pullBatches>): AsyncGenerator<Row, void, undefined> {
@@ -100,7 +100,10 @@ function* readFeeds(reads: PlannedReads, runner: FeedRunner, count: number | und
 }
 
 function* sortByKeys(changes: Change[], order: readonly SortIndex[]): Work {
-  const sorted = yield* sortInSteps(changes, (change) => ({ change, key: orderedKeyOfColumns(change.row, order) }));
+  const sorted = yield* sortIncrementally(changes, (change) => ({
+    change,
+    key: orderedKeyOfColumns(change.row, order),
+  }));
   for (const [at, { change }] of sorted.entries()) changes[at] = change;
 }
 

@@ -3,10 +3,10 @@
 import { printIdentifier, printTextLiteral } from "../../../common/parser/names.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { formatSqlValue } from "../../../common/values/value-text.ts";
-import { allSteps, type ScanStep } from "../../../engine/dataflow/steps.ts";
+import { allNodes, type ScanNode } from "../../../engine/dataflow/nodes.ts";
 import { ViewTaskMoved } from "../../../engine/views/task/result-snapshot.ts";
+import type { ReadNode } from "../../../language/planning/plan-nodes.ts";
 import { relationOfSource } from "../../../language/planning/read-source.ts";
-import type { ReadStep } from "../../../language/planning/steps.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { isLogOfRows } from "../../../language/sources/source.ts";
 import { awaitCommits } from "../commits/await-commits.ts";
@@ -101,34 +101,34 @@ function createScanReader(
 ): ScanReader {
   const rowsOf: ScanReader = (scans) => {
     const [{ source }] = scans;
-    const step: ReadStep = {
+    const node: ReadNode = {
       type: "read",
       source: isLogOfRows(source) ? { ...source, kind: "STREAM" } : source,
     };
     const rows =
       views.get(source)?.rows() ??
-      options.snapshot?.rowsOf(step, needsOf(source, scans).keys, options) ??
+      options.snapshot?.rowsOf(node, needsOf(source, scans).keys, options) ??
       options.readOwnRows?.(source, needsOf(source, scans).keys, options) ??
-      readSourceRows(step, needsOf(source, scans), options);
+      readSourceRows(node, needsOf(source, scans), options);
     return withEventLoopYields(rows, options.kafka.cluster.world.clock);
   };
   return Object.assign(rowsOf, { storeOf: (source: DataSource) => views.get(source)?.store ?? own.get(source) });
 }
 
-function scansOf({ root }: PlannedStandardSelect): Map<DataSource, ScanStep[]> {
+function scansOf({ root }: PlannedStandardSelect): Map<DataSource, ScanNode[]> {
   return Map.groupBy(
-    allSteps(root).filter((step) => step.type === "scan"),
+    allNodes(root).filter((node) => node.type === "scan"),
     ({ source }) => source,
   );
 }
 
-function needsOf(source: DataSource, scans: readonly ScanStep[]): ViewNeeds {
+function needsOf(source: DataSource, scans: readonly ScanNode[]): ViewNeeds {
   const { columns } = relationOfSource(source, source.name);
   const names = new Set(scans.flatMap((scan) => scan.columns.map((index) => columns[index]?.name ?? "")));
   return {
     table: source.stored && new TableColumns(source, names),
     get keys() {
-      return scans.length === 1 ? lookupKeysOf(scans[0] as ScanStep) : undefined;
+      return scans.length === 1 ? lookupKeysOf(scans[0] as ScanNode) : undefined;
     },
     needsPosition: [...names].some((name) => recordPositionColumns.has(name)),
   };
@@ -137,11 +137,11 @@ function needsOf(source: DataSource, scans: readonly ScanStep[]): ViewNeeds {
 /** Throws StatementError if the query reads all rows of a table. */
 export function requireKeyLookups(plan: PlannedStandardSelect): void {
   for (const [source, [scan, second]] of scansOf(plan))
-    if (source.kind === "TABLE" && (second !== undefined || lookupKeysOf(scan as ScanStep) === undefined))
+    if (source.kind === "TABLE" && (second !== undefined || lookupKeysOf(scan as ScanNode) === undefined))
       throw new StatementError(plan, tableScanRefusal(source.name));
 }
 
-function lookupKeysOf({ source, restrictionOf }: ScanStep): readonly LookupKey[] | undefined {
+function lookupKeysOf({ source, restrictionOf }: ScanNode): readonly LookupKey[] | undefined {
   const keys = [...relationOfSource(source, source.name).columns.entries()].filter(([, { isKey }]) => isKey);
   return combineLookupKeys(
     keys.map(([index, { name, type }]) =>

@@ -8,7 +8,7 @@ import { fitsEpoch } from "../../../engine/views/task/barriers.ts";
 import { sessionDialectOf, waitTimeoutOf } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { AcknowledgedCommits } from "../commits/acknowledged-commits.ts";
-import type { RowBatches } from "../pull/execute-step.ts";
+import type { RowBatches } from "../pull/execute-node.ts";
 import type { LookupKey } from "../pull/key-lookup.ts";
 import { restorePollIntervalMs, restoreWaitMsMax } from "../pull/restoring-table.ts";
 import type { SourceRowsOptions } from "../pull/source-rows.ts";

@@ -37,7 +37,7 @@ export class TableColumns {
     this.#names = names;
   }
 
-  /** Its rows are laid out as in `ReadStep`. Returns undefined if the copy lacks a column that is read. */
+  /** Its rows are laid out as in `ReadNode`. Returns undefined if the copy lacks a column that is read. */
   readerOf(copy: DataSource): RowOf | undefined {
     if (this.#last?.copy !== copy) this.#last = { copy, rowOf: this.#compile(copy) };
     return this.#last.rowOf;

@@ -15,10 +15,10 @@ import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
 import { partitionRangesOf, type StoredRecord } from "../../../engine/topics/topic-records.ts";
 import { type Epoch, stepsAt } from "../../../engine/views/task/barriers.ts";
 import type { ResultSnapshot } from "../../../engine/views/task/result-snapshot.ts";
-import type { ReadStep } from "../../../language/planning/steps.ts";
+import type { ReadNode } from "../../../language/planning/plan-nodes.ts";
 import { waitTimeoutOf } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
-import type { RowBatches } from "../pull/execute-step.ts";
+import type { RowBatches } from "../pull/execute-node.ts";
 import { decodeRecordsToRows } from "../pull/record-rows.ts";
 import { decodeInPasses } from "../pull/table-passes.ts";
 import type { MemoryAccount } from "../query-memory.ts";
@@ -90,7 +90,7 @@ export class TransactionSnapshot {
   }
 
   /** Reads the topic of a source that has no steps. */
-  rowsOf(step: ReadStep, keys: ViewNeeds["keys"], options: EpochReadOptions): RowBatches {
+  rowsOf(step: ReadNode, keys: ViewNeeds["keys"], options: EpochReadOptions): RowBatches {
     const { log, memory, passBytesMax } = options;
     const records = () => this.#records(step.source, options);
     return passBytesMax !== undefined && keys === undefined && step.source.kind === "TABLE"

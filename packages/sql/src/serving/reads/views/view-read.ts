@@ -8,7 +8,7 @@ import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
 import { hasIrreproducibleKeyBytes } from "../../../engine/records/source-keys.ts";
 import type { ResultSnapshot } from "../../../engine/views/task/result-snapshot.ts";
 import { type DataSource, isLogOfRows, kindInWords } from "../../../language/sources/source.ts";
-import { flatMapInBatches, type RowBatches } from "../pull/execute-step.ts";
+import { flatMapInBatches, type RowBatches } from "../pull/execute-node.ts";
 import type { LookupKey } from "../pull/key-lookup.ts";
 import { LatestByKey, type PackedRecord, packedBytes, unpackRecord } from "../pull/latest-records.ts";
 import { collectLatestRecords, decodeRecordsToRows } from "../pull/record-rows.ts";
@@ -110,7 +110,7 @@ export class ViewRead {
     return (await this.#forward(this.#step)) ?? restoreErrorOfQuery(this.view.running);
   }
 
-  /** Those of the topic. They are laid out as in `ReadStep`. */
+  /** Those of the topic. They are laid out as in `ReadNode`. */
   async *rows(): RowBatches {
     const { kafka, signal, log } = this.#options;
     const target = this.#source;

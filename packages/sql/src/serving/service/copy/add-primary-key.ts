@@ -3,7 +3,7 @@
  * one with its new key, and then the statement is logged.
  *
  * Invariant: the new records are also valid under the old definition, because their values have all columns, and any
- * key can be read as text. So a crash between both steps loses nothing, and running views stay correct.
+ * key can be read as text. So a crash in between loses nothing, and running views stay correct.
  */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
@@ -85,10 +85,10 @@ function rekeyPendingRows<Result>(
     await using stack = new AsyncDisposableStack();
     const spool = stack.use(new RecordSpool(world, state.stateDirectory));
     const highest = serialColumnsOf(keyed);
-    const step = { type: "read", source: { ...source, kind: "STREAM" } } as const;
+    const node = { type: "read", source: { ...source, kind: "STREAM" } } as const;
     const account = memory.openAccount();
     try {
-      for await (const rows of decodeRecordsToRows(step, latestRecords(source, pending), {
+      for await (const rows of decodeRecordsToRows(node, latestRecords(source, pending), {
         log: refuse,
         memory: account,
       })) {

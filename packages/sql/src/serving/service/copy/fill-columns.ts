@@ -1,7 +1,7 @@
 /**
  * New columns whose default differs from row to row, such as `gen_random_uuid()` or a serial one. One transaction adds
  * their fields to the record of each row, and then the statement is logged. The old definition ignores these fields, so
- * a crash between both steps loses nothing.
+ * a crash in between loses nothing.
  */
 import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts";
 import type { FilledColumn } from "../../../engine/catalogue/catalogue-statement.ts";
@@ -14,7 +14,7 @@ import { columnsAsWritten } from "../../../language/sources/field-names.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { jsonOfValue } from "../../../storage/formats/json.ts";
 import { RecordSpool } from "../../copy/record-spool.ts";
-import { flatMapInBatches } from "../../reads/pull/execute-step.ts";
+import { flatMapInBatches } from "../../reads/pull/execute-node.ts";
 import { KeyShare } from "../../reads/pull/key-share.ts";
 import { LatestByKey } from "../../reads/pull/latest-records.ts";
 import { keyIdentifier } from "../../writes/table-records.ts";

@@ -171,10 +171,10 @@ async function encodeAll(
   await using stack = new AsyncDisposableStack();
   const records = stack.use(new RecordSpool(world, state.stateDirectory));
   for await (const rows of rowsOf(data.blocks(), load)) {
-    const steps = encodeLoadedRows(rows, plan);
-    let step = steps.next();
-    while (!step.done) {
-      const request = step.value;
+    const work = encodeLoadedRows(rows, plan);
+    let next = work.next();
+    while (!next.done) {
+      const request = next.value;
       const numbers = request?.type === "numbers" && {
         ...request,
         above: highestNumber([request.above, highest.get(request.column)]),
@@ -184,14 +184,14 @@ async function encodeAll(
         numbers &&
         lease &&
         (await withCurrentRows(load, (rows) => reserveNumbers(source, numbers, { lease, wait }, rows)));
-      step = steps.next(typeof first === "bigint" ? [[first] as Row] : []);
+      next = work.next(typeof first === "bigint" ? [[first] as Row] : []);
     }
     for (const [name, number] of highest) {
       const index = plan.target.fields.findIndex((field) => field.name === name);
-      highest.set(name, highestNumber([number, ...step.value.map(({ row }) => row[index])]));
+      highest.set(name, highestNumber([number, ...next.value.map(({ row }) => row[index])]));
     }
-    for (const { record } of step.value) for (const loss of record.losses) onNotice(loss);
-    await records.add(step.value.map(({ record }, index) => ({ ...record, line: rows[index]?.line ?? 0 })));
+    for (const { record } of next.value) for (const loss of record.losses) onNotice(loss);
+    await records.add(next.value.map(({ record }, index) => ({ ...record, line: rows[index]?.line ?? 0 })));
   }
   stack.move();
   return records;

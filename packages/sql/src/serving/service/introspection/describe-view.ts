@@ -9,7 +9,7 @@ import { formerCopiesOf, sharedTablesOf } from "../../../engine/catalogue/view-s
 import { guaranteeOf } from "../../../engine/catalogue/view-tasks.ts";
 import { versionsOfView } from "../../../engine/catalogue/view-versions.ts";
 import { buildViewDataflow } from "../../../engine/dataflow/build-dataflow.ts";
-import { allSteps, type DataflowStep, storeNames } from "../../../engine/dataflow/steps.ts";
+import { allNodes, type DataflowNode, storeNames } from "../../../engine/dataflow/nodes.ts";
 import type { ViewStatistics } from "../../../engine/running/view-statistics.ts";
 import { spellingOfColumn } from "../../../language/postgresql/binding/sources.ts";
 import { viewTasksOf } from "../../../language/settings/settings.ts";
@@ -139,22 +139,22 @@ function completenessLine({
   return `complete up to: ${completeMs === undefined ? "not known yet" : `${formatTimestamp(completeMs)}Z`}${waiting}`;
 }
 
-/** Steps without a text are left out, as in EXPLAIN. Within one task, a repartition moves nothing. */
+/** Nodes without a text are left out, as in EXPLAIN. Within one task, a repartition moves nothing. */
 function listOperators(
-  root: DataflowStep,
+  root: DataflowNode,
   sizes: ViewStatistics["sizes"],
   isOneTask: boolean,
 ): DescribedView["operators"] {
   const stores = storeNames(root);
   const operators: DescribedView["operators"][number][] = [];
-  const positions = new Map<DataflowStep, number[]>();
-  const add = (step: DataflowStep): number[] => {
-    const inputs = [...new Set(step.inputs.flatMap((input) => positions.get(input) ?? []))];
-    if (step.text === "" || (isOneTask && step.type === "repartition")) return inputs;
-    const keeps = step.type === "operator" ? step.state?.keeps : undefined;
-    const size = sizes.get(stores.get(step) ?? "") ?? "not open";
-    return [operators.push({ text: step.text, inputs, ...(keeps !== undefined && { state: { keeps, size } }) }) - 1];
+  const positions = new Map<DataflowNode, number[]>();
+  const add = (node: DataflowNode): number[] => {
+    const inputs = [...new Set(node.inputs.flatMap((input) => positions.get(input) ?? []))];
+    if (node.text === "" || (isOneTask && node.type === "repartition")) return inputs;
+    const keeps = node.type === "operator" ? node.state?.keeps : undefined;
+    const size = sizes.get(stores.get(node) ?? "") ?? "not open";
+    return [operators.push({ text: node.text, inputs, ...(keeps !== undefined && { state: { keeps, size } }) }) - 1];
   };
-  for (const step of allSteps(root)) positions.set(step, add(step));
+  for (const node of allNodes(root)) positions.set(node, add(node));
   return operators;
 }

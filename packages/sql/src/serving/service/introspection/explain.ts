@@ -4,18 +4,18 @@ import { Builder } from "@samsa/streams";
 import { StatementError } from "../../../common/statement-error.ts";
 import { applyStatement, createPlanContext, isCatalogueStatement } from "../../../engine/catalogue/apply-statement.ts";
 import { findQuery } from "../../../engine/catalogue/catalogue.ts";
-import { sourcesReadByStep } from "../../../engine/catalogue/new-query.ts";
+import { sourcesReadByNode } from "../../../engine/catalogue/new-query.ts";
 import { withDefaultTasks } from "../../../engine/catalogue/view-tasks.ts";
-import { printDataflow } from "../../../engine/dataflow/steps.ts";
+import { printDataflow } from "../../../engine/dataflow/nodes.ts";
 import { processorNameGenerator } from "../../../engine/records/graph-context.ts";
 import { statementNameOf } from "../../../engine/status/remedies.ts";
-import { buildTopologyOfStep } from "../../../engine/topology/build-graph.ts";
+import { buildTopologyOfNode } from "../../../engine/topology/build-graph.ts";
 import type { SelectStatement } from "../../../language/ksqldb/parser/select.ts";
 import { planPullQuery } from "../../../language/ksqldb/plan/plan-pull.ts";
 import { planSelect } from "../../../language/ksqldb/plan/plan-select.ts";
-import { printPlanSteps } from "../../../language/ksqldb/plan/print-steps.ts";
+import { printPlanNodes } from "../../../language/ksqldb/plan/print-nodes.ts";
 import type { PlanContext } from "../../../language/planning/plan-context.ts";
-import type { PlanStep } from "../../../language/planning/steps.ts";
+import type { PlanNode } from "../../../language/planning/plan-nodes.ts";
 import { autoOffsetResetSetting } from "../../../language/settings/settings.ts";
 import { versionOfSession } from "../../../language/settings/statement-version.ts";
 import { timeZoneOf } from "../../../language/settings/time-zone.ts";
@@ -85,16 +85,16 @@ function describeSelect(
   properties: ReadonlyMap<string, string>,
 ): DescribedPlan {
   const isPush = select.emit !== undefined;
-  const { step, columns, window } = isPush ? planSelect(select, plan, undefined) : planPullQuery(select, plan);
+  const { node, columns, window } = isPush ? planSelect(select, plan, undefined) : planPullQuery(select, plan);
   return {
     statementText: `${printStatement(select)};`,
     windowType: window?.type ?? null,
     fields: columns.map(({ name, type }) => ({ name, schema: toSchemaInfo(type) })),
-    sources: [...new Set(sourcesReadByStep(step).map(({ name }) => name))],
+    sources: [...new Set(sourcesReadByNode(node).map(({ name }) => name))],
     sinks: [],
     // A pull query has no graph.
-    topology: isPush ? topologyOf(step, autoOffsetResetSetting(properties)) : "",
-    executionPlan: printPlanSteps(step),
+    topology: isPush ? topologyOf(node, autoOffsetResetSetting(properties)) : "",
+    executionPlan: printPlanNodes(node),
   };
 }
 
@@ -128,9 +128,9 @@ function storageHintsOf({ sources }: PlannedStandardSelect): string[] {
     );
 }
 
-function topologyOf(step: PlanStep, from: "earliest" | "latest"): string {
+function topologyOf(node: PlanNode, from: "earliest" | "latest"): string {
   const builder = new Builder();
-  buildTopologyOfStep(step, {
+  buildTopologyOfNode(node, {
     builder,
     keyFormat: { name: "JSON" },
     from: () => from,

@@ -5,9 +5,9 @@ import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
 import { targetOfQuery } from "../../../engine/catalogue/view-versions.ts";
 import { buildViewDataflow } from "../../../engine/dataflow/build-dataflow.ts";
-import { printDataflow } from "../../../engine/dataflow/steps.ts";
+import { printDataflow } from "../../../engine/dataflow/nodes.ts";
 import { buildQueryTopology } from "../../../engine/running/query-graph.ts";
-import { printPlanSteps } from "../../../language/ksqldb/plan/print-steps.ts";
+import { printPlanNodes } from "../../../language/ksqldb/plan/print-nodes.ts";
 import { viewTasksOf } from "../../../language/settings/settings.ts";
 import type { DescribedQuery, QueryDisplayState, QueryError, QueryInfo } from "../entities.ts";
 import { type IntrospectionContext, type QueryStatus, queryStatusOf } from "./introspection-context.ts";
@@ -54,10 +54,10 @@ export function describePlannedQuery(query: PersistentQuery, { sources }: Catalo
   const { statement, plan, into, reads, properties, isKeeper } = query;
   const target = targetOfQuery(query, { sources });
   if (target === undefined) throw new Error(`${query.id} writes to ${into}, which does not exist`);
-  const steps =
+  const nodes =
     "relation" in plan
       ? printDataflow(buildViewDataflow(plan, viewTasksOf(properties)).root, 1)
-      : printPlanSteps(plan.step, 1);
+      : printPlanNodes(plan.node, 1);
   return {
     id: "",
     statementText: `${statement};`,
@@ -66,7 +66,7 @@ export function describePlannedQuery(query: PersistentQuery, { sources }: Catalo
     sources: [...new Set(reads)],
     sinks: isKeeper ? [] : [into],
     topology: buildQueryTopology(query, target, () => {}).builder.describe(),
-    executionPlan: `${isKeeper ? "KEEP" : "WRITE"} ${into}\n${steps}`,
+    executionPlan: `${isKeeper ? "KEEP" : "WRITE"} ${into}\n${nodes}`,
     overriddenProperties: Object.fromEntries(properties),
     state: null,
     queryType: "PERSISTENT",

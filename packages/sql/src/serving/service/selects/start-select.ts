@@ -5,12 +5,12 @@ import type { Clock } from "@samsa/env";
 import { formatPostgresqlType } from "../../../common/values/postgresql-types.ts";
 import { varcharType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
-import { sourcesReadByStep } from "../../../engine/catalogue/new-query.ts";
+import { sourcesReadByNode } from "../../../engine/catalogue/new-query.ts";
 import type { SelectStatement } from "../../../language/ksqldb/parser/select.ts";
 import { planPullQuery, rowLimitOf } from "../../../language/ksqldb/plan/plan-pull.ts";
 import { type PlannedQuery, planSelect } from "../../../language/ksqldb/plan/plan-select.ts";
 import type { PlanContext } from "../../../language/planning/plan-context.ts";
-import type { ReadStep } from "../../../language/planning/steps.ts";
+import type { ReadNode } from "../../../language/planning/plan-nodes.ts";
 import {
   autoOffsetResetSetting,
   isFreshRead,
@@ -57,11 +57,11 @@ export function startSelect(select: SelectStatement, context: PlanContext, optio
   const plan = planPullQuery(select, context);
   if (!isTableScanEnabled(properties)) requireKeyLookup(select, context);
   const source = createSourceReader(select, context, options);
-  const read = (step: ReadStep) => withEventLoopYields(source(step), clock);
+  const read = (node: ReadNode) => withEventLoopYields(source(node), clock);
   return {
     ...shapeOf(plan),
     limit,
-    rows: pullResults(runPullQuery(plan, { ...options, read }), sourcesReadByStep(plan.step), options),
+    rows: pullResults(runPullQuery(plan, { ...options, read }), sourcesReadByNode(plan.node), options),
   };
 }
 

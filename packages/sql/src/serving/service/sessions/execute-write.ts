@@ -2,9 +2,9 @@
 
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { toBufferView } from "@samsa/values";
+import { mapIncrementally, runInSlices } from "../../../common/parser/incremental-work.ts";
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
-import { mapInSteps, runInSlices } from "../../../common/parser/work-steps.ts";
 import { isSameType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
@@ -17,7 +17,7 @@ import { columnsWithRole, type DataSource, type SourceColumn } from "../../../la
 import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
 import type { WriteRows } from "../../../language/statements/postgresql/write-rows.ts";
 import { fieldNameOf } from "../../../storage/formats/row-format.ts";
-import { sortInSteps } from "../../../storage/stores/sort-in-steps.ts";
+import { sortIncrementally } from "../../../storage/stores/incremental-sort.ts";
 import { runStandardPull } from "../../reads/select/pull.ts";
 import { withScanReader } from "../../reads/select/scan-rows.ts";
 import { awaitFresh } from "../../reads/views/fresh-reads.ts";
@@ -184,13 +184,13 @@ async function addRecords(
   const computed = await computeRows(plan, reads, context, options);
   const written = candidates?.rows ? computed.filter(({ record }) => candidates.rows?.has(nameOf(record))) : computed;
   const names = await runInSlices(
-    mapInSteps(written, ({ record }) => nameOf(record)),
+    mapIncrementally(written, ({ record }) => nameOf(record)),
     world.clock,
   );
   if (candidates !== undefined) candidates.rows ??= new Set(names);
   const lockOf = lockNamerOf(source);
   const locks = hasCaselessKey(source) ? written.map(({ record: { key } }) => lockOf(key as Uint8Array)) : names;
-  const sorting = sortInSteps(
+  const sorting = sortIncrementally(
     locks.filter((name) => name !== undefined),
     (key) => ({ key }),
   );
@@ -206,7 +206,7 @@ async function addRecords(
   )
     return undefined;
   const basis = basisOf(source, reads);
-  const adding = mapInSteps(written, ({ record }, index) => {
+  const adding = mapIncrementally(written, ({ record }, index) => {
     const { key, value, timestamp = Math.floor(world.clock.nowMs()) } = record;
     const row = names[index];
     const position = { partition: -1, offset: pending.records.length, timestamp };
@@ -296,13 +296,13 @@ async function computeRows(
     ...ownRowsOptions({ ...context, writer: reads }, source),
   };
   try {
-    const steps = run();
+    const work = run();
     const slice = new TimeSlice(clock, foregroundSliceMs);
-    for (let step = steps.next(); ; ) {
-      if (step.done) return step.value;
+    for (let next = work.next(); ; ) {
+      if (next.done) return next.value;
       const rows: Row[] = [];
-      if (step.value !== undefined)
-        for await (const row of rowsFor(step.value, source, reads, context, options)) {
+      if (next.value !== undefined)
+        for await (const row of rowsFor(next.value, source, reads, context, options)) {
           memory.add(3 * (entryBytes + estimateBytes(row)));
           rows.push(row);
           if (slice.isOverAfterStep()) await slice.pause();
@@ -310,8 +310,8 @@ async function computeRows(
       else if (slice.isOver) await slice.pause();
       // An aborted read ends early, without an error.
       signal.throwIfAborted();
-      if (step.value?.type === "keys" && hasReservedNumber(rows, source, reads)) throw new ReadOutdated();
-      step = steps.next(rows);
+      if (next.value?.type === "keys" && hasReservedNumber(rows, source, reads)) throw new ReadOutdated();
+      next = work.next(rows);
     }
   } finally {
     memory.close();

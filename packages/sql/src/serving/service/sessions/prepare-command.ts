@@ -2,9 +2,9 @@
 
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { postgresqlDialect } from "../../../common/dialects.ts";
+import { runInSlices, wrapWork } from "../../../common/parser/incremental-work.ts";
 import { readTokens } from "../../../common/parser/lexer.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
-import { runInSlices, wrapSteps } from "../../../common/parser/work-steps.ts";
 import { withSqlErrors } from "../../../common/statement-error.ts";
 import { type SqlType, varcharType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -84,10 +84,10 @@ async function prepareWrite(statement: WriteRows, types: GivenTypes, context: Co
     slice.begin();
     parameters.transactionClock = transactionClockOf(context.session);
     const plan = { ...createPlanContext(catalogue, functions, postgresqlVersion), parameters };
-    const steps = wrapSteps(planWrite(statement, { text, properties, catalogue, plan }), (step) =>
-      withSqlErrors(text, step),
+    const planning = wrapWork(planWrite(statement, { text, properties, catalogue, plan }), (resume) =>
+      withSqlErrors(text, resume),
     );
-    const planned = await runInSlices(steps, context.world.clock);
+    const planned = await runInSlices(planning, context.world.clock);
     if (slice.isOver) await slice.pause();
     return planned;
   };

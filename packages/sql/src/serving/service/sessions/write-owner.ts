@@ -1,4 +1,4 @@
-/** Runs the steps of a transaction at the owner of the writes, and continues them if that changes. */
+/** Runs the requests of a transaction at the owner of the writes, and continues them if that changes. */
 
 import { Deadline } from "@samsa/client/internals";
 import { durationSettingMs } from "../../../language/settings/postgresql-settings.ts";

@@ -2,7 +2,7 @@
 
 import { Deadline } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
-import { runInSlices, type WorkSteps } from "../../../common/parser/work-steps.ts";
+import { type IncrementalWork, runInSlices } from "../../../common/parser/incremental-work.ts";
 import { StatementError, withSqlErrors } from "../../../common/statement-error.ts";
 import { applyStatement, createPlanContext, isCatalogueStatement } from "../../../engine/catalogue/apply-statement.ts";
 import { type Catalogue, findSource } from "../../../engine/catalogue/catalogue.ts";
@@ -79,7 +79,7 @@ export interface StatementContext extends IntrospectionContext {
 export function* validateStatements(
   statements: readonly Statement[],
   { state, session: { properties }, functions, shown, defaultDialect, written: text }: StatementContext,
-): WorkSteps<void> {
+): IncrementalWork<void> {
   let { catalogue } = state;
   const session = new Map(properties);
   let { number } = state.applyOptions(session);
@@ -347,7 +347,7 @@ function planWithoutRows(
   statement: WriteRows,
   context: Omit<SelectContext, "plan">,
   functions: FunctionRegistry,
-): WorkSteps<PlannedWrite> {
+): IncrementalWork<PlannedWrite> {
   const [returned] = statement.returning ?? [];
   if (returned !== undefined)
     throw new StatementError(returned, "RETURNING is only supported over PostgreSQL's protocol.");

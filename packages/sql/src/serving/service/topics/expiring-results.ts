@@ -8,9 +8,9 @@ import { loadRecordSchemas } from "../../../engine/records/row-reader.ts";
 import { SourceChangeDecoder } from "../../../engine/records/source-changes.ts";
 import { readTopicRecords } from "../../../engine/topics/topic-records.ts";
 import type { PlanContext } from "../../../language/planning/plan-context.ts";
+import type { PlannedExpression } from "../../../language/planning/plan-nodes.ts";
 import { relationOfSource } from "../../../language/planning/read-source.ts";
 import { planTimestampColumn } from "../../../language/planning/row-time.ts";
-import type { PlannedExpression } from "../../../language/planning/steps.ts";
 import { type DataSource, eventTimeColumnOf } from "../../../language/sources/source.ts";
 import { fetchRetentions } from "./topic-retention.ts";
 

@@ -7,7 +7,7 @@ import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import type { CatalogueStatement, StatementOutcome } from "../../../engine/catalogue/catalogue-statement.ts";
 import { declaredTasksOf } from "../../../engine/catalogue/view-tasks.ts";
 import { buildViewDataflow } from "../../../engine/dataflow/build-dataflow.ts";
-import { hasClock } from "../../../engine/dataflow/steps.ts";
+import { hasClock } from "../../../engine/dataflow/nodes.ts";
 import { applicationIdOf } from "../../../engine/running/application-id.ts";
 import type { QueryEnvironment } from "../../../engine/running/running-query.ts";
 

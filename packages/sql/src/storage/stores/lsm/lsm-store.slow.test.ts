@@ -56,7 +56,7 @@ for (const [keyLength, valueLength] of [
     for (let step = 0; step < 60; step++) {
       for (let count = 2 ** random.integer(valueLength === 100 ? 11 : 8); count > 0; count--) put(anyKey());
       if (random.integer(3) > 0) {
-        for (const _ of store.saveInSteps())
+        for (const _ of store.saveIncrementally())
           for (const key of [anyKey()]) assert.equal(store.get(key)?.[0], model.get(key)?.[0]);
         if (random.integer(3) === 0) store = new LsmStore(storage);
       }

@@ -26,7 +26,7 @@ import { Run } from "./run.ts";
 import { type TakenEntries, type Tree, TreeCursor } from "./tree-cursor.ts";
 
 type JournalRow = readonly [size: number, items: Uint8Array];
-type Steps = Generator<void, void, undefined>;
+type Work = Generator<void, void, undefined>;
 
 /** What an idle store keeps in memory. It grows with the shards, because a flush writes a run for each. */
 const journal = { bytesPerShard: 32 * 1024, rowsMax: 1000, deletionsMax: 1000 };
@@ -36,7 +36,7 @@ const memtableBytesMax = 16 * 1024 * 1024;
 const skippedMax = 50_000;
 /** With random keys all shards are due at once. So the merges of a flush write only this much, to keep its transaction short. */
 const mergedBytes = { min: 1024 * 1024, perFlushedByte: 6 };
-const clearedPerStep = 64;
+const clearedPerYield = 64;
 
 export class LsmStore implements OperatorStore {
   timestamp = 0;
@@ -128,11 +128,11 @@ export class LsmStore implements OperatorStore {
     this.#rows.thaw();
   }
 
-  *clear(first: string, last: string = first): Steps {
+  *clear(first: string, last: string = first): Work {
     const cursor = this.#cursor;
     const end = last + afterAllKeys;
     for (let entry = cursor.open(first, end, 1); entry !== undefined; ) {
-      for (let count = 0; entry !== undefined && count < clearedPerStep; count++, this.#size--)
+      for (let count = 0; entry !== undefined && count < clearedPerYield; count++, this.#size--)
         entry = cursor.deleteAndNext();
       const key = entry?.key;
       this.#changed();
@@ -157,10 +157,10 @@ export class LsmStore implements OperatorStore {
   }
 
   save(): void {
-    for (const _ of this.saveInSteps());
+    for (const _ of this.saveIncrementally());
   }
 
-  *saveInSteps(): Steps {
+  *saveIncrementally(): Work {
     const [rows, ids, tree, cursor] = [this.#rows, this.#journalIds, this.#tree, this.#cursor];
     if (this.#isChanged) {
       const bytesMax = Math.min(journaledBytesMax, journal.bytesPerShard * tree.shards.length);
@@ -179,7 +179,7 @@ export class LsmStore implements OperatorStore {
     if (this.#tree.memtable.bytes > memtableBytesMax || this.#cursor.skipped > skippedMax) this.save();
   }
 
-  *#flush(): Steps {
+  *#flush(): Work {
     const { memtable, shards, bounds } = this.#tree;
     const [firstKey, lastKey] = [new Entry(), new Entry()];
     let budget = Math.max(mergedBytes.min, mergedBytes.perFlushedByte * memtable.bytes);

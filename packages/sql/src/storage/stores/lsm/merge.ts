@@ -18,7 +18,7 @@ export interface Merge {
 
 /** The size of a shard after a split. */
 const shardBytes = 1024 * 1024;
-const entriesPerStep = 64;
+const entriesPerYield = 64;
 
 class Cursor {
   block: Block;
@@ -79,7 +79,7 @@ export function* mergeRuns({ blocks, runs, isWhole, bound }: Merge, rows: LsmRow
     }
     if (!isWhole || !entry.isDeletion) builder.add(entry);
     least.advance(1);
-    if (count % entriesPerStep === 0) yield;
+    if (count % entriesPerYield === 0) yield;
   }
   builder.finish();
   const entries = results[0]?.entries ?? 0;

@@ -6,34 +6,34 @@ interface Keyed {
   readonly key: string;
 }
 
-type Steps<Result> = Generator<void, Result, undefined>;
+type Work<Result> = Generator<void, Result, undefined>;
 
-const itemsPerStep = 256;
+const itemsPerYield = 256;
 /** Up to `min` items are compared with each other. More than `max` are sorted in halves, and merged. */
 const radix = { min: 16, max: 2 ** 16, characters: 4, passesMax: 8 };
 
 const byKey = (one: Keyed, other: Keyed): number => compareKeys(one.key, other.key);
 
 /** Sorts the results of `map` by their keys. */
-export function* sortInSteps<Item, Result extends Keyed>(
+export function* sortIncrementally<Item, Result extends Keyed>(
   items: readonly Item[],
   map: (item: Item) => Result,
-): Steps<Result[]> {
+): Work<Result[]> {
   if (items.length <= radix.min) return items.map(map).sort(byKey);
   if (items.length > radix.max) {
-    const left = yield* sortInSteps(items.slice(0, items.length >> 1), map);
-    return yield* merge(left, yield* sortInSteps(items.slice(items.length >> 1), map));
+    const left = yield* sortIncrementally(items.slice(0, items.length >> 1), map);
+    return yield* merge(left, yield* sortIncrementally(items.slice(items.length >> 1), map));
   }
   const all: Result[] = [];
-  for (const item of items) if (all.push(map(item)) % itemsPerStep === 0) yield;
+  for (const item of items) if (all.push(map(item)) % itemsPerYield === 0) yield;
   yield* sortByRadix(all, 0, all.length, 0, radix.passesMax);
   return all;
 }
 
 /** For lists that a buffer limits. */
 export function sortAtOnce<Item, Result extends Keyed>(items: readonly Item[], map: (item: Item) => Result): Result[] {
-  for (const steps = sortInSteps(items, map); ; ) {
-    const { done, value } = steps.next();
+  for (const work = sortIncrementally(items, map); ; ) {
+    const { done, value } = work.next();
     if (done) return value;
   }
 }
@@ -42,7 +42,7 @@ export function sortAtOnce<Item, Result extends Keyed>(items: readonly Item[], m
  * Sorts a part whose keys share `known` characters. The next ones and the item's index become one number, and numbers
  * sort faster than strings. Items that tie need another pass.
  */
-function* sortByRadix(all: Keyed[], start: number, end: number, known: number, passes: number): Steps<void> {
+function* sortByRadix(all: Keyed[], start: number, end: number, known: number, passes: number): Work<void> {
   const part = all.slice(start, end);
   if (passes === 0) {
     for (const [index, item] of part.sort(byKey).entries()) all[start + index] = item;
@@ -52,7 +52,7 @@ function* sortByRadix(all: Keyed[], start: number, end: number, known: number, p
   const numbers = new Float64Array(part.length);
   for (let index = 0; index < part.length; index++) {
     numbers[index] = digitsOf((part[index] as Keyed).key, shared) * radix.max + index;
-    if ((index + 1) % itemsPerStep === 0) yield;
+    if ((index + 1) % itemsPerYield === 0) yield;
   }
   numbers.sort();
   for (let index = 0, tieStart = start; index < part.length; ) {
@@ -94,13 +94,13 @@ function sortByInsertion(all: Keyed[], start: number, end: number): void {
   }
 }
 
-function* merge<Item extends Keyed>(left: Item[], right: Item[]): Steps<Item[]> {
+function* merge<Item extends Keyed>(left: Item[], right: Item[]): Work<Item[]> {
   if ((left.at(-1) as Item).key <= (right[0] as Item).key) return left.concat(right);
   const merged: Item[] = [];
   let [one, other] = [0, 0];
   while (one < left.length && other < right.length) {
     const isLeft = (left[one] as Item).key <= (right[other] as Item).key;
-    if (merged.push((isLeft ? left[one++] : right[other++]) as Item) % itemsPerStep === 0) yield;
+    if (merged.push((isLeft ? left[one++] : right[other++]) as Item) % itemsPerYield === 0) yield;
   }
   return merged.concat(left.slice(one), right.slice(other));
 }

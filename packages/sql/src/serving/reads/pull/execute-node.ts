@@ -1,5 +1,5 @@
 /**
- * Runs the steps of a pull query over the current rows. The steps are the same as for persistent queries, but without
+ * Runs the nodes of a pull query over the current rows. The nodes are the same as for persistent queries, but without
  * streams: groups, joins and tables are kept in memory.
  */
 
@@ -8,9 +8,9 @@ import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
 import { evaluateOrLog, type ProcessingLog } from "../../../engine/records/graph-context.ts";
 import { createGroupAggregator, nullGroupKeyReason } from "../../../engine/topology/group-aggregator.ts";
-import { expandTableFunctionRows } from "../../../engine/topology/row-steps.ts";
+import { expandTableFunctionRows } from "../../../engine/topology/row-nodes.ts";
 import { dialectHint, standardResults, standardRows } from "../../../language/ksqldb/differences.ts";
-import type { AggregateStep, JoinSide, JoinStep, PlanStep, ReadStep } from "../../../language/planning/steps.ts";
+import type { AggregateNode, JoinNode, JoinSide, PlanNode, ReadNode } from "../../../language/planning/plan-nodes.ts";
 import { rowValueType } from "../../../storage/formats/row-bytes.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 
@@ -18,8 +18,8 @@ import type { MemoryAccount } from "../query-memory.ts";
 export type RowBatches = AsyncGenerator<readonly Row[], void, undefined>;
 
 export interface PullQueryContext {
-  /** Reads the current rows of a stream or table, laid out as in `ReadStep`. */
-  readonly read: (step: ReadStep) => AsyncIterable<readonly Row[]>;
+  /** Reads the current rows of a stream or table, laid out as in `ReadNode`. */
+  readonly read: (node: ReadNode) => AsyncIterable<readonly Row[]>;
   readonly log: ProcessingLog;
   readonly memory: MemoryAccount;
 }
@@ -29,33 +29,33 @@ export const bufferedRowsMax = 1_000_000;
 /** Rows that are returned in one batch. */
 const batchMax = 500;
 
-export async function* executePullStep(step: PlanStep, context: PullQueryContext): RowBatches {
+export async function* executePullNode(node: PlanNode, context: PullQueryContext): RowBatches {
   const { log } = context;
-  switch (step.type) {
+  switch (node.type) {
     case "read":
-      yield* context.read(step);
+      yield* context.read(node);
       return;
     case "filter":
-      for await (const rows of executePullStep(step.from, context))
-        yield rows.filter((row) => evaluateOrLog(step.condition, row, log) === true);
+      for await (const rows of executePullNode(node.from, context))
+        yield rows.filter((row) => evaluateOrLog(node.condition, row, log) === true);
       return;
     case "project":
-      for await (const rows of executePullStep(step.from, context))
-        yield rows.map((row) => step.columns.map((column) => evaluateOrLog(column, row, log)));
+      for await (const rows of executePullNode(node.from, context))
+        yield rows.map((row) => node.columns.map((column) => evaluateOrLog(column, row, log)));
       return;
     case "rekey":
       // The key is not used here.
-      yield* executePullStep(step.from, context);
+      yield* executePullNode(node.from, context);
       return;
     case "explode":
-      for await (const rows of executePullStep(step.from, context))
-        yield* flatMapInBatches(rows, (row) => expandTableFunctionRows(step, row, log));
+      for await (const rows of executePullNode(node.from, context))
+        yield* flatMapInBatches(rows, (row) => expandTableFunctionRows(node, row, log));
       return;
     case "aggregate":
-      yield* aggregated(step, context);
+      yield* aggregated(node, context);
       return;
     case "join":
-      yield* joined(step, context);
+      yield* joined(node, context);
   }
 }
 
@@ -69,15 +69,15 @@ interface Group {
   bytes: number;
 }
 
-async function* aggregated(step: AggregateStep, context: PullQueryContext): RowBatches {
+async function* aggregated(node: AggregateNode, context: PullQueryContext): RowBatches {
   const { log, memory } = context;
-  const { groupBy, calls } = step;
+  const { groupBy, calls } = node;
   const { initial, add, results } = createGroupAggregator(calls, log);
   const doing = `grouping by ${groupBy.map(({ text }) => text).join(", ")}`;
   const groups = new Map<string, Group>();
   // Without GROUP BY there is always one group, even without rows.
   if (groupBy.length === 0) groups.set(textOf([]), { by: [], states: initial(), rowCount: 0, bytes: 0 });
-  for await (const rows of executePullStep(step.from, context))
+  for await (const rows of executePullNode(node.from, context))
     for (const row of rows) {
       const by = groupBy.map((each) => evaluateOrLog(each, row, log));
       // As in persistent queries, a row with NULL in GROUP BY is skipped.
@@ -99,10 +99,10 @@ async function* aggregated(step: AggregateStep, context: PullQueryContext): RowB
       group.bytes = 2 * entryBytes + key.length + estimateBytes(by) + estimateBytes(group.states);
       memory.add(group.bytes - before);
     }
-  yield* flatMapInBatches(groups.values(), (group) => [rowOfGroup(group, results(group.states), step)]);
+  yield* flatMapInBatches(groups.values(), (group) => [rowOfGroup(group, results(group.states), node)]);
 }
 
-function rowOfGroup({ by, rowCount, nullCounts }: Group, results: Row, { calls }: AggregateStep): Row {
+function rowOfGroup({ by, rowCount, nullCounts }: Group, results: Row, { calls }: AggregateNode): Row {
   const row = [...by, ...results];
   const standard = results.map((result, index) => {
     const convert = standardResults.get(calls[index]?.name ?? "");
@@ -140,8 +140,8 @@ function checkSize({ size }: { readonly size: number }): void {
 }
 
 /** Indexes the rows of the right side by key, and then reads the left side. */
-async function* joined(step: JoinStep, context: PullQueryContext): RowBatches {
-  const { left, right, kind, hasKeyColumn } = step;
+async function* joined(node: JoinNode, context: PullQueryContext): RowBatches {
+  const { left, right, kind, hasKeyColumn } = node;
   const others = await byKey(right, context);
   const met = new Set<Row>();
   const together = (leftRow: Row | undefined, rightRow: Row | undefined, key: SqlValue): Row => {
@@ -155,16 +155,16 @@ async function* joined(step: JoinStep, context: PullQueryContext): RowBatches {
     if (matches.length === 0 && (kind === "left" || kind === "outer")) yield together(row, undefined, key);
     for (const match of matches) yield together(row, match, key);
   }
-  for await (const rows of executePullStep(left.step, context)) yield* flatMapInBatches(rows, joinedTo);
+  for await (const rows of executePullNode(left.node, context)) yield* flatMapInBatches(rows, joinedTo);
   if (kind !== "right" && kind !== "outer") return;
   const alone = [...others.values()].flat().filter((row) => !met.has(row));
   yield* flatMapInBatches(alone, (row) => [together(undefined, row, evaluateOrLog(right.on, row, context.log))]);
 }
 
-async function byKey({ step, on }: JoinSide, context: PullQueryContext): Promise<Map<string, Row[]>> {
+async function byKey({ node, on }: JoinSide, context: PullQueryContext): Promise<Map<string, Row[]>> {
   const rowsByKey = new Map<string, Row[]>();
   const count = { size: 0 };
-  for await (const rows of executePullStep(step, context))
+  for await (const rows of executePullNode(node, context))
     for (const row of rows) {
       const key = textOf([evaluateOrLog(on, row, context.log)]);
       const same = rowsByKey.get(key);

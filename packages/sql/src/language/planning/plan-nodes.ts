@@ -1,5 +1,5 @@
 /**
- * The plan of a query: a tree of steps whose leaves read topics. `print-steps.ts` prints it, and `graph/` builds a
+ * The plan of a query: a tree of nodes whose leaves read topics. `print-nodes.ts` prints it, and `graph/` builds a
  * streams graph from it.
  */
 
@@ -19,10 +19,10 @@ export interface PlannedExpression {
   readonly lossesOf?: ((row: Row) => Iterable<string>) | undefined;
 }
 
-export type PlanStep = ReadStep | JoinStep | FilterStep | ExplodeStep | RekeyStep | AggregateStep | ProjectStep;
+export type PlanNode = ReadNode | JoinNode | FilterNode | ExplodeNode | RekeyNode | AggregateNode | ProjectNode;
 
 /** The columns of a row: the value, headers, ROWTIME, ROWPARTITION, ROWOFFSET, the key, and its window. */
-export interface ReadStep {
+export interface ReadNode {
   readonly type: "read";
   readonly source: DataSource;
   /** The timestamp of a row; by default that of the record. */
@@ -30,7 +30,7 @@ export interface ReadStep {
 }
 
 /** The columns of a row: those of the left side, those of the right side, and the key if `hasKeyColumn`. */
-export interface JoinStep {
+export interface JoinNode {
   readonly type: "join";
   readonly kind: JoinKind;
   readonly left: JoinSide;
@@ -45,7 +45,7 @@ export interface JoinStep {
 export type JoinKind = "inner" | "left" | "right" | "outer";
 
 export interface JoinSide {
-  readonly step: PlanStep;
+  readonly node: PlanNode;
   /** The number of columns. */
   readonly width: number;
   readonly isTable: boolean;
@@ -54,16 +54,16 @@ export interface JoinSide {
   readonly isKey: boolean;
 }
 
-export interface FilterStep {
+export interface FilterNode {
   readonly type: "filter";
-  readonly from: PlanStep;
+  readonly from: PlanNode;
   readonly condition: PlannedExpression;
 }
 
 /** Turns a row into several: each has one more column for each of these calls. */
-export interface ExplodeStep {
+export interface ExplodeNode {
   readonly type: "explode";
-  readonly from: PlanStep;
+  readonly from: PlanNode;
   readonly calls: readonly TableFunctionCall[];
 }
 
@@ -80,16 +80,16 @@ export interface KeyExpression extends PlannedExpression {
 }
 
 /** Changes the key of the records; removes it if `by` is empty. The row stays the same. */
-export interface RekeyStep {
+export interface RekeyNode {
   readonly type: "rekey";
-  readonly from: PlanStep;
+  readonly from: PlanNode;
   readonly by: readonly KeyExpression[];
 }
 
 /** The columns of a row: the GROUP BY values, the results of the aggregate functions, and the window. */
-export interface AggregateStep {
+export interface AggregateNode {
   readonly type: "aggregate";
-  readonly from: PlanStep;
+  readonly from: PlanNode;
   readonly groupBy: readonly PlannedExpression[];
   /** The records are already keyed by the GROUP BY values. */
   readonly isKey: boolean;
@@ -124,8 +124,8 @@ export function toKeyWindow(window: AggregationWindow | undefined): KeyWindow | 
 }
 
 /** Replaces the columns of a row. The key stays the same. */
-export interface ProjectStep {
+export interface ProjectNode {
   readonly type: "project";
-  readonly from: PlanStep;
+  readonly from: PlanNode;
   readonly columns: readonly PlannedExpression[];
 }

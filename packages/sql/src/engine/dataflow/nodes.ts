@@ -1,6 +1,6 @@
 /**
  * A plan as it runs: operators, with a repartition wherever rows must meet. Columns are positions here. It is a tree,
- * except that in a consistent view a step can be the input of several.
+ * except that in a consistent view a node can be the input of several.
  */
 
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
@@ -10,24 +10,24 @@ import type { JoinOptions } from "./operators/join.ts";
 import type { ChangeContext, ChangeOperator } from "./operators/operator.ts";
 import type { SmallOperator } from "./operators/small-state.ts";
 
-export type DataflowStep = ScanStep | RepartitionStep | OperatorStep | LookupStep;
+export type DataflowNode = ScanNode | RepartitionNode | OperatorNode | LookupInputNode;
 
 export type Signature = string | number | boolean | undefined | readonly Signature[];
 
 interface Described {
   /** For EXPLAIN. */
   readonly text: string;
-  readonly inputs: readonly DataflowStep[];
+  readonly inputs: readonly DataflowNode[];
   /** What decides the positions and the meaning of its values. Stored views have its hash: see fingerprint.ts. */
   readonly signature?: Signature;
 }
 
-export interface ScanStep extends Described {
+export interface ScanNode extends Described {
   readonly type: "scan";
   readonly source: DataSource;
-  /** The positions of the needed columns in the layout of `ReadStep`. */
+  /** The positions of the needed columns in the layout of `ReadNode`. */
   readonly columns: readonly number[];
-  /** Set if the step emits a `TableRecord` for each record, instead of a row. */
+  /** Set if the node emits a `TableRecord` for each record, instead of a row. */
   readonly key: readonly number[] | undefined;
   /** The values to which conditions restrict the column at this position. */
   readonly restrictionOf: (index: number) => readonly SqlValue[] | undefined;
@@ -36,7 +36,7 @@ export interface ScanStep extends Described {
 }
 
 /** Merges its inputs. */
-export interface RepartitionStep extends Described {
+export interface RepartitionNode extends Described {
   readonly type: "repartition";
   readonly partitions: number;
   /** Returns the group whose hash chooses the partition; undefined for all partitions. */
@@ -44,14 +44,14 @@ export interface RepartitionStep extends Described {
 }
 
 /** Its changes come from the stored tables in the view's task. */
-export interface LookupStep extends Described {
+export interface LookupInputNode extends Described {
   readonly type: "lookup";
   readonly root: LookupNode;
   /** Whether a load scans the leftmost table by its key, instead of in the order of its first join. */
   readonly loadsByKey: boolean;
 }
 
-export interface OperatorStep extends Described {
+export interface OperatorNode extends Described {
   readonly type: "operator";
   /** Undefined without a store. */
   readonly state?: { readonly kind: string; readonly keeps: string };
@@ -62,12 +62,12 @@ export interface OperatorStep extends Described {
   readonly join?: Omit<JoinOptions, "conditions"> & {
     readonly conditionsFor: (context: Pick<ChangeContext, "report">) => JoinOptions["conditions"];
   };
-  readonly create: (context: StepContext) => ChangeOperator;
+  readonly create: (context: OperatorContext) => ChangeOperator;
   /** Has the same results in another order, and needs no store while its input is small. */
-  readonly createSmall?: ((context: StepContext) => SmallOperator) | undefined;
+  readonly createSmall?: ((context: OperatorContext) => SmallOperator) | undefined;
 }
 
-export interface StepContext extends ChangeContext {
+export interface OperatorContext extends ChangeContext {
   /** The value of `now()`. */
   readonly nowMs: () => number;
   /** Whether the watermark of the current row is above this time. */
@@ -77,41 +77,41 @@ export interface StepContext extends ChangeContext {
   readonly partitionCount?: (() => number) | undefined;
 }
 
-/** Each step comes once, after its inputs. */
-export function allSteps(step: DataflowStep): DataflowStep[] {
-  const steps = new Set<DataflowStep>();
-  const add = (each: DataflowStep): void => {
-    if (steps.has(each)) return;
+/** Each node comes once, after its inputs. */
+export function allNodes(node: DataflowNode): DataflowNode[] {
+  const nodes = new Set<DataflowNode>();
+  const add = (each: DataflowNode): void => {
+    if (nodes.has(each)) return;
     for (const input of each.inputs) add(input);
-    steps.add(each);
+    nodes.add(each);
   };
-  add(step);
-  return [...steps];
+  add(node);
+  return [...nodes];
 }
 
-export function hasClock(root: DataflowStep): boolean {
-  return allSteps(root).some((step) => step.type === "operator" && step.state?.kind === "clock");
+export function hasClock(root: DataflowNode): boolean {
+  return allNodes(root).some((node) => node.type === "operator" && node.state?.kind === "clock");
 }
 
-/** Names the stores, such as `join-2`. The names are in those of changelogs, so a stored view must keep its steps. */
-export function storeNames(root: DataflowStep): Map<DataflowStep, string> {
-  const stateful = allSteps(root).flatMap((step) =>
-    step.type === "operator" && step.state ? [[step, step.state.kind] as const] : [],
+/** Names the stores, such as `join-2`. The names are in those of changelogs, so a stored view must keep its nodes. */
+export function storeNames(root: DataflowNode): Map<DataflowNode, string> {
+  const stateful = allNodes(root).flatMap((node) =>
+    node.type === "operator" && node.state ? [[node, node.state.kind] as const] : [],
   );
-  return new Map(stateful.map(([step, kind], index) => [step, `${kind}-${index + 1}`]));
+  return new Map(stateful.map(([node, kind], index) => [node, `${kind}-${index + 1}`]));
 }
 
-export function printDataflow(root: DataflowStep, depth = 0, notes?: ReadonlyMap<DataflowStep, string>): string {
+export function printDataflow(root: DataflowNode, depth = 0, notes?: ReadonlyMap<DataflowNode, string>): string {
   const names = storeNames(root);
-  const printed = new Set<DataflowStep>();
-  const print = (step: DataflowStep, indent: string): string[] => {
-    if (printed.has(step)) return [`${indent}${step.text} [shares ${names.get(step)}]`];
-    if (names.has(step)) printed.add(step);
-    const state = step.type === "operator" && step.state ? ` [${names.get(step)} keeps ${step.state.keeps}]` : "";
-    if (step.text === "") return step.inputs.flatMap((input) => print(input, indent));
+  const printed = new Set<DataflowNode>();
+  const print = (node: DataflowNode, indent: string): string[] => {
+    if (printed.has(node)) return [`${indent}${node.text} [shares ${names.get(node)}]`];
+    if (names.has(node)) printed.add(node);
+    const state = node.type === "operator" && node.state ? ` [${names.get(node)} keeps ${node.state.keeps}]` : "";
+    if (node.text === "") return node.inputs.flatMap((input) => print(input, indent));
     return [
-      indent + step.text + state + (notes?.get(step) ?? ""),
-      ...step.inputs.flatMap((input) => print(input, `${indent}  `)),
+      indent + node.text + state + (notes?.get(node) ?? ""),
+      ...node.inputs.flatMap((input) => print(input, `${indent}  `)),
     ];
   };
   return print(root, "  ".repeat(depth)).join("\n");

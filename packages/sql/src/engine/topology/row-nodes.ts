@@ -1,17 +1,17 @@
-/** Stateless steps, which work on one row at a time. */
+/** Stateless nodes, which work on one row at a time. */
 
 import { messageOf } from "@samsa/env";
 import { bytes, type ValueType } from "@samsa/streams";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { takeValueLosses } from "../../common/values/value-losses.ts";
 import type {
-  ExplodeStep,
-  FilterStep,
+  ExplodeNode,
+  FilterNode,
   KeyExpression,
   PlannedExpression,
-  ProjectStep,
-  RekeyStep,
-} from "../../language/planning/steps.ts";
+  ProjectNode,
+  RekeyNode,
+} from "../../language/planning/plan-nodes.ts";
 import { rowValueType } from "../../storage/formats/row-bytes.ts";
 import {
   type KeyFormatAndColumns,
@@ -25,7 +25,7 @@ import { evaluateOrLog, logValueLosses, type ProcessingLog, type TopologyContext
 import { createKeyWriter } from "../records/key-writer.ts";
 
 export function filterRows(
-  { condition }: FilterStep,
+  { condition }: FilterNode,
   flow: RowStreamOrTable,
   { log }: TopologyContext,
 ): RowStreamOrTable {
@@ -40,7 +40,7 @@ export function filterRows(
 }
 
 export function projectRows(
-  { columns }: ProjectStep,
+  { columns }: ProjectNode,
   flow: RowStreamOrTable,
   { log }: TopologyContext,
 ): RowStreamOrTable {
@@ -68,13 +68,13 @@ function throughRows({ rowOf, ...stores }: MaterializedStore, next: (row: Row) =
   };
 }
 
-export function explodeRows(step: ExplodeStep, flow: RowStream, { log }: TopologyContext): RowStream {
-  const explode = (row: Row): Row[] => (row === null ? [] : expandTableFunctionRows(step, row, log));
+export function explodeRows(node: ExplodeNode, flow: RowStream, { log }: TopologyContext): RowStream {
+  const explode = (row: Row): Row[] => (row === null ? [] : expandTableFunctionRows(node, row, log));
   return { ...flow, stream: flow.stream.flatMapValues(explode, { value: rowValueType }) };
 }
 
 /** Returns as many rows as the longest array has items; shorter arrays are padded with null. */
-export function expandTableFunctionRows({ calls }: ExplodeStep, row: Row, log: ProcessingLog): Row[] {
+export function expandTableFunctionRows({ calls }: ExplodeNode, row: Row, log: ProcessingLog): Row[] {
   const lists = calls.map((call): readonly SqlValue[] => {
     takeValueLosses();
     try {
@@ -90,7 +90,7 @@ export function expandTableFunctionRows({ calls }: ExplodeStep, row: Row, log: P
   return Array.from({ length }, (_, index) => [...row, ...lists.map((items) => items[index] ?? null)]);
 }
 
-export function rekeyRows({ by }: RekeyStep, flow: RowStream, context: TopologyContext): RowStream {
+export function rekeyRows({ by }: RekeyNode, flow: RowStream, context: TopologyContext): RowStream {
   const columns = by.map(({ type }, index) => ({ name: `KEY_${index}`, type }));
   return rekeyStream(by, { format: context.keyFormat, columns }, flow, context.log);
 }

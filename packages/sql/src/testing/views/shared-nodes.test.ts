@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { buildViewDataflow, type ViewDataflow } from "../../engine/dataflow/build-dataflow.ts";
 import { fingerprintOf } from "../../engine/dataflow/fingerprint.ts";
-import { printDataflow, storeNames } from "../../engine/dataflow/steps.ts";
+import { printDataflow, storeNames } from "../../engine/dataflow/nodes.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
 import { randomViewCase, runViewCase, viewCaseSources } from "./random-cases.ts";
 import { TestCircuit } from "./test-circuit.ts";
@@ -22,7 +22,7 @@ function dataflowOf(query: string, tasks = 1): ViewDataflow {
 
 const storesOf = ({ root }: ViewDataflow): string => [...storeNames(root).values()].join(" ").replace(/-\d+/g, "");
 
-test("a consistent view shares the steps that have the same rows, and no others", async () => {
+test("a consistent view shares the nodes that have the same rows, and no others", async () => {
   const long = (last: number) => `SELECT a, max(b ${"+ 0 ".repeat(35)} + ${last}) AS b, c FROM t GROUP BY a, c`;
   const windows =
     "SELECT window_end, c, max(a) AS a, min(b) AS b FROM TUMBLE(s, ts, INTERVAL '4' SECOND) GROUP BY 1, 2";
@@ -50,12 +50,12 @@ test("a second use of a WITH query costs neither state nor work", () => {
   const [one, two] = ["", "UNION ALL SELECT c, 0 FROM w"].map((second) => {
     const circuit = new TestCircuit(viewCaseSources, `${totals} SELECT c, b FROM w ${second}`);
     for (let id = 0; id < 50; id++) for (const table of ["t", "u"]) circuit.write(table, [id, id % 5, id, "x"]);
-    return { rows: circuit.settle().length, entries: circuit.stateSize, steps: circuit.steps };
+    return { rows: circuit.settle().length, entries: circuit.stateSize, yields: circuit.yields };
   });
   assert.deepEqual(two, { ...one, rows: 10 });
 });
 
-test("EXPLAIN and the fingerprint show a shared step, and a view in stages has none", () => {
+test("EXPLAIN and the fingerprint show a shared node, and a view in stages has none", () => {
   const [shared, staged] = [dataflowOf(twice), dataflowOf(twice, 2)];
   assert.match(printDataflow(shared.root), /\[aggregate-4 keeps .* BY a \[shares aggregate-4\]$/s);
   assert.equal(storesOf(staged), "table table join aggregate table table join aggregate join result");

@@ -1,5 +1,5 @@
 /**
- * The steps of a query, for EXPLAIN: one on each line, with its inputs indented below.
+ * The nodes of a query, for EXPLAIN: one on each line, with its inputs indented below.
  *
  *     PROJECT CITY, COUNT(*)
  *       AGGREGATE COUNT(*) BY CITY, WINDOW TUMBLING 1 HOUR, GRACE 1 DAY
@@ -7,35 +7,35 @@
  */
 
 import { formatDuration } from "../../../common/values/durations.ts";
-import type { AggregateStep, AggregationWindow, JoinStep, PlanStep } from "../../planning/steps.ts";
+import type { AggregateNode, AggregationWindow, JoinNode, PlanNode } from "../../planning/plan-nodes.ts";
 
 /** `depth` is the indentation of the first line. */
-export function printPlanSteps(step: PlanStep, depth = 0): string {
-  const before = sourcesOf(step).map((each) => `\n${printPlanSteps(each, depth + 1)}`);
-  return `${"  ".repeat(depth)}${printStep(step)}${before.join("")}`;
+export function printPlanNodes(node: PlanNode, depth = 0): string {
+  const before = sourcesOf(node).map((each) => `\n${printPlanNodes(each, depth + 1)}`);
+  return `${"  ".repeat(depth)}${printNode(node)}${before.join("")}`;
 }
 
-function sourcesOf(step: PlanStep): readonly PlanStep[] {
-  if (step.type === "read") return [];
-  return step.type === "join" ? [step.left.step, step.right.step] : [step.from];
+function sourcesOf(node: PlanNode): readonly PlanNode[] {
+  if (node.type === "read") return [];
+  return node.type === "join" ? [node.left.node, node.right.node] : [node.from];
 }
 
-function printStep(step: PlanStep): string {
-  switch (step.type) {
+function printNode(node: PlanNode): string {
+  switch (node.type) {
     case "read":
-      return `READ ${step.source.name}${step.time === undefined ? "" : `, TIME ${step.time.text}`}`;
+      return `READ ${node.source.name}${node.time === undefined ? "" : `, TIME ${node.time.text}`}`;
     case "join":
-      return printJoin(step);
+      return printJoin(node);
     case "filter":
-      return `FILTER ${step.condition.text}`;
+      return `FILTER ${node.condition.text}`;
     case "explode":
-      return `EXPLODE ${textsOf(step.calls)}`;
+      return `EXPLODE ${textsOf(node.calls)}`;
     case "rekey":
-      return step.by.length === 0 ? "REKEY BY NULL" : `REKEY BY ${textsOf(step.by)}`;
+      return node.by.length === 0 ? "REKEY BY NULL" : `REKEY BY ${textsOf(node.by)}`;
     case "aggregate":
-      return printAggregate(step);
+      return printAggregate(node);
     case "project":
-      return `PROJECT ${textsOf(step.columns)}`;
+      return `PROJECT ${textsOf(node.columns)}`;
   }
 }
 
@@ -43,7 +43,7 @@ function textsOf(parts: readonly { readonly text: string }[]): string {
   return parts.map(({ text }) => text).join(", ");
 }
 
-function printJoin({ kind, left, right, isForeign, within }: JoinStep): string {
+function printJoin({ kind, left, right, isForeign, within }: JoinNode): string {
   const on = `${kind.toUpperCase()} JOIN ON ${left.on.text} = ${right.on.text}${isForeign ? ", FOREIGN KEY" : ""}`;
   if (within === undefined) return on;
   const { beforeMs, afterMs, graceMs } = within;
@@ -51,7 +51,7 @@ function printJoin({ kind, left, right, isForeign, within }: JoinStep): string {
   return graceMs === undefined ? span : `${span}, GRACE ${formatDuration(graceMs)}`;
 }
 
-function printAggregate({ groupBy, calls, window, isFinal }: AggregateStep): string {
+function printAggregate({ groupBy, calls, window, isFinal }: AggregateNode): string {
   const grouped = `AGGREGATE ${textsOf(calls)} BY ${textsOf(groupBy)}`;
   const windowed = window === undefined ? grouped : `${grouped}, WINDOW ${printWindow(window)}`;
   return isFinal ? `${windowed}, FINAL` : windowed;
