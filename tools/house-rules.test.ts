@@ -150,7 +150,7 @@ test("the folders of a package import only from folders in lower layers", (conte
 test("the folders of sql import only those above them in its README, types included", () => {
   const src = join(root, "packages/sql/src");
   const table = /^\| folder \| .*?\n\n/ms.exec(readFileSync(join(src, "../README.md"), "utf8"))?.[0] ?? "";
-  const order = Array.from(table.matchAll(/^\| `([\w/-]+)\/`/gm), ([, folder = ""]) => folder);
+  const order = Array.from(table.matchAll(/^\| `([\w./-]+?)\/?`/gm), ([, folder = ""]) => folder);
   const folders = glob("*/**/*.ts", { cwd: src }).map((path) => folderOf(path, order));
   assert.deepEqual(order.toSorted(), [...new Set(folders)].sort());
   assert.deepEqual(findUpwardImports(src, order), []);

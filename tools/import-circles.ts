@@ -35,10 +35,10 @@ export function findUpwardImports(src: string, order: readonly string[]): string
     .map(({ from, to }) => `${from} → ${to}`);
 }
 
-/** Returns the top folder of `path`, or the folder below it if `order` divides that layer. */
+/** Returns the top folder of `path`, or the folder or file in it if `order` divides that layer. */
 export function folderOf(path: string, order: readonly string[]): string {
   const isDivided = order.some((folder) => folder.startsWith(`${topOf(path)}/`));
-  return isDivided ? posix.dirname(path).split("/").slice(0, 2).join("/") : topOf(path);
+  return isDivided ? path.split("/").slice(0, 2).join("/") : topOf(path);
 }
 
 function importsIn(src: string): Import[] {

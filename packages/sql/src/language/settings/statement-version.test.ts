@@ -1,3 +1,4 @@
+/** Code asks for a trait of the dialect or a property of the version, and compares neither. */
 import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
