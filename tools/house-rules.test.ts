@@ -156,6 +156,13 @@ test("the folders of sql import only those above them in its README, types inclu
   assert.deepEqual(findUpwardImports(src, order), []);
 });
 
+const sqlReadmeWordsMax = 1200;
+
+test("the README of sql stays a short map", () => {
+  const words = readFileSync(join(root, "packages/sql/README.md"), "utf8").trim().split(/\s+/).length;
+  assert(words <= sqlReadmeWordsMax, `${words} words: move the details of a folder to its entry file`);
+});
+
 /** The largest is the binder of PostgreSQL's expressions, which is recursive because subqueries are. */
 const sqlCycleFilesMax = 9;
 

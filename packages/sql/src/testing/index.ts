@@ -1,4 +1,19 @@
-/** For suites that compare SQL with other programs: statements without a broker. */
+/**
+ * For suites that compare SQL with other programs: statements without a broker.
+ *
+ * The tests of this folder have these references:
+ *
+ * - Kafka Streams, for windows, grace, late rows and joins: see `recorded-queries.ts`, and
+ *   `testdata/kafka-streams.jsonl` for its results. `npm run interop -- sql-streams` compares new queries, and records
+ *   them with `SAMSA_RECORD=1`.
+ * - PostgreSQL, for everything else: `npm run interop -- sql-postgres`. `views/` runs random views with crashes, which
+ *   the suite `views-postgres` compares.
+ * - Samsa's own results, for rows that other programs serialize differently: `random-row-serializer.ts`.
+ * - The extremes of `@samsa/values/testing`, for all formats: `extreme-values.slow.test.ts`.
+ *
+ * Losses that must be reported have none (`reported-losses.test.ts`), nor have malformed statements and requests
+ * (`fuzzed-statements.ts`, and 100,000 of them in the suite `sql-damages`).
+ */
 
 export { valueToJson } from "../common/values/json-text.ts";
 export { formatSqlValue } from "../common/values/value-text.ts";

@@ -1,6 +1,16 @@
 /**
  * Reads the tokens of a text, and records which alternatives the parser has tried at each. Errors list them as
  * expected, and suggest the one that a misspelt word was meant to be.
+ *
+ *     text ─▶ lexer.ts ─▶ this reader ─▶ a parser ─▶ tree ─▶ its printer ─▶ text
+ *
+ * - Keywords are not reserved, so columns may be named `key`, `time` or `topic`. Only the words in `names.ts` need
+ *   backticks.
+ * - Unquoted names become upper case, except for topics: `PRINT orders` prints the topic `orders`. `foldName` has
+ *   PostgreSQL's rule.
+ * - Number literals keep their digits in the tree. Types decide later what `1.10` or `9007199254740993` becomes.
+ * - `a NOT IN (1)` and `NOT a IN (1)` are the same tree, as in ksqlDB, and are printed as the first.
+ * - The catalogue checks WITH properties, functions and user-defined types; no parser does.
  */
 
 import { autoDialect, type Dialect } from "../dialects.ts";

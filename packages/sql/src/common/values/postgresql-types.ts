@@ -1,4 +1,9 @@
-/** PostgreSQL's types as SqlTypes, and their names. */
+/**
+ * PostgreSQL's types as SqlTypes, and their names.
+ *
+ * They are variants of ksqlDB's types, and `plain-types.ts` has how the older dialects see them. Outside UTC, the type
+ * of an instant has the session's `zone`, so each conversion finds it. Results lose it.
+ */
 import { type DataType, printDataType } from "../parser/data-types.ts";
 import type { PostgresqlTypeName } from "../parser/postgresql-types.ts";
 import type { TextRange } from "../parser/tree.ts";

@@ -1,4 +1,16 @@
-/** Turns a plan into nodes, from the result down, so that each node has only the columns that are needed above it. */
+/**
+ * Turns a plan into nodes, from the result down, so that each node has only the columns that are needed above it.
+ *
+ * It also places repartitions and the filter of late rows. Operators pass changes, as in DBSP (Budiu and others, 2023):
+ * a row with a weight, which is negative for a retraction. The general ones with state are `aggregate.ts`, `join.ts`
+ * and `ordered.ts`. DISTINCT and set operations are aggregates, subqueries are joins, and LIMIT and sessions are
+ * ordered partitions. `combine.ts`, `first-rows.ts` and `sessions.ts` only spare work.
+ *
+ * - Entries are stored in pages, since a changelog record and a write to disk cost far more than an entry. Operators
+ *   process their groups in the order of their keys, so each page is read once in a commit.
+ * - An operator yields after a few results, not after a few inputs. In a consistent view, one with many results leaves
+ *   the rest to the next transaction (`storage/stores/backlog.ts`).
+ */
 
 import type { StandardPlan } from "../../language/postgresql/plan-query.ts";
 import { areFixedByKey, followsClock } from "../../language/postgresql/relations/facts.ts";

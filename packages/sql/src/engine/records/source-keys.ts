@@ -1,6 +1,9 @@
 /**
  * Normalizes the keys of a topic to the bytes that Samsa writes. Other programs may write the same key differently, for
  * example as `"caf\u00e9"` or `1.50`, while groups, joins and stores compare keys by their bytes.
+ *
+ * The bytes of keys with a schema, and of a connector's keys, cannot be reproduced. They become JSON when they are
+ * read, and are repartitioned before a join or a store.
  */
 import { toBufferView } from "@samsa/values";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";

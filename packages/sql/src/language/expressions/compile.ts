@@ -1,6 +1,15 @@
 /**
  * Compiles expressions to closures, once for each query; SQL text never becomes JavaScript code. Operands are compiled
  * before their node, because their types determine what it does.
+ *
+ * The results are ksqlDB's, and `testdata/` has several hundred. These are surprising:
+ *
+ * - A comparison with NULL is false, so its negation is true. AND, OR and NOT use SQL's three-valued logic.
+ * - Arithmetic with NULL makes the whole expression NULL: `IFNULL(a + 1, 0)` is NULL if `a` is. If a function fails,
+ *   only its own result is NULL.
+ * - INT and BIGINT overflow, which is reported; a DECIMAL never does.
+ * - Literals are converted to the type of the other operand: `3 IN (1, '3')` is true, while a VARCHAR column needs a
+ *   CAST.
  */
 
 import type {

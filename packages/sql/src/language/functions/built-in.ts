@@ -1,4 +1,11 @@
-/** The built-in functions. Each family has a file of its own. */
+/**
+ * The built-in functions. Each family has a file of its own.
+ *
+ * - Regular expressions are RE2's: without `(?=…)` and `\1`, and in linear time.
+ * - Numbers in JSON text are not parsed, so `EXTRACTJSONFIELD` returns `1.10` unchanged.
+ * - Lambdas get the entries of a map in insertion order, in ksqlDB in the order of Java's hashing.
+ * - `GREATEST(int, bigint)` is a BIGINT, while ksqlDB requires a CAST.
+ */
 import type { World } from "@samsa/env";
 import { aggregateFunctions } from "./aggregates.ts";
 import { arrayFunctions } from "./collections/arrays.ts";

@@ -1,4 +1,18 @@
-/** Plans a query in standard SQL: its relation, the columns of its result, and their key. */
+/**
+ * Plans a query in standard SQL: its relation, the columns of its result, and their key.
+ *
+ *     text ─▶ parser/ ─▶ binding/ ─▶ relations/ ─▶ rules/ ─▶ plan
+ *
+ * - The parser turns operators without a node of their own into calls.
+ * - Each relation knows its unique keys, whether it only inserts, and which columns follow the watermark.
+ * - Filters and joins are built by the rules that place their conditions, in every version. This file runs the rules
+ *   for whole plans, which the version lists.
+ * - With `unnestsSubqueries`, a subquery is bound with the outer query's columns in its expressions, and
+ *   `unnest-lateral-join.ts` removes them. Earlier versions collect a `Correlation` from WHERE instead.
+ * - Operators compare values without their types. So whatever sorts, groups or joins a value passes it through
+ *   `binding/comparable.ts`.
+ * - `clock/` finds the time at which an expression with `now()` changes next.
+ */
 
 import type { FunctionCall } from "../../common/parser/expression-tree.ts";
 import type { Query } from "../../common/parser/query-tree.ts";

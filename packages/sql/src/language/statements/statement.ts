@@ -1,4 +1,8 @@
-/** The union of all statements. Each family has its nodes, its parser and its printer in one file of `statements/`. */
+/**
+ * The union of all statements. Each family has one file in this folder, with its syntax in the first comment, its nodes,
+ * its parser and its printer. `postgresql/` has the declarations and writes of that dialect. A parser asks
+ * `reader.dialect`, which follows each SET in a text.
+ */
 
 import type { Identifier, SyntaxNode } from "../../common/parser/tree.ts";
 import type { SelectStatement } from "../ksqldb/parser/select.ts";

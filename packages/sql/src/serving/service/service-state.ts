@@ -1,6 +1,10 @@
 /**
  * The catalogue and the running queries of a service on this server, as replayed from the statement log. Every change
  * is written to the log first.
+ *
+ * The log has each CREATE with its inferred columns and formats, so replaying it needs neither records nor schemas. If
+ * a newer release has written a statement that this server does not understand, it rejects new statements, because it
+ * no longer knows the whole catalogue. Its queries continue.
  */
 
 import type { Kafka } from "@samsa/client";

@@ -1,4 +1,15 @@
-/** A server of a service: executes statements and runs queries. */
+/**
+ * A server of a service: executes statements and runs queries.
+ *
+ *     statement ─▶ checked against the catalogue ─▶ log/ ─▶ replayed by each server ─▶ queries start and end
+ *
+ * - `statements/` and `selects/` execute statements, and start, prepare and list queries. `copy/` executes COPY.
+ * - `sessions/` has the transaction and the settings of a session, and the statements of drivers besides SELECT.
+ * - `views/` and `topics/` do what creating, replacing and dropping need besides the catalogue.
+ * - `schemas/` infers formats and columns, imports a connector's tables, checks columns, and registers schemas.
+ * - `introspection/` answers SHOW, DESCRIBE and EXPLAIN, and `problems/` finds warnings and the problems of queries.
+ * - `apply/` makes the service equal to a file of statements. It plans the changes on a copy of the catalogue.
+ */
 
 import { Deadline, type SourceFault, waitForSink } from "@samsa/client/internals";
 import { foregroundSliceMs, TimeSlice, withLineFeeds } from "@samsa/env";

@@ -1,4 +1,10 @@
-/** The key or value format of a source. Unsupported columns are refused here, before the first row. */
+/**
+ * The key or value format of a source. Unsupported columns are refused here, before the first row.
+ *
+ * JSON is read by ksqlDB's lenient rules. The header `samsa.types` is only used where JSON alone would be misread, so
+ * it does not slow down other rows. `typed/` converts values with a known type, and `registry/` finds their schemas.
+ * The column decides how a field of a schema is seen, so columns that an earlier release inferred keep working.
+ */
 import { findClosestName } from "../../common/parser/nearest-name.ts";
 import { formatSqlType, type SqlType } from "../../common/values/sql-type.ts";
 import { delimitedFormat } from "./delimited.ts";

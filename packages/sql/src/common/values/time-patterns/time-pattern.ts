@@ -1,6 +1,9 @@
 /**
  * Formats and parses dates and times with java.time patterns, for example `dd MMM yyyy 'at' HH:mm`. Months and days
  * have English names. Fields that are not in the pattern have their minimum.
+ *
+ * The letters `B`, `F`, `Q`, `W`, `Y`, `e`, `g` and `w` are supported for formatting, but not for parsing. `p` and `v`
+ * are not supported. `tools/RecordMoments.java` records the results of java.time.
  */
 import { LocalDate } from "@js-joda/core";
 import { reportInexactTimestamp } from "../value-losses.ts";

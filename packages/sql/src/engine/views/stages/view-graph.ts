@@ -1,4 +1,9 @@
-/** The topology of a materialized view: a source, a processor and some sinks for each stage. */
+/**
+ * The topology of a materialized view: a source, a processor and some sinks for each stage.
+ *
+ * The tasks of sources keep no state. So a view depends neither on the producers' partitioner nor on the number of
+ * partitions. That is why even a source with one partition is repartitioned: it may get more.
+ */
 import { Builder, bytes, type ValueType } from "@samsa/streams";
 import { addLateRecordListener } from "@samsa/streams/internals";
 import type { SqlValue } from "../../../common/values/sql-value.ts";

@@ -1,4 +1,11 @@
-/** The current rows of a stream or table: from the store of the query that writes the table, or else from the topic. */
+/**
+ * The current rows of a stream or table: from the store of the query that writes the table, or else from the topic.
+ *
+ * - `CREATE SOURCE TABLE` has a query `CST_NAME_n`, which writes to no topic: it stores the rows for these reads.
+ * - Except in a consistent view, rows in a store may be some milliseconds ahead of the topic, because their transaction
+ *   is not committed yet.
+ * - `ROWPARTITION` and `ROWOFFSET` are not in the store, so a query that uses one of them reads the whole topic.
+ */
 import { type Kafka, KafkaError } from "@samsa/client";
 import { sleep } from "@samsa/env";
 import { visitExpression } from "../../../common/parser/visit.ts";
