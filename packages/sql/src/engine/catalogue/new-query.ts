@@ -2,6 +2,7 @@
 
 import type { PlanNode } from "../../language/planning/plan-nodes.ts";
 import { autoOffsetResetSetting } from "../../language/settings/settings.ts";
+import { versionOf } from "../../language/settings/statement-version.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { PersistentQuery, StartOffsets } from "./persistent-query.ts";
 
@@ -9,12 +10,18 @@ export function createPersistentQuery({
   starts,
   offsetReset,
   ...query
-}: Omit<PersistentQuery, "reads" | "isPaused" | "starts" | "offsetReset"> & {
+}: Omit<
+  PersistentQuery,
+  "reads" | "isPaused" | "starts" | "offsetReset" | "waitsForInputs" | "stopsAtSchemaChanges"
+> & {
   readonly starts?: StartOffsets | undefined;
   readonly offsetReset?: PersistentQuery["offsetReset"] | undefined;
 }): PersistentQuery {
+  const { waitsForInputs, stopsAtSchemaChanges } = versionOf(query);
   return {
     ...query,
+    waitsForInputs,
+    stopsAtSchemaChanges,
     ...(starts === undefined ? {} : { starts }),
     offsetReset: offsetReset ?? autoOffsetResetSetting(query.properties),
     reads: sourcesReadByPlan(query.plan).map(({ name }) => name),

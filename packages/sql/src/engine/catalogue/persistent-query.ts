@@ -80,6 +80,10 @@ export interface PersistentQuery {
   readonly outdatedBecause?: string;
   /** That of the statement that created the query, also after CREATE OR REPLACE. */
   readonly version: SqlSemanticsVersion;
+  /** A view waits for a paused or terminated input, instead of continuing with its last rows. */
+  readonly waitsForInputs: boolean;
+  /** A view stops when a table or a column that it reads is gone or no longer fits, instead of warning. */
+  readonly stopsAtSchemaChanges: boolean;
   /** The query only materializes the rows of the table `into` for lookups, and writes nothing. */
   readonly isKeeper?: true;
   /** The query runs only while its author has the permissions for it. Undefined if authentication is off. */

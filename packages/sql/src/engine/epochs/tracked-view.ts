@@ -10,7 +10,6 @@ import {
 } from "@samsa/client/internals";
 import type { InternalRunOptions, WholeTaskContext } from "@samsa/streams/internals";
 import { settingValueOf, watermarkOptionsOf } from "../../language/settings/settings.ts";
-import { versionOf } from "../../language/settings/statement-version.ts";
 import type { DataSource, ViewIndex } from "../../language/sources/source.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { sharedTablesOf } from "../catalogue/view-sharing.ts";
@@ -158,7 +157,7 @@ export class TrackedView implements BarrierSource {
 
   /** Whether it goes on with the last rows of a paused or terminated input, as a view in stages does. */
   get #takesLastRows(): boolean {
-    return !versionOf(this.running.query).waitsForInputs;
+    return !this.running.query.waitsForInputs;
   }
 
   #holds(input: TrackedView): boolean {

@@ -9,7 +9,6 @@
  */
 import { coversEnds, Deadline, type SourceBoundary, type TopicEnds } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
-import { versionOf } from "../../language/settings/statement-version.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { ColumnFit } from "../../storage/formats/column-fits.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
@@ -97,13 +96,13 @@ export class MigrationWatch implements MigrationGuard {
     const { status, running } = this.#options;
     const name = columnNameOf({ source, name: retyped.column.name });
     const reason = widerValueReasonOf(source, retyped, running.target);
-    status.raise(versionOf(running.query).stopsAtSchemaChanges ? "stop" : `doubt:${name}`, reason);
+    status.raise(running.query.stopsAtSchemaChanges ? "stop" : `doubt:${name}`, reason);
   }
 
   /** Call it for each sample of a consistent view's sources. */
   noteBoundaries(boundaries: ReadonlyMap<string, SourceBoundary>): void {
     const { view, query } = this.#options.running;
-    if (view !== undefined && versionOf(query).stopsAtSchemaChanges) this.#returned.note(boundaries, view.readColumns);
+    if (view !== undefined && query.stopsAtSchemaChanges) this.#returned.note(boundaries, view.readColumns);
   }
 
   /** Whether a consistent view may read up to these ends. */
@@ -182,7 +181,7 @@ export class MigrationWatch implements MigrationGuard {
       ? `DROP ${statementNameOf(source)} and its views, and declare them again.`
       : migrationRemedyOf(source, running.target);
     status.raise(
-      versionOf(running.query).stopsAtSchemaChanges ? "stop" : `doubt:${name}`,
+      running.query.stopsAtSchemaChanges ? "stop" : `doubt:${name}`,
       `The column ${name} ${cause}. ${remedy}`,
     );
   }

@@ -1,7 +1,6 @@
 /** What the connectors know of a view's tables. Nothing is stored, so the view continues when a table or a column is back. */
 import { type Deadline, isUnread } from "@samsa/client/internals";
 import { createProblem, type Problem, problemIfAny } from "@samsa/health/problems";
-import { versionOf } from "../../language/settings/statement-version.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { allNodes } from "../dataflow/nodes.ts";
 import { isAmong } from "../epochs/read-columns.ts";
@@ -37,7 +36,7 @@ export class SourceWatch {
 
   constructor({ running, sources }: WatchOptions, epochs: ServiceEpochs) {
     const stored = sources.filter(({ view }) => view === undefined);
-    const canStop = versionOf(running.query).stopsAtSchemaChanges && running.target.view?.hasEpochs === true;
+    const canStop = running.query.stopsAtSchemaChanges && running.target.view?.hasEpochs === true;
     this.#boundaries = epochs.boundaries;
     this.#epochs = epochs;
     this.#running = running;

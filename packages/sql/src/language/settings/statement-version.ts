@@ -46,9 +46,8 @@ const version1 = {
   hasVariableEscapes: false,
   /** A table's topic has the policy `compact`, instead of `compact,delete` with endless retention. */
   onlyCompactsTables: false,
-  /** A view waits for a paused or terminated input, instead of continuing with its last rows. */
+  /** The catalogue gives these two to each `PersistentQuery`, which describes them. */
   waitsForInputs: false,
-  /** A view stops when a table or a column that it reads is gone or no longer fits, instead of warning. */
   stopsAtSchemaChanges: false,
   /** A view can run in the task of its stored tables. */
   sharesTasks: false,

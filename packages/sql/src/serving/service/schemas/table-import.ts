@@ -6,7 +6,6 @@ import { applyStatement } from "../../../engine/catalogue/apply-statement.ts";
 import { type Catalogue, findSource, queriesUsingSource } from "../../../engine/catalogue/catalogue.ts";
 import type { ApplyStatementOptions } from "../../../engine/catalogue/catalogue-statement.ts";
 import { hasOtherKeyColumns } from "../../../engine/catalogue/replace.ts";
-import { versionOf } from "../../../language/settings/statement-version.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import type { ImportSchema } from "../../../language/statements/postgresql/import-schema.ts";
@@ -121,7 +120,7 @@ function findRefreshes(
 ): RefreshView[] | undefined {
   const { readers, writers } = queriesUsingSource(old, catalogue);
   const isConsistent = (query: (typeof readers)[number]): boolean =>
-    versionOf(query).stopsAtSchemaChanges && catalogue.sources.get(query.into)?.view?.hasEpochs === true;
+    query.stopsAtSchemaChanges && catalogue.sources.get(query.into)?.view?.hasEpochs === true;
   if (writers.length > 0 || !readers.every(isConsistent)) return undefined;
   const { at } = create;
   const refreshes = [...new Set(readers.map(({ into }) => into))].map(

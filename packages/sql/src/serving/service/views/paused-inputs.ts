@@ -3,7 +3,6 @@
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
-import { versionOf } from "../../../language/settings/statement-version.ts";
 import type { IntrospectionContext } from "../introspection/introspection-context.ts";
 
 export function terminatedViewTopics({ sources, queries }: Catalogue): Set<string> {
@@ -20,9 +19,9 @@ export function describePausedInputs(
 ): string[] {
   const nameOf = (name: string): string | undefined =>
     catalogue.sources.has(name) ? defaultSpelling(name) : undefined;
-  const sentences = readers.flatMap(({ plan, into, isPaused, version }) => {
+  const sentences = readers.flatMap(({ plan, into, isPaused, waitsForInputs }) => {
     if (!("relation" in plan) || isPaused) return [];
-    const keepsEpochs = versionOf({ version }).waitsForInputs && plan.isOneTask;
+    const keepsEpochs = waitsForInputs && plan.isOneTask;
     const inputs = new Set(plan.sources);
     const found: string[] = [];
     for (const input of inputs) {
