@@ -4,7 +4,8 @@
  * version never changes, except for its `oneOffRules`.
  *
  * Code asks `versionOf(…)` for the property that it needs, and never compares the number. A new version copies the last
- * row of its dialect. An earlier release cannot read it, so only a session that asks for it may write it.
+ * row of its dialect. An earlier release cannot read it, so `versionOfSession` gives it only to a session that asks for
+ * it. Leave `postgresqlVersion` as it is: the server stores its own statements with that.
  */
 
 import { type Dialect, dialectNamed } from "../../common/dialects.ts";
