@@ -315,7 +315,11 @@ test("paths in code spans of the docs exist", () => {
   const pages = glob(["*.md", "docs/**/*.md", "{packages,tests}/*/*.md", "bench/*.md"], { cwd: root });
   const paths = pages.flatMap((page) => {
     const text = readFileSync(join(root, page), "utf8").replaceAll(/^```[\s\S]*?^```/gm, "");
-    return [...text.matchAll(/`((?:packages|tests|tools|bench|docs)\/[^`\s]+)`/g)].map(([, path]) => ({ page, path }));
+    const whole = Array.from(text.matchAll(/`((?:packages|tests|tools|bench|docs)\/[^`\s]+)`/g), ([, path]) => path);
+    const [, base, rest = ""] = /Paths are below `(.+?)`(.*)/s.exec(text) ?? [];
+    const partial = Array.from(rest.matchAll(/`([\w/-]+\/(?:[\w.-]+\.ts)?)`/g), ([, path]) => path);
+    const below = partial.filter((path) => !whole.includes(path)).map((path) => `${base}/${path}`);
+    return [...whole, ...below].map((path) => ({ page, path }));
   });
   const isThere = (cwd: string, path: string) => glob(path.replaceAll(/<\w+>/g, "*"), { cwd }).length > 0;
   // The map of a package also names paths below that package.

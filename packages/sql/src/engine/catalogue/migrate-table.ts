@@ -1,6 +1,6 @@
 /**
  * RENAME, DROP and TYPE of a column, for a table whose own topic has records or views. No record is written. Each column
- * keeps its field instead, as `sources/record-fields.ts` describes.
+ * keeps its field instead, as `language/sources/record-fields.ts` describes.
  */
 
 import type { Expression } from "../../common/parser/expression-tree.ts";

@@ -93,7 +93,7 @@ export interface ScalarFunctionOptions extends FunctionOptions {
 }
 
 /**
- * Defines a function of single values. `values/sql-value.ts` describes how `evaluate` gets arguments and returns the
+ * Defines a function of single values. `common/values/sql-value.ts` describes how `evaluate` gets arguments and returns the
  * result.
  */
 export function scalar(

@@ -1,5 +1,5 @@
 /**
- * The plan of a query: a tree of nodes whose leaves read topics. `print-nodes.ts` prints it, and `graph/` builds a
+ * The plan of a query: a tree of nodes whose leaves read topics. `print-nodes.ts` prints it, and `engine/topology/` builds a
  * streams graph from it.
  */
 

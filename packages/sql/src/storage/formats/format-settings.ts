@@ -9,7 +9,7 @@ export interface FormatSettings {
   readonly delimiter?: string;
   /** Whether a single value column is wrapped in an object or a record; true by default. */
   readonly isWrapped?: boolean;
-  /** The spelling of the fields that JSON is written with; see `sources/field-names.ts`. */
+  /** The spelling of the fields that JSON is written with; see `language/sources/field-names.ts`. */
   readonly fieldNames?: readonly string[];
   /** The schema that is written, instead of the newest one of the subject. */
   readonly schemaId?: number | undefined;
