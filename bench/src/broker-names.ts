@@ -1,7 +1,7 @@
-/** The brokers that a benchmark can compare: this checkout, Apache Kafka, and the releases. */
+/** The brokers that a benchmark can compare: this checkout, Apache Kafka, the floor, and the releases. */
 import { apacheKafka } from "./report.ts";
 
-export const brokerNames = ["samsa", "kafka", "0.11", "0.10", "0.9", "0.8", "0.7"] as const;
+export const brokerNames = ["samsa", "kafka", "floor", "0.11", "0.10", "0.9", "0.8", "0.7"] as const;
 export type BrokerName = (typeof brokerNames)[number];
 
 export const releaseCommits: Partial<Record<BrokerName, string>> = {
@@ -16,6 +16,7 @@ export const releaseCommits: Partial<Record<BrokerName, string>> = {
 export const colours: Record<BrokerName, string> = {
   samsa: "#1a7f37",
   kafka: "#8250df",
+  floor: "#24292f",
   "0.11": "#1b7c83",
   "0.10": "#bf3989",
   "0.9": "#0969da",
@@ -23,6 +24,6 @@ export const colours: Record<BrokerName, string> = {
   "0.7": "#8c959f",
 };
 
-const titles: Partial<Record<BrokerName, string>> = { samsa: "Samsa", kafka: apacheKafka.title };
+const titles: Partial<Record<BrokerName, string>> = { samsa: "Samsa", kafka: apacheKafka.title, floor: "the floor" };
 
 export const titleOf = (broker: BrokerName): string => titles[broker] ?? `Samsa ${broker}`;

@@ -19,7 +19,7 @@ import {
   recordBatchHeaderBytes,
 } from "@samsa/protocol/records";
 
-const produceVersion = 9;
+export const produceVersion = 9;
 export const fetchVersion = 11;
 const listOffsetsVersion = 6;
 /** The special timestamp for the log end offset. */

@@ -44,6 +44,7 @@ export class LoadedBroker implements AsyncDisposable {
   }
 
   static startByName(name: BrokerName, settings: Readonly<Record<string, string>>): Promise<LoadedBroker> {
+    if (name === "floor") return LoadedBroker.start("samsa", settings, join(root, "bench/src/floor/floor.ts"));
     const commit = releaseCommits[name];
     const entry = commit === undefined ? undefined : buildCommit(commit);
     return LoadedBroker.start(name === "kafka" ? "apache-kafka" : "samsa", settings, entry);

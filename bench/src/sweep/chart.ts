@@ -26,7 +26,7 @@ export function drawSweep({ brokers, cells }: Summary, figure: keyof Figures, ca
     Map.groupBy(cells, ({ kind, codec }) => `${kind}, ${codec}`),
     ([title, own]) => {
       const lines = brokers.toReversed().map((broker) => {
-        const measured = own.filter(({ medians }) => broker in medians);
+        const measured = own.filter(({ medians }) => broker in medians).sort((a, b) => a.size - b.size);
         const points = measured.map(({ size, medians }) => [xOf(size), yOf(medians[broker]![figure])]);
         const dots = points.map(([x, y]) => `<circle cx="${x}" cy="${y}" r="2" fill="${colours[broker]}"/>`);
         return `<polyline points="${points.join(" ")}" fill="none" stroke="${colours[broker]}" stroke-width="1.5"/>${dots.join("")}`;

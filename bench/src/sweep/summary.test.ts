@@ -28,3 +28,25 @@ test("an unfinished sweep compares only the rounds that both brokers have, and c
   assert.equal(summary.missed.length, 2);
   assert.doesNotMatch(formatSummary(summary, []) + drawSweep(summary, "rate", ""), /NaN|undefined|Infinity/);
 });
+
+test("long rounds decide whether a weak cell is behind Apache Kafka, and the page names those that are", () => {
+  const short = [1, 10, 30, 100].flatMap((size) => [...rounds("samsa", size, [1]), ...rounds("kafka", size, [2])]);
+  const summary = summarize(short, [
+    ...rounds("samsa", 1, [8, 8, 11]),
+    ...rounds("samsa", 10, [9.5, 9.5, 9.9]),
+    ...rounds("samsa", 30, [9.5, 9.5, 11]),
+    ...[1, 10, 30].flatMap((size) => rounds("kafka", size, [10, 10, 10])),
+  ]);
+  assert.deepEqual(formatSummary(summary, []).split("\n").slice(1, 3), [
+    "- Confirmed to be behind Apache Kafka 4.3.1, of 3 with long rounds: logs, lz4, batches of 1 (0.80 ×); logs, lz4, batches of 10 (0.95 ×).",
+    "- Below 0.9 × without long rounds: logs, lz4, batches of 100 (0.50 ×).",
+  ]);
+  assert.deepEqual(
+    summary.missed.filter((text) => text.startsWith("logs")).map((text) => text.split(" ×")[0]),
+    ["logs, lz4, batches of 1: 0.80", "logs, lz4, batches of 100: 0.50"],
+  );
+});
+
+test("a cell that is slower than the floor misses no limit", () => {
+  assert.deepEqual(summarize([...rounds("samsa", 1, [1]), ...rounds("floor", 1, [2])]).missed, []);
+});
