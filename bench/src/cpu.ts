@@ -36,18 +36,22 @@ export function machineTicks(): { busy: number; idle: number } {
 /** An option of the JVM. The time of a compiler thread that has ended could not be read. */
 export const keepCompilerThreads = "-XX:-UseDynamicNumberOfCompilerThreads";
 
-/** Returns 0 for a process that is no JVM. */
-export function jvmCompilerSecondsOf(pid: number): number {
-  let seconds = 0;
-  for (const thread of readdirSync(`/proc/${pid}/task`)) {
+/** Returns none for a process that is no JVM. */
+export function jvmCompilerThreadsOf(pid: number): number[] {
+  const isCompiler = (thread: number): boolean => {
     try {
-      if (/^C\d Compiler/.test(readFileSync(`/proc/${pid}/task/${thread}/comm`, "utf8")))
-        seconds += cpuSecondsOf(pid, Number(thread));
+      return /^C\d Compiler/.test(readFileSync(`/proc/${pid}/task/${thread}/comm`, "utf8"));
     } catch {
       // The thread has just ended.
+      return false;
     }
-  }
-  return seconds;
+  };
+  return readdirSync(`/proc/${pid}/task`).map(Number).filter(isCompiler);
+}
+
+/** The JVM needs `keepCompilerThreads`. */
+export function jvmCompilerSecondsOf(pid: number): number {
+  return jvmCompilerThreadsOf(pid).reduce((sum, thread) => sum + cpuSecondsOf(pid, thread), 0);
 }
 
 export type MemoryField = "VmRSS" | "VmHWM" | "RssAnon";

@@ -1,6 +1,6 @@
 /** `npm run bench -- transactions`: transactions of one record on one node and on three, beside Apache Kafka. */
 import { globSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { constants, getPriority, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { createTopics } from "@samsa/interop-tests/admin";
 import { install } from "@samsa/interop-tests/install";
@@ -9,7 +9,7 @@ import type { BrokerKind } from "@samsa/interop-tests/targets";
 import { compareWithKafka } from "./beside-kafka.ts";
 import { type Measurements, measureOnOneBroker, sumOf } from "./broker-turn.ts";
 import { type Broker, type BrokerOptions, root } from "./brokers.ts";
-import { jvmCompilerSecondsOf, keepCompilerThreads } from "./cpu.ts";
+import { jvmCompilerSecondsOf, jvmCompilerThreadsOf, keepCompilerThreads } from "./cpu.ts";
 import { NodeCluster, nodeIds } from "./node-cluster.ts";
 import { median } from "./report.ts";
 import { writeResults } from "./results.ts";
@@ -64,17 +64,23 @@ interface Nodes {
 /** Only many producers keep Apache Kafka busy, because each pauses between its transactions. */
 const warmUpLoads: readonly Load[] = [
   { producers: 48, offsets: false, version: 1 },
+  { producers: 48, offsets: false, version: 2 },
   { producers: 48, offsets: true, version: 2 },
 ];
-const warmUpRunMs = 4000;
-/** For each node. The JVM optimizes a method after 5,000 to 15,000 calls, and its CPU has plateaus before that. */
-const warmUpTransactionsMin = 15_000;
+const warmUpRunMs = 3000;
+/**
+ * The JVM optimizes a method after 1,000 to 3,000 calls, instead of 5,000 to 15,000. Three nodes on two cores would
+ * need many minutes for that many transactions of each kind.
+ */
+const compileSooner = "-XX:CompileThresholdScaling=0.2";
+/** For each node. The JVM's CPU has plateaus before its methods are optimized. */
+const warmUpTransactionsMin = 6000;
 /** Of a node's CPU. Busier compilers still have much to optimize, and take the cores from the load. */
 const compilerShareMax = 0.1;
-const warmUpMsMax = { "one node": 80_000, "three nodes": 240_000 } as const;
+const warmUpMsMax = { "one node": 120_000, "three nodes": 240_000 } as const;
 
-/** The results have them too, because the figures of a cold broker are too low. */
-const warnings: string[] = [];
+/** How each warm-up ended. The results have them too, because the figures of a cold broker are too low. */
+const notes: string[] = [];
 
 const topics = nodeIds.map((id) => `output-${id}`);
 const buildMsMax = 300_000;
@@ -96,7 +102,7 @@ export async function runTransactionsBench(isShort: boolean): Promise<void> {
   const args = ["build", "-o", clientProgram(), join(root, "bench/clients/transactions.go")];
   await run("go", args, { cwd: join(root, "tests/interop/clients/go"), timeoutMs: buildMsMax });
   const table = await compareWithKafka({ name, rounds: 1, rows: allRows() }, (kind) => measure(kind, size));
-  if (!isShort) writeResults("transactions", "Transactions of one record", [table, ...warnings].join("\n"));
+  if (!isShort) writeResults("transactions", "Transactions of one record", [table, ...notes].join("\n"));
 }
 
 /** One node has no limits, because only Samsa syncs there. */
@@ -113,7 +119,7 @@ function allRows(): Record<string, BenchmarkRow> {
 
 async function measure(kind: BrokerKind, size: Size): Promise<Measurements> {
   writeFileSync(syncsFile(), "");
-  const options: BrokerOptions = { syncsFile: syncsFile(), jvmOptions: [keepCompilerThreads] };
+  const options: BrokerOptions = { syncsFile: syncsFile(), jvmOptions: [keepCompilerThreads, compileSooner] };
   const onOneNode = async (broker: Broker): Promise<Measurements> => {
     const created = [...topics, "input"].map((name) => ({ name }));
     await createTopics(broker.setup.bootstrap, created);
@@ -130,7 +136,12 @@ async function measure(kind: BrokerKind, size: Size): Promise<Measurements> {
 async function measureLoads(nodes: Nodes, { ms, runs, warmsUp }: Size): Promise<Measurements> {
   console.error(`${nameOf(nodes)}: creating the internal topics`);
   await transact(nodes, loads["16 producers, with an offset"], ms);
-  if (warmsUp) await warmUp(nodes);
+  if (warmsUp) {
+    prioritizeCompilers(nodes, constants.priority.PRIORITY_HIGH);
+    notes.push(`- ${await warmUp(nodes)}`);
+    console.error(notes.at(-1));
+    prioritizeCompilers(nodes, getPriority());
+  }
   const measured: Measurements = new Map();
   for (const [name, load] of Object.entries(loads)) {
     const all: Run[] = [];
@@ -142,13 +153,19 @@ async function measureLoads(nodes: Nodes, { ms, runs, warmsUp }: Size): Promise<
   return measured;
 }
 
-/** Ends when the nodes are warm, or with a warning when its time is over. */
-async function warmUp(nodes: Nodes): Promise<void> {
-  const endMs = performance.now() + warmUpMsMax[nodes.title];
+/** Among the busy threads of the brokers, a compiler waits for a core most of the time. Only root may change that. */
+function prioritizeCompilers({ brokers }: Nodes, priority: number): void {
+  if (process.getuid?.() !== 0) return;
+  for (const { pid } of brokers) for (const thread of jvmCompilerThreadsOf(pid)) setPriority(thread, priority);
+}
+
+/** Ends when the nodes are warm or its time is over. Returns a sentence that says which. */
+async function warmUp(nodes: Nodes): Promise<string> {
+  const startMs = performance.now();
   const transactionsMin = warmUpTransactionsMin * nodes.brokers.length;
   const costs: number[] = [];
   let transactions = 0;
-  while (performance.now() < endMs) {
+  while (performance.now() - startMs < warmUpMsMax[nodes.title]) {
     const step: Run[] = [];
     for (const load of warmUpLoads) step.push(await transact(nodes, load, warmUpRunMs));
     const [cpu, compilerCpu] = [sumOf(step, (each) => each.cpu), sumOf(step, (each) => each.compilerCpu)];
@@ -157,10 +174,10 @@ async function warmUp(nodes: Nodes): Promise<void> {
     const progress = `${transactions} of at least ${transactionsMin} transactions`;
     console.error(`warm-up: ${nameOf(nodes)}: ${progress}: ${step.map(describeRun).join("; ")}`);
     const isCompiled = compilerCpu <= compilerShareMax * (cpu + compilerCpu);
-    if (transactions >= transactionsMin && isCompiled && isWarm(costs)) return;
+    if (transactions >= transactionsMin && isCompiled && isWarm(costs))
+      return `${nameOf(nodes)} was warm after ${transactions} transactions in ${((performance.now() - startMs) / 1000).toFixed(0)} s.`;
   }
-  warnings.push(`- Warning: ${nameOf(nodes)} is not warm after ${warmUpMsMax[nodes.title] / 1000} s.`);
-  console.error(warnings.at(-1));
+  return `Warning: ${nameOf(nodes)} is not warm after ${warmUpMsMax[nodes.title] / 1000} s.`;
 }
 
 const nameOf = ({ kind, title }: Nodes): string => `${kind}, ${title}`;
