@@ -64,7 +64,7 @@ switch (name) {
   case "cluster": {
     const { runClusterBench } = await import("./cluster.ts");
     useTemporaryDirectory();
-    await runClusterBench(words.includes("--short"));
+    await runClusterBench(words);
     break;
   }
   case "transactions": {

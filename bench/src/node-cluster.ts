@@ -85,12 +85,12 @@ export class NodeCluster implements AsyncDisposable {
     await this.#untilInSync(name, leader);
   }
 
-  /** Resolves when its files are gone. */
-  async removeTopic(name: string): Promise<void> {
-    await this.deleteTopics([name]);
+  /** Resolves when their files are gone. */
+  async removeTopics(names: readonly string[]): Promise<void> {
+    await this.#kafka.admin().topics.delete(names);
     const hasFiles = ({ setup }: Node): boolean =>
-      readdirSync(setup.logDirectory).some((entry) => entry.startsWith(`${name}-`));
-    await this.#until(`${name} is removed`, async () => ![...this.#nodes.values()].some(hasFiles));
+      readdirSync(setup.logDirectory).some((entry) => names.some((name) => entry.startsWith(`${name}-`)));
+    await this.#until(`${names.join()} are removed`, async () => ![...this.#nodes.values()].some(hasFiles));
   }
 
   async #create(name: string, assignments: number[][]): Promise<void> {
@@ -99,10 +99,6 @@ export class NodeCluster implements AsyncDisposable {
       const [created] = await this.#kafka.admin().topics.create([topic]);
       return created?.error === undefined || created.error.code === "TOPIC_ALREADY_EXISTS";
     });
-  }
-
-  async deleteTopics(names: readonly string[]): Promise<void> {
-    await this.#kafka.admin().topics.delete(names);
   }
 
   /** Returns the node that leads the quorum, or one that does not. */
