@@ -4,6 +4,7 @@ import { existsSync, statSync, writeFileSync } from "node:fs";
 import { cpus, loadavg } from "node:os";
 import { join } from "node:path";
 import type { BrokerKind } from "@samsa/interop-tests/targets";
+import { type BrokerName, titleOf } from "./broker-names.ts";
 import type { Measurements } from "./broker-turn.ts";
 import { type Baseline, compareWithLimits, formatFigures, formatMarkdownReport, type Rounds } from "./report.ts";
 
@@ -67,4 +68,18 @@ export function printComparison(
   console.log(`\n${formatMarkdownReport(results, rival)}\n\n${caption}`);
   if (results.some(({ verdict }) => verdict === "missed")) process.exitCode = 1;
   return { markdown: `${formatFigures(results, rival)}\n\n${caption}\n`, caption };
+}
+
+/** Does that for each of the brokers beside Samsa. */
+export function printComparisons(
+  name: string,
+  rounds: Rounds,
+  brokers: readonly BrokerName[],
+  rowsBeside: (peer: BrokerName) => Parameters<typeof compareWithLimits>[1],
+): { markdown: string; caption: string } {
+  const peers = brokers.filter((broker) => broker !== "samsa");
+  const tables = (peers.length > 0 ? peers : (["kafka"] as const)).map((key) =>
+    printComparison(name, rounds, rowsBeside(key), { key, title: titleOf(key) }),
+  );
+  return { markdown: tables.map(({ markdown }) => markdown).join("\n"), caption: tables[0]!.caption };
 }

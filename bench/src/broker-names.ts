@@ -1,8 +1,13 @@
 /** The brokers that a benchmark can compare: this checkout, Apache Kafka, the floor, and the releases. */
+import { join } from "node:path";
+import type { BrokerKind } from "@samsa/interop-tests/targets";
+import { buildCommit } from "./against/earlier-build.ts";
 import { apacheKafka } from "./report.ts";
 
 export const brokerNames = ["samsa", "kafka", "floor", "0.11", "0.10", "0.9", "0.8", "0.7"] as const;
 export type BrokerName = (typeof brokerNames)[number];
+/** The floor only serves the sweep. */
+export const wholeBrokerNames: readonly BrokerName[] = brokerNames.filter((name) => name !== "floor");
 
 export const releaseCommits: Partial<Record<BrokerName, string>> = {
   "0.11": "3733b0976",
@@ -27,3 +32,10 @@ export const colours: Record<BrokerName, string> = {
 const titles: Partial<Record<BrokerName, string>> = { samsa: "Samsa", kafka: apacheKafka.title, floor: "the floor" };
 
 export const titleOf = (broker: BrokerName): string => titles[broker] ?? `Samsa ${broker}`;
+
+/** The first use of a release builds it. */
+export function programOf(name: BrokerName): { kind: BrokerKind; entry: string | undefined } {
+  if (name === "floor") return { kind: "samsa", entry: join(import.meta.dirname, "floor/floor.ts") };
+  const commit = releaseCommits[name];
+  return { kind: name === "kafka" ? "apache-kafka" : "samsa", entry: commit && buildCommit(commit) };
+}

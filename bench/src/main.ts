@@ -88,7 +88,7 @@ switch (name) {
   case "start": {
     const { runStartBench } = await import("./start.ts");
     useTemporaryDirectory();
-    await runStartBench();
+    await runStartBench(words);
     break;
   }
   default:

@@ -8,8 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { createTopics, deleteTopics } from "@samsa/interop-tests/admin";
 import { type Daemon, run, startDaemon } from "@samsa/interop-tests/processes";
 import { type BrokerKind, freePorts, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
-import { buildCommit } from "../against/earlier-build.ts";
-import { type BrokerName, releaseCommits } from "../broker-names.ts";
+import { type BrokerName, programOf } from "../broker-names.ts";
 import { Broker } from "../brokers.ts";
 import type { PageCacheBallast } from "../page-cache-ballast.ts";
 import type { Load } from "../prepared/loads.ts";
@@ -44,10 +43,8 @@ export class LoadedBroker implements AsyncDisposable {
   }
 
   static startByName(name: BrokerName, settings: Readonly<Record<string, string>>): Promise<LoadedBroker> {
-    if (name === "floor") return LoadedBroker.start("samsa", settings, join(root, "bench/src/floor/floor.ts"));
-    const commit = releaseCommits[name];
-    const entry = commit === undefined ? undefined : buildCommit(commit);
-    return LoadedBroker.start(name === "kafka" ? "apache-kafka" : "samsa", settings, entry);
+    const { kind, entry } = programOf(name);
+    return LoadedBroker.start(kind, settings, entry);
   }
 
   static async start(

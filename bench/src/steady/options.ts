@@ -1,7 +1,7 @@
 /** The words after `npm run bench -- steady`. */
 import { join } from "node:path";
 import { choose } from "../arguments.ts";
-import { type BrokerName, brokerNames } from "../broker-names.ts";
+import { type BrokerName, wholeBrokerNames } from "../broker-names.ts";
 import { phases } from "./phases.ts";
 
 export interface SteadyOptions {
@@ -22,11 +22,9 @@ export interface SteadyOptions {
 }
 
 const allNames = Object.keys(phases);
-/** The floor serves no consumers. */
-const steadyBrokers = brokerNames.filter((name) => name !== "floor");
 const validWord = /^((seconds|runs|bulk)=[1-9]\d*|bundle=0|warm=\d+|(broker|phases|out|\w+\.[\w.]+)=.+)$/;
 
-export const steadyUsage = `steady takes: phases=${allNames.join()} broker=${steadyBrokers.join()} seconds=N runs=N warm=SECONDS bulk=MB_PER_SECOND bundle=0 out=PATH, and broker settings as KEY=VALUE`;
+export const steadyUsage = `steady takes: phases=${allNames.join()} broker=${wholeBrokerNames.join()} seconds=N runs=N warm=SECONDS bulk=MB_PER_SECOND bundle=0 out=PATH, and broker settings as KEY=VALUE`;
 
 /** Throws if a word is invalid. */
 export function parseSteadyOptions(words: readonly string[]): SteadyOptions {
@@ -39,7 +37,7 @@ export function parseSteadyOptions(words: readonly string[]): SteadyOptions {
   const numberOf = (text: string | undefined): number | undefined => (text === undefined ? undefined : Number(text));
   return {
     phaseNames,
-    brokers: choose(steadyBrokers, broker.replace("apache-kafka", "kafka")),
+    brokers: choose(wholeBrokerNames, broker.replace("apache-kafka", "kafka")),
     seconds: numberOf(seconds),
     warmUpSeconds: numberOf(warm),
     runs: Number(runs ?? (phaseNames.includes("soak") ? 1 : 3)),

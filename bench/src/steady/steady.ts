@@ -6,7 +6,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { install } from "@samsa/interop-tests/install";
 import { parseOrExit } from "../arguments.ts";
-import { bundleSamsa, inTurns, printComparison } from "../beside-kafka.ts";
+import { bundleSamsa, inTurns, printComparisons } from "../beside-kafka.ts";
 import { type BrokerName, titleOf } from "../broker-names.ts";
 import type { Measurements } from "../broker-turn.ts";
 import { root } from "../brokers.ts";
@@ -108,23 +108,21 @@ async function measureCapacities(
   return capacities;
 }
 
-/** There is a table for each other broker. The exit code is 1 if a limit is missed. */
+/** The exit code is 1 if a limit is missed. */
 function report(
   { phaseNames, brokers, out }: SteadyOptions,
   runs: Rounds,
   series: readonly LatencySeries[],
   capacities: ReadonlyMap<BrokerName, number>,
 ): void {
-  const peers = brokers.filter((name) => name !== "samsa");
-  const tables = (peers.length > 0 ? peers : (["kafka"] as const)).map((peer) => {
-    const rows = phaseNames.flatMap((name) => rowsOfPhase(name, peer === "kafka" && !phases[name]!.isSamsaOnly));
-    return printComparison("steady", runs, Object.fromEntries(rows), { key: peer, title: titleOf(peer) });
-  });
+  const { markdown, caption } = printComparisons("steady", runs, brokers, (peer) =>
+    Object.fromEntries(phaseNames.flatMap((name) => rowsOfPhase(name, peer === "kafka" && !phases[name]!.isSamsaOnly))),
+  );
   if (out === undefined) return;
   const rates = Array.from(capacities, ([name, rate]) => `${titleOf(name)} took ${rate} MB/s`).join(", ");
   const head =
     capacities.size === 0 ? [] : [`The bulk loads are shares of the lowest rate without a limit: ${rates}.\n`];
-  writeFileSync(`${out}.md`, [...head, ...tables.map(({ markdown }) => markdown)].join("\n"));
-  writeFileSync(`${out}.svg`, drawLatencyChart(series, tables[0]!.caption));
+  writeFileSync(`${out}.md`, [...head, markdown].join("\n"));
+  writeFileSync(`${out}.svg`, drawLatencyChart(series, caption));
   console.log(`Wrote ${out}.md and ${out}.svg`);
 }
