@@ -59,7 +59,13 @@ export class NodeCluster implements AsyncDisposable {
       }),
     );
     const started = setups.map((setup): Node => ({ setup, broker: new Broker(kind, setup, options) }));
-    return new NodeCluster(kind, new Map(started.map((node, at) => [nodeIds[at] ?? 0, node])));
+    const cluster = new NodeCluster(kind, new Map(started.map((node, at) => [nodeIds[at] ?? 0, node])));
+    // A topic whose first replica is still fenced gets another leader, and keeps it for minutes.
+    await cluster.#until("all nodes serve clients", async () => {
+      const { brokers } = await cluster.#kafka.admin().cluster.describe();
+      return brokers.length === nodeIds.length;
+    });
+    return cluster;
   }
 
   get brokers(): Broker[] {
@@ -78,7 +84,7 @@ export class NodeCluster implements AsyncDisposable {
     return this.brokers.map(part).reduce((sum, each) => sum + each, 0);
   }
 
-  /** Creates a topic with one partition on all nodes, led by `leader`. New nodes may not know each other yet. */
+  /** Creates a topic with one partition on all nodes, led by `leader`. */
   async createTopic(name: string, leader: number): Promise<void> {
     const replicas = [leader, ...nodeIds.filter((id) => id !== leader)];
     await this.#create(name, [replicas]);
