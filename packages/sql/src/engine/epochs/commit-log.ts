@@ -10,7 +10,7 @@
 
 import { type Kafka, KafkaError } from "@samsa/client";
 import { type Deadline, fetchAvailableEnds, missingTopicOperations, type TopicEnds } from "@samsa/client/internals";
-import { isLoaded, type LogTail, type LogTails } from "./log-tails.ts";
+import { fetchOffsetOf, isLoaded, type LogTail, type LogTails } from "./log-tails.ts";
 
 /** The records of a commit in one partition. */
 export type CommitPart = readonly [topic: string, partition: number, first: number, end: number];
@@ -87,7 +87,7 @@ export class CommitLog {
       if (cluster.metadata.errors.has(tail.topic)) this.#tails.restart(tail);
       throw new KafkaError("LEADER_NOT_AVAILABLE", tail.problem ?? `The topic ${tail.topic} is not available.`);
     }
-    while (!isLoaded(tail) || (tail.state?.fetchOffset ?? 0) < end) await this.#poll(deadline);
+    while (!isLoaded(tail) || (fetchOffsetOf(tail) ?? 0) < end) await this.#poll(deadline);
     return written;
   }
 

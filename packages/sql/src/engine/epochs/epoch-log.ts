@@ -25,7 +25,7 @@ import { type Epoch, isPartOf, type OutdatedColumns, rankOf } from "../views/tas
 import { smallSegments } from "../views/task/shared-store.ts";
 import { CommitLog, type CommitParts } from "./commit-log.ts";
 import { partialEpochsMax } from "./epoch-pacing.ts";
-import type { LogTail, LogTails } from "./log-tails.ts";
+import { fetchOffsetOf, type LogTail, type LogTails } from "./log-tails.ts";
 import type { ClockSample } from "./view-clock.ts";
 
 /** The sources as this server last saw them. It lacks those that were unavailable. */
@@ -115,7 +115,7 @@ export class EpochLog {
     only?: Epoch["only"],
   ): Promise<boolean> {
     const { clock } = this.#kafka.cluster.world;
-    const offset = Math.max(this.#nextOffset, this.tail.state?.fetchOffset ?? 0);
+    const offset = Math.max(this.#nextOffset, fetchOffsetOf(this.tail) ?? 0);
     const newest = this.recent.at(-1);
     const timeMs = Math.floor(clock.nowMs());
     const { ends: available, heldMs } = await this.#sampling.run(() =>
@@ -212,7 +212,7 @@ export class EpochLog {
     try {
       // Another server can just have listed its first commit.
       const [end = 0] = this.#commits ? [] : ((await fetchEnds([this.tail.topic])).get(this.tail.topic) ?? []);
-      while ((this.tail.state?.fetchOffset ?? end) < end && !deadline.hasEnded) await deadline.sleep(1);
+      while ((fetchOffsetOf(this.tail) ?? end) < end && !deadline.hasEnded) await deadline.sleep(1);
       const lowered = await this.#commits?.holdBack(ends, undefined, topics, deadline);
       for (const [topic, lower] of lowered ?? []) ends.set(topic, lower);
     } catch (error) {

@@ -11,7 +11,7 @@ import {
   readLastProgress,
 } from "@samsa/client/internals";
 import { backoffMs } from "@samsa/env";
-import { describeStreamsGroup, type WholeTaskContext, type WholeTaskProcessor } from "@samsa/streams/internals";
+import { describeStreamsGroup } from "@samsa/streams/internals";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { sharedTablesOf } from "../catalogue/view-sharing.ts";
@@ -20,7 +20,6 @@ import { partitionRangesOf } from "../topics/topic-records.ts";
 import type { HandoverHost, Inheritance } from "../views/task/handover.ts";
 import type { ServiceEpochs } from "./service-epochs.ts";
 import { StepRecords } from "./step-records.ts";
-import type { TrackedQuery } from "./tracked-query.ts";
 import type { TrackedView } from "./tracked-view.ts";
 
 /** What the queries of views need from the log of statements. */
@@ -94,43 +93,5 @@ export function createHandoverHost(view: TrackedView, epochs: ServiceEpochs, log
         if (inheritance !== undefined) return inheritance;
       }
     },
-  };
-}
-
-/** Stops the task when its query retires. One more commit proves that it was the owner then, and so it seals the query. */
-export function withRetirement(
-  task: WholeTaskProcessor,
-  { requestCommit }: WholeTaskContext,
-  running: TrackedQuery,
-  log: ViewVersionLog,
-): WholeTaskProcessor {
-  let stage: "working" | "sealing" | "sealed" = running.query.retirement ? "sealing" : "working";
-  const isRetiring = (): boolean => stage !== "working" || running.duty !== "writing";
-  const cancelIfStopped = (): void => {
-    if (running.query.replacement && running.stopReason) void log.advance(running.query, "cancel", running.stopReason);
-  };
-  cancelIfStopped();
-  return {
-    get hasWork() {
-      return isRetiring() ? stage !== "sealed" : task.hasWork;
-    },
-    process() {
-      if (!isRetiring()) return task.process();
-      if (stage !== "sealed") requestCommit();
-      return false;
-    },
-    async prepareCommit() {
-      if (stage !== "working") return;
-      if (isRetiring()) stage = "sealing";
-      await task.prepareCommit();
-    },
-    committed() {
-      cancelIfStopped();
-      task.committed();
-      if (stage !== "sealing") return;
-      stage = "sealed";
-      void log.advance(running.query, "seal");
-    },
-    close: () => task.close(),
   };
 }

@@ -1,4 +1,13 @@
-/** Follows topics with one partition, all in the same fetches: the epochs, and the progress of each view. */
+/**
+ * Tails topics with one partition, all in the same fetches: the epochs, the list of commits, and the progress of each
+ * view. A listener needs the current state of its topic, so a tail begins a little before the end. It reads the whole
+ * topic only if those last records have no state.
+ *
+ *     opening ─▶ searching ─▶ loading ─▶ following        Any of them ─▶ removed
+ *        ▲           │           │           │
+ *        └───────────┴───────────┴───────────┘  a fetch has failed, or the log was replaced
+ */
+import assert from "node:assert";
 import type { Kafka } from "@samsa/client";
 import {
   type ConsumedPartitionState,
@@ -21,15 +30,33 @@ export interface TailListener {
   readonly loaded?: () => void;
 }
 
+type Phase =
+  | { readonly name: "opening" | "removed" }
+  /** It reads the last records, and none has had a state. `first` and `end` are the log's offsets at the opening. */
+  | {
+      readonly name: "searching";
+      readonly cursor: ConsumedPartitionState;
+      readonly first: number;
+      readonly end: number;
+    }
+  | { readonly name: "loading"; readonly cursor: ConsumedPartitionState; readonly end: number }
+  | { readonly name: "following"; readonly cursor: ConsumedPartitionState };
+
+/** A short log needs no search, and a search can find a state and reach the end at once. */
+const nextPhases: Readonly<Record<Phase["name"], readonly Phase["name"][]>> = {
+  opening: ["searching", "loading", "removed"],
+  searching: ["loading", "following", "opening", "removed"],
+  loading: ["following", "opening", "removed"],
+  following: ["opening", "removed"],
+  removed: ["removed"],
+};
+
 export interface LogTail {
   readonly topic: string;
   readonly listener: TailListener;
   readonly reader: PartitionReader;
-  state: ConsumedPartitionState | undefined;
-  /** The offsets at the start. The log is read from its first one if its last records have no state. */
-  loading: { readonly first: number | undefined; readonly end: number } | undefined;
-  hasState: boolean;
-  /** Why it cannot be read. */
+  phase: Phase;
+  /** Why it cannot be opened. */
   problem: string | undefined;
 }
 
@@ -39,7 +66,20 @@ const timeoutMs = 30_000;
 /** A fetch that waits this long is cut when a topic is added. */
 const maxWaitMs = 10_000;
 
-export const isLoaded = ({ state, loading }: LogTail): boolean => state !== undefined && loading === undefined;
+const cursorOf = ({ phase }: LogTail): ConsumedPartitionState | undefined =>
+  "cursor" in phase ? phase.cursor : undefined;
+
+export const isLoaded = ({ phase }: LogTail): boolean => phase.name === "following";
+
+/** Undefined unless the tail is open. */
+export const fetchOffsetOf = (tail: LogTail): number | undefined => cursorOf(tail)?.fetchOffset;
+
+function enter(tail: LogTail, phase: Phase): void {
+  assert(nextPhases[tail.phase.name].includes(phase.name), `a tail cannot go from ${tail.phase.name} to ${phase.name}`);
+  const cursor = cursorOf(tail);
+  if (cursor !== undefined && !("cursor" in phase)) tail.reader.remove(cursor);
+  tail.phase = phase;
+}
 
 export class LogTails {
   readonly #kafka: Kafka;
@@ -54,8 +94,8 @@ export class LogTails {
     this.#kafka = kafka;
     this.#changed = changed;
     this.#signal = signal;
-    const restart = (state?: ConsumedPartitionState): void => {
-      for (const tail of this.#tails) if (state === undefined || tail.state === state) this.restart(tail);
+    const restart = (cursor?: ConsumedPartitionState): void => {
+      for (const tail of this.#tails) if (cursor === undefined || cursorOf(tail) === cursor) this.restart(tail);
     };
     const failed = (error: unknown): void => {
       if (!signal.aborted) logger.warn(`The progress of views cannot be read: ${messageOf(error)}`);
@@ -75,38 +115,29 @@ export class LogTails {
     const taken = [...this.#tails].flatMap((each) => (each.topic === topic ? each.reader : []));
     const reader = [...this.#readers].find((each) => !taken.includes(each)) ?? this.#createReader();
     this.#readers.add(reader);
-    const tail: LogTail = {
-      reader,
-      topic,
-      listener,
-      state: undefined,
-      loading: undefined,
-      hasState: false,
-      problem: undefined,
-    };
+    const tail: LogTail = { reader, topic, listener, phase: { name: "opening" }, problem: undefined };
     this.#tails.add(tail);
-    void this.#start(tail, 0);
+    void this.#open(tail, 0);
     return tail;
   }
 
   restart(tail: LogTail): void {
-    if (tail.state === undefined) return;
-    tail.reader.remove(tail.state);
-    tail.state = undefined;
-    void this.#start(tail, retryMs);
+    if (cursorOf(tail) === undefined) return;
+    enter(tail, { name: "opening" });
+    void this.#open(tail, retryMs);
   }
 
   remove(tail: LogTail): void {
     this.#tails.delete(tail);
-    if (tail.state !== undefined) tail.reader.remove(tail.state);
-    tail.state = undefined;
+    enter(tail, { name: "removed" });
   }
 
-  async #start(tail: LogTail, firstDelayMs: number): Promise<void> {
+  /** One call runs for each time that the tail enters `opening`. Only `remove` can end that phase meanwhile. */
+  async #open(tail: LogTail, firstDelayMs: number): Promise<void> {
     // Each view has a tail, and Node reports more than ten listeners of one signal as a leak.
     const signal = AbortSignal.any([this.#signal]);
-    const isWanted = (): boolean => this.#tails.has(tail) && !signal.aborted;
-    for (let delayMs = firstDelayMs; tail.state === undefined; delayMs = retryMs) {
+    const isWanted = (): boolean => tail.phase.name !== "removed" && !signal.aborted;
+    for (let delayMs = firstDelayMs, isOpen = false; !isOpen; delayMs = retryMs) {
       await sleep(this.#kafka.cluster.world.clock, delayMs, { signal });
       if (!isWanted()) return;
       try {
@@ -117,12 +148,10 @@ export class LogTails {
         ]);
         if (!isWanted()) return;
         const offset = Math.max(first, end - (tail.listener.recentOffsets ?? recentOffsets));
-        tail.state = tail.reader.add({ topic: tail.topic, partition: 0, offset });
-        Object.assign(tail, {
-          loading: { first: offset > first ? first : undefined, end },
-          hasState: false,
-          problem: undefined,
-        });
+        const cursor = tail.reader.add({ topic: tail.topic, partition: 0, offset });
+        enter(tail, offset > first ? { name: "searching", cursor, first, end } : { name: "loading", cursor, end });
+        tail.problem = undefined;
+        isOpen = true;
       } catch (error) {
         tail.problem = `The topic ${tail.topic} is not available: ${messageOf(error)}`;
       }
@@ -138,22 +167,29 @@ export class LogTails {
   }
 
   #takeAll(): void {
-    for (const tail of this.#tails) {
-      const { state, loading, listener } = tail;
-      while (state?.hasReady) {
-        const record = state.take();
-        if (record !== undefined && listener.take(record)) tail.hasState = true;
-      }
-      if (loading === undefined || (state?.fetchOffset ?? -1) < loading.end) continue;
-      if (tail.hasState || loading.first === undefined) {
-        tail.loading = undefined;
-        listener.loaded?.();
-      } else {
-        state?.seek(loading.first);
-        tail.loading = { first: undefined, end: loading.end };
-      }
-    }
+    for (const tail of this.#tails) takeFetched(tail);
     for (const reader of this.#readers) reader.wake();
     this.#changed();
+  }
+}
+
+function takeFetched(tail: LogTail): void {
+  const { phase, listener } = tail;
+  if (!("cursor" in phase)) return;
+  const { cursor } = phase;
+  let hasState = false;
+  while (cursor.hasReady) {
+    const record = cursor.take();
+    if (record !== undefined && listener.take(record)) hasState = true;
+  }
+  // The listener may have restarted or removed the tail.
+  if (phase.name === "following" || tail.phase !== phase) return;
+  const isAtEnd = (cursor.fetchOffset ?? -1) >= phase.end;
+  if (isAtEnd && (hasState || phase.name === "loading")) {
+    enter(tail, { name: "following", cursor });
+    listener.loaded?.();
+  } else if (phase.name === "searching" && (hasState || isAtEnd)) {
+    if (!hasState) cursor.seek(phase.first);
+    enter(tail, { name: "loading", cursor, end: phase.end });
   }
 }

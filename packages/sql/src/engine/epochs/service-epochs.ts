@@ -1,5 +1,6 @@
 /** The consistent views of a service as one server sees them, and when it samples their sources. */
 
+import assert from "node:assert";
 import type { Kafka } from "@samsa/client";
 import { Deadline, SourceBoundaries, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf } from "@samsa/env";
@@ -62,7 +63,8 @@ export class ServiceEpochs {
   /** The number of the last sample that must be for all views. */
   #fullCount = 0;
   #problem: string | undefined;
-  #hasUnlistedCommit = false;
+  /** How the last attempt to list a commit has ended. */
+  #listing: "working" | "failing" = "working";
 
   /** `prefix` is that of the service's topics. */
   constructor(kafka: Kafka, prefix: string, logger: Logger, nowMs: () => number) {
@@ -143,18 +145,18 @@ export class ServiceEpochs {
     const parts = all.filter(([topic]) => topics.has(topic));
     if (parts.length < partsMin) return;
     const listing = this.log.listCommit(parts).then(() => {
-      this.#hasUnlistedCommit = false;
+      this.#listing = "working";
     });
     try {
       // While the topic fails, only the first commit waits for it.
-      const deadline = new Deadline(this.#clock, this.#hasUnlistedCommit ? 0 : listTimeoutMs, this.#closing.signal);
+      const deadline = new Deadline(this.#clock, this.#listing === "failing" ? 0 : listTimeoutMs, this.#closing.signal);
       await deadline.within(listing, "no broker responded");
     } catch (error) {
-      if (!this.#hasUnlistedCommit && !this.#closing.signal.aborted)
+      if (this.#listing === "working" && !this.#closing.signal.aborted)
         this.#logger.warn(
           `A view can take a commit in two steps while the topic ${this.#commitsTopic} is not written: ${messageOf(error)}`,
         );
-      this.#hasUnlistedCommit = true;
+      this.#listing = "failing";
     }
   }
 
@@ -285,6 +287,7 @@ export class ServiceEpochs {
     const only = urgent.length === 0 ? undefined : urgent;
     try {
       const isCurrent = await log.update([...topics], this.#sampleClock(log), this.#closing.signal, only);
+      assert(number === this.#begunCount, "a server takes one sample at a time");
       this.#problem = undefined;
       if (isCurrent) this.#confirmedCount = number;
       // The other server's epoch can lack the urgent views of this one.

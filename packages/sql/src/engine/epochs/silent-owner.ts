@@ -1,17 +1,26 @@
 /**
- * Fails the requests to a view's server at once while it does not respond, and repeats one of them in the background.
- * Otherwise each write to a stored table would wait for its own timeout, and lose its fence meanwhile.
+ * A circuit breaker for the requests that a server forwards to the owner of a view's task. After a timeout they fail at
+ * once, and one of them is repeated in the background as a probe. Otherwise each write to a stored table would wait for
+ * its own timeout, and lose its fence meanwhile.
+ *
+ *     responding ── a request times out ─▶ silent ── any response, or another error ─▶ responding
  */
 import type { Clock } from "@samsa/env";
 
 type Send = (signal: AbortSignal) => AsyncIterable<string>;
 
+type OwnerState =
+  | { readonly name: "responding" }
+  | { readonly name: "silent"; readonly endpoint: string; readonly error: unknown; readonly atMs: number };
+
+const responding: OwnerState = { name: "responding" };
 /** After this long without a request, the next one is sent, because its fallback can be costly. */
 const silenceMsMax = 5000;
 
 export class SilentOwner {
   readonly #clock: Pick<Clock, "monotonicMs">;
-  #timeout: { readonly endpoint: string; readonly error: unknown; readonly atMs: number } | undefined;
+  #state: OwnerState = responding;
+  /** A probe can outlast the state in which it began. */
   #isProbing = false;
 
   constructor(clock: Pick<Clock, "monotonicMs">) {
@@ -19,21 +28,27 @@ export class SilentOwner {
   }
 
   async *request(endpoint: string, send: Send, signal: AbortSignal): AsyncGenerator<string, void, undefined> {
-    const timeout = this.#timeout;
-    if (timeout?.endpoint !== endpoint || this.#clock.monotonicMs() - timeout.atMs > silenceMsMax)
+    const state = this.#state;
+    if (
+      state.name === "responding" ||
+      state.endpoint !== endpoint ||
+      this.#clock.monotonicMs() - state.atMs > silenceMsMax
+    )
       return yield* this.#send(endpoint, send, signal);
     if (!this.#isProbing) void this.#probe(endpoint, send);
-    throw timeout.error;
+    throw state.error;
   }
 
   async *#send(endpoint: string, send: Send, signal: AbortSignal): AsyncGenerator<string, void, undefined> {
     try {
       for await (const line of send(signal)) {
-        this.#timeout = undefined;
+        this.#state = responding;
         yield line;
       }
     } catch (error) {
-      this.#timeout = isTimeout(error) ? { endpoint, error, atMs: this.#clock.monotonicMs() } : undefined;
+      this.#state = isTimeout(error)
+        ? { name: "silent", endpoint, error, atMs: this.#clock.monotonicMs() }
+        : responding;
       throw error;
     }
   }

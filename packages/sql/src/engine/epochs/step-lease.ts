@@ -5,7 +5,7 @@
 
 import type { Kafka } from "@samsa/client";
 import { Deadline, fetchAvailableEnds } from "@samsa/client/internals";
-import type { LogTail, LogTails } from "./log-tails.ts";
+import { fetchOffsetOf, type LogTail, type LogTails } from "./log-tails.ts";
 
 /** Less than any session timeout, which must pass before a task is taken away. */
 const leaseMs = 2000;
@@ -54,7 +54,7 @@ export class StepLease {
     const deadline = new Deadline(cluster.world.clock, timeoutMs);
     const ends = await fetchAvailableEnds(cluster, [topic], { isReadCommitted: true, deadline }).catch(() => undefined);
     const end = ends?.get(topic)?.[0];
-    const isRead = (): true | undefined => (this.#tail.state?.fetchOffset ?? 0) >= (end ?? 0) || undefined;
+    const isRead = (): true | undefined => (fetchOffsetOf(this.#tail) ?? 0) >= (end ?? 0) || undefined;
     const isConfirmed = end !== undefined && (await this.#epochs.until(isRead, deadline));
     const wasPaused = cluster.world.clock.monotonicMs() - startMs > leaseMs;
     this.#endMs = startMs + (isConfirmed || wasPaused ? leaseMs : leaseWithoutResponseMs);

@@ -10,7 +10,7 @@ import { smallSegments } from "../views/task/shared-store.ts";
 import { leftKeyPrefix, workKeyPrefix } from "../views/task/shared-task.ts";
 import type { LongWork } from "../views/task/view-task.ts";
 import { ensureInternalTopic } from "./epoch-log.ts";
-import { isLoaded, type LogTail } from "./log-tails.ts";
+import { fetchOffsetOf, isLoaded, type LogTail } from "./log-tails.ts";
 import { type ProgressReader, StepLease } from "./step-lease.ts";
 
 export interface LoggedStep {
@@ -77,7 +77,7 @@ export class TableSetProgress {
 
   /** Returns the marker and the last steps of these copies, if that is due. `written` can be newer than the tail. */
   repeat(ids: () => Iterable<string>, written: ReadonlyMap<string, string>): (readonly [string, string])[] {
-    const offset = this.tail.state?.fetchOffset ?? 0;
+    const offset = fetchOffsetOf(this.tail) ?? 0;
     if (!isLoaded(this.tail) || offset < this.#markerDueAt) return [];
     const steps = [...ids()].flatMap((id) => {
       const value = written.get(id) ?? this.#last.get(id)?.value;

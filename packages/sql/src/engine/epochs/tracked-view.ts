@@ -36,10 +36,11 @@ import { type BarrierSource, ViewTask } from "../views/task/view-task.ts";
 import { buildWholeTopology } from "../views/task/whole-topology.ts";
 import { ensureInternalTopic } from "./epoch-log.ts";
 import { epochIntervalMs } from "./epoch-pacing.ts";
-import { createHandoverHost, type ViewVersionLog, withRetirement } from "./handover-host.ts";
+import { createHandoverHost, type ViewVersionLog } from "./handover-host.ts";
 import { isLoaded, type LogTail } from "./log-tails.ts";
 import { OwnerWait } from "./owner-wait.ts";
 import { createColumnTest, listReadColumns, type ReadColumn } from "./read-columns.ts";
+import { withRetirement } from "./retirement.ts";
 import { type ServiceEpochs, viewKeyOf } from "./service-epochs.ts";
 import { SilentOwner } from "./silent-owner.ts";
 import { StepLease } from "./step-lease.ts";
@@ -50,6 +51,14 @@ import type { TrackedQuery } from "./tracked-query.ts";
 const keptSteps = { recent: 32, max: 256 };
 const openTimeoutMs = 10_000;
 export const idleFetchWaitMs = 5000;
+
+/**
+ * Whether reads may use the steps. A table that becomes stored was read from its topic so far, and reads must not go
+ * back. The phases can repeat and overlap, when the progress topic is replaced.
+ *
+ *     open ─▶ sampling the topic's ends ─▶ waiting for a step that covers them ─▶ open
+ */
+type ReadGate = { readonly name: "open" | "sampling" } | { readonly name: "waiting"; readonly ends: readonly number[] };
 
 export class TrackedView implements BarrierSource {
   readonly running: TrackedQuery;
@@ -84,8 +93,7 @@ export class TrackedView implements BarrierSource {
   /** The views that share the task of this copy. */
   #readers: readonly TrackedView[] = [];
   #topicId: string | undefined;
-  /** Reads wait for a step with these ends of a table's topic. */
-  #floor: readonly number[] | "unknown" | undefined;
+  #gate: ReadGate = { name: "open" };
   /** The newest epoch and steps at the last `notify`. */
   #news: readonly unknown[] = [];
 
@@ -177,8 +185,9 @@ export class TrackedView implements BarrierSource {
   /** False until it is known whether the view has a step. Around a replacement it has one, if of the other version. */
   get isKnown(): boolean {
     const { lineage, retirement } = this.running.query;
-    if (this.#floor === "unknown" || (this.#floor && !coversEnds(this.steps.at(-1)?.ends, this.#floor))) return false;
-    this.#floor = undefined;
+    const gate = this.#gate;
+    if (gate.name === "waiting" && coversEnds(this.steps.at(-1)?.ends, gate.ends)) this.#gate = { name: "open" };
+    if (this.#gate.name !== "open") return false;
     return isLoaded(this.tail) && (this.steps.length > 0 || (lineage ?? retirement) === undefined);
   }
 
@@ -186,9 +195,10 @@ export class TrackedView implements BarrierSource {
   async skipStepsBeforeNow(): Promise<void> {
     const { kafka, log } = this.#epochs;
     const { target, closing } = this.running;
-    this.#floor = "unknown";
+    this.#gate = { name: "sampling" };
     await this.#epochs.sampleNow(new Deadline(kafka.cluster.world.clock, openTimeoutMs, closing)).catch(() => {});
-    this.#floor = log.recent.at(-1)?.ends.get(target.topic);
+    const ends = log.recent.at(-1)?.ends.get(target.topic);
+    this.#gate = ends === undefined ? { name: "open" } : { name: "waiting", ends };
     this.#epochs.notify();
   }
 

@@ -12,8 +12,8 @@ import {
   type WholeTaskProcessor,
 } from "@samsa/streams/internals";
 import type { ViewVersionLog } from "../epochs/handover-host.ts";
-import { withRetirement } from "../epochs/handover-host.ts";
 import { isLoaded } from "../epochs/log-tails.ts";
+import { withRetirement } from "../epochs/retirement.ts";
 import { TableSetProgress, type TableSetProgressListener } from "../epochs/table-set-progress.ts";
 import type { QueryFailure } from "../epochs/tracked-query.ts";
 import { idleFetchWaitMs, type TrackedView } from "../epochs/tracked-view.ts";

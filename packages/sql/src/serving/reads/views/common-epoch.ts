@@ -2,6 +2,7 @@
 
 import { KafkaError } from "@samsa/client";
 import { Deadline, fetchAvailableEnds, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
+import { fetchOffsetOf } from "../../../engine/epochs/log-tails.ts";
 import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
 import { fitsEpoch } from "../../../engine/views/task/barriers.ts";
@@ -138,8 +139,7 @@ async function learnLastSteps(views: readonly TrackedView[], epochs: ServiceEpoc
   const ends = await fetchAvailableEnds(epochs.kafka.cluster, topics, { isReadCommitted: false, deadline }).catch(
     () => undefined,
   );
-  const areRead = (): boolean =>
-    tails.every(({ topic, state }) => (state?.fetchOffset ?? 0) >= (ends?.get(topic)?.[0] ?? 0));
+  const areRead = (): boolean => tails.every((tail) => (fetchOffsetOf(tail) ?? 0) >= (ends?.get(tail.topic)?.[0] ?? 0));
   await epochs.until(() => areRead() || undefined, deadline);
 }
 
