@@ -22,3 +22,9 @@ export function findClosestName(written: string, names: Iterable<string>): strin
   }
   return nearest;
 }
+
+/** With a leading space; empty if no name is close. */
+export function formatDidYouMeanHint(written: string, names: Iterable<string>): string {
+  const nearest = findClosestName(written, names);
+  return nearest === undefined ? "" : ` Did you mean ${nearest}?`;
+}

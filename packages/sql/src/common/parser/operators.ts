@@ -1,5 +1,5 @@
 /** Operator precedence. The parser and the printer share this table, so they agree on the parentheses. */
-import type { Expression, InfixOperator, PrefixOperator } from "./expression-tree.ts";
+import type { Expression, InfixOperator, PredicateExpression, PrefixOperator } from "./expression-tree.ts";
 
 const lambdaPrecedence = 0;
 /** `=`, `<`, IS, IN, LIKE, BETWEEN: all operators that return a BOOLEAN for values. */
@@ -29,6 +29,7 @@ export const prefixPrecedences: Readonly<Record<PrefixOperator, number>> = { NOT
 
 /** The precedence of the outermost operator. */
 export function precedenceOf(expression: Expression): number {
+  if (isPredicate(expression)) return comparisonPrecedence;
   switch (expression.type) {
     case "lambda":
       return lambdaPrecedence;
@@ -36,16 +37,14 @@ export function precedenceOf(expression: Expression): number {
       return infixPrecedences[expression.operator];
     case "prefix":
       return prefixPrecedences[expression.operator];
-    case "is null":
-    case "is distinct":
-    case "between":
-    case "like":
-    case "in":
-      return comparisonPrecedence;
     case "field":
     case "subscript":
       return memberAccessPrecedence;
     default:
       return operandPrecedence;
   }
+}
+
+export function isPredicate(expression: Expression): expression is PredicateExpression {
+  return ["is null", "is distinct", "between", "in", "like"].includes(expression.type);
 }

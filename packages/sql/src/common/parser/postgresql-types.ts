@@ -54,7 +54,7 @@ export const isPostgresqlTypeWord = (word: string): boolean =>
 export function readPostgresqlType(reader: TokenReader): DataType {
   const { start } = reader.next;
   const items = { ...readItemType(reader), at: reader.since(start) };
-  let isArray = takeWords(reader, "array");
+  let isArray = reader.takePhrase("ARRAY");
   // As in PostgreSQL, the sizes and the number of dimensions mean nothing.
   for (; reader.symbolAhead(0) === "["; isArray = true) {
     reader.advance();
@@ -71,8 +71,8 @@ function readItemType(reader: TokenReader): WithoutTextRange<DataType> {
     reader.advance();
   }
   const readText = (): string => readTextLiteral(reader).value;
-  if (takeWords(reader, "opaque")) return { type: "opaque", name: readText() };
-  if (takeWords(reader, "enum")) {
+  if (reader.takePhrase("OPAQUE")) return { type: "opaque", name: readText() };
+  if (reader.takePhrase("ENUM")) {
     const name = reader.takeKind("text") ?? "";
     return {
       type: "enum",
@@ -94,18 +94,13 @@ function readItemType(reader: TokenReader): WithoutTextRange<DataType> {
 }
 
 function tryReadBuiltIn(reader: TokenReader): WithoutTextRange<PostgresqlDataType> | undefined {
-  let name = phrases.find(({ phrase }) => takeWords(reader, phrase))?.name;
+  let name = phrases.find(({ phrase }) => reader.takePhrase(phrase.toUpperCase()))?.name;
   if (name === undefined) return undefined;
   const readNumbers = (): string[] => reader.list(() => reader.takeKind("number") ?? reader.fail());
   const modifiers = reader.symbolAhead(0) === "(" ? reader.inParentheses(readNumbers) : [];
   if (name === "time" || name === "timestamp") {
-    if (takeWords(reader, "with time zone")) name = `${name}tz`;
-    else takeWords(reader, "without time zone");
+    if (reader.takePhrase("WITH TIME ZONE")) name = `${name}tz`;
+    else reader.takePhrase("WITHOUT TIME ZONE");
   }
   return { type: "postgresql", name, modifiers };
-}
-
-function takeWords(reader: TokenReader, phrase: string): boolean {
-  const words = phrase.toUpperCase().split(" ");
-  return words.every((word, ahead) => reader.wordAhead(ahead) === word) && words.every(() => reader.advance());
 }

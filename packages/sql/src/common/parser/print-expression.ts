@@ -11,6 +11,7 @@ import { printIdentifier, printLiteral, printTextLiteral } from "./names.ts";
 import {
   comparisonPrecedence,
   infixPrecedences,
+  isPredicate,
   memberAccessPrecedence,
   precedenceOf,
   prefixPrecedences,
@@ -24,6 +25,7 @@ export function printExpression(expression: Expression, powerMin = 0): string {
 }
 
 function printBare(expression: Expression): string {
+  if (isPredicate(expression)) return printTest(expression, "");
   switch (expression.type) {
     case "column":
       return printColumn(expression.source, expression.name);
@@ -31,12 +33,6 @@ function printBare(expression: Expression): string {
       return printPrefix(expression);
     case "infix":
       return printInfix(expression);
-    case "is null":
-    case "is distinct":
-    case "between":
-    case "like":
-    case "in":
-      return printTest(expression, "");
     case "field":
       return `${printExpression(expression.of, memberAccessPrecedence)}->${printIdentifier(expression.name)}`;
     case "subscript":
@@ -71,7 +67,7 @@ function printColumn(source: Identifier | undefined, name: Identifier): string {
 }
 
 function printPrefix({ operator, operand }: PrefixExpression): string {
-  if (operator === "NOT" && isTest(operand)) return printTest(operand, "NOT ");
+  if (operator === "NOT" && isPredicate(operand)) return printTest(operand, "NOT ");
   const text = printExpression(operand, prefixPrecedences[operator]);
   if (operator === "NOT") return `NOT ${text}`;
   // Two minus signs would start a comment.
@@ -100,10 +96,6 @@ function printTest(test: PredicateExpression, not: "NOT " | ""): string {
       return `${value} ${not}LIKE ${printCompared(test.pattern)}${escaped}`;
     }
   }
-}
-
-function isTest(expression: Expression): expression is PredicateExpression {
-  return ["is null", "is distinct", "between", "in", "like"].includes(expression.type);
 }
 
 function printCompared(value: Expression): string {

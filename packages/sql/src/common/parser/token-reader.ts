@@ -223,6 +223,12 @@ export class TokenReader {
     return true;
   }
 
+  /** Reads the words if all of them are next. Errors do not list them as expected. */
+  takePhrase(phrase: string): boolean {
+    const words = phrase.split(" ");
+    return words.every((word, ahead) => this.wordAhead(ahead) === word) && words.every(() => this.advance());
+  }
+
   takeSymbol(symbol: string): boolean {
     return this.isSymbol(symbol) && this.advance();
   }

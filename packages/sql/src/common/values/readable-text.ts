@@ -1,4 +1,4 @@
-/** Escapes characters in texts from records that could control a terminal or hide something. */
+/** Prepares texts for messages: shortens them, and escapes what could control a terminal or hide something. */
 
 const shortEscapes: ReadonlyMap<string, string> = new Map([
   ["\n", "\\n"],
@@ -15,4 +15,8 @@ export function escapeControlCharacters(text: string): string {
     hidden,
     (character) => shortEscapes.get(character) ?? character.split("").map(unitText).join(""),
   );
+}
+
+export function shortened(text: string, lengthMax: number): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
 }

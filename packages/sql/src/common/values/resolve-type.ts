@@ -1,6 +1,6 @@
 /** Resolves the types in statements, including own types. */
 import { type DataType, type DecimalType, type PostgresqlDataType, printDataType } from "../parser/data-types.ts";
-import { findClosestName } from "../parser/nearest-name.ts";
+import { formatDidYouMeanHint } from "../parser/nearest-name.ts";
 import type { PostgresqlTypeName } from "../parser/postgresql-types.ts";
 import { StatementError } from "../statement-error.ts";
 import { decimalPrecisionMax } from "./limits.ts";
@@ -43,7 +43,7 @@ export function resolveType(dataType: DataType, customTypes: ReadonlyMap<string,
       const { name } = dataType.name;
       const type = customTypes.get(name);
       if (type !== undefined) return type;
-      const nearest = findClosestName(name, [
+      const hint = formatDidYouMeanHint(name, [
         ...customTypes.keys(),
         "VARCHAR",
         "BIGINT",
@@ -51,11 +51,7 @@ export function resolveType(dataType: DataType, customTypes: ReadonlyMap<string,
         "BOOLEAN",
         "TIMESTAMP",
       ]);
-      throw new StatementError(
-        dataType,
-        `Type ${name} does not exist.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`,
-        "undefined_object",
-      );
+      throw new StatementError(dataType, `Type ${name} does not exist.${hint}`, "undefined_object");
     }
     default:
       return { kind: dataType.type };

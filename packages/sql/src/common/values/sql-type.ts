@@ -105,3 +105,6 @@ export function hasAmbiguousJsonForm(type: SqlType): boolean {
   if (type.kind === "STRUCT") return type.fields.some((field) => hasAmbiguousJsonForm(field.type));
   return ["DATE", "TIME", "TIMESTAMP", "DECIMAL", "BYTES"].includes(type.kind);
 }
+
+export const isInteger = ({ kind }: SqlType): boolean => kind === "INT" || kind === "BIGINT";
+export const isMoment = ({ kind }: SqlType): boolean => kind === "DATE" || kind === "TIME" || kind === "TIMESTAMP";

@@ -15,7 +15,7 @@ import { fieldNamesOf } from "../../language/sources/record-fields.ts";
 import { type DataSource, hasJsonFields, type SourceColumn } from "../../language/sources/source.ts";
 import { jsonOfValue } from "../../storage/formats/json.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
-import { type Catalogue, withMapEntry } from "./catalogue.ts";
+import { type Catalogue, withMapEntry, withSource } from "./catalogue.ts";
 import type { CatalogueStatement, FilledColumn, StatementOutcome } from "./catalogue-statement.ts";
 
 /** `logged` has the values of a statement that is replayed. Those of 0.11 have none, so their rows keep NULL. */
@@ -54,7 +54,7 @@ export function withAddedDefaults(
   const source: DataSource = all.length > 0 ? { ...table, missingFields: new Map(all) } : table;
   return {
     ...outcome,
-    catalogue: { ...outcome.catalogue, sources: withMapEntry(outcome.catalogue.sources, table.name, source) },
+    catalogue: withSource(outcome.catalogue, source),
     warnings: [...(outcome.warnings ?? []), ...warnings],
     addedColumns: { missingFields, filledColumns },
   };

@@ -19,7 +19,7 @@ import {
 import { type CreateSource, hasStoredProperty } from "../../language/statements/create-source.ts";
 import type { AlterTable, TableChange } from "../../language/statements/postgresql/alter-table.ts";
 import { withKeyOrder, withPrimaryKey } from "../../language/statements/postgresql/columns.ts";
-import { type Catalogue, findSource, queriesUsingSource, tryFindSource, withMapEntry } from "./catalogue.ts";
+import { type Catalogue, findSource, queriesUsingSource, tryFindSource, withSource } from "./catalogue.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
 import { alterSource } from "./change-source.ts";
 import { followsDatabase, withFormerColumns } from "./database-columns.ts";
@@ -79,10 +79,8 @@ export function alterTable(
     old,
     renames,
   );
-  if (addsFirstKey(changes, old)) {
-    const sources = withMapEntry(catalogue.sources, old.name, { ...source, hadGeneratedKey: true });
-    return { catalogue: { ...catalogue, sources }, message, rekeyedTable: old };
-  }
+  if (addsFirstKey(changes, old))
+    return { catalogue: withSource(catalogue, { ...source, hadGeneratedKey: true }), message, rekeyedTable: old };
   const changesRecords = changes.some(changesMeaningOfRecords);
   const warnings = changes.flatMap(noticesOfChange);
   const { readers, writers } = queriesUsingSource(old, catalogue);
@@ -100,10 +98,7 @@ export function alterTable(
   if (changesRecords && !(isFollowing && keepsKey(source, old))) requireUnused(old, catalogue, name);
   const stored = old.stored && { ...old.stored, indexes: withRenamedColumns(old.stored.indexes, changes) };
   return {
-    catalogue: {
-      ...catalogue,
-      sources: withMapEntry(catalogue.sources, old.name, { ...source, ...(stored && { stored }) }),
-    },
+    catalogue: withSource(catalogue, { ...source, ...(stored && { stored }) }),
     message,
     warnings,
     ...(changesRecords && old.ownsTopic && { emptyTopic: old.topic }),

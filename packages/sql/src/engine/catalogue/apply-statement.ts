@@ -33,7 +33,7 @@ import { planInsert } from "./derive-source.ts";
 import { withForeignKeys } from "./foreign-keys.ts";
 import { createIndex, dropIndex } from "./indexes.ts";
 import { withKeptFields } from "./migrate-table.ts";
-import { createPersistentQuery } from "./new-query.ts";
+import { createPersistentQuery, withNewQuery } from "./new-query.ts";
 import { createPlainView, dropWithViews, withValidPlainViews } from "./plain-views.ts";
 import { replaceView } from "./replace-view.ts";
 import { requireReadColumns } from "./replacement-checks.ts";
@@ -190,11 +190,7 @@ function insertSelect(
     topicIds,
     version: context.version,
   });
-  return {
-    catalogue: { ...catalogue, queries: withMapEntry(catalogue.queries, id, query) },
-    message: `Created query with ID ${id}`,
-    queryId: id,
-  };
+  return withNewQuery(catalogue, query);
 }
 
 function createType({ name, dataType, isIfNotExists }: CreateType, catalogue: Catalogue): StatementOutcome {

@@ -36,6 +36,18 @@ export function withoutMapEntry<Value>(map: ReadonlyMap<string, Value>, name: st
   return result;
 }
 
+export function withSource(catalogue: Catalogue, source: DataSource): Catalogue {
+  return { ...catalogue, sources: withMapEntry(catalogue.sources, source.name, source) };
+}
+
+/** The names of the streams and tables that these are computed from, directly or not, after these themselves. */
+export function upstreamNamesOf(names: readonly string[], { queries }: Catalogue): string[] {
+  const reached = new Set(names);
+  for (const name of reached)
+    for (const { into, reads } of queries.values()) if (into === name) for (const read of reads) reached.add(read);
+  return [...reached];
+}
+
 /** In the dialect `postgresql`, `orders` is also the name that another dialect has quoted in lower case. */
 export function tryFindSource(
   { name, written = name, token }: Identifier,

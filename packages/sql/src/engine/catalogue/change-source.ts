@@ -9,7 +9,7 @@ import { dialectOf } from "../../language/settings/statement-version.ts";
 import type { DataSource, SourceColumn } from "../../language/sources/source.ts";
 import { readOnlyReason } from "../../language/sources/source.ts";
 import type { AlterSource, DropSource } from "../../language/statements/change-source.ts";
-import { type Catalogue, findSource, queriesUsingSource, tryFindSource, withMapEntry } from "./catalogue.ts";
+import { type Catalogue, findSource, queriesUsingSource, tryFindSource, withSource } from "./catalogue.ts";
 import type { StatementOutcome } from "./catalogue-statement.ts";
 import { checkSourceFormats } from "./define-source.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
@@ -21,13 +21,8 @@ export function alterSource(
   context: PlanContext,
 ): StatementOutcome {
   const source = findSource(name, catalogue);
-  checkKind(source, kind, { name });
-  if (source.isReadOnly)
-    throw new StatementError(
-      name,
-      `${source.name} is read-only, because ${readOnlyReason(source)}.`,
-      "wrong_object_type",
-    );
+  checkKind(source, kind, name);
+  requireWritable(source, name);
   if (queriesUsingSource(source, catalogue).writers.length > 0)
     throw new StatementError(
       name,
@@ -51,7 +46,7 @@ export function alterSource(
   };
   checkSourceFormats(changed, name);
   return {
-    catalogue: { ...catalogue, sources: withMapEntry(catalogue.sources, source.name, changed) },
+    catalogue: withSource(catalogue, changed),
     message: `${kind === "STREAM" ? "Stream" : "Table"} altered successfully.`,
   };
 }
@@ -76,7 +71,7 @@ export function dropSource(
       name,
       `${shown} is ${isView ? `no view. Use DROP ${source.kind}` : "a view. Use DROP MATERIALIZED VIEW"}.`,
     );
-  checkKind(source, kind, { name });
+  checkKind(source, kind, name);
   if (isTopicDeleted && source.isReadOnly && !isView)
     throw new StatementError(
       name,
@@ -132,11 +127,20 @@ function queriesEndingWith(
   );
 }
 
-function checkKind(source: DataSource, kind: DataSource["kind"], { name }: Pick<DropSource, "name">): void {
+function checkKind(source: DataSource, kind: DataSource["kind"], name: Identifier): void {
   if (source.kind !== kind)
     throw new StatementError(
       name,
       `${source.name} is a ${source.kind.toLowerCase()}, not a ${kind.toLowerCase()}.`,
+      "wrong_object_type",
+    );
+}
+
+export function requireWritable(source: DataSource, node: Identifier): void {
+  if (source.isReadOnly)
+    throw new StatementError(
+      node,
+      `${source.name} is read-only, because ${readOnlyReason(source)}.`,
       "wrong_object_type",
     );
 }

@@ -10,14 +10,14 @@ import {
   isJsonType,
   printPostgresqlType,
 } from "../../common/values/postgresql-types.ts";
-import type { SqlType } from "../../common/values/sql-type.ts";
+import { isInteger, type SqlType } from "../../common/values/sql-type.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { asAssigned } from "../../language/postgresql/binding/row-expressions.ts";
 import { withoutModifiers } from "../../language/postgresql/expressions/conversions.ts";
 import { refusingAt } from "../../language/postgresql/expressions/evaluation.ts";
 import type { SourceColumn } from "../../language/sources/source.ts";
-import { hasAllValuesOf, isInteger, isText, isWiderKey } from "./wider-types.ts";
+import { hasAllValuesOf, isText, isWiderKey } from "./wider-types.ts";
 
 export interface TypeChange {
   readonly column: SourceColumn;

@@ -12,13 +12,13 @@ import { readOnlyReason } from "../../language/sources/source.ts";
 import type { SourceProperties } from "../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../language/statements/create-source.ts";
 import { printStatement } from "../../language/statements/print-statement.ts";
-import { type Catalogue, queriesUsingSource, withMapEntry } from "./catalogue.ts";
+import { type Catalogue, queriesUsingSource, withMapEntry, withSource } from "./catalogue.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
 import { followsDatabase, withFormerColumns } from "./database-columns.ts";
 import { declarationNotices } from "./declared-source.ts";
 import { defineSource } from "./define-source.ts";
 import { deriveSource } from "./derive-source.ts";
-import { createPersistentQuery, sourcesReadByPlan } from "./new-query.ts";
+import { createPersistentQuery, sourcesReadByPlan, withNewQuery } from "./new-query.ts";
 import { checkReplacedQuery, checkReplacedSource, replacedQueryWarnings } from "./replace.ts";
 import { withKeptRestarts } from "./sequences.ts";
 import { missingGraceWarnings, withWindowRetention } from "./window-results.ts";
@@ -49,8 +49,7 @@ export function createSource(
     const { connector } = create;
     const message = `${subject} unchanged`;
     if (earlier.connector === connector) return { catalogue, message };
-    const sources = withMapEntry(catalogue.sources, old.name, { ...old, declaration: { ...earlier, connector } });
-    return { catalogue: { ...catalogue, sources }, message };
+    return { catalogue: withSource(catalogue, { ...old, declaration: { ...earlier, connector } }), message };
   }
   const { source, properties } = defineSource(withKeptRestarts(create, old), context, options.formats);
   if (source.ownsTopic && [...catalogue.sources.values()].some((each) => each !== old && each.topic === source.topic))
@@ -72,11 +71,7 @@ export function createSource(
   const queries =
     create.isReadOnly && kind === "TABLE" ? withKeeper(create, source, catalogue, context, options) : undefined;
   return {
-    catalogue: {
-      ...catalogue,
-      sources: withMapEntry(catalogue.sources, source.name, withFormerColumns(source, old)),
-      ...(queries && { queries }),
-    },
+    catalogue: withSource({ ...catalogue, ...(queries && { queries }) }, withFormerColumns(source, old)),
     message: `${subject} ${earlier ? "changed" : "created"}`,
     warnings: declarationNotices(source),
     topic: {
@@ -187,13 +182,7 @@ function createAs(
   });
   const [first] = sourcesReadByPlan(planned);
   return {
-    catalogue: {
-      ...catalogue,
-      sources: withMapEntry(catalogue.sources, source.name, source),
-      queries: withMapEntry(catalogue.queries, id, query),
-    },
-    message: `Created query with ID ${id}`,
-    queryId: id,
+    ...withNewQuery(withSource(catalogue, source), query),
     warnings:
       writer && old && "node" in writer.plan
         ? replacedQueryWarnings(writer.plan.node, planned.node, [old, source])

@@ -1,7 +1,6 @@
 /** CREATE MATERIALIZED VIEW: a read-only table, and the query that writes its topic. */
 
 import { printLiteral, spelledLike } from "../../common/parser/names.ts";
-import type { WithClauseProperty } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { varcharType } from "../../common/values/sql-type.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
@@ -19,33 +18,25 @@ import {
   generatedKeyName,
   type SourceColumn,
 } from "../../language/sources/source.ts";
-import { readSourceProperties } from "../../language/sources/source-properties.ts";
+import { isNamed, readSourceProperties } from "../../language/sources/source-properties.ts";
 import { printStatement } from "../../language/statements/print-statement.ts";
 import type { CreateView } from "../../language/statements/views.ts";
 import { buildViewDataflow, storesResult } from "../dataflow/build-dataflow.ts";
 import { hasClock, storeNames } from "../dataflow/nodes.ts";
-import { type Catalogue, withMapEntry } from "./catalogue.ts";
+import { type Catalogue, withSource } from "./catalogue.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
 import { checkSourceFormats } from "./define-source.ts";
-import { createPersistentQuery } from "./new-query.ts";
+import { createPersistentQuery, withNewQuery } from "./new-query.ts";
 import type { PlannedView } from "./persistent-query.ts";
-import { compactionLagProperty, compactionSettingsOf, isCompactionLagProperty } from "./view-compaction.ts";
-import { compressionProperty, declaredCompressionOf, isCompressionProperty } from "./view-compression.ts";
+import { compactionSettingsOf } from "./view-compaction.ts";
+import { declaredCompressionOf } from "./view-compression.ts";
 import { changedDefinitionWarnings, withoutReplacing } from "./view-definition.ts";
-import { isSharedProperty, sharesTask } from "./view-sharing.ts";
-import { declaredTasksOf, isTasksProperty, withDefaultTasks } from "./view-tasks.ts";
+import { sharesTask } from "./view-sharing.ts";
+import { declaredTasksOf, withDefaultTasks } from "./view-tasks.ts";
 
-const viewProperties = [
-  "KAFKA_TOPIC",
-  "PARTITIONS",
-  "REPLICAS",
-  "RETENTION_MS",
-  "SHARED",
-  "STORED",
-  "TASKS",
-  compactionLagProperty,
-  compressionProperty,
-];
+/** `readSourceProperties` does not get these. */
+const ownProperties = ["SHARED", "STORED", "TASKS", "COMPACTION_LAG_MS", "COMPRESSION"];
+const viewProperties = ["KAFKA_TOPIC", "PARTITIONS", "REPLICAS", "RETENTION_MS", ...ownProperties];
 /** Each has a changelog, and all may be in one task. */
 const storesMax = 100;
 
@@ -66,20 +57,13 @@ export function createView(
       "duplicate_table",
     );
   }
-  const other = create.properties.find((property) => !viewProperties.includes(property.name.name.toUpperCase()));
+  const other = create.properties.find((property) => !isNamed(property, ...viewProperties));
   if (other !== undefined)
     throw new StatementError(
       other,
       `A view does not support ${other.name.name}. Its topic has JSON, and it takes ${viewProperties.join(", ")}.`,
     );
-  const onlyOfViews = [
-    isTasksProperty,
-    isStoredProperty,
-    isSharedProperty,
-    isCompactionLagProperty,
-    isCompressionProperty,
-  ];
-  const properties = readSourceProperties(create.properties.filter((each) => !onlyOfViews.some((is) => is(each))));
+  const properties = readSourceProperties(create.properties.filter((each) => !isNamed(each, ...ownProperties)));
   const topic = properties.topic ?? outputTopicPrefixOf(options.properties) + spelling(name).written;
   const former = options.formerSources?.get(name.name);
   const hasTopicAlready = former?.view !== undefined && former.topic === topic;
@@ -121,13 +105,7 @@ export function createView(
     version: context.version,
   });
   return {
-    catalogue: {
-      ...catalogue,
-      sources: withMapEntry(catalogue.sources, source.name, source),
-      queries: withMapEntry(catalogue.queries, id, query),
-    },
-    message: `Created query with ID ${id}`,
-    queryId: id,
+    ...withNewQuery(withSource(catalogue, source), query),
     warnings: versionOf(context).rules.includes("orderJoins") ? crossProductWarnings(plan.relation) : [],
     topic: {
       name: topic,
@@ -234,10 +212,8 @@ function namedFields({ name, columns }: CreateView, plan: StandardPlan): ResultF
   return fields;
 }
 
-export const isStoredProperty = ({ name }: WithClauseProperty): boolean => name.name.toUpperCase() === "STORED";
-
 function isDeclaredStored({ properties }: CreateView): boolean {
-  const property = properties.find(isStoredProperty);
+  const property = properties.find((each) => isNamed(each, "STORED"));
   if (property === undefined) return false;
   if (!/^'?true'?$/i.test(printLiteral(property.value))) throw new StatementError(property, "STORED can only be true.");
   return true;

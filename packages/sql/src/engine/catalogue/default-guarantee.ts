@@ -2,8 +2,7 @@
  * Queries over a database's table are exactly-once by default. At least once, an update that is repeated after a crash
  * would leave a sum wrong for ever. The property is stored with the statement, so earlier queries keep their guarantee.
  */
-import type { Catalogue } from "./catalogue.ts";
-import type { PersistentQuery } from "./persistent-query.ts";
+import { type Catalogue, upstreamNamesOf } from "./catalogue.ts";
 
 const property = "processing.guarantee";
 
@@ -13,17 +12,8 @@ export function withDefaultGuarantee(
   { catalogue, queryId }: { readonly catalogue: Catalogue; readonly queryId?: string },
 ): ReadonlyMap<string, string> {
   const query = catalogue.queries.get(queryId ?? "");
-  if (query === undefined || properties.has(property) || !readsDatabaseTable(query, catalogue)) return properties;
-  return new Map(properties).set(property, "exactly_once_v2");
-}
-
-/** Directly, or through other queries. */
-function readsDatabaseTable(query: PersistentQuery, { sources, queries }: Catalogue): boolean {
-  const names = new Set(query.reads);
-  for (const name of names) {
-    const source = sources.get(name);
-    if (source?.kind === "TABLE" && source.envelope !== undefined) return true;
-    for (const writer of queries.values()) if (writer.into === name) for (const each of writer.reads) names.add(each);
-  }
-  return false;
+  if (query === undefined || properties.has(property)) return properties;
+  const inputs = upstreamNamesOf(query.reads, catalogue).map((name) => catalogue.sources.get(name));
+  const readsDatabaseTable = inputs.some((source) => source?.kind === "TABLE" && source.envelope !== undefined);
+  return readsDatabaseTable ? new Map(properties).set(property, "exactly_once_v2") : properties;
 }

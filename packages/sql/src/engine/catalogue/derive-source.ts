@@ -20,10 +20,11 @@ import type { PlannedExpression } from "../../language/planning/plan-nodes.ts";
 import { planTimestampColumn } from "../../language/planning/row-time.ts";
 import type { DefaultFormats } from "../../language/settings/settings.ts";
 import { versionOf } from "../../language/settings/statement-version.ts";
-import { columnsWithRole, type DataSource, readOnlyReason, type SourceColumn } from "../../language/sources/source.ts";
+import { columnsWithRole, type DataSource, type SourceColumn } from "../../language/sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../language/statements/create-source.ts";
 import type { InsertSelect } from "../../language/statements/insert.ts";
+import { requireWritable } from "./change-source.ts";
 import {
   checkSourceFormats,
   keyAndValueFormatsOf,
@@ -145,12 +146,7 @@ function timeOf(source: DataSource, context: PlanContext, node: SyntaxNode): Pic
 /** The result must have the columns of the target stream, in the same order. Narrower numeric types are allowed. */
 export function planInsert(insert: InsertSelect, target: DataSource, context: PlanContext): PlannedQuery {
   const { into, query } = insert;
-  if (target.isReadOnly)
-    throw new StatementError(
-      into,
-      `${target.name} is read-only, because ${readOnlyReason(target)}.`,
-      "wrong_object_type",
-    );
+  requireWritable(target, into);
   if (target.envelope !== undefined)
     throw new StatementError(into, `${target.name} is read-only, because it has an ENVELOPE.`, "wrong_object_type");
   if (target.kind === "TABLE")

@@ -16,7 +16,7 @@ import {
   type ViewIndex,
 } from "../../language/sources/source.ts";
 import type { CreateIndex, DropIndex } from "../../language/statements/postgresql/indexes.ts";
-import { type Catalogue, findSource, withMapEntry } from "./catalogue.ts";
+import { type Catalogue, findSource, withSource } from "./catalogue.ts";
 import type { StatementOutcome } from "./catalogue-statement.ts";
 
 /** Each has a copy of all rows. */
@@ -138,7 +138,7 @@ export function withIndexes(catalogue: Catalogue, source: DataSource, indexes: r
     ...(view && { view: { ...view, indexes } }),
     ...(stored && { stored: { ...stored, indexes } }),
   };
-  return { ...catalogue, sources: withMapEntry(catalogue.sources, source.name, changed) };
+  return withSource(catalogue, changed);
 }
 
 function withoutEffect({ text }: CreateIndex | DropIndex, catalogue: Catalogue, reason: string): StatementOutcome {

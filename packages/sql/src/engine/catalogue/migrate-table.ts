@@ -16,7 +16,7 @@ import { fieldNamesOf } from "../../language/sources/record-fields.ts";
 import { type DataSource, isGeneratedKey, type SourceColumn, type ViewIndex } from "../../language/sources/source.ts";
 import type { AlterTable } from "../../language/statements/postgresql/alter-table.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
-import { type Catalogue, withMapEntry } from "./catalogue.ts";
+import { type Catalogue, withMapEntry, withSource } from "./catalogue.ts";
 import type { StatementOutcome } from "./catalogue-statement.ts";
 import { type Conversion, conversionOf } from "./column-types.ts";
 import { earlierTypeNotice, readersOfColumn } from "./replacement-checks.ts";
@@ -81,10 +81,7 @@ export function migrateTable(
   });
   const stored = old.stored && { ...old.stored, indexes: indexes ?? [] };
   return {
-    catalogue: {
-      ...catalogue,
-      sources: withMapEntry(catalogue.sources, old.name, { ...source, ...(stored && { stored }) }),
-    },
+    catalogue: withSource(catalogue, { ...source, ...(stored && { stored }) }),
     message: "ALTER TABLE",
     warnings,
     migratedTopic: old.topic,

@@ -4,6 +4,8 @@ import type { PlanNode } from "../../language/planning/plan-nodes.ts";
 import { autoOffsetResetSetting } from "../../language/settings/settings.ts";
 import { versionOf } from "../../language/settings/statement-version.ts";
 import type { DataSource } from "../../language/sources/source.ts";
+import { type Catalogue, withMapEntry } from "./catalogue.ts";
+import type { StatementOutcome } from "./catalogue-statement.ts";
 import type { PersistentQuery, StartOffsets } from "./persistent-query.ts";
 
 export function createPersistentQuery({
@@ -27,6 +29,12 @@ export function createPersistentQuery({
     reads: sourcesReadByPlan(query.plan).map(({ name }) => name),
     isPaused: false,
   };
+}
+
+/** The outcome of a statement that has created or replaced this query. */
+export function withNewQuery(catalogue: Catalogue, query: PersistentQuery): StatementOutcome {
+  const queries = withMapEntry(catalogue.queries, query.id, query);
+  return { catalogue: { ...catalogue, queries }, message: `Created query with ID ${query.id}`, queryId: query.id };
 }
 
 /** All sources that the nodes read, in the order of the statement. */

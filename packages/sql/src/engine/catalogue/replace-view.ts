@@ -6,17 +6,17 @@ import { StatementError } from "../../common/statement-error.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { viewTasksOf, viewTasksProperty } from "../../language/settings/settings.ts";
 import type { DataSource } from "../../language/sources/source.ts";
+import { isNamed } from "../../language/sources/source-properties.ts";
 import type { CreateView, RefreshView } from "../../language/statements/views.ts";
 import { type Catalogue, findSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
-import { createView, isStoredProperty } from "./create-view.ts";
+import { createView } from "./create-view.ts";
 import { canHaveIndex } from "./indexes.ts";
 import { hasCorrections, type PersistentQuery, type ViewLineage, type ViewReplacement } from "./persistent-query.ts";
 import { findReusedName, requireNoCycle, requireSameKey } from "./replacement-checks.ts";
-import { isCompressionProperty } from "./view-compression.ts";
 import { allowsHistoryLoss, hasSameQuery, storedDefinitionOf, withoutReplacing } from "./view-definition.ts";
-import { isSharedProperty, sharedTablesOf } from "./view-sharing.ts";
-import { declaredTasksOf, isTasksProperty, withDefaultTasks } from "./view-tasks.ts";
+import { sharedTablesOf } from "./view-sharing.ts";
+import { declaredTasksOf, withDefaultTasks } from "./view-tasks.ts";
 import { appendOnlyReadersOf, versionsOfView } from "./view-versions.ts";
 
 interface Replacing {
@@ -98,7 +98,7 @@ function addSameVersion(name: string, catalogue: Catalogue, replacing: Replacing
     );
   try {
     const outcome = addVersion(
-      { ...create, properties: create.properties.filter((property) => !isTasksProperty(property)) },
+      { ...create, properties: create.properties.filter((property) => !isNamed(property, "TASKS")) },
       catalogue,
       { ...replacing, options: { ...replacing.options, version, properties, keepsFunctions: false } },
     );
@@ -182,12 +182,10 @@ function withKeptProperties(create: CreateView, current: PersistentQuery, { topi
       "A replacement runs as one task. Remove TASKS, or DROP the view and create it again.",
     );
   const ofTopic = (view: CreateView): WithClauseProperty[] =>
-    withoutReplacing(view).properties.filter(
-      (each) =>
-        !isTasksProperty(each) && !isStoredProperty(each) && !isSharedProperty(each) && !isCompressionProperty(each),
-    );
-  const givenOrKept = (is: (property: WithClauseProperty) => boolean): WithClauseProperty[] =>
-    (create.properties.some(is) ? create : storedDefinitionOf(current)).properties.filter(is);
+    withoutReplacing(view).properties.filter((each) => !isNamed(each, "TASKS", "STORED", "SHARED", "COMPRESSION"));
+  const named = (view: CreateView, name: string) => view.properties.filter((each) => isNamed(each, name));
+  const givenOrKept = (name: string) =>
+    named(named(create, name).length > 0 ? create : storedDefinitionOf(current), name);
   const kept = ofTopic(storedDefinitionOf(current)).map((property) => ({ ...property, at: create.name.at }));
   const values = new Map(kept.map(({ name, value }) => [name.name.toUpperCase(), printLiteral(value)]));
   values.set("KAFKA_TOPIC", printTextLiteral(topic));
@@ -204,9 +202,9 @@ function withKeptProperties(create: CreateView, current: PersistentQuery, { topi
     ifNotExists: false,
     properties: [
       ...kept,
-      ...givenOrKept(isCompressionProperty),
-      ...givenOrKept(isSharedProperty),
-      ...create.properties.filter(isStoredProperty),
+      ...givenOrKept("COMPRESSION"),
+      ...givenOrKept("SHARED"),
+      ...named(create, "STORED"),
       ...withDefaultTasks({ ...create, properties: [] }).properties,
     ],
   };

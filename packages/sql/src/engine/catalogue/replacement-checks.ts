@@ -11,7 +11,7 @@ import { columnsWithRole, type DataSource, type SourceColumn } from "../../langu
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
 import { buildViewDataflow } from "../dataflow/build-dataflow.ts";
 import { allNodes } from "../dataflow/nodes.ts";
-import { type Catalogue, queriesUsingSource } from "./catalogue.ts";
+import { type Catalogue, queriesUsingSource, upstreamNamesOf } from "./catalogue.ts";
 import { sourcesReadByPlan } from "./new-query.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
 
@@ -29,17 +29,11 @@ export function requireSameKey(old: DataSource, target: DataSource, node: Syntax
   );
 }
 
-export function requireNoCycle(
-  { into, reads }: PersistentQuery,
-  { queries, sources }: Catalogue,
-  node: SyntaxNode,
-): void {
-  const upstream = new Set(reads);
-  for (const name of upstream)
-    for (const query of queries.values()) if (query.into === name) for (const read of query.reads) upstream.add(read);
+export function requireNoCycle({ into, reads }: PersistentQuery, catalogue: Catalogue, node: SyntaxNode): void {
+  const { sources } = catalogue;
   // A stream or a table can be declared over the view's topic.
   const topic = sources.get(into)?.topic;
-  if ([...upstream].some((name) => sources.get(name)?.topic === topic))
+  if (upstreamNamesOf(reads, catalogue).some((name) => sources.get(name)?.topic === topic))
     throw new StatementError(node, `${into} cannot read itself, also not through other views.`);
 }
 

@@ -6,6 +6,7 @@
 import { defaultSpelling, spelledLike } from "../../common/parser/names.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
+import { isInteger } from "../../common/values/sql-type.ts";
 import { dialectOf, postgresqlVersion } from "../../language/settings/statement-version.ts";
 import {
   columnsWithRole,
@@ -15,16 +16,16 @@ import {
   type StoredTable,
   type TableCopy,
 } from "../../language/sources/source.ts";
-import { readSourceProperties, withProperties } from "../../language/sources/source-properties.ts";
+import { isNamed, readSourceProperties, withProperties } from "../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../language/statements/create-source.ts";
 import type { AlterTable } from "../../language/statements/postgresql/alter-table.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
-import { type Catalogue, withMapEntry } from "./catalogue.ts";
+import { type Catalogue, withMapEntry, withSource } from "./catalogue.ts";
 import type { ApplyStatementOptions, CatalogueStatement, StatementOutcome } from "./catalogue-statement.ts";
 import { canHaveIndex } from "./indexes.ts";
 import { allowsHistoryLoss } from "./view-definition.ts";
 import { formerCopyWarnings } from "./view-sharing.ts";
-import { isInteger, isText } from "./wider-types.ts";
+import { isText } from "./wider-types.ts";
 
 const storageProperties = ["STORED", "STORED_SET"];
 const defaultTableSet = "DEFAULT";
@@ -33,12 +34,9 @@ export const tablesPerSetMax = 1000;
 /** After more changes during one load, reads wait for the newest copy. */
 const formersMax = 8;
 
-const isStorageProperty = ({ name }: WithClauseProperty): boolean =>
-  storageProperties.includes(name.name.toUpperCase());
-
 export function requireStorable(create: CreateSource, options: Pick<ApplyStatementOptions, "version">): void {
-  const property = create.properties.find(isStorageProperty);
-  const own = property ?? create.properties.find(({ name }) => name.name.toUpperCase() === "OMIT_COLUMNS");
+  const property = create.properties.find((each) => isNamed(each, ...storageProperties));
+  const own = property ?? create.properties.find((each) => isNamed(each, "OMIT_COLUMNS"));
   if (own && !dialectOf(options).hasStandardDdl)
     throw new StatementError(own, `${own.name.name} needs the dialect postgresql.`);
   if (property === undefined) return;
@@ -58,7 +56,7 @@ export function withStorageProperties(
   name: Identifier,
   catalogue: Catalogue,
 ): Catalogue {
-  const other = changed.find((property) => !isStorageProperty(property));
+  const other = changed.find((property) => !isNamed(property, ...storageProperties));
   if (other !== undefined)
     throw new StatementError(other, `SET can only change ${storageProperties.join(" and ")}.`, "feature_not_supported");
   if (old.declaration === undefined)
@@ -77,7 +75,7 @@ export function withStorageProperties(
     { ...declaration, properties: withProperties(changed, declaration.properties) },
     { version: postgresqlVersion },
   );
-  return { ...catalogue, sources: withMapEntry(catalogue.sources, old.name, { ...old, declaration }) };
+  return withSource(catalogue, { ...old, declaration });
 }
 
 /** `withTableCopies` gives it the new copy. */
@@ -90,7 +88,7 @@ export function refreshTable(old: DataSource, statement: AlterTable, catalogue: 
       "wrong_object_type",
     );
   return {
-    catalogue: { ...catalogue, sources: withMapEntry(catalogue.sources, old.name, { ...old }) },
+    catalogue: withSource(catalogue, { ...old }),
     message: "REFRESH TABLE",
     allowsRowLoss: allowsHistoryLoss(properties, { isRefresh: true }),
   };

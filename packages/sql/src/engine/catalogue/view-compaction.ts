@@ -3,21 +3,14 @@
  * more gets only the last change of a row, while the cluster's large segments usually keep all changes for days.
  */
 import type { WithClauseProperty } from "../../common/parser/tree.ts";
-import { StatementError } from "../../common/statement-error.ts";
-import { wholeNumberOf } from "../../language/sources/source-properties.ts";
-
-export const compactionLagProperty = "COMPACTION_LAG_MS";
+import { findOnlyProperty, wholeNumberOf } from "../../language/sources/source-properties.ts";
 
 /** Each segment is a few files. */
 const segmentMsMin = 60_000;
 
-export const isCompactionLagProperty = ({ name }: WithClauseProperty): boolean =>
-  name.name.toUpperCase() === compactionLagProperty;
-
 /** Only closed segments are compacted. Time closes them, because a small size would refuse large rows. */
 export function compactionSettingsOf(properties: readonly WithClauseProperty[]): Record<string, string> {
-  const [property, second] = properties.filter(isCompactionLagProperty);
-  if (second !== undefined) throw new StatementError(second, `${compactionLagProperty} is specified twice.`);
+  const property = findOnlyProperty(properties, "COMPACTION_LAG_MS");
   if (property === undefined) return {};
   const lagMs = wholeNumberOf(property, 0);
   return { "min.compaction.lag.ms": String(lagMs), "segment.ms": String(Math.max(lagMs, segmentMsMin)) };

@@ -5,6 +5,7 @@ import { SqlError } from "../../common/parser/sql-error.ts";
 import type { WithClauseProperty } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { dialectOf, syntaxOf } from "../../language/settings/statement-version.ts";
+import { isNamed } from "../../language/sources/source-properties.ts";
 import { parseStatements } from "../../language/statements/read-statements.ts";
 import type { CreateView } from "../../language/statements/views.ts";
 import type { Catalogue } from "./catalogue.ts";
@@ -13,16 +14,13 @@ import { versionsOfView } from "./view-versions.ts";
 
 export const historyLossProperty = "ALLOW_HISTORY_LOSS";
 
-const isHistoryLossProperty = ({ name }: WithClauseProperty): boolean =>
-  name.name.toUpperCase() === historyLossProperty;
-
 export function allowsHistoryLoss(
   properties: readonly WithClauseProperty[],
   { isRefresh }: { readonly isRefresh: boolean },
 ): boolean {
-  const other = properties.find((property) => !isHistoryLossProperty(property));
+  const other = properties.find((property) => !isNamed(property, historyLossProperty));
   if (isRefresh && other !== undefined) throw new StatementError(other, `REFRESH takes only ${historyLossProperty}.`);
-  const given = properties.findLast(isHistoryLossProperty)?.value;
+  const given = properties.findLast((each) => isNamed(each, historyLossProperty))?.value;
   if (given === undefined) return false;
   const text = "value" in given ? String(given.value).toLowerCase() : "";
   if (text !== "true" && text !== "false")
@@ -34,7 +32,7 @@ export function withoutReplacing(create: CreateView): CreateView {
   return {
     ...create,
     isReplacing: false,
-    properties: create.properties.filter((each) => !isHistoryLossProperty(each)),
+    properties: create.properties.filter((each) => !isNamed(each, historyLossProperty)),
   };
 }
 

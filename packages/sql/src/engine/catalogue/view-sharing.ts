@@ -1,21 +1,18 @@
 /** SHARED decides whether a view runs in the task of its stored tables. It then keeps the copies that it was planned with. */
 
 import { defaultSpelling } from "../../common/parser/names.ts";
-import type { WithClauseProperty } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { versionOf } from "../../language/settings/statement-version.ts";
 import { type DataSource, isStoredTable, type StoredTable } from "../../language/sources/source.ts";
-import { booleanOf } from "../../language/sources/source-properties.ts";
+import { booleanOf, isNamed } from "../../language/sources/source-properties.ts";
 import type { CreateView } from "../../language/statements/views.ts";
 import type { Catalogue } from "./catalogue.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
 import { declaredTasksOf, withDefaultTasks } from "./view-tasks.ts";
 
-export const isSharedProperty = ({ name }: WithClauseProperty): boolean => name.name.toUpperCase() === "SHARED";
-
 export function sharesTask(create: CreateView, sources: readonly DataSource[], context: PlanContext): boolean {
-  const property = create.properties.findLast(isSharedProperty);
+  const property = create.properties.findLast((each) => isNamed(each, "SHARED"));
   const obstacle = obstacleOf(create, sources, context);
   // A statement gets its default TASKS only when it is logged.
   const isOneTask = declaredTasksOf(create) === 1;

@@ -2,19 +2,16 @@
 import type { WithClauseProperty } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import { wholeNumberOf } from "../../language/sources/source-properties.ts";
+import { findOnlyProperty, isNamed, wholeNumberOf } from "../../language/sources/source-properties.ts";
 import type { CreateView } from "../../language/statements/views.ts";
-import type { Catalogue } from "./catalogue.ts";
+import { type Catalogue, upstreamNamesOf } from "./catalogue.ts";
 
 /** Each stage has a topic with that many partitions. */
 const tasksMax = 1000;
 
-export const isTasksProperty = ({ name }: WithClauseProperty): boolean => name.name.toUpperCase() === "TASKS";
-
 /** Undefined means stages, with a task for each partition of the view's topic. */
 export function declaredTasksOf({ properties }: CreateView): number | undefined {
-  const [property, second] = properties.filter(isTasksProperty);
-  if (second !== undefined) throw new StatementError(second, "TASKS is specified twice.");
+  const property = findOnlyProperty(properties, "TASKS");
   if (property === undefined) return undefined;
   const tasks = wholeNumberOf(property, 1);
   if (tasks > tasksMax) throw new StatementError(property, `A view can have at most ${tasksMax} tasks.`);
@@ -27,27 +24,24 @@ export function withDefaultTasks(create: CreateView): CreateView {
     properties,
     name: { at },
   } = create;
-  const partitions = properties.find(({ name }) => name.name.toUpperCase() === "PARTITIONS");
-  if (properties.some(isTasksProperty) || (partitions !== undefined && wholeNumberOf(partitions, 1) > 1)) return create;
+  const partitions = properties.find((each) => isNamed(each, "PARTITIONS"));
+  if (
+    properties.some((each) => isNamed(each, "TASKS")) ||
+    (partitions !== undefined && wholeNumberOf(partitions, 1) > 1)
+  )
+    return create;
   const tasks: WithClauseProperty = { at, name: { name: "TASKS", at }, value: { type: "number", digits: "1", at } };
   return { ...create, properties: [...properties, tasks] };
 }
 
 /** One sentence for CREATE and DESCRIBE. */
 export function guaranteeOf(view: DataSource, catalogue: Catalogue): string {
-  const staged = findStagedView(view, catalogue);
+  const inputs = upstreamNamesOf([view.name], catalogue).slice(1);
+  const staged = [view, ...inputs.map((name) => catalogue.sources.get(name))].find(
+    (each) => each?.view?.hasEpochs === false,
+  );
   if (staged === undefined)
     return "The view is consistent: each of its states is its query's result at one epoch of its sources.";
   const cause = staged === view ? "it runs in stages" : `it reads ${staged.name}, which runs in stages`;
   return `The view is eventually consistent, because ${cause}: it is right once it has caught up.`;
-}
-
-function findStagedView(source: DataSource, { sources, queries }: Catalogue): DataSource | undefined {
-  const reached = new Set([source]);
-  for (const each of reached) {
-    if (each.view?.hasEpochs === false) return each;
-    const names = [...queries.values()].flatMap(({ into, reads }) => (into === each.name ? reads : []));
-    for (const input of names.flatMap((name) => sources.get(name) ?? [])) reached.add(input);
-  }
-  return undefined;
 }

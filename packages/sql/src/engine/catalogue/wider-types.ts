@@ -1,6 +1,6 @@
 /** Which types have all values of another one. */
 import { isUndetermined } from "../../common/values/postgresql-types.ts";
-import { isSameType, type SqlType } from "../../common/values/sql-type.ts";
+import { isInteger, isSameType, type SqlType } from "../../common/values/sql-type.ts";
 
 const integerDigits: Partial<Record<SqlType["kind"], number>> = { INT: 10, BIGINT: 19 };
 
@@ -13,8 +13,6 @@ export function hasAllValuesOf(next: SqlType, old: SqlType): boolean {
     old.kind === "DECIMAL" ? old : { precision: integerDigits[old.kind], scale: 0 };
   return next.scale >= scale && next.precision - next.scale >= precision - scale;
 }
-
-export const isInteger = ({ kind }: SqlType): boolean => kind === "INT" || kind === "BIGINT";
 
 export const isExactNumber = (type: SqlType): boolean => isInteger(type) || type.kind === "DECIMAL";
 

@@ -4,7 +4,7 @@
  */
 import type { Clock, Logger } from "@samsa/env";
 import { canAcknowledge, createProblem, type Problem, type ProblemFilter, problemKey } from "@samsa/health/problems";
-import { escapeControlCharacters } from "../../common/values/readable-text.ts";
+import { escapeControlCharacters, shortened } from "../../common/values/readable-text.ts";
 import type { ProcessingError, ProcessingLog } from "../records/graph-context.ts";
 
 export interface RecordedQueryError extends ProcessingError {
@@ -111,8 +111,7 @@ export class QueryErrorLog {
   readonly note: ProcessingLog = ({ code = "row-errors", doing, reason: whole, rows = 1 }) => {
     const key = problemKey({ code, subject: doing });
     if (rows < 0) return this.#withdraw(key, doing, -rows);
-    const cut = whole.length > reasonLengthMax ? `${whole.slice(0, reasonLengthMax)}…` : whole;
-    const reason = escapeControlCharacters(cut);
+    const reason = escapeControlCharacters(shortened(whole, reasonLengthMax));
     this.#count += rows;
     this.#rows.set(key, (this.#rows.get(key) ?? 0) + rows);
     if (!this.#problems.has(key)) {

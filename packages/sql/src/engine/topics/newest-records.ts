@@ -1,7 +1,7 @@
 /** Reads the end of a topic, from which its formats and columns are inferred. */
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { RecordHeader } from "../records/row-reader.ts";
-import { type OffsetRanges, readTopicRecords } from "./topic-records.ts";
+import { readTopicRecords } from "./topic-records.ts";
 
 export interface SampleRecord {
   readonly key: Buffer | null;
@@ -19,7 +19,7 @@ const timeoutMs = 10_000;
  * The last records with a value, the newest first. Empty if the topic does not exist yet, or the user may only describe
  * it. Rejects if the user may not even do that, because the server's own access to the registry follows.
  */
-export async function fetchNewestRecords(kafka: Kafka, topic: string, ranges?: OffsetRanges): Promise<SampleRecord[]> {
+export async function fetchNewestRecords(kafka: Kafka, topic: string): Promise<SampleRecord[]> {
   const [{ error } = {}] = await kafka.admin().topics.describe([topic]);
   if (error?.code === "UNKNOWN_TOPIC_OR_PARTITION") return [];
   if (error !== undefined) throw error;
@@ -29,7 +29,7 @@ export async function fetchNewestRecords(kafka: Kafka, topic: string, ranges?: O
   try {
     for (const last of tailLengths) {
       const options = { endsWithLast: true, signal: timeout.signal };
-      for await (const batch of readTopicRecords(kafka, new Map([[topic, { last, ranges }]]), options)) {
+      for await (const batch of readTopicRecords(kafka, new Map([[topic, { last }]]), options)) {
         const samples = batch.flatMap(({ key, value, headers }) =>
           value === null ? [] : [{ key, value, headers: headers?.headers ?? [] }],
         );

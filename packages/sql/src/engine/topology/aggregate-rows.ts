@@ -1,6 +1,6 @@
 /** GROUP BY: one row for each group, or for each window of a group. */
 import { messageOf } from "@samsa/env";
-import { bytes, hopping, session, type Table, type ValueType, type Windowed } from "@samsa/streams";
+import { bytes, hopping, session, type Table, type ValueType } from "@samsa/streams";
 import type { Row } from "../../common/values/sql-value.ts";
 import { type AggregateNode, toKeyWindow } from "../../language/planning/plan-nodes.ts";
 import { rowValueType } from "../../storage/formats/row-bytes.ts";
@@ -138,14 +138,10 @@ function rowMaker(
   return (recordKey, states) => {
     try {
       const row = [...read(keyWithoutWindow(recordKey)), ...results(states)];
-      return isWindowed(recordKey) ? [...row, recordKey.startMs, recordKey.endMs] : row;
+      return "startMs" in recordKey ? [...row, recordKey.startMs, recordKey.endMs] : row;
     } catch (error) {
       log({ doing: "reading the key of a group", reason: messageOf(error) });
       return null;
     }
   };
-}
-
-function isWindowed(key: SerializedKey): key is Windowed<Uint8Array> {
-  return "startMs" in key;
 }

@@ -27,3 +27,8 @@ export interface MaterializedRows extends Omit<MaterializedStore, "rowOf"> {
    */
   readonly keyOf: ((values: Row) => Uint8Array | null) | undefined;
 }
+
+/** A view repartitions all its input, so it has no expectations about the partitions of its topics. */
+export function viewTopologyOf(builder: Builder, rows?: MaterializedRows): QueryTopology {
+  return { builder, rows, hashedTopics: new Map(), firstOffsets: new Map(), partitionSamples: new Map() };
+}

@@ -19,7 +19,7 @@ import {
   toDecimalReportingRounding,
   typeOfDecimal,
 } from "../../common/values/decimals.ts";
-import { bigintType, formatSqlType, intType, type SqlType } from "../../common/values/sql-type.ts";
+import { bigintType, formatSqlType, intType, isInteger, type SqlType } from "../../common/values/sql-type.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";
 import { reportValueLoss, takeValueLosses } from "../../common/values/value-losses.ts";
 import { isNumericType, wideningConversion, widerType } from "../../common/values/widening.ts";
@@ -83,12 +83,8 @@ function castOfLiteral(from: SqlType, to: SqlType): ValueConversion | undefined 
     return (text) => toDecimalReportingRounding(decimalOfText(text as string), to);
   if (from.kind === "VARCHAR") return to.kind === "BOOLEAN" ? yesOrNo : findScalarCast(from, to);
   if (to.kind === "VARCHAR") return findScalarCast(from, to);
-  if (to.kind === "DECIMAL" && (from.kind === "DECIMAL" || isWhole(from))) return castWithoutLoss(from, to);
+  if (to.kind === "DECIMAL" && (from.kind === "DECIMAL" || isInteger(from))) return castWithoutLoss(from, to);
   return wideningConversion(from, to);
-}
-
-function isWhole(type: SqlType): boolean {
-  return type.kind === "INT" || type.kind === "BIGINT";
 }
 
 function castWithoutLoss(from: SqlType, to: SqlType): ValueConversion | undefined {

@@ -6,7 +6,14 @@ import type { SyntaxNode } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { findCast } from "../../common/values/casts.ts";
 import { compareValues, isSameValue } from "../../common/values/comparing.ts";
-import { bigintType, booleanType, formatSqlType, type SqlType, timestampType } from "../../common/values/sql-type.ts";
+import {
+  bigintType,
+  booleanType,
+  formatSqlType,
+  isMoment,
+  type SqlType,
+  timestampType,
+} from "../../common/values/sql-type.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";
 import { parseTimestamp } from "../../common/values/time-text.ts";
 import { takeValueLosses } from "../../common/values/value-losses.ts";
@@ -23,17 +30,8 @@ export interface ComparisonOperand {
   readonly value: CompiledExpression;
 }
 
-const orders: Readonly<Record<Operator, (order: number) => boolean>> = {
-  "=": (order) => order === 0,
-  "<>": (order) => order !== 0,
-  "<": (order) => order < 0,
-  "<=": (order) => order <= 0,
-  ">": (order) => order > 0,
-  ">=": (order) => order >= 0,
-};
-
 /** For types whose values JavaScript's operators compare correctly. */
-const plainTests: Readonly<Record<Operator, (left: never, right: never) => boolean>> = {
+export const plainTests: Readonly<Record<Operator, (left: number, right: number) => boolean>> = {
   "=": (left, right) => left === right,
   "<>": (left, right) => left !== right,
   "<": (left, right) => left < right,
@@ -67,7 +65,9 @@ function testOf(node: SyntaxNode, operator: Operator, type: SqlType): (left: nev
   if (isNested || (type.kind === "BOOLEAN" && operator !== "=" && operator !== "<>")) {
     throw new StatementError(node, `Values of ${formatSqlType(type)} are not ordered; only = and <> can compare them.`);
   }
-  return type.kind === "BYTES" ? (left, right) => orders[operator](compareValues(left, right)) : plainTests[operator];
+  return type.kind === "BYTES"
+    ? (left, right) => plainTests[operator](compareValues(left, right), 0)
+    : plainTests[operator];
 }
 
 export function compileIsDistinct(
@@ -101,10 +101,6 @@ function as({ node, value }: ComparisonOperand, type: SqlType): CompiledExpressi
   if (value.type?.kind === "VARCHAR" && type.kind === "BIGINT") return momentOf(node, value);
   const cast = value.type !== null && isMoment(type) && !value.isLiteral ? findCast(value.type, type) : undefined;
   return cast === undefined ? coerceToType(value, type, node) : withConversion(value, type, cast);
-}
-
-function isMoment(type: SqlType): boolean {
-  return type.kind === "DATE" || type.kind === "TIME" || type.kind === "TIMESTAMP";
 }
 
 function comparedType(left: ComparisonOperand, right: ComparisonOperand): SqlType | undefined {

@@ -34,7 +34,7 @@ import {
   compileIn,
   compileIsDistinct,
 } from "./comparisons.ts";
-import { asPlainOperand, type CompiledExpression, compiledLiteral, reportingTextOrder } from "./compiled.ts";
+import { asPlainOperand, type CompiledExpression, compiledLiteral, readSlot, reportingTextOrder } from "./compiled.ts";
 import type { CompilerContext, ExpressionCompiler, LambdaVariable } from "./compiler.ts";
 import { compileLike } from "./like.ts";
 import { compileLiteral, compileNumber } from "./literals.ts";
@@ -83,8 +83,7 @@ class ScopedCompiler implements ExpressionCompiler {
       const compiled = this.#compileParts(expression);
       return toleratesNullOperands(expression) ? withNullOperandReporting(compiled) : compiled;
     }
-    const { index, type } = slot;
-    return { type, evaluate: (row) => row[index] ?? null };
+    return readSlot(slot);
   }
 
   #compileParts(node: Expression): CompiledExpression {
@@ -168,8 +167,7 @@ class ScopedCompiler implements ExpressionCompiler {
   #compileColumn(node: ColumnReference): CompiledExpression {
     const variable = node.source === undefined ? this.#variables.get(node.name.name) : undefined;
     if (variable !== undefined) return { type: variable.type, evaluate: () => variable.value };
-    const { index, type } = this.#scope.column(node);
-    return { type, evaluate: (row) => row[index] ?? null };
+    return readSlot(this.#scope.column(node));
   }
 
   #compilePrefix(node: PrefixExpression): CompiledExpression {

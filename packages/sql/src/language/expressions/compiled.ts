@@ -72,3 +72,7 @@ export function reportingTextOrder<Value extends CompiledExpression>(value: Valu
     },
   };
 }
+
+export function readSlot({ index, type }: { readonly index: number; readonly type: SqlType }): CompiledExpression {
+  return { type, evaluate: (row) => row[index] ?? null };
+}

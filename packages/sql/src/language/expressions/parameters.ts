@@ -16,7 +16,8 @@ export class QueryParameters {
   readonly #tentativeTypes = new Map<number, SqlType>();
   /** The values that have become a part of the plan. */
   readonly #planned = new Map<number, SqlValue>();
-  readonly #ofRun = new Map<string, SqlValue>();
+  /** Undefined until the run has read it. */
+  #time: SqlValue | undefined;
   #values: Row;
 
   /** Without values, the plan only serves to find types. */
@@ -33,7 +34,7 @@ export class QueryParameters {
   bind(values: Row): boolean {
     for (const [index, value] of this.#planned) if ((values[index] ?? null) !== value) return false;
     this.#values = values;
-    if (this.#ofRun.size > 0) this.#ofRun.clear();
+    this.#time = undefined;
     return true;
   }
 
@@ -55,12 +56,8 @@ export class QueryParameters {
     this.#planned.set(index, this.#values[index] ?? null);
   }
 
-  /** The value is computed once in each run. */
-  perRun(name: string, type: SqlType, compute: () => SqlValue): CompiledExpression {
-    const evaluate = (): SqlValue => {
-      if (!this.#ofRun.has(name)) this.#ofRun.set(name, compute());
-      return this.#ofRun.get(name) ?? null;
-    };
-    return { type, evaluate };
+  /** The time is read once in each run. */
+  timeOfRun(type: SqlType, read: () => SqlValue): CompiledExpression {
+    return { type, evaluate: () => (this.#time ??= read()) };
   }
 }

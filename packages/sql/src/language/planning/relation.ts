@@ -5,7 +5,7 @@
 
 import { distinctErrorText } from "../../common/parser/distinct.ts";
 import type { ColumnReference, Expression } from "../../common/parser/expression-tree.ts";
-import { findClosestName } from "../../common/parser/nearest-name.ts";
+import { formatDidYouMeanHint } from "../../common/parser/nearest-name.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import type { SqlType } from "../../common/values/sql-type.ts";
 import type { ColumnIndexAndType } from "../expressions/scope.ts";
@@ -110,11 +110,6 @@ export function requireColumnIndex({ columns }: Pick<Relation, "columns">, node:
     throw new StatementError(node, `${written} is ambiguous: it could be ${all.join(" or ")}.`);
   }
   return first;
-}
-
-export function formatDidYouMeanHint(written: string, names: Iterable<string>): string {
-  const nearest = findClosestName(written, names);
-  return nearest === undefined ? "" : ` Did you mean ${nearest}?`;
 }
 
 export function resolveColumnReference(relation: Pick<Relation, "columns">, node: ColumnReference): ColumnIndexAndType {

@@ -21,6 +21,7 @@ import { StatementError } from "../../common/statement-error.ts";
 import { identityConversion } from "../../common/values/casts.ts";
 import { plainConversion } from "../../common/values/plain-types.ts";
 import { exactType, isJsonType, withZone } from "../../common/values/postgresql-types.ts";
+import { shortened } from "../../common/values/readable-text.ts";
 import type { SqlType } from "../../common/values/sql-type.ts";
 import type { PlainView } from "../planning/plain-view.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
@@ -188,10 +189,6 @@ function contextOfText(
 export function callsOfPlan(query: Query, { plainViews }: StandardPlan): FunctionCall[] {
   const queries = [query, ...plainViews.map(({ create }) => create.query)];
   return queries.flatMap(allNodes).filter((node) => node.type === "call");
-}
-
-function shortened(text: string, lengthMax: number): string {
-  return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
 }
 
 /** The results of the standard dialect have ksqlDB's types. */

@@ -1,7 +1,6 @@
 /** The value of the setting TimeZone. */
+import { padded } from "../../common/values/microseconds.ts";
 import { sessionDialectOf } from "./settings.ts";
-
-const twoDigits = (count: number): string => String(count).padStart(2, "0");
 
 /** A number of hours or an interval is east of Greenwich, unlike POSIX's `+02:00`. Returns the zone as SHOW has it. */
 export function normalizeTimeZone(value: string): string {
@@ -11,7 +10,7 @@ export function normalizeTimeZone(value: string): string {
     [];
   if (hours === undefined) return value;
   const total = Math.round(Number(hours) * 60 + Number(minutes));
-  const offset = twoDigits(Math.floor(total / 60)) + (total % 60 === 0 ? "" : `:${twoDigits(total % 60)}`);
+  const offset = padded(Math.floor(total / 60)) + (total % 60 === 0 ? "" : `:${padded(total % 60)}`);
   return sign === "-" && total > 0 ? `<-${offset}>+${offset}` : `<+${offset}>-${offset}`;
 }
 

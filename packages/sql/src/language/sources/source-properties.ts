@@ -217,3 +217,14 @@ export function wholeNumberOf({ name, value }: WithClauseProperty, least: number
   if (Number.isSafeInteger(number) && number >= least) return number;
   throw new StatementError(value, `${name.name} must be a whole number of at least ${least}.`);
 }
+
+/** The names are in upper case. That of the property can have any. */
+export const isNamed = ({ name }: WithClauseProperty, ...names: readonly string[]): boolean =>
+  names.includes(name.name.toUpperCase());
+
+/** Throws StatementError if there are several with that name. */
+export function findOnlyProperty(all: readonly WithClauseProperty[], name: string): WithClauseProperty | undefined {
+  const [property, second] = all.filter((each) => isNamed(each, name));
+  if (second !== undefined) throw new StatementError(second, `${name} is specified twice.`);
+  return property;
+}

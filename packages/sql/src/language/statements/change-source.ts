@@ -9,7 +9,6 @@ import { type ColumnDefinition, printColumnDefinition, readColumnDefinition } fr
 import { printAsWritten, printIdentifier } from "../../common/parser/names.ts";
 import type { TokenReader } from "../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithoutTextRange } from "../../common/parser/tree.ts";
-import { takePhrase } from "../postgresql/parser/words.ts";
 import type { SourceKind } from "../sources/declaration.ts";
 import { readSourceKind } from "./create-source.ts";
 import { readCatalogueName } from "./postgresql/parts.ts";
@@ -62,8 +61,8 @@ export function readDropSource(reader: TokenReader): WithoutTextRange<DropSource
   const name = readCatalogueName(reader);
   const others =
     reader.dialect.hasStandardDdl && reader.takeSymbol(",") && reader.list(() => readCatalogueName(reader));
-  const isCascading = takePhrase(reader, "CASCADE");
-  if (!isCascading) takePhrase(reader, "RESTRICT");
+  const isCascading = reader.takePhrase("CASCADE");
+  if (!isCascading) reader.takePhrase("RESTRICT");
   return {
     type: "drop source",
     kind,

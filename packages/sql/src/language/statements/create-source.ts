@@ -9,9 +9,9 @@ import { printAsWritten, printIdentifier, printProperties, readProperties } from
 import type { TokenReader } from "../../common/parser/token-reader.ts";
 import type { Identifier, WithClauseProperty, WithoutTextRange } from "../../common/parser/tree.ts";
 import { printSelect, readSelect, type SelectStatement } from "../ksqldb/parser/select.ts";
-import { refuseUnsupported, takePhrase } from "../postgresql/parser/words.ts";
+import { refuseUnsupported } from "../postgresql/parser/words.ts";
 import type { SourceDeclaration, SourceKind } from "../sources/declaration.ts";
-import { booleanOf } from "../sources/source-properties.ts";
+import { booleanOf, isNamed } from "../sources/source-properties.ts";
 import {
   noticesOfUnenforced,
   printDatabaseUnique,
@@ -43,7 +43,7 @@ const storageParameter = /^(?:fillfactor|autovacuum_\w+|toast_tuple_target|paral
 export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSource> {
   const isReplacing = reader.takeWord("OR", "REPLACE");
   const isReadOnly = reader.takeWord("SOURCE");
-  const isUnlogged = reader.dialect.hasStandardDdl && takePhrase(reader, "UNLOGGED");
+  const isUnlogged = reader.dialect.hasStandardDdl && reader.takePhrase("UNLOGGED");
   const kind = readSourceKind(reader);
   const isIfNotExists = reader.takeWord("IF", "NOT", "EXISTS");
   const name = readCatalogueName(reader);
@@ -53,9 +53,7 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
     : { columns: [] };
   if (reader.dialect.hasStandardDdl) refuseUnsupported(reader, ["PARTITION BY", "PARTITION OF", "INHERITS"]);
   const all = readProperties(reader);
-  const adoption = reader.dialect.hasStandardDdl
-    ? all.find(({ name }) => name.name.toUpperCase() === "ADOPT_TOPIC")
-    : undefined;
+  const adoption = reader.dialect.hasStandardDdl ? all.find((each) => isNamed(each, "ADOPT_TOPIC")) : undefined;
   const given = all.filter((each) => each !== adoption);
   const properties = given.filter(({ name }) => !reader.dialect.hasStandardDdl || !storageParameter.test(name.name));
   const notices =
@@ -80,14 +78,14 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
     ...query,
   };
   const complete = reader.dialect.hasStandardDdl && !isQuery ? withDefaultTopic(create) : create;
-  if (adoption && (isQuery || complete.properties.some(({ name }) => name.name.toUpperCase() === "KAFKA_TOPIC")))
+  if (adoption && (isQuery || complete.properties.some((each) => isNamed(each, "KAFKA_TOPIC"))))
     reader.refuse("only a table with columns and no KAFKA_TOPIC can have ADOPT_TOPIC", adoption.at.start);
   return complete;
 }
 
 /** Only then does the log have the order of the PRIMARY KEY. Other declarations have the text of 0.10. */
 export const hasStoredProperty = (properties: readonly WithClauseProperty[]): boolean =>
-  properties.some(({ name }) => name.name.toUpperCase() === "STORED");
+  properties.some((each) => isNamed(each, "STORED"));
 
 /** PostgreSQL would copy the rows once. Only EMIT shows that ksqlDB's statement is meant. */
 function requireEmit(reader: TokenReader): void {
@@ -100,8 +98,7 @@ function requireEmit(reader: TokenReader): void {
 function withDefaultTopic(create: WithoutTextRange<CreateSource>): WithoutTextRange<CreateSource> {
   const { kind, columns, isReadOnly, properties } = create;
   const isDeclared = columns.length > 0 && !isReadOnly;
-  if ((kind === "TABLE" && isDeclared) || properties.some(({ name }) => name.name.toUpperCase() === "KAFKA_TOPIC"))
-    return create;
+  if ((kind === "TABLE" && isDeclared) || properties.some((each) => isNamed(each, "KAFKA_TOPIC"))) return create;
   const { name, written: value = name, at } = create.name;
   const topic: WithClauseProperty = { name: { name: "KAFKA_TOPIC", at }, value: { type: "text", value, at }, at };
   return { ...create, properties: [topic, ...properties], createsTopic: isDeclared };

@@ -5,7 +5,7 @@ import { printAsWritten, printIdentifier, readTextLiteral } from "../../common/p
 import { readPostgresqlType } from "../../common/parser/postgresql-types.ts";
 import type { TokenReader } from "../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode, TextLiteral, WithoutTextRange } from "../../common/parser/tree.ts";
-import { refuseUnsupported, takePhrase } from "../postgresql/parser/words.ts";
+import { refuseUnsupported } from "../postgresql/parser/words.ts";
 import { noticesOfUnenforced } from "./postgresql/columns.ts";
 import { isAtStatementEnd, readCatalogueName, skipParentheses } from "./postgresql/parts.ts";
 
@@ -46,7 +46,7 @@ export function readCreateDomain(reader: TokenReader): WithoutTextRange<CreateTy
   const [, text] = reader.withText(() => {
     while (!isAtStatementEnd(reader)) {
       refuseUnsupported(reader, ["DEFAULT", "COLLATE"], " of a domain");
-      if (takePhrase(reader, "CONSTRAINT")) reader.readLabel();
+      if (reader.takePhrase("CONSTRAINT")) reader.readLabel();
       if (reader.takeWord("CHECK")) skipParentheses(reader);
       else if (!reader.takeWord("NOT", "NULL")) reader.expectWord("NULL");
     }

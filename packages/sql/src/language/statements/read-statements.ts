@@ -8,7 +8,6 @@ import { statementsPerTextMax } from "../../common/parser/limits.ts";
 import { TokenReader, tokensPerYield } from "../../common/parser/token-reader.ts";
 import type { WithoutTextRange } from "../../common/parser/tree.ts";
 import { standardGrammar } from "../postgresql/parser/expressions.ts";
-import { takePhrase } from "../postgresql/parser/words.ts";
 import { isDialectSetting } from "../settings/settings.ts";
 import { tryReadAssertValuesOrSource } from "./assert-content.ts";
 import { readAssertTopicOrSchema } from "./assert-existence.ts";
@@ -141,11 +140,11 @@ function tryReadPostgresqlStatement(reader: TokenReader): WithoutTextRange<State
   if (control !== undefined) return control;
   if (reader.wordAhead(0) === "IMPORT") return inOwnDialect(reader, readImportSchema);
   if (reader.wordAhead(0) === "COPY") return readCopy(reader);
-  if (takePhrase(reader, "CREATE DOMAIN")) return inOwnDialect(reader, readCreateDomain);
-  if (takePhrase(reader, "DROP DOMAIN")) return readDropType(reader);
-  if (takePhrase(reader, "DO")) return readGuardedStatement(reader.readBlock());
-  if (takePhrase(reader, "REFRESH TABLE")) return readRefreshTable(reader);
-  if (takePhrase(reader, "RESET")) return { type: "unset", name: readSettingName(reader) };
+  if (reader.takePhrase("CREATE DOMAIN")) return inOwnDialect(reader, readCreateDomain);
+  if (reader.takePhrase("DROP DOMAIN")) return readDropType(reader);
+  if (reader.takePhrase("DO")) return readGuardedStatement(reader.readBlock());
+  if (reader.takePhrase("REFRESH TABLE")) return readRefreshTable(reader);
+  if (reader.takePhrase("RESET")) return { type: "unset", name: readSettingName(reader) };
   return tryReadIndexStatement(reader) ?? tryReadWithoutEffect(reader);
 }
 
@@ -155,10 +154,10 @@ function readGuardedStatement(block: TokenReader): WithoutTextRange<Statement> {
     block.refuse(
       "DO is not supported, except with one CREATE TYPE or ALTER TABLE and EXCEPTION WHEN duplicate_object THEN null",
     );
-  if (!takePhrase(block, "BEGIN") || !["CREATE", "ALTER"].includes(block.wordAhead(0))) refuse();
+  if (!block.takePhrase("BEGIN") || !["CREATE", "ALTER"].includes(block.wordAhead(0))) refuse();
   const statement = readStatement(block);
   for (const phrase of ["EXCEPTION WHEN DUPLICATE_OBJECT THEN NULL", "END"])
-    if (!block.takeSymbol(";") || !takePhrase(block, phrase)) refuse();
+    if (!block.takeSymbol(";") || !block.takePhrase(phrase)) refuse();
   block.takeSymbol(";");
   if (block.next.kind !== "end") refuse();
   if (statement.type === "create type") return { ...statement, isIfNotExists: true };

@@ -9,7 +9,7 @@
 import { printIdentifier, printTextLiteral, readTextLiteral } from "../../common/parser/names.ts";
 import type { TokenReader } from "../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode, TextLiteral, WithoutTextRange } from "../../common/parser/tree.ts";
-import { refuseUnsupported, takePhrase } from "../postgresql/parser/words.ts";
+import { refuseUnsupported } from "../postgresql/parser/words.ts";
 import { findPostgresqlSetting, postgresqlSettings } from "../settings/postgresql-settings.ts";
 import { isDialectSetting } from "../settings/settings.ts";
 import type { Statement } from "./statement.ts";
@@ -50,12 +50,12 @@ export function readSetProperty(
     reader.expectSymbol("=");
     return { type: "set", scope, name, value: readTextLiteral(reader) };
   }
-  const local = !takePhrase(reader, "SESSION") && takePhrase(reader, "LOCAL") && { scope: "local" as const };
+  const local = !reader.takePhrase("SESSION") && reader.takePhrase("LOCAL") && { scope: "local" as const };
   refuseUnsupported(reader, ["ROLE", "AUTHORIZATION", "CONSTRAINTS"], " in SET");
   const isPhrase = ["TIME", "NAMES", "SCHEMA"].includes(reader.wordAhead(0));
   const name = readSettingName(reader);
   if (!isPhrase && !reader.takeWord("TO")) reader.expectSymbol("=");
-  if (takePhrase(reader, "DEFAULT") || (isPhrase && takePhrase(reader, "LOCAL")))
+  if (reader.takePhrase("DEFAULT") || (isPhrase && reader.takePhrase("LOCAL")))
     return { type: "unset", name, ...local };
   const { start } = reader.next;
   const value = reader.list(() => readSettingValue(reader)).join(", ");
@@ -63,9 +63,9 @@ export function readSetProperty(
 }
 
 function readSettingValue(reader: TokenReader): string {
-  if (reader.peek(1).kind === "text" && takePhrase(reader, "INTERVAL")) {
+  if (reader.peek(1).kind === "text" && reader.takePhrase("INTERVAL")) {
     const { value } = readTextLiteral(reader);
-    if (takePhrase(reader, "HOUR")) takePhrase(reader, "TO MINUTE");
+    if (reader.takePhrase("HOUR")) reader.takePhrase("TO MINUTE");
     return `INTERVAL '${value}'`;
   }
   const sign = reader.symbolAhead(0);
@@ -85,7 +85,7 @@ export function readSettingName(reader: TokenReader): TextLiteral {
   const { kind, start } = reader.next;
   if (kind === "text" || (!reader.dialect.hasUtilityStatements && reader.wordAhead(4) !== "DIALECT"))
     return readTextLiteral(reader);
-  let value = settingPhrases.find(([phrase]) => takePhrase(reader, phrase))?.[1] ?? readLowerCase(reader);
+  let value = settingPhrases.find(([phrase]) => reader.takePhrase(phrase))?.[1] ?? readLowerCase(reader);
   while (reader.takeSymbol(".")) value += `.${readLowerCase(reader)}`;
   return { type: "text", value, at: reader.since(start) };
 }

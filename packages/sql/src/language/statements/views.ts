@@ -26,7 +26,7 @@ import type { CreatePlainView } from "../planning/plain-view.ts";
 import { standardGrammar } from "../postgresql/parser/expressions.ts";
 import { readColumnNames } from "../postgresql/parser/from.ts";
 import { readQuery } from "../postgresql/parser/query.ts";
-import { refuseUnsupported, takePhrase, takeSchema } from "../postgresql/parser/words.ts";
+import { refuseUnsupported, takeSchema } from "../postgresql/parser/words.ts";
 import { readCatalogueName, skipParentheses } from "./postgresql/parts.ts";
 
 interface EmittedQuery {
@@ -60,11 +60,11 @@ export interface StandardSelect extends SyntaxNode, EmittedQuery {
 
 /** Parses what follows CREATE, if that is a view. */
 export function tryReadCreateView(reader: TokenReader): WithoutTextRange<CreateView | CreatePlainView> | undefined {
-  if (reader.dialect.hasPlainViews && takePhrase(reader, "VIEW")) return readPlainView(reader, false);
-  if (reader.dialect.hasPlainViews && takePhrase(reader, "OR REPLACE VIEW")) return readPlainView(reader, true);
+  if (reader.dialect.hasPlainViews && reader.takePhrase("VIEW")) return readPlainView(reader, false);
+  if (reader.dialect.hasPlainViews && reader.takePhrase("OR REPLACE VIEW")) return readPlainView(reader, true);
   refuseUnsupported(reader, ["VIEW", "OR REPLACE VIEW"], " without MATERIALIZED");
   const { start } = reader.next;
-  const isReplacing = takePhrase(reader, "OR REPLACE MATERIALIZED VIEW");
+  const isReplacing = reader.takePhrase("OR REPLACE MATERIALIZED VIEW");
   if (!isReplacing && !reader.takeWord("MATERIALIZED", "VIEW")) return undefined;
   const ifNotExists = reader.takeWord("IF", "NOT", "EXISTS");
   if (isReplacing && ifNotExists) reader.refuse("OR REPLACE and IF NOT EXISTS exclude each other", start);
@@ -78,7 +78,7 @@ export function tryReadCreateView(reader: TokenReader): WithoutTextRange<CreateV
   reader.expectWord("AS");
   const query = reader.firstOf({ grammar: standardGrammar, read: readEmittedQuery });
   if (!reader.dialect.hasStandardDdl) refuseUnsupported(reader, ["WITH NO DATA"]);
-  const notices = takePhrase(reader, "WITH NO DATA") && ["WITH NO DATA has no effect: a view always has its rows."];
+  const notices = reader.takePhrase("WITH NO DATA") && ["WITH NO DATA has no effect: a view always has its rows."];
   if (!notices) reader.takeWord("WITH", "DATA");
   return {
     type: "create view",
@@ -101,7 +101,7 @@ function readPlainView(reader: TokenReader, isReplacing: boolean): WithoutTextRa
     grammar: standardGrammar,
     read: (own) => own.withText(() => readQuery(own)),
   });
-  const hasCheck = ["", "LOCAL ", "CASCADED "].some((level) => takePhrase(reader, `WITH ${level}CHECK OPTION`));
+  const hasCheck = ["", "LOCAL ", "CASCADED "].some((level) => reader.takePhrase(`WITH ${level}CHECK OPTION`));
   const notices = [
     "A view's option has no effect: it is read-only, and its readers need the permissions for its tables.",
   ];
@@ -128,7 +128,7 @@ export function readRefreshView(reader: TokenReader): WithoutTextRange<RefreshVi
   reader.takeWord("CONCURRENTLY");
   const name = readCatalogueName(reader);
   refuseUnsupported(reader, ["WITH NO DATA"]);
-  return { type: "refresh view", name, properties: takePhrase(reader, "WITH DATA") ? [] : readProperties(reader) };
+  return { type: "refresh view", name, properties: reader.takePhrase("WITH DATA") ? [] : readProperties(reader) };
 }
 
 export function printRefreshView({ name, properties }: RefreshView): string {

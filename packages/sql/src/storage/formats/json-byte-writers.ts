@@ -1,12 +1,11 @@
 /** Writes the JSON of json-writers.ts as bytes. Most numbers and plain texts need no string in between. */
 
 import { isJsonType } from "../../common/values/postgresql-types.ts";
-import type { SqlType, StructField } from "../../common/values/sql-type.ts";
+import { isMoment, type SqlType, type StructField } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import type { ByteWriter } from "./byte-writer.ts";
 import { afterPlainWords, type BytePattern, patternOf } from "./json-cursor.ts";
 import { jsonValueWriter } from "./json-writers.ts";
-import { isMoment } from "./text-values.ts";
 
 export type JsonByteWriter<Value = SqlValue> = (out: ByteWriter, value: Value) => void;
 

@@ -22,7 +22,14 @@ import { droppedFieldWarning, lossyPrimaryKeyWarnings, lossyTextWarnings } from 
 import { isPlainJsonb } from "../../common/values/jsonb.ts";
 import { findEqualMapKey } from "../../common/values/maps.ts";
 import { formatPostgresqlType, hasExactType, isJsonType } from "../../common/values/postgresql-types.ts";
-import { type DecimalSqlType, formatSqlType, type SqlType, type StructField } from "../../common/values/sql-type.ts";
+import { shortened } from "../../common/values/readable-text.ts";
+import {
+  type DecimalSqlType,
+  formatSqlType,
+  isMoment,
+  type SqlType,
+  type StructField,
+} from "../../common/values/sql-type.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";
 import { isDate, isTimeOfDay } from "../../common/values/time-text.ts";
 import { variantParser } from "../../common/values/variant-values.ts";
@@ -31,7 +38,7 @@ import { withHiddenProperties } from "./hidden-properties.ts";
 import { isReadingExactNumbers, requestExactNumbers } from "./json-digits.ts";
 import { createFieldRenameDetector, type FieldRenameDetector } from "./renamed-fields.ts";
 import type { FormatReadOptions } from "./row-format.ts";
-import { isMoment, textValueParser } from "./text-values.ts";
+import { textValueParser } from "./text-values.ts";
 import { matchFieldsToColumns } from "./typed/aligned-types.ts";
 import { createValueLossCheck } from "./typed/typed-check.ts";
 import {
@@ -438,8 +445,7 @@ function refuseOpaqueObjects(value: unknown, path: string): void {
 const shownLengthMax = 50;
 
 function shown(json: unknown): string {
-  const text = printJson(json);
-  return text.length > shownLengthMax ? `${text.slice(0, shownLengthMax)}…` : text;
+  return shortened(printJson(json), shownLengthMax);
 }
 
 const base64Hint = ' If that is a decimal in base64, others such as "1234" are misread as numbers.';

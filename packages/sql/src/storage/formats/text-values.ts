@@ -2,7 +2,7 @@
 import { decodeTextToBytes, parseIsoDate, parseIsoTime, parseIsoTimestamp } from "@samsa/values";
 import { findCast } from "../../common/values/casts.ts";
 import { parseDecimal, rescaleDecimal, toDecimalType } from "../../common/values/decimals.ts";
-import { type DecimalSqlType, type SqlType, varcharType } from "../../common/values/sql-type.ts";
+import { type DecimalSqlType, isMoment, type SqlType, varcharType } from "../../common/values/sql-type.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";
 import { isTimeOfDay } from "../../common/values/time-text.ts";
 import { formatSqlValue } from "../../common/values/value-text.ts";
@@ -38,10 +38,6 @@ function exactDecimal(text: string, type: DecimalSqlType): bigint {
   if (rescaleDecimal(digits, type.scale, decimal.scale) !== decimal.digits)
     throw new Error(`'${text}' has more than ${type.scale} decimal places.`);
   return digits;
-}
-
-export function isMoment({ kind }: SqlType): boolean {
-  return kind === "DATE" || kind === "TIME" || kind === "TIMESTAMP";
 }
 
 /** A number of days or milliseconds, or ISO 8601. Digits beyond milliseconds are cut. */

@@ -12,7 +12,7 @@ const itemsPerYield = 256;
 /** Up to `min` items are compared with each other. More than `max` are sorted in halves, and merged. */
 const radix = { min: 16, max: 2 ** 16, characters: 4, passesMax: 8 };
 
-const byKey = (one: Keyed, other: Keyed): number => compareKeys(one.key, other.key);
+export const byKey = (one: Keyed, other: Keyed): number => compareKeys(one.key, other.key);
 
 /** Sorts the results of `map` by their keys. */
 export function* sortIncrementally<Item, Result extends Keyed>(

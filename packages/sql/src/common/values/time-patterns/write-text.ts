@@ -1,5 +1,7 @@
 /** Formats dates and times with a pattern. */
+
 import type { LocalDate } from "@js-joda/core";
+import { padded } from "../microseconds.ts";
 import { calendarNamesByLetter, dayPeriodName, isTextPatternField, namesForPatternWidth } from "./names.ts";
 import type { FieldPatternPart, TimePatternPart } from "./read-pattern.ts";
 import { timeZoneDisplayName } from "./time-zones.ts";
@@ -122,10 +124,6 @@ function timeText(letter: string, count: number, ms: number): string {
     default:
       return padded((letter === "n" ? ms % 1000 : ms) * 1_000_000, count);
   }
-}
-
-function padded(value: number, length: number): string {
-  return String(value).padStart(length, "0");
 }
 
 function zoneText(letter: string, count: number, { id, offsetSeconds }: MomentZone): string {

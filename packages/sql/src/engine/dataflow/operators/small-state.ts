@@ -9,14 +9,9 @@ import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { estimateBytes } from "../../../common/values/value-bytes.ts";
 import type { Accumulator, CountedValue } from "../../../language/postgresql/functions/accumulator.ts";
 import type { Change } from "../../../storage/stores/change-set.ts";
+import { byKey } from "../../../storage/stores/incremental-sort.ts";
 import { groupPrefix } from "../../../storage/stores/operator-store.ts";
-import {
-  compareKeys,
-  compareRows,
-  keyOfColumns,
-  mapKeyOfColumns,
-  type SortIndex,
-} from "../../../storage/stores/sort-keys.ts";
+import { compareRows, keyOfColumns, mapKeyOfColumns, type SortIndex } from "../../../storage/stores/sort-keys.ts";
 import type { OperatorContext, OperatorNode } from "../nodes.ts";
 import type { AggregateOptions } from "./aggregate.ts";
 import type { JoinOptions } from "./join.ts";
@@ -218,9 +213,6 @@ function tryResultOf(accumulator: Accumulator, partial: SqlValue): SqlValue | un
     return undefined;
   }
 }
-
-const byKey = (one: { readonly key: string }, other: { readonly key: string }): number =>
-  compareKeys(one.key, other.key);
 
 /** The first rows of a single partition, which arrive at once. It appends their numbers, or else NULL. */
 export function smallTop(order: readonly SortIndex[], limit: number, isNumbered: boolean, emit: Emit): SmallOperator {

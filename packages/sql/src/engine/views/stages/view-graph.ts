@@ -22,7 +22,7 @@ import { pickColumns } from "../../dataflow/operators/operator.ts";
 import { type ResultKey, resultStoreKey } from "../../dataflow/operators/result-rows.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import { rawBytesValueType } from "../../records/row-reader.ts";
-import type { MaterializedRows, QueryTopology } from "../../topology/query-topology.ts";
+import { type MaterializedRows, type QueryTopology, viewTopologyOf } from "../../topology/query-topology.ts";
 import type { ChangeBatch } from "./change-batches.ts";
 import { createTimeExtractor } from "./source-decoder.ts";
 import { StageOperator, sinkName, type ViewHost, type ViewParts } from "./stage-operator.ts";
@@ -75,7 +75,7 @@ export function buildViewTopology(
         );
   }
   const rows = storedBy && materializedRows(target, storedBy, [...parts.storeNames.values()].at(-1) as string, format);
-  return { builder, rows, hashedTopics: new Map(), firstOffsets: new Map(), partitionSamples: new Map() };
+  return viewTopologyOf(builder, rows);
 }
 
 /** Undefined stands for the view's topic. */

@@ -7,6 +7,7 @@ import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-qu
 import type { OperatorNode, ScanNode } from "../../dataflow/nodes.ts";
 import { latestRowsOperator } from "../../dataflow/operators/latest-rows.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
+import { viewTopologyOf } from "../../topology/query-topology.ts";
 import { memberStoreDefinition, sharedStoreName, smallSegments } from "../task/shared-store.ts";
 import { type buildWholeTopology, unreachable } from "../task/whole-topology.ts";
 import { TableRows } from "./table-rows.ts";
@@ -54,12 +55,6 @@ export function buildTableTopology(
   const key = sortedKeyOf(target).map((name) => target.columns.findIndex((column) => column.name === name));
   const root = { type: "repartition", text: "", inputs: [table], partitions: 1, groupOf: () => undefined } as const;
   const dataflow = { root, key, storedBy: { partitionBy: [], others: key } };
-  return {
-    builder: buildTableSetTopology(progressTopic),
-    view: { plan: query.plan as PlannedView, dataflow, target, format: undefined, log },
-    rows: undefined,
-    hashedTopics: new Map(),
-    firstOffsets: new Map(),
-    partitionSamples: new Map(),
-  };
+  const view = { plan: query.plan as PlannedView, dataflow, target, format: undefined, log };
+  return { ...viewTopologyOf(buildTableSetTopology(progressTopic)), view };
 }

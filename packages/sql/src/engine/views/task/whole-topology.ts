@@ -7,7 +7,7 @@ import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-qu
 import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
 import { allNodes } from "../../dataflow/nodes.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
-import type { QueryTopology } from "../../topology/query-topology.ts";
+import { type QueryTopology, viewTopologyOf } from "../../topology/query-topology.ts";
 import { materializedRows } from "../stages/view-graph.ts";
 import { viewRecordFormat } from "../stages/view-records.ts";
 import { sharedStoreDefinition, sharedStoreName, smallSegments } from "./shared-store.ts";
@@ -40,12 +40,6 @@ export function buildWholeTopology(
   topology.addProcessor("operators", ["progress"], unreachable, sharedStoreName);
   topology.addSink("view", "operators", target.topic, types);
   if (scans.length > 0) topology.addSource("sources", [...new Set(scans.map(({ source }) => source.topic))], types);
-  return {
-    builder,
-    view: { plan, dataflow, target, format, log },
-    rows: dataflow.storedBy && materializedRows(target, dataflow.storedBy, sharedStoreName, format),
-    hashedTopics: new Map(),
-    firstOffsets: new Map(),
-    partitionSamples: new Map(),
-  };
+  const rows = dataflow.storedBy && materializedRows(target, dataflow.storedBy, sharedStoreName, format);
+  return { ...viewTopologyOf(builder, rows), view: { plan, dataflow, target, format, log } };
 }

@@ -3,7 +3,7 @@
 import type { World } from "@samsa/env";
 import { distinctErrorText } from "../../../common/parser/distinct.ts";
 import type { FunctionCall } from "../../../common/parser/expression-tree.ts";
-import { findClosestName } from "../../../common/parser/nearest-name.ts";
+import { formatDidYouMeanHint } from "../../../common/parser/nearest-name.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { formatSqlType } from "../../../common/values/sql-type.ts";
 import { builtInFunctions } from "../../functions/built-in.ts";
@@ -96,11 +96,8 @@ export class FunctionRegistry {
     const signatures = this.#signatures.get(name);
     if (signatures === undefined) {
       if (name === "DISTINCT") throw new StatementError(call.name, `${distinctErrorText}.`);
-      const nearest = findClosestName(name, this.#signatures.keys());
-      throw new StatementError(
-        call.name,
-        `Function ${name} does not exist.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`,
-      );
+      const hint = formatDidYouMeanHint(name, this.#signatures.keys());
+      throw new StatementError(call.name, `Function ${name} does not exist.${hint}`);
     }
     let best: SignatureMatch | undefined;
     for (const signature of signatures) {

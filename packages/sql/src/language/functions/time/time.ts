@@ -37,71 +37,50 @@ export const timeFunctions: readonly SqlFunction[] = [
   scalar("UNIX_TIMESTAMP", ["TIMESTAMP"], "BIGINT", (ms: number) => ms, {
     description: "The number of milliseconds from 1970-01-01 to the TIMESTAMP, in UTC.",
   }),
-  withPattern("FORMAT_DATE", "DATE", "VARCHAR", writeDate, `Formats a DATE with ${dayPattern}.`),
-  withPattern("DATETOSTRING", "INT", "VARCHAR", writeDate, "FORMAT_DATE for days after 1970-01-01."),
-  withPattern("PARSE_DATE", "VARCHAR", "DATE", readLenientDate, `Parses a DATE with ${dayPattern}.`),
+  withPattern("FORMAT_DATE", "DATE", "VARCHAR", "writeDate", `Formats a DATE with ${dayPattern}.`),
+  withPattern("DATETOSTRING", "INT", "VARCHAR", "writeDate", "FORMAT_DATE for days after 1970-01-01."),
+  withPattern("PARSE_DATE", "VARCHAR", "DATE", "readLenientDate", `Parses a DATE with ${dayPattern}.`),
   withPattern(
     "STRINGTODATE",
     "VARCHAR",
     "INT",
-    readDate,
+    "readDate",
     `The number of days from 1970-01-01 to a date, which is parsed with ${dayPattern}.`,
   ),
-  withPattern("FORMAT_TIME", "TIME", "VARCHAR", writeTime, `Formats a TIME with ${timePattern}.`),
-  withPattern("PARSE_TIME", "VARCHAR", "TIME", readTime, `Parses a TIME with ${timePattern}.`),
+  withPattern("FORMAT_TIME", "TIME", "VARCHAR", "writeTime", `Formats a TIME with ${timePattern}.`),
+  withPattern("PARSE_TIME", "VARCHAR", "TIME", "readTime", `Parses a TIME with ${timePattern}.`),
   ...withZone(
     "FORMAT_TIMESTAMP",
     "TIMESTAMP",
     "VARCHAR",
-    writeTimestamp,
+    "writeTimestamp",
     `Formats a TIMESTAMP with ${timestampPattern}.`,
   ),
   ...withZone(
     "TIMESTAMPTOSTRING",
     "BIGINT",
     "VARCHAR",
-    writeTimestamp,
+    "writeTimestamp",
     "FORMAT_TIMESTAMP for UNIX time in milliseconds.",
   ),
-  ...withZone("PARSE_TIMESTAMP", "VARCHAR", "TIMESTAMP", readTimestamp, `Parses a TIMESTAMP with ${timestampPattern}.`),
+  ...withZone(
+    "PARSE_TIMESTAMP",
+    "VARCHAR",
+    "TIMESTAMP",
+    "readTimestamp",
+    `Parses a TIMESTAMP with ${timestampPattern}.`,
+  ),
   ...withZone(
     "STRINGTOTIMESTAMP",
     "VARCHAR",
     "BIGINT",
-    readTimestamp,
+    "readTimestamp",
     "PARSE_TIMESTAMP with UNIX time in milliseconds.",
   ),
 ];
 
-function writeDate(pattern: TimePattern, days: number): string {
-  return pattern.writeDate(days);
-}
-
-function readDate(pattern: TimePattern, text: string): number {
-  return pattern.readDate(text);
-}
-
-function readLenientDate(pattern: TimePattern, text: string): number {
-  return pattern.readLenientDate(text);
-}
-
-function writeTime(pattern: TimePattern, ms: number): string {
-  return pattern.writeTime(ms);
-}
-
-function readTime(pattern: TimePattern, text: string): number {
-  return pattern.readTime(text);
-}
-
-function writeTimestamp(pattern: TimePattern, ms: number | bigint, zone?: string): string {
-  return pattern.writeTimestamp(Number(ms), zone);
-}
-
-function readTimestamp(pattern: TimePattern, text: string, zone?: string): number {
-  return pattern.readTimestamp(text, zone);
-}
-
-type Convert = (pattern: TimePattern, value: never, zone?: string) => SqlValue;
+/** The method of `TimePattern` that converts the value. */
+type Convert = `${"read" | "write"}${"Date" | "Time" | "Timestamp"}` | "readLenientDate";
 
 function withPattern(
   name: string,
@@ -113,7 +92,8 @@ function withPattern(
 ): SqlFunction {
   const create = () => {
     const patternOf = memoizeLast((text) => new TimePattern(text));
-    return (value: never, pattern: string, zoneName?: string) => convert(patternOf(pattern), value, zoneName);
+    return (value: SqlValue, pattern: string, zoneName?: string) =>
+      patternOf(pattern)[convert]((typeof value === "bigint" ? Number(value) : value) as never, zoneName);
   };
   return typedScalar(name, [from, "VARCHAR", ...zone], to, create, { description });
 }

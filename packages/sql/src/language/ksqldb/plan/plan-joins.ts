@@ -17,6 +17,7 @@ import { type KeyColumn, type Relation, type RelationColumn, requireColumnIndex 
 import { planTimestampColumn } from "../../planning/row-time.ts";
 import { type PlanStage, scopeOfRelation } from "../../planning/stage.ts";
 import type { JoinClause, AliasedSource as SourceClause } from "../parser/joins.ts";
+import { freeName } from "./select-items.ts";
 
 const kinds: Readonly<Record<JoinClause["kind"], JoinKind>> = {
   INNER: "inner",
@@ -180,7 +181,7 @@ function joinedKey(
     const equalTexts = all.filter((text) => !selectable.includes(text));
     return { type, name: undefined, texts: selectable, equalTexts };
   }
-  const name = freeName(columns);
+  const name = freeName("ROWKEY", new Set(columns.map((column) => column.name)));
   const expression: Expression = { type: "column", name: { name, at: leftOn.at }, at: leftOn.at };
   return {
     type,
@@ -200,15 +201,6 @@ function moved(columns: readonly RelationColumn[], by: number): RelationColumn[]
 function isColumn(text: string, width: number): boolean {
   for (let index = 0; index < width; index++) if (text === canonicalColumnText(index)) return true;
   return false;
-}
-
-/** ROWKEY; ROWKEY_1 and so on if that name is taken. */
-function freeName(columns: readonly RelationColumn[]): string {
-  const names = new Set(columns.map(({ name }) => name));
-  for (let number = 0; ; number++) {
-    const name = number === 0 ? "ROWKEY" : `ROWKEY_${number}`;
-    if (!names.has(name)) return name;
-  }
 }
 
 function withinOf({ before, after, grace }: WithinClause): NonNullable<JoinNode["within"]> {

@@ -56,8 +56,8 @@ export function expandSelectItems(
   return named;
 }
 
-/** Struct fields often share a name: the second B becomes B_1. */
-function freeName(name: string, taken: ReadonlySet<string>): string {
+/** The second B becomes B_1, as for struct fields that share a name. */
+export function freeName(name: string, taken: ReadonlySet<string>): string {
   for (let number = 0; ; number++) {
     const free = number === 0 ? name : `${name}_${number}`;
     if (!taken.has(free)) return free;

@@ -2,7 +2,7 @@
 
 import { messageOf } from "@samsa/env";
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
-import { findClosestName } from "../../../common/parser/nearest-name.ts";
+import { formatDidYouMeanHint } from "../../../common/parser/nearest-name.ts";
 import { conditionError, conditionOf } from "../../../common/parser/sql-state.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { applyFunction } from "../../expressions/calls/apply-function.ts";
@@ -139,11 +139,8 @@ export function compileStandardCall(written: FunctionCall, compiler: ExpressionC
     throw conditionError("feature_not_supported", `${name} is not supported.`);
   if (name === "ROW")
     throw conditionError("feature_not_supported", "A row is only supported in comparisons. Use STRUCT(a := …).");
-  const nearest = findClosestName(name, [...standardFunctions.keys(), ...functions.names()]);
-  throw conditionError(
-    "undefined_function",
-    `Function ${name} does not exist.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`,
-  );
+  const hint = formatDidYouMeanHint(name, [...standardFunctions.keys(), ...functions.names()]);
+  throw conditionError("undefined_function", `Function ${name} does not exist.${hint}`);
 }
 
 function compileRegistered(call: FunctionCall, compiler: ExpressionCompiler): CompiledExpression {

@@ -6,6 +6,7 @@ import type { Interval } from "../../../common/values/intervals.ts";
 import { booleanType, type SqlType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { createCachedOperand } from "../../expressions/cached-operand.ts";
+import { plainTests } from "../../expressions/comparisons.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import { comparisonKeyOf } from "./comparison-keys.ts";
 import { cast, comparedType, isUntyped, sharedType, unify } from "./conversions.ts";
@@ -31,26 +32,17 @@ function compareTexts(one: string, other: string): number {
   return (one.codePointAt(at) ?? -1) - (other.codePointAt(at) ?? -1);
 }
 
-const tests = {
-  "=": (one, other) => one === other,
-  "<>": (one, other) => one !== other,
-  "<": (one, other) => one < other,
-  "<=": (one, other) => one <= other,
-  ">": (one, other) => one > other,
-  ">=": (one, other) => one >= other,
-} satisfies Record<string, (one: number, other: number) => boolean>;
-
-export type Comparison = keyof typeof tests;
+export type Comparison = keyof typeof plainTests;
 type Test = (one: SqlValue, other: SqlValue) => boolean;
 
-export const isComparison = (operator: string): operator is Comparison => operator in tests;
+export const isComparison = (operator: string): operator is Comparison => operator in plainTests;
 
 /** The types that JavaScript's operators compare correctly. A DOUBLE can be NaN. */
 const plainKinds: readonly SqlType["kind"][] = ["BOOLEAN", "INT", "BIGINT", "DECIMAL", "DATE", "TIME", "TIMESTAMP"];
 
 /** The test for values that are not NULL. */
 export function testOf(operator: Comparison, type: SqlType): Test {
-  const test = tests[operator];
+  const test = plainTests[operator];
   const isEquality = operator === "=" || operator === "<>";
   const keyOf = comparisonKeyOf(type, isEquality ? "equality" : "order");
   if (keyOf !== undefined) return (one, other) => test(compareStandard(keyOf(one), keyOf(other)), 0);

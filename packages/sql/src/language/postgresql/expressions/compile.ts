@@ -22,11 +22,11 @@ import { FunctionRegistry } from "../../expressions/calls/registry.ts";
 import { typeOfIntegerLiteral } from "../../expressions/coerce.ts";
 import { compileMap, compileStruct } from "../../expressions/collections.ts";
 import { referencesColumn } from "../../expressions/column-references.ts";
-import { type CompiledExpression, compiledLiteral } from "../../expressions/compiled.ts";
+import { type CompiledExpression, compiledLiteral, readSlot } from "../../expressions/compiled.ts";
 import type { CompilerContext, ExpressionCompiler, LambdaVariable } from "../../expressions/compiler.ts";
 import { compileLiteral } from "../../expressions/literals.ts";
 import { compileAnd, compileCondition, compileNot, compileOr } from "../../expressions/logic.ts";
-import type { ColumnIndexAndType, ColumnScope } from "../../expressions/scope.ts";
+import type { ColumnScope } from "../../expressions/scope.ts";
 import { dialectOf } from "../../settings/statement-version.ts";
 import { rowItems } from "../parser/nodes.ts";
 import { applyOperator, compileStandardCall } from "./calls.ts";
@@ -259,10 +259,6 @@ class StandardCompiler implements ExpressionCompiler {
 /** The left side of an operator, unless it is a row, which is no value. */
 function firstOperand(node: Expression): Expression | undefined {
   return node.type === "infix" && rowItems(node.left)[0] === node.left ? node.left : undefined;
-}
-
-function readSlot({ index, type }: ColumnIndexAndType): CompiledExpression {
-  return { type, evaluate: (row) => row[index] ?? null };
 }
 
 /** A number with an exponent is exact too. */

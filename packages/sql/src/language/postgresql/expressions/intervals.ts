@@ -20,32 +20,18 @@ export function addIntervals(one: SqlValue, other: SqlValue, weight = 1): Interv
 export const negateInterval = (interval: SqlValue): Interval => addIntervals(intervalOf({}), interval, -1);
 
 export function multiplyInterval(interval: SqlValue, factor: number, digits: SecondDigits): Interval {
-  const { months, days, ms } = partsOf(interval);
-  return intervalOf(
-    wholeParts(
-      months * factor,
-      days * factor,
-      scaled(ms, digits, (units) => units * factor),
-      digits,
-    ),
-  );
+  return scaleInterval(interval, digits, (units) => units * factor);
 }
 
 export function divideInterval(interval: SqlValue, divisor: number, digits: SecondDigits): Interval {
-  const { months, days, ms } = partsOf(interval);
-  return intervalOf(
-    wholeParts(
-      months / divisor,
-      days / divisor,
-      scaled(ms, digits, (units) => units / divisor),
-      digits,
-    ),
-  );
+  return scaleInterval(interval, digits, (units) => units / divisor);
 }
 
-/** Whole microseconds are exact, so half of one is rounded as in PostgreSQL. */
-function scaled(ms: number, digits: SecondDigits, scale: (units: number) => number): number {
-  return digits === 3 ? scale(ms) : withMicros(0, roundHalfEven(scale(Math.floor(ms) * 1000 + microsOf(ms))));
+function scaleInterval(interval: SqlValue, digits: SecondDigits, scale: (units: number) => number): Interval {
+  const { months, days, ms } = partsOf(interval);
+  // Whole microseconds are exact, so half of one is rounded as in PostgreSQL.
+  const time = digits === 3 ? scale(ms) : withMicros(0, roundHalfEven(scale(Math.floor(ms) * 1000 + microsOf(ms))));
+  return intervalOf(wholeParts(scale(months), scale(days), time, digits));
 }
 
 export function shiftTimestamp(ms: number, interval: Interval, sign: 1 | -1, zone?: Zone): number {

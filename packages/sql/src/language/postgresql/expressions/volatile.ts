@@ -44,7 +44,7 @@ export function compileVolatile(call: FunctionCall, compiler: ExpressionCompiler
   if (type === undefined) return callOf(call.name.name.replace("GEN_RANDOM_", ""));
   const { parameters } = compiler.context;
   const { name } = call.name;
-  const ofStatement = parameters?.perRun("now", types.timestamp, () => callOf("UNIX_TIMESTAMP").evaluate([]));
+  const ofStatement = parameters?.timeOfRun(types.timestamp, () => callOf("UNIX_TIMESTAMP").evaluate([]));
   if (parameters !== undefined && name === "TRANSACTION_TIMESTAMP") parameters.readsTransactionTime = true;
   const evaluate = (): SqlValue => {
     const clock = parameters?.transactionClock;

@@ -5,7 +5,7 @@ import { readTextLiteral } from "../../../common/parser/names.ts";
 import { isPostgresqlTypeWord, readPostgresqlType } from "../../../common/parser/postgresql-types.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import { operatorCall } from "./nodes.ts";
-import { refuseUnsupported, takePhrase } from "./words.ts";
+import { refuseUnsupported } from "./words.ts";
 
 /** Each type and its names, the longer ones first. Those in lower case only exist in standard SQL, as own types. */
 const typeNames = Object.entries({
@@ -30,7 +30,7 @@ const typeNames = Object.entries({
 /** Parses a type, and returns the cast of the value to it. */
 export function readCastTo(reader: TokenReader, value: Expression, start: number): Expression {
   // PostgreSQL prints a literal without a type in this way.
-  if (reader.dialect.hasPostgresqlTypeNames && value.type === "null" && takePhrase(reader, "UNKNOWN")) return value;
+  if (reader.dialect.hasPostgresqlTypeNames && value.type === "null" && reader.takePhrase("UNKNOWN")) return value;
   const isInterval = reader.dialect.hasPostgresqlTypeNames && reader.wordAhead(0) === "INTERVAL";
   const { to, modifier } = readType(reader);
   // It also prints the unit of a literal, whose text then has only whole units.
@@ -51,15 +51,15 @@ export function readCastTo(reader: TokenReader, value: Expression, start: number
 function readType(reader: TokenReader): { readonly to: DataType; readonly modifier?: string | undefined } {
   if (reader.dialect.hasPostgresqlTypeNames) return { to: readPostgresqlType(reader) };
   const { start } = reader.next;
-  let name = typeNames.find(({ phrase }) => takePhrase(reader, phrase))?.type;
+  let name = typeNames.find(({ phrase }) => reader.takePhrase(phrase))?.type;
   if (name === undefined) {
     refuseUnsupported(reader, ["CHAR", "CHARACTER", "TIMETZ"]);
     return { to: readDataType(reader) };
   }
   const readNumbers = (): string[] => reader.list(() => reader.takeKind("number") ?? reader.fail());
   const [modifier, scale = "0"] = reader.isSymbol("(") ? reader.inParentheses(readNumbers) : [];
-  if (name === "TIMESTAMP" && takePhrase(reader, "WITH TIME ZONE")) name = "timestamptz";
-  if (name.startsWith("TIME")) takePhrase(reader, "WITHOUT TIME ZONE");
+  if (name === "TIMESTAMP" && reader.takePhrase("WITH TIME ZONE")) name = "timestamptz";
+  if (name.startsWith("TIME")) reader.takePhrase("WITHOUT TIME ZONE");
   const at = reader.since(start);
   if (name === "numeric" && modifier !== undefined) return { to: { type: "DECIMAL", precision: modifier, scale, at } };
   return {

@@ -10,7 +10,7 @@ import { readCastTo } from "./casts.ts";
 import { negatedIf, operatorCall, rowItems } from "./nodes.ts";
 import { readStandardOperand } from "./operands.ts";
 import { isAtSubquery, readSubquery } from "./query.ts";
-import { refuseUnsupported, standardReservedWords, takePhrase, takeSchema } from "./words.ts";
+import { refuseUnsupported, standardReservedWords, takeSchema } from "./words.ts";
 
 export const standardGrammar: Grammar = {
   reservedWords: standardReservedWords,
@@ -213,7 +213,7 @@ const quantifiedComparisons: Readonly<Record<string, SubqueryExpression["anyOf"]
 
 /** `ANY (…)` or `ALL (…)`. With an array it is a call whose last argument is the operator. */
 function takeQuantified(reader: TokenReader, { operator, left, start }: Operation): Expression | undefined {
-  const quantifier = ["ANY", "SOME", "ALL"].find((word) => takePhrase(reader, word))?.replace("SOME", "ANY");
+  const quantifier = ["ANY", "SOME", "ALL"].find((word) => reader.takePhrase(word))?.replace("SOME", "ANY");
   if (quantifier === undefined) return undefined;
   if (!isAtSubquery(reader)) {
     const array = reader.inParentheses(() => readStandardExpression(reader));
@@ -284,7 +284,7 @@ function readTimeZone(reader: TokenReader, { left, start }: Operation): Expressi
 }
 
 function readCollation(reader: TokenReader, { left, start }: Operation): Expression {
-  if (reader.dialect.hasSchemas && takePhrase(reader, "PG_CATALOG")) reader.expectSymbol(".");
+  if (reader.dialect.hasSchemas && reader.takePhrase("PG_CATALOG")) reader.expectSymbol(".");
   const { name, at, written = name } = reader.readName();
   if (reader.dialect.hasCollations)
     return /^(?:C(?:\.utf-?8)?|POSIX|default|ucs_basic)$/i.test(name)

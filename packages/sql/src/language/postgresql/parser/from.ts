@@ -17,7 +17,7 @@ import { readCastTo } from "./casts.ts";
 import { readExpressions, readStandardExpression } from "./expressions.ts";
 import { operatorCall, rowItems } from "./nodes.ts";
 import { isAtSubquery, readSubquery } from "./query.ts";
-import { anySchema, refuseUnsupported, takePhrase, takeSchema } from "./words.ts";
+import { anySchema, refuseUnsupported, takeSchema } from "./words.ts";
 
 export function readFrom(reader: TokenReader): FromItem {
   const { start } = reader.next;
@@ -34,7 +34,7 @@ function readJoins(reader: TokenReader): FromItem {
   let left = readTable(reader);
   for (;;) {
     refuseUnsupported(reader, ["TABLESAMPLE", "FOR SYSTEM_TIME"]);
-    const isNatural = takePhrase(reader, "NATURAL");
+    const isNatural = reader.takePhrase("NATURAL");
     const kind = takeJoinKind(reader, isNatural);
     if (kind === undefined) return isNatural ? reader.fail() : left;
     reader.countRelation();
@@ -66,7 +66,7 @@ function readJoinCondition(reader: TokenReader): Pick<JoinedTable, "on" | "using
 
 function readTable(reader: TokenReader): FromItem {
   const { start } = reader.next;
-  if (takePhrase(reader, "LATERAL") && reader.isSymbol("(")) {
+  if (reader.takePhrase("LATERAL") && reader.isSymbol("(")) {
     if (reader.dialect.hasLateralSubqueries) return { ...(readSource(reader) as DerivedTable), isLateral: true };
     reader.advance();
     reader.refuse(
@@ -87,7 +87,7 @@ function readTable(reader: TokenReader): FromItem {
   if (reader.dialect.hasFunctionsInFrom && /^JSONB?_TO_RECORD(?:SET)?$/.test(name))
     return readRecordTable(reader, name, given, start);
   const call = operatorCall(name, given, reader.since(start));
-  const hasOrdinality = reader.dialect.hasFunctionsInFrom && takePhrase(reader, "WITH ORDINALITY");
+  const hasOrdinality = reader.dialect.hasFunctionsInFrom && reader.takePhrase("WITH ORDINALITY");
   refuseUnsupported(reader, ["WITH ORDINALITY"]);
   return {
     type: "function",
@@ -106,7 +106,7 @@ function readRecordTable(
   start: number,
 ): FunctionTable {
   const at = reader.since(start);
-  const alias = reader.symbolAhead(1) === "(" && takePhrase(reader, "AS") ? undefined : reader.takeAlias();
+  const alias = reader.symbolAhead(1) === "(" && reader.takePhrase("AS") ? undefined : reader.takeAlias();
   const readColumn = (): { readonly label: Identifier; readonly values: Expression[] } => {
     const label = reader.readLabel();
     const typed = readCastTo(reader, { type: "null", at: label.at }, label.at.start);
@@ -137,12 +137,12 @@ function readSource(reader: TokenReader): NamedTable | DerivedTable {
 }
 
 function readWindowTable(reader: TokenReader, kind: WindowTable["kind"], start: number): WindowTable {
-  if (reader.peek(1).kind !== "symbol") takePhrase(reader, "TABLE");
+  if (reader.peek(1).kind !== "symbol") reader.takePhrase("TABLE");
   const source = readSource(reader);
   const partitionBy =
     kind === "SESSION" && reader.takeWord("PARTITION", "BY") ? rowItems(readStandardExpression(reader)) : [];
   reader.expectSymbol(",");
-  if (reader.symbolAhead(1) === "(") takePhrase(reader, "DESCRIPTOR");
+  if (reader.symbolAhead(1) === "(") reader.takePhrase("DESCRIPTOR");
   const time = readStandardExpression(reader);
   reader.expectSymbol(",");
   const given = readExpressions(reader);

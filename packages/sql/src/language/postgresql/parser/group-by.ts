@@ -4,7 +4,7 @@ import type { QuerySelect } from "../../../common/parser/query-tree.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import { readStandardExpression } from "./expressions.ts";
 import { rowItems } from "./nodes.ts";
-import { refuseUnsupported, takePhrase } from "./words.ts";
+import { refuseUnsupported } from "./words.ts";
 
 type Sets = readonly (readonly Expression[])[];
 
@@ -16,7 +16,7 @@ const setValuesMax = 100_000;
 export function readGroupBy(reader: TokenReader): Pick<QuerySelect, "groupBy" | "groupingSets"> {
   if (!reader.takeWord("GROUP", "BY")) return { groupBy: [] };
   if (!reader.dialect.hasGroupingSets) return { groupBy: reader.list(() => readPlainElement(reader)).flat() };
-  const isDistinct = !takePhrase(reader, "ALL") && takePhrase(reader, "DISTINCT");
+  const isDistinct = !reader.takePhrase("ALL") && reader.takePhrase("DISTINCT");
   let sets = readElement(reader);
   while (reader.takeSymbol(",")) sets = product(reader, sets, readElement(reader));
   const groupBy = [...new Set(sets.flat())];
@@ -34,8 +34,8 @@ function readValues(reader: TokenReader): readonly Expression[] {
 
 function readElement(reader: TokenReader): Sets {
   if (reader.symbolAhead(0) === "(" && reader.symbolAhead(1) === ")") return reader.inParentheses(() => [[]]);
-  if (takePhrase(reader, "GROUPING SETS")) return reader.nested(() => reader.inParentheses(() => readUnion(reader)));
-  const kind = reader.symbolAhead(1) === "(" && ["ROLLUP", "CUBE"].find((word) => takePhrase(reader, word));
+  if (reader.takePhrase("GROUPING SETS")) return reader.nested(() => reader.inParentheses(() => readUnion(reader)));
+  const kind = reader.symbolAhead(1) === "(" && ["ROLLUP", "CUBE"].find((word) => reader.takePhrase(word));
   if (!kind) return [readValues(reader)];
   const units = reader.inParentheses(() => reader.list(() => readValues(reader)));
   if (kind === "CUBE") return units.reduce<Sets>((sets, unit) => product(reader, sets, [unit, []]), [[]]);

@@ -10,7 +10,7 @@ import { precedences, readExpressions, readStandardExpression } from "./expressi
 import { operatorCall, wholeRowName } from "./nodes.ts";
 import { readOrderBy, readOver } from "./over.ts";
 import { isAtSubquery, readSubquery } from "./query.ts";
-import { anySchema, refuseUnsupported, takePhrase, takeSchema } from "./words.ts";
+import { anySchema, refuseUnsupported, takeSchema } from "./words.ts";
 
 const callsWithoutParentheses = ["CURRENT_DATE", "CURRENT_TIME", "CURRENT_TIMESTAMP", "LOCALTIME", "LOCALTIMESTAMP"];
 
@@ -117,7 +117,7 @@ function readCall(reader: TokenReader): Expression {
     type: "call",
     name,
     ...inside,
-    ...(takePhrase(reader, "WITHIN GROUP") && {
+    ...(reader.takePhrase("WITHIN GROUP") && {
       withinGroup: reader.inParentheses(() => (reader.isWord("ORDER") ? readOrderBy(reader) : reader.fail())),
     }),
     ...(reader.takeWord("FILTER") && {
@@ -175,7 +175,7 @@ function readNamedArguments(
 
 /** PostgreSQL prints the last arguments of a function such as `json_extract_path` as `VARIADIC ARRAY[…]`. */
 function readArgument(reader: TokenReader): Expression | Expression[] {
-  if (!takePhrase(reader, "VARIADIC ARRAY")) return readStandardExpression(reader);
+  if (!reader.takePhrase("VARIADIC ARRAY")) return readStandardExpression(reader);
   reader.expectSymbol("[");
   const items = readExpressions(reader);
   reader.expectSymbol("]");
@@ -187,7 +187,7 @@ function readArguments(reader: TokenReader, name: Identifier): Arguments {
   if (reader.isSymbol(")")) return { arguments: [] };
   const names = reader.dialect.hasNamedArguments ? parameterNames.get(name.name) : undefined;
   if (names !== undefined) return { arguments: readNamedArguments(reader, name, names) };
-  const isDistinct = !takePhrase(reader, "ALL") && takePhrase(reader, "DISTINCT");
+  const isDistinct = !reader.takePhrase("ALL") && reader.takePhrase("DISTINCT");
   return {
     arguments: reader.dialect.hasNamedArguments ? reader.longList(readArgument).flat() : readExpressions(reader),
     ...(isDistinct && { isDistinct }),

@@ -5,7 +5,7 @@ import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import { present } from "../../../common/parser/tree.ts";
 import { replaceSubexpressions, visitExpression } from "../../../common/parser/visit.ts";
 import { precedences, readExpressions, readStandardExpression } from "./expressions.ts";
-import { refuseUnsupported, takePhrase } from "./words.ts";
+import { refuseUnsupported } from "./words.ts";
 
 type Windows = QuerySelect["windows"];
 
@@ -50,7 +50,7 @@ function takeFrame(reader: TokenReader): OverClause["frame"] {
   const order = ["preceding", "current", "following"];
   if (end.kind !== "unbounded" && order.indexOf(end.kind) < order.indexOf(start.kind))
     reader.refuse("this frame ends before it starts", offset);
-  if (!takePhrase(reader, "EXCLUDE NO OTHERS")) refuseUnsupported(reader, ["EXCLUDE"]);
+  if (!reader.takePhrase("EXCLUDE NO OTHERS")) refuseUnsupported(reader, ["EXCLUDE"]);
   return { unit, start, end };
 }
 

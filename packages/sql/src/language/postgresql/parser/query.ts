@@ -9,7 +9,7 @@ import { readExpressions, readStandardExpression } from "./expressions.ts";
 import { readColumnNames, readFrom } from "./from.ts";
 import { readGroupBy } from "./group-by.ts";
 import { readOrderBy, takeWindowDefinitions, withNamedWindows } from "./over.ts";
-import { refuseUnsupported, takePhrase, takeSchema } from "./words.ts";
+import { refuseUnsupported, takeSchema } from "./words.ts";
 
 export function readQuery(reader: TokenReader, { allowsLock = false }: { readonly allowsLock?: boolean } = {}): Query {
   return reader.nested(() => {
@@ -62,7 +62,7 @@ export function readCommonTables(reader: TokenReader): CommonTable[] {
 function readCommonTable(reader: TokenReader): CommonTable {
   const alias = { name: reader.readName(), columns: readColumnNames(reader) };
   reader.expectWord("AS");
-  if (!takePhrase(reader, "MATERIALIZED")) takePhrase(reader, "NOT MATERIALIZED");
+  if (!reader.takePhrase("MATERIALIZED")) reader.takePhrase("NOT MATERIALIZED");
   return { alias, query: readSubquery(reader), at: reader.since(alias.name.at.start) };
 }
 
@@ -121,7 +121,7 @@ function readSelect(reader: TokenReader, start: number): QuerySelect {
 }
 
 function takeDistinct(reader: TokenReader): QuerySelect["distinct"] {
-  if (takePhrase(reader, "ALL") || !reader.takeWord("DISTINCT")) return undefined;
+  if (reader.takePhrase("ALL") || !reader.takeWord("DISTINCT")) return undefined;
   return reader.takeWord("ON") ? reader.inParentheses(() => readExpressions(reader)) : "rows";
 }
 
@@ -144,8 +144,8 @@ function takeOffset(reader: TokenReader): number | Expression | undefined {
 
 function takeLimit(reader: TokenReader): number | Expression | undefined {
   if (reader.takeWord("LIMIT"))
-    return takePhrase(reader, "ALL") || takePhrase(reader, "NULL") ? undefined : readCount(reader, "LIMIT");
-  if (!takePhrase(reader, "FETCH")) return undefined;
+    return reader.takePhrase("ALL") || reader.takePhrase("NULL") ? undefined : readCount(reader, "LIMIT");
+  if (!reader.takePhrase("FETCH")) return undefined;
   if (!reader.takeWord("NEXT")) reader.expectWord("FIRST");
   const count = reader.next.kind === "word" ? 1 : readCount(reader, "FETCH");
   if (!reader.takeWord("ROW")) reader.expectWord("ROWS");

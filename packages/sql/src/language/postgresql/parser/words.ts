@@ -13,16 +13,10 @@ export function quoteName(name: string): string {
   return isBare ? name : `"${name.replaceAll('"', '""')}"`;
 }
 
-/** Reads the words if all of them are next. Errors do not list them as expected. */
-export function takePhrase(reader: TokenReader, phrase: string): boolean {
-  const words = phrase.split(" ");
-  return words.every((word, ahead) => reader.wordAhead(ahead) === word) && words.every(() => reader.advance());
-}
-
 /** Throws if one of the phrases is next. */
 export function refuseUnsupported(reader: TokenReader, phrases: readonly string[], detail = ""): void {
   const { start } = reader.next;
-  const found = phrases.find((phrase) => takePhrase(reader, phrase));
+  const found = phrases.find((phrase) => reader.takePhrase(phrase));
   if (found !== undefined) reader.refuse(`${found}${detail} is not supported`, start, "feature_not_supported");
 }
 

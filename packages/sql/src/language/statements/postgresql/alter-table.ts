@@ -15,7 +15,7 @@ import { readProperties, readPropertyList } from "../../../common/parser/names.t
 import { readPostgresqlType } from "../../../common/parser/postgresql-types.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../../../common/parser/tree.ts";
-import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
+import { refuseUnsupported } from "../../postgresql/parser/words.ts";
 import type { ForeignKeyChange, SourceKind } from "../../sources/declaration.ts";
 import { readSourceKind } from "../create-source.ts";
 import {
@@ -59,13 +59,13 @@ export function readAlterTable(reader: TokenReader): WithoutTextRange<AlterTable
   const foreignKeys: ForeignKeyChange[] = [];
   const properties: WithClauseProperty[] = [];
   const readItem = (): TableChange | undefined => {
-    if (reader.symbolAhead(1) !== "(" || !takePhrase(reader, "SET")) return readChange(reader, notices, foreignKeys);
+    if (reader.symbolAhead(1) !== "(" || !reader.takePhrase("SET")) return readChange(reader, notices, foreignKeys);
     return void properties.push(...readPropertyList(reader));
   };
   const [parts, text] = reader.withText(() => {
     const kind = readSourceKind(reader);
-    const isIfExists = takePhrase(reader, "IF EXISTS");
-    takePhrase(reader, "ONLY");
+    const isIfExists = reader.takePhrase("IF EXISTS");
+    reader.takePhrase("ONLY");
     const name = readCatalogueName(reader);
     return { kind, isIfExists, name, changes: reader.list(() => readItem() ?? []).flat() };
   });
@@ -94,25 +94,25 @@ function readChange(reader: TokenReader, notices: string[], foreignKeys: Foreign
   refuseUnsupported(reader, ["RENAME TO", "ENABLE ROW LEVEL SECURITY", "SET SCHEMA", "ATTACH PARTITION"]);
   if (reader.takeWord("ADD")) return readAddition(reader, notices, foreignKeys);
   const idle = ["DROP CONSTRAINT", "RENAME CONSTRAINT", "OWNER TO", "DISABLE ROW LEVEL SECURITY"].find((phrase) =>
-    takePhrase(reader, phrase),
+    reader.takePhrase(phrase),
   );
   if (idle !== undefined) {
-    takePhrase(reader, "IF EXISTS");
+    reader.takePhrase("IF EXISTS");
     const name = reader.isName() ? reader.readLabel() : undefined;
-    const to = takePhrase(reader, "TO") ? reader.readLabel() : undefined;
+    const to = reader.takePhrase("TO") ? reader.readLabel() : undefined;
     if (name && idle.endsWith("CONSTRAINT"))
       foreignKeys.push(to ? { type: "rename", name, to } : { type: "drop", name });
-    takePhrase(reader, "CASCADE");
+    reader.takePhrase("CASCADE");
     notices.push(`${idle} has no effect.`);
     return undefined;
   }
   const action = ["DROP", "ALTER", "RENAME"].find((word) => reader.takeWord(word)) ?? reader.fail();
-  takePhrase(reader, "COLUMN");
-  const isIfExists = action === "DROP" && takePhrase(reader, "IF EXISTS");
+  reader.takePhrase("COLUMN");
+  const isIfExists = action === "DROP" && reader.takePhrase("IF EXISTS");
   const name = reader.readLabel();
   if (action === "ALTER") return { type: "change", name, ...readColumnChange(reader) };
   if (action === "DROP") {
-    takePhrase(reader, "CASCADE");
+    reader.takePhrase("CASCADE");
     return { type: "drop", name, isIfExists };
   }
   reader.expectWord("TO");
@@ -125,28 +125,28 @@ function readAddition(
   foreignKeys: ForeignKeyChange[],
 ): TableChange | undefined {
   const unenforced: UnenforcedConstraints = { texts: [], foreignKeys };
-  const columns = takePhrase(reader, "COLUMN") ? undefined : tryReadTableConstraint(reader, unenforced);
+  const columns = reader.takePhrase("COLUMN") ? undefined : tryReadTableConstraint(reader, unenforced);
   const change: TableChange = columns
     ? { type: "key", columns }
-    : { type: "add", isIfNotExists: takePhrase(reader, "IF NOT EXISTS"), column: readColumn(reader, unenforced) };
+    : { type: "add", isIfNotExists: reader.takePhrase("IF NOT EXISTS"), column: readColumn(reader, unenforced) };
   notices.push(...noticesOfUnenforced(unenforced.texts));
   return columns?.length === 0 ? undefined : change;
 }
 
 function readColumnChange(reader: TokenReader): ColumnChange {
-  if (takePhrase(reader, "RESTART")) {
+  if (reader.takePhrase("RESTART")) {
     const restartNumber = readRestartNumber(reader);
     return isSerialNumber(restartNumber ?? 1)
       ? { to: { restartNumber } }
       : reader.refuse("RESTART needs a number from 1 to 2^53");
   }
-  if (takePhrase(reader, "DROP DEFAULT")) return { to: { default: undefined } };
+  if (reader.takePhrase("DROP DEFAULT")) return { to: { default: undefined } };
   if (reader.takeWord("DROP", "NOT", "NULL")) return { to: { isNotNull: false } };
-  if (takePhrase(reader, "SET DATA TYPE") || reader.takeWord("TYPE")) {
+  if (reader.takePhrase("SET DATA TYPE") || reader.takeWord("TYPE")) {
     const to = { dataType: readPostgresqlType(reader) };
     return reader.takeWord("USING") ? { to, using: readWrittenExpression(reader) } : { to };
   }
-  if (!takePhrase(reader, "ADD")) reader.expectWord("SET");
+  if (!reader.takePhrase("ADD")) reader.expectWord("SET");
   const isOption = ["DEFAULT", "NOT", "GENERATED"].some((word) => reader.isWord(word));
   return { to: (isOption && takeColumnOption(reader)) || reader.fail() };
 }

@@ -13,7 +13,7 @@ import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
 import { standardGrammar } from "../../postgresql/parser/expressions.ts";
 import { readColumnNames } from "../../postgresql/parser/from.ts";
 import { readQuery } from "../../postgresql/parser/query.ts";
-import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
+import { refuseUnsupported } from "../../postgresql/parser/words.ts";
 import { isAtStatementEnd, readCatalogueName } from "./parts.ts";
 
 export interface CopyStatement extends SyntaxNode {
@@ -57,9 +57,9 @@ function readParts(reader: TokenReader): Pick<CopyStatement, "rows" | "options">
       "feature_not_supported",
     );
   // PostgreSQL takes either word for the client.
-  if (!takePhrase(reader, rows.direction === "in" ? "STDOUT" : "STDIN"))
+  if (!reader.takePhrase(rows.direction === "in" ? "STDOUT" : "STDIN"))
     reader.expectWord(rows.direction === "in" ? "STDIN" : "STDOUT");
-  takePhrase(reader, "WITH");
+  reader.takePhrase("WITH");
   const options =
     reader.symbolAhead(0) === "(" ? reader.inParentheses(() => reader.list(() => readOption(reader))) : [];
   while (!isAtStatementEnd(reader)) {
@@ -107,13 +107,13 @@ function readOlderOption(reader: TokenReader): CopyOption {
   const { start: from, end, value: word } = reader.next;
   const at = { start: from, end };
   if (reader.takeWord("CSV") || reader.takeWord("BINARY")) return { name: "FORMAT", value: word, at };
-  if (reader.takeWord("HEADER") || takePhrase(reader, "FREEZE")) return { name: word, value: undefined, at };
-  const forced = ["FORCE QUOTE", "FORCE NOT NULL", "FORCE NULL"].find((phrase) => takePhrase(reader, phrase));
+  if (reader.takeWord("HEADER") || reader.takePhrase("FREEZE")) return { name: word, value: undefined, at };
+  const forced = ["FORCE QUOTE", "FORCE NOT NULL", "FORCE NULL"].find((phrase) => reader.takePhrase(phrase));
   if (forced !== undefined) {
     const value = reader.takeSymbol("*") ? "*" : reader.list(() => reader.readLabel());
     return { name: forced.replaceAll(" ", "_"), value, at };
   }
   if (!["DELIMITER", "NULL", "QUOTE", "ESCAPE", "ENCODING"].some((each) => reader.takeWord(each))) reader.fail();
-  takePhrase(reader, "AS");
+  reader.takePhrase("AS");
   return { name: word, value: reader.takeKind("text") ?? reader.fail(), at };
 }

@@ -5,7 +5,6 @@
 
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
-import { takePhrase } from "../../postgresql/parser/words.ts";
 import { isAtStatementEnd, readCatalogueName, skipParentheses } from "./parts.ts";
 import { skipStatement } from "./without-effect.ts";
 
@@ -38,33 +37,33 @@ export interface DropIndex extends SyntaxNode {
 export function tryReadIndexStatement(reader: TokenReader): CreateIndex | DropIndex | undefined {
   const { start } = reader.next;
   const [parts, text] = reader.withText(() => {
-    if (takePhrase(reader, "DROP INDEX")) return readDrop(reader);
-    const isUnique = takePhrase(reader, "CREATE UNIQUE INDEX");
-    return isUnique || takePhrase(reader, "CREATE INDEX") ? readCreate(reader, isUnique) : undefined;
+    if (reader.takePhrase("DROP INDEX")) return readDrop(reader);
+    const isUnique = reader.takePhrase("CREATE UNIQUE INDEX");
+    return isUnique || reader.takePhrase("CREATE INDEX") ? readCreate(reader, isUnique) : undefined;
   });
   return parts && { ...parts, text, at: reader.since(start) };
 }
 
 function readDrop(reader: TokenReader): Omit<DropIndex, "text" | "at"> {
-  for (const phrase of ["CONCURRENTLY", "IF EXISTS"]) takePhrase(reader, phrase);
+  for (const phrase of ["CONCURRENTLY", "IF EXISTS"]) reader.takePhrase(phrase);
   const names = reader.list(() => readCatalogueName(reader));
-  if (!takePhrase(reader, "CASCADE")) takePhrase(reader, "RESTRICT");
+  if (!reader.takePhrase("CASCADE")) reader.takePhrase("RESTRICT");
   return { type: "drop index", names };
 }
 
 function readCreate(reader: TokenReader, isUnique: boolean): Omit<CreateIndex, "text" | "at"> {
-  takePhrase(reader, "CONCURRENTLY");
-  const ifNotExists = takePhrase(reader, "IF NOT EXISTS");
+  reader.takePhrase("CONCURRENTLY");
+  const ifNotExists = reader.takePhrase("IF NOT EXISTS");
   const name = reader.wordAhead(0) === "ON" ? undefined : readCatalogueName(reader);
   reader.expectWord("ON");
-  takePhrase(reader, "ONLY");
+  reader.takePhrase("ONLY");
   const on = readCatalogueName(reader);
-  const method = takePhrase(reader, "USING") ? readCatalogueName(reader).name : "BTREE";
+  const method = reader.takePhrase("USING") ? readCatalogueName(reader).name : "BTREE";
   const items = reader.inParentheses(() => reader.list(() => readColumn(reader)));
-  if (takePhrase(reader, "INCLUDE")) skipParentheses(reader);
-  if (!takePhrase(reader, "NULLS DISTINCT")) takePhrase(reader, "NULLS NOT DISTINCT");
-  if (takePhrase(reader, "WITH")) skipParentheses(reader);
-  const isPartial = takePhrase(reader, "WHERE");
+  if (reader.takePhrase("INCLUDE")) skipParentheses(reader);
+  if (!reader.takePhrase("NULLS DISTINCT")) reader.takePhrase("NULLS NOT DISTINCT");
+  if (reader.takePhrase("WITH")) skipParentheses(reader);
+  const isPartial = reader.takePhrase("WHERE");
   skipStatement(reader);
   const columns = ["BTREE", "HASH"].includes(method) && items.every((item) => item !== undefined) ? items : undefined;
   return { type: "create index", name, on, isUnique, ifNotExists, isPartial, columns };
@@ -75,8 +74,8 @@ function readColumn(reader: TokenReader): IndexedColumn | undefined {
   const isAtEnd = (): boolean => isAtStatementEnd(reader) || [",", ")"].includes(reader.symbolAhead(0) ?? "");
   const name = reader.symbolAhead(0) === "(" ? undefined : readCatalogueName(reader, "a column");
   if (reader.wordAhead(0).endsWith("_OPS")) reader.advance();
-  const isDescending = !takePhrase(reader, "ASC") && takePhrase(reader, "DESC");
-  const areNullsFirst = !takePhrase(reader, "NULLS LAST") && (takePhrase(reader, "NULLS FIRST") || isDescending);
+  const isDescending = !reader.takePhrase("ASC") && reader.takePhrase("DESC");
+  const areNullsFirst = !reader.takePhrase("NULLS LAST") && (reader.takePhrase("NULLS FIRST") || isDescending);
   if (name !== undefined && isAtEnd()) return { name, isDescending, areNullsFirst };
   while (!isAtEnd())
     if (reader.symbolAhead(0) === "(") skipParentheses(reader);

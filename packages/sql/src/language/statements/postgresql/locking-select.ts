@@ -2,7 +2,7 @@
 
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import { readQuery } from "../../postgresql/parser/query.ts";
-import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
+import { refuseUnsupported } from "../../postgresql/parser/words.ts";
 import type { WriteRows } from "./write-rows.ts";
 
 /** The reader is at the beginning of a query. */
@@ -32,9 +32,9 @@ export function readLockingSelect(reader: TokenReader): WriteRows {
     const into = body.from.name;
     const alias = body.from.alias?.name ?? into;
     reader.expectWord("FOR");
-    takePhrase(reader, "NO KEY");
+    reader.takePhrase("NO KEY");
     reader.expectWord("UPDATE");
-    const locked = takePhrase(reader, "OF") ? reader.readLabel() : alias;
+    const locked = reader.takePhrase("OF") ? reader.readLabel() : alias;
     if (locked.name !== alias.name)
       reader.refuse(`FROM has no table ${locked.token}`, locked.at.start, "undefined_table");
     refuseUnsupported(reader, ["NOWAIT", "SKIP LOCKED"]);

@@ -1,7 +1,6 @@
 /** The parts of sequences that serial columns have: a name, a START and a RESTART. */
 import type { ColumnDefinition } from "../../../common/parser/columns.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
-import { takePhrase } from "../../postgresql/parser/words.ts";
 import { inOwnDialect, isAtStatementEnd } from "./parts.ts";
 
 export interface SequenceRestart {
@@ -30,7 +29,7 @@ export function readSequenceName(reader: TokenReader): string {
 
 /** Parses what follows RESTART. The number can be invalid. */
 export function readRestartNumber(reader: TokenReader): number | undefined {
-  return takePhrase(reader, "WITH") || reader.next.kind === "number" ? readNumber(reader) : undefined;
+  return reader.takePhrase("WITH") || reader.next.kind === "number" ? readNumber(reader) : undefined;
 }
 
 function readNumber(reader: TokenReader): number {
@@ -50,12 +49,12 @@ export function readSequenceOptions(reader: TokenReader): Partial<ColumnDefiniti
   reader.expectSymbol("(");
   while (!reader.takeSymbol(")"))
     if (isAtStatementEnd(reader)) reader.fail("')'");
-    else if (takePhrase(reader, "SEQUENCE NAME")) options = { ...options, sequence: readSequenceName(reader) };
-    else if (takePhrase(reader, "RESTART")) options = { ...options, restartNumber: readRestartNumber(reader) };
-    else if (takePhrase(reader, "START WITH") || takePhrase(reader, "START")) first = readNumber(reader);
-    else if (takePhrase(reader, "INCREMENT BY") || takePhrase(reader, "INCREMENT")) increment = readNumber(reader);
-    else if (takePhrase(reader, "MINVALUE")) lowest = readNumber(reader);
-    else if (!takePhrase(reader, "NO MINVALUE")) reader.advance();
+    else if (reader.takePhrase("SEQUENCE NAME")) options = { ...options, sequence: readSequenceName(reader) };
+    else if (reader.takePhrase("RESTART")) options = { ...options, restartNumber: readRestartNumber(reader) };
+    else if (reader.takePhrase("START WITH") || reader.takePhrase("START")) first = readNumber(reader);
+    else if (reader.takePhrase("INCREMENT BY") || reader.takePhrase("INCREMENT")) increment = readNumber(reader);
+    else if (reader.takePhrase("MINVALUE")) lowest = readNumber(reader);
+    else if (!reader.takePhrase("NO MINVALUE")) reader.advance();
   const firstNumber = first ?? lowest;
   if (increment !== 1 || ![firstNumber, options.restartNumber ?? 1].every(isSerialNumber))
     reader.refuse("an identity column needs INCREMENT 1, and a START from 1 to 2^53", start);

@@ -8,7 +8,7 @@
 
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import { present, type SyntaxNode, type TextLiteral, type WithoutTextRange } from "../../../common/parser/tree.ts";
-import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
+import { refuseUnsupported } from "../../postgresql/parser/words.ts";
 import { postgresqlSettings } from "../../settings/postgresql-settings.ts";
 import { readSettingName } from "../settings.ts";
 import type { Statement } from "../statement.ts";
@@ -50,7 +50,7 @@ export function tryReadSessionControl(reader: TokenReader): WithoutTextRange<Ses
   if (reader.wordAhead(0) === "SHOW" && isSettingAhead(reader) && reader.advance())
     return { type: "show setting", name: readSettingName(reader) };
   const [parts, text] = reader.withText(() => {
-    const command = commands.find((phrase) => takePhrase(reader, phrase));
+    const command = commands.find((phrase) => reader.takePhrase(phrase));
     return command && { command, ...readClauses(reader, command) };
   });
   return parts && { type: "session control", ...parts, text };
@@ -68,12 +68,12 @@ function readClauses(
 ): Pick<SessionControl, "savepoint" | "isReadOnly" | "isolation"> {
   if (command === "UNLISTEN") reader.expectSymbol("*");
   if (command !== "SAVEPOINT" && command !== "RELEASE") {
-    ["WORK", "TRANSACTION", "AS TRANSACTION"].some((phrase) => takePhrase(reader, phrase));
+    ["WORK", "TRANSACTION", "AS TRANSACTION"].some((phrase) => reader.takePhrase(phrase));
     refuseUnsupported(reader, ["AND CHAIN", "PREPARED", "SNAPSHOT"]);
     if (commandsWithModes.some((each) => each === command)) return readModes(reader);
-    if (command !== "ROLLBACK" || !takePhrase(reader, "TO")) return {};
+    if (command !== "ROLLBACK" || !reader.takePhrase("TO")) return {};
   }
-  takePhrase(reader, "SAVEPOINT");
+  reader.takePhrase("SAVEPOINT");
   return { savepoint: inOwnDialect(reader, (own) => own.readLabel()).name };
 }
 
@@ -82,14 +82,14 @@ function readModes(reader: TokenReader): Pick<SessionControl, "isReadOnly" | "is
   let isReadOnly: boolean | undefined;
   for (; !isAtStatementEnd(reader); reader.takeSymbol(",")) {
     refuseUnsupported(reader, ["ISOLATION LEVEL SERIALIZABLE"]);
-    if (takePhrase(reader, "ISOLATION LEVEL REPEATABLE READ")) isolation = "repeatable read";
+    if (reader.takePhrase("ISOLATION LEVEL REPEATABLE READ")) isolation = "repeatable read";
     else if (reader.takeWord("ISOLATION", "LEVEL", "READ")) {
       isolation = "read committed";
-      if (!takePhrase(reader, "UNCOMMITTED")) reader.expectWord("COMMITTED");
+      if (!reader.takePhrase("UNCOMMITTED")) reader.expectWord("COMMITTED");
     } else if (reader.takeWord("READ")) {
       isReadOnly = reader.takeWord("ONLY");
       if (!isReadOnly) reader.expectWord("WRITE");
-    } else if (!takePhrase(reader, "DEFERRABLE") && !takePhrase(reader, "NOT DEFERRABLE")) reader.expectSymbol(";");
+    } else if (!reader.takePhrase("DEFERRABLE") && !reader.takePhrase("NOT DEFERRABLE")) reader.expectSymbol(";");
   }
   return { ...present("isReadOnly", isReadOnly), ...present("isolation", isolation) };
 }

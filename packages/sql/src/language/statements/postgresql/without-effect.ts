@@ -2,7 +2,7 @@
 
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
-import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
+import { refuseUnsupported } from "../../postgresql/parser/words.ts";
 import { isAtStatementEnd } from "./parts.ts";
 import { readRestartNumber, readSequenceName, type SequenceRestart, sequenceReason } from "./sequences.ts";
 
@@ -54,7 +54,7 @@ export function tryReadWithoutEffect(reader: TokenReader): StatementWithoutEffec
   let restart: SequenceRestart | undefined;
   const [reason, text] = reader.withText(() => {
     const dumped = reasonOfDumped(reader);
-    const match = dumped === undefined ? reasons.find(({ phrase }) => takePhrase(reader, phrase)) : undefined;
+    const match = dumped === undefined ? reasons.find(({ phrase }) => reader.takePhrase(phrase)) : undefined;
     // These have words such as SELECT in them.
     if (dumped !== undefined || /GRANT|PRIVILEGES/.test(match?.phrase ?? ""))
       while (!isAtStatementEnd(reader)) reader.advance();
@@ -71,10 +71,10 @@ export function tryReadWithoutEffect(reader: TokenReader): StatementWithoutEffec
 }
 
 function readAlterSequence(reader: TokenReader): SequenceRestart | undefined {
-  takePhrase(reader, "IF EXISTS");
+  reader.takePhrase("IF EXISTS");
   const sequence = readSequenceName(reader);
   skipStatement(reader, "RESTART");
-  const isRestart = reader.peek(1).value !== "." && takePhrase(reader, "RESTART");
+  const isRestart = reader.peek(1).value !== "." && reader.takePhrase("RESTART");
   const restart = isRestart ? { sequence, restartNumber: readRestartNumber(reader) } : undefined;
   skipStatement(reader);
   return restart;

@@ -19,7 +19,7 @@ import { present } from "../../../common/parser/tree.ts";
 import { standardGrammar } from "../../postgresql/parser/expressions.ts";
 import { readColumnNames, readFrom } from "../../postgresql/parser/from.ts";
 import { isAtSubquery, readCommonTables, readItem, readQuery } from "../../postgresql/parser/query.ts";
-import { refuseUnsupported, takePhrase } from "../../postgresql/parser/words.ts";
+import { refuseUnsupported } from "../../postgresql/parser/words.ts";
 import { type InsertSelect, readInsert } from "../insert.ts";
 import { isAtStatementEnd, readCatalogueName } from "./parts.ts";
 
@@ -102,11 +102,11 @@ function readWriteRows(reader: TokenReader): WriteRows {
   const [parts, text] = reader.withText(() => {
     const tables = readCommonTables(reader);
     const command = reader.readLabel().name as Exclude<WriteRows["action"], LockAction>["command"];
-    if (command === "TRUNCATE") takePhrase(reader, "TABLE");
+    if (command === "TRUNCATE") reader.takePhrase("TABLE");
     else if (command !== "UPDATE") reader.expectWord(command === "INSERT" ? "INTO" : "FROM");
-    takePhrase(reader, "ONLY");
+    reader.takePhrase("ONLY");
     const into = readCatalogueName(reader);
-    const hasAlias = takePhrase(reader, "AS") || ["SET", "WHERE", "USING", "RETURNING"].includes(reader.wordAhead(1));
+    const hasAlias = reader.takePhrase("AS") || ["SET", "WHERE", "USING", "RETURNING"].includes(reader.wordAhead(1));
     const alias = hasAlias ? reader.readLabel() : into;
     const action =
       command === "INSERT"
@@ -123,16 +123,16 @@ function readWriteRows(reader: TokenReader): WriteRows {
 function readTruncation(reader: TokenReader): Pick<DeleteAction, "others" | "restartsIdentity" | "isCascading"> {
   const others: Identifier[] = [];
   while (reader.takeSymbol(",")) {
-    takePhrase(reader, "ONLY");
+    reader.takePhrase("ONLY");
     others.push(readCatalogueName(reader));
   }
-  const restartsIdentity = !takePhrase(reader, "CONTINUE IDENTITY") && takePhrase(reader, "RESTART IDENTITY");
-  return { others, restartsIdentity, isCascading: !takePhrase(reader, "RESTRICT") && takePhrase(reader, "CASCADE") };
+  const restartsIdentity = !reader.takePhrase("CONTINUE IDENTITY") && reader.takePhrase("RESTART IDENTITY");
+  return { others, restartsIdentity, isCascading: !reader.takePhrase("RESTRICT") && reader.takePhrase("CASCADE") };
 }
 
 function readInsertedRows(reader: TokenReader): InsertAction["rows"] {
-  takePhrase(reader, "OVERRIDING SYSTEM VALUE");
-  if (takePhrase(reader, "DEFAULT VALUES")) return [[]];
+  reader.takePhrase("OVERRIDING SYSTEM VALUE");
+  if (reader.takePhrase("DEFAULT VALUES")) return [[]];
   if (!reader.takeWord("VALUES")) return readQuery(reader);
   return reader.longList(readRow);
 }
@@ -177,5 +177,5 @@ function readSelection(reader: TokenReader, word: "FROM" | "USING"): Omit<Delete
 }
 
 function readValue(reader: TokenReader): AssignedValue {
-  return takePhrase(reader, "DEFAULT") ? "default" : readExpression(reader);
+  return reader.takePhrase("DEFAULT") ? "default" : readExpression(reader);
 }
