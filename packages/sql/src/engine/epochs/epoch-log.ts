@@ -24,9 +24,9 @@ import { Mutex } from "../topics/mutex.ts";
 import { type Epoch, isPartOf, type OutdatedColumns, rankOf } from "../views/task/barriers.ts";
 import { smallSegments } from "../views/task/shared-store.ts";
 import { CommitLog, type CommitParts } from "./commit-log.ts";
+import type { ClockSample } from "./epoch-clock.ts";
 import { partialEpochsMax } from "./epoch-pacing.ts";
 import { fetchOffsetOf, type LogTail, type LogTails } from "./log-tails.ts";
-import type { ClockSample } from "./view-clock.ts";
 
 /** The sources as this server last saw them. It lacks those that were unavailable. */
 export interface SourceSample {

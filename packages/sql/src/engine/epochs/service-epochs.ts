@@ -10,12 +10,12 @@ import { type Epoch, fitsEpoch, stepsAt } from "../views/task/barriers.ts";
 import { ReadPermits } from "../views/task/read-permits.ts";
 import { ViewTaskMoved } from "../views/task/result-snapshot.ts";
 import type { CommitParts } from "./commit-log.ts";
+import { type ClockSample, sampleClock } from "./epoch-clock.ts";
 import { EpochLog } from "./epoch-log.ts";
 import { EpochPacing, epochIntervalMs } from "./epoch-pacing.ts";
 import { isLoaded, LogTails } from "./log-tails.ts";
 import type { TrackedQuery } from "./tracked-query.ts";
 import type { TrackedView } from "./tracked-view.ts";
-import { type ClockSample, sampleClock } from "./view-clock.ts";
 
 /** Tasks report new records. These samples find added partitions, and confirm that quiet sources are quiet. */
 const quietIntervalMs = 1000;

@@ -10,7 +10,7 @@ import type { DataSource } from "../../language/sources/source.ts";
 import { sourcesReadByPlan } from "../catalogue/new-query.ts";
 import { storeNames } from "../dataflow/nodes.ts";
 import type { TrackedQuery } from "../epochs/tracked-query.ts";
-import { expiredStartNotices } from "../status/expired-starts.ts";
+import { expiredStartNotices } from "../status/deleted-history.ts";
 import { partitionRangesOf } from "../topics/topic-records.ts";
 
 export interface ViewStatistics {

@@ -12,7 +12,7 @@ import { sleep } from "@samsa/env";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { ColumnFit } from "../../storage/formats/column-fits.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
-import type { RetypedColumn } from "../records/wider-types.ts";
+import type { RetypedColumn } from "../records/retyped-columns.ts";
 import type { MigrationGuard, RecordPlace } from "../views/stages/source-decoder.ts";
 import type { WatchOptions } from "./input-watch.ts";
 import {

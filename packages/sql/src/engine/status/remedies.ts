@@ -4,7 +4,7 @@ import { defaultSpelling } from "../../common/parser/names.ts";
 import { formatPostgresqlType } from "../../common/values/postgresql-types.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { historyLossProperty } from "../catalogue/view-definition.ts";
-import type { RetypedColumn } from "../records/wider-types.ts";
+import type { RetypedColumn } from "../records/retyped-columns.ts";
 
 /** Backticks keep the case in all dialects. */
 export function statementNameOf({ name }: Pick<DataSource, "name">): string {

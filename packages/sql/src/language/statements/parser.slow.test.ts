@@ -13,8 +13,8 @@ import {
   statementsPerTextMax,
 } from "../../common/parser/limits.ts";
 import { SqlError } from "../../common/parser/sql-error.ts";
+import { arbitraryStatement } from "../../testing/random-trees.ts";
 import { printStatement } from "./print-statement.ts";
-import { arbitraryStatement } from "./random-trees.ts";
 import { parseStatements } from "./read-statements.ts";
 import type { Statement } from "./statement.ts";
 

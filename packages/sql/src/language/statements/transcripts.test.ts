@@ -7,7 +7,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { SqlError } from "../../common/parser/sql-error.ts";
-import { printSyntaxTreeOutline } from "./compact-tree.ts";
+import { printSyntaxTreeOutline } from "../../testing/compact-tree.ts";
 import { printStatement } from "./print-statement.ts";
 import { parseStatements } from "./read-statements.ts";
 

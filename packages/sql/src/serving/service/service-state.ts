@@ -22,7 +22,7 @@ import { withDefaultGuarantee } from "../../engine/catalogue/default-guarantee.t
 import { requireOneTask } from "../../engine/catalogue/indexes.ts";
 import { UnavailableSources } from "../../engine/catalogue/outdated-sources.ts";
 import { hasCorrections, type PersistentQuery } from "../../engine/catalogue/persistent-query.ts";
-import { checkStoredPlan, viewFingerprintOf } from "../../engine/catalogue/stored-plan.ts";
+import { checkStoredPlan, viewFingerprintOf } from "../../engine/catalogue/plan-fingerprint.ts";
 import { withoutReplacing } from "../../engine/catalogue/view-definition.ts";
 import { sharedTablesOf } from "../../engine/catalogue/view-sharing.ts";
 import { declaredTasksOf, withDefaultTasks } from "../../engine/catalogue/view-tasks.ts";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { arbitraryRow } from "../../common/values/random-values.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { arbitraryRow } from "../../testing/random-values.ts";
 import { rowValueType } from "./row-bytes.ts";
 
 const encode = (row: Row) => Buffer.from(rowValueType.encode(row));

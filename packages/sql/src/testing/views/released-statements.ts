@@ -13,7 +13,7 @@ import { bytes, test, type ValueType } from "@samsa/streams";
 import { formatSqlType } from "../../common/values/sql-type.ts";
 import type { Row } from "../../common/values/sql-value.ts";
 import type { PersistentQuery } from "../../engine/catalogue/persistent-query.ts";
-import { viewFingerprintOf } from "../../engine/catalogue/stored-plan.ts";
+import { viewFingerprintOf } from "../../engine/catalogue/plan-fingerprint.ts";
 import { sharedTablesOf } from "../../engine/catalogue/view-sharing.ts";
 import { buildQueryTopology } from "../../engine/running/query-graph.ts";
 import { postgresqlVersion, type SqlSemanticsVersion } from "../../language/settings/statement-version.ts";

@@ -5,7 +5,7 @@ import { createSimulation } from "@samsa/env/simulated";
 import { InMemoryStoreRows, type Operator, type OperatorContext, type StreamRecord } from "@samsa/streams/internals";
 import type { Row } from "../../common/values/sql-value.ts";
 import type { PersistentQuery } from "../../engine/catalogue/persistent-query.ts";
-import { viewFingerprintOf } from "../../engine/catalogue/stored-plan.ts";
+import { viewFingerprintOf } from "../../engine/catalogue/plan-fingerprint.ts";
 import type { ProcessingError } from "../../engine/records/graph-context.ts";
 import { buildQueryTopology } from "../../engine/running/query-graph.ts";
 import type { QueryTopology } from "../../engine/topology/query-topology.ts";

@@ -2,7 +2,7 @@
 
 import { InMemoryStoreRows, type WholeTaskContext } from "@samsa/streams/internals";
 import type { PersistentQuery } from "../../engine/catalogue/persistent-query.ts";
-import { viewFingerprintOf } from "../../engine/catalogue/stored-plan.ts";
+import { viewFingerprintOf } from "../../engine/catalogue/plan-fingerprint.ts";
 import type { ProcessingError } from "../../engine/records/graph-context.ts";
 import { sharedStoreDefinition } from "../../engine/views/task/shared-store.ts";
 import { type ViewDefinition, WholeCircuit } from "../../engine/views/task/whole-circuit.ts";

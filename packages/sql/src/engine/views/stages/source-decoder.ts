@@ -11,9 +11,9 @@ import type { ScanNode } from "../../dataflow/nodes.ts";
 import type { TableRecord } from "../../dataflow/operators/latest-rows.ts";
 import { type Emit, pickColumns, type RowOrigin } from "../../dataflow/operators/operator.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
+import { keepsValue, type RetypedColumn, retypedColumnsOf, withTypes } from "../../records/retyped-columns.ts";
 import { serializedKeyType } from "../../records/row-reader.ts";
 import { SourceChangeDecoder, type SourceRecord, timeColumnsOf } from "../../records/source-changes.ts";
-import { keepsValue, type RetypedColumn, retypedColumnsOf, withTypes } from "../../records/wider-types.ts";
 
 export interface DecoderRecord extends Omit<SourceRecord, "key"> {
   readonly key: Buffer | null;

@@ -3,7 +3,7 @@
 import type { DataSource } from "../../../language/sources/source.ts";
 import { columnNamesOf } from "../../dataflow/lookup-plan.ts";
 import type { ScanNode } from "../../dataflow/nodes.ts";
-import { type RetypedColumn, retypedColumnsOf } from "../../records/wider-types.ts";
+import { type RetypedColumn, retypedColumnsOf } from "../../records/retyped-columns.ts";
 import type { BadValues } from "../task/barriers.ts";
 
 export function badColumnsReadBy(scans: readonly ScanNode[], copy: DataSource, badValues: BadValues = []): string[] {

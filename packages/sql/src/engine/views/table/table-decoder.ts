@@ -10,8 +10,8 @@ import { columnsWithRole, type DataSource } from "../../../language/sources/sour
 import type { TableRecord } from "../../dataflow/operators/latest-rows.ts";
 import { pickColumns } from "../../dataflow/operators/operator.ts";
 import type { ProcessingError, ProcessingLog } from "../../records/graph-context.ts";
+import { keepsValue, type RetypedColumn, retypedColumnsOf, withTypes } from "../../records/retyped-columns.ts";
 import { type RowChange, SourceChangeDecoder } from "../../records/source-changes.ts";
-import { keepsValue, type RetypedColumn, retypedColumnsOf, withTypes } from "../../records/wider-types.ts";
 import {
   type DecoderOrigin,
   type DecoderRecord,

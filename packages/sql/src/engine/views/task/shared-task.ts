@@ -16,8 +16,8 @@ import type { PageStorage } from "../../../storage/stores/operator-store.ts";
 import type { TableHistory } from "../table/table-history.ts";
 import type { SharedTables } from "../table/table-reader.ts";
 import { memberPrefixBytes, openSection, sharedStoreName } from "./shared-store.ts";
-import { StagedWrites } from "./staged-writes.ts";
 import { StoredPositions } from "./stored-positions.ts";
+import { UndoableWrites } from "./undoable-writes.ts";
 
 export type MemberProcessor = WholeTaskProcessor & { readonly history?: TableHistory | undefined };
 
@@ -53,7 +53,7 @@ interface Slot {
   /** Undefined while it is being opened. */
   processor: MemberProcessor | undefined;
   /** Set for a view. */
-  readonly staged: StagedWrites | undefined;
+  readonly writes: UndoableWrites | undefined;
   /** Set while it computes its part of a commit. */
   computed?: (() => void) | undefined;
   /** The commits that its step has taken so far, and the number of its last one. */
@@ -151,7 +151,7 @@ export class SharedTask implements WholeTaskProcessor {
   }
 
   async prepareCommit(): Promise<void> {
-    const due = [...this.#due].filter(({ staged }) => staged === undefined);
+    const due = [...this.#due].filter(({ writes }) => writes === undefined);
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#committing = due;
     this.#allComputed = promise;
@@ -178,7 +178,7 @@ export class SharedTask implements WholeTaskProcessor {
     const announcing = [...repeated, ...left].map(([key, value]) => this.#context.announce(key, value, true));
     for (const [key] of left) this.#announced.add(key);
     const writing = Promise.allSettled([...preparations.map(({ ended }) => ended), ...announcing]);
-    if (due.some(({ staged }) => staged)) await this.#watchOutputs(due, writing);
+    if (due.some(({ writes }) => writes)) await this.#watchOutputs(due, writing);
     const outcomes = await writing;
     const index = outcomes.findIndex(({ status }) => status === "rejected");
     if (index < 0) return;
@@ -200,7 +200,7 @@ export class SharedTask implements WholeTaskProcessor {
   /** Views with short steps come first. The one that has waited longest precedes them, so that none starves. */
   async #computeViews(timestamp: number): Promise<Map<Slot, Preparation>> {
     const { clock } = this.#context.kafka.cluster.world;
-    const views = [...this.#slots.values()].filter((slot) => slot.staged && this.#isDue(slot));
+    const views = [...this.#slots.values()].filter((slot) => slot.writes && this.#isDue(slot));
     const [longest, ...others] = views.sort((one, other) => one.lastCommit - other.lastCommit);
     const prepared = new Map<Slot, Preparation>();
     const endMs = clock.monotonicMs() + viewBudget.ms;
@@ -213,11 +213,11 @@ export class SharedTask implements WholeTaskProcessor {
       const preparation = this.#prepare(slot);
       try {
         await preparation.computed;
-        slot.staged?.apply();
+        slot.writes?.apply();
         prepared.set(slot, preparation);
         if (slot.slices > 0) unfinished++;
       } catch (error) {
-        slot.staged?.undo(timestamp);
+        slot.writes?.undo(timestamp);
         this.#fail(slot, error);
       }
     }
@@ -297,14 +297,14 @@ export class SharedTask implements WholeTaskProcessor {
     const context = this.#context;
     const inputs = context.createInputs(member.topics);
     const section = this.#sectionOf(member.id);
-    const staged = member.outputs === undefined ? undefined : new StagedWrites(section);
+    const writes = member.outputs === undefined ? undefined : new UndoableWrites(section);
     const closing = new AbortController();
-    const slot: Slot = { member, inputs, closing, processor: undefined, staged, slices: 0, lastCommit: 0 };
+    const slot: Slot = { member, inputs, closing, processor: undefined, writes, slices: 0, lastCommit: 0 };
     const signal = AbortSignal.any([context.signal, slot.closing.signal]);
-    const store = staged?.store ?? section;
+    const store = writes?.store ?? section;
     const tables: SharedTables = {
       historyOf: (id) => this.#slotsById.get(id)?.processor?.history,
-      whenPrepared: (action) => staged?.defer(action),
+      whenPrepared: (action) => writes?.defer(action),
     };
     this.#slots.set(member, slot);
     this.#slotsById.set(member.id, slot);
@@ -319,7 +319,7 @@ export class SharedTask implements WholeTaskProcessor {
             this.#due.add(slot);
             if (this.#committing === undefined) context.requestCommit();
           },
-          send: (record) => staged?.defer(() => context.send(record)),
+          send: (record) => writes?.defer(() => context.send(record)),
           endsOf: (topic) => this.#afterComputing(slot, true).then(() => context.endsOf(topic)),
           announce: async (key, value, isFinal) => {
             await this.#afterComputing(slot, key === progressKeys.step);

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { sqlStateOf } from "../../../common/parser/sql-state.ts";
 import { applyStatement } from "../../../engine/catalogue/apply-statement.ts";
 import type { CatalogueStatement } from "../../../engine/catalogue/catalogue-statement.ts";
-import { viewFingerprintOf } from "../../../engine/catalogue/stored-plan.ts";
+import { viewFingerprintOf } from "../../../engine/catalogue/plan-fingerprint.ts";
 import { queryFinalRows } from "../../../testing/final-rows.ts";
 import { openTestService, runStatements } from "../../../testing/open-test-service.ts";
 import type { TestService } from "../../../testing/test-service.ts";

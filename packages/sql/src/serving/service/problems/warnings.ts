@@ -5,7 +5,7 @@ import { isSameType } from "../../../common/values/sql-type.ts";
 import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts";
 import { type Catalogue, queriesUsingSource } from "../../../engine/catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
-import { expiredStartNotices } from "../../../engine/status/expired-starts.ts";
+import { expiredStartNotices } from "../../../engine/status/deleted-history.ts";
 import { fetchNewestRecords } from "../../../engine/topics/newest-records.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { Statement } from "../../../language/statements/statement.ts";

@@ -11,7 +11,7 @@ import { splitDrop } from "../../../engine/catalogue/split-drop.ts";
 import { tablesWithNewCopies } from "../../../engine/catalogue/stored-tables.ts";
 import { guaranteeOf } from "../../../engine/catalogue/view-tasks.ts";
 import { withCompletedReplacements } from "../../../engine/catalogue/view-versions.ts";
-import { expiredRowNotices } from "../../../engine/status/expired-starts.ts";
+import { expiredRowNotices } from "../../../engine/status/deleted-history.ts";
 import { hasRecords } from "../../../engine/topics/topic-records.ts";
 import type { RecordProducer } from "../../../engine/users/user-producer.ts";
 import type { FunctionRegistry } from "../../../language/expressions/calls/registry.ts";

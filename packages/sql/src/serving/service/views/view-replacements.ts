@@ -10,8 +10,8 @@ import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import type { CatalogueStatement, StatementOutcome } from "../../../engine/catalogue/catalogue-statement.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
 import { plainViewsTextOf } from "../../../engine/catalogue/plain-views.ts";
+import { viewFingerprintOf } from "../../../engine/catalogue/plan-fingerprint.ts";
 import { readsEarlierType } from "../../../engine/catalogue/replacement-checks.ts";
-import { viewFingerprintOf } from "../../../engine/catalogue/stored-plan.ts";
 import { hasSameQuery } from "../../../engine/catalogue/view-definition.ts";
 import { declaredTasksOf } from "../../../engine/catalogue/view-tasks.ts";
 import {

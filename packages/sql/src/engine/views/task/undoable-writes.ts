@@ -4,7 +4,7 @@ import type { PageStorage } from "../../../storage/stores/operator-store.ts";
 
 type StoreRow = ReturnType<PageStorage["rows"]["get"]>;
 
-export class StagedWrites {
+export class UndoableWrites {
   readonly store: PageStorage;
   readonly #outer: PageStorage;
   #replaced: (readonly [key: Buffer, row: StoreRow])[] = [];

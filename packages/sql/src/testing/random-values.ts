@@ -1,6 +1,6 @@
 /** Random values of each type, for property tests. */
 import fc, { type Arbitrary } from "fast-check";
-import type { SqlValue } from "./sql-value.ts";
+import type { SqlValue } from "../common/values/sql-value.ts";
 
 const wholeNumber = fc.oneof(
   fc.maxSafeInteger(),

@@ -1,14 +1,14 @@
 /** Random syntax trees for property tests. All positions are 0, since there is no text. */
 import fc, { type Arbitrary } from "fast-check";
-import type { ColumnDefinition } from "../../common/parser/columns.ts";
-import type { DataType } from "../../common/parser/data-types.ts";
-import type { Expression, InfixOperator } from "../../common/parser/expression-tree.ts";
-import { infixPrecedences } from "../../common/parser/operators.ts";
-import type { Identifier, Literal, TextLiteral, WithClauseProperty } from "../../common/parser/tree.ts";
-import type { Duration, WindowClause, WithinClause } from "../../common/parser/windows.ts";
-import type { AliasedSource, JoinClause } from "../ksqldb/parser/joins.ts";
-import type { OrderByItem, SelectItem, SelectStatement } from "../ksqldb/parser/select.ts";
-import type { Statement } from "./statement.ts";
+import type { ColumnDefinition } from "../common/parser/columns.ts";
+import type { DataType } from "../common/parser/data-types.ts";
+import type { Expression, InfixOperator } from "../common/parser/expression-tree.ts";
+import { infixPrecedences } from "../common/parser/operators.ts";
+import type { Identifier, Literal, TextLiteral, WithClauseProperty } from "../common/parser/tree.ts";
+import type { Duration, WindowClause, WithinClause } from "../common/parser/windows.ts";
+import type { AliasedSource, JoinClause } from "../language/ksqldb/parser/joins.ts";
+import type { OrderByItem, SelectItem, SelectStatement } from "../language/ksqldb/parser/select.ts";
+import type { Statement } from "../language/statements/statement.ts";
 
 const at = fc.constant({ start: 0, end: 0 });
 const flag = fc.boolean();
