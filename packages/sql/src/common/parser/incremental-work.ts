@@ -1,4 +1,4 @@
-/** Work that grows with a statement is a generator. It yields often, so that other connections can run. */
+/** Runs the parsing or planning of a long statement as a generator that yields, so other connections can run. */
 import { type Clock, foregroundSliceMs, TimeSlice } from "@samsa/env";
 
 export type IncrementalWork<Result> = Generator<undefined, Result, unknown>;

@@ -1,4 +1,4 @@
-/** What only the dialect `postgresql` has: `E'\n'`, `$$text$$`, `$1`, names in any script, and nested comments. */
+/** Scans PostgreSQL's own tokens for the lexer: `E'\n'`, `$$text$$`, `$1`, names in any script, nested comments. */
 import type { Token } from "./lexer.ts";
 import { SqlError } from "./sql-error.ts";
 

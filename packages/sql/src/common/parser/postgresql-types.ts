@@ -1,6 +1,7 @@
 /**
- * The type names of the dialect `postgresql`: PostgreSQL's, then ksqlDB's. Two more forms let a column of a database
- * carry its whole type: `ENUM ['name'] ('label', …)`, and `OPAQUE 'name'` for a type that is only passed through.
+ * Parses the type names of the dialect `postgresql`: PostgreSQL's, then ksqlDB's. Two more forms let a column of a
+ * database carry its whole type: `ENUM ['name'] ('label', …)`, and `OPAQUE 'name'` for a type that is only passed
+ * through.
  */
 import { type DataType, type PostgresqlDataType, readDataType } from "./data-types.ts";
 import { readTextLiteral } from "./names.ts";

@@ -1,4 +1,4 @@
-/** The texts of `json` and `jsonb`. */
+/** Validates `json` values, and normalizes `jsonb` values as PostgreSQL does. Rows have both as text. */
 
 import { formatDecimal } from "@samsa/values";
 import { conditionError } from "../parser/sql-state.ts";

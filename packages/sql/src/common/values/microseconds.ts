@@ -1,6 +1,6 @@
 /**
- * Microseconds are the fraction of a time's milliseconds, so that windows and watermarks have one unit in all dialects.
- * Each result passes `roundToMicros`, which gives equal times equal doubles.
+ * Arithmetic on times with microseconds. Microseconds are the fraction of a time's milliseconds, so that windows and
+ * watermarks have one unit in all dialects. Each result passes `roundToMicros`, which gives equal times equal doubles.
  */
 import { formatIsoDate } from "@samsa/values";
 

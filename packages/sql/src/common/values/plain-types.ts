@@ -1,4 +1,4 @@
-/** How the older dialects see PostgreSQL's types: an interval is its text, and a time has whole milliseconds. */
+/** Converts PostgreSQL's types for the older dialects: an interval is its text, and a time has whole milliseconds. */
 import { findCast, identityConversion, type ValueConversion } from "./casts.ts";
 import { intervalText } from "./intervals.ts";
 import { isInterval, mapScalarSqlTypes } from "./postgresql-types.ts";

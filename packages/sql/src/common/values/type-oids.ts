@@ -1,6 +1,7 @@
 /**
- * The types that PostgreSQL's drivers see. All are built-in ones, because a driver looks up any other OID with queries
- * of its own. So an enum or an opaque type is `text`, and a struct, a map or an array of arrays is `json`.
+ * Maps SQL types to the OIDs that PostgreSQL's drivers see, and back. All are built-in ones, because a driver looks up
+ * any other OID with queries of its own. So an enum or an opaque type is `text`, and a struct, a map or an array of
+ * arrays is `json`.
  */
 import { exactType, postgresqlTypes as types } from "./postgresql-types.ts";
 import type { SqlType } from "./sql-type.ts";

@@ -1,4 +1,4 @@
-/** The values of the types that only the dialect `postgresql` has, as the texts of records and results. */
+/** Parses and prints the values of types that only the dialect `postgresql` has, such as `uuid` and `char(n)`. */
 
 import { floorDivide, formatDecimal, parseIsoTime, parseIsoTimestamp, shortestFloat32 } from "@samsa/values";
 import { conditionError } from "../parser/sql-state.ts";

@@ -1,7 +1,7 @@
 /**
- * What the existing rows of a table with its own topic have in a new column. A default that is the same for all is
- * computed once and logged with the statement, and records without the field are read with it. Any other default needs
- * each row to be written again.
+ * Decides which value the existing rows of a table with its own topic get when a statement adds a column. A default
+ * that is the same for all is computed once and logged with the statement, and records without the field are read with
+ * it. Any other default needs each row to be written again.
  */
 
 import type { ColumnDefinition } from "../../common/parser/columns.ts";

@@ -82,7 +82,7 @@ export function alterTable(
   if (addsFirstKey(changes, old))
     return { catalogue: withSource(catalogue, { ...source, hadGeneratedKey: true }), message, rekeyedTable: old };
   const changesRecords = changes.some(changesMeaningOfRecords);
-  const warnings = changes.flatMap(noticesOfChange);
+  const warnings = changes.flatMap(warningsOfChange);
   const { readers, writers } = queriesUsingSource(old, catalogue);
   const hasOnlyViews = writers.length === 0 && readers.every(({ plan }) => "relation" in plan);
   if (
@@ -228,7 +228,7 @@ function changesMeaningOfRecords(change: TableChange): boolean {
   return change.type !== "change" || (change.to.name ?? change.to.dataType ?? change.to.role) !== undefined;
 }
 
-function noticesOfChange(change: TableChange): string[] {
+function warningsOfChange(change: TableChange): string[] {
   if (change.type === "change" && change.to.isNotNull && change.to.default !== "identity")
     return [`Not enforced for existing rows: ${change.name.token} NOT NULL.`];
   return [];

@@ -1,4 +1,4 @@
-/** The statements that change the catalogue, what each gets besides it, and what each returns. */
+/** The types of `applyStatement`: the statements that change the catalogue, their options and their outcome. */
 
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
 import type { FunctionRegistry } from "../../language/expressions/calls/registry.ts";

@@ -65,17 +65,17 @@ export function dropSource(
       message: `${kind === "STREAM" ? "Stream" : isView ? "View" : "Table"} ${spelledLike(name)} does not exist.`,
     };
   const source = findSource(name, catalogue);
-  const shown = spelledLike(name, source.name);
+  const displayName = spelledLike(name, source.name);
   if ((isView ?? false) !== (source.view !== undefined))
     throw new StatementError(
       name,
-      `${shown} is ${isView ? `no view. Use DROP ${source.kind}` : "a view. Use DROP MATERIALIZED VIEW"}.`,
+      `${displayName} is ${isView ? `no view. Use DROP ${source.kind}` : "a view. Use DROP MATERIALIZED VIEW"}.`,
     );
   checkKind(source, kind, name);
   if (isTopicDeleted && source.isReadOnly && !isView)
     throw new StatementError(
       name,
-      `${shown} is read-only, so its topic cannot be deleted. Use DROP without DELETE TOPIC.`,
+      `${displayName} is read-only, so its topic cannot be deleted. Use DROP without DELETE TOPIC.`,
     );
   const cascaded = isCascading ? viewsOn(source, catalogue) : [];
   const dropped = [source, ...cascaded];
@@ -88,7 +88,7 @@ export function dropSource(
     catalogue: { ...withoutQueries(ended, catalogue), sources },
     warnings: cascaded.map((view) => `The view ${spelledLike(name, view.name)} was dropped too.`),
     cascadedTopics: cascaded.map(({ topic }) => topic),
-    message: `Source \`${shown}\` (topic: ${source.topic}) was dropped.`,
+    message: `Source \`${displayName}\` (topic: ${source.topic}) was dropped.`,
     // A new view or table with that name must not find the old rows.
     ...(isTopicDeleted || isView || losesRows ? { deletedTopic: source.topic, deletedSubjects: subjects } : {}),
   };

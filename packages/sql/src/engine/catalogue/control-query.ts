@@ -1,4 +1,4 @@
-/** TERMINATE, PAUSE and RESUME. */
+/** Applies TERMINATE, PAUSE and RESUME to the persistent queries of the catalogue. */
 
 import { StatementError } from "../../common/statement-error.ts";
 import type { QueryControlStatement } from "../../language/statements/running-queries.ts";

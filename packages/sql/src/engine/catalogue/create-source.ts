@@ -15,7 +15,7 @@ import { printStatement } from "../../language/statements/print-statement.ts";
 import { type Catalogue, queriesUsingSource, withMapEntry, withSource } from "./catalogue.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
 import { followsDatabase, withFormerColumns } from "./database-columns.ts";
-import { declarationNotices } from "./declared-source.ts";
+import { declarationWarnings } from "./declared-source.ts";
 import { defineSource } from "./define-source.ts";
 import { deriveSource } from "./derive-source.ts";
 import { createPersistentQuery, sourcesReadByPlan, withNewQuery } from "./new-query.ts";
@@ -73,7 +73,7 @@ export function createSource(
   return {
     catalogue: withSource({ ...catalogue, ...(queries && { queries }) }, withFormerColumns(source, old)),
     message: `${subject} ${earlier ? "changed" : "created"}`,
-    warnings: declarationNotices(source),
+    warnings: declarationWarnings(source),
     topic: {
       name: source.topic,
       properties: options.leavesTablesUncompacted ? properties : withRowsKept(properties, source, context),

@@ -1,4 +1,7 @@
-/** A stream or table over a database's topic follows its migrations. Each view keeps the columns that it was planned with. */
+/**
+ * Lets a stream or table over a database's topic follow renamed and dropped columns. Each view keeps the columns that
+ * it was planned with.
+ */
 import type { DataSource } from "../../language/sources/source.ts";
 import { type Catalogue, queriesUsingSource } from "./catalogue.ts";
 

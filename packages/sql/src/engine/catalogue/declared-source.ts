@@ -1,4 +1,4 @@
-/** What a declaration in the dialect `postgresql` adds to a source: a topic, formats, spellings, defaults and computed columns. */
+/** Completes a CREATE in the dialect `postgresql` with its topic, formats, defaults and computed columns. */
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { visitExpression } from "../../common/parser/visit.ts";
@@ -115,7 +115,7 @@ function computedColumn(
 }
 
 /** Producers can write any record, so only SQL's own writes follow these. */
-export function declarationNotices({ columns, ownsTopic, topic, envelope }: DataSource): string[] {
+export function declarationWarnings({ columns, ownsTopic, topic, envelope }: DataSource): string[] {
   const names = columns
     .filter((each) => each.role === "value" && (each.isNotNull || each.default))
     .map(({ name }) => defaultSpelling(name));

@@ -19,7 +19,7 @@ import { fieldNameOf } from "../../storage/formats/row-format.ts";
 import { type Catalogue, withMapEntry, withSource } from "./catalogue.ts";
 import type { StatementOutcome } from "./catalogue-statement.ts";
 import { type Conversion, conversionOf } from "./column-types.ts";
-import { earlierTypeNotice, readersOfColumn } from "./replacement-checks.ts";
+import { earlierTypeWarning, readersOfColumn } from "./replacement-checks.ts";
 
 /** Where a column of the new table comes from. */
 interface ColumnOrigin {
@@ -65,7 +65,7 @@ export function migrateTable(
     if (convert !== undefined) requireUnread(before, `converted to ${to}`);
     const isRetyped = printPostgresqlType(before.type) !== printPostgresqlType(column.type);
     const readers = isRetyped ? readersOfColumn(old, before.name, catalogue) : [];
-    if (readers.length > 0) warnings.push(earlierTypeNotice(nameOf(column), from, to, readers));
+    if (readers.length > 0) warnings.push(earlierTypeWarning(nameOf(column), from, to, readers));
     return { old: before, convert };
   });
   const source = withFields(next, old, origins);

@@ -1,4 +1,4 @@
-/** CREATE VIEW, and what keeps the plain views valid when the rest of the catalogue changes. */
+/** Applies CREATE VIEW and DROP, and refuses other statements that would break a plain (not materialized) view. */
 
 import assert from "node:assert";
 import { defaultSpelling } from "../../common/parser/names.ts";

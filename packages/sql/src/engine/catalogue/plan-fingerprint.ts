@@ -1,4 +1,4 @@
-/** A view's state is only read with the plan that wrote it. */
+/** Computes the fingerprint that is logged with a view, and stops the view if a server plans it differently. */
 
 import { viewTasksOf } from "../../language/settings/settings.ts";
 import { buildViewDataflow } from "../dataflow/build-dataflow.ts";

@@ -34,18 +34,18 @@ export function replaceView(
 ): StatementOutcome {
   const node = statement.name;
   const { name, kind, view } = findSource(node, before);
-  const shown = spelledLike(node, name);
+  const displayName = spelledLike(node, name);
   if (view === undefined)
     throw new StatementError(
       node,
-      `${shown} is a ${kind.toLowerCase()}, not a materialized view.`,
+      `${displayName} is a ${kind.toLowerCase()}, not a materialized view.`,
       "wrong_object_type",
     );
   const { current, next } = versionsOfView(name, before);
   if (current === undefined)
-    throw new StatementError(node, `The query of ${shown} was terminated. DROP the view and create it again.`);
+    throw new StatementError(node, `The query of ${displayName} was terminated. DROP the view and create it again.`);
   if (statement.type === "create view" && next === undefined && hasSameStages(statement, current))
-    return { catalogue: before, message: `${shown} has this definition already.` };
+    return { catalogue: before, message: `${displayName} has this definition already.` };
   const replacing = {
     options,
     contextOf,
@@ -66,7 +66,7 @@ export function replaceView(
     const refreshed = addSameVersion(reader, catalogue, replacing);
     catalogue = refreshed.catalogue;
     warnings.push(
-      `${spelledLike(node, reader)} is refreshed too, because its plan assumed that rows of ${shown} never change.`,
+      `${spelledLike(node, reader)} is refreshed too, because its plan assumed that rows of ${displayName} never change.`,
       ...(refreshed.warnings ?? []),
     );
   }
@@ -89,12 +89,12 @@ function addSameVersion(name: string, catalogue: Catalogue, replacing: Replacing
   const { current, next = current as PersistentQuery } = versionsOfView(name, catalogue);
   const { version, properties } = next;
   const create = storedDefinitionOf(next);
-  const shown = spelledLike(replacing.node, name);
+  const displayName = spelledLike(replacing.node, name);
   const reused = findReusedName(next, [...catalogue.sources.values()]);
   if (reused !== undefined)
     throw new StatementError(
       replacing.node,
-      `${shown} cannot be refreshed, because ${reused} is another column by now. Use CREATE OR REPLACE.`,
+      `${displayName} cannot be refreshed, because ${reused} is another column by now. Use CREATE OR REPLACE.`,
     );
   try {
     const outcome = addVersion(
@@ -102,11 +102,11 @@ function addSameVersion(name: string, catalogue: Catalogue, replacing: Replacing
       catalogue,
       { ...replacing, options: { ...replacing.options, version, properties, keepsFunctions: false } },
     );
-    return { ...outcome, message: `Refreshed ${shown}. Its query has the ID ${outcome.queryId}` };
+    return { ...outcome, message: `Refreshed ${displayName}. Its query has the ID ${outcome.queryId}` };
   } catch (error) {
     // Its position is in the stored text.
     if (!(error instanceof StatementError)) throw error;
-    throw new StatementError(replacing.node, `${shown} cannot be refreshed. ${error.message}`);
+    throw new StatementError(replacing.node, `${displayName} cannot be refreshed. ${error.message}`);
   }
 }
 

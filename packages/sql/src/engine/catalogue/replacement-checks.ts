@@ -1,4 +1,4 @@
-/** What the next version of a view must keep for the readers of its topic. */
+/** Checks that the next version of a view, or an altered table, keeps the key and columns that its readers need. */
 
 import { defaultSpelling } from "../../common/parser/names.ts";
 import type { SyntaxNode } from "../../common/parser/tree.ts";
@@ -95,7 +95,7 @@ export function findReusedName(query: PersistentQuery, sources: readonly DataSou
   return undefined;
 }
 
-export const earlierTypeNotice = (column: string, from: string, to: string, readers: readonly string[]): string =>
+export const earlierTypeWarning = (column: string, from: string, to: string, readers: readonly string[]): string =>
   `${column} is ${to} now. These read it as ${from} until they are refreshed or replaced: ${readers.join(", ")}.`;
 
 /** Returns the results of the queries that read the column, also under an earlier name. */

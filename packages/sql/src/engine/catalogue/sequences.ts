@@ -1,4 +1,7 @@
-/** A sequence is only the name of a serial column's numbers. Its position is a part of the table's declaration. */
+/**
+ * Keeps the counters of serial columns in the catalogue, and turns a sequence's restart into ALTER TABLE. A sequence is
+ * only the name of a serial column's numbers. Its position is a part of the table's declaration.
+ */
 
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
 import { defaultSpelling, printAsWritten, printIdentifier } from "../../common/parser/names.ts";

@@ -1,4 +1,4 @@
-/** A DROP of several names runs as one statement for each. */
+/** Splits a DROP of several names into one statement for each, which earlier releases can replay. */
 
 import { StatementError } from "../../common/statement-error.ts";
 import type { DropSource } from "../../language/statements/change-source.ts";

@@ -1,6 +1,6 @@
 /**
- * The copies of stored tables follow from the declarations, whichever statement has changed these. A copy keeps its
- * columns, so a table gets a new one when its records are decoded in another way.
+ * Decides after each statement which copy a stored table has in the catalogue. A copy keeps its columns, so a table
+ * gets a new one when its records are decoded in another way.
  */
 
 import { defaultSpelling, spelledLike } from "../../common/parser/names.ts";

@@ -1,4 +1,4 @@
-/** The statement that defines a view, apart from how it was put in place. */
+/** Reads a view's stored CREATE statement, and compares it with a new one for OR REPLACE and IF NOT EXISTS. */
 
 import { scanTokens } from "../../common/parser/lexer.ts";
 import { SqlError } from "../../common/parser/sql-error.ts";

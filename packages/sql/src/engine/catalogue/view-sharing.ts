@@ -1,4 +1,7 @@
-/** SHARED decides whether a view runs in the task of its stored tables. It then keeps the copies that it was planned with. */
+/**
+ * The property SHARED decides whether a view runs in the task of its stored tables. It then keeps the copies that it
+ * was planned with.
+ */
 
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { StatementError } from "../../common/statement-error.ts";
@@ -33,7 +36,7 @@ export function formerCopiesOf(query: PersistentQuery, { sources }: Catalogue): 
   return sharedTablesOf(query).filter(({ name, stored }) => sources.get(name)?.stored?.id !== stored.id);
 }
 
-/** The notices for the views whose copy of a table a statement has replaced or removed. */
+/** The warnings for the views whose copy of a table a statement has replaced or removed. */
 export function formerCopyWarnings(before: Catalogue, after: Catalogue): string[] {
   const left = [...after.queries.values()].flatMap((query) =>
     formerCopiesOf(query, after)

@@ -1,4 +1,4 @@
-/** TASKS decides how a view runs: as one task that goes from epoch to epoch, or in stages as up to 0.9. */
+/** The property TASKS: a view runs as one task that goes from epoch to epoch, or in stages as up to 0.9. */
 import type { WithClauseProperty } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import type { DataSource } from "../../language/sources/source.ts";

@@ -1,5 +1,6 @@
 /**
- * While a view is replaced it has two queries. The servers write each transition to the log of statements:
+ * The state machine of CREATE OR REPLACE MATERIALIZED VIEW in the catalogue. While a view is replaced it has two
+ * queries. The servers write each transition to the log of statements:
  *
  *                          switch                  seal                    complete
  *     next       building ───────▶ switching ──────────▶ publishes a step ─────────▶ current

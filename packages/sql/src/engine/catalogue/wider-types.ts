@@ -1,4 +1,4 @@
-/** Which types have all values of another one. */
+/** Tells whether a type has all values of another, so that ALTER or OR REPLACE may widen a column to it. */
 import { isUndetermined } from "../../common/values/postgresql-types.ts";
 import { isInteger, isSameType, type SqlType } from "../../common/values/sql-type.ts";
 

@@ -66,8 +66,8 @@ export function storesResult({ isAppendOnly, isStored, final, fields }: Standard
 export function buildViewDataflow(plan: StandardPlan, partitions: number): ViewDataflow {
   const { relation, fields, key, final } = plan;
   const times = final === undefined ? [] : [final];
-  const shown = fields.map(({ column }) => column);
-  const layout = [...shown, ...distinctColumns(key, times).filter((column) => !shown.includes(column))];
+  const outputs = fields.map(({ column }) => column);
+  const layout = [...outputs, ...distinctColumns(key, times).filter((column) => !outputs.includes(column))];
   const indexOf = indexIn({ layout });
   const { context, flow: rows } = buildFlow(plan, { columns: layout, times }, partitions);
   let flow = project(rows, layout);

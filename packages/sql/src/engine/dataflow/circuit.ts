@@ -1,4 +1,4 @@
-/** The connected operators of one task, or of a whole query that runs in one process. */
+/** Creates and connects the operators of a dataflow, and flushes them in order. A view's task or a SELECT runs it. */
 
 import { Backlog, type TransactionBudget } from "../../storage/stores/backlog.ts";
 import type { OperatorStore } from "../../storage/stores/operator-store.ts";

@@ -1,4 +1,4 @@
-/** The nodes of conditions and values that read the clock. */
+/** Builds the dataflow nodes for filters and computed columns that read `now()`, for `build-dataflow.ts`. */
 
 import { StatementError } from "../../common/statement-error.ts";
 import type { Row } from "../../common/values/sql-value.ts";

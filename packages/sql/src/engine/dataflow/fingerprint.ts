@@ -1,7 +1,8 @@
 /**
- * A view is planned again from its text at each start, and its stores have rows by position. So its statement has the
- * fingerprint of the plan that writes them. It hashes the `name` of columns and the `text` of expressions. EXPLAIN shows
- * their `label` and the `text` of nodes, which are no part of it.
+ * Hashes a view's dataflow, so that a server detects a plan that differs from the one that wrote its state. A view is
+ * planned again from its text at each start, and its stores have rows by position. So its statement has the fingerprint
+ * of the plan that writes them. It hashes the `name` of columns and the `text` of expressions. EXPLAIN shows their
+ * `label` and the `text` of nodes, which are no part of it.
  */
 import { hash } from "node:crypto";
 import { formatSqlType } from "../../common/values/sql-type.ts";

@@ -39,8 +39,8 @@ export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow
   const { kind, comparisons, mark } = join;
   const sides = sidesOf(join);
   const releases = both(sides, releaseOf);
-  const shown = [...demand.columns, ...join.conditions.flatMap(({ inputs }) => inputs)];
-  const columns = [...shown, ...comparisons.flatMap(({ left, right }) => [left, right])];
+  const needed = [...demand.columns, ...join.conditions.flatMap(({ inputs }) => inputs)];
+  const columns = [...needed, ...comparisons.flatMap(({ left, right }) => [left, right])];
   const times = [...demand.times, ...releases.flatMap((release) => release?.reliesOn ?? [])];
   const keys = both(sides, (side) => side.comparisons.filter(isEquality).map(({ left }) => left));
   const given = both(sides, ({ own }) => narrow(context.flowOf(own, { columns, times }), columns));
@@ -52,7 +52,7 @@ export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow
   const joined = { layout: flows.flatMap(({ layout }) => layout) };
   const conditions = [...comparisons.filter((each) => !isEquality(each)).map(columnComparison), ...join.conditions];
   const inputs = both(sides, (side, index) =>
-    joinInput(side, flows[index], releases[index], kind === "inner" ? shown : columns),
+    joinInput(side, flows[index], releases[index], kind === "inner" ? needed : columns),
   );
   const texts = [...comparisons.map(columnComparison), ...join.conditions].map(labelOf);
   const conditionsFor = (own: Pick<OperatorContext, "report">) =>
@@ -85,12 +85,12 @@ export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow
   };
 }
 
-/** `shown` are the columns that matter beyond the comparisons. */
+/** `needed` are the columns that matter beyond the comparisons. */
 function joinInput(
   { own, comparisons }: JoinSide,
   flow: Flow,
   release: JoinRelease | undefined,
-  shown: readonly Column[],
+  needed: readonly Column[],
 ): JoinInput {
   const indexOf = indexIn(flow);
   const ranges = comparisons.filter((each) => !isEquality(each));
@@ -100,7 +100,7 @@ function joinInput(
       const offset = operator.startsWith(sign) ? distance(right, first?.right as Column) : undefined;
       return offset === undefined ? [] : [{ index: indexOf(left), offset }];
     })[0];
-  const moving = ranges.length === 1 && !shown.includes(first?.left as Column) ? first?.left : undefined;
+  const moving = ranges.length === 1 && !needed.includes(first?.left as Column) ? first?.left : undefined;
   const keys = comparisons.filter(isEquality).map(({ left }) => left);
   const unitOf = (bound: Column): ReleaseUnit =>
     keys.includes(bound) ? "key" : first !== undefined && distance(first.left, bound) !== undefined ? "range" : "row";

@@ -1,4 +1,4 @@
-/** A part of a plan without state: stored tables, nodes over single rows, and the joins of these. */
+/** The types of lookup joins: trees of stored tables, single-row operators and joins that need no state. */
 
 import type { ViewIndex } from "../../language/sources/source.ts";
 import type { SortIndex } from "../../storage/stores/sort-keys.ts";

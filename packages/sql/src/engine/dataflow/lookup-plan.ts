@@ -1,6 +1,7 @@
 /**
- * Rewrites the nodes of a view that shares the task of its stored tables. It keeps no table, and a join keeps nothing if
- * the rows of both sides can be looked up: those of a table, of a node over single rows, or of another such join.
+ * Rewrites the joins of a view that shares the task of its stored tables into lookup joins. The view keeps no table,
+ * and a join keeps nothing if the rows of both sides can be looked up: those of a table, of a node over single rows, or
+ * of another such join.
  */
 
 import { hash } from "node:crypto";

@@ -1,6 +1,6 @@
 /**
- * A plan as it runs: operators, with a repartition wherever rows must meet. Columns are positions here. It is a tree,
- * except that in a consistent view a node can be the input of several.
+ * The node types of a dataflow, the physical plan: operators, with a repartition wherever rows must meet. Columns are
+ * positions here. It is a tree, except that in a consistent view a node can be the input of several.
  */
 
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";

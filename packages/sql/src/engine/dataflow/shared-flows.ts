@@ -1,4 +1,4 @@
-/** Within one task, twins with state have one flow. It has the columns that any of them needs. */
+/** Lets equal subplans with state, such as two scans of a table, share their operators within one task. */
 import { followsClock } from "../../language/postgresql/relations/facts.ts";
 import type { Relation } from "../../language/postgresql/relations/relation.ts";
 import { type Column, distinctColumns } from "../../language/postgresql/relations/scalar.ts";

@@ -1,6 +1,6 @@
 /**
- * The offsets of SQL's commits to several partitions, so that no epoch has a part of one. Partitions get their markers
- * at different times, and a fetch does not name the other partitions of a transaction.
+ * Lists the offsets of SQL's commits to several partitions in a topic, so that no epoch has a part of one. Partitions
+ * get their markers at different times, and a fetch does not name the other partitions of a transaction.
  *
  * A writer lists a commit before it ends the transaction, and a sampler reads the list after its sample. So the sampler
  * knows each commit that is visible in the sample.

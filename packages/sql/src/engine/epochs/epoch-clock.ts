@@ -1,7 +1,7 @@
-/** The value of `now()` in views, and when it needs an epoch. It needs none until the rows of a view would change. */
+/** Chooses the value of `now()` for the next epoch. Time alone needs an epoch only when a view's rows would change. */
 
 import type { ViewProgress } from "@samsa/client/internals";
-import { clockSkewMsMax, type Epoch, holdsAt } from "../views/task/barriers.ts";
+import { clockSkewMsMax, type Epoch, isValidAt } from "../views/task/barriers.ts";
 
 export interface ClockSample {
   readonly clockMs: number;
@@ -21,8 +21,8 @@ export function sampleClock(
   for (const { steps } of views) {
     const step = steps.at(-1);
     // Otherwise the view has an epoch to take already, which a paused one never does.
-    if (step?.clock !== undefined && holdsAt(step, lastMs))
-      dueInMs = Math.min(dueInMs, holdsAt(step, clockMs) ? step.clock[1] - clockMs : 0);
+    if (step?.clock !== undefined && isValidAt(step, lastMs))
+      dueInMs = Math.min(dueInMs, isValidAt(step, clockMs) ? step.clock[1] - clockMs : 0);
   }
   return { clockMs, isDue: dueInMs === 0, dueInMs };
 }

@@ -1,6 +1,7 @@
 /**
- * The epochs of a service, in a topic that any of its servers appends to. There is no leader: a record names the offset
- * that its writer has expected, and is valid only there. So each epoch was sampled after the one before it was written.
+ * Samples the end offsets of the sources, and appends them as epochs to a topic that all servers read and write. There
+ * is no leader: a record names the offset that its writer has expected, and is valid only there. So each epoch was
+ * sampled after the one before it was written.
  */
 
 import { type Kafka, KafkaError, type Producer } from "@samsa/client";
@@ -309,7 +310,7 @@ export async function ensureInternalTopic(
   if (found?.error !== undefined) await createTopic(kafka, { name, partitions: 1, configs: settings });
 }
 
-/** Topics with outdated columns are apart, so the views on a server of 0.10 wait for their snapshots. */
+/** Topics with outdated columns are apart, so the views on a server of 0.10 wait until they are reloaded. */
 function encodeEnds(ends: TopicEnds, outdatedColumns: OutdatedColumns): object {
   const partial = Array.from(outdatedColumns, ([topic, columns]) => [
     topic,

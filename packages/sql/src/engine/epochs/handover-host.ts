@@ -1,6 +1,6 @@
 /**
- * Passes a view's topic from one query to the next. The old one can no longer write if it is sealed, or if its group is
- * empty: a task reads the log of statements to its end before it works.
+ * What the next version of a view needs from its server to take over the view's topic. The old version can no longer
+ * write if it is sealed, or if its group is empty: a task reads the log of statements to its end before it works.
  */
 
 import {

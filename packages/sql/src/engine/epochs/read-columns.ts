@@ -1,4 +1,4 @@
-/** Which columns of a database's tables a view reads, so that it can continue while a snapshot renews others. */
+/** Finds the columns of a database's tables that a view reads, so it can go on while a connector reloads others. */
 
 import { relationOfSource } from "../../language/planning/read-source.ts";
 import type { DataSource } from "../../language/sources/source.ts";
@@ -10,8 +10,8 @@ const comparableName = (name: string): string => name.toUpperCase().replaceAll(/
 
 /** Returns a test of whether the dataflow reads one of these columns of a topic. */
 export function createColumnTest(root: DataflowNode): (topic: string, columns: readonly string[]) => boolean {
-  const scans = allNodes(root).flatMap((step) =>
-    step.type === "scan" ? { topic: step.source.topic, names: namesReadBy(step) } : [],
+  const scans = allNodes(root).flatMap((node) =>
+    node.type === "scan" ? { topic: node.source.topic, names: namesReadBy(node) } : [],
   );
   return (topic, columns) =>
     scans.some(
@@ -31,9 +31,9 @@ export const isAmong = ({ source, name }: ReadColumn, topic: string, names: read
 
 /** Those that it reads from the tables of databases, without keys. */
 export function listReadColumns(root: DataflowNode): ReadColumn[] {
-  return allNodes(root).flatMap((step) => {
-    if (step.type !== "scan" || step.source.envelope !== "DEBEZIUM" || step.source.kind !== "TABLE") return [];
-    const { source, columns } = step;
+  return allNodes(root).flatMap((node) => {
+    if (node.type !== "scan" || node.source.envelope !== "DEBEZIUM" || node.source.kind !== "TABLE") return [];
+    const { source, columns } = node;
     const read = relationOfSource(source, source.name).columns.filter((_, index) => columns.includes(index));
     return source.columns
       .filter(({ name, role }) => role === "value" && read.some((each) => each.name === name))

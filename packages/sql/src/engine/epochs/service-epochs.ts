@@ -1,4 +1,4 @@
-/** The consistent views of a service as one server sees them, and when it samples their sources. */
+/** One server's registry of consistent views. It schedules the sampling of epochs, and lets reads wait for them. */
 
 import assert from "node:assert";
 import type { Kafka } from "@samsa/client";

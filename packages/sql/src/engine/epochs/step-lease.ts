@@ -1,6 +1,7 @@
 /**
- * A server answers from its own task without asking the brokers. After a pause of its process, another server can have
- * that task and later steps. So reads rely on the known steps only for a short time after these were compared with the topic.
+ * A read lease on the steps that a server knows of a view. A server answers from its own task without asking the
+ * brokers. After a pause of its process, another server can have that task and later steps. So reads rely on the known
+ * steps only for a short time after these were compared with the topic.
  */
 
 import type { Kafka } from "@samsa/client";

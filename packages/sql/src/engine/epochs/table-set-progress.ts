@@ -1,6 +1,7 @@
 /**
- * The progress topic of a table set. The key of a step is the id of its copy, and an idle table writes none.
- * So the last steps of all are repeated now and then after a marker, from which a server that starts can read.
+ * Follows the progress topic of a table set, and keeps the last step of each copy. The key of a step is the id of its
+ * copy, and an idle table writes none. So the last steps of all are repeated now and then after a marker, from which a
+ * server that starts can read.
  */
 
 import { decodeViewProgress, type RawRecord } from "@samsa/client/internals";

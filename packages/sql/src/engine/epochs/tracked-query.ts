@@ -1,4 +1,4 @@
-/** What the epochs, the status of views and reads know about a running query. They cannot start or stop it. */
+/** The read-only interface of a `RunningQuery`, for the epochs, the status of views and reads. */
 
 import type { Deadline, SourceBoundary, TopicEnds } from "@samsa/client/internals";
 import type { Problem } from "@samsa/health/problems";

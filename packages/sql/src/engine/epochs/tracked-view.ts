@@ -1,4 +1,7 @@
-/** A consistent view, or a copy of a stored table, on one server: its published steps, and its task if that runs here. */
+/**
+ * What one server knows of a consistent view or a copy: its published steps, and its task if that runs here. Reads find
+ * their step here, and the task gets its barriers from here.
+ */
 
 import {
   coversEnds,
@@ -23,10 +26,10 @@ import {
   type Barrier,
   barrierAt,
   fitsEpoch,
-  heldAt,
-  holdsAt,
   isPartOf,
+  isValidAt,
   type OutdatedColumns,
+  pausedViewAt,
   rankOf,
   type StepProgress,
 } from "../views/task/barriers.ts";
@@ -168,7 +171,7 @@ export class TrackedView implements BarrierSource {
     return !this.running.query.waitsForInputs;
   }
 
-  #holds(input: TrackedView): boolean {
+  #usesLastRowsOf(input: TrackedView): boolean {
     return this.#takesLastRows && input.isPaused && input.steps.length > 0;
   }
 
@@ -209,7 +212,7 @@ export class TrackedView implements BarrierSource {
       (failure ?? stopReason) !== undefined ||
       query.isPaused ||
       (!this.#takesLastRows && this.#readsPausedView) ||
-      this.inputViews.some((view) => view.isStopped && !this.#holds(view))
+      this.inputViews.some((view) => view.isStopped && !this.#usesLastRowsOf(view))
     );
   }
 
@@ -272,7 +275,7 @@ export class TrackedView implements BarrierSource {
   }
 
   get runOptions(): Pick<InternalRunOptions, "openWholeTask" | "fetchWaitMsMax"> {
-    const isTimed = allNodes(this.graph.view.dataflow.root).some((step) => step.type === "scan" && step.isTimed);
+    const isTimed = allNodes(this.graph.view.dataflow.root).some((node) => node.type === "scan" && node.isTimed);
     return {
       openWholeTask: this.openTask,
       // An open transaction holds back the watermark, and only the end of a fetch reports it.
@@ -333,7 +336,7 @@ export class TrackedView implements BarrierSource {
     if (task === undefined) return;
     const ofReaders = this.#readers
       .flatMap(({ graph }) => allNodes(graph.view.dataflow.root))
-      .flatMap((step) => (step.type === "lookup" ? tableLookupsOf(step.root) : []))
+      .flatMap((node) => (node.type === "lookup" ? tableLookupsOf(node.root) : []))
       .flatMap(({ use, index }) => (index && use.scan.source.stored?.id === this.running.query.id ? index : []));
     task.setIndexes([...this.indexes, ...ofReaders]);
     task.history?.setReaders(this.#readers.map(({ running }) => running.query.id));
@@ -349,7 +352,7 @@ export class TrackedView implements BarrierSource {
       .filter(({ number, unread }) => number >= first && !unread?.some(stops))
       .filter(({ outdatedColumns }) => !this.#readsAny(outdatedColumns))
       .flatMap((epoch) => {
-        const inputs = inputViews.map((view) => (this.#holds(view) ? heldAt(epoch, view) : view));
+        const inputs = inputViews.map((view) => (this.#usesLastRowsOf(view) ? pausedViewAt(epoch, view) : view));
         return barrierAt(epoch, sourceTopics, inputs, this.#hasClock) ?? [];
       })
       .filter((barrier) => this.#takesLastRows || !this.#hasLastRows(barrier));
@@ -431,7 +434,7 @@ export class TrackedView implements BarrierSource {
         ? (sample.completeMs.get(topic) ?? 0)
         : step.completeMs,
     );
-    if (step.hasPausedInput || !holdsAt(step, this.#epochs.nowMs()) || this.#readsAny(sample?.outdatedColumns))
+    if (step.hasPausedInput || !isValidAt(step, this.#epochs.nowMs()) || this.#readsAny(sample?.outdatedColumns))
       times.push(step.completeMs);
     const completeMs = Math.max(step.completeMs, Math.min(...times));
     if (this.completeMs !== undefined && completeMs <= this.completeMs) return;

@@ -1,4 +1,4 @@
-/** A running view or copy keeps the types of its plan, while newer records can have the wider ones of its table. */
+/** Finds the columns that ALTER has widened since a view or copy was planned, and the values that no longer fit. */
 
 import { isSameValue } from "../../common/values/comparing.ts";
 import { printPostgresqlType } from "../../common/values/postgresql-types.ts";

@@ -1,4 +1,4 @@
-/** The copy of a stored table as a persistent query, so that it has the status and the problems of one. */
+/** Wraps the copy of a stored table as a persistent query, so that it has the status and the problems of one. */
 
 import { Twins } from "../../language/postgresql/relations/twins.ts";
 import { postgresqlVersion } from "../../language/settings/statement-version.ts";

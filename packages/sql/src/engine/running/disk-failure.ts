@@ -1,11 +1,11 @@
 /**
- * The last failure of an application that its state disk has caused. A restart succeeds also on a full disk, and the
- * application fails only at its next write. So the problem outlasts the restarts.
+ * Remembers that the state disk has failed a query, and reports that as a problem. A restart succeeds also on a full
+ * disk, and the application fails only at its next write. So the problem outlasts the restarts.
  */
 import { FileSystemError, messageOf, type World } from "@samsa/env";
 import { createProblem, type Problem } from "@samsa/health/problems";
 
-/** The longest delay of a restart after such a failure, so that it soon notices new room. */
+/** The longest delay of a restart after such a failure, so that it soon finds new room. */
 const restartMsMax = 15_000;
 /** It covers that delay, and the next write of the state. */
 export const diskFailureMs = 45_000;

@@ -1,4 +1,4 @@
-/** Notices a query that stands still. A lag alone does not show that, because it stays level under a steady load. */
+/** Detects a query that stands still. A lag alone does not show that, because it stays level under a steady load. */
 import { stalledMsMin } from "@samsa/health/problems";
 import type { Application } from "@samsa/streams";
 

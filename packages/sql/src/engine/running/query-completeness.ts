@@ -1,4 +1,4 @@
-/** Up to which time a query's result has everything that the original sources had committed. */
+/** Tells how current a query's result is: up to which time it has all that the original sources had committed. */
 import {
   type Completeness,
   CompletenessProbe,

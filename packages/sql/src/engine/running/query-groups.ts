@@ -1,2 +1,2 @@
-/** The groups of the queries with their topics, for programs that do not load the engine. */
+/** The entry point `@samsa/sql/query-groups`: lists the queries' groups and topics without loading the engine. */
 export { fetchSqlQueries } from "@samsa/streams/admin";

@@ -1,4 +1,4 @@
-/** The streams application of a set of stored tables, whose one task has their copies and their views as its members. */
+/** Runs and restarts the streams application of a table set. Its one task has the copies and their views. */
 
 import { Deadline } from "@samsa/client/internals";
 import { backoffMs, messageOf, sleep } from "@samsa/env";

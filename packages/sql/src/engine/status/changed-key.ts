@@ -1,4 +1,7 @@
-/** A database's table with another key than its declaration. Its new records would merge rows here, or match none. */
+/**
+ * Detects that a database's table has got another key than its declaration. Its new records would merge rows here, or
+ * match none.
+ */
 import type { KeyColumn } from "@samsa/client/internals";
 import type { SqlType } from "../../common/values/sql-type.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";

@@ -1,4 +1,4 @@
-/** A new view or copy lacks the records that its topics have already deleted. */
+/** Warns that a new view or copy lacks the records that retention has already deleted from its topics. */
 
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";

@@ -1,4 +1,4 @@
-/** Finds the losses of a view's input that no offset out of range shows: removed deletions, and replaced topics. */
+/** Raises a doubt when a view's input has lost data silently: tombstones were compacted, or a topic was replaced. */
 
 import { type Kafka, KafkaError } from "@samsa/client";
 import { Deadline, fetchAvailableEnds } from "@samsa/client/internals";

@@ -1,5 +1,5 @@
 /**
- * Notices that a database no longer has a column as a view reads it. A record also lacks a column that was added after
+ * Detects that a database no longer has a column as a view reads it. A record also lacks a column that was added after
  * it, so the order decides:
  *
  *     missing ─▶ present              the column is new
@@ -39,8 +39,8 @@ interface WatchedColumn {
 
 type Fault = ColumnFit & RecordPlace;
 
-/** A first result waits at these ends for the snapshot that may follow a migration. Then it needs those of the connector. */
-type SnapshotWait = { readonly name: "held" | "ended"; readonly ends: TopicEnds };
+/** A first result waits at these ends for a connector's snapshot after a migration, and then for the connector's ends. */
+type ConnectorSnapshotWait = { readonly name: "waiting" | "ended"; readonly ends: TopicEnds };
 
 /** A PostgreSQL source looks for altered tables every five seconds. */
 const alterationFoundMs = 6000;
@@ -51,7 +51,7 @@ export class MigrationWatch implements MigrationGuard {
   readonly #epochs: ServiceEpochs;
   readonly #columns = new Map<DataSource, WatchedColumn[]>();
   readonly #returned = new ReturnedColumns();
-  #wait: SnapshotWait | undefined;
+  #wait: ConnectorSnapshotWait | undefined;
 
   constructor(options: WatchOptions, epochs: ServiceEpochs) {
     this.#options = options;
@@ -110,7 +110,7 @@ export class MigrationWatch implements MigrationGuard {
     if (this.isStopped || !this.#returned.allows(ends)) return false;
     if (this.#wait === undefined) return true;
     const { name, ends: own } = this.#wait;
-    return name === "held" ? !covers(own, ends) : covers(ends, own);
+    return name === "waiting" ? !covers(own, ends) : covers(ends, own);
   }
 
   /** Called when a consistent view has read up to the ends of its first step. Returns whether it may publish that. */
@@ -122,8 +122,8 @@ export class MigrationWatch implements MigrationGuard {
       .map(({ source }) => source.topic)
       .filter((topic) => this.#epochs.log.sample?.boundaries.has(topic));
     if (topics.length > 0 && this.#wait?.name !== "ended") {
-      if (this.#wait === undefined) void this.#awaitSnapshots(topics);
-      this.#wait = { name: "held", ends };
+      if (this.#wait === undefined) void this.#awaitConnectorSnapshots(topics);
+      this.#wait = { name: "waiting", ends };
       return false;
     }
     if (!this.allows(ends)) return false;
@@ -157,18 +157,18 @@ export class MigrationWatch implements MigrationGuard {
   }
 
   /** The rows have a renamed column, or a new one with a default, only after the connector has read them again. */
-  async #awaitSnapshots(topics: readonly string[]): Promise<void> {
+  async #awaitConnectorSnapshots(topics: readonly string[]): Promise<void> {
     const { kafka, signal } = this.#options;
     const { clock } = kafka.cluster.world;
     const { boundaries } = this.#epochs;
-    const isHeld = (): boolean => this.#wait?.name === "held" && !signal.aborted;
+    const isWaiting = (): boolean => this.#wait?.name === "waiting" && !signal.aborted;
     let ends: TopicEnds | undefined;
     do {
       await sleep(clock, alterationFoundMs, { signal });
-      if (!isHeld()) return;
+      if (!isWaiting()) return;
       ends = await boundaries.fresh(topics, new Deadline(clock, freshTimeoutMs, signal)).catch(() => undefined);
     } while (ends === undefined && boundaries.silentConnectorsOf(topics).length === 0);
-    if (isHeld()) this.#wait = { name: "ended", ends: ends ?? new Map() };
+    if (isWaiting()) this.#wait = { name: "ended", ends: ends ?? new Map() };
     this.#epochs.request(0);
   }
 

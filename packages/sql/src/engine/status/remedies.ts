@@ -1,4 +1,4 @@
-/** The statements that make a view right again. */
+/** Builds the parts of messages that tell a user which statements repair a stopped view, or one in doubt. */
 
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { formatPostgresqlType } from "../../common/values/postgresql-types.ts";

@@ -1,6 +1,7 @@
 /**
- * The columns that a table has lost and got back, as when the reset of a database replays its migrations. The connector
- * then reads the table again. So the records without them are harmless for a step that goes beyond that snapshot.
+ * Tracks the columns that a table has lost and got back, as when the reset of a database replays its migrations. The
+ * connector then reads the table again. So the records without them are harmless for a step that goes beyond that
+ * snapshot.
  */
 import { coversEnds, type SourceBoundary, type TopicEnds } from "@samsa/client/internals";
 import { isAmong, type ReadColumn } from "../epochs/read-columns.ts";

@@ -1,4 +1,7 @@
-/** What the connectors know of a view's tables. Nothing is stored, so the view continues when a table or a column is back. */
+/**
+ * Stops a view while a connector reports a fault in its tables. Nothing is stored, so the view continues when a table
+ * or a column is back.
+ */
 import { type Deadline, isUnread } from "@samsa/client/internals";
 import { createProblem, type Problem, problemIfAny } from "@samsa/health/problems";
 import type { DataSource } from "../../language/sources/source.ts";

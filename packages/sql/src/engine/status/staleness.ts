@@ -1,4 +1,4 @@
-/** Why the rows that a reader gets are not known to be current. */
+/** Builds the warnings of a SELECT whose rows are not known to be current, with their causes. */
 import type { SourceFault } from "@samsa/client/internals";
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { formatTimestamp } from "../../common/values/time-text.ts";

@@ -1,4 +1,7 @@
-/** The status topic of a service as one server sees it. Its own writes count at once. `sql-status.ts` of health has the format. */
+/**
+ * Reads and writes the topic in which the servers of a service share the status of views. Its own writes count at once.
+ * `sql-status.ts` of health has the format.
+ */
 import type { Kafka, Producer } from "@samsa/client";
 import { createKafkaReplaySource, Deadline, type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
 import { type Logger, messageOf } from "@samsa/env";

@@ -1,4 +1,7 @@
-/** Why a view may be wrong, or is stopped. All servers share it, and it ends with the view's query. */
+/**
+ * One view's entries in the status topic: why it is in doubt or stopped. All servers share that, and it ends with the
+ * view's query.
+ */
 import type { Logger } from "@samsa/env";
 import { canAcknowledge, createProblem, type Problem, type ProblemFilter } from "@samsa/health/problems";
 import type { StatusTopic } from "./status-topic.ts";

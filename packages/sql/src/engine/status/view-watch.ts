@@ -1,4 +1,4 @@
-/** All that decides whether a view is right. */
+/** Creates the checks that can stop a running view or put it in doubt: of its input, migrations and connectors. */
 
 import type { Kafka } from "@samsa/client";
 import type { Logger } from "@samsa/env";

@@ -1,4 +1,4 @@
-/** Defines a relation of the system by its columns and a function for its rows. */
+/** Defines a table of `pg_catalog` or `information_schema` by its columns and a function for its rows. */
 
 import { postgresqlTypes } from "../../common/values/postgresql-types.ts";
 import type { SqlType } from "../../common/values/sql-type.ts";

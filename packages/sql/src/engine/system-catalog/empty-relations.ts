@@ -1,4 +1,4 @@
-/** The relations for objects that a service does not have. Tools join them when they describe a table. */
+/** The tables of `pg_catalog` that are always empty here. Tools join them when they describe a table. */
 
 import { defineRelation, type SystemClass } from "./define-relation.ts";
 

@@ -10,7 +10,7 @@ interface NamedObject {
   readonly oid: number;
   readonly schema?: string;
   readonly name: string;
-  readonly shown: string;
+  readonly displayName: string;
 }
 
 /** No value has this type, but tools leave out the functions that return it. */
@@ -19,11 +19,16 @@ const triggerType: SystemType = { schema: "pg_catalog", name: "trigger", oid: 22
 const kinds = {
   REGCLASS: ({ classes }: SystemObjects): NamedObject[] =>
     [...classes].map(([oid, { schema, name }]) => {
-      return { oid, schema, name, shown: (schema === "information_schema" ? `${schema}.` : "") + quoteName(name) };
+      return {
+        oid,
+        schema,
+        name,
+        displayName: (schema === "information_schema" ? `${schema}.` : "") + quoteName(name),
+      };
     }),
   REGTYPE: ({ types }: SystemObjects): NamedObject[] =>
-    [...types.values(), triggerType].map((type) => ({ ...type, shown: formatType(type) })),
-  REGNAMESPACE: (): NamedObject[] => [...schemaOids].map(([name, oid]) => ({ oid, name, shown: name })),
+    [...types.values(), triggerType].map((type) => ({ ...type, displayName: formatType(type) })),
+  REGNAMESPACE: (): NamedObject[] => [...schemaOids].map(([name, oid]) => ({ oid, name, displayName: name })),
 };
 
 const nouns = { REGCLASS: "Stream or table", REGTYPE: "Type", REGNAMESPACE: "Schema" };
@@ -49,7 +54,9 @@ export function objectNamesOf(kind: NameKind, objects: SystemObjects): ObjectNam
   const find = (text: string): NamedObject | undefined => {
     const [name, schema] = splitQualifiedName(text).reverse();
     const isInPath = (each: NamedObject) => (schema ? each.schema === schema : each.schema !== "information_schema");
-    return all.find((each) => each.shown === text || (isInPath(each) && (each.name === name || each.shown === name)));
+    return all.find(
+      (each) => each.displayName === text || (isInPath(each) && (each.name === name || each.displayName === name)),
+    );
   };
   const oidOf = (text: string): number => {
     const oid = /^\d{1,10}$/.test(text) ? Number(text) : find(text)?.oid;
@@ -60,7 +67,7 @@ export function objectNamesOf(kind: NameKind, objects: SystemObjects): ObjectNam
       );
     return oid;
   };
-  const nameOf = (oid: number): string => all.find((each) => each.oid === oid)?.shown ?? String(oid);
+  const nameOf = (oid: number): string => all.find((each) => each.oid === oid)?.displayName ?? String(oid);
   const normalize = (value: string | number): string => nameOf(typeof value === "string" ? oidOf(value) : value);
   return { find, type: { ...postgresqlTypes.varchar, objectName: { normalize, oidOf } } };
 }

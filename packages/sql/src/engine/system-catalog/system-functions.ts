@@ -76,7 +76,7 @@ function define(
 function lookup(kind: NameKind): Definition {
   const overloadOf = ({ objects }: SystemSession): Overload => {
     const { type, find } = objectNamesOf(kind, objects);
-    return prepared("", "text", (name) => strict(type, [name], (text: string) => find(text)?.shown ?? null));
+    return prepared("", "text", (name) => strict(type, [name], (text: string) => find(text)?.displayName ?? null));
   };
   return [`to_${kind}`, overloadOf];
 }

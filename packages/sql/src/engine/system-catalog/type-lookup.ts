@@ -1,6 +1,7 @@
 /**
- * asyncpg looks up each array type with a recursive query, and recursion is not built. Types nest only once here, as
- * the items of an array, so a query without recursion has the same rows.
+ * Replaces asyncpg's query for types by one that this engine can run. asyncpg looks up each array type with a recursive
+ * query, and recursion is not built. Types nest only once here, as the items of an array, so a query without recursion
+ * has the same rows.
  */
 
 const withoutRecursion = `SELECT t.oid, n.nspname AS ns, t.typname AS name, t.typtype AS kind, NULL::oid AS basetype,

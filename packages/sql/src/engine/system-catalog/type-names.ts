@@ -1,4 +1,4 @@
-/** How PostgreSQL writes the names of types. */
+/** Formats the name of a built-in type as PostgreSQL's `format_type` does, for the system catalog. */
 
 /** `%` is the place of a modifier, unless that is last. */
 const longNames: ReadonlyMap<string, string> = new Map(

@@ -1,4 +1,4 @@
-/** The topology of a persistent query, and how the rows of its result are looked up. */
+/** What a persistent query is built into: its streams topology, and how the rows of its result are looked up. */
 import type { Builder, ValueAndTimestamp, View } from "@samsa/streams";
 import type { Row } from "../../common/values/sql-value.ts";
 import type { MaterializedStore, SerializedKey } from "../records/flow.ts";

@@ -24,17 +24,17 @@ export function compileCase(
   if (type === null)
     throw new StatementError(node, "All branches are NULL, so their type is unknown. Use CAST(NULL AS …).");
   const values = all.map((value, index) => coerceToType(value, type, nodes[index] ?? node));
-  const heldSubject = subject && createCachedOperand(subject);
+  const cachedSubject = subject && createCachedOperand(subject);
   const conditions = whens.map((when, index) => {
     const whenNode = node.branches[index]?.when ?? node;
-    if (heldSubject === undefined || node.subject === undefined) return compileCondition(whenNode, when, "WHEN");
-    const operand = { node: node.subject, value: heldSubject.value };
+    if (cachedSubject === undefined || node.subject === undefined) return compileCondition(whenNode, when, "WHEN");
+    const operand = { node: node.subject, value: cachedSubject.value };
     return compileComparison(whenNode, "=", operand, { node: whenNode, value: when });
   });
   return {
     type,
     evaluate: (row) => {
-      heldSubject?.take(row);
+      cachedSubject?.take(row);
       const found = conditions.findIndex(({ evaluate }) => evaluate(row) === true);
       return values.at(found)?.evaluate(row) ?? null;
     },

@@ -1,4 +1,4 @@
-/** The values that a plan gets for each run: `$1`, `$2` and so on, and the time. One run at a time can use a plan. */
+/** The parameters of a prepared statement: `$1`, `$2` and so on, and the time. One run at a time can use a plan. */
 
 import { withZone } from "../../common/values/postgresql-types.ts";
 import type { SqlType } from "../../common/values/sql-type.ts";

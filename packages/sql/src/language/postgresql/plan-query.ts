@@ -148,10 +148,10 @@ export function planStandardQuery(given: QueryToPlan, plan: PlanContext, kind: Q
   const kept = plan.keptKey?.map((index) => columns[index] as Column);
   const isKept = kept !== undefined && isUniqueKey(kept, relation, { usesConstraints: true });
   const keys = isKept ? [kept] : relation.keys;
-  const shownKey = keys.find((key) => key.length > 0 && isSubset(key, plain));
+  const outputKey = keys.find((key) => key.length > 0 && isSubset(key, plain));
   const fields = bound.fields.map(({ name, written, nestedNames }, index): ResultField => {
     const column = columns[index] as Column;
-    const isKey = shownKey?.includes(column) === true && columns.indexOf(column) === index;
+    const isKey = outputKey?.includes(column) === true && columns.indexOf(column) === index;
     return { name, written, nestedNames, column, type: (results[index] as Scalar).type, isKey };
   });
   const final = emit === "FINAL" ? finalColumn(relation, query, kind) : undefined;
@@ -161,7 +161,7 @@ export function planStandardQuery(given: QueryToPlan, plan: PlanContext, kind: Q
     relation,
     fields,
     order: bound.order,
-    key: shownKey ?? relation.keys[0],
+    key: outputKey ?? relation.keys[0],
     ...(isKept && !isUniqueKey(kept, relation) && { keyNeedsConstraint: true }),
     final,
     isAppendOnly,

@@ -1,4 +1,4 @@
-/** The value of the setting TimeZone. */
+/** Validates the setting TimeZone, and gives the zone of a session or of a stored statement. */
 import { padded } from "../../common/values/microseconds.ts";
 import { sessionDialectOf } from "./settings.ts";
 

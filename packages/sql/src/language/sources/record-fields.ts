@@ -1,6 +1,7 @@
 /**
- * A column of a table with a topic of its own keeps its JSON field for life, and no other column ever gets that field.
- * So the field identifies the column in all versions of the table, and each version can read the records of the others.
+ * Maps columns to the fields of records, so that a rename rewrites no record. A column of a table with a topic of its
+ * own keeps its JSON field for life, and no other column ever gets that field. So the field identifies the column in
+ * all versions of the table, and each version can read the records of the others.
  */
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
 import type { DataSource, SourceColumn, ViewIndex } from "./source.ts";

@@ -1,4 +1,4 @@
-/** A stream or a table: a topic, and how its records are decoded. */
+/** `DataSource`, the catalogue's entry for a stream, table or view: its topic, columns and formats. */
 
 import type { CompressionName } from "@samsa/client";
 import { type ColumnDefinition, orderedKeyOf } from "../../common/parser/columns.ts";

@@ -4,13 +4,13 @@ import type { SyntaxNode, WithoutTextRange } from "../../common/parser/tree.ts";
 
 export interface ShowStatement extends SyntaxNode {
   readonly type: "show";
-  readonly what: (typeof shown)[number];
+  readonly what: (typeof listable)[number];
   /** Includes hidden topics. */
   readonly isAll: boolean;
   readonly isExtended: boolean;
 }
 
-const shown = [
+const listable = [
   "STREAMS",
   "TABLES",
   "VIEWS",
@@ -31,7 +31,7 @@ export function readShowStatement(reader: TokenReader): WithoutTextRange<ShowSta
   const isAll = reader.takeWord("ALL");
   if (!isAll && reader.wordAhead(1) === "VIEWS") reader.takeWord("MATERIALIZED");
   const what =
-    (isAll ? (["TOPICS"] as const) : shown).find((words) => {
+    (isAll ? (["TOPICS"] as const) : listable).find((words) => {
       const [first = "", ...others] = words.split(" ");
       return reader.takeWord(first, ...others);
     }) ?? reader.fail();

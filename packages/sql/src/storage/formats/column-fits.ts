@@ -1,4 +1,4 @@
-/** Compares the rows of a database's records with the columns that a view reads. */
+/** Checks if a change event has each column that a view reads, with a fitting type. That detects migrations. */
 
 import { isPlainObject, type RecordTypes, type Type, withSqlType } from "@samsa/values";
 import type { Dialect } from "../../common/dialects.ts";

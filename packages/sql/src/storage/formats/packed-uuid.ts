@@ -1,4 +1,7 @@
-/** The text of a UUID in lower case as 16 bytes. Any other text has no such form, so it always reads back the same. */
+/**
+ * Packs the text of a UUID in lower case into 16 bytes. Any other text has no such form, so it always reads back the
+ * same.
+ */
 
 export const packedUuidBytes = 16;
 const textLength = 36;

@@ -1,6 +1,6 @@
 /**
- * The work that an operator leaves to the next transaction, in its order. A few changes can have any number of results,
- * and a transaction has a timeout and keeps its writes in memory.
+ * A stored queue of the work that an operator leaves to the next transaction. A few changes can have any number of
+ * results, and a transaction has a timeout and keeps its writes in memory.
  */
 import type { Row } from "../../common/values/sql-value.ts";
 import { groupPrefix, type OperatorStore } from "./operator-store.ts";

@@ -1,4 +1,4 @@
-/** Ranges of the keys of a store. */
+/** Half-open ranges of a store's keys, as scans read them: their type, and how they are merged and continued. */
 import { compareKeys } from "./sort-keys.ts";
 
 export type KeyRange = readonly [first: string, endExclusive: string];

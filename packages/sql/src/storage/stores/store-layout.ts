@@ -1,4 +1,7 @@
-/** How operators build the keys that need no order. Views in stages keep those of 0.9, and the order of their records. */
+/**
+ * Encodes the keys of an operator's store that need no order, with UUIDs packed or not. Views in stages keep those of
+ * 0.9, and the order of their records.
+ */
 
 import type { SqlValue } from "../../common/values/sql-value.ts";
 import { mayBeUuid, packedUuidBytes, packUuid } from "../formats/packed-uuid.ts";

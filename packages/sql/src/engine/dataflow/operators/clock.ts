@@ -1,6 +1,7 @@
 /**
- * Evaluates expressions that read the clock. Each row is stored under the time at which its result can change next,
- * and is evaluated again then. So the work follows the rows that change, and a row whose result is final has no state.
+ * The operator for expressions that read `now()`. Each row is stored under the time at which its result can change
+ * next, and is evaluated again then. So the work follows the rows that change, and a row whose result is final has no
+ * state.
  *
  * Invariant: changes are applied only while no stored row is due. So a retraction computes the key of its row.
  */

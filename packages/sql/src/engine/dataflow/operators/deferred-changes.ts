@@ -1,6 +1,7 @@
 /**
- * The changes that a window function or a list aggregate leaves to the next transaction. They are kept by their keys, so
- * that one pass over a partition applies them all. One with the weight 0 marks where an interrupted pass continues.
+ * Stores the input that a window function or a list aggregate leaves to the next transaction. Changes are kept by their
+ * keys, so that one pass over a partition applies them all. One with the weight 0 marks where an interrupted pass
+ * continues.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";

@@ -1,4 +1,7 @@
-/** Joins each row with its list of tuples. A long list waits for the flush, which can pause, and so do the rows after it. */
+/**
+ * The operator for UNNEST and other functions that return rows. A long list of results waits for the flush, which can
+ * pause, and so do the rows after it.
+ */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import { estimateBytes } from "../../../common/values/value-bytes.ts";

@@ -1,5 +1,6 @@
 /**
- * Computes what the changes of one use of a table change in a tree of lookup joins. All other uses stand still meanwhile.
+ * Joins the changes of one stored table with the others by index lookups, for a view in their task. All other uses of
+ * tables stand still meanwhile.
  *
  * The results come in an order that depends only on the rows, so after a restart those before a number can be skipped.
  * An empty batch stands for work without results.

@@ -1,7 +1,7 @@
 /**
- * Most joins, top-Ns and groups of a one-off SELECT get a few rows, and no retraction. They keep these as plain objects,
- * which costs a fraction of a store's keys and pages. For any other input the general operator takes over: it gets the
- * earlier rows again, and its results for them are dropped.
+ * Fast paths for the operators of a one-off SELECT. Most joins, top-Ns and groups of a one-off SELECT get a few rows,
+ * and no retraction. They keep these as plain objects, which costs a fraction of a store's keys and pages. For any
+ * other input the general operator takes over: it gets the earlier rows again, and its results for them are dropped.
  */
 
 import { newRow } from "../../../common/values/new-row.ts";

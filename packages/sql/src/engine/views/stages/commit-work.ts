@@ -1,4 +1,4 @@
-/** Paces the work of a view before one commit, and ends it if that commit is unwanted or impossible. */
+/** Makes a view's work before a commit yield to the event loop, and aborts it at a stop or a timeout. */
 import { type Clock, foregroundSliceMs, TimeSlice } from "@samsa/env";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 

@@ -1,6 +1,7 @@
 /**
- * The entries that the views of a table set have looked up in the steps of a table. These never change, so one view decodes
- * them for all. A full cache keeps what it has: with random keys, replacing entries would only make garbage.
+ * Caches the entries that the views of a table set have looked up in each step of a table. These never change, so one
+ * view decodes them for all. A full cache keeps what it has: with random keys, replacing entries would only make
+ * garbage.
  */
 import type { Row } from "../../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";

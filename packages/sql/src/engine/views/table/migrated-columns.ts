@@ -1,4 +1,4 @@
-/** The bad values of a copy that a migration explains. A view stops at these, and leaves out the rows with others. */
+/** Tells if a migration explains a copy's bad values. A view stops at those, and leaves out the rows with others. */
 
 import type { DataSource } from "../../../language/sources/source.ts";
 import { columnNamesOf } from "../../dataflow/lookup-plan.ts";

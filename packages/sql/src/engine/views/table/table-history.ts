@@ -1,6 +1,6 @@
 /**
- * The earlier steps of a stored table, for the views that share its task. It has the old entry of each changed row and
- * index entry, under its key and the step that has replaced it. So a table never waits for a view.
+ * Keeps the old row versions of a stored table (MVCC), for the views that share its task. It has the old entry of each
+ * changed row and index entry, under its key and the step that has replaced it. So a table never waits for a view.
  *
  * Each view pins the steps that it reads. Usually all take a step in the table's own transaction, and then nothing is
  * stored. A view that stays behind keeps one old entry of each key for each pin. The steps between the pins are kept only

@@ -1,4 +1,4 @@
-/** A stored table as a consistent view with one operator and no topic, and what its table set declares to their group. */
+/** Builds the one-operator dataflow of a stored table, and the streams topology of its table set. */
 
 import { Builder, bytes } from "@samsa/streams";
 import { relationOfSource } from "../../../language/planning/read-source.ts";

@@ -1,5 +1,6 @@
 /**
- * A barrier is what a reader takes of an epoch: the ends of its sources, and the step of each view that has these ends.
+ * The types of epochs and barriers, and the functions that match them with the steps of views. A barrier is what a
+ * reader takes of an epoch: the ends of its sources, and the step of each view that has these ends.
  *
  *     epoch        7    8    9   10   11   12
  *     view a       ●────●─────────●─────────●      ● a step's end. An idle view's last step fits later epochs too.
@@ -19,13 +20,13 @@ export interface Epoch {
   readonly timeMs: number;
   /** The value of `now()`. */
   readonly clockMs: number;
-  /** It lacks a table whose first snapshot is not complete. */
+  /** It lacks a table until its connector has completed the initial snapshot. */
   readonly ends: TopicEnds;
   /** Replaces `timeMs` for the tables of a database. */
   readonly completeMs: ReadonlyMap<string, number>;
   /** The tables whose connectors no longer read them. Their ends are older than those of the others. */
   readonly unread?: readonly string[] | undefined;
-  /** By topic, the columns that a snapshot is renewing. The epoch is only for views that read none of them. */
+  /** By topic, the columns that a connector is reloading. The epoch is only for views that read none of them. */
   readonly outdatedColumns?: OutdatedColumns;
 }
 
@@ -73,7 +74,7 @@ export function barrierAt(
 }
 
 /** Returns a paused view with a last step that fits the epoch, so that its reader goes on with those rows. */
-export function heldAt(epoch: Epoch, view: PublishedView): PublishedView {
+export function pausedViewAt(epoch: Epoch, view: PublishedView): PublishedView {
   const last = view.steps.at(-1);
   if (last === undefined || last.epoch > epoch.number || fitsEpoch(last, epoch)) return view;
   return {
@@ -108,12 +109,12 @@ export function isPartOf(some: TopicEnds, all: TopicEnds): boolean {
   return true;
 }
 
-export function holdsAt({ clock }: Pick<Barrier, "clock">, clockMs: number): boolean {
+export function isValidAt({ clock }: Pick<Barrier, "clock">, clockMs: number): boolean {
   return clock === undefined || (clockMs >= clock[0] && clockMs < clock[1]);
 }
 
 export function fitsEpoch(step: Barrier, { ends, clockMs }: Epoch): boolean {
-  return isPartOf(step.sources, ends) && holdsAt(step, clockMs);
+  return isPartOf(step.sources, ends) && isValidAt(step, clockMs);
 }
 
 export function isSameBarrier(one: Barrier, other: Barrier): boolean {
@@ -122,7 +123,7 @@ export function isSameBarrier(one: Barrier, other: Barrier): boolean {
   if (one.sources.size !== other.sources.size || one.views.size !== other.views.size) return false;
   // It can also follow the clock in another way.
   const [fromMs, untilMs] = one.clock ?? [0, Number.POSITIVE_INFINITY];
-  if (!holdsAt(other, fromMs) || untilMs < (other.clock?.[1] ?? Number.POSITIVE_INFINITY)) return false;
+  if (!isValidAt(other, fromMs) || untilMs < (other.clock?.[1] ?? Number.POSITIVE_INFINITY)) return false;
   return isPartOf(one.sources, other.sources) && isPartOf(one.views, other.views);
 }
 

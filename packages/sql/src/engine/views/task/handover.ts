@@ -1,6 +1,7 @@
 /**
- * The first step of a view's next version. It compares with the topic, not with the old state, which may be damaged or
- * in stages. A task that starts again begins at `following`, with what it has compared so far:
+ * Lets a view's next version take over the topic, by publishing only the rows that differ in its first step. It
+ * compares with the topic, not with the old state, which may be damaged or in stages. A task that starts again begins
+ * at `following`, with what it has compared so far:
  *
  *     following the sources and the topic ─▶ caught up ─▶ waiting for the old writer's end ─▶ owning the topic
  */

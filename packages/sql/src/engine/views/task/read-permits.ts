@@ -1,6 +1,6 @@
 /**
- * The views of a server need a permit to read a backlog, for one transaction each. Reading all at once, each would hold
- * a buffer and commit a few records at a time, and small flushes cost more reads and merges.
+ * A semaphore that lets only a few views of a server read a backlog, for one transaction each. Reading all at once,
+ * each would hold a buffer and commit a few records at a time, and small flushes cost more reads and merges.
  */
 import type { Clock } from "@samsa/env";
 

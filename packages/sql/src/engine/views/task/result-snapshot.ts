@@ -1,4 +1,4 @@
-/** The rows of a view as of one step, while later steps change them. */
+/** A read snapshot for a SELECT: the rows of a view as of one step, while later steps change them. */
 
 import { KafkaError } from "@samsa/client";
 import type { Row } from "../../../common/values/sql-value.ts";

@@ -1,4 +1,4 @@
-/** The difference between the records in a view's topic and the rows of its next version, by the records' keys. */
+/** Finds the records that a handover must publish: the keys where a view's topic and its next version differ. */
 
 import { hash } from "node:crypto";
 import { nullKeyHeaderName, toBufferView, typesHeaderName } from "@samsa/values";

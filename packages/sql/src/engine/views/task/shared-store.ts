@@ -1,4 +1,7 @@
-/** The one store of a consistent view. The first byte of a key names its section, and each operator has its own. */
+/**
+ * Divides the one state store of a consistent view into sections. The first byte of a key names its section, and each
+ * operator has its own.
+ */
 import { bytes } from "@samsa/streams";
 import type { StoreDefinition, StoreRows } from "@samsa/streams/internals";
 import type { PageStorage } from "../../../storage/stores/operator-store.ts";

@@ -1,4 +1,4 @@
-/** The phase of a view and its position in each partition of its sources. A commit writes those that have changed. */
+/** Stores a task's bookkeeping, such as its phase and its input offsets. A commit writes those that have changed. */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import { decodeRowBytes } from "../../../storage/formats/read-row.ts";

@@ -1,4 +1,4 @@
-/** What a view in a shared task writes while it prepares a commit. If it fails, that is undone, and the others commit. */
+/** Logs what a view in a shared task writes for a commit. If the view fails, that is undone, and the others commit. */
 
 import type { PageStorage } from "../../../storage/stores/operator-store.ts";
 

@@ -1,4 +1,4 @@
-/** All operators of a consistent view, from the records of its sources to those of its topic. */
+/** Runs all operators of a consistent view for its `ViewTask`, from the records of its sources to those of its topic. */
 
 import { messageOf } from "@samsa/env";
 import type { StoreContext, WholeSource, WholeTaskContext } from "@samsa/streams/internals";

@@ -1,4 +1,7 @@
-/** What a consistent view declares to its group. Its records pass no node of this topology: see `WholeTask`. */
+/**
+ * Builds the streams topology that a consistent view declares to its group. Its records pass no node of this topology:
+ * see `WholeTask`.
+ */
 import { Builder, bytes } from "@samsa/streams";
 import { addLateRecordListener, type Operator } from "@samsa/streams/internals";
 import { isTypesHeaderEnabled, lateRowsTopicOf } from "../../../language/settings/settings.ts";
@@ -30,7 +33,7 @@ export function buildWholeTopology(
   const plan = query.plan as PlannedView;
   const dataflow = buildViewDataflow(plan, 1);
   const format = viewRecordFormat(target, dataflow.key, isTypesHeaderEnabled(properties));
-  const scans = allNodes(dataflow.root).filter((step) => step.type === "scan");
+  const scans = allNodes(dataflow.root).filter((node) => node.type === "scan");
   const lateRecordsTopic = scans.some(({ isTimed }) => isTimed) && lateRowsTopicOf(properties, target.topic);
   const builder = new Builder(lateRecordsTopic ? { lateRecordsTopic } : {});
   addLateRecordListener(builder, (reason) => log({ doing: "leaving out a late row", reason }));

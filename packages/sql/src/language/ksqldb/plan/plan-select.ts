@@ -71,7 +71,7 @@ export function planProjection(
   if (values.length === 0) throw new StatementError(select, `${into} needs at least one value column.`);
   const columns = values.map(({ expression }) => planExpression(expression, stage.scope, context));
   const keyIndexes = into === undefined ? keyIndexesOf(stage.relation) : undefined;
-  const shown = ({ expression }: ProjectionItem): Pick<OutputColumn, "keyIndex"> =>
+  const keyIndexOf = ({ expression }: ProjectionItem): Pick<OutputColumn, "keyIndex"> =>
     keyIndexes === undefined ? {} : { keyIndex: keyIndexes.get(canonicalExpressionText(expression, stage.relation)) };
   return {
     kind: stage.relation.kind,
@@ -80,7 +80,7 @@ export function planProjection(
     columns: values.map((item, index) => ({
       name: item.name,
       type: columns[index]?.type ?? varcharType,
-      ...shown(item),
+      ...keyIndexOf(item),
     })),
     window: stage.relation.window,
   };

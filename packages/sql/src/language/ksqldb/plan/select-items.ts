@@ -143,9 +143,9 @@ function allColumns(item: AllColumnsItem, relation: Relation, context: PlanConte
 }
 
 function windowNames({ columns }: Relation, node: SyntaxNode): Unnamed[] {
-  const shown: readonly string[] = windowColumnNames;
+  const visible: readonly string[] = windowColumnNames;
   return columns
-    .filter(({ name, isPseudo }) => isPseudo && shown.includes(name))
+    .filter(({ name, isPseudo }) => isPseudo && visible.includes(name))
     .map((column) => ({ name: column.name, expression: columnNode(column, node) }));
 }
 

@@ -1,4 +1,4 @@
-/** Prepares values for the operators, which compare them without their types. */
+/** Checks that values can be grouped or sorted, and adds key columns for types such as `citext`. */
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import type { ValueConversion } from "../../../common/values/casts.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";

@@ -191,9 +191,9 @@ function requireLateralKind(node: JoinedTable, left: Relation, right: Relation):
 
 function joinUsing(node: JoinedTable, left: BoundTable, right: BoundTable): BoundTable {
   const { kind, using = [], at } = node;
-  const shownOf = ({ fields }: BoundTable): Field[] => fields.filter(({ visibility }) => visibility === undefined);
+  const visibleOf = ({ fields }: BoundTable): Field[] => fields.filter(({ visibility }) => visibility === undefined);
   const names =
-    using === "natural" ? shownOf(left).filter((field) => matchingName(shownOf(right), field).length > 0) : using;
+    using === "natural" ? visibleOf(left).filter((field) => matchingName(visibleOf(right), field).length > 0) : using;
   const pairs = names.map(
     (name) => [left, right].map(({ fields }) => requireField(fields, { ...spelling(name), at })) as [Field, Field],
   );

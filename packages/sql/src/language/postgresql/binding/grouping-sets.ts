@@ -1,6 +1,7 @@
 /**
- * All grouping sets share one aggregate. It gets each row once for each set, with the set's number, and with NULL for
- * the keys that the set lacks. A key that all sets have stays as it is, so windows still close.
+ * Plans ROLLUP, CUBE and GROUPING SETS. All grouping sets share one aggregate. It gets each row once for each set, with
+ * the set's number, and with NULL for the keys that the set lacks. A key that all sets have stays as it is, so windows
+ * still close.
  */
 
 import type { FunctionCall } from "../../../common/parser/expression-tree.ts";

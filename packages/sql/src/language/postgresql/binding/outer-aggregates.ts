@@ -1,6 +1,6 @@
 /**
- * An aggregate call in a subquery belongs to the outer query if it has only columns of that, as in
- * `SELECT (SELECT name FROM users WHERE id = max(o.buyer)) FROM orders o`.
+ * Finds the aggregates of an outer query. An aggregate call in a subquery belongs to the outer query if it has only
+ * columns of that, as in `SELECT (SELECT name FROM users WHERE id = max(o.buyer)) FROM orders o`.
  */
 import type { FunctionCall } from "../../../common/parser/expression-tree.ts";
 import type { Query } from "../../../common/parser/query-tree.ts";

@@ -1,4 +1,4 @@
-/** A plain view in FROM. */
+/** Binds a plain (not materialized) view in FROM, by planning its query in that place. */
 
 import type { NamedTable } from "../../../common/parser/query-tree.ts";
 import { conditionOf } from "../../../common/parser/sql-state.ts";

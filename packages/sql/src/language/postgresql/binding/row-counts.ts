@@ -1,4 +1,4 @@
-/** The values of LIMIT and OFFSET. */
+/** Evaluates LIMIT and OFFSET, which can be constants or depend on parameters. */
 
 import type { Query } from "../../../common/parser/query-tree.ts";
 import { visitExpression } from "../../../common/parser/visit.ts";

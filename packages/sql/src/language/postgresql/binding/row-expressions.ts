@@ -1,4 +1,4 @@
-/** Expressions over one row of a source: computed columns, defaults, and the values and conditions of writes. */
+/** Compiles expressions over one row of a source: computed columns, defaults, and those of writes. */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import { defaultSpelling } from "../../../common/parser/names.ts";

@@ -140,18 +140,18 @@ export function spelling({
 
 export function withAlias({ relation, fields, order = [] }: BoundTable, alias: TableAlias | undefined): BoundTable {
   if (alias === undefined) return { relation, fields, order };
-  const shown = fields.filter(({ visibility }) => visibility === undefined);
-  const surplus = alias.columns[shown.length];
+  const visible = fields.filter(({ visibility }) => visibility === undefined);
+  const surplus = alias.columns[visible.length];
   if (surplus !== undefined)
     throw new StatementError(
       surplus,
-      `${spelling(alias.name).written} has only ${shown.length} columns.`,
+      `${spelling(alias.name).written} has only ${visible.length} columns.`,
       "invalid_column_reference",
     );
   const renamed = (field: Field): Field => ({
     ...field,
     table: alias.name.name,
-    ...spelling(alias.columns[shown.indexOf(field)] ?? field),
+    ...spelling(alias.columns[visible.indexOf(field)] ?? field),
   });
   return { relation, fields: fields.map(renamed), order };
 }

@@ -1,4 +1,4 @@
-/** A function that returns rows, such as UNNEST, joins each row with its results. */
+/** Binds set-returning functions such as UNNEST, which join each row with their results. */
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import type { FunctionTable } from "../../../common/parser/query-tree.ts";

@@ -50,7 +50,7 @@ export function bindSource(name: Identifier, { plan, kind, countTable }: BindCon
     relation = extended[0];
     columns.set("ROWTIME", extended[1]);
   }
-  const shown = [...source.columns.map((each) => each.name), ...windowNames].filter(
+  const visible = [...source.columns.map((each) => each.name), ...windowNames].filter(
     (own) => !isGeneratedKey(source, own) && !plan.isPendingColumn?.(source, own),
   );
   const fieldOf = (own: string): Field => ({
@@ -65,9 +65,9 @@ export function bindSource(name: Identifier, { plan, kind, countTable }: BindCon
         : spellings
             .filter((path) => path.toUpperCase().startsWith(`${own}.`))
             .map((path) => path.slice(own.length + 1)),
-    ...(!shown.includes(own) && { visibility: "pseudo" }),
+    ...(!visible.includes(own) && { visibility: "pseudo" }),
   });
-  return { relation, fields: [...new Set([...shown, ...columns.keys()])].map(fieldOf) };
+  return { relation, fields: [...new Set([...visible, ...columns.keys()])].map(fieldOf) };
 }
 
 export function spellingOfColumn({ valueFormat, keyFormat }: DataSource, name: string): string {

@@ -1,4 +1,4 @@
-/** The subqueries whose rows are aggregated before the join: `ARRAY(SELECT …)` and `> ANY (SELECT …)`. */
+/** Plans the subqueries whose rows are aggregated before the join: `ARRAY(SELECT …)` and `> ANY (SELECT …)`. */
 
 import type { SubqueryExpression } from "../../../common/parser/query-tree.ts";
 import { booleanType } from "../../../common/values/sql-type.ts";

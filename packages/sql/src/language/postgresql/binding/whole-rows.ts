@@ -1,6 +1,6 @@
 /**
- * A table's name, or `table.*`, as a value: `json_agg(t)`. It is a hidden STRUCT column, which is computed below the
- * table's joins, so that the padding of an outer join makes the whole row NULL.
+ * Binds a table's name, or `table.*`, as a value: `json_agg(t)`. It is a hidden STRUCT column, which is computed below
+ * the table's joins, so that the padding of an outer join makes the whole row NULL.
  */
 
 import type { ColumnReference, Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
@@ -23,16 +23,16 @@ export function possibleRowNames(query: Query): Set<string> {
 }
 
 export function withWholeRow(bound: BoundTable, { rowNames }: BindContext): BoundTable {
-  const shown = bound.fields.filter(({ visibility }) => visibility === undefined);
+  const visible = bound.fields.filter(({ visibility }) => visibility === undefined);
   // A window's columns come last, and no key of its source determines them.
-  const { table, tableKey } = shown.at(-1) ?? {};
+  const { table, tableKey } = visible.at(-1) ?? {};
   if (table === undefined || !rowNames.has(table.toUpperCase())) return bound;
   const type: SqlType = {
     kind: "STRUCT",
-    fields: shown.map((field) => ({ name: field.written, type: field.column.type })),
+    fields: visible.map((field) => ({ name: field.written, type: field.column.type })),
   };
   const written = `${table.toLowerCase()}.*`;
-  const values = shown.map((field) => columnScalar(field.column));
+  const values = visible.map((field) => columnScalar(field.column));
   const [relation, column] = extend(
     bound.relation,
     computedScalar(written, type, values, (row) => row),

@@ -1,4 +1,4 @@
-/** In a view the clock is three columns, which the operator that follows it appends to each row. */
+/** The three hidden columns in which the clock operator of a view passes `now()` to an expression. */
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { dayOf } from "../expressions/times.ts";

@@ -1,5 +1,6 @@
 /**
- * Finds the parts of an expression that decide when its value changes. Each use of the clock must be inside one of them:
+ * Analyzes an expression with `now()` in a view, to find the parts that decide when its value changes. Each use of the
+ * clock must be inside one of them:
  *
  *     at > now() - interval '7 days'     a comparison with a monotonic side, which changes at a time of its row
  *     extract(dow FROM now())            a value of the calendar, which changes for all rows at once

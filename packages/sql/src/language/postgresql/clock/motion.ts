@@ -1,4 +1,4 @@
-/** Finds the expressions that move in one direction with the clock, and those that change only at whole hours or days. */
+/** Tells if an expression of a view is monotonic in `now()`, or changes only at whole hours or days. */
 import type { Expression, FunctionCall, InfixExpression } from "../../../common/parser/expression-tree.ts";
 import { partsOf } from "../../../common/values/intervals.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";

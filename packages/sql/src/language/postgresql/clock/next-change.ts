@@ -1,4 +1,7 @@
-/** Searches the time at which a value changes. It evaluates the expression itself, so no function needs an inverse. */
+/**
+ * Searches the next time at which an expression with `now()` changes, so a view can schedule its row. It evaluates the
+ * expression itself, so no function needs an inverse.
+ */
 
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { isIdentical } from "../../../storage/stores/row-map.ts";

@@ -94,10 +94,10 @@ export function applyOperator(
   if (result !== undefined) return result;
   const ofTexts = callOnCitext(name, values);
   if (ofTexts !== undefined) return applyOperator(ofTexts.name, ofTexts.values, context);
-  const shown = overloads
+  const signatures = overloads
     .filter((overload) => isInDialect(overload, context))
     .map(({ parameters }) => `(${parameters.join(", ")})`);
-  const hint = /^\w/.test(name) ? `It accepts ${[...new Set(shown)].join(", ")}` : "Use a CAST";
+  const hint = /^\w/.test(name) ? `It accepts ${[...new Set(signatures)].join(", ")}` : "Use a CAST";
   throw conditionError(
     "undefined_function",
     `${name} does not accept (${values.map(({ type }) => typeName(type)).join(", ")}). ${hint}.`,

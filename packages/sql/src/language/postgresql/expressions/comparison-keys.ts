@@ -1,4 +1,4 @@
-/** Stores and operators compare values without their types. A type with another order gives them a key for each value. */
+/** Maps values to keys that compare correctly without their type, as `jsonb`, enums and `citext` need. */
 
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { decimalOfText, type ValueConversion } from "../../../common/values/casts.ts";

@@ -130,7 +130,7 @@ export function combine(quantifier: "ANY" | "ALL", conditions: readonly Compiled
 }
 
 /** Evaluates the operand once for each row, however often `use` refers to it. */
-export function holding(operand: Operand, use: (held: Operand) => CompiledExpression): CompiledExpression {
+export function evaluatingOnce(operand: Operand, use: (operands: Operand) => CompiledExpression): CompiledExpression {
   const cached = operand.map(createCachedOperand);
   const result = use(cached.map(({ value }) => value));
   if (result.isLiteral) return result;
@@ -172,10 +172,10 @@ export function isIn(operand: Operand, list: readonly Operand[]): CompiledExpres
     const isLikeFirst = (item: CompiledExpression): boolean => item.type === first.type && !isUntyped(item);
     if (items.length > 1 && items.every(isLikeFirst)) return isAnyOf(operand[0] as CompiledExpression, items);
   }
-  return holding(operand, (held) =>
+  return evaluatingOnce(operand, (operands) =>
     combine(
       "ANY",
-      list.map((item) => compareRows("=", held, item)),
+      list.map((item) => compareRows("=", operands, item)),
     ),
   );
 }

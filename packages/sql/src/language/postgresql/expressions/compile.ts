@@ -30,7 +30,7 @@ import type { ColumnScope } from "../../expressions/scope.ts";
 import { dialectOf } from "../../settings/statement-version.ts";
 import { rowItems } from "../parser/nodes.ts";
 import { applyOperator, compileStandardCall } from "./calls.ts";
-import { combine, compareRows, holding, isComparison, isDistinct, isIn } from "./comparisons.ts";
+import { combine, compareRows, evaluatingOnce, isComparison, isDistinct, isIn } from "./comparisons.ts";
 import { cast, inZone, isUntyped, numericTypeOf, unify } from "./conversions.ts";
 import { computed, constantOf, lenient, refusingAt } from "./evaluation.ts";
 import { fieldOf } from "./functions/json.ts";
@@ -146,8 +146,8 @@ class StandardCompiler implements ExpressionCompiler {
       case "is distinct":
         return isDistinct(this.#row(node.value), this.#row(node.from));
       case "between":
-        return holding(this.#row(node.value), (held) =>
-          combine("ALL", [compareRows(">=", held, this.#row(node.low)), compareRows("<=", held, this.#row(node.high))]),
+        return evaluatingOnce(this.#row(node.value), (once) =>
+          combine("ALL", [compareRows(">=", once, this.#row(node.low)), compareRows("<=", once, this.#row(node.high))]),
         );
       case "in":
         return isIn(
@@ -163,8 +163,8 @@ class StandardCompiler implements ExpressionCompiler {
       case "cast":
         return this.#compileCast(node);
       case "case":
-        return holding(node.subject === undefined ? [] : this.#row(node.subject), (held) =>
-          this.#compileCase(node, held),
+        return evaluatingOnce(node.subject === undefined ? [] : this.#row(node.subject), (once) =>
+          this.#compileCase(node, once),
         );
       case "array": {
         const { type, values } = unify(this.#all(node.items));

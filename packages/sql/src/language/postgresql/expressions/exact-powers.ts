@@ -14,7 +14,7 @@ import { dialectOf } from "../../settings/statement-version.ts";
 import { cast, numericTypeOf } from "./conversions.ts";
 import { computed, constantOf, strict } from "./evaluation.ts";
 import { applyOverloads } from "./overloads.ts";
-import { shownDecimal } from "./quotients.ts";
+import { withDisplayScale } from "./quotients.ts";
 
 const arithmetic = /^(?:[-+*/]|ABS|FLOOR|CEIL|CEILING|ROUND|TRUNC)$/;
 /** Bounds the work for one row. */
@@ -74,7 +74,7 @@ function compileExact(
 }
 
 function exactPower(given: bigint, type: DecimalSqlType, exponent: number): bigint | null {
-  const { digits, scale } = shownDecimal(given, type);
+  const { digits, scale } = withDisplayScale(given, type);
   const count = Math.abs(exponent);
   const isFeasible = Number.isInteger(count) && count * String(digits).length <= powerDigitsMax;
   if (!isFeasible || !isModerate(doubleOfDecimal(digits, scale) ** exponent)) return null;

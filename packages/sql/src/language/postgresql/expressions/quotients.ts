@@ -16,7 +16,7 @@ export function numericDivision(top: DecimalSqlType, bottom: DecimalSqlType): Di
   return {
     type: { ...numericType, ...decimalType(top.precision - top.scale + bottom.scale, scale) },
     divide(dividend, divisor) {
-      const [one, other] = [shownDecimal(dividend, top), shownDecimal(divisor, bottom)];
+      const [one, other] = [withDisplayScale(dividend, top), withDisplayScale(divisor, bottom)];
       const [first, second] = [leadingGroup(one), leadingGroup(other)];
       const weight = first.weight - second.weight - Number(first.value <= second.value);
       const places = Math.min(scale, Math.max(16 - 4 * weight, one.scale, other.scale));
@@ -26,7 +26,7 @@ export function numericDivision(top: DecimalSqlType, bottom: DecimalSqlType): Di
   };
 }
 
-export function shownDecimal(digits: bigint, { scale, variant }: DecimalSqlType): Decimal {
+export function withDisplayScale(digits: bigint, { scale, variant }: DecimalSqlType): Decimal {
   if (variant !== "numeric") return { digits, scale };
   const zeros = Math.min(scale, /0*$/.exec(String(digits))?.[0].length ?? 0);
   return { digits: digits / powerOfTen(zeros), scale: scale - zeros };

@@ -1,6 +1,6 @@
 /**
- * Views and computed columns that a session outside UTC creates. They compute in UTC. Only their casts use the zone, as
- * in 0.10, so whatever else depends on it is refused.
+ * Handles time zones in the views and computed columns that a session outside UTC creates. They compute in UTC. Only
+ * their casts use the zone, as in 0.10, so whatever else depends on it is refused.
  */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";

@@ -1,4 +1,4 @@
-/** The nodes for syntax that has none of its own. */
+/** Builds and inspects the syntax that the parser stores as calls, such as operators, `$1` and `(a, b)`. */
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import type { FromItem, QueryBody } from "../../../common/parser/query-tree.ts";

@@ -1,4 +1,7 @@
-/** What a condition says about the values of columns. It can let more rows pass than the condition, but never fewer. */
+/**
+ * The ranges of column values that a condition allows, from which an index scan is chosen. They can let more rows pass
+ * than the condition, but never fewer.
+ */
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import type { Column } from "./scalar.ts";
 

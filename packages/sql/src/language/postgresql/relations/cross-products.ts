@@ -1,4 +1,4 @@
-/** The joins that compare all pairs of their rows. */
+/** Finds the joins that compare all pairs of their rows, so that rules can avoid them and CREATE can warn. */
 import type { Join, Relation } from "./relation.ts";
 import { isSubset } from "./scalar.ts";
 import { inputsOf } from "./traverse.ts";

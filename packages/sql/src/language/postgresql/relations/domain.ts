@@ -1,4 +1,4 @@
-/** A domain has each combination of some columns' values once. A plan runs over it in place of all the rows. */
+/** Builds the domain of a correlated subquery: the distinct outer values, for which it then runs all at once. */
 
 import { aggregate, rename } from "./build.ts";
 import { withFacts } from "./facts.ts";

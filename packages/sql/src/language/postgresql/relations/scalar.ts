@@ -90,8 +90,8 @@ export function mirrored<Operand>({ operator, left, right }: Comparison<Operand>
   return { operator: comparisons[operator].mirror, left: right, right: left };
 }
 
-export function labelOf(shown: Column | Scalar): string {
-  return shown.label ?? ("name" in shown ? shown.name : shown.text);
+export function labelOf(item: Column | Scalar): string {
+  return item.label ?? ("name" in item ? item.name : item.text);
 }
 
 export function readsClock({ clock }: Scalar): boolean {

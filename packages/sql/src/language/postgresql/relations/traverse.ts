@@ -1,4 +1,4 @@
-/** The inputs of a node, and the columns that it reads. */
+/** Walks and rewrites a tree of relations for the rules, and limits its size. */
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { withFacts } from "./facts.ts";

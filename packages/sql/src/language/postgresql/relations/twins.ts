@@ -1,6 +1,7 @@
 /**
- * Twins are relations with the same rows, whose columns correspond by position: the scans of one source, and the parts of
- * a WITH query in its uses. Relations never change, so one that a rule has rewritten is a new one, and nobody's twin.
+ * Tracks common subplans, so that a view keeps their state once. Twins are relations with the same rows, whose columns
+ * correspond by position: the scans of one source, and the parts of a WITH query in its uses. Relations never change,
+ * so one that a rule has rewritten is a new one, and nobody's twin.
  */
 import type { Relation } from "./relation.ts";
 import { inputsOf } from "./traverse.ts";

@@ -1,4 +1,4 @@
-/** Whether a tsvector matches a tsquery. */
+/** Evaluates the operator `@@`: whether a tsvector matches a tsquery. */
 import type { SearchQuery, SearchTerm } from "./tsquery.ts";
 import type { Occurrence, SearchVector } from "./tsvector.ts";
 
@@ -50,15 +50,15 @@ function locate(vector: SearchVector, query: SearchQuery): Places {
   }
   const [left, right] = [locate(vector, query.left), locate(vector, query.right)];
   const shift = query.operator === "<" ? left.width + query.distance : 0;
-  const holdsAt = (start: number): boolean => {
+  const isValidAt = (start: number): boolean => {
     const [one, other] = [
       left.starts.has(start) !== left.isInverted,
       right.starts.has(start + shift) !== right.isInverted,
     ];
     return query.operator === "|" ? one || other : one && other;
   };
-  const isInverted = holdsAt(Number.POSITIVE_INFINITY);
+  const isInverted = isValidAt(Number.POSITIVE_INFINITY);
   const candidates = [...left.starts, ...Array.from(right.starts, (start) => start - shift)];
-  const starts = new Set(candidates.filter((start) => holdsAt(start) !== isInverted));
+  const starts = new Set(candidates.filter((start) => isValidAt(start) !== isInverted));
   return { starts, isInverted, width: isInverted || starts.size > 0 ? Math.max(left.width, shift + right.width) : 0 };
 }

@@ -1,5 +1,5 @@
 /**
- * The changes of a migration:
+ * Parses ALTER TABLE and REFRESH TABLE:
  *
  *     ALTER TABLE | STREAM [IF EXISTS] [ONLY] name change, …
  *

@@ -1,5 +1,5 @@
 /**
- * Columns and constraints in PostgreSQL's syntax:
+ * Parses columns and constraints in PostgreSQL's syntax:
  *
  *     name type [NOT NULL] [DEFAULT value] [PRIMARY KEY] [UNIQUE] [CHECK (…)] [REFERENCES …] [GENERATED …]
  *     name [type] AS expression

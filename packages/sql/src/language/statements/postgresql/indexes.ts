@@ -1,4 +1,6 @@
 /**
+ * Parses the statements for indexes:
+ *
  *     CREATE [UNIQUE] INDEX [CONCURRENTLY] [[IF NOT EXISTS] name] ON view [USING btree] (column [DESC] [NULLS LAST], …)
  *     DROP INDEX [CONCURRENTLY] [IF EXISTS] name, …
  */

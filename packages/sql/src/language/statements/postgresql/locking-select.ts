@@ -1,4 +1,4 @@
-/** `SELECT … FROM table … FOR [NO KEY] UPDATE [OF table]`. It is a write, which changes none of the rows that it locks. */
+/** Parses `SELECT … FOR [NO KEY] UPDATE [OF table]`. It is a write, which changes none of the rows that it locks. */
 
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import { readQuery } from "../../postgresql/parser/query.ts";

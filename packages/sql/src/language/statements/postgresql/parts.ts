@@ -1,4 +1,4 @@
-/** The names and expressions in statements of the dialect `postgresql`. */
+/** Parsing helpers that the statements of the dialect `postgresql` share: names, expressions and skipped parts. */
 import type { WrittenExpression } from "../../../common/parser/columns.ts";
 import type { Grammar, TokenReader } from "../../../common/parser/token-reader.ts";
 import type { Identifier } from "../../../common/parser/tree.ts";

@@ -1,4 +1,4 @@
-/** A dump has a statement without effect for each of its objects. It asks for few messages, so each reason is named once. */
+/** Drops repeated "has no effect" notices in a session that asks for few messages, as a dump's script does. */
 
 export class RepeatedNotices {
   readonly #reasons = new Set<string>();

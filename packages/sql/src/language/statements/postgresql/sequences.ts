@@ -1,4 +1,4 @@
-/** The parts of sequences that serial columns have: a name, a START and a RESTART. */
+/** Parses what serial columns support of sequences: a name, a START and a RESTART. */
 import type { ColumnDefinition } from "../../../common/parser/columns.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import { inOwnDialect, isAtStatementEnd } from "./parts.ts";

@@ -1,4 +1,4 @@
-/** The table that takes the place of a database's table in a test. */
+/** Prints a CREATE TABLE that replaces an imported table in a user's tests, for the command line. */
 import { printColumnDefinition } from "../../../common/parser/columns.ts";
 import { printAsWritten } from "../../../common/parser/names.ts";
 import { readSourceProperties } from "../../sources/source-properties.ts";

@@ -1,4 +1,7 @@
-/** The statements of migrations that have no effect here. Each gives a notice, so that a schema can be run as it is. */
+/**
+ * Parses the statements of migrations that have no effect here. Each gives a notice, so that a schema can be run as it
+ * is.
+ */
 
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";

@@ -11,7 +11,7 @@ import { resolveType } from "../../../common/values/resolve-type.ts";
 import { isSameType } from "../../../common/values/sql-type.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import { followsDatabase } from "../../../engine/catalogue/database-columns.ts";
-import { earlierTypeNotice, readersOfColumn } from "../../../engine/catalogue/replacement-checks.ts";
+import { earlierTypeWarning, readersOfColumn } from "../../../engine/catalogue/replacement-checks.ts";
 import { hasAllValuesOf, isWiderKey } from "../../../engine/catalogue/wider-types.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { readSourceProperties } from "../../../language/sources/source-properties.ts";
@@ -140,7 +140,7 @@ function migrate(
     const mayChange = isFollowing && (role !== "key" || (old.kind === "TABLE" && isWiderKey(nextType, type)));
     if (!mayChange && !fits(nextType, type)) refuse(`${subject} is ${from} here, but ${to}`);
     const readers = readersOfColumn(old, name, catalogue);
-    if (readers.length > 0) notices.push(earlierTypeNotice(subject, String(from), String(to), readers));
+    if (readers.length > 0) notices.push(earlierTypeWarning(subject, String(from), String(to), readers));
     return [{ ...column, dataType: next.dataType }];
   });
   if ([...added].some(({ role }) => role !== undefined)) refuse(`The key of ${table} has changed`);

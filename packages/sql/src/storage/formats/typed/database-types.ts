@@ -1,4 +1,4 @@
-/** The columns of a database's table in the dialect `postgresql`, and the names that its types have in a database. */
+/** Maps the types in a connector's records to those of the dialect `postgresql`, and back to a database's names. */
 import type { AnnotatedType } from "@samsa/registry/types";
 import { type ColumnSqlType, isNestedType } from "@samsa/values";
 import { readPostgresqlType } from "../../../common/parser/postgresql-types.ts";

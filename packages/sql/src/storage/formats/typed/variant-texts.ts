@@ -1,4 +1,4 @@
-/** A schema's codec gets PostgreSQL's types as texts, which convert to any unit and scale without a loss. */
+/** Converts PostgreSQL's types to and from texts for a schema's codec, so that no unit or scale loses digits. */
 import { findCast, identityConversion, type ValueConversion } from "../../../common/values/casts.ts";
 import { trimIfValidJson } from "../../../common/values/json-parts.ts";
 import { isJsonType, mapScalarSqlTypes } from "../../../common/values/postgresql-types.ts";

@@ -1,5 +1,6 @@
 /**
- * Sorted entries that never change, as one row of a store. They are searched in their bytes, without parsing the others.
+ * A block of the LSM tree: sorted entries that never change, as one row of a store. They are searched in their bytes,
+ * without parsing the others.
  *
  *     version | entry … | the start of each entry | number of deletions | number of entries
  *

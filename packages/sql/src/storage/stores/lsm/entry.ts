@@ -1,6 +1,7 @@
 /**
- * An entry has the length of its key, the key, and a value unless it is a deletion. The length is one byte, or 255 and
- * four bytes. Entries are compared and copied where they are, because a string or a slice costs more than a search.
+ * The byte format of a key and its value in the LSM tree. An entry has the length of its key, the key, and a value
+ * unless it is a deletion. The length is one byte, or 255 and four bytes. Entries are compared and copied where they
+ * are, because a string or a slice costs more than a search.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";

@@ -1,4 +1,7 @@
-/** What the memtable and the runs have in common. Each is its own cursor, which is valid until its next use. */
+/**
+ * The cursor interface that the memtable and the runs of the LSM tree share. Each is its own cursor, which is valid
+ * until its next use.
+ */
 import type { Entry } from "./entry.ts";
 
 export type Direction = 1 | -1;

@@ -1,6 +1,6 @@
 /**
- * The newest changes of a store: a log of their bytes, and its positions in the order of the keys. Each item of the log
- * is the size of an entry in four little-endian bytes, and the entry.
+ * The memtable of the LSM tree has the newest changes: a log of their bytes, and its positions in the order of the
+ * keys. Each item of the log is the size of an entry in four little-endian bytes, and the entry.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";

@@ -1,4 +1,7 @@
-/** Blocks in the order of their keys. The last key of each is in memory, so a search reads one of them. */
+/**
+ * A sorted run of the LSM tree: blocks in the order of their keys. The last key of each is in memory, so a search reads
+ * one of them.
+ */
 
 import assert from "node:assert";
 import { decodeRowBytes } from "../../formats/read-row.ts";

@@ -9,7 +9,7 @@ import type { Argument, Overload } from "../../../expressions/calls/overload.ts"
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import { compileNot } from "../../../expressions/logic.ts";
 import { comparisonKeyOf } from "../comparison-keys.ts";
-import { compare, holding, isComparison, quantify } from "../comparisons.ts";
+import { compare, evaluatingOnce, isComparison, quantify } from "../comparisons.ts";
 import { cast, isUntyped, sharedType, unify, withoutModifiers } from "../conversions.ts";
 import { constantOf, lenient, strict } from "../evaluation.ts";
 import { added, prepared, simple } from "../overloads.ts";
@@ -42,10 +42,10 @@ function quantified(quantifier: "ANY" | "ALL"): Overload {
       throw conditionError("undefined_function", `${operator} requires texts.`);
     let current: SqlValue = null;
     const item = { type: value.type, evaluate: () => current };
-    return holding([value], ([held = value]) => {
+    return evaluatingOnce([value], ([subject = value]) => {
       const positive = isComparison(operator)
-        ? compare(operator, held, item)
-        : like(operator.replace("NOT ", ""), held, item);
+        ? compare(operator, subject, item)
+        : like(operator.replace("NOT ", ""), subject, item);
       const { evaluate } = operator.startsWith("NOT") ? compileNot(positive) : positive;
       const test = (each: SqlValue, row: Row): SqlValue => {
         current = each;

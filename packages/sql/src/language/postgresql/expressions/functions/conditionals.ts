@@ -2,7 +2,7 @@
 
 import type { Overload } from "../../../expressions/calls/overload.ts";
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
-import { compare, holding, testOf } from "../comparisons.ts";
+import { compare, evaluatingOnce, testOf } from "../comparisons.ts";
 import { unify } from "../conversions.ts";
 import { computed, lenient } from "../evaluation.ts";
 import { added, prepared } from "../overloads.ts";
@@ -24,10 +24,10 @@ export const conditionalFunctions: readonly Overload[] = [
     // A number keeps its own size and scale.
     const kept =
       value.type.kind === type.kind || (value.type.kind === "INT" && type.kind === "BIGINT") ? value : values[0];
-    return holding([kept], ([held = kept]) =>
+    return evaluatingOnce([kept], ([subject = kept]) =>
       lenient(
         kept.type.variant === "varchar" ? types.text : kept.type,
-        [held, compare("=", held, other)],
+        [subject, compare("=", subject, other)],
         ([one = null, isSame]) => (isSame ? null : one),
       ),
     );

@@ -20,37 +20,37 @@ import { fieldReader } from "./time-fields.ts";
 interface TemplateField {
   readonly unit: string;
   readonly width: number;
-  readonly shown?: (value: number) => number;
+  readonly toDisplay?: (value: number) => number;
   /** The first name is that of 1. */
   readonly names?: readonly string[] | undefined;
 }
 
 const [months, days] = [calendarNamesByLetter.get("M"), calendarNamesByLetter.get("E")];
-const hour12: TemplateField = { unit: "hour", width: 2, shown: (hour) => hour % 12 || 12 };
+const hour12: TemplateField = { unit: "hour", width: 2, toDisplay: (hour) => hour % 12 || 12 };
 const halfDay: TemplateField = {
   unit: "hour",
   width: 2,
-  shown: (hour) => (hour % 24 < 12 ? 1 : 2),
+  toDisplay: (hour) => (hour % 24 < 12 ? 1 : 2),
   names: ["AM", "PM"],
 };
 
 /** A keyword is before the shorter ones that it starts with. */
 const fields: Readonly<Record<string, TemplateField>> = {
   YYYY: { unit: "year", width: 4 },
-  YY: { unit: "year", width: 2, shown: (year) => year % 100 },
+  YY: { unit: "year", width: 2, toDisplay: (year) => year % 100 },
   IYYY: { unit: "isoyear", width: 4 },
   Q: { unit: "quarter", width: 1 },
   MONTH: { unit: "month", width: 9, names: months?.long },
   MON: { unit: "month", width: 3, names: months?.short },
   MM: { unit: "month", width: 2 },
   IW: { unit: "week", width: 2 },
-  WW: { unit: "doy", width: 2, shown: (day) => Math.ceil(day / 7) },
-  W: { unit: "day", width: 1, shown: (day) => Math.ceil(day / 7) },
-  DAY: { unit: "dow", width: 9, shown: (day) => day + 1, names: days?.long },
-  DY: { unit: "dow", width: 3, shown: (day) => day + 1, names: days?.short },
+  WW: { unit: "doy", width: 2, toDisplay: (day) => Math.ceil(day / 7) },
+  W: { unit: "day", width: 1, toDisplay: (day) => Math.ceil(day / 7) },
+  DAY: { unit: "dow", width: 9, toDisplay: (day) => day + 1, names: days?.long },
+  DY: { unit: "dow", width: 3, toDisplay: (day) => day + 1, names: days?.short },
   DDD: { unit: "doy", width: 3 },
   DD: { unit: "day", width: 2 },
-  D: { unit: "dow", width: 1, shown: (day) => day + 1 },
+  D: { unit: "dow", width: 1, toDisplay: (day) => day + 1 },
   ID: { unit: "isodow", width: 1 },
   HH24: { unit: "hour", width: 2 },
   HH12: hour12,
@@ -58,9 +58,9 @@ const fields: Readonly<Record<string, TemplateField>> = {
   AM: halfDay,
   PM: halfDay,
   MI: { unit: "minute", width: 2 },
-  SS: { unit: "second", width: 2, shown: Math.trunc },
-  MS: { unit: "millisecond", width: 3, shown: (ms) => Math.trunc(ms % 1000) },
-  US: { unit: "microsecond", width: 6, shown: (micros) => micros % 1e6 },
+  SS: { unit: "second", width: 2, toDisplay: Math.trunc },
+  MS: { unit: "millisecond", width: 3, toDisplay: (ms) => Math.trunc(ms % 1000) },
+  US: { unit: "microsecond", width: 6, toDisplay: (micros) => micros % 1e6 },
 };
 
 /** `isBare` is the prefix FM, which removes the padding. */
@@ -86,7 +86,7 @@ function readTemplate(template: string): (string | Keyword)[] {
 }
 
 function keywordWriter(
-  { shown, names, key, written, isBare, ...field }: Keyword,
+  { toDisplay, names, key, written, isBare, ...field }: Keyword,
   read: (value: never) => number,
 ): (value: never) => string {
   const width = isBare && key !== "MS" && key !== "US" ? 0 : field.width;
@@ -95,7 +95,7 @@ function keywordWriter(
     return (written === key.toLowerCase() ? name.toLowerCase() : name).padEnd(width);
   });
   return (value) => {
-    const number = shown === undefined ? read(value) : shown(read(value));
+    const number = toDisplay === undefined ? read(value) : toDisplay(read(value));
     return texts?.[number - 1] ?? (number < 0 ? `-${padded(-number, width)}` : padded(number, width));
   };
 }
