@@ -2,6 +2,7 @@
  * The sending end of a connection. It keeps two results of each query: the one that the client has, and the newest. So
  * a slow client skips steps, and nothing queues up for it. A large event is sent in pieces.
  */
+
 import { HeldRows, lengthOf, type RowHolder } from "./held-rows.ts";
 import {
   type AddedQuery,
@@ -16,6 +17,8 @@ import {
   type Update,
 } from "./protocol.ts";
 import { inPieces, withCommas } from "./text-pieces.ts";
+import type { Transitions } from "./transitions.ts";
+import { assertTransition } from "./transitions.ts";
 
 interface SentQuery extends Pick<AddedQuery, "id" | "digest" | "notice"> {
   sent?: LiveResult;
@@ -31,6 +34,14 @@ interface EncodedFrame {
   readonly edits?: readonly string[];
 }
 
+type State = "quiet" | "event due" | "closed";
+
+const transitions: Transitions<State> = {
+  quiet: ["quiet", "event due", "closed"],
+  "event due": ["quiet", "closed"],
+  closed: ["closed"],
+};
+
 /** Most steps change few rows, and so many searches cost less than a Map of all rows. */
 const searchesMax = 8;
 
@@ -43,7 +54,7 @@ export class EventStream implements RowHolder {
   readonly #heldRows: HeldRows;
   readonly #eventLengthMax: number;
   readonly #due = new Set<SentQuery>();
-  #state: "quiet" | "event due" | "closed" = "quiet";
+  #state: State = "quiet";
   #heartbeat: { cancel(): void } | undefined;
   /** Set while the client waits for an event. */
   #wake: (() => void) | undefined;
@@ -93,7 +104,7 @@ export class EventStream implements RowHolder {
       });
     this.#wake = undefined;
     if (this.#state === "closed") return undefined;
-    this.#state = "quiet";
+    this.#become("quiet");
     const frames: EncodedFrame[] = [];
     let length = 0;
     for (const query of this.#due) {
@@ -115,7 +126,7 @@ export class EventStream implements RowHolder {
 
   /** An event that has begun is still finished. */
   close(): void {
-    this.#state = "closed";
+    this.#become("closed");
     this.#heartbeat?.cancel();
     for (const id of this.queries.keys()) this.remove(id);
     this.#wake?.();
@@ -126,7 +137,7 @@ export class EventStream implements RowHolder {
   }
 
   protected readonly requestEvent = (): void => {
-    if (this.#state === "quiet") this.#state = "event due";
+    if (this.#state === "quiet") this.#become("event due");
     this.#wake?.();
   };
 
@@ -141,6 +152,11 @@ export class EventStream implements RowHolder {
   /** Returns the frames that must not overtake an update. They are only asked for when no query is due. */
   protected lastFrames(): Frame[] {
     return [];
+  }
+
+  #become(state: State): void {
+    assertTransition(transitions, this.#state, state);
+    this.#state = state;
   }
 
   #beat(): void {

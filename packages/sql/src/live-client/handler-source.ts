@@ -4,6 +4,7 @@
  *
  *     streaming ── a heartbeat is late ──▶ polling ── the start of a response arrives long before its end ──▶ streaming
  */
+
 import { applyFrame, type Endpoint, readEvents, replaced, retryDelayMs, silenceMsMax, streamOf } from "./endpoint.ts";
 import {
   digestOf,
@@ -20,6 +21,8 @@ import {
   type Timers,
   type Update,
 } from "./protocol.ts";
+import type { Transitions } from "./transitions.ts";
+import { assertTransition } from "./transitions.ts";
 
 export interface HandlerSourceOptions {
   readonly together?: boolean | undefined;
@@ -49,6 +52,19 @@ interface Connection {
   state: "opening" | "outdated" | "open";
 }
 
+type State =
+  | { readonly state: "idle" }
+  | { readonly state: "scheduled"; readonly timer: { cancel(): void } }
+  | Connection;
+
+const transitions: Transitions<State["state"]> = {
+  idle: ["idle", "scheduled"],
+  scheduled: ["idle", "opening"],
+  opening: ["idle", "outdated", "open"],
+  outdated: ["idle", "outdated", "open"],
+  open: ["idle", "open"],
+};
+
 /** A stream is taken for buffered after these times. */
 const firstSilenceMs = heartbeatMs;
 const laterSilenceMs = heartbeatMs + 2000;
@@ -61,8 +77,7 @@ export class HandlerSource implements LiveSource {
   readonly #timers: Timers;
   readonly #queries = new Map<number, FollowedQuery>();
   readonly #waiters = new Set<FreshWaiter>();
-  #connection: Connection | undefined;
-  #nextRequest: { cancel(): void } | undefined;
+  #connection: State = { state: "idle" };
   /** Set from a refused login until a frame arrives. */
   #isDenied = false;
   #failures = 0;
@@ -81,7 +96,7 @@ export class HandlerSource implements LiveSource {
     const id = ++this.#lastId;
     this.#queries.set(id, { query, listener });
     // A new query often follows a login.
-    if (this.#isDenied && this.#connection === undefined) this.#schedule(0);
+    if (this.#isDenied && !("ending" in this.#connection)) this.#schedule(0);
     else this.#reopen();
     return () => {
       this.#queries.delete(id);
@@ -113,29 +128,34 @@ export class HandlerSource implements LiveSource {
     if (settled.length > 0 && this.#waiters.size > 0) this.#reopen();
   }
 
+  #become(next: State): void {
+    assertTransition(transitions, this.#connection.state, next.state);
+    this.#connection = next;
+  }
+
   #reopen(): void {
     const connection = this.#connection;
-    if (connection !== undefined && connection.state !== "open" && !connection.isPoll) connection.state = "outdated";
-    else if (this.#nextRequest === undefined) this.#schedule(0);
+    if ("ending" in connection && connection.state !== "open" && !connection.isPoll) advance(connection, "outdated");
+    else if (connection.state !== "scheduled") this.#schedule(0);
   }
 
   #disconnect(): void {
-    this.#connection?.ending.abort(replaced);
-    this.#nextRequest?.cancel();
-    this.#connection = this.#nextRequest = undefined;
+    if ("ending" in this.#connection) this.#connection.ending.abort(replaced);
+    if (this.#connection.state === "scheduled") this.#connection.timer.cancel();
+    this.#become({ state: "idle" });
   }
 
   #schedule(delayMs: number, timeoutMs: number = silenceMsMax): void {
     this.#disconnect();
-    if (this.#queries.size > 0) this.#nextRequest = this.#timers.setTimer(delayMs, () => void this.#connect(timeoutMs));
+    if (this.#queries.size === 0) return;
+    this.#become({ state: "scheduled", timer: this.#timers.setTimer(delayMs, () => void this.#connect(timeoutMs)) });
   }
 
   async #connect(timeoutMs: number): Promise<void> {
     const isPoll = this.#options.poll === true || this.#isBuffered;
     const [ending, waiters] = [new AbortController(), [...this.#waiters]];
     const connection: Connection = { ending, isPoll, waiters, state: "opening" };
-    this.#connection = connection;
-    this.#nextRequest = undefined;
+    this.#become(connection);
     let timers: { cancel(): void }[] = [];
     const watchSilence = (streamMs: number, pollMs: number, bytes: number): void => {
       for (const timer of timers) timer.cancel();
@@ -182,7 +202,7 @@ export class HandlerSource implements LiveSource {
   /** A listener can change the queries, but an event is taken whole unless they have all ended. */
   #take(frames: readonly Frame[], connection: Connection): void {
     const { state, waiters } = connection;
-    connection.state = "open";
+    advance(connection, "open");
     for (const frame of frames)
       if (frame === "renew") this.#schedule(0);
       else if (frame === "waiting") continue;
@@ -218,4 +238,9 @@ export class HandlerSource implements LiveSource {
     for (const [id, each] of [...this.#queries]) if (this.#queries.has(id)) this.#update(each, failure);
     if (isNewDenial) this.#options.onDenied?.();
   }
+}
+
+function advance(connection: Connection, state: "outdated" | "open"): void {
+  assertTransition(transitions, connection.state, state);
+  connection.state = state;
 }

@@ -89,8 +89,9 @@ export function createLiveHandler<User, Queries, Context = unknown>(
 
 class NamedQueryServer<User, Context> {
   readonly #options: Required<LiveHandlerOptions<User, unknown, Context>>;
-  /** The functions that end the open streams; undefined once the handler is closed. */
-  #streams: Set<() => void> | undefined = new Set();
+  /** The functions that end the open streams. */
+  readonly #streams = new Set<() => void>();
+  #state: "open" | "closed" = "open";
   readonly #heldRows = new HeldRows();
   #lastReported: { readonly message: string; readonly timeMs: number } | undefined;
 
@@ -119,8 +120,8 @@ class NamedQueryServer<User, Context> {
   }
 
   close(): void {
-    for (const end of this.#streams ?? []) end();
-    this.#streams = undefined;
+    for (const end of this.#streams) end();
+    this.#state = "closed";
   }
 
   async #resolve(text: QueryText, user: User): Promise<LiveQuery<unknown>> {
@@ -139,7 +140,7 @@ class NamedQueryServer<User, Context> {
     const resolved = await Promise.all(
       added.map(({ query }) => this.#resolve(query, user).catch((error) => this.#failureOf(error))),
     );
-    if (this.#streams === undefined || request.signal.aborted)
+    if (this.#state === "closed" || request.signal.aborted)
       throw new Refusal("unavailable", "The server is shutting down.");
     const stream = new PageStream(body, resolved, (error) => this.#conceal(error), realTimers, this.#heldRows);
     const { recheckMs } = this.#options;
@@ -153,11 +154,11 @@ class NamedQueryServer<User, Context> {
   #bodyOf(stream: PageStream, lifeMs: number, signal: AbortSignal): ReadableStream<Uint8Array> {
     const end = (): void => {
       clearTimeout(timer);
-      this.#streams?.delete(end);
+      this.#streams.delete(end);
       stream.close();
     };
     const timer = setTimeout(end, lifeMs);
-    this.#streams?.add(end);
+    this.#streams.add(end);
     signal.addEventListener("abort", end);
     let isInEvent = false;
     const pull = async (controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> => {

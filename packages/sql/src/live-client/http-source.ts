@@ -3,6 +3,7 @@
  * server adds queries to the stream that it has for this client, or else opens one. So there is one for each server,
  * and a further query costs the same beside thousands.
  */
+
 import {
   applyFrame,
   Endpoint,
@@ -29,6 +30,8 @@ import {
   type Timers,
   type Update,
 } from "./protocol.ts";
+import type { Transitions } from "./transitions.ts";
+import { assertTransition } from "./transitions.ts";
 
 interface FollowedQuery {
   readonly query: QueryText;
@@ -50,6 +53,19 @@ interface Stream {
   readonly frontiers: Map<number, Frontier>;
 }
 
+/** The next request or the current one. A new query ends the wait after a denial, because it often follows a login. */
+interface RequestState {
+  readonly name: "idle" | "scheduled" | "denied" | "sending";
+  readonly cancel?: () => void;
+}
+
+const transitions: Transitions<RequestState["name"]> = {
+  idle: ["idle", "scheduled", "denied"],
+  scheduled: ["idle", "sending"],
+  denied: ["idle", "sending"],
+  sending: ["idle"],
+};
+
 /** The queries of one request. */
 const addedMax = 500;
 
@@ -60,10 +76,7 @@ export class HttpSource implements LiveSource {
   readonly #waiting = new Set<FollowedQuery>();
   readonly #sent = new Map<number, FollowedQuery>();
   readonly #streams = new Set<Stream>();
-  /** The next request or the current one. */
-  #request: { cancel(): void } | undefined;
-  /** It is `#request` while that waits after a denial. A new query ends the wait, because it often follows a login. */
-  #retryAfterDenial: unknown;
+  #request: RequestState = { name: "idle" };
   #lastId = 0;
   #failures = 0;
 
@@ -76,7 +89,7 @@ export class HttpSource implements LiveSource {
   follow(query: QueryText, listener: (update: Update) => void): () => void {
     const followed: FollowedQuery = { query, listener, id: 0 };
     this.#waiting.add(followed);
-    if (this.#request === this.#retryAfterDenial) this.#cancelRequest();
+    if (this.#request.name === "denied") this.#cancelRequest();
     this.#schedule(0);
     return () => {
       const { id, stream } = followed;
@@ -103,21 +116,29 @@ export class HttpSource implements LiveSource {
     });
   }
 
-  #cancelRequest(): void {
-    this.#request?.cancel();
-    this.#request = undefined;
+  #become(state: RequestState): void {
+    assertTransition(transitions, this.#request.name, state.name);
+    this.#request = state;
   }
 
-  #schedule(delayMs: number): void {
-    if (this.#waiting.size > 0 || [...this.#streams].some(({ removed }) => removed.length > 0))
-      this.#request ??= this.#timers.setTimer(delayMs, () => void this.#send());
+  #cancelRequest(): void {
+    const { cancel } = this.#request;
+    this.#become({ name: "idle" });
+    cancel?.();
+  }
+
+  #schedule(delayMs: number, name: "scheduled" | "denied" = "scheduled"): void {
+    const hasWork = this.#waiting.size > 0 || [...this.#streams].some(({ removed }) => removed.length > 0);
+    if (!hasWork || this.#request.name !== "idle") return;
+    const timer = this.#timers.setTimer(delayMs, () => void this.#send());
+    this.#become({ name, cancel: () => timer.cancel() });
   }
 
   async #send(): Promise<void> {
     const ending = new AbortController();
     const timeout = this.#abortAfterSilence(ending);
-    const request = { cancel: () => ending.abort() };
-    this.#request = request;
+    const request: RequestState = { name: "sending", cancel: () => ending.abort() };
+    this.#become(request);
     for (const stream of this.#streams) if (stream.id === null) this.#end(stream);
     const added = [...this.#waiting].slice(0, addedMax);
     for (const each of added) {
@@ -141,9 +162,8 @@ export class HttpSource implements LiveSource {
     }
     timeout.cancel();
     if (this.#request !== request) return this.#schedule(delayMs);
-    this.#request = undefined;
-    this.#schedule(delayMs);
-    if (failure?.error === "denied") this.#retryAfterDenial = this.#request;
+    this.#become({ name: "idle" });
+    this.#schedule(delayMs, failure?.error === "denied" ? "denied" : "scheduled");
   }
 
   async #add(added: readonly FollowedQuery[], ending: AbortController): Promise<void> {

@@ -1,4 +1,5 @@
 /** The events of one response of a handler. */
+
 import { EventStream } from "./event-stream.ts";
 import type { HeldRows } from "./held-rows.ts";
 import type { LiveQuery } from "./live-query.ts";
@@ -14,8 +15,22 @@ import {
   type Update,
 } from "./protocol.ts";
 import { Together } from "./together.ts";
+import type { Transitions } from "./transitions.ts";
+import { assertTransition } from "./transitions.ts";
 
 type EncodedQuery = LiveQuery<unknown>["encoded"];
+
+/** The page's `caughtUp`: it gets the frame `waiting` first, unless the wait is over by then, and later `fresh`. */
+type FreshWait =
+  | { readonly name: "none" | "requested" | "announced" }
+  | { readonly name: "over"; readonly fresh: readonly Failure[] };
+
+const transitions: Transitions<FreshWait["name"]> = {
+  none: ["requested"],
+  requested: ["announced", "over"],
+  announced: ["over"],
+  over: ["none"],
+};
 
 /** The next poll can go to another handler, and the one after it finds its queries still loaded here. */
 const pollLingerMs = 20_000;
@@ -24,8 +39,7 @@ export class PageStream extends EventStream {
   readonly #together: Together | undefined;
   readonly #ending = new AbortController();
   readonly #isPoll: boolean;
-  /** The next frame that the client needs for its fresh queries. */
-  #owed: "waiting" | "fresh" | { readonly fresh: readonly Failure[] } | undefined;
+  #wait: FreshWait = { name: "none" };
 
   /** `queries` has an entry for each added query. `conceal` replaces a message that a page must not see. */
   constructor(
@@ -59,11 +73,11 @@ export class PageStream extends EventStream {
 
   override async next(): Promise<string | undefined> {
     if (this.isInEvent) return super.next();
-    if (this.#owed === "waiting") {
-      this.#owed = "fresh";
+    if (this.#wait.name === "requested") {
+      this.#become({ name: "announced" });
       return 'data: ["waiting"]\n\n';
     }
-    return this.#isPoll && this.hasSentNews && this.#owed === undefined ? undefined : super.next();
+    return this.#isPoll && this.hasSentNews && this.#wait.name === "none" ? undefined : super.next();
   }
 
   override close(): void {
@@ -77,15 +91,20 @@ export class PageStream extends EventStream {
   }
 
   protected override lastFrames(): Frame[] {
-    const owed = this.#owed;
-    if (typeof owed !== "object") return [];
-    this.#owed = undefined;
+    const wait = this.#wait;
+    if (wait.name !== "over") return [];
+    this.#become({ name: "none" });
     this.hasSentNews = true;
-    return [owed];
+    return [{ fresh: wait.fresh }];
+  }
+
+  #become(wait: FreshWait): void {
+    assertTransition(transitions, this.#wait.name, wait.name);
+    this.#wait = wait;
   }
 
   async #reportFresh(queries: readonly EncodedQuery[]): Promise<void> {
-    this.#owed = "waiting";
+    this.#become({ name: "requested" });
     const fresh: Failure[] = [];
     for (const client of new Set(queries.map((query) => query.client))) {
       const keys = queries.flatMap((query) => (query.client === client ? query.key : []));
@@ -95,7 +114,7 @@ export class PageStream extends EventStream {
       });
     }
     await this.#together?.whenShown();
-    this.#owed = { fresh };
+    this.#become({ name: "over", fresh });
     this.requestEvent();
   }
 }

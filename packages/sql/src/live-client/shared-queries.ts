@@ -1,4 +1,5 @@
 /** The queries that a client follows. Equal ones share a subscription, whose state never goes back. */
+
 import { epochsOf, type Frontier } from "./frontier.ts";
 import {
   type Failure,
@@ -14,6 +15,8 @@ import {
   type Update,
   type ViewWarning,
 } from "./protocol.ts";
+import type { Transitions } from "./transitions.ts";
+import { assertTransition } from "./transitions.ts";
 import { decodeRow } from "./values.ts";
 
 /** The state of a live query. It stays the same object until one of its members changes. */
@@ -39,6 +42,15 @@ export const loadingSnapshot: LiveSnapshot<never> = {
 const defaultLingerMs = 1000;
 const caughtUpTimeoutMs = 30_000;
 
+/** A `lingering` query has no listener, and ends after a while unless it gets one. */
+type Phase = "subscribed" | "lingering" | "ended";
+
+const transitions: Transitions<Phase> = {
+  subscribed: ["subscribed", "lingering", "ended"],
+  lingering: ["subscribed", "ended"],
+  ended: [],
+};
+
 class SharedQuery {
   readonly listeners: Set<(update: Update) => void> = new Set();
   /** They are called after the listeners, and when the query ends. */
@@ -46,23 +58,33 @@ class SharedQuery {
   result: LiveResult | undefined;
   failure: Failure | undefined;
   stop: (() => void) | undefined;
-  linger: { cancel(): void } | undefined;
-  /** False before the first result, and after a refusal. */
-  #hasRows = false;
+  phase: Phase = "subscribed";
+  #linger: { cancel(): void } | undefined;
+  #status: LiveSnapshot<unknown>["status"] = "loading";
   /** They are decoded on demand, because a handler only passes rows on. */
   #snapshot: LiveSnapshot<unknown> | undefined = loadingSnapshot;
   #decoded: { result: LiveResult; byText: ReadonlyMap<string, unknown>; rows: readonly unknown[] } | undefined;
 
   get snapshot(): LiveSnapshot<unknown> {
     const { result, failure } = this;
-    const waiting = this.#hasRows ? "reconnecting" : "loading";
     this.#snapshot ??= {
       rows: this.#hasRows ? this.#decode(result as LiveResult) : loadingSnapshot.rows,
-      status: failure === undefined ? "live" : failure.error === "unavailable" ? waiting : "failed",
+      status: this.#status,
       error: failure && new LiveError(failure.error, failure.message),
       warning: this.#hasRows ? result?.warning : undefined,
     };
     return this.#snapshot;
+  }
+
+  get #hasRows(): boolean {
+    return this.#status === "live" || this.#status === "reconnecting";
+  }
+
+  become(phase: Phase, linger?: { cancel(): void }): void {
+    assertTransition(transitions, this.phase, phase);
+    this.phase = phase;
+    this.#linger?.cancel();
+    this.#linger = linger;
   }
 
   /** Returns false if the update is ignored. */
@@ -71,7 +93,7 @@ class SharedQuery {
     if ("error" in update) {
       if (update.error === failure?.error && update.message === failure.message) return false;
       this.failure = update;
-      this.#hasRows &&= update.error === "unavailable";
+      this.#status = update.error !== "unavailable" ? "failed" : this.#hasRows ? "reconnecting" : "loading";
       this.#snapshot = undefined;
     } else {
       // The new server is behind the last one.
@@ -80,7 +102,7 @@ class SharedQuery {
       const completeMs = Math.max(update.completeMs, result?.view === update.view ? result.completeMs : 0);
       this.result = { ...update, completeMs, rows: isSame ? result.rows : update.rows };
       this.failure = undefined;
-      this.#hasRows = true;
+      this.#status = "live";
       if (!isSame || failure !== undefined || update.warning !== result.warning) this.#snapshot = undefined;
     }
     return true;
@@ -91,10 +113,10 @@ class SharedQuery {
     return new Promise((resolve) => {
       let frontier: Frontier | undefined;
       const check = (): void => {
-        const { result, failure, stop } = this;
+        const { result, failure, phase } = this;
         frontier?.listeners.delete(check);
         frontier = result?.frontier;
-        if (signal.aborted || !stop || failure || (result && (epochsOf(result)?.[1] ?? -1) >= epoch)) {
+        if (signal.aborted || phase === "ended" || failure || (result && (epochsOf(result)?.[1] ?? -1) >= epoch)) {
           this.waiters.delete(check);
           signal.removeEventListener("abort", check);
           resolve();
@@ -113,7 +135,7 @@ class SharedQuery {
 
   forget(): void {
     this.result = this.failure = this.#decoded = undefined;
-    this.#hasRows = false;
+    this.#status = "loading";
     this.#snapshot = loadingSnapshot;
   }
 
@@ -153,13 +175,16 @@ export class SharedQueries {
   follow(key: string, listener: (update: Update) => void, lingerMs: number = defaultLingerMs): () => void {
     const query = this.active.get(key) ?? new SharedQuery();
     this.active.set(key, query);
-    query.linger?.cancel();
+    query.become("subscribed");
     query.stop ??= this.#start(key, query);
     query.listeners.add(listener);
     query.notify(listener);
     return () => {
-      if (query.listeners.delete(listener) && query.listeners.size === 0)
-        query.linger = this.#timers.setTimer(lingerMs, () => this.#end(key, query));
+      if (query.listeners.delete(listener) && query.listeners.size === 0 && query.phase !== "ended")
+        query.become(
+          "lingering",
+          this.#timers.setTimer(lingerMs, () => this.#end(key, query)),
+        );
     };
   }
 
@@ -226,7 +251,7 @@ export class SharedQueries {
   #end(key: string, query: SharedQuery): void {
     this.active.delete(key);
     query.listeners.clear();
-    query.linger?.cancel();
+    query.become("ended");
     query.stop?.();
     query.stop = undefined;
     query.notifyAll();

@@ -7,6 +7,7 @@
  *
  * A run keeps the snapshot at which it began, and so finds the changes that it has missed when it ends.
  */
+import assert from "node:assert";
 import { hash } from "node:crypto";
 import { Deadline, type ViewProgress } from "@samsa/client/internals";
 import { type Clock, sleep } from "@samsa/env";
@@ -47,22 +48,24 @@ interface Reads {
   readonly lookups: ReadSet["lookups"][];
 }
 
+/** A group is `starting` until its views have a common epoch. `id` is what clients know as `view`. */
+type State =
+  | { readonly name: "starting" }
+  | { readonly name: "following"; readonly id: string; snapshot: GroupSnapshot };
+
 const groups = new WeakMap<TrackedView, Set<QueryGroup>>();
 
 export class QueryGroup {
   readonly views: readonly TrackedView[];
   readonly frontier: Frontier = new Frontier();
   readonly queues: RunQueues<GroupSnapshot>;
-  /** Undefined until the views have a common epoch. */
-  snapshot: GroupSnapshot | undefined;
   readonly #epochs: ServiceEpochs;
   readonly #clock: Clock;
   readonly #ending = new AbortController();
   readonly #members = new Map<GroupMember, Reads | undefined>();
   /** By view. `indexes` has the ids of those that members have read. */
   readonly #read: readonly { readonly ranges: RangeIndex<GroupMember>; readonly indexes: Set<number> }[];
-  /** What clients know as `view`. */
-  #id = "";
+  #state: State = { name: "starting" };
 
   static queryCountOf(view: TrackedView): number {
     return [...(groups.get(view) ?? [])].reduce((sum, group) => sum + group.#members.size, 0);
@@ -87,6 +90,10 @@ export class QueryGroup {
       this.#close();
       for (const member of this.#members.keys()) member.fail(error);
     });
+  }
+
+  get snapshot(): GroupSnapshot | undefined {
+    return this.#state.name === "starting" ? undefined : this.#state.snapshot;
   }
 
   /** Whether this server has the tasks of all views. */
@@ -133,8 +140,9 @@ export class QueryGroup {
 
   /** No step of a view goes back from one epoch to the next, so their sum orders the states on all servers. */
   progressAt(steps: readonly ViewProgress[]): ResultProgress {
+    assert(this.#state.name === "following", "no query runs before its group has a common epoch");
     return {
-      view: this.#id,
+      view: this.#state.id,
       step: steps.reduce((sum, { step }) => sum + step, 0),
       completeMs: Math.min(...this.views.map((view, at) => completeMsOf(view, steps[at] as ViewProgress))),
     };
@@ -164,8 +172,8 @@ export class QueryGroup {
       const steps = await epochs.until(news, deadline, views);
       if (steps === undefined || deadline.hasEnded) throw new Error("This server is stopping.");
       epoch = epochs.log.recent.at(-1);
-      if (this.snapshot === undefined) this.#begin(steps);
-      else if (isNew(steps)) await this.#advance(this.snapshot, steps);
+      if (this.#state.name === "starting") this.#begin(steps);
+      else if (isNew(steps)) await this.#advance(this.#state, steps);
       this.frontier.advance(epochs.rangeOf(steps));
     }
   }
@@ -173,12 +181,12 @@ export class QueryGroup {
   #begin(steps: readonly ViewProgress[]): void {
     // Each copy of a table counts its own steps.
     const ids = this.views.map(({ running }, at) => [steps[at]?.topicId, running.target.stored?.id]);
-    this.#id = hash("sha256", ids.join(), "base64url").slice(0, 22);
-    this.snapshot = { steps };
+    this.#state = { name: "following", id: hash("sha256", ids.join(), "base64url").slice(0, 22), snapshot: { steps } };
     this.queues.start();
   }
 
-  async #advance(last: GroupSnapshot, steps: readonly ViewProgress[]): Promise<void> {
+  async #advance(state: State & { name: "following" }, steps: readonly ViewProgress[]): Promise<void> {
+    const last = state.snapshot;
     if (!isAtOrAfter(steps, last.steps)) throw new Error("A topic was created again, or has lost records.");
     const forward = this.#members.keys().next().value?.forwardQuery;
     const changes = await Promise.all(
@@ -187,8 +195,9 @@ export class QueryGroup {
       ),
     );
     this.requireCurrent();
-    this.snapshot = { steps };
-    last.next = { changes, snapshot: this.snapshot };
+    assert(state.snapshot === last, "a group takes one step at a time");
+    state.snapshot = { steps };
+    last.next = { changes, snapshot: state.snapshot };
     const touched = new Set<GroupMember>();
     for (const [at, { ranges, indexes }] of this.#read.entries()) {
       const own = changes[at] as ViewChanges;

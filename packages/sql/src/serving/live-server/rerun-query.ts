@@ -4,6 +4,7 @@
  *     due ─▶ running ─▶ current ─▶ ended
  *      ▲────────┴──────────┘ a step has touched it, or now() has advanced
  */
+
 import assert from "node:assert";
 import type { ViewProgress } from "@samsa/client/internals";
 import type { Clock } from "@samsa/env";
@@ -11,6 +12,8 @@ import { entryBytes } from "../../common/values/value-bytes.ts";
 import type { TrackedView } from "../../engine/epochs/tracked-view.ts";
 import { withoutFrontier } from "../../live-client/frontier.ts";
 import { haveSameItems, LiveError, type LiveResult, type ResultProgress } from "../../live-client/protocol.ts";
+import type { Transitions } from "../../live-client/transitions.ts";
+import { assertTransition } from "../../live-client/transitions.ts";
 import { adviseIndexes } from "../reads/access/index-advice.ts";
 import type { QueryForwarder } from "../reads/pull/forward-query.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
@@ -25,14 +28,18 @@ import type { RerunPlan } from "./rerun-plans.ts";
 import type { RunMeter } from "./run-meter.ts";
 import type { RunReason } from "./run-queues.ts";
 import type { StatementCost } from "./statement-costs.ts";
-import { type FollowOptions, liveRowsMax, type Subscription } from "./subscription.ts";
+import type { ResultListener } from "./subscription.ts";
+import { type FollowOptions, liveRowsMax, type Subscription, Subscriptions } from "./subscription.ts";
 import { viewOf } from "./view-progress.ts";
 
-export interface ResultListener {
-  readonly publish: (result: LiveResult) => void;
-  /** The subscription ends, so the last rows can be outdated after the next step. */
-  readonly hold: () => void;
-}
+type State = "due" | "running" | "current" | "ended";
+
+const transitions: Transitions<State> = {
+  due: ["due", "running", "ended"],
+  running: ["due", "current", "ended"],
+  current: ["due", "ended"],
+  ended: [],
+};
 
 /** What a run has found so far. */
 interface Run {
@@ -55,8 +62,8 @@ export class RerunQuery implements GroupMember {
   readonly #onEnd: () => void;
   readonly #clock: Clock;
   readonly #group: QueryGroup;
-  readonly #listeners = new Set<Pick<ResultListener, "publish"> & Pick<Subscription, "fail">>();
-  #state: "due" | "running" | "current" | "ended" = "due";
+  readonly #subscriptions = new Subscriptions((error) => this.fail(error));
+  #state: State = "due";
   #running: AbortController | undefined;
   /** For its rows and ranges. */
   #memory: MemoryAccount | undefined;
@@ -83,19 +90,10 @@ export class RerunQuery implements GroupMember {
   }
 
   /** A result has a warning if the query has waited long for its run. The query ends with its last subscription. */
-  subscribe({ publish, hold }: ResultListener): Subscription {
+  subscribe(listener: ResultListener): Subscription {
+    assert(this.#state !== "ended", "a query that has ended is no longer shared");
     this.#group.requireCurrent();
-    const failure = Promise.withResolvers<never>();
-    const fail = (error: unknown): void => {
-      if (!this.#listeners.delete(listener)) return;
-      if (this.#listeners.size === 0) this.fail(error);
-      hold();
-      failure.reject(error);
-    };
-    const listener = { publish, fail };
-    this.#listeners.add(listener);
-    if (this.#last !== undefined) publish(this.#last.result);
-    return { failure, fail };
+    return this.#subscriptions.add(listener, this.#last?.result);
   }
 
   touch(): void {
@@ -115,12 +113,12 @@ export class RerunQuery implements GroupMember {
 
   fail(error: unknown): void {
     if (this.#state === "ended") return;
-    this.#state = "ended";
+    this.#become("ended");
     this.#running?.abort();
     this.#memory?.close();
     this.#group.delete(this);
     this.#onEnd();
-    for (const listener of [...this.#listeners]) listener.fail(error);
+    for (const listener of [...this.#subscriptions.listeners]) listener.fail(error);
   }
 
   noteCost(costMs: number): void {
@@ -128,10 +126,9 @@ export class RerunQuery implements GroupMember {
   }
 
   async run(snapshot: GroupSnapshot, meter: RunMeter): Promise<void> {
-    assert(this.#state === "due", "only a query that is due is in a queue");
     const memory = this.#options.queryMemory.openAccount();
     const run: Run = { rows: [], steps: [], nowMs: this.#clock.nowMs() };
-    this.#state = "running";
+    this.#become("running");
     try {
       await this.#plan.use((select) => this.#select(select, run, { snapshot, memory, meter }));
       this.#finish(run, snapshot);
@@ -243,15 +240,20 @@ export class RerunQuery implements GroupMember {
       frontier: isTouched ? undefined : group.frontier,
     };
     this.#last = { steps, result };
-    this.#state = isTouched ? "due" : "current";
+    this.#become(isTouched ? "due" : "current");
     this.#dueSinceMs = this.#clock.monotonicMs();
     if (isTouched) group.queues.add(this, "touched");
     this.#publish(result);
   }
 
+  #become(state: State): void {
+    assertTransition(transitions, this.#state, state);
+    this.#state = state;
+  }
+
   #becomeDue(reason: RunReason): void {
     const wasCurrent = this.#state === "current";
-    this.#state = "due";
+    this.#become("due");
     this.#group.queues.add(this, reason);
     if (!wasCurrent || this.#last === undefined) return;
     this.#dueSinceMs = this.#clock.monotonicMs();
@@ -260,7 +262,7 @@ export class RerunQuery implements GroupMember {
 
   #publish(result: LiveResult): void {
     if (this.#last !== undefined) this.#last.result = result;
-    for (const listener of [...this.#listeners]) listener.publish(result);
+    for (const listener of [...this.#subscriptions.listeners]) listener.publish(result);
   }
 }
 

@@ -1,50 +1,45 @@
 /** Equal queries of a user that take one view row by row share one subscriber, and so its rows. */
+import assert from "node:assert";
 import type { LiveResult } from "../../live-client/protocol.ts";
-import type { ResultListener } from "./rerun-query.ts";
-import type { Subscription } from "./subscription.ts";
+import type { ResultListener, Subscription } from "./subscription.ts";
+import { Subscriptions } from "./subscription.ts";
+
+/** It is `loading` again when too few of its rows are left. */
+type State = { readonly name: "loading" | "ended" } | { readonly name: "current"; readonly result: LiveResult };
 
 export class SharedSubscriber {
-  readonly #listeners = new Set<ResultListener & Pick<Subscription, "fail">>();
+  readonly #subscriptions = new Subscriptions((error) => this.#end(error));
   readonly #ending = new AbortController();
   readonly #onEnd: () => void;
-  /** Undefined while the rows are loaded, also again. */
-  #last: LiveResult | undefined;
+  #state: State = { name: "loading" };
 
   /** `follow` rejects when its signal aborts. */
   constructor(follow: (listener: ResultListener, signal: AbortSignal) => Promise<never>, onEnd: () => void) {
     this.#onEnd = onEnd;
     const listener: ResultListener = {
       publish: (result) => {
-        this.#last = result;
-        for (const each of this.#listeners) each.publish(result);
+        if (this.#state.name !== "ended") this.#state = { name: "current", result };
+        for (const each of this.#subscriptions.listeners) each.publish(result);
       },
-      hold: () => {
-        this.#last = undefined;
-        for (const each of this.#listeners) each.hold();
+      leaveFrontier: () => {
+        if (this.#state.name !== "ended") this.#state = { name: "loading" };
+        for (const each of this.#subscriptions.listeners) each.leaveFrontier();
       },
     };
     follow(listener, this.#ending.signal).catch((error: unknown) => this.#end(error));
   }
 
   /** The query ends with its last subscription. */
-  subscribe({ publish, hold }: ResultListener): Subscription {
-    const failure = Promise.withResolvers<never>();
-    const fail = (error: unknown): void => {
-      if (!this.#listeners.delete(listener)) return;
-      if (this.#listeners.size === 0) this.#end(error);
-      hold();
-      failure.reject(error);
-    };
-    const listener = { publish, hold, fail };
-    this.#listeners.add(listener);
-    if (this.#last !== undefined) publish(this.#last);
-    return { failure, fail };
+  subscribe(listener: ResultListener): Subscription {
+    assert(this.#state.name !== "ended", "a query that has ended is no longer shared");
+    return this.#subscriptions.add(listener, this.#state.name === "current" ? this.#state.result : undefined);
   }
 
   #end(error: unknown): void {
-    if (this.#ending.signal.aborted) return;
+    if (this.#state.name === "ended") return;
+    this.#state = { name: "ended" };
     this.#onEnd();
     this.#ending.abort(error);
-    for (const listener of [...this.#listeners]) listener.fail(error);
+    for (const listener of [...this.#subscriptions.listeners]) listener.fail(error);
   }
 }

@@ -7,12 +7,15 @@
  * A load reads a step at or after the follower's, and the follower's changes since its start are applied afterwards. A change
  * has the whole row, so one that the load has seen already does no harm once the follower has reached that step.
  */
+
 import assert from "node:assert";
 import type { ViewProgress } from "@samsa/client/internals";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../common/values/value-bytes.ts";
 import type { EpochRange, ResultEpochs } from "../../live-client/frontier.ts";
 import { LiveError, type ResultProgress } from "../../live-client/protocol.ts";
+import type { Transitions } from "../../live-client/transitions.ts";
+import { assertTransition } from "../../live-client/transitions.ts";
 import { keyOfColumns, orderedKeyOfColumns } from "../../storage/stores/sort-keys.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
 import { runStandardPull } from "../reads/select/pull.ts";
@@ -31,7 +34,7 @@ export interface RowsListener<Item> {
   /** `items` stays the same array while no row changes. */
   readonly publish: (items: readonly Item[], progress: ResultProgress & ResultEpochs) => void;
   /** The last rows can be outdated after the next step. */
-  readonly hold?: () => void;
+  readonly leaveFrontier?: () => void;
 }
 
 /** Rejects when `signal` aborts, when the view is replaced, and after any failure. */
@@ -56,6 +59,13 @@ type State<Item> =
       readonly memory: MemoryAccount;
     }
   | { readonly name: "following"; readonly loadedStep: number };
+
+const transitions: Transitions<State<never>["name"]> = {
+  queued: ["loading", "ended"],
+  loading: ["following", "ended"],
+  following: ["queued", "ended"],
+  ended: ["ended"],
+};
 
 const bytesOf = (key: string, row: WindowRow<SqlValue> | undefined): number =>
   entryBytes + key.length + (row === undefined ? 0 : 2 * entryBytes + row.order.length + estimateBytes(row.item));
@@ -90,22 +100,23 @@ class Subscriber<Item extends SqlValue> implements FollowingSubscriber {
   }
 
   async load(): Promise<void> {
-    if (this.#state.name !== "queued") return;
+    const { name } = this.#state;
+    if (name !== "queued") return;
     const follower = this.#follower;
     const loading: State<Item> = {
       name: "loading",
       changes: new Map(),
       memory: this.#options.queryMemory.openAccount(),
     };
-    this.#state = loading;
+    this.#become(loading);
     follower.router.loading.add(this);
     try {
       const { rows, step } = await this.#readFirstRows(loading.memory);
       if (this.#state !== loading) return;
-      this.#state = { name: "following", loadedStep: step.step };
+      this.#become({ name: "following", loadedStep: step.step });
       this.#window.load(rows);
       this.publish(step, follower.completeMsOf(step));
-      for (const [key, row] of loading.changes) if (this.#state.name === "following") this.#window.set(key, row);
+      for (const [key, row] of loading.changes) if (this.#isFollowing) this.#window.set(key, row);
       follower.router.loading.delete(this);
       follower.requestPublish([this]);
     } catch (error) {
@@ -137,8 +148,8 @@ class Subscriber<Item extends SqlValue> implements FollowingSubscriber {
     const rowsMax = this.#listener.rowsMax();
     this.#items ??= this.#window.first()?.slice(offset);
     if (this.#items === undefined) {
-      this.#state = { name: "queued" };
-      this.#listener.hold?.();
+      this.#become({ name: "queued" });
+      this.#listener.leaveFrontier?.();
       this.#follower.requestLoad(this, "refill");
     } else if (offset + this.#items.length > rowsMax)
       this.fail(
@@ -157,13 +168,22 @@ class Subscriber<Item extends SqlValue> implements FollowingSubscriber {
   }
 
   fail(error: unknown): void {
-    if (this.#state.name !== "ended") this.#listener.hold?.();
-    this.#state = { name: "ended" };
+    if (this.#state.name !== "ended") this.#listener.leaveFrontier?.();
+    this.#become({ name: "ended" });
     this.#window.load([]);
     this.#memory.close();
     this.#follower.router.delete(this, this.#plan.equalities);
     this.#follower.delete(this);
     this.failure.reject(error);
+  }
+
+  get #isFollowing(): boolean {
+    return this.#state.name === "following";
+  }
+
+  #become(state: State<Item>): void {
+    assertTransition(transitions, this.#state.name, state.name);
+    this.#state = state;
   }
 
   async #readFirstRows(memory: MemoryAccount): Promise<{ rows: WindowRow<Item>[]; step: ViewProgress }> {

@@ -1,6 +1,7 @@
 /** The life of a subscription: it lasts while its user may read all its sources. */
 
 import type { DataSource } from "../../language/sources/source.ts";
+import type { LiveResult } from "../../live-client/protocol.ts";
 import type { QueryMemory } from "../reads/query-memory.ts";
 import type { EpochReadOptions } from "../reads/views/common-epoch.ts";
 
@@ -14,6 +15,36 @@ export interface Subscription {
   readonly failure: { readonly promise: Promise<never> };
   /** Ends it, and rejects `failure`. */
   fail(error: unknown): void;
+}
+
+export interface ResultListener {
+  readonly publish: (result: LiveResult) => void;
+  /** The last rows can be outdated after the next step, because the query ends or loads its rows again. */
+  readonly leaveFrontier: () => void;
+}
+
+/** The subscriptions that share one running query. */
+export class Subscriptions {
+  readonly listeners: Set<ResultListener & Pick<Subscription, "fail">> = new Set();
+  readonly #onLastEnd: (error: unknown) => void;
+
+  constructor(onLastEnd: (error: unknown) => void) {
+    this.#onLastEnd = onLastEnd;
+  }
+
+  add({ publish, leaveFrontier }: ResultListener, last: LiveResult | undefined): Subscription {
+    const failure = Promise.withResolvers<never>();
+    const fail = (error: unknown): void => {
+      if (!this.listeners.delete(listener)) return;
+      if (this.listeners.size === 0) this.#onLastEnd(error);
+      leaveFrontier();
+      failure.reject(error);
+    };
+    const listener = { publish, leaveFrontier, fail };
+    this.listeners.add(listener);
+    if (last !== undefined) publish(last);
+    return { failure, fail };
+  }
 }
 
 export const liveRowsMax = 10_000;

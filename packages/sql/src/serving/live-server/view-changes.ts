@@ -1,4 +1,5 @@
 /** EMIT CHANGES as a subscriber of its view. A slow reader gets several steps as one. */
+import assert from "node:assert";
 import { sleep } from "@samsa/env";
 import { isSameType } from "../../common/values/sql-type.ts";
 import type { Row } from "../../common/values/sql-value.ts";
@@ -8,6 +9,12 @@ import { rowText } from "../../storage/stores/sort-keys.ts";
 import type { LivePlan } from "./live-plan.ts";
 import { followView } from "./subscriber.ts";
 import { type FollowOptions, liveRowsMax } from "./subscription.ts";
+
+/** It is `refused` if it fails before its first rows. */
+type State =
+  | { readonly name: "loading" | "refused" }
+  | { readonly name: "following"; readonly rows: readonly Row[] }
+  | { readonly name: "failed"; readonly error: unknown };
 
 /** The query fails after so many attempts without a result. */
 const triesMax = 5;
@@ -20,25 +27,24 @@ export async function* followChanges(
 ): AsyncGenerator<readonly Change[], boolean, undefined> {
   const ending = new AbortController();
   const signal = AbortSignal.any([options.signal, ending.signal]);
-  let newest: readonly Row[] | undefined;
-  let failure: { readonly error: unknown } | undefined;
+  let state = { name: "loading" } as State;
   let arrival = Promise.withResolvers<void>();
-  const publish = (rows: readonly Row[]): void => {
-    newest = rows;
+  const become = (next: State): void => {
+    state = next;
     arrival.resolve();
   };
-  followVersions(plan, publish, { ...options, signal }).catch((error: unknown) => {
-    failure = { error };
-    arrival.resolve();
-  });
+  followVersions(plan, (rows) => become({ name: "following", rows }), { ...options, signal }).catch((error: unknown) =>
+    become(state.name === "loading" ? { name: "refused" } : { name: "failed", error }),
+  );
   try {
     for (let sent: readonly Row[] = []; ; ) {
       await arrival.promise;
       arrival = Promise.withResolvers();
-      if (signal.aborted || newest === undefined) return signal.aborted;
-      if (failure !== undefined) throw failure.error;
+      if (signal.aborted || state.name === "refused") return signal.aborted;
+      if (state.name === "failed") throw state.error;
+      assert(state.name === "following", "only rows or a failure end the wait");
       const before = sent;
-      sent = newest;
+      sent = state.rows;
       if (sent !== before) yield differenceOf(before, sent);
     }
   } finally {

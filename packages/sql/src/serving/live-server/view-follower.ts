@@ -1,4 +1,5 @@
 /** Reads the steps of a view once for all its subscribers on this server, and limits their concurrent loads. */
+
 import { coversEnds, Deadline, type ViewProgress } from "@samsa/client/internals";
 import { type Clock, foregroundSliceMs, sleep, TimeSlice } from "@samsa/env";
 import type { Row } from "../../common/values/sql-value.ts";
@@ -9,6 +10,8 @@ import type { TrackedView } from "../../engine/epochs/tracked-view.ts";
 import { SourceChangeDecoder } from "../../engine/records/source-changes.ts";
 import { relationOfSource } from "../../language/planning/read-source.ts";
 import { Frontier } from "../../live-client/frontier.ts";
+import type { Transitions } from "../../live-client/transitions.ts";
+import { assertTransition } from "../../live-client/transitions.ts";
 import { keyOfColumns } from "../../storage/stores/sort-keys.ts";
 import { explainWait } from "../reads/views/fresh-reads.ts";
 import { RowRouter } from "./row-router.ts";
@@ -24,22 +27,27 @@ export interface FollowingSubscriber {
   fail(error: unknown): void;
 }
 
+/** `step` is the last whole step. `due` has the subscribers to publish after the step that is being read. */
+type State =
+  | { readonly name: "starting" }
+  | { readonly name: "idle"; readonly step: ViewProgress }
+  | { readonly name: "reading"; readonly step: ViewProgress; readonly due: Set<FollowingSubscriber> };
+
+const transitions: Transitions<State["name"]> = { starting: ["idle"], idle: ["reading"], reading: ["idle"] };
+
 const loadsMax = 8;
 
 const followers = new WeakMap<TrackedView, ViewFollower>();
 
 export class ViewFollower {
   readonly router: RowRouter<FollowingSubscriber> = new RowRouter();
-  /** The last whole step; undefined before the view's first one. */
-  step: ViewProgress | undefined;
   readonly frontier: Frontier = new Frontier();
   readonly #view: TrackedView;
   readonly #epochs: ServiceEpochs;
   readonly #clock: Clock;
   readonly #ending = new AbortController();
   readonly #subscribers = new Set<FollowingSubscriber>();
-  /** Those to publish after the step that is being read; undefined between steps. */
-  #due: Set<FollowingSubscriber> | undefined;
+  #state: State = { name: "starting" };
   readonly #queues = { refill: new Set<FollowingSubscriber>(), first: new Set<FollowingSubscriber>() };
   readonly #loadSlice: TimeSlice;
   #loads = 0;
@@ -67,6 +75,11 @@ export class ViewFollower {
     });
   }
 
+  /** The last whole step; undefined before the view's first one. */
+  get step(): ViewProgress | undefined {
+    return this.#state.name === "starting" ? undefined : this.#state.step;
+  }
+
   add(subscriber: FollowingSubscriber): void {
     this.#subscribers.add(subscriber);
     this.requestLoad(subscriber, "first");
@@ -83,11 +96,11 @@ export class ViewFollower {
 
   /** Publishes now, or after the step that is being read. */
   requestPublish(subscribers: Iterable<FollowingSubscriber>): void {
-    const { step } = this;
-    if (this.#due !== undefined) for (const subscriber of subscribers) this.#due.add(subscriber);
-    else if (step !== undefined) {
-      const completeMs = this.completeMsOf(step);
-      for (const subscriber of subscribers) subscriber.publish(step, completeMs);
+    const state = this.#state;
+    if (state.name === "reading") for (const subscriber of subscribers) state.due.add(subscriber);
+    else if (state.name === "idle") {
+      const completeMs = this.completeMsOf(state.step);
+      for (const subscriber of subscribers) subscriber.publish(state.step, completeMs);
     }
   }
 
@@ -101,6 +114,12 @@ export class ViewFollower {
 
   get #isCurrent(): boolean {
     return this.#epochs.views.get(this.#view.topic) === this.#view;
+  }
+
+  #become<Next extends State>(state: Next): Next {
+    assertTransition(transitions, this.#state.name, state.name);
+    this.#state = state;
+    return state;
   }
 
   #close(): void {
@@ -145,7 +164,7 @@ export class ViewFollower {
     const newest = (): ViewProgress | undefined => {
       // The step of an idle view also fits later epochs.
       const epoch = this.#epochs.log.recent.at(-1);
-      if (epoch !== checked && last !== undefined && this.#due === undefined && this.#isCurrent)
+      if (epoch !== checked && last !== undefined && this.#state.name === "idle" && this.#isCurrent)
         this.frontier.advance(this.#epochs.rangeOf([last]));
       checked = epoch;
       return isLoaded(view.tail) && view.steps.at(-1) !== last ? view.steps.at(-1) : undefined;
@@ -168,13 +187,16 @@ export class ViewFollower {
     const slice = new TimeSlice(this.#clock, foregroundSliceMs);
     let step = await this.#stepAfter(undefined);
     const records = new StepRecords(this.#epochs.kafka, source.topic, step.ends);
-    this.step = step;
+    this.#become({ name: "idle", step });
     this.#startLoads();
     try {
       for (;;) {
-        step = await this.#stepAfter(step);
-        const due = this.#due ?? new Set();
-        this.#due = due;
+        const last = step;
+        step = await this.#stepAfter(last);
+        const { due } =
+          this.#state.name === "reading"
+            ? this.#state
+            : this.#become({ name: "reading", step: last, due: new Set<FollowingSubscriber>() });
         for await (const batch of records.upTo(step.ends, signal))
           for (const record of batch) {
             const change = decoder.changeOf({ ...record, headers: record.headers?.headers ?? [] }, record);
@@ -189,8 +211,7 @@ export class ViewFollower {
         // After compaction only a later step is whole.
         if (signal.aborted || !coversEnds(step.ends, records.takenBefore)) continue;
         this.requireCurrent();
-        this.step = step;
-        this.#due = undefined;
+        this.#become({ name: "idle", step });
         this.requestPublish(due);
       }
     } finally {

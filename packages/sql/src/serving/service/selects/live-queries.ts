@@ -34,7 +34,7 @@ import { isLivePlan, type LivePlan, planLiveQuery } from "../../live-server/live
 import { parseSelect, type WrittenSelect } from "../../live-server/parse-select.ts";
 import { CostlyQueryError } from "../../live-server/refusals.ts";
 import { type RerunPlan, RerunPlans } from "../../live-server/rerun-plans.ts";
-import { RerunQuery, type ResultListener } from "../../live-server/rerun-query.ts";
+import { RerunQuery } from "../../live-server/rerun-query.ts";
 import { SharedSubscriber } from "../../live-server/shared-subscriber.ts";
 import {
   type LiveStatement,
@@ -43,6 +43,7 @@ import {
   textWithoutValues,
 } from "../../live-server/statement-costs.ts";
 import { followView } from "../../live-server/subscriber.ts";
+import type { ResultListener } from "../../live-server/subscription.ts";
 import { type FollowOptions, liveRowsMax, runSubscription } from "../../live-server/subscription.ts";
 import { followChanges } from "../../live-server/view-changes.ts";
 import type { PlannedStandardSelect, SelectContext } from "../../reads/select/plan-select.ts";
@@ -231,7 +232,7 @@ export class LiveQueries implements LiveSource {
             last = { ...result, warning: findWarning() ?? result.warning };
             listener(last);
           },
-          hold: () => {
+          leaveFrontier: () => {
             if (last?.frontier === undefined || signal.aborted) return;
             last = withoutFrontier(last);
             listener(last);
@@ -276,13 +277,13 @@ export class LiveQueries implements LiveSource {
   /** Each subscription checks the permissions for itself. */
   #subscriberOf(query: QueryText, plan: LivePlan, catalogueVersion: number): SharedSubscriber {
     const key = JSON.stringify([catalogueVersion, query]);
-    const follow = ({ publish, hold }: ResultListener, signal: AbortSignal): Promise<never> => {
+    const follow = ({ publish, leaveFrontier }: ResultListener, signal: AbortSignal): Promise<never> => {
       const { columns, encode } = createRowEncoder(plan.fields);
       return followView(
         plan,
         {
           encode,
-          hold,
+          leaveFrontier,
           rowsMax: () => liveRowsMax,
           publish: (rows, progress) => publish({ columns, rows, ...progress }),
         },
