@@ -23,7 +23,12 @@ export function withSqlErrors<Result>(text: string, work: () => Result): Result 
   try {
     return work();
   } catch (error) {
-    if (!(error instanceof StatementError)) throw error;
-    throw withCondition(conditionOf(error) as SqlCondition, new SqlError(text, error.at.start, error.message));
+    throwAsSqlError(text, error);
   }
+}
+
+/** Gives a StatementError its position in the text. Any other error is thrown as it is. */
+export function throwAsSqlError(text: string, error: unknown): never {
+  if (!(error instanceof StatementError)) throw error;
+  throw withCondition(conditionOf(error) as SqlCondition, new SqlError(text, error.at.start, error.message));
 }

@@ -2,6 +2,7 @@
  * Serves an application's named queries to its pages. A stream ends after `recheckMs`, and its client opens the next
  * one. So each check of access has a new request, with the current cookies and within the framework's middleware.
  */
+
 import { HeldRows } from "./held-rows.ts";
 import type { LiveQuery } from "./live-query.ts";
 import { type NodeRequest, type NodeResponse, serveNodeRequest } from "./node-adapter.ts";
@@ -17,7 +18,7 @@ import {
   type QueryText,
   realTimers,
 } from "./protocol.ts";
-import { decodeRequest, encodeRows } from "./requests.ts";
+import { decodeRequest, encodeRowsInPieces } from "./requests.ts";
 
 /** Returns the query for this user, or nothing to deny it. `input` is any JSON from the page, whatever its declared type. */
 export type NamedQuery<User> = (
@@ -111,7 +112,7 @@ class NamedQueryServer<User, Context> {
         throw new Refusal("invalid", "A handler takes no SQL. Use connectLive and a query's name.");
       const { encoded } = await this.#resolve(body.read, user);
       return await encoded.read({ fresh: body.fresh, signal: request.signal }).then(
-        (rows) => jsonResponse(200, encodeRows(rows)),
+        (rows) => jsonResponse(200, [...encodeRowsInPieces(rows)].join("")),
         (error) => failureResponse(request.signal.aborted ? failureOf(error) : this.#conceal(error)),
       );
     } catch (error) {

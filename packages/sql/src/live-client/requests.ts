@@ -29,10 +29,6 @@ export function decodeRequest(body: unknown): LiveRequest {
   throw new LiveError("invalid", "The body is not a request of samsa/live.");
 }
 
-export function encodeRows(result: ResultRows): string {
-  return [...textsOfRows(result)].join("");
-}
-
 export function encodeRowsInPieces(result: ResultRows): Iterable<string> {
   return inPieces(textsOfRows(result));
 }

@@ -5,7 +5,7 @@ import type { Row } from "../common/values/sql-value.ts";
 import { pickColumns } from "../engine/dataflow/operators/operator.ts";
 import { fieldsOfRow } from "../language/postgresql/binding/row-expressions.ts";
 import type { DataSource } from "../language/sources/source.ts";
-import { QueryMemory } from "../serving/reads/query-memory.ts";
+import { type MemoryAccount, QueryMemory } from "../serving/reads/query-memory.ts";
 import { LocalCircuit, type LocalQueryContext } from "../serving/reads/select/local-circuit.ts";
 import type { PlannedStandardSelect } from "../serving/reads/select/plan-select.ts";
 import { createStatementLog } from "../serving/service/sessions/statement-log.ts";
@@ -30,7 +30,7 @@ export function runWrite({ source, run }: PlannedWrite, rowsOf: RowsOf): Written
 
 function selectRows({ root, isAppendOnly, fields, order }: PlannedStandardSelect, rowsOf: RowsOf): Row[] {
   const { clock } = createSimulation({ seed: 1 }).world("sql");
-  const context = { clock, log: createStatementLog(undefined), memory: new QueryMemory().openAccount() };
+  const context = { clock, log: createStatementLog(undefined), memory: new QueryMemory().openAccount() as MemoryAccount };
   // Only its own flush needs a signal.
   const local = new LocalCircuit(root, isAppendOnly, context as LocalQueryContext);
   for (const [next, emit] of local.circuit.inlets)

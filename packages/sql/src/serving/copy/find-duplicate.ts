@@ -3,16 +3,17 @@
 import type { Row } from "../../common/values/sql-value.ts";
 import { createKeyReader } from "../../engine/records/key-writer.ts";
 import { sourceKeyFormatAndColumns } from "../../engine/records/source-keys.ts";
-import { readTopicRecords } from "../../engine/topics/topic-records.ts";
+import type { StoredRecord } from "../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { KeyShare } from "../reads/pull/key-share.ts";
 import { LatestByKey } from "../reads/pull/latest-records.ts";
 import { hasCaselessKey, idFolderOf, idOfKey } from "../writes/caseless-keys.ts";
 import { type CurrentRowsOptions, hasCurrentCopy, withAllSpellings } from "../writes/current-copy.ts";
+import { visitRecords } from "../writes/current-keys.ts";
 import { keptPartitionsInTopic } from "../writes/current-rows.ts";
 import type { KeptPartitions } from "../writes/pending-writes.ts";
 import { keyPickerOf, readStoredKeys } from "../writes/stored-rows.ts";
-import { fetchStableEnds, keyIdentifier } from "../writes/table-records.ts";
+import { fetchStableEnds } from "../writes/table-records.ts";
 import type { RecordSpool, SpooledRecord } from "./record-spool.ts";
 
 export interface DuplicateKey {
@@ -162,20 +163,13 @@ async function findExistingInPasses(
 async function findExisting(
   source: DataSource,
   lines: Map<string, number>,
-  { kafka, pending, signal }: CurrentRowsOptions,
+  options: CurrentRowsOptions,
 ): Promise<Found | undefined> {
-  const normalize = keyIdentifier(source);
-  const committed = pending?.truncationOf(source.topic)
-    ? []
-    : readTopicRecords(kafka, new Map([[source.topic, "earliest"]]), { endsWithLast: true, signal });
-  for (const batches of [committed, pending?.recordsOf(source.topic, lines) ?? []])
-    for await (const batch of batches)
-      for (const { key, value, headers } of batch) {
-        const id = key === null ? "" : normalize(key, headers?.headers);
-        const line = lines.get(id);
-        if (key !== null && line !== undefined) lines.set(id, value === null ? Math.abs(line) : -Math.abs(line));
-      }
-  signal.throwIfAborted();
+  const mark = (id: string, { value }: StoredRecord): void => {
+    const line = lines.get(id);
+    if (line !== undefined) lines.set(id, value === null ? Math.abs(line) : -Math.abs(line));
+  };
+  await visitRecords(source, options, mark, lines);
   for (const [id, line] of lines) if (line < 0) return { id, line: -line };
   return undefined;
 }

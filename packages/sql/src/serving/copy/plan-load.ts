@@ -1,10 +1,9 @@
 /** COPY FROM as an INSERT: the records of its rows, with their defaults and serial numbers, and their duplicate keys. */
+
 import { messageOf } from "@samsa/env";
 import { mapIncrementally } from "../../common/parser/incremental-work.ts";
-import { defaultSpelling } from "../../common/parser/names.ts";
 import { conditionOf } from "../../common/parser/sql-state.ts";
 import type { Row } from "../../common/values/sql-value.ts";
-import { formatSqlValue } from "../../common/values/value-text.ts";
 import { compileAssignment, fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
 import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
 import { columnsWithRole, type DataSource, isGeneratedKey, type SourceColumn } from "../../language/sources/source.ts";
@@ -18,6 +17,7 @@ import { numberRows } from "../writes/plan-insert.ts";
 import {
   type ColumnValues,
   findTargetColumns,
+  formatKey,
   primaryKeyOf,
   requireAssignable,
   type WriteTarget,
@@ -110,12 +110,6 @@ export function* insertLoadedRows(rows: readonly LoadedRow[], plan: LoadPlan): W
     lines.set(id, line);
   });
   return written;
-}
-
-export function formatKey(source: DataSource, key: Row): string {
-  return columnsWithRole(source, "key")
-    .map(({ name, type }, index) => `${defaultSpelling(name)} = ${formatSqlValue(key[index] ?? null, type)}`)
-    .join(", ");
 }
 
 /** Without an earlier line, the table has the key. */

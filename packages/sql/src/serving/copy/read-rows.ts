@@ -1,6 +1,8 @@
 /** Reads the data of COPY FROM as the values of columns. An error names its line and column. */
+
 import { encodingFromBom, messageOf } from "@samsa/env";
 import { toBufferView } from "@samsa/values";
+import type { SqlCondition } from "../../common/parser/sql-state.ts";
 import { conditionError, conditionOf } from "../../common/parser/sql-state.ts";
 import { formatPostgresqlType } from "../../common/values/postgresql-types.ts";
 import { varcharType } from "../../common/values/sql-type.ts";
@@ -168,13 +170,11 @@ class LoadedRowReader {
   }
 }
 
-function columnError(...[line, column, reason, condition]: ColumnErrorParts): Error {
+function columnError(line: number, column: string | undefined, reason: string, condition: SqlCondition): Error {
   return column === undefined
     ? lineError(line, reason, condition)
     : conditionError(condition, `Line ${line}, column ${column}: ${reason}`);
 }
-
-type ColumnErrorParts = [number, string | undefined, string, Parameters<typeof conditionError>[0]];
 
 /** Converts as an INSERT does with a parameter. */
 function parserOf({ type }: SourceColumn, { statement, context }: WriteTarget): (bytes: Buffer) => SqlValue {

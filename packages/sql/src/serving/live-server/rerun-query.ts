@@ -126,7 +126,7 @@ export class RerunQuery implements GroupMember {
   }
 
   async run(snapshot: GroupSnapshot, meter: RunMeter): Promise<void> {
-    const memory = this.#options.queryMemory.openAccount();
+    using memory = this.#options.queryMemory.openAccount();
     const run: Run = { rows: [], steps: [], nowMs: this.#clock.nowMs() };
     this.#become("running");
     try {
@@ -134,8 +134,6 @@ export class RerunQuery implements GroupMember {
       this.#finish(run, snapshot);
     } catch (error) {
       this.fail(error);
-    } finally {
-      memory.close();
     }
   }
 

@@ -100,8 +100,7 @@ class Subscriber<Item extends SqlValue> implements FollowingSubscriber {
   }
 
   async load(): Promise<void> {
-    const { name } = this.#state;
-    if (name !== "queued") return;
+    if (!this.#is("queued")) return;
     const follower = this.#follower;
     const loading: State<Item> = {
       name: "loading",
@@ -116,7 +115,7 @@ class Subscriber<Item extends SqlValue> implements FollowingSubscriber {
       this.#become({ name: "following", loadedStep: step.step });
       this.#window.load(rows);
       this.publish(step, follower.completeMsOf(step));
-      for (const [key, row] of loading.changes) if (this.#isFollowing) this.#window.set(key, row);
+      for (const [key, row] of loading.changes) if (this.#is("following")) this.#window.set(key, row);
       follower.router.loading.delete(this);
       follower.requestPublish([this]);
     } catch (error) {
@@ -177,8 +176,8 @@ class Subscriber<Item extends SqlValue> implements FollowingSubscriber {
     this.failure.reject(error);
   }
 
-  get #isFollowing(): boolean {
-    return this.#state.name === "following";
+  #is(name: State<Item>["name"]): boolean {
+return this.#state.name === name;
   }
 
   #become(state: State<Item>): void {

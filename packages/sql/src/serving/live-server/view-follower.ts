@@ -112,10 +112,6 @@ export class ViewFollower {
     requireCurrent(this.#view, this.#epochs);
   }
 
-  get #isCurrent(): boolean {
-    return this.#epochs.views.get(this.#view.topic) === this.#view;
-  }
-
   #become<Next extends State>(state: Next): Next {
     assertTransition(transitions, this.#state.name, state.name);
     this.#state = state;
@@ -164,7 +160,8 @@ export class ViewFollower {
     const newest = (): ViewProgress | undefined => {
       // The step of an idle view also fits later epochs.
       const epoch = this.#epochs.log.recent.at(-1);
-      if (epoch !== checked && last !== undefined && this.#state.name === "idle" && this.#isCurrent)
+      const isCurrent = this.#epochs.views.get(view.topic) === view;
+      if (epoch !== checked && last !== undefined && this.#state.name === "idle" && isCurrent)
         this.frontier.advance(this.#epochs.rangeOf([last]));
       checked = epoch;
       return isLoaded(view.tail) && view.steps.at(-1) !== last ? view.steps.at(-1) : undefined;

@@ -2,12 +2,12 @@
  * Runs a push query. Its graph runs in this process only, with its state in memory, and reads the topics itself. So it
  * starts immediately, and leaves nothing in the cluster.
  */
-import type { Kafka } from "@samsa/client";
+
 import { messageOf } from "@samsa/env";
 import { Builder, bytes, test, type ValueType } from "@samsa/streams";
 import { isSameValue } from "../../common/values/comparing.ts";
 import { sourcesReadByNode } from "../../engine/catalogue/new-query.ts";
-import { type ProcessingLog, processorNameGenerator } from "../../engine/records/graph-context.ts";
+import { processorNameGenerator } from "../../engine/records/graph-context.ts";
 import { createKeyReader } from "../../engine/records/key-writer.ts";
 import { keyWithoutWindow, loadRecordSchemas } from "../../engine/records/row-reader.ts";
 import { createCompactionCheck } from "../../engine/topics/compacted-topics.ts";
@@ -15,16 +15,12 @@ import { readTopicRecords, type StartPositions } from "../../engine/topics/topic
 import { buildTopologyOfNode } from "../../engine/topology/build-graph.ts";
 import type { PlannedQuery } from "../../language/ksqldb/plan/plan-select.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import type { MemoryAccount } from "./query-memory.ts";
+import type { TopicRowsOptions } from "./pull/source-rows.ts";
 import type { ResultRow } from "./result-row.ts";
 
-export interface PushQueryOptions {
-  readonly kafka: Kafka;
+export interface PushQueryOptions extends Omit<TopicRowsOptions, "passBytesMax"> {
   readonly from: "earliest" | "latest";
   readonly limit: number | undefined;
-  readonly signal: AbortSignal;
-  readonly log: ProcessingLog;
-  readonly memory: MemoryAccount;
 }
 
 /** A join needs all rows of a table, and so do the updates of a database's table that lack a large value. */

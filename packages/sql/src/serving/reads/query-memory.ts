@@ -37,8 +37,12 @@ export class QueryMemory {
     return this.#bytes < this.#bytesMax / 4;
   }
 
-  openAccount(): MemoryAccount {
+  openAccount(): MemoryAccount & Disposable {
     let own = 0;
+    const close = (): void => {
+      this.#bytes -= own;
+      own = 0;
+    };
     return {
       add: (bytes) => {
         own += bytes;
@@ -46,10 +50,8 @@ export class QueryMemory {
         if (bytes > 0 && this.#bytes > this.#bytesMax && own > smallQueryBytesMax)
           throw withCondition("out_of_memory", this.#refusal(own));
       },
-      close: () => {
-        this.#bytes -= own;
-        own = 0;
-      },
+      close,
+      [Symbol.dispose]: close,
     };
   }
 
@@ -63,14 +65,5 @@ export class QueryMemory {
     const advice =
       "Restrict the key in WHERE, or keep the rows on disk with CREATE MATERIALIZED VIEW, CREATE SOURCE TABLE or CREATE TABLE AS.";
     return new KafkaError("BAD_OPTION", `The query needs more memory than ${limit}. ${advice}`);
-  }
-}
-
-/** Yields the items, and closes the account after the last one. */
-export async function* withAccount<Item>(memory: MemoryAccount, items: AsyncIterable<Item>): AsyncGenerator<Item> {
-  try {
-    yield* items;
-  } finally {
-    memory.close();
   }
 }

@@ -7,7 +7,7 @@ import type { StoredTables } from "../../engine/running/stored-tables.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { QueryForwarder } from "../reads/pull/forward-query.ts";
 import { awaitFresh, type FreshContext } from "../reads/views/fresh-reads.ts";
-import { awaitIndexUntil } from "./statements/await-index.ts";
+import { awaitIndex } from "./statements/await-index.ts";
 
 export interface SourceWaitContext extends FreshContext {
   readonly tables: StoredTables;
@@ -34,7 +34,7 @@ export async function awaitSources(sources: readonly DataSource[], context: Sour
   for (const source of sources) {
     const queries = () => [epochs.viewOf(source)?.running ?? []].flat();
     for (const { id } of epochs.viewOf(source)?.indexes ?? [])
-      if (!(await awaitIndexUntil(id, queries, deadline, forwardQuery)))
+      if (!(await awaitIndex(id, queries, deadline, forwardQuery)))
         throw timedOut(`An index of ${source.name} is still being built.`);
   }
   return faults;

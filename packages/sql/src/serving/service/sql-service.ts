@@ -17,7 +17,7 @@ import type { ProblemSource } from "@samsa/health/problems";
 import { runInSlices, wrapWork } from "../../common/parser/incremental-work.ts";
 import type { Token } from "../../common/parser/lexer.ts";
 import { SqlError } from "../../common/parser/sql-error.ts";
-import { StatementError, withSqlErrors } from "../../common/statement-error.ts";
+import { StatementError, throwAsSqlError, withSqlErrors } from "../../common/statement-error.ts";
 import { type SqlType, varcharType } from "../../common/values/sql-type.ts";
 import { createPlanContext } from "../../engine/catalogue/apply-statement.ts";
 import type { Catalogue } from "../../engine/catalogue/catalogue.ts";
@@ -35,8 +35,7 @@ import {
   isVariableSubstitutionEnabled,
   sessionDialectOf,
 } from "../../language/settings/settings.ts";
-import { dialectOf, versionOf, versionOfSession } from "../../language/settings/statement-version.ts";
-import { timeZoneOf } from "../../language/settings/time-zone.ts";
+import { dialectOf, versionOf } from "../../language/settings/statement-version.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { isTransactionEnd } from "../../language/statements/postgresql/session-control.ts";
 import { printStatement } from "../../language/statements/print-statement.ts";
@@ -46,8 +45,7 @@ import { applySetting } from "../../language/statements/settings.ts";
 import type { Statement } from "../../language/statements/statement.ts";
 import { printTopic } from "../reads/print-topic.ts";
 import { isForwardedRequest, type QueryForwarder } from "../reads/pull/forward-query.ts";
-import { withAccount } from "../reads/query-memory.ts";
-import { chooseDialect, type PlannedStandardSelect } from "../reads/select/plan-select.ts";
+import { chooseDialect, type PlannedStandardSelect, sessionPlanContext } from "../reads/select/plan-select.ts";
 import { awaitSwitches } from "../reads/select/replaced-views.ts";
 import { awaitFresh } from "../reads/views/fresh-reads.ts";
 import { pendingColumnsOf } from "../reads/views/table-columns.ts";
@@ -130,9 +128,7 @@ export class SqlService implements SqlEngine {
     const entities: Entity[] = [];
     const state = await this.#state();
     const statements = await this.#inferred(given, state, session).catch((error: unknown) =>
-      withSqlErrors(text, (): never => {
-        throw error;
-      }),
+      throwAsSqlError(text, error),
     );
     const context: StatementContext = {
       ...this.#parts,
@@ -182,9 +178,7 @@ export class SqlService implements SqlEngine {
         infer: ({ statement, properties }) => this.#inferred([statement], state, { ...session, properties }),
       });
     } catch (error) {
-      withSqlErrors(text, () => {
-        throw error;
-      });
+      throwAsSqlError(text, error);
     }
   }
 
@@ -241,8 +235,7 @@ export class SqlService implements SqlEngine {
         principal: user?.principal,
         properties: session.properties,
         plan: {
-          ...createPlanContext(catalogue, functions, versionOfSession(session.properties)),
-          timeZone: timeZoneOf(session.properties),
+          ...sessionPlanContext(catalogue, functions, session.properties),
           isPendingColumn: pendingColumnsOf(this.#parts.state.epochs, session.properties, statement.emit === undefined),
         },
       };
@@ -302,8 +295,7 @@ export class SqlService implements SqlEngine {
     );
   }
 
-  /** For the metrics. */
-  /** The copies of the stored tables, by their ids. */
+  /** For the metrics: the copies of the stored tables, by their ids. */
   get tableCopies(): SqlServiceState["tables"]["copies"] {
     return this.#parts.state.tables.copies;
   }
@@ -429,9 +421,8 @@ export class SqlService implements SqlEngine {
     return statements;
   }
 
-  async #state(): Promise<CatalogueAndQueries> {
-    const { state, user } = this.#parts;
-    return user === undefined ? state : stateVisibleToUser(state, user);
+  #state(): Promise<CatalogueAndQueries> {
+    return stateVisibleToUser(this.#parts.state, this.#parts.user);
   }
 
   #select(select: SelectStatement | PlannedStandardSelect, { state, session, signal, text }: Selecting): QueryResult {
@@ -445,7 +436,7 @@ export class SqlService implements SqlEngine {
     const isFresh = kind === "pull" && isFreshRead(properties);
     const warn = (sources: readonly DataSource[], faults?: readonly SourceFault[]): void => {
       const { epochs } = this.#parts.state;
-      for (const error of findReadWarnings(sources, state, { epochs, faults, withRows: isStrict }))
+      for (const error of findReadWarnings(sources, state, epochs, faults, { withRows: isStrict }))
         problems.inherit(error);
     };
     if ("root" in select && !isFresh) warn(select.sources);
@@ -475,7 +466,7 @@ export class SqlService implements SqlEngine {
       kind,
       queryId: query.id,
       ...result,
-      rows: this.#shown.follow(query, withAccount(memory, rows)),
+      rows: this.#shown.follow(query, rows, memory),
       problems,
     };
   }
@@ -491,8 +482,8 @@ export class SqlService implements SqlEngine {
     const { kafka } = this.#parts;
     const { registry } = state.applyOptions(new Map()).formats;
     const memory = this.#parts.memory.openAccount();
-    const lines = withAccount(memory, printTopic(print, topics, { kafka, registry, signal: until, memory }));
-    return { type: "lines", queryId: query.id, lines: this.#shown.follow(query, lines) };
+    const lines = printTopic(print, topics, { kafka, registry, signal: until, memory });
+    return { type: "lines", queryId: query.id, lines: this.#shown.follow(query, lines, memory) };
   }
 
   #newQuery(statement: Statement, prefix: "query" | "transient" | "print"): TransientQuery {

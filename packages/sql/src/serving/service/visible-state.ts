@@ -18,8 +18,9 @@ export type CatalogueAndQueries = Pick<SqlServiceState, "catalogue" | "queries" 
 /** The permission for a topic counts also after the topic is deleted. */
 export async function stateVisibleToUser(
   state: SqlServiceState,
-  user: AuthenticatedUser,
+  user: AuthenticatedUser | undefined,
 ): Promise<CatalogueAndQueries> {
+  if (user === undefined) return state;
   const visible = new Set((await user.kafka.admin().topics.list()).map(({ name }) => name));
   const unseen = Array.from(state.catalogue.sources.values(), ({ topic }) => topic).filter(
     (name) => !visible.has(name),

@@ -8,7 +8,7 @@ import { createKeyReader } from "../../engine/records/key-writer.ts";
 import type { RecordHeader } from "../../engine/records/row-reader.ts";
 import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns } from "../../engine/records/source-keys.ts";
 import { Mutex } from "../../engine/topics/mutex.ts";
-import { readTopicRecords } from "../../engine/topics/topic-records.ts";
+import { offsetsBetween } from "../../engine/topics/offsets-between.ts";
 import { lower } from "../../language/postgresql/expressions/texts.ts";
 import { isCitext } from "../../language/postgresql/expressions/types.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
@@ -16,7 +16,7 @@ import { LatestByKey } from "../reads/pull/latest-records.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
 import { encodeKey } from "./insert-values.ts";
 import { rowNameOf } from "./row-locks.ts";
-import { fetchStableEnds, keyIdentifier, type TableReadOptions } from "./table-records.ts";
+import { fetchStableEnds, keyIdentifier, readBetween, type TableReadOptions } from "./table-records.ts";
 
 /** Only a table with its own topic enforces its key. */
 export function hasCaselessKey(source: DataSource): boolean {
@@ -85,10 +85,8 @@ export class KeySpellings {
   async #readTo(ends: readonly number[], { kafka, signal }: TableReadOptions): Promise<void> {
     const source = this.#source;
     const [idOf, fold] = [keyIdentifier(source), idFolderOf(source)];
-    const ranges = new Map(ends.map((end, partition) => [partition, { start: this.#ends[partition] ?? 0, end }]));
-    if ([...ranges.values()].every(({ start, end }) => start >= end)) return;
-    const positions = new Map([[source.topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
-    for await (const records of readTopicRecords(kafka, positions, { endsWithLast: true, signal }))
+    if (offsetsBetween(this.#ends, ends) === 0) return;
+    for await (const records of readBetween(source.topic, this.#ends, ends, { kafka, signal }))
       for (const { key, value, headers } of records) {
         const id = key === null ? "" : idOf(key, headers?.headers);
         const folded = fold(id);
@@ -97,6 +95,6 @@ export class KeySpellings {
         this.#ids.set(folded, ids.length > 0 ? ids : null);
       }
     signal.throwIfAborted();
-    this.#ends = Array.from(ranges.values(), ({ start, end }) => Math.max(start, end));
+    this.#ends = ends.map((end, partition) => Math.max(this.#ends[partition] ?? 0, end));
   }
 }

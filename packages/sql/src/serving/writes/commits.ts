@@ -116,16 +116,12 @@ export class Commits {
     if (first === undefined) return;
     const { topic } = first.source;
     const fence = scope.fences.get(topic) ?? "unfenced";
-    if (second !== undefined || fence instanceof SharedFence) return this.#writeSeveral(records, scope);
+    if (second !== undefined || fence instanceof SharedFence) return this.writeSeveral(records, scope);
     const { partition, offset } = await this.#writeOne(first, fence, scope.credentials);
     await this.#tables.append(first.source, { ...first, partition, offset });
     // The record is hidden while an earlier commit is open.
     await this.#open.get(topic);
     await this.#acknowledged.record(endsOfRecord(topic, { partition, offset }));
-  }
-
-  load(commit: LargeCommit, scope: CommitScope): Promise<void> {
-    return this.#writeSeveral(commit, scope);
   }
 
   /** Aborts the commits to the topic that other servers leave open, because these hide all later records. */
@@ -167,7 +163,7 @@ export class Commits {
   }
 
   /** Only commits with a common topic wait for each other, so an offline topic delays no other. */
-  async #writeSeveral(records: SeveralRecords, scope: CommitScope): Promise<void> {
+  async writeSeveral(records: SeveralRecords, scope: CommitScope): Promise<void> {
     const { fences, credentials } = scope;
     const topics = "batches" in records ? records.topics : [...new Set(records.map(({ source }) => source.topic))];
     // The transaction has the server's credentials.

@@ -1,6 +1,7 @@
 /** The keys of all rows of a table as a transaction sees them, in limited memory. */
 
 import { toBufferView } from "@samsa/values";
+import type { StoredRecord } from "../../engine/topics/topic-records.ts";
 import { readTopicRecords } from "../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { flatMapInBatches } from "../reads/pull/execute-node.ts";
@@ -41,25 +42,42 @@ export async function* readCurrentKeys(source: DataSource, options: CurrentRowsO
 
 /** It decodes no values, so it also finds the rows with bad ones. */
 async function* readKeysInPasses(source: DataSource, options: CurrentRowsOptions): KeyBatches {
-  const { kafka, signal, pending, memory, passBytesMax = Number.POSITIVE_INFINITY } = options;
-  const { topic } = source;
-  const [idOf, share] = [keyIdentifier(source), new KeyShare(passBytesMax)];
-  await fetchStableEnds(topic, options);
+  await fetchStableEnds(source.topic, options);
+  const partitionOf = ({ value, partition }: StoredRecord, before = -1) =>
+    value && (partition < 0 ? before : partition);
+  for await (const entries of readLatestInPasses(source, options, partitionOf, () => 0))
+    yield entries.map(([id, partition]) => ({ key: Buffer.from(id, "latin1"), partition }));
+}
+
+/** Yields the id of each key with the item of its latest record. An item of null deletes the key. */
+export async function* readLatestInPasses<Item>(
+  source: DataSource,
+  options: CurrentRowsOptions,
+  itemOf: (record: StoredRecord, before: Item | undefined) => Item | null,
+  bytesOf: (item: Item) => number,
+): AsyncGenerator<readonly [string, Item][], void, undefined> {
+  const { memory, passBytesMax = Number.POSITIVE_INFINITY } = options;
+  const share = new KeyShare(passBytesMax);
   do {
-    const partitions = new LatestByKey<number>(source.name, memory, () => 0, share);
-    const whole = new Map([[topic, "earliest" as const]]);
-    const committed = pending?.truncationOf(topic)
-      ? []
-      : readTopicRecords(kafka, whole, { endsWithLast: true, signal });
-    for (const batches of [committed, pending?.recordsOf(topic) ?? []])
-      for await (const batch of batches)
-        for (const { key, value, headers, partition } of batch) {
-          if (key === null) continue;
-          const id = idOf(key, headers?.headers);
-          partitions.set(id, value && (partition < 0 ? (partitions.items.get(id) ?? -1) : partition));
-        }
-    signal.throwIfAborted();
-    yield* flatMapInBatches(partitions.items, ([id, partition]) => [{ key: Buffer.from(id, "latin1"), partition }]);
+    const latest = new LatestByKey(source.name, memory, bytesOf, share);
+    await visitRecords(source, options, (id, record) => latest.set(id, itemOf(record, latest.items.get(id))));
+    yield* flatMapInBatches(latest.items, (entry) => [entry]);
     memory.close();
   } while (share.advance());
+}
+
+/** Visits the committed records with a key, and then those of the transaction. `ids` selects among its loads' keys. */
+export async function visitRecords(
+  source: DataSource,
+  { kafka, pending, signal }: CurrentRowsOptions,
+  visit: (id: string, record: StoredRecord) => void,
+  ids?: ReadonlyMap<string, unknown>,
+): Promise<void> {
+  const { topic } = source;
+  const [idOf, whole] = [keyIdentifier(source), new Map([[topic, "earliest" as const]])];
+  const committed = pending?.truncationOf(topic) ? [] : readTopicRecords(kafka, whole, { endsWithLast: true, signal });
+  for (const batches of [committed, pending?.recordsOf(topic, ids) ?? []])
+    for await (const batch of batches)
+      for (const record of batch) if (record.key !== null) visit(idOf(record.key, record.headers?.headers), record);
+  signal.throwIfAborted();
 }

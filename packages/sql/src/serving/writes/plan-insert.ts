@@ -2,12 +2,10 @@
 
 import type { Expression } from "../../common/parser/expression-tree.ts";
 import { type IncrementalWork, mapIncrementally } from "../../common/parser/incremental-work.ts";
-import { defaultSpelling } from "../../common/parser/names.ts";
 import type { Query } from "../../common/parser/query-tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { booleanType, type SqlType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
-import { formatSqlValue } from "../../common/values/value-text.ts";
 import { hasSubquery } from "../../language/postgresql/binding/expression-binder.ts";
 import { compileAssignment, fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
 import type { Field } from "../../language/postgresql/binding/scope.ts";
@@ -21,6 +19,7 @@ import {
   assignField,
   type ColumnValues,
   findTargetColumns,
+  formatKey,
   itemOfValue,
   planQueryOfWrite,
   primaryKeyOf,
@@ -175,16 +174,12 @@ function planConflicts(
       if (old === undefined && !isRepeated) return each;
       if (onConflict && !update) return [];
       if (update && old && !isRepeated) return update([...old, ...each.row]);
-      const key = primaryKeyOf(each.row, target);
-      const shown = keys.map(
-        ({ name, type }, index) => `${defaultSpelling(name)} = ${formatSqlValue(key[index] ?? null, type)}`,
-      );
       const reason = isRepeated
         ? "the statement has it twice"
         : "such a row exists. ON CONFLICT … DO UPDATE changes it";
       throw new StatementError(
         statement,
-        `Duplicate key ${shown.join(", ")}: ${reason}.`,
+        `Duplicate key ${formatKey(target.source, primaryKeyOf(each.row, target))}: ${reason}.`,
         update ? "cardinality_violation" : "unique_violation",
       );
     });

@@ -10,7 +10,7 @@ import { conditionError, conditionNamed } from "../../common/parser/sql-state.ts
 import { Mutex } from "../../engine/topics/mutex.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
-import { errorOfResponse, type QueryForwarder } from "../reads/pull/forward-query.ts";
+import { isRowLine, type QueryForwarder } from "../reads/pull/forward-query.ts";
 import { unknownOutcomeError } from "./commits.ts";
 import {
   type EncodedRecord,
@@ -166,8 +166,7 @@ export class RemoteLease implements WriteLease {
         const deadline = new Deadline(world.clock, lineTimeoutMs, signal);
         const { done, value: line } = await deadline.within(lines.next(), `${owner.endpoint} did not respond`);
         if (done) break;
-        if (line.startsWith('{"queryId"')) continue;
-        if (!line.startsWith("[")) throw errorOfResponse(owner.endpoint, line);
+        if (!isRowLine(owner.endpoint, line)) continue;
         const [text] = JSON.parse(line) as [string];
         if (text !== "") reply = JSON.parse(text) as LeaseReply;
       }

@@ -3,28 +3,11 @@
  * only the numbers of a random stripe, so they soon have different ones. Numbers still ascend, but with gaps.
  */
 
-import type { SharedFence } from "@samsa/client/internals";
 import type { World } from "@samsa/env";
 
 const stripeCount = 8;
 
-export class SerialStripes {
-  readonly #random: World["random"];
-  /** A stripe ends with its fence. */
-  readonly #stripes = new WeakMap<SharedFence, number>();
-
-  constructor(random: World["random"]) {
-    this.#random = random;
-  }
-
-  of(fence: SharedFence): number | undefined {
-    return this.#stripes.get(fence);
-  }
-
-  changeAfterConflict(fence: SharedFence): void {
-    this.#stripes.set(fence, this.#random.integer(stripeCount));
-  }
-}
+export const randomSlot = (random: World["random"]): number => random.integer(stripeCount);
 
 /** Returns the first of `count` numbers above `last`. Stripes are `count` wide, so equal statements do not overlap. */
 export function firstNumberAbove(last: bigint, count: number, stripe: number | undefined): bigint {

@@ -149,7 +149,7 @@ async function execute(
       const source = writableSource(request.source, context);
       requireBegun(source.topic, served);
       const serial = source.columns.find((each) => fieldNameOf(each) === request.column && each.default === "identity");
-      if (serial === undefined) throw changedError(source.name);
+      if (serial === undefined) throw tableChangedError(source.name);
       if (user !== undefined) await requirePermissions(user, { reads: [source.topic] });
       return String(
         await lease.reserve(
@@ -200,7 +200,7 @@ function addRecord(
 
 function writableSource(name: string, { state }: LeaseContext): DataSource {
   const source = state.catalogue.sources.get(name);
-  if (source === undefined) throw changedError(name);
+  if (source === undefined) throw tableChangedError(name);
   checkSourceWritable(source, { at: { start: 0, end: 0 } });
   return source;
 }
@@ -209,7 +209,7 @@ function requireBegun(topic: string, { topics }: ServedLease): void {
   if (!topics.has(topic)) throw conditionError("serialization_failure", "The transaction has no lease on that table.");
 }
 
-function changedError(name: string): Error {
+export function tableChangedError(name: string): Error {
   return conditionError(
     "serialization_failure",
     `${defaultSpelling(name)} was dropped or changed during the transaction, so no row was written.`,

@@ -8,10 +8,10 @@
 import assert from "node:assert";
 import { coversEnds, type TopicEnds } from "@samsa/client/internals";
 import { offsetsBetween } from "../../engine/topics/offsets-between.ts";
-import { readTopicRecords } from "../../engine/topics/topic-records.ts";
 import { lockNamerOf } from "./caseless-keys.ts";
 import { topicOfRow } from "./row-locks.ts";
 import type { TableReadOptions, TableRecord } from "./table-records.ts";
+import { readBetween } from "./table-records.ts";
 
 type Offsets = readonly number[];
 
@@ -63,15 +63,11 @@ export async function hasConcurrentWrite(
     expected.set(row, (expected.get(row) ?? 0) + 1);
     if (starts === undefined || !coversEnds(read.of(row), starts)) starts = read.of(row);
   }
-  const ranges = new Map(
-    ends.get(topic)?.map((end, partition) => [partition, { start: starts?.[partition] ?? 0, end }]),
-  );
   if (offsetsBetween(starts ?? [], ends.get(topic) ?? []) === records.length) return false;
   const ending = new AbortController();
   async function search(): Promise<boolean> {
-    const positions = new Map([[topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
-    const options = { endsWithLast: true, signal: ending.signal, isolation: "read_uncommitted" } as const;
-    for await (const batch of readTopicRecords(kafka, positions, options))
+    const options = { kafka, signal: ending.signal, isolation: "read_uncommitted" } as const;
+    for await (const batch of readBetween(topic, starts ?? [], ends.get(topic) ?? [], options))
       for (const { key, headers, partition, offset } of batch) {
         const row = key === null ? "" : lockOf(key, headers?.headers);
         const count = expected.get(row);

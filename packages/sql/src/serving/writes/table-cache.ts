@@ -8,7 +8,8 @@ import { partitionByKey, type ViewProgress } from "@samsa/client/internals";
 import type { Timer } from "@samsa/env";
 import { hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
 import { Mutex } from "../../engine/topics/mutex.ts";
-import { readTopicRecords, type StoredRecord } from "../../engine/topics/topic-records.ts";
+import { offsetsBetween } from "../../engine/topics/offsets-between.ts";
+import type { StoredRecord } from "../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { flatMapInBatches } from "../reads/pull/execute-node.ts";
 import { LatestByKey, type PackedRecord, packedBytes, packRecord, unpackRecord } from "../reads/pull/latest-records.ts";
@@ -21,6 +22,7 @@ import {
   highestNumber,
   keyIdentifier,
   raiseNumbers,
+  readBetween,
   serialColumnsOf,
   type TableReadOptions,
 } from "./table-records.ts";
@@ -168,16 +170,13 @@ class CachedTable {
     await this.#mutex.run(async () => {
       this.#follow(partitions.map(({ topicId, startOffset }) => `${topicId} ${startOffset}`).join());
       this.#partitionCount = partitions.length;
-      const ranges = new Map(
-        ends.map((end, partition) => [partition, { start: this.#nextOffsets[partition] ?? 0, end }]),
-      );
-      if ([...ranges.values()].every(({ start, end }) => start >= end)) return;
-      const positions = new Map([[topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
+      const starts = this.ends;
+      if (offsetsBetween(starts, ends) === 0) return;
       if (this.latest !== undefined || this.highest.size > 0 || this.keptPartitions?.items.size)
-        for await (const records of readTopicRecords(kafka, positions, { endsWithLast: true, signal }))
-          await this.#apply(records);
+        for await (const records of readBetween(topic, starts, ends, { kafka, signal })) await this.#apply(records);
       signal.throwIfAborted();
-      for (const [partition, { start, end }] of ranges) this.#nextOffsets[partition] = Math.max(start, end);
+      for (const [partition, end] of ends.entries())
+        this.#nextOffsets[partition] = Math.max(starts[partition] ?? 0, end);
     });
   }
 

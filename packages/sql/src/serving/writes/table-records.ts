@@ -6,7 +6,8 @@ import { toBufferView } from "@samsa/values";
 import type { SqlValue } from "../../common/values/sql-value.ts";
 import { keyWithoutWindow, type RecordHeader } from "../../engine/records/row-reader.ts";
 import { createKeyNormalizer, hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
-import { partitionRangesOf, type StoredRecord } from "../../engine/topics/topic-records.ts";
+import type { TopicReadOptions } from "../../engine/topics/topic-records.ts";
+import { partitionRangesOf, readTopicRecords, type StoredRecord } from "../../engine/topics/topic-records.ts";
 import { fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
 import type { DataSource, SerialCounter } from "../../language/sources/source.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
@@ -42,6 +43,18 @@ export async function fetchStableEnds(
   if (partitions.some(({ partition, endOffset }) => endOffset < (ends[partition] ?? 0)))
     await awaitStable(written, kafka, deadline, "The statement");
   return { partitions, ends };
+}
+
+/** Reads the records between these offsets of each partition. An abort ends it early, without an error. */
+export function readBetween(
+  topic: string,
+  starts: readonly number[],
+  ends: readonly number[],
+  { kafka, ...options }: { readonly kafka: Kafka } & Omit<TopicReadOptions, "endsWithLast">,
+): ReturnType<typeof readTopicRecords> {
+  const ranges = new Map(ends.map((end, partition) => [partition, { start: starts[partition] ?? 0, end }]));
+  const positions = new Map([[topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
+  return readTopicRecords(kafka, positions, { ...options, endsWithLast: true });
 }
 
 export function counterOf(

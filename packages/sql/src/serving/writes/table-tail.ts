@@ -3,7 +3,7 @@
 import { coversEnds, type ViewProgress } from "@samsa/client/internals";
 import { Mutex } from "../../engine/topics/mutex.ts";
 import { offsetsBetween } from "../../engine/topics/offsets-between.ts";
-import { partitionRangesOf, readTopicRecords, type StoredRecord } from "../../engine/topics/topic-records.ts";
+import { partitionRangesOf, type StoredRecord } from "../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { LatestByKey } from "../reads/pull/latest-records.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
@@ -12,6 +12,7 @@ import {
   fetchStableEnds,
   keyIdentifier,
   raiseNumbers,
+  readBetween,
   serialColumnsOf,
   type TableReadOptions,
 } from "./table-records.ts";
@@ -67,14 +68,13 @@ export class TableTail {
       // Another statement has read further, so the records between are read again.
       if (given && !coversEnds(given, this.#range?.ends)) this.#restartAt(step);
       const { ends: next } = this.#startAt(step);
-      const ranges = new Map(ends.map((end, partition) => [partition, { start: next[partition] ?? 0, end }]));
+      const starts = [...next];
       if (!coversEnds(next, ends)) {
-        const positions = new Map([[topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
-        for await (const records of readTopicRecords(options.kafka, positions, { ...options, endsWithLast: true }))
+        for await (const records of readBetween(topic, starts, ends, options))
           if (!(await this.#apply(records))) return undefined;
         options.signal.throwIfAborted();
       }
-      for (const [partition, { start, end }] of ranges) next[partition] = Math.max(start, end);
+      for (const [partition, end] of ends.entries()) next[partition] = Math.max(starts[partition] ?? 0, end);
       return {
         taken: take({ records: this.#latest.items, ends: [...next], highest: this.#highest, counted: this.#counted }),
       };

@@ -15,7 +15,6 @@ import { type CommitListeners, Commits, type WriteCredentials } from "./commits.
 import { OwnerRegistry } from "./owner-registry.ts";
 import { RemoteLease, type WriteOwner } from "./remote-lease.ts";
 import { RowLocks } from "./row-locks.ts";
-import { SerialStripes } from "./serial-stripes.ts";
 import { ServedLeases } from "./served-leases.ts";
 import { TableCache } from "./table-cache.ts";
 import { TableFences } from "./table-fences.ts";
@@ -61,7 +60,7 @@ export class TableWriter {
     // If that fails, the coordinator aborts them after their timeout.
     const abortAbandoned = (topic: string): void => void commits.abortAbandoned(topic).catch(() => {});
     const fences = new TableFences(kafka, idPrefix, logger, abortAbandoned);
-    this.#state = { locks: new RowLocks(), fences, commits, tables: this.tables, stripes: new SerialStripes(random) };
+    this.#state = { locks: new RowLocks(), fences, commits, tables: this.tables, stripes: new WeakMap() };
     this.#registry = new OwnerRegistry(kafka, idPrefix);
     this.served = new ServedLeases(this.#id, this.#state, kafka);
   }

@@ -2,11 +2,11 @@
 
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { withCondition } from "../../common/parser/sql-state.ts";
-import { readTopicRecords } from "../../engine/topics/topic-records.ts";
+import type { readTopicRecords } from "../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { lockNamerOf } from "./caseless-keys.ts";
 import type { PendingLoad, PendingRecord } from "./pending-writes.ts";
-import { fetchStableEnds, type TableReadOptions } from "./table-records.ts";
+import { fetchStableEnds, readBetween, type TableReadOptions } from "./table-records.ts";
 
 /** Nothing was written, and the whole transaction can run again. */
 export class WriteConflict extends Error {}
@@ -37,9 +37,7 @@ async function readSince(
   options: TableReadOptions,
 ): Promise<ReturnType<typeof readTopicRecords>> {
   const { ends } = await fetchStableEnds(topic, options);
-  const ranges = new Map(ends.map((end, partition) => [partition, { start: starts[partition] ?? 0, end }]));
-  const positions = new Map([[topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
-  return readTopicRecords(options.kafka, positions, { endsWithLast: true, signal: options.signal });
+  return readBetween(topic, starts, ends, { kafka: options.kafka, signal: options.signal });
 }
 
 async function hasChangedRow(

@@ -6,7 +6,7 @@ import type { DataSource } from "../../language/sources/source.ts";
 import type { CommitScope, Commits, LargeCommit, WriteCredentials } from "./commits.ts";
 import { OwnerChanged } from "./retry-write.ts";
 import { LockOwner, type RowLocks } from "./row-locks.ts";
-import type { SerialStripes } from "./serial-stripes.ts";
+import { randomSlot } from "./serial-stripes.ts";
 import { ReadOffsets } from "./shared-writes.ts";
 import type { TableCache } from "./table-cache.ts";
 import { isLost, needsOwner, type TableFence, type TableFences } from "./table-fences.ts";
@@ -45,7 +45,8 @@ export interface OwnerState {
   readonly fences: TableFences;
   readonly tables: TableCache;
   readonly commits: Commits;
-  readonly stripes: SerialStripes;
+  /** The slots of this server among the serial numbers of shared tables. Each ends with its fence. */
+  readonly stripes: WeakMap<SharedFence, number>;
 }
 
 export class LocalLease implements WriteLease {
@@ -97,7 +98,7 @@ export class LocalLease implements WriteLease {
     }
     if (!(fence instanceof SharedFence)) return tables.reserve(source, request, options);
     this.#numbered.add(fence);
-    return tables.reserve(source, request, options, stripes.of(fence));
+    return tables.reserve(source, request, options, stripes.get(fence));
   }
 
   /** `hasMore` if further rows of the statement follow. */
@@ -119,8 +120,9 @@ export class LocalLease implements WriteLease {
     try {
       await this.#state.commits.write(records, this.#scope);
     } catch (error) {
+      const { random } = this.#credentials.kafka.cluster.world;
       if (error instanceof OwnerChanged)
-        for (const fence of this.#numbered) this.#state.stripes.changeAfterConflict(fence);
+        for (const fence of this.#numbered) this.#state.stripes.set(fence, randomSlot(random));
       throw error;
     }
   }
@@ -136,7 +138,7 @@ export class LocalLease implements WriteLease {
 
   load(commit: LargeCommit): Promise<void> {
     assert(!this.hasSharedFence, "a load has its tables alone");
-    return this.#state.commits.load(commit, this.#scope);
+    return this.#state.commits.writeSeveral(commit, this.#scope);
   }
 
   release(kept: number): void {

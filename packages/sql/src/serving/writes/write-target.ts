@@ -8,6 +8,7 @@ import { StatementError } from "../../common/statement-error.ts";
 import { isSameValue } from "../../common/values/comparing.ts";
 import { postgresqlDataType } from "../../common/values/postgresql-types.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { formatSqlValue } from "../../common/values/value-text.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { hasSubquery } from "../../language/postgresql/binding/expression-binder.ts";
 import { asAssigned } from "../../language/postgresql/binding/row-expressions.ts";
@@ -15,6 +16,7 @@ import { type Field, matchingName } from "../../language/postgresql/binding/scop
 import { withoutModifiers } from "../../language/postgresql/expressions/conversions.ts";
 import { parameterIndexOf } from "../../language/postgresql/parser/nodes.ts";
 import type { DataSource, SourceColumn } from "../../language/sources/source.ts";
+import { columnsWithRole } from "../../language/sources/source.ts";
 import type { WriteRows } from "../../language/statements/postgresql/write-rows.ts";
 import { type PlannedStandardSelect, planStandardSelect, type SelectContext } from "../reads/select/plan-select.ts";
 import { columnValuesToRecord, type RecordToInsert, rowTimeColumn, withDefaults } from "./insert-values.ts";
@@ -129,4 +131,10 @@ export function requireAssignable({ name, role }: SourceColumn, node: SyntaxNode
 export function withoutSubquery(value: Expression, clause: string): Expression {
   if (!hasSubquery(value)) return value;
   throw new StatementError(value, `A subquery is not supported in ${clause}.`, "feature_not_supported");
+}
+
+export function formatKey(source: DataSource, key: Row): string {
+  return columnsWithRole(source, "key")
+    .map(({ name, type }, index) => `${defaultSpelling(name)} = ${formatSqlValue(key[index] ?? null, type)}`)
+    .join(", ");
 }

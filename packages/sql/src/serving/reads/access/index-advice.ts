@@ -114,9 +114,12 @@ function candidatesOfScan(scan: Scan, conditions: readonly Scalar[], { keys, ord
 }
 
 function printIndex(source: DataSource, columns: readonly IndexColumn[]): string {
-  const printed = columns.map(({ name, isDescending, areNullsFirst }) => {
-    const nulls = areNullsFirst === isDescending ? "" : ` NULLS ${areNullsFirst ? "FIRST" : "LAST"}`;
-    return `${quoteName(defaultSpelling(name))}${isDescending ? " DESC" : ""}${nulls}`;
-  });
+  const printed = columns.map((column) => quoteName(defaultSpelling(column.name)) + printSortOrder(column));
   return `CREATE INDEX ON ${quoteName(defaultSpelling(source.name))} (${printed.join(", ")});`;
+}
+
+/** What follows the name of a column in CREATE INDEX. It is empty for the default order. */
+export function printSortOrder({ isDescending, areNullsFirst }: Omit<IndexColumn, "name">): string {
+  const nulls = areNullsFirst === isDescending ? "" : ` NULLS ${areNullsFirst ? "FIRST" : "LAST"}`;
+  return `${isDescending ? " DESC" : ""}${nulls}`;
 }

@@ -25,7 +25,13 @@ export type QueryForwarder = (request: {
 export type RemoteKeyLookup = (source: DataSource, endpoint: string, key: LookupKey) => Promise<readonly Row[]>;
 
 /** Marks a forwarded request, so that it is not forwarded again. ksqlDB uses the same name. */
-export const skipForwarding = "request.ksql.query.pull.skip.forwarding";
+const skipForwarding = "request.ksql.query.pull.skip.forwarding";
+
+/** The body of a request that the other server answers itself, with the text as it is. */
+export function forwardedBody(sql: string, dialect: string, more?: Readonly<Record<string, string>>): string {
+  const properties = { [skipForwarding]: "true", [variableSubstitutionSetting]: "false", [dialectSetting]: dialect };
+  return JSON.stringify({ sql, properties: { ...properties, ...more } });
+}
 
 export function isForwardedRequest(properties: ReadonlyMap<string, string>): boolean {
   return properties.get(skipForwarding) === "true";
@@ -37,12 +43,15 @@ export const recordPositionColumns: ReadonlySet<string> = new Set(["ROWPARTITION
 /** The server responds with this code if a retry may succeed. */
 const unavailableCode = 50_300;
 
-export function errorOfResponse(endpoint: string, line: string): Error {
+/** Whether a line of a response is a row. The first line has the columns instead. Throws if it is an error. */
+export function isRowLine(endpoint: string, line: string): boolean {
+  if (line.startsWith('{"queryId"')) return false;
+  if (line.startsWith("[")) return true;
   const { error_code: code, message } = JSON.parse(line) as {
     readonly error_code?: unknown;
     readonly message?: unknown;
   };
-  return code === unavailableCode ? new TableRestoring(String(message)) : new Error(`${endpoint} responded: ${line}`);
+  throw code === unavailableCode ? new TableRestoring(String(message)) : new Error(`${endpoint} responded: ${line}`);
 }
 
 export function createRemoteKeyLookup(send: QueryForwarder, signal: AbortSignal): RemoteKeyLookup {
@@ -54,20 +63,11 @@ export function createRemoteKeyLookup(send: QueryForwarder, signal: AbortSignal)
     const sql = `SELECT ${names} FROM ${written(source.name)} WHERE ${condition};`;
     // A server of 0.9 knows neither that dialect nor such a source.
     const dialect = columns.some(({ type }) => hasExactType(type)) ? "postgresql" : "auto";
-    const body = JSON.stringify({
-      sql,
-      properties: {
-        [skipForwarding]: "true",
-        [variableSubstitutionSetting]: "false",
-        [dialectSetting]: dialect,
-      },
-    });
+    const body = forwardedBody(sql, dialect);
     const readers = new Map(selected.map(({ name, type }) => [name, jsonValueReader(type, name)]));
     const rows: Row[] = [];
     for await (const line of send({ endpoint, body, signal })) {
-      // The first line has the names and types of the columns.
-      if (line.startsWith('{"queryId"')) continue;
-      if (!line.startsWith("[")) throw errorOfResponse(endpoint, line);
+      if (!isRowLine(endpoint, line)) continue;
       readJsonWithExactRetry(line, true, (json) => {
         // The response has only the requested columns, which are those with a reader.
         const values = (json as unknown[]).values();

@@ -16,17 +16,16 @@ import type { RunningQuery } from "../../../engine/running/running-query.ts";
 import { createCompactionCheck } from "../../../engine/topics/compacted-topics.ts";
 import { readTopicRecords } from "../../../engine/topics/topic-records.ts";
 import { expressionsOfSelect, type SelectStatement } from "../../../language/ksqldb/parser/select.ts";
-import type { PlanContext } from "../../../language/planning/plan-context.ts";
 import type { ReadNode } from "../../../language/planning/plan-nodes.ts";
 import type { MemoryAccount } from "../query-memory.ts";
-import type { PullQueryContext, RowBatches } from "./execute-node.ts";
+import type { RowBatches } from "./execute-node.ts";
 import {
   createRemoteKeyLookup,
   type QueryForwarder,
   type RemoteKeyLookup,
   recordPositionColumns,
 } from "./forward-query.ts";
-import { type LookupKey, lookupKeysOf } from "./key-lookup.ts";
+import type { LookupKey } from "./key-lookup.ts";
 import { decodeRecordsToRows } from "./record-rows.ts";
 import {
   hasSmallTopic,
@@ -58,16 +57,6 @@ export interface SourceRowsOptions extends TopicRowsOptions {
   readonly isForwarded: boolean;
 }
 
-/** Returns the function by which a pull query reads its sources. */
-export function createSourceReader(
-  select: SelectStatement,
-  context: PlanContext,
-  options: SourceRowsOptions,
-): PullQueryContext["read"] {
-  const needs = { keys: lookupKeysOf(select, context), needsPosition: selectsRecordPosition(select) };
-  return (node) => readSourceRows(node, needs, options);
-}
-
 export function readSourceRows(
   node: ReadNode,
   { keys, needsPosition }: Pick<RowsRequest, "keys"> & { readonly needsPosition: boolean },
@@ -83,14 +72,14 @@ export function readSourceRows(
 }
 
 /** Only the topic has the partition and offset of a row. */
-function selectsRecordPosition(select: SelectStatement): boolean {
-  let isForwarded = false;
+export function selectsRecordPosition(select: SelectStatement): boolean {
+  let isSelected = false;
   for (const expression of expressionsOfSelect(select))
     visitExpression(expression, (part) => {
-      if (part.type === "column" && recordPositionColumns.has(part.name.name)) isForwarded = true;
+      if (part.type === "column" && recordPositionColumns.has(part.name.name)) isSelected = true;
       return undefined;
     });
-  return isForwarded;
+  return isSelected;
 }
 
 interface RowsRequest extends SourceRowsOptions {

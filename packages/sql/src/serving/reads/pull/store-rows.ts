@@ -22,7 +22,7 @@ export function findTableStore(source: DataSource, queries: ReadonlyMap<string, 
 
 type Rows = Pick<NonNullable<RunningQuery["application"]>, "read" | "hasRows" | "locate">;
 
-export class TableStore {
+class TableStore {
   readonly #source: DataSource;
   readonly #application: Rows;
   readonly #rows: MaterializedRows;

@@ -4,11 +4,13 @@ import type { Token } from "../../../common/parser/lexer.ts";
 import { SqlError } from "../../../common/parser/sql-error.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { isSameType } from "../../../common/values/sql-type.ts";
+import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import { buildQueryDataflow } from "../../../engine/dataflow/build-dataflow.ts";
 import type { RepartitionNode } from "../../../engine/dataflow/nodes.ts";
 import { withSystemCatalog } from "../../../engine/system-catalog/system-catalog.ts";
 import type { SystemSession } from "../../../engine/system-catalog/system-functions.ts";
+import type { FunctionRegistry } from "../../../language/expressions/calls/registry.ts";
 import type { SelectStatement } from "../../../language/ksqldb/parser/select.ts";
 import { planPullQuery } from "../../../language/ksqldb/plan/plan-pull.ts";
 import { planSelect } from "../../../language/ksqldb/plan/plan-select.ts";
@@ -16,7 +18,9 @@ import type { PlanContext } from "../../../language/planning/plan-context.ts";
 import { compileRowCount } from "../../../language/postgresql/binding/row-counts.ts";
 import { planStandardQuery, type StandardPlan } from "../../../language/postgresql/plan-query.ts";
 import { sessionDialectOf } from "../../../language/settings/settings.ts";
-import { dialectOf } from "../../../language/settings/statement-version.ts";
+import type { SqlSemanticsVersion } from "../../../language/settings/statement-version.ts";
+import { dialectOf, versionOfSession } from "../../../language/settings/statement-version.ts";
+import { timeZoneOf } from "../../../language/settings/time-zone.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { readAsStandardSelect, type StandardSelect } from "../../../language/statements/views.ts";
 
@@ -44,6 +48,16 @@ export interface SelectContext {
   readonly connection?: SystemSession["connection"];
   /** Leaves out `pg_catalog` and `information_schema`, whose rows become a part of the plan. */
   readonly omitsSystemCatalog?: true;
+}
+
+/** Plans with the time zone of a session, and by default with its version. */
+export function sessionPlanContext(
+  catalogue: Catalogue,
+  functions: FunctionRegistry,
+  properties: ReadonlyMap<string, string>,
+  version: SqlSemanticsVersion = versionOfSession(properties),
+): PlanContext {
+  return { ...createPlanContext(catalogue, functions, version), timeZone: timeZoneOf(properties) };
 }
 
 /** Returns the statement itself if it runs in ksqlDB's dialect: it is valid there, reads no view, and no SET says otherwise. */

@@ -76,6 +76,14 @@ type Steps = readonly (ViewProgress | undefined)[];
 const briefMs = 1000;
 export const firstReadTimeoutMs = 300_000;
 
+/** Ends after `samsa.wait.timeout.ms`, or after `usualMs` if the session has not set that. */
+export function waitDeadlineOf(
+  { kafka, properties, signal }: Pick<EpochReadOptions, "kafka" | "properties" | "signal">,
+  usualMs?: number,
+): Deadline {
+  return new Deadline(kafka.cluster.world.clock, waitTimeoutOf(properties, usualMs), signal);
+}
+
 export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochReadOptions): Promise<void> {
   const { epochs, properties, signal, isForwarded, snapshot } = options;
   if (snapshot !== undefined) return snapshot.pin(reads, options);

@@ -16,13 +16,12 @@ import type { KeyChanges } from "../../../engine/views/task/changed-keys.ts";
 import { indexPrefix, rowsPrefix } from "../../../engine/views/task/result-indexes.ts";
 import { type RangeRequest, type ResultSnapshot, ViewTaskMoved } from "../../../engine/views/task/result-snapshot.ts";
 import { sharedStoreName } from "../../../engine/views/task/shared-store.ts";
-import { dialectSetting, variableSubstitutionSetting } from "../../../language/settings/settings.ts";
 import { type DataSource, hasStore, kindInWords } from "../../../language/sources/source.ts";
 import { decodeRowBytes } from "../../../storage/formats/read-row.ts";
 import { encodeRowBytes } from "../../../storage/formats/write-row.ts";
 import { mergeRanges, rangeBeyond } from "../../../storage/stores/key-ranges.ts";
 import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
-import { errorOfResponse, type QueryForwarder, skipForwarding } from "../pull/forward-query.ts";
+import { forwardedBody, isRowLine, type QueryForwarder } from "../pull/forward-query.ts";
 import { restoreErrorOfQuery } from "../pull/restoring-table.ts";
 import type { SourceRowsOptions } from "../pull/source-rows.ts";
 
@@ -68,13 +67,10 @@ export class RemoteView {
     const endpoint = hasStore(target) && application?.locate({ store: sharedStoreName }, Buffer.alloc(0));
     if (!endpoint || !forward) return undefined;
     return new RemoteView(view, (request) => {
-      const properties = {
-        [skipForwarding]: "true",
-        [variableSubstitutionSetting]: "false",
-        [dialectSetting]: "postgresql",
-        [requestProperty]: JSON.stringify({ ...request, queryId: query.id, step } satisfies RemoteRequest),
-      };
-      const body = JSON.stringify({ sql: `SELECT 1 FROM ${printIdentifier(target)};`, properties });
+      const ranges = JSON.stringify({ ...request, queryId: query.id, step } satisfies RemoteRequest);
+      const body = forwardedBody(`SELECT 1 FROM ${printIdentifier(target)};`, "postgresql", {
+        [requestProperty]: ranges,
+      });
       return view.silentOwner.request(endpoint, (own) => forward({ endpoint, signal: own, body }), signal);
     });
   }
@@ -143,8 +139,7 @@ export class RemoteView {
   async *#request(request: CountedRequest): AsyncGenerator<StoreEntry[], void, undefined> {
     let held: StoreEntry[] | undefined;
     for await (const line of this.#send(request)) {
-      if (line.startsWith('{"queryId"')) continue;
-      if (!line.startsWith("[")) throw errorOfResponse("The server", line);
+      if (!isRowLine("The server", line)) continue;
       const list = decodeRowBytes(Buffer.from(JSON.parse(line)[0], "base64"));
       if (held === undefined) knownIndexes.set(this.#view, list as number[]);
       else if (held.length > 0) yield held;

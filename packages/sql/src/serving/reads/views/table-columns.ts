@@ -1,7 +1,6 @@
 /** The columns that a SELECT reads of a stored table. The copy can be from before a migration, and can have bad values. */
 
 import { KafkaError } from "@samsa/client";
-import { Deadline } from "@samsa/client/internals";
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { newRow } from "../../../common/values/new-row.ts";
@@ -16,12 +15,12 @@ import { badColumnsOf, outdatedPositionOf, type TableEntry } from "../../../engi
 import type { StepProgress } from "../../../engine/views/task/barriers.ts";
 import type { PlanContext } from "../../../language/planning/plan-context.ts";
 import { relationOfSource } from "../../../language/planning/read-source.ts";
-import { isFreshRead, waitTimeoutOf } from "../../../language/settings/settings.ts";
+import { isFreshRead } from "../../../language/settings/settings.ts";
 import { columnNameIn, fieldNamesOf, indexesIn } from "../../../language/sources/record-fields.ts";
 import { type DataSource, extensionOffsetsOf, sortedKeyOf, type ViewIndex } from "../../../language/sources/source.ts";
 import { fieldNameOf } from "../../../storage/formats/row-format.ts";
 import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
-import { type EpochReadOptions, firstReadTimeoutMs } from "./common-epoch.ts";
+import { type EpochReadOptions, firstReadTimeoutMs, waitDeadlineOf } from "./common-epoch.ts";
 import type { ViewNeeds } from "./view-read.ts";
 
 type RowOf = (entry: StoreEntry) => Row;
@@ -156,8 +155,9 @@ export function needsExtendedRead(
 /** Returns a promise if a table has a column only in a copy that is still being built. */
 export function awaitStoredColumns(
   all: readonly (readonly [DataSource, ViewNeeds])[],
-  { epochs, properties, signal }: EpochReadOptions,
+  options: EpochReadOptions,
 ): Promise<void> | undefined {
+  const { epochs } = options;
   const findLacking = (): DataSource | undefined =>
     all.find(([source, { table }]) => {
       const copy = table && epochs.viewOf(source)?.running.target;
@@ -167,11 +167,7 @@ export function awaitStoredColumns(
       return true;
     })?.[0];
   if (findLacking() === undefined) return undefined;
-  const deadline = new Deadline(
-    epochs.kafka.cluster.world.clock,
-    waitTimeoutOf(properties, firstReadTimeoutMs),
-    signal,
-  );
+  const deadline = waitDeadlineOf(options, firstReadTimeoutMs);
   return epochs
     .until(() => findLacking() === undefined || undefined, deadline)
     .then(() => {

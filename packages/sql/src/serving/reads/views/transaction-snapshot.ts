@@ -16,13 +16,13 @@ import { partitionRangesOf, type StoredRecord } from "../../../engine/topics/top
 import { type Epoch, stepsAt } from "../../../engine/views/task/barriers.ts";
 import type { ResultSnapshot } from "../../../engine/views/task/result-snapshot.ts";
 import type { ReadNode } from "../../../language/planning/plan-nodes.ts";
-import { waitTimeoutOf } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { RowBatches } from "../pull/execute-node.ts";
 import { decodeRecordsToRows } from "../pull/record-rows.ts";
 import { decodeInPasses } from "../pull/table-passes.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import type { EpochReadOptions } from "./common-epoch.ts";
+import { waitDeadlineOf } from "./common-epoch.ts";
 import { explainWait } from "./fresh-reads.ts";
 import { recordsBefore, type ViewNeeds, type ViewRead } from "./view-read.ts";
 
@@ -63,7 +63,7 @@ export class TransactionSnapshot {
     if (epochs.views.size > 0) await this.#takeEpoch(needed, options);
     const topics = [...this.#catalogue.sources.values()].flatMap((each) => (epochs.viewOf(each) ? [] : each.topic));
     if (topics.length === 0) return;
-    const listing = { isReadCommitted: true, deadline: deadlineOf(options) };
+    const listing = { isReadCommitted: true, deadline: waitDeadlineOf(options) };
     for (const [topic, ends] of await fetchAvailableEnds(epochs.kafka.cluster, [...new Set(topics)], listing))
       this.#ends.set(topic, this.#epoch?.ends.get(topic) ?? ends);
   }
@@ -90,12 +90,12 @@ export class TransactionSnapshot {
   }
 
   /** Reads the topic of a source that has no steps. */
-  rowsOf(step: ReadNode, keys: ViewNeeds["keys"], options: EpochReadOptions): RowBatches {
+  rowsOf(node: ReadNode, keys: ViewNeeds["keys"], options: EpochReadOptions): RowBatches {
     const { log, memory, passBytesMax } = options;
-    const records = () => this.#records(step.source, options);
-    return passBytesMax !== undefined && keys === undefined && step.source.kind === "TABLE"
-      ? decodeInPasses(step, records, options, passBytesMax)
-      : decodeRecordsToRows(step, records(), { log, memory, keys });
+    const records = () => this.#records(node.source, options);
+    return passBytesMax !== undefined && keys === undefined && node.source.kind === "TABLE"
+      ? decodeInPasses(node, records, options, passBytesMax)
+      : decodeRecordsToRows(node, records(), { log, memory, keys });
   }
 
   async *#records(source: DataSource, { kafka, signal }: EpochReadOptions): AsyncGenerator<readonly StoredRecord[]> {
@@ -137,7 +137,7 @@ export class TransactionSnapshot {
 
   async #takeEpoch(needed: readonly TrackedView[], options: EpochReadOptions): Promise<void> {
     const { epochs, signal } = options;
-    const deadline = deadlineOf(options);
+    const deadline = waitDeadlineOf(options);
     const all = [...new Set([...needed, ...advancingViews(epochs)])];
     const release = epochs.pacing.hurry(all);
     try {
@@ -170,7 +170,9 @@ export class TransactionSnapshot {
   /** A view that was behind can still publish a step of the epoch. */
   async #awaitLateView(view: TrackedView, options: EpochReadOptions): Promise<HeldView> {
     const isBehind = (): boolean => !view.isStopped && (view.steps.at(-1)?.epoch ?? -1) < (this.#epoch?.number ?? -1);
-    await options.epochs.until(() => this.#tryHold([view]) || !isBehind() || undefined, deadlineOf(options), [view]);
+    await options.epochs.until(() => this.#tryHold([view]) || !isBehind() || undefined, waitDeadlineOf(options), [
+      view,
+    ]);
     const held = this.#views.get(view.topic);
     if (held === undefined) throw snapshotError(view.running.target, "it has no step of that epoch");
     return held;
@@ -207,10 +209,6 @@ export class TransactionSnapshot {
 /** The views and stored tables that have rows and take steps. */
 export function advancingViews({ views }: ServiceEpochs): TrackedView[] {
   return [...views.values()].filter(({ isKnown, isStopped, steps }) => isKnown && !isStopped && steps.length > 0);
-}
-
-function deadlineOf({ kafka, properties, signal }: EpochReadOptions): Deadline {
-  return new Deadline(kafka.cluster.world.clock, waitTimeoutOf(properties), signal);
 }
 
 function snapshotError({ name }: DataSource, reason: string): Error {

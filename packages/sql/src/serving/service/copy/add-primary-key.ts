@@ -15,7 +15,6 @@ import { requirePermissions } from "../../../engine/users/require-permissions.ts
 import { fieldsOfRow } from "../../../language/postgresql/binding/row-expressions.ts";
 import { type DataSource, generatedKeyName } from "../../../language/sources/source.ts";
 import { findRepeatedKey } from "../../copy/find-duplicate.ts";
-import { formatKey } from "../../copy/plan-load.ts";
 import { RecordSpool } from "../../copy/record-spool.ts";
 import { decodeRecordsToRows } from "../../reads/pull/record-rows.ts";
 import { readTableInPasses } from "../../reads/pull/table-passes.ts";
@@ -24,6 +23,7 @@ import type { PendingWrites } from "../../writes/pending-writes.ts";
 import { rowNameOf } from "../../writes/row-locks.ts";
 import { highestNumber, keyIdentifier, serialColumnsOf } from "../../writes/table-records.ts";
 import type { ColumnValues } from "../../writes/write-target.ts";
+import { formatKey } from "../../writes/write-target.ts";
 import { type SessionTransaction, stateOfSession } from "../sessions/session-state.ts";
 import { fetchKeptPartitions, type TableAccess, withLockedTable, withWholeTable } from "./whole-table.ts";
 
@@ -51,16 +51,12 @@ export async function addPrimaryKey<Result>(
     const keptPartitions = await fetchKeptPartitions(access);
     await using tombstones = new RecordSpool(world, state.stateDirectory);
     await using records = new RecordSpool(world, state.stateDirectory);
-    const account = memory.openAccount();
+    using account = memory.openAccount();
     const options = { kafka, signal, log: refuse, memory: account };
-    try {
-      for await (const rows of readTableInPasses({ type: "read", source }, options, memory.passBytesMax)) {
-        const all = await addKeyedRecords(rows, records, change);
-        const keys = all.map((values) => encodeKey([values.get(generatedKeyName) ?? null], source));
-        await tombstones.add(keys.map((key) => ({ line: 1, key, value: null, timestamp: undefined })));
-      }
-    } finally {
-      account.close();
+    for await (const rows of readTableInPasses({ type: "read", source }, options, memory.passBytesMax)) {
+      const all = await addKeyedRecords(rows, records, change);
+      const keys = all.map((values) => encodeKey([values.get(generatedKeyName) ?? null], source));
+      await tombstones.add(keys.map((key) => ({ line: 1, key, value: null, timestamp: undefined })));
     }
     await requireUniqueKeys(records, change);
     await commit([tombstones, records], keptPartitions);
@@ -86,19 +82,15 @@ function rekeyPendingRows<Result>(
     const spool = stack.use(new RecordSpool(world, state.stateDirectory));
     const highest = serialColumnsOf(keyed);
     const node = { type: "read", source: { ...source, kind: "STREAM" } } as const;
-    const account = memory.openAccount();
-    try {
-      for await (const rows of decodeRecordsToRows(node, latestRecords(source, pending), {
-        log: refuse,
-        memory: account,
-      })) {
-        signal.throwIfAborted();
-        const all = await addKeyedRecords(rows, spool, change);
-        for (const [name, number] of highest)
-          highest.set(name, highestNumber([number, ...all.map((values) => values.get(name))]));
-      }
-    } finally {
-      account.close();
+    using account = memory.openAccount();
+    for await (const rows of decodeRecordsToRows(node, latestRecords(source, pending), {
+      log: refuse,
+      memory: account,
+    })) {
+      signal.throwIfAborted();
+      const all = await addKeyedRecords(rows, spool, change);
+      for (const [name, number] of highest)
+        highest.set(name, highestNumber([number, ...all.map((values) => values.get(name))]));
     }
     await requireUniqueKeys(spool, change);
     const result = await log();

@@ -2,16 +2,15 @@
  * COPY FROM. The input is kept on disk until it has ended, so a slow client holds no lock and no open Kafka
  * transaction. A small load is then an INSERT. The records of a large one stay on disk until their commit.
  */
+
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { withSqlErrors } from "../../../common/statement-error.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
-import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts";
 import { hasIrreproducibleKeyBytes } from "../../../engine/records/source-keys.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
-import { timeZoneOf } from "../../../language/settings/time-zone.ts";
 import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
 import type { CopyLoad, CopyStatement } from "../../../language/statements/postgresql/copy.ts";
 import { type DuplicateKey, findExistingKey, findRepeatedKey } from "../../copy/find-duplicate.ts";
@@ -26,6 +25,7 @@ import {
 import { type LoadedRow, type LoadPlan, readLoadedRows } from "../../copy/read-rows.ts";
 import { RecordSpool } from "../../copy/record-spool.ts";
 import { Spool } from "../../copy/spool.ts";
+import { sessionPlanContext } from "../../reads/select/plan-select.ts";
 import type { KeptPartitions, PendingWrites } from "../../writes/pending-writes.ts";
 import { reserveNumbers } from "../../writes/serial-numbers.ts";
 import { highestNumber, serialColumnsOf } from "../../writes/table-records.ts";
@@ -54,8 +54,8 @@ export async function prepareLoad(
   const { state, user, functions, session, text } = context;
   const { properties } = session;
   const createPlan = async (): Promise<LoadPlan> => {
-    const { catalogue } = user === undefined ? state : await stateVisibleToUser(state, user);
-    const plan = { ...createPlanContext(catalogue, functions, postgresqlVersion), timeZone: timeZoneOf(properties) };
+    const { catalogue } = await stateVisibleToUser(state, user);
+    const plan = sessionPlanContext(catalogue, functions, properties, postgresqlVersion);
     return withSqlErrors(text, () => planLoad(statement, rows, { text, properties, catalogue, plan }));
   };
   return {
@@ -105,20 +105,16 @@ async function* rowsOf(input: AsyncIterable<Uint8Array>, load: Load): AsyncGener
 
 async function insert(data: Spool, load: Load): Promise<number> {
   const { source, plan, memory } = load;
-  const account = memory.openAccount();
+  using account = memory.openAccount();
   const rows: LoadedRow[] = [];
-  try {
-    for await (const batch of rowsOf(data.blocks(), load))
-      for (const row of batch) {
-        account.add(entryBytes + estimateBytes(row.values));
-        rows.push(row);
-      }
-    const planned = { source, columns: undefined, run: () => insertLoadedRows(rows, plan) };
-    if (rows.length > 0) await executeWrite(plan.target.statement, planned, load, load);
-    return rows.length;
-  } finally {
-    account.close();
-  }
+  for await (const batch of rowsOf(data.blocks(), load))
+    for (const row of batch) {
+      account.add(entryBytes + estimateBytes(row.values));
+      rows.push(row);
+    }
+  const planned = { source, columns: undefined, run: () => insertLoadedRows(rows, plan) };
+  if (rows.length > 0) await executeWrite(plan.target.statement, planned, load, load);
+  return rows.length;
 }
 
 function addLoad(data: Spool, pending: PendingWrites, load: Load): Promise<number> {

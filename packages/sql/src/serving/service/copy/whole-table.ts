@@ -37,26 +37,22 @@ export async function withCurrentRows<Result>(
   work: (options: CurrentRowsOptions) => Promise<Result>,
 ): Promise<Result> {
   const { properties } = session;
-  const account = memory.openAccount();
-  try {
-    return await work({
-      kafka,
-      forwardQuery,
-      properties,
-      signal,
-      queries: state.queries,
-      epochs: state.epochs,
-      isForwarded: false,
-      log() {},
-      memory: account,
-      passBytesMax: memory.passBytesMax,
-      tables: writer.tables,
-      pending: stateOfSession(session).transaction?.pending,
-      deadline: new Deadline(world.clock, waitTimeoutOf(properties), signal),
-    });
-  } finally {
-    account.close();
-  }
+  using account = memory.openAccount();
+  return await work({
+    kafka,
+    forwardQuery,
+    properties,
+    signal,
+    queries: state.queries,
+    epochs: state.epochs,
+    isForwarded: false,
+    log() {},
+    memory: account,
+    passBytesMax: memory.passBytesMax,
+    tables: writer.tables,
+    pending: stateOfSession(session).transaction?.pending,
+    deadline: new Deadline(world.clock, waitTimeoutOf(properties), signal),
+  });
 }
 
 /** Calls `work` again if another server takes the table before the commit. */

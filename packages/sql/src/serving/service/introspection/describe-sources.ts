@@ -23,9 +23,11 @@ export async function describeSources(
   { isExtended }: { readonly isExtended: boolean },
   context: IntrospectionContext,
 ): Promise<SourceDescription[]> {
-  const descriptions = isExtended
-    ? await describeAllExtended(sources, context)
-    : sources.map((source) => describePlain(source, context));
+  const topics = sources.map(({ topic }) => topic);
+  const metrics = isExtended ? await fetchTopicMetrics(context.kafka, context.world.clock, topics) : undefined;
+  const descriptions = sources.map((source) =>
+    metrics ? describeExtended(source, metrics.get(source.topic), context) : describePlain(source, context),
+  );
   return Promise.all(
     descriptions.map(async (description, index) => {
       const ofView = await describeView(sources[index] as DataSource, context);
@@ -33,19 +35,6 @@ export async function describeSources(
       return { ...description, view: ofView.view, statistics: `${description.statistics}\n${ofView.text}`.trim() };
     }),
   );
-}
-
-async function describeAllExtended(
-  sources: readonly DataSource[],
-  context: IntrospectionContext,
-): Promise<SourceDescription[]> {
-  const { kafka, world } = context;
-  const metrics = await fetchTopicMetrics(
-    kafka,
-    world.clock,
-    sources.map(({ topic }) => topic),
-  );
-  return sources.map((source) => describeExtended(source, metrics.get(source.topic), context));
 }
 
 function describePlain(source: DataSource, context: IntrospectionContext): SourceDescription {

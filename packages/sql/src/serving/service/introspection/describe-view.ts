@@ -16,6 +16,7 @@ import { viewTasksOf } from "../../../language/settings/settings.ts";
 import { type DataSource, isStoredTable, type StoredTable, type ViewIndex } from "../../../language/sources/source.ts";
 import { QueryGroup } from "../../live-server/query-group.ts";
 import { ViewFollower } from "../../live-server/view-follower.ts";
+import { printSortOrder } from "../../reads/access/index-advice.ts";
 import type { DescribedView } from "../entities.ts";
 import { hiddenReason, type IntrospectionContext } from "./introspection-context.ts";
 
@@ -118,10 +119,7 @@ function sharingLines(query: PersistentQuery, catalogue: Catalogue): string[] {
 }
 
 function printIndex({ name, columns }: ViewIndex, source: DataSource): string {
-  const printed = columns.map(({ name: column, isDescending, areNullsFirst }) => {
-    const nulls = areNullsFirst === isDescending ? "" : ` NULLS ${areNullsFirst ? "FIRST" : "LAST"}`;
-    return `${spellingOfColumn(source, column)}${isDescending ? " DESC" : ""}${nulls}`;
-  });
+  const printed = columns.map((column) => spellingOfColumn(source, column.name) + printSortOrder(column));
   return `${defaultSpelling(name)} (${printed.join(", ")})`;
 }
 

@@ -2,7 +2,7 @@
 
 import { Builder } from "@samsa/streams";
 import { StatementError } from "../../../common/statement-error.ts";
-import { applyStatement, createPlanContext, isCatalogueStatement } from "../../../engine/catalogue/apply-statement.ts";
+import { applyStatement, isCatalogueStatement } from "../../../engine/catalogue/apply-statement.ts";
 import { findQuery } from "../../../engine/catalogue/catalogue.ts";
 import { sourcesReadByNode } from "../../../engine/catalogue/new-query.ts";
 import { withDefaultTasks } from "../../../engine/catalogue/view-tasks.ts";
@@ -17,14 +17,12 @@ import { printPlanNodes } from "../../../language/ksqldb/plan/print-nodes.ts";
 import type { PlanContext } from "../../../language/planning/plan-context.ts";
 import type { PlanNode } from "../../../language/planning/plan-nodes.ts";
 import { autoOffsetResetSetting } from "../../../language/settings/settings.ts";
-import { versionOfSession } from "../../../language/settings/statement-version.ts";
-import { timeZoneOf } from "../../../language/settings/time-zone.ts";
 import { printStatement } from "../../../language/statements/print-statement.ts";
 import type { ExplainStatement } from "../../../language/statements/statement.ts";
 import type { StandardSelect } from "../../../language/statements/views.ts";
 import { printHints } from "../../reads/access/index-advice.ts";
 import { printReads } from "../../reads/select/plan-reads.ts";
-import { chooseDialect, type PlannedStandardSelect } from "../../reads/select/plan-select.ts";
+import { chooseDialect, type PlannedStandardSelect, sessionPlanContext } from "../../reads/select/plan-select.ts";
 import type { DescribedQuery } from "../entities.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
 import { describePlannedQuery, describeQuery } from "./query-info.ts";
@@ -58,10 +56,7 @@ function explainSelect(statement: SelectStatement | StandardSelect, context: Int
     written: text,
     tokens,
   } = context;
-  const plan = {
-    ...createPlanContext(catalogue, functions, versionOfSession(properties)),
-    timeZone: timeZoneOf(properties),
-  };
+  const plan = sessionPlanContext(catalogue, functions, properties);
   const select = chooseDialect(statement, { text, tokens, properties, catalogue, plan });
   return {
     id: "",

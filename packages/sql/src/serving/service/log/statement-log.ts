@@ -65,9 +65,7 @@ export interface LoggedStatement extends StatementToLog {
   readonly version: SqlSemanticsVersion;
 }
 
-interface Command extends Envelope, LoggedStatement {
-  readonly version: SqlSemanticsVersion;
-}
+type Command = Envelope & LoggedStatement;
 
 export interface StatementLogOptions<Outcome> {
   readonly topic: StatementTopic;

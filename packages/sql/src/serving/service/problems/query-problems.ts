@@ -156,17 +156,11 @@ export function findViewWarning(
 export function findReadWarnings(
   sources: readonly DataSource[],
   state: CatalogueAndQueries,
-  {
-    epochs,
-    faults,
-    withRows,
-  }: {
-    readonly epochs: ServiceEpochs;
-    readonly faults: readonly SourceFault[] | undefined;
-    readonly withRows: boolean;
-  },
+  epochs: ServiceEpochs,
+  faults: readonly SourceFault[] | undefined,
+  options?: { readonly withRows: boolean },
 ): ProcessingError[] {
-  const errors = findViewErrors(sources, state, { withRows });
+  const errors = findViewErrors(sources, state, options);
   // The copy of a stored table has a problem of its own.
   for (const source of sources) {
     const reason = source.stored ? undefined : changedKeyReasonOf(source, epochs.boundaries);

@@ -9,16 +9,13 @@ import { type DataSource, eventTimeColumnOf } from "../../../language/sources/so
 /** As milliseconds these are in 1970 and after the year 5000. As seconds or microseconds they are times of today. */
 const [earliestMs, latestMs] = [1e10, 1e14];
 
-export async function findTimeUnitWarnings(
-  source: DataSource,
-  recordsOf: (topic: string) => Promise<readonly SampleRecord[]>,
-): Promise<string[]> {
+export async function findTimeUnitWarnings(source: DataSource, records: readonly SampleRecord[]): Promise<string[]> {
   const column = eventTimeColumnOf(source)?.column;
   if (column === undefined || source.declaration === undefined) return [];
   const index = relationOfSource(source, source.name).columns.findIndex(({ name }) => name === column);
   const decoder = new SourceChangeDecoder({ source }, () => {});
   const times: number[] = [];
-  for (const record of await recordsOf(source.topic)) {
+  for (const record of records) {
     await loadRecordSchemas(source, record);
     const change = decoder.changeOf({ ...record, timestamp: 0 }, undefined);
     const time = typeof change === "object" ? change.row?.[index] : undefined;

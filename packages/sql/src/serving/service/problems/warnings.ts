@@ -99,7 +99,7 @@ async function warningsOfRecords(source: DataSource, { kafka }: IntrospectionCon
   try {
     const records = await fetchNewestRecords(kafka, source.topic);
     const misfits = source.window === undefined ? await findRecordWarnings(source, records) : [];
-    return [...misfits, ...(await findTimeUnitWarnings(source, async () => records))];
+    return [...misfits, ...(await findTimeUnitWarnings(source, records))];
   } catch (error) {
     return failedComparisonWarnings(error);
   }

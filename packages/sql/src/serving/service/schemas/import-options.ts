@@ -10,6 +10,7 @@ import { readSourceProperties, splitNames, withProperties } from "../../../langu
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import type { ImportSchema } from "../../../language/statements/postgresql/import-schema.ts";
 import type { CreateIndex } from "../../../language/statements/postgresql/indexes.ts";
+import { printSortOrder } from "../../reads/access/index-advice.ts";
 import type { DefinedTable } from "./defined-columns.ts";
 
 export const tableNameOf = ({ table }: DefinedTable): string => table.slice(table.indexOf(".") + 1);
@@ -87,12 +88,7 @@ export function importedIndexesOf(
       return { name: declared.name, ...order };
     });
     const isOfKey = columns.every(({ name, isDescending }, at) => name.name === key[at] && !isDescending);
-    const list = columns
-      .map(({ name, isDescending, areNullsFirst }) => {
-        const nulls = areNullsFirst === isDescending ? "" : ` NULLS ${areNullsFirst ? "FIRST" : "LAST"}`;
-        return `${printAsWritten(name)}${isDescending ? " DESC" : ""}${nulls}`;
-      })
-      .join(", ");
+    const list = columns.map((column) => printAsWritten(column.name) + printSortOrder(column)).join(", ");
     if (columns.length < index.columns.length || (index.name === undefined && (isOfKey || lists.has(list)))) return [];
     // `apply --drop` leaves out the kept ones, and then needs those of the database.
     if (index.name === undefined) lists.add(list);

@@ -7,13 +7,10 @@ import { SqlError } from "../../../common/parser/sql-error.ts";
 import { sqlStateOf } from "../../../common/parser/sql-state.ts";
 import { withSqlErrors } from "../../../common/statement-error.ts";
 import { entryBytes } from "../../../common/values/value-bytes.ts";
-import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import { QueryErrorLog } from "../../../engine/running/query-error-log.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import { dialectSetting } from "../../../language/settings/settings.ts";
-import { versionOfSession } from "../../../language/settings/statement-version.ts";
-import { timeZoneOf } from "../../../language/settings/time-zone.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { withoutFrontier } from "../../../live-client/frontier.ts";
 import {
@@ -27,7 +24,6 @@ import {
   type ResultRows,
   type SqlText,
   type Update,
-  type ViewWarning,
 } from "../../../live-client/protocol.ts";
 import { createRowEncoder } from "../../live-server/encode-rows.ts";
 import { isLivePlan, type LivePlan, planLiveQuery } from "../../live-server/live-plan.ts";
@@ -47,6 +43,7 @@ import type { ResultListener } from "../../live-server/subscription.ts";
 import { type FollowOptions, liveRowsMax, runSubscription } from "../../live-server/subscription.ts";
 import { followChanges } from "../../live-server/view-changes.ts";
 import type { PlannedStandardSelect, SelectContext } from "../../reads/select/plan-select.ts";
+import { sessionPlanContext } from "../../reads/select/plan-select.ts";
 import type { SharedChanges } from "../../reads/select/push.ts";
 import type { SqlServiceDependencies } from "../dependencies.ts";
 import { findViewWarning } from "../problems/query-problems.ts";
@@ -140,7 +137,7 @@ export class LiveQueries implements LiveSource {
 
   async read(query: QueryText, isFresh: boolean, signal: AbortSignal = this.ended): Promise<ResultRows> {
     const session = { properties: propertiesOf(query).set("samsa.fresh", String(isFresh)), variables: new Map() };
-    const memory = this.#parts.memory.openAccount();
+    using memory = this.#parts.memory.openAccount();
     try {
       const { statement, text } = parseSelect(query);
       const select = await PreparedSelect.create(statement, [], { ...this.#parts, session, text });
@@ -160,8 +157,6 @@ export class LiveQueries implements LiveSource {
       signal.throwIfAborted();
       const { error, message } = classify(thrown);
       throw new LiveError(error, message);
-    } finally {
-      memory.close();
     }
   }
 
@@ -222,14 +217,15 @@ export class LiveQueries implements LiveSource {
     for (let failures = 1; !signal.aborted; failures++)
       try {
         const planned = await this.#planInTurn(query, options);
-        const findWarning = this.#warningFinderOf(planned.sources);
+        const warningKey = `warning ${planned.sources.map(({ name }) => name)}`;
+        const findWarning = () => findViewWarning(planned.sources, this.#parts.state);
         let last: LiveResult | undefined;
         const ends = planned.plan.plainViews.map((view) => this.#parts.state.endOf(view));
         const own = ends.length === 0 ? options : { ...options, signal: AbortSignal.any([signal, ...ends]) };
         await this.#follow(query, planned, own, {
           publish: (result) => {
             failures = 0;
-            last = { ...result, warning: findWarning() ?? result.warning };
+            last = { ...result, warning: this.#check(warningKey, findWarning) ?? result.warning };
             listener(last);
           },
           leaveFrontier: () => {
@@ -346,20 +342,7 @@ export class LiveQueries implements LiveSource {
   }
 
   #contextOf({ catalogue }: CatalogueAndQueries, given: ReadonlyMap<string, string>): Omit<SelectContext, "text"> {
-    return {
-      catalogue,
-      properties: given,
-      plan: {
-        ...createPlanContext(catalogue, this.#parts.functions, versionOfSession(given)),
-        timeZone: timeZoneOf(given),
-      },
-    };
-  }
-
-  #warningFinderOf(sources: readonly DataSource[]): () => ViewWarning | undefined {
-    const key = `warning ${sources.map(({ name }) => name)}`;
-    const find = (): ViewWarning | undefined => findViewWarning(sources, this.#parts.state);
-    return () => this.#check(key, find);
+    return { catalogue, properties: given, plan: sessionPlanContext(catalogue, this.#parts.functions, given) };
   }
 
   #check<Result>(key: string, run: () => Result): Result {

@@ -1,53 +1,39 @@
 /** A SELECT that is planned once and runs many times. It is planned again after a change of the catalogue. */
 
-import type { Kafka } from "@samsa/client";
 import type { SourceFault } from "@samsa/client/internals";
 import { foregroundSliceMs, sleep, TimeSlice } from "@samsa/env";
 import { StatementError, withSqlErrors } from "../../../common/statement-error.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
-import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
-import type { AuthenticatedUser } from "../../../engine/users/user.ts";
-import type { FunctionRegistry } from "../../../language/expressions/calls/registry.ts";
 import { QueryParameters } from "../../../language/expressions/parameters.ts";
 import { isFreshRead } from "../../../language/settings/settings.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
 import { timeZoneOf } from "../../../language/settings/time-zone.ts";
 import type { SequenceRestart } from "../../../language/statements/postgresql/sequences.ts";
 import type { StandardSelect } from "../../../language/statements/views.ts";
-import type { QueryForwarder } from "../../reads/pull/forward-query.ts";
-import type { QueryMemory } from "../../reads/query-memory.ts";
-import { type PlannedStandardSelect, planStandardSelect } from "../../reads/select/plan-select.ts";
+import { type PlannedStandardSelect, planStandardSelect, sessionPlanContext } from "../../reads/select/plan-select.ts";
 import { pullBatches } from "../../reads/select/pull.ts";
 import { awaitSwitches } from "../../reads/select/replaced-views.ts";
 import { withScanReader } from "../../reads/select/scan-rows.ts";
+import { waitDeadlineOf } from "../../reads/views/common-epoch.ts";
 import { awaitFresh } from "../../reads/views/fresh-reads.ts";
 import { pendingColumnsOf } from "../../reads/views/table-columns.ts";
-import type { TableWriter } from "../../writes/table-writer.ts";
-import type { PreparedStatement, QueryResultColumn, Session, StatementRun, StatementRunOptions } from "../engine.ts";
+import type { PreparedStatement, QueryResultColumn, StatementRun, StatementRunOptions } from "../engine.ts";
 import { findReadWarnings } from "../problems/query-problems.ts";
-import type { SqlServiceState } from "../service-state.ts";
 import { ChangedColumnsError, isSameForDrivers } from "../sessions/changed-columns.ts";
-import { awaitOwnWrites, ownRowsOptions, waitDeadlineOf } from "../sessions/own-writes.ts";
+import { awaitOwnWrites, ownRowsOptions } from "../sessions/own-writes.ts";
 import { admitRepeatableRead } from "../sessions/repeatable-read.ts";
 import { changeDriverSetting } from "../sessions/session-settings.ts";
 import { requireUsableSession, stateOfSession, transactionClockOf } from "../sessions/session-state.ts";
 import { createStatementLog } from "../sessions/statement-log.ts";
+import type { WriteContext } from "../sessions/write-owner.ts";
 import { restartSequence } from "../statements/restart-sequence.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
 import type { SelectOptions } from "./start-select.ts";
 
-export interface PreparedSelectContext {
-  readonly kafka: Kafka;
-  readonly functions: FunctionRegistry;
-  readonly memory: QueryMemory;
-  readonly state: SqlServiceState;
-  readonly forwardQuery: QueryForwarder | undefined;
-  readonly user?: AuthenticatedUser;
-  readonly session: Session;
-  readonly writer: TableWriter;
+export interface PreparedSelectContext extends WriteContext {
   /** What the statement was parsed from. */
   readonly text: string;
   /** A table that does not fit in memory is read several times, instead of being refused. */
@@ -188,8 +174,7 @@ export class PreparedSelect implements PreparedStatement {
       const snapshot = transaction?.snapshot;
       const reading = snapshot ? { ...options, snapshot } : options;
       if (faults !== undefined) onFresh?.(faults);
-      for (const error of findReadWarnings(select.sources, visible, { epochs: state.epochs, faults, withRows: true }))
-        log(error);
+      for (const error of findReadWarnings(select.sources, visible, state.epochs, faults)) log(error);
       let count = 0;
       const wait = async (): Promise<void> => {
         for (const restart of restarts.values())
@@ -242,9 +227,8 @@ async function createPlan(
   const { catalogue } = earlier ?? state;
   const visible = earlier?.visible ?? (user === undefined ? state : await stateVisibleToUser(state, user));
   const plan = {
-    ...createPlanContext(visible.catalogue, functions, postgresqlVersion),
+    ...sessionPlanContext(visible.catalogue, functions, properties, postgresqlVersion),
     parameters,
-    timeZone: timeZoneOf(properties),
     isPendingColumn: pendingColumnsOf(
       state.epochs,
       properties,

@@ -1,6 +1,6 @@
 /** Starts a pull or push query in either dialect. */
 
-import { Deadline, type SourceFault } from "@samsa/client/internals";
+import type { SourceFault } from "@samsa/client/internals";
 import type { Clock } from "@samsa/env";
 import { formatPostgresqlType } from "../../../common/values/postgresql-types.ts";
 import { varcharType } from "../../../common/values/sql-type.ts";
@@ -16,12 +16,11 @@ import {
   isFreshRead,
   isTableScanEnabled,
   sessionDialectOf,
-  waitTimeoutOf,
 } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
-import { requireKeyLookup } from "../../reads/pull/key-lookup.ts";
+import { lookupKeysOf, requireKeyLookup } from "../../reads/pull/key-lookup.ts";
 import { runPullQuery } from "../../reads/pull/pull-query.ts";
-import { createSourceReader } from "../../reads/pull/source-rows.ts";
+import { readSourceRows, selectsRecordPosition } from "../../reads/pull/source-rows.ts";
 import { withEventLoopYields } from "../../reads/pull/time-slices.ts";
 import { runPushQuery } from "../../reads/push-query.ts";
 import type { ResultRow } from "../../reads/result-row.ts";
@@ -31,6 +30,7 @@ import { runStandardPull } from "../../reads/select/pull.ts";
 import { runStandardPush, type SharedChanges } from "../../reads/select/push.ts";
 import { requireKeyLookups, withScanReader } from "../../reads/select/scan-rows.ts";
 import type { EpochReadOptions } from "../../reads/views/common-epoch.ts";
+import { waitDeadlineOf } from "../../reads/views/common-epoch.ts";
 import { awaitFresh } from "../../reads/views/fresh-reads.ts";
 import { isRangeRequest, serveRanges } from "../../reads/views/remote-view.ts";
 import type { QueryResult } from "../engine.ts";
@@ -56,8 +56,8 @@ export function startSelect(select: SelectStatement, context: PlanContext, optio
   }
   const plan = planPullQuery(select, context);
   if (!isTableScanEnabled(properties)) requireKeyLookup(select, context);
-  const source = createSourceReader(select, context, options);
-  const read = (node: ReadNode) => withEventLoopYields(source(node), clock);
+  const needs = { keys: lookupKeysOf(select, context), needsPosition: selectsRecordPosition(select) };
+  const read = (node: ReadNode) => withEventLoopYields(readSourceRows(node, needs, options), clock);
   return {
     ...shapeOf(plan),
     limit,
@@ -112,12 +112,8 @@ async function* pullResults(
   sources: readonly DataSource[],
   options: SelectOptions,
 ): AsyncGenerator<ResultRow> {
-  const { properties, clock, signal } = options;
-  if (isFreshRead(properties)) {
-    const faults = await awaitFresh(sources, {
-      ...options,
-      deadline: new Deadline(clock, waitTimeoutOf(properties), signal),
-    });
+  if (isFreshRead(options.properties)) {
+    const faults = await awaitFresh(sources, { ...options, deadline: waitDeadlineOf(options) });
     options.onFresh?.(sources, faults);
   }
   for await (const columns of rows) yield { columns };

@@ -1,5 +1,7 @@
 /** The push and pull queries of this server that are currently being read. */
+
 import type { Statement } from "../../../language/statements/statement.ts";
+import type { MemoryAccount } from "../../reads/query-memory.ts";
 
 export interface TransientQuery {
   readonly id: string;
@@ -18,12 +20,13 @@ export class TransientQueries {
     return new Map(push.map(({ id, statementText }) => [id, statementText]));
   }
 
-  /** Registers the query while its items are read. */
-  async *follow<Item>(query: TransientQuery, items: AsyncIterable<Item>): AsyncGenerator<Item> {
+  /** Registers the query while its items are read, and then frees its memory. */
+  async *follow<Item>(query: TransientQuery, items: AsyncIterable<Item>, memory: MemoryAccount): AsyncGenerator<Item> {
     this.#queries.set(query.id, query);
     try {
       yield* items;
     } finally {
+      memory.close();
       this.#queries.delete(query.id);
     }
   }

@@ -4,7 +4,6 @@ import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { toBufferView } from "@samsa/values";
 import { mapIncrementally, runInSlices } from "../../../common/parser/incremental-work.ts";
 import { defaultSpelling } from "../../../common/parser/names.ts";
-import { conditionError } from "../../../common/parser/sql-state.ts";
 import { isSameType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
@@ -20,6 +19,7 @@ import { fieldNameOf } from "../../../storage/formats/row-format.ts";
 import { sortIncrementally } from "../../../storage/stores/incremental-sort.ts";
 import { runStandardPull } from "../../reads/select/pull.ts";
 import { withScanReader } from "../../reads/select/scan-rows.ts";
+import { waitDeadlineOf } from "../../reads/views/common-epoch.ts";
 import { awaitFresh } from "../../reads/views/fresh-reads.ts";
 import { hasCaselessKey, lockNamerOf } from "../../writes/caseless-keys.ts";
 import { withAllSpellings } from "../../writes/current-copy.ts";
@@ -30,6 +30,7 @@ import type { PlannedWrite } from "../../writes/plan-write.ts";
 import { ReadOutdated } from "../../writes/retry-write.ts";
 import { rowNameOf } from "../../writes/row-locks.ts";
 import { reserveNumbers } from "../../writes/serial-numbers.ts";
+import { tableChangedError } from "../../writes/served-leases.ts";
 import type { TableReader } from "../../writes/table-cache.ts";
 import { needsOwner } from "../../writes/table-fences.ts";
 import { keyIdentifier } from "../../writes/table-records.ts";
@@ -39,7 +40,7 @@ import type { Session, StatementRunOptions } from "../engine.ts";
 import type { SelectOptions } from "../selects/start-select.ts";
 import { restartSequencesOf } from "../statements/restart-sequence.ts";
 import { commitLoads } from "./commit-loads.ts";
-import { awaitOwnWrites, ownRowsOptions, waitDeadlineOf } from "./own-writes.ts";
+import { awaitOwnWrites, ownRowsOptions } from "./own-writes.ts";
 import { requireWritableSession, stateOfSession } from "./session-state.ts";
 import { createStatementLog } from "./statement-log.ts";
 import { leaseWaitOf, lockWaitOf, resumeTransaction, type WriteContext, withOwner } from "./write-owner.ts";
@@ -157,11 +158,7 @@ function requireKeptColumns({ sources }: PendingWrites, { state }: WriteContext)
       const same = now && sameColumnIn(now, old);
       return same?.role === old.role && (isSameType(same.type, old.type) || isWiderKey(same.type, old.type));
     };
-    if (now?.topic !== topic || !columns.every(isKept))
-      throw conditionError(
-        "serialization_failure",
-        `${defaultSpelling(name)} was dropped or changed during the transaction, so no row was written.`,
-      );
+    if (now?.topic !== topic || !columns.every(isKept)) throw tableChangedError(name);
   }
 }
 
@@ -280,7 +277,7 @@ async function computeRows(
     state: { queries, epochs, commits },
     session: { properties },
   } = context;
-  const memory = context.memory.openAccount();
+  using memory = context.memory.openAccount();
   const options: SelectOptions = {
     kafka,
     forwardQuery,
@@ -295,26 +292,22 @@ async function computeRows(
     log: createStatementLog(onNotice),
     ...ownRowsOptions({ ...context, writer: reads }, source),
   };
-  try {
-    const work = run();
-    const slice = new TimeSlice(clock, foregroundSliceMs);
-    for (let next = work.next(); ; ) {
-      if (next.done) return next.value;
-      const rows: Row[] = [];
-      if (next.value !== undefined)
-        for await (const row of rowsFor(next.value, source, reads, context, options)) {
-          memory.add(3 * (entryBytes + estimateBytes(row)));
-          rows.push(row);
-          if (slice.isOverAfterStep()) await slice.pause();
-        }
-      else if (slice.isOver) await slice.pause();
-      // An aborted read ends early, without an error.
-      signal.throwIfAborted();
-      if (next.value?.type === "keys" && hasReservedNumber(rows, source, reads)) throw new ReadOutdated();
-      next = work.next(rows);
-    }
-  } finally {
-    memory.close();
+  const work = run();
+  const slice = new TimeSlice(clock, foregroundSliceMs);
+  for (let next = work.next(); ; ) {
+    if (next.done) return next.value;
+    const rows: Row[] = [];
+    if (next.value !== undefined)
+      for await (const row of rowsFor(next.value, source, reads, context, options)) {
+        memory.add(3 * (entryBytes + estimateBytes(row)));
+        rows.push(row);
+        if (slice.isOverAfterStep()) await slice.pause();
+      }
+    else if (slice.isOver) await slice.pause();
+    // An aborted read ends early, without an error.
+    signal.throwIfAborted();
+    if (next.value?.type === "keys" && hasReservedNumber(rows, source, reads)) throw new ReadOutdated();
+    next = work.next(rows);
   }
 }
 

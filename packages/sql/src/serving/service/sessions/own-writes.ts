@@ -1,14 +1,14 @@
 /** Lets the queries of a session see its writes: those of its open transaction, and through views its commits. */
 
-import { Deadline } from "@samsa/client/internals";
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
-import { waitsForCommits, waitTimeoutOf } from "../../../language/settings/settings.ts";
+import { waitsForCommits } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { LookupKey } from "../../reads/pull/key-lookup.ts";
 import type { EpochReadOptions, OwnTables } from "../../reads/views/common-epoch.ts";
+import { waitDeadlineOf } from "../../reads/views/common-epoch.ts";
 import { awaitFresh } from "../../reads/views/fresh-reads.ts";
 import { type CurrentRowsOptions, hasCurrentCopy } from "../../writes/current-copy.ts";
 import { readCurrentRows } from "../../writes/current-rows.ts";
@@ -107,10 +107,6 @@ export function ownRowsOptions(
 
 function keysOf(lookups: readonly LookupKey[] | undefined): Row[] | undefined {
   return lookups?.some(({ isAmbiguous }) => isAmbiguous) ? undefined : lookups?.map(({ values }) => values);
-}
-
-export function waitDeadlineOf({ kafka, properties, signal }: EpochReadOptions): Deadline {
-  return new Deadline(kafka.cluster.world.clock, waitTimeoutOf(properties), signal);
 }
 
 /** The topics from which queries compute the sources, directly or not. */

@@ -77,8 +77,7 @@ async function prepareWrite(statement: WriteRows, types: GivenTypes, context: Co
     text,
     session: { properties },
   } = context;
-  const visible = async (): Promise<Catalogue> =>
-    (user === undefined ? state : await stateVisibleToUser(state, user)).catalogue;
+  const visible = async (): Promise<Catalogue> => (await stateVisibleToUser(state, user)).catalogue;
   const slice = new TimeSlice(context.world.clock, foregroundSliceMs);
   const planWith = async (parameters: QueryParameters, catalogue: Catalogue): Promise<PlannedWrite> => {
     slice.begin();

@@ -4,11 +4,12 @@ import { fetchHighWatermarks, type SourceFault } from "@samsa/client/internals";
 import { isFreshRead } from "../../../language/settings/settings.ts";
 import type { PlannedStandardSelect } from "../../reads/select/plan-select.ts";
 import { awaitColumnsOf } from "../../reads/select/scan-rows.ts";
+import { waitDeadlineOf } from "../../reads/views/common-epoch.ts";
 import { awaitFresh, awaitStable } from "../../reads/views/fresh-reads.ts";
 import { advancingViews, TransactionSnapshot } from "../../reads/views/transaction-snapshot.ts";
 import type { PreparedSelectContext } from "../selects/prepared-select.ts";
 import type { SelectOptions } from "../selects/start-select.ts";
-import { awaitOwnWrites, waitDeadlineOf } from "./own-writes.ts";
+import { awaitOwnWrites } from "./own-writes.ts";
 import type { SessionTransaction } from "./session-state.ts";
 import { stateOfSession } from "./session-state.ts";
 

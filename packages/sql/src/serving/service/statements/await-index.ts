@@ -1,35 +1,14 @@
 /** CREATE INDEX and `samsa wait` return when reads use the index. */
 
-import { Deadline } from "@samsa/client/internals";
-import type { World } from "@samsa/env";
+import type { Deadline } from "@samsa/client/internals";
 import type { TrackedQuery } from "../../../engine/epochs/tracked-query.ts";
-import { waitTimeoutOf } from "../../../language/settings/settings.ts";
 import type { QueryForwarder } from "../../reads/pull/forward-query.ts";
 import { RemoteView } from "../../reads/views/remote-view.ts";
-import type { Session } from "../engine.ts";
-
-interface IndexWaitContext {
-  readonly world: Pick<World, "clock">;
-  readonly session: Session;
-  readonly signal?: AbortSignal | undefined;
-  readonly forwardQuery?: QueryForwarder | undefined;
-}
 
 const pollIntervalMs = 50;
 
-/** Returns a notice if the wait has timed out. */
-export async function awaitIndex(
-  id: number,
-  queries: () => readonly TrackedQuery[],
-  { world, session, forwardQuery, signal }: IndexWaitContext,
-): Promise<string[]> {
-  const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
-  if (await awaitIndexUntil(id, queries, deadline, forwardQuery)) return [];
-  return ["The index is still being built. Reads use it when it is complete."];
-}
-
 /** Returns false at the deadline. A view that is not running builds its indexes when it is, so it is not awaited. */
-export async function awaitIndexUntil(
+export async function awaitIndex(
   id: number,
   queries: () => readonly TrackedQuery[],
   deadline: Deadline,

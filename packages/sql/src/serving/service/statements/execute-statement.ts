@@ -3,7 +3,7 @@
 import { Deadline } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import { type IncrementalWork, runInSlices } from "../../../common/parser/incremental-work.ts";
-import { StatementError, withSqlErrors } from "../../../common/statement-error.ts";
+import { StatementError, throwAsSqlError } from "../../../common/statement-error.ts";
 import { applyStatement, createPlanContext, isCatalogueStatement } from "../../../engine/catalogue/apply-statement.ts";
 import { type Catalogue, findSource } from "../../../engine/catalogue/catalogue.ts";
 import type { CatalogueStatement } from "../../../engine/catalogue/catalogue-statement.ts";
@@ -157,10 +157,7 @@ export async function executeStatement(given: Statement, context: StatementConte
     return { ...body, statementText, warnings };
   } catch (error) {
     // With a position, if it has one.
-    if (error instanceof StatementError)
-      withSqlErrors(context.written, () => {
-        throw error;
-      });
+    if (error instanceof StatementError) throwAsSqlError(context.written, error);
     const reason = messageOf(error);
     throw new StatementFailed(reason, statementText, context.entities, { cause: error });
   }
@@ -199,11 +196,7 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
     notify(false);
     const ofQuery =
       statement.type === "create index"
-        ? await awaitIndex(
-            done.number,
-            () => [...state.queries.values(), ...(state.tables?.copies.values() ?? [])],
-            context,
-          )
+        ? await awaitNewIndex(done.number, context)
         : await findNewQueryWarnings(done.queryId, context, before);
     const ofCopy = await awaitCopies(before, done.catalogue, context);
     return { ...statusOf(statement, done), losses: [...(done.warnings ?? []), ...ofQuery, ...ofCopy, ...readers] };
@@ -304,6 +297,17 @@ async function changeCatalogue(
   return { ...done, catalogue: state.catalogue, number: last };
 }
 
+/** Returns a notice if the wait has timed out. */
+async function awaitNewIndex(
+  id: number,
+  { state, session, world, signal, forwardQuery }: StatementContext,
+): Promise<string[]> {
+  const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
+  const queries = () => [...state.queries.values(), ...(state.tables?.copies.values() ?? [])];
+  if (await awaitIndex(id, queries, deadline, forwardQuery)) return [];
+  return ["The index is still being built. Reads use it when it is complete."];
+}
+
 /** A statement that gives a table a new copy returns when reads can have its columns, or else with a notice. */
 async function awaitCopies(
   before: Catalogue,
@@ -370,17 +374,17 @@ async function writeRows(
   const { tag } = await executeWriteStatement(statement, plan, writing, {
     signal: new AbortController().signal,
     onNotice: (notice) => losses.push(notice),
-    planAgain: async () => planWith(user === undefined ? newest : await stateVisibleToUser(newest, user)),
+    planAgain: async () => planWith(await stateVisibleToUser(newest, user)),
   });
   return { ...succeeded(`${statement.action.command.toLowerCase()}/${plan.source.name}/execute`, tag), losses };
 }
 
-function succeeded(commandId: string, message: string): CommandStatusEntity {
+function succeeded(commandId: string, message: string, queryId?: string, number = -1): CommandStatusEntity {
   return {
     "@type": "currentStatus",
     commandId,
-    commandStatus: { status: "SUCCESS", message, queryId: null },
-    commandSequenceNumber: -1,
+    commandStatus: { status: "SUCCESS", message, queryId: queryId ?? null },
+    commandSequenceNumber: number,
   };
 }
 
@@ -390,10 +394,7 @@ function statusOf(
 ): CommandStatusEntity {
   const target = catalogue.sources.get(catalogue.queries.get(queryId ?? "")?.into ?? "");
   return {
-    "@type": "currentStatus",
-    commandId: commandIdOf(statement),
-    commandStatus: { status: "SUCCESS", message, queryId: queryId ?? null },
-    commandSequenceNumber: number,
+    ...succeeded(commandIdOf(statement), message, queryId, number),
     ...(statement.type === "create view" && target && { guarantee: guaranteeOf(target, catalogue) }),
   };
 }

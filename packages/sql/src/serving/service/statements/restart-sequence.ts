@@ -21,7 +21,7 @@ export async function restartSequence(
 
 /** The serial columns of the table begin again at their START. */
 export async function restartSequencesOf(table: DataSource, { state, session, user }: WriteContext): Promise<void> {
-  const visible = user === undefined ? state : await stateVisibleToUser(state, user);
+  const visible = await stateVisibleToUser(state, user);
   const sources = new Map([...visible.catalogue.sources].filter(([name]) => name === table.name));
   // The session can have any dialect by its commit.
   const properties = new Map(session.properties).set(dialectSetting, "postgresql");
