@@ -3,7 +3,7 @@
  * a slow client skips steps, and nothing queues up for it. A large event is sent in pieces.
  */
 
-import { HeldRows, lengthOf, type RowHolder } from "./held-rows.ts";
+import { HeldRows, lengthOf, type RowHolder } from "./retained-rows.ts";
 import {
   type AddedQuery,
   digestOf,

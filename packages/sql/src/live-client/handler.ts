@@ -3,7 +3,7 @@
  * one. So each check of access has a new request, with the current cookies and within the framework's middleware.
  */
 
-import { HeldRows } from "./held-rows.ts";
+import { HeldRows } from "./retained-rows.ts";
 import type { LiveQuery } from "./live-query.ts";
 import { type NodeRequest, type NodeResponse, serveNodeRequest } from "./node-adapter.ts";
 import { PageStream } from "./page-stream.ts";

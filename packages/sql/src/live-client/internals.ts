@@ -1,6 +1,6 @@
 /** What the SQL server and the simulation need of the protocol. */
 
-export { HeldRows, lengthOf } from "./held-rows.ts";
+export { HeldRows, lengthOf } from "./retained-rows.ts";
 export { HttpSource } from "./http-source.ts";
 export { createLiveQuery } from "./live-query.ts";
 export { OpenStreams } from "./open-streams.ts";

@@ -5,7 +5,7 @@ import { type TestContext, test } from "node:test";
 import { connectLive } from "./clients.ts";
 import { EventStream } from "./event-stream.ts";
 import { createLiveHandler } from "./handler.ts";
-import { HeldRows } from "./held-rows.ts";
+import { HeldRows } from "./retained-rows.ts";
 import { HttpSource } from "./http-source.ts";
 import { createLiveQuery } from "./live-query.ts";
 import { digestOf, type LiveResult, type LiveSource, type Timers, type Update } from "./protocol.ts";

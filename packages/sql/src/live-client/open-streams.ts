@@ -1,7 +1,7 @@
 /** The streams of one user at a SQL server, whose queries change while they are open. */
 import { EpochStream } from "./epoch-stream.ts";
 import { EventStream } from "./event-stream.ts";
-import type { HeldRows } from "./held-rows.ts";
+import type { HeldRows } from "./retained-rows.ts";
 import type { FollowRequest, LiveSource, Timers } from "./protocol.ts";
 
 export class OpenStreams {

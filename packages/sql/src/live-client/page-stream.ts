@@ -1,7 +1,7 @@
 /** The events of one response of a handler. */
 
 import { EventStream } from "./event-stream.ts";
-import type { HeldRows } from "./held-rows.ts";
+import type { HeldRows } from "./retained-rows.ts";
 import type { LiveQuery } from "./live-query.ts";
 import {
   type Failure,

@@ -8,7 +8,7 @@ import type { DataSource } from "../language/sources/source.ts";
 import { type MemoryAccount, QueryMemory } from "../serving/reads/query-memory.ts";
 import { LocalCircuit, type LocalQueryContext } from "../serving/reads/select/local-circuit.ts";
 import type { PlannedStandardSelect } from "../serving/reads/select/plan-select.ts";
-import { createStatementLog } from "../serving/service/sessions/statement-log.ts";
+import { createStatementLog } from "../serving/service/sessions/row-error-log.ts";
 import type { PlannedWrite } from "../serving/writes/plan-write.ts";
 import { highestNumber } from "../serving/writes/table-records.ts";
 import type { WriteRequest, WrittenRow } from "../serving/writes/write-target.ts";

@@ -5,7 +5,7 @@ import { createKeyReader } from "../../engine/records/key-writer.ts";
 import { sourceKeyFormatAndColumns } from "../../engine/records/source-keys.ts";
 import type { StoredRecord } from "../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import { KeyShare } from "../reads/pull/key-share.ts";
+import { KeyShare } from "../reads/pull/hash-range.ts";
 import { LatestByKey } from "../reads/pull/latest-records.ts";
 import { hasCaselessKey, idFolderOf, idOfKey } from "../writes/caseless-keys.ts";
 import { type CurrentRowsOptions, hasCurrentCopy, withAllSpellings } from "../writes/current-copy.ts";

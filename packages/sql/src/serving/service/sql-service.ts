@@ -80,7 +80,7 @@ import type { SqlServiceState } from "./service-state.ts";
 import { ownRowsOptions } from "./sessions/own-writes.ts";
 import { prepareCommand } from "./sessions/prepare-command.ts";
 import { endSession, requireUsableSession } from "./sessions/session-state.ts";
-import { failingAtErrors } from "./sessions/statement-log.ts";
+import { failingAtErrors } from "./sessions/row-error-log.ts";
 import { groupTransactions, retryTransaction, withWholeTransactions } from "./sessions/whole-transactions.ts";
 import type { ConnectRequestSender } from "./statements/connect-api.ts";
 import { executeStatement, type StatementContext, validateStatements } from "./statements/execute-statement.ts";

@@ -5,7 +5,7 @@ import type { StoredRecord } from "../../engine/topics/topic-records.ts";
 import { readTopicRecords } from "../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { flatMapInBatches } from "../reads/pull/execute-node.ts";
-import { KeyShare } from "../reads/pull/key-share.ts";
+import { KeyShare } from "../reads/pull/hash-range.ts";
 import { LatestByKey } from "../reads/pull/latest-records.ts";
 import { type CurrentRowsOptions, hasCurrentCopy, namesOf } from "./current-copy.ts";
 import { encodeKey } from "./insert-values.ts";

@@ -15,7 +15,7 @@ import { flatMapInBatches } from "../reads/pull/execute-node.ts";
 import { LatestByKey, type PackedRecord, packedBytes, packRecord, unpackRecord } from "../reads/pull/latest-records.ts";
 import { defaultQueryBytesMax, type MemoryAccount, QueryMemory } from "../reads/query-memory.ts";
 import { KeySpellings } from "./caseless-keys.ts";
-import { firstNumberAbove } from "./serial-stripes.ts";
+import { firstNumberAbove } from "./interleaved-numbers.ts";
 import {
   counterOf,
   fetchStableEnds,

@@ -6,7 +6,7 @@ import type { DataSource } from "../../language/sources/source.ts";
 import type { CommitScope, Commits, LargeCommit, WriteCredentials } from "./commits.ts";
 import { OwnerChanged } from "./retry-write.ts";
 import { LockOwner, type RowLocks } from "./row-locks.ts";
-import { randomSlot } from "./serial-stripes.ts";
+import { randomSlot } from "./interleaved-numbers.ts";
 import { ReadOffsets } from "./shared-writes.ts";
 import type { TableCache } from "./table-cache.ts";
 import { isLost, needsOwner, type TableFence, type TableFences } from "./table-fences.ts";

@@ -4,7 +4,7 @@ import { entryBytes } from "../../../common/values/value-bytes.ts";
 import type { StoredRecord } from "../../../engine/topics/topic-records.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import { bufferedRowsMax } from "./execute-node.ts";
-import type { KeyShare } from "./key-share.ts";
+import type { KeyShare } from "./hash-range.ts";
 
 /** Its bytes are latin1 strings, because a buffer would keep its whole response alive. */
 export interface PackedRecord extends Pick<StoredRecord, "timestamp" | "partition" | "offset"> {

@@ -26,7 +26,7 @@ import type { DataSource } from "../../../language/sources/source.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import { flatMapInBatches, type RowBatches } from "./execute-node.ts";
 import type { LookupKey } from "./key-lookup.ts";
-import type { KeyShare } from "./key-share.ts";
+import type { KeyShare } from "./hash-range.ts";
 import { LatestByKey, type PackedRecord, packedBytes, packRecord, unpackRecord } from "./latest-records.ts";
 
 type Batches = AsyncIterable<readonly StoredRecord[]> | Iterable<readonly StoredRecord[]>;

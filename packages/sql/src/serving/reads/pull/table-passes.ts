@@ -9,7 +9,7 @@ import {
 } from "../../../engine/topics/topic-records.ts";
 import type { ReadNode } from "../../../language/planning/plan-nodes.ts";
 import type { RowBatches } from "./execute-node.ts";
-import { KeyShare } from "./key-share.ts";
+import { KeyShare } from "./hash-range.ts";
 import { decodeRecordsToRows } from "./record-rows.ts";
 import type { TopicRowsOptions } from "./source-rows.ts";
 

@@ -8,7 +8,7 @@ import { postgresqlVersion } from "../../../language/settings/statement-version.
 import { queryFinalRows } from "../../../testing/final-rows.ts";
 import { openTestService, runStatements } from "../../../testing/open-test-service.ts";
 import type { TestService } from "../../../testing/test-service.ts";
-import { failingAtErrors } from "../../service/sessions/statement-log.ts";
+import { failingAtErrors } from "../../service/sessions/row-error-log.ts";
 
 const failingLog = failingAtErrors(() => {});
 

@@ -47,7 +47,7 @@ import { sessionPlanContext } from "../../reads/select/plan-select.ts";
 import type { SharedChanges } from "../../reads/select/push.ts";
 import type { SqlServiceDependencies } from "../dependencies.ts";
 import { findViewWarning } from "../problems/query-problems.ts";
-import { failingAtErrors } from "../sessions/statement-log.ts";
+import { failingAtErrors } from "../sessions/row-error-log.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
 import { awaitFreshEpoch } from "./fresh-epochs.ts";
 import { PreparedSelect } from "./prepared-select.ts";

@@ -27,7 +27,7 @@ import { awaitOwnWrites, ownRowsOptions } from "../sessions/own-writes.ts";
 import { admitRepeatableRead } from "../sessions/repeatable-read.ts";
 import { changeDriverSetting } from "../sessions/session-settings.ts";
 import { requireUsableSession, stateOfSession, transactionClockOf } from "../sessions/session-state.ts";
-import { createStatementLog } from "../sessions/statement-log.ts";
+import { createStatementLog } from "../sessions/row-error-log.ts";
 import type { WriteContext } from "../sessions/write-owner.ts";
 import { restartSequence } from "../statements/restart-sequence.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";

@@ -42,7 +42,7 @@ import { restartSequencesOf } from "../statements/restart-sequence.ts";
 import { commitLoads } from "./commit-loads.ts";
 import { awaitOwnWrites, ownRowsOptions } from "./own-writes.ts";
 import { requireWritableSession, stateOfSession } from "./session-state.ts";
-import { createStatementLog } from "./statement-log.ts";
+import { createStatementLog } from "./row-error-log.ts";
 import { leaseWaitOf, lockWaitOf, resumeTransaction, type WriteContext, withOwner } from "./write-owner.ts";
 
 export interface WriteOptions {
