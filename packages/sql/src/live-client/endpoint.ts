@@ -1,4 +1,4 @@
-/** Sends a client's requests to the first address that works, and reads their responses. */
+/** The HTTP requests of both live clients: it fails over between addresses, and parses event streams. */
 import {
   type Failure,
   type Frame,

@@ -1,4 +1,4 @@
-/** A SQL server's stream to a client that has asked for epochs. One frame moves a frontier, however many queries have it. */
+/** A SQL server's event stream to a client that asks for epochs. One frame advances all results of a frontier. */
 import { EventStream } from "./event-stream.ts";
 import type { EpochRange, Frontier } from "./frontier.ts";
 import type { Frame, LiveResult, ResultFrame } from "./protocol.ts";

@@ -1,9 +1,8 @@
 /**
- * The sending end of a connection. It keeps two results of each query: the one that the client has, and the newest. So
- * a slow client skips steps, and nothing queues up for it. A large event is sent in pieces.
+ * Sends the results of live queries as server-sent events, for a SQL server and for an application's handler. It keeps
+ * two results of each query: the client's and the newest. So a slow client skips steps, and nothing queues up.
  */
 
-import { HeldRows, lengthOf, type RowHolder } from "./retained-rows.ts";
 import {
   type AddedQuery,
   digestOf,
@@ -11,11 +10,12 @@ import {
   haveSameColumns,
   heartbeatMs,
   type LiveResult,
-  noticeOf,
+  problemOf,
   type ResultFrame,
   type Timers,
   type Update,
 } from "./protocol.ts";
+import { lengthOf, RetainedRows, type RowRetainer } from "./retained-rows.ts";
 import { inPieces, withCommas } from "./text-pieces.ts";
 import type { Transitions } from "./transitions.ts";
 import { assertTransition } from "./transitions.ts";
@@ -25,7 +25,7 @@ interface SentQuery extends Pick<AddedQuery, "id" | "digest" | "notice"> {
   newest?: Update;
   stop?: () => void;
   /** At least that of the rows in `sent` that `newest` lacks, while the client is busy. */
-  heldLength: number;
+  retainedLength: number;
 }
 
 /** A frame with `edits` has them as its `rows`. */
@@ -45,13 +45,13 @@ const transitions: Transitions<State> = {
 /** Most steps change few rows, and so many searches cost less than a Map of all rows. */
 const searchesMax = 8;
 
-export class EventStream implements RowHolder {
-  heldLength = 0;
+export class EventStream implements RowRetainer {
+  retainedLength = 0;
   /** Whether an event had something that the client did not know when it added the queries. */
   protected hasSentNews = false;
   protected readonly queries: Map<number, SentQuery> = new Map();
   readonly #timers: Timers;
-  readonly #heldRows: HeldRows;
+  readonly #retainedRows: RetainedRows;
   readonly #eventLengthMax: number;
   readonly #due = new Set<SentQuery>();
   #state: State = "quiet";
@@ -62,8 +62,8 @@ export class EventStream implements RowHolder {
   #unsent: { readonly piece: string; readonly rest: Iterator<string, void> } | undefined;
 
   /** An event takes no further frames beyond `eventLengthMax`. */
-  constructor(timers: Timers, heldRows: HeldRows = new HeldRows(), eventLengthMax: number = 256 * 1024) {
-    this.#heldRows = heldRows;
+  constructor(timers: Timers, retainedRows: RetainedRows = new RetainedRows(), eventLengthMax: number = 256 * 1024) {
+    this.#retainedRows = retainedRows;
     this.#timers = timers;
     this.#eventLengthMax = eventLengthMax;
     // Frameworks send the headers only with the first event.
@@ -73,7 +73,7 @@ export class EventStream implements RowHolder {
   add({ id, digest, notice }: AddedQuery, follow: (listener: (update: Update) => void) => () => void): void {
     if (this.#state === "closed") return;
     this.remove(id);
-    const query: SentQuery = { id, digest, notice, heldLength: 0 };
+    const query: SentQuery = { id, digest, notice, retainedLength: 0 };
     this.queries.set(id, query);
     query.stop = follow((update) => {
       const before = query.newest;
@@ -81,7 +81,7 @@ export class EventStream implements RowHolder {
       // Mere progress waits for the heartbeat.
       if (before && "rows" in before && "rows" in update && this.isMereProgress(before, update)) return;
       this.#due.add(query);
-      if (this.#wake === undefined) this.#holdOutdatedRows(query, before, update);
+      if (this.#wake === undefined) this.#retainOutdatedRows(query, before, update);
       else this.#wake();
     });
   }
@@ -92,7 +92,7 @@ export class EventStream implements RowHolder {
     query.stop?.();
     this.queries.delete(id);
     this.#due.delete(query);
-    this.#hold(query, 0);
+    this.#retain(query, 0);
   }
 
   /** Waits for the next event, or returns its next piece. Returns undefined once the stream is closed. */
@@ -172,23 +172,23 @@ export class EventStream implements RowHolder {
     return piece;
   }
 
-  #holdOutdatedRows(query: SentQuery, before: Update | undefined, after: Update): void {
+  #retainOutdatedRows(query: SentQuery, before: Update | undefined, after: Update): void {
     if (this.queries.get(query.id) !== query || query.sent === undefined || !(before && "rows" in before)) return;
-    const replaced = this.#heldRows.replacedLength(before.rows, "rows" in after ? after.rows : []);
-    if (replaced > 0) this.#hold(query, Math.min(query.heldLength + replaced, lengthOf(query.sent.rows)));
+    const replaced = this.#retainedRows.replacedLength(before.rows, "rows" in after ? after.rows : []);
+    if (replaced > 0) this.#retain(query, Math.min(query.retainedLength + replaced, lengthOf(query.sent.rows)));
   }
 
-  #hold(query: SentQuery, length: number): void {
-    const added = length - query.heldLength;
-    query.heldLength = length;
-    this.heldLength += added;
-    this.#heldRows.add(this, added);
+  #retain(query: SentQuery, length: number): void {
+    const added = length - query.retainedLength;
+    query.retainedLength = length;
+    this.retainedLength += added;
+    this.#retainedRows.add(this, added);
   }
 
   #takeFrame(query: SentQuery): EncodedFrame {
     const { id, digest } = query;
     const newest = query.newest as Update;
-    this.hasSentNews ||= noticeOf(newest) !== query.notice;
+    this.hasSentNews ||= problemOf(newest) !== query.notice;
     if ("error" in newest) return { head: JSON.stringify({ id, ...newest }) };
     const { columns, rows, view, step, completeMs, warning } = newest;
     const sent = query.sent ?? (digest !== undefined && digest === digestOf(newest) ? newest : undefined);
@@ -202,7 +202,7 @@ export class EventStream implements RowHolder {
       ...(!haveSameColumns(sent, newest) && { columns }),
     });
     query.sent = newest;
-    this.#hold(query, 0);
+    this.#retain(query, 0);
     this.hasSentNews ||= sent?.rows !== rows;
     if (sent?.rows === rows) return { head };
     return { head, edits: sent === undefined ? rows : editsOf(sent.rows, rows) };

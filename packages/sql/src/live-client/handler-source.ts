@@ -1,6 +1,6 @@
 /**
- * A page's connection. A handler keeps nothing between requests, so each request has all queries, and any instance
- * behind a load balancer may answer it. A poll is a stream that ends after its first change, which flushes a proxy.
+ * The connection of `connectLive` from a page to its application's handler. A handler keeps nothing between requests,
+ * so each request has all queries. A long poll is a stream that ends after its first change, which flushes a proxy.
  *
  *     streaming ── a heartbeat is late ──▶ polling ── the start of a response arrives long before its end ──▶ streaming
  */
@@ -15,7 +15,7 @@ import {
   heartbeatMs,
   type LiveResult,
   type LiveSource,
-  noticeOf,
+  problemOf,
   type QueryText,
   type ResultRows,
   type Timers,
@@ -225,7 +225,7 @@ export class HandlerSource implements LiveSource {
   }
 
   #update(followed: FollowedQuery, update: Update): void {
-    followed.notice = noticeOf(update);
+    followed.notice = problemOf(update);
     followed.listener(update);
   }
 

@@ -3,7 +3,6 @@
  * one. So each check of access has a new request, with the current cookies and within the framework's middleware.
  */
 
-import { HeldRows } from "./retained-rows.ts";
 import type { LiveQuery } from "./live-query.ts";
 import { type NodeRequest, type NodeResponse, serveNodeRequest } from "./node-adapter.ts";
 import { PageStream } from "./page-stream.ts";
@@ -19,6 +18,7 @@ import {
   realTimers,
 } from "./protocol.ts";
 import { decodeRequest, encodeRowsInPieces } from "./requests.ts";
+import { RetainedRows } from "./retained-rows.ts";
 
 /** Returns the query for this user, or nothing to deny it. `input` is any JSON from the page, whatever its declared type. */
 export type NamedQuery<User> = (
@@ -93,7 +93,7 @@ class NamedQueryServer<User, Context> {
   /** The functions that end the open streams. */
   readonly #streams = new Set<() => void>();
   #state: "open" | "closed" = "open";
-  readonly #heldRows = new HeldRows();
+  readonly #retainedRows = new RetainedRows();
   #lastReported: { readonly message: string; readonly timeMs: number } | undefined;
 
   constructor(options: Required<LiveHandlerOptions<User, unknown, Context>>) {
@@ -143,7 +143,7 @@ class NamedQueryServer<User, Context> {
     );
     if (this.#state === "closed" || request.signal.aborted)
       throw new Refusal("unavailable", "The server is shutting down.");
-    const stream = new PageStream(body, resolved, (error) => this.#conceal(error), realTimers, this.#heldRows);
+    const stream = new PageStream(body, resolved, (error) => this.#conceal(error), realTimers, this.#retainedRows);
     const { recheckMs } = this.#options;
     const hasThrown = resolved.some((query) => "error" in query && query.error === "unavailable");
     // Pages that have connected together drift apart.

@@ -1,7 +1,7 @@
 /**
- * The connection to SQL servers. It sends one request at a time, and any server behind a load balancer may answer it. A
- * server adds queries to the stream that it has for this client, or else opens one. So there is one for each server,
- * and a further query costs the same beside thousands.
+ * The connection of `connectSql` to SQL servers. It sends one request at a time, and any server behind a load balancer
+ * may answer it. A server adds the queries to its event stream for this client, or else opens one. So a further query
+ * costs the same beside thousands.
  */
 
 import {

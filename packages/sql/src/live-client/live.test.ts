@@ -5,10 +5,10 @@ import { type TestContext, test } from "node:test";
 import { connectLive } from "./clients.ts";
 import { EventStream } from "./event-stream.ts";
 import { createLiveHandler } from "./handler.ts";
-import { HeldRows } from "./retained-rows.ts";
 import { HttpSource } from "./http-source.ts";
 import { createLiveQuery } from "./live-query.ts";
 import { digestOf, type LiveResult, type LiveSource, type Timers, type Update } from "./protocol.ts";
+import { RetainedRows } from "./retained-rows.ts";
 import { SharedQueries } from "./shared-queries.ts";
 import { pieceLengthMax } from "./text-pieces.ts";
 
@@ -66,12 +66,12 @@ test("a large event is sent in short pieces that split no character, also if its
 });
 
 test("slow clients are disconnected when their outdated rows exceed the limit, but not for a few changed rows", async () => {
-  const heldRows = new HeldRows(2_500_000);
+  const retainedRows = new RetainedRows(2_500_000);
   const { follow, listeners } = createSource();
   const streams: EventStream[] = [];
   const publish = (result: LiveResult): void => listeners.forEach((listener) => void listener(result));
   const connect = async (result: LiveResult): Promise<void> => {
-    const stream = new EventStream(stoppedTimers, heldRows);
+    const stream = new EventStream(stoppedTimers, retainedRows);
     stream.add({ id: 1, query: { name: "rows" } }, follow);
     streams.push(stream);
     listeners.at(-1)!(result);

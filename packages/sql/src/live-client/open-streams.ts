@@ -1,17 +1,17 @@
-/** The streams of one user at a SQL server, whose queries change while they are open. */
+/** A SQL server's open event streams for one user. Later requests add queries to them, and remove others. */
 import { EpochStream } from "./epoch-stream.ts";
 import { EventStream } from "./event-stream.ts";
-import type { HeldRows } from "./retained-rows.ts";
 import type { FollowRequest, LiveSource, Timers } from "./protocol.ts";
+import type { RetainedRows } from "./retained-rows.ts";
 
 export class OpenStreams {
   readonly #source: LiveSource;
   readonly #timers: Timers;
-  readonly #heldRows: HeldRows;
+  readonly #retainedRows: RetainedRows;
   readonly #streams = new Map<string, EventStream>();
 
-  constructor(source: LiveSource, timers: Timers, heldRows: HeldRows) {
-    this.#heldRows = heldRows;
+  constructor(source: LiveSource, timers: Timers, retainedRows: RetainedRows) {
+    this.#retainedRows = retainedRows;
     this.#source = source;
     this.#timers = timers;
   }
@@ -30,7 +30,7 @@ export class OpenStreams {
 
   /** The new stream closes when `signal` aborts. */
   open(id: string, { add, epochs }: FollowRequest, signal: AbortSignal): Pick<EventStream, "next"> {
-    const stream = new (epochs ? EpochStream : EventStream)(this.#timers, this.#heldRows);
+    const stream = new (epochs ? EpochStream : EventStream)(this.#timers, this.#retainedRows);
     const close = (): void => {
       this.#streams.delete(id);
       stream.close();

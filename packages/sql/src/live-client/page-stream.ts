@@ -1,7 +1,6 @@
-/** The events of one response of a handler. */
+/** The event stream with which an application's handler answers one request of a page for its live queries. */
 
 import { EventStream } from "./event-stream.ts";
-import type { HeldRows } from "./retained-rows.ts";
 import type { LiveQuery } from "./live-query.ts";
 import {
   type Failure,
@@ -14,6 +13,7 @@ import {
   type Timers,
   type Update,
 } from "./protocol.ts";
+import type { RetainedRows } from "./retained-rows.ts";
 import { Together } from "./together.ts";
 import type { Transitions } from "./transitions.ts";
 import { assertTransition } from "./transitions.ts";
@@ -47,10 +47,10 @@ export class PageStream extends EventStream {
     queries: readonly (LiveQuery<unknown> | Failure)[],
     conceal: (error: LiveError) => Failure,
     timers: Timers,
-    heldRows: HeldRows,
+    retainedRows: RetainedRows,
   ) {
     // The results of one epoch must not be split into several events.
-    super(timers, heldRows, together === undefined ? undefined : Number.POSITIVE_INFINITY);
+    super(timers, retainedRows, together === undefined ? undefined : Number.POSITIVE_INFINITY);
     this.#together = together === undefined ? undefined : new Together(together, timers);
     this.#isPoll = poll === true;
     const fresh: EncodedQuery[] = [];
@@ -113,7 +113,7 @@ export class PageStream extends EventStream {
         fresh.push({ error, message: error === "invalid" ? message : "A query cannot catch up." });
       });
     }
-    await this.#together?.whenShown();
+    await this.#together?.whenPublished();
     this.#become({ name: "over", fresh });
     this.requestEvent();
   }

@@ -64,7 +64,7 @@ export interface AddedQuery {
   readonly query: QueryText;
   /** The `digestOf` the rows that the client has. They are not sent again. */
   readonly digest?: string | undefined;
-  /** The `noticeOf` the client's last update. */
+  /** The `problemOf` the client's last update. */
   readonly notice?: string | undefined;
   /** Asks a handler for the frame `fresh`. */
   readonly fresh?: boolean | undefined;
@@ -156,7 +156,7 @@ export function failureOf(error: unknown): Failure {
 }
 
 /** What a client shows beside the rows. */
-export function noticeOf(update: Update): string | undefined {
+export function problemOf(update: Update): string | undefined {
   return "error" in update ? update.message : update.warning;
 }
 

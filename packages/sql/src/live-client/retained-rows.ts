@@ -3,17 +3,17 @@
  * counted with the query, but each client can be left with another earlier one, or with that of a one-off read.
  */
 
-export interface RowHolder {
-  readonly heldLength: number;
+export interface RowRetainer {
+  readonly retainedLength: number;
   /** Ends its stream at once. The client then connects again, and gets the newest rows. */
   abandon(): void;
 }
 
 const defaultLengthMax = 128 * 1024 * 1024;
 
-export class HeldRows {
+export class RetainedRows {
   readonly #lengthMax: number;
-  readonly #holders = new Set<RowHolder>();
+  readonly #retainers = new Set<RowRetainer>();
   /** By the rows of a result, the length of those that it has replaced. All subscribers of a query share both. */
   readonly #replacedLengths = new WeakMap<readonly string[], number>();
   #length = 0;
@@ -23,14 +23,14 @@ export class HeldRows {
     this.#lengthMax = lengthMax;
   }
 
-  /** Called after `heldLength` has changed by this much. Beyond the limit, the holder with the most is abandoned. */
-  add(holder: RowHolder, length: number): void {
+  /** Called after `retainedLength` has changed by this much. Beyond the limit, the retainer with the most is abandoned. */
+  add(retainer: RowRetainer, length: number): void {
     if (length === 0) return;
     this.#length += length;
-    if (holder.heldLength > 0) this.#holders.add(holder);
-    else this.#holders.delete(holder);
+    if (retainer.retainedLength > 0) this.#retainers.add(retainer);
+    else this.#retainers.delete(retainer);
     while (length > 0 && this.#length > this.#lengthMax)
-      [...this.#holders].reduce((most, each) => (each.heldLength > most.heldLength ? each : most)).abandon();
+      [...this.#retainers].reduce((most, each) => (each.retainedLength > most.retainedLength ? each : most)).abandon();
   }
 
   replacedLength(before: readonly string[], after: readonly string[]): number {

@@ -1,4 +1,4 @@
-/** The queries that a client follows. Equal ones share a subscription, whose state never goes back. */
+/** A client's cache of its live queries. Equal ones share a subscription, whose result never goes back in time. */
 
 import { epochsOf, type Frontier } from "./frontier.ts";
 import {

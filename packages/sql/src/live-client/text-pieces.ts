@@ -1,4 +1,4 @@
-/** A response consists of rows that many connections share. Each connection copies only the piece that it is sending. */
+/** Splits a large response into pieces, so that a connection copies only what it is sending of the shared rows. */
 
 export const pieceLengthMax: number = 64 * 1024;
 

@@ -47,7 +47,7 @@ test("a change waits until the other queries hold at its epoch, and an idle page
   detail(resultOf("x", 1, details));
   await shows("a", "x");
   list(resultOf("b", 2, lists));
-  const caughtUp = together.whenShown().then(() => shows("b", "x"));
+  const caughtUp = together.whenPublished().then(() => shows("b", "x"));
   await shows("a", "x");
   details.advance([3, 3]);
   await shows("a", "x");

@@ -1,6 +1,6 @@
 /**
- * Lets the queries of a page change together. It remembers where the results of each query hold, and passes on those of
- * the newest epoch that all have. While nothing changes, a step costs nothing.
+ * The option `together`: a handler delays results until all queries of a page have one for the same epoch. It then
+ * publishes those of the newest such epoch. While nothing changes, a step costs nothing.
  *
  *     loading, awaited ──▶ joined ◀──▶ late        A failure leads back to `loading`.
  *
@@ -9,7 +9,7 @@
 import { type EpochRange, epochsOf, type Frontier } from "./frontier.ts";
 import type { AddedQuery, LiveResult, Timers, Update } from "./protocol.ts";
 
-interface HeldResult {
+interface PastResult {
   readonly result: LiveResult;
   readonly epochs: EpochRange;
 }
@@ -19,9 +19,9 @@ interface Member {
   /** The page shows rows of an `awaited` query, but this handler is still loading it. */
   state: "loading" | "awaited" | "joined" | "late";
   newest?: LiveResult | undefined;
-  shown?: LiveResult | undefined;
+  published?: LiveResult | undefined;
   /** The oldest comes first. */
-  history: HeldResult[];
+  history: PastResult[];
 }
 
 const waitMsMax = 3000;
@@ -46,8 +46,8 @@ export class Together {
   /** Returns the listener of the query's updates. All queries must be added at once. */
   add({ digest, notice }: AddedQuery, listener: (update: Update) => void): (update: Update) => void {
     const isLate = notice === "view-stale" || notice === "view-stopped";
-    const isShownAsLive = digest !== undefined && (notice === undefined || notice === "view-in-doubt");
-    const state = isLate ? "late" : isShownAsLive ? "awaited" : "loading";
+    const isLiveOnPage = digest !== undefined && (notice === undefined || notice === "view-in-doubt");
+    const state = isLate ? "late" : isLiveOnPage ? "awaited" : "loading";
     const member: Member = { listener, state, history: [] };
     this.#members.push(member);
     this.#requestAlignment();
@@ -64,7 +64,7 @@ export class Together {
   }
 
   /** Resolves when the page has been given the current results, or later ones. */
-  whenShown(): Promise<void> {
+  whenPublished(): Promise<void> {
     const epoch = Math.max(...this.#members.map(lastEpochOf));
     this.#requestAlignment();
     return new Promise((resolve) => this.#waiters.add({ epoch, resolve }));
@@ -77,7 +77,7 @@ export class Together {
 
   #leave(member: Member, update: Update): void {
     member.state = "loading";
-    member.newest = member.shown = undefined;
+    member.newest = member.published = undefined;
     member.history = [];
     member.listener(update);
   }
@@ -96,30 +96,30 @@ export class Together {
     return this.#members.filter(({ state }) => state === "joined");
   }
 
-  get #holdsUpdates(): boolean {
-    return this.#members.some(({ newest, shown }) => newest !== shown);
+  get #hasUnpublished(): boolean {
+    return this.#members.some(({ newest, published }) => newest !== published);
   }
 
   #align(): void {
     const before = this.#epoch;
-    this.#showCommonEpoch();
-    const holdsUpdates = this.#holdsUpdates;
-    if (!holdsUpdates || this.#epoch > before) {
+    this.#publishCommonEpoch();
+    const hasUnpublished = this.#hasUnpublished;
+    if (!hasUnpublished || this.#epoch > before) {
       this.#timeout?.cancel();
       this.#timeout = undefined;
     }
-    if (holdsUpdates) this.#timeout ??= this.#timers.setTimer(waitMsMax, () => this.#stopWaiting());
+    if (hasUnpublished) this.#timeout ??= this.#timers.setTimer(waitMsMax, () => this.#stopWaiting());
     for (const waiter of this.#waiters)
-      if ((!holdsUpdates || waiter.epoch <= this.#epoch) && this.#waiters.delete(waiter)) waiter.resolve();
+      if ((!hasUnpublished || waiter.epoch <= this.#epoch) && this.#waiters.delete(waiter)) waiter.resolve();
     // A result without a frontier is followed by one for an epoch that the others may have passed by then.
     const needsHistory =
-      holdsUpdates || this.#members.some(({ state, newest }) => newest && (state === "late" || !newest.frontier));
+      hasUnpublished || this.#members.some(({ state, newest }) => newest && (state === "late" || !newest.frontier));
     for (const frontier of this.#watched) frontier.listeners.delete(this.#requestAlignment);
     this.#watched = needsHistory ? this.#members.flatMap(({ newest }) => newest?.frontier ?? []) : [];
     for (const frontier of this.#watched) frontier.listeners.add(this.#requestAlignment);
   }
 
-  #showCommonEpoch(): void {
+  #publishCommonEpoch(): void {
     const members = this.#members;
     for (const member of members) remember(member);
     const joined = this.#joined;
@@ -127,20 +127,21 @@ export class Together {
     if (epoch >= this.#epoch && !members.some(({ state }) => state === "awaited")) {
       this.#epoch = epoch;
       for (const member of members) {
-        const held = member.history.findLast(({ epochs }) => epochs[0] <= epoch && epoch <= epochs[1]);
-        if (held === undefined) continue;
-        const { result } = held;
+        const past = member.history.findLast(({ epochs }) => epochs[0] <= epoch && epoch <= epochs[1]);
+        if (past === undefined) continue;
+        const { result } = past;
         if (member.state === "late" && (result !== member.newest || result.warning === "view-stopped")) continue;
-        if (member.state === "late" || result !== member.shown) member.listener({ ...result, epochs: [epoch, epoch] });
+        if (member.state === "late" || result !== member.published)
+          member.listener({ ...result, epochs: [epoch, epoch] });
         member.state = "joined";
-        member.shown = result;
-        member.history = member.history.slice(member.history.indexOf(held));
+        member.published = result;
+        member.history = member.history.slice(member.history.indexOf(past));
       }
     }
     for (const member of members) {
-      const { state, newest, shown } = member;
-      if (state !== "late" || newest === undefined || newest === shown) continue;
-      member.shown = newest;
+      const { state, newest, published } = member;
+      if (state !== "late" || newest === undefined || newest === published) continue;
+      member.published = newest;
       member.listener({ ...newest, epochs: undefined, warning: newest.warning ?? "view-stale" });
     }
   }
@@ -153,12 +154,12 @@ export class Together {
     this.#epoch = 0;
     for (const member of this.#members)
       if (member.state === "awaited") this.#leave(member, { error: "unavailable", message: "The query is loading." });
-    this.#showCommonEpoch();
+    this.#publishCommonEpoch();
     for (const member of this.#joined.sort((one, other) => lastEpochOf(one) - lastEpochOf(other))) {
-      if (this.#epoch > before || !this.#holdsUpdates) break;
+      if (this.#epoch > before || !this.#hasUnpublished) break;
       member.state = "late";
-      member.shown = undefined;
-      this.#showCommonEpoch();
+      member.published = undefined;
+      this.#publishCommonEpoch();
     }
     this.#align();
   }

@@ -8,7 +8,7 @@ import type { DataSource } from "../language/sources/source.ts";
 import { type MemoryAccount, QueryMemory } from "../serving/reads/query-memory.ts";
 import { LocalCircuit, type LocalQueryContext } from "../serving/reads/select/local-circuit.ts";
 import type { PlannedStandardSelect } from "../serving/reads/select/plan-select.ts";
-import { createStatementLog } from "../serving/service/sessions/row-error-log.ts";
+import { createRowErrorLog } from "../serving/service/sessions/row-error-log.ts";
 import type { PlannedWrite } from "../serving/writes/plan-write.ts";
 import { highestNumber } from "../serving/writes/table-records.ts";
 import type { WriteRequest, WrittenRow } from "../serving/writes/write-target.ts";
@@ -30,7 +30,11 @@ export function runWrite({ source, run }: PlannedWrite, rowsOf: RowsOf): Written
 
 function selectRows({ root, isAppendOnly, fields, order }: PlannedStandardSelect, rowsOf: RowsOf): Row[] {
   const { clock } = createSimulation({ seed: 1 }).world("sql");
-  const context = { clock, log: createStatementLog(undefined), memory: new QueryMemory().openAccount() as MemoryAccount };
+  const context = {
+    clock,
+    log: createRowErrorLog(undefined),
+    memory: new QueryMemory().openAccount() as MemoryAccount,
+  };
   // Only its own flush needs a signal.
   const local = new LocalCircuit(root, isAppendOnly, context as LocalQueryContext);
   for (const [next, emit] of local.circuit.inlets)

@@ -5,9 +5,9 @@ import {
   createLiveQuery,
   decodeRequest,
   eventStreamHeaders,
-  HeldRows,
   HttpSource,
   OpenStreams,
+  RetainedRows,
   SharedQueries,
   streamHeader,
 } from "@samsa/sql/live-internals";
@@ -48,7 +48,7 @@ export class LiveNetwork {
     const [host, { live }] = [...running][this.#random.integer(running.size)]!;
     live.ended.throwIfAborted();
     const streams =
-      this.#streams.get(live) ?? new OpenStreams(live, this.#node.simulation.world(host).clock, new HeldRows());
+      this.#streams.get(live) ?? new OpenStreams(live, this.#node.simulation.world(host).clock, new RetainedRows());
     this.#streams.set(live, streams);
     const request = decodeRequest(JSON.parse(body));
     if ("freshEpochs" in request) return Response.json(await live.freshEpochs(request.freshEpochs, signal));

@@ -82,7 +82,7 @@ for (const seed of seedsOf([1]))
           await node.sleep(count === 11 ? 0 : random.integer(120));
         }
         await network.client.caughtUp(network.client.active.keys());
-        await together.whenShown();
+        await together.whenPublished();
         for (const [text, rows] of shown) assert.equal(rows, `${queries[text]!(history.at(-1)!)}`, text);
         assert.deepEqual(wrong, []);
         if (round === 3) assert.deepEqual([lateCount, seen.length > 10], [0, true], "without faults, no query is late");

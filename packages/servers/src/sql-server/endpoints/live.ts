@@ -8,9 +8,9 @@ import {
   eventStreamHeaders,
   failureOf,
   failureStatus,
-  HeldRows,
   lengthOf,
   OpenStreams,
+  RetainedRows,
   realTimers,
   streamHeader,
 } from "@samsa/sql/live-internals";
@@ -26,7 +26,7 @@ const wholeResultLengthMax = 256 * 1024;
 export function serveLive(server: FastifyInstance, { callerOf, responses, textOf }: SqlServerContext): void {
   /** A user cannot change the streams of another one. */
   const streamsByUser = new WeakMap<object, OpenStreams>();
-  const heldRows = new HeldRows(heldRowsHeapShare * getHeapStatistics().heap_size_limit);
+  const retainedRows = new RetainedRows(heldRowsHeapShare * getHeapStatistics().heap_size_limit);
   server.get("/samsa/live/statements", async (request) => callerOf(request).engine.live?.statements() ?? []);
   server.post("/samsa/live", async (request, reply) => {
     const { live } = callerOf(request).engine;
@@ -35,14 +35,14 @@ export function serveLive(server: FastifyInstance, { callerOf, responses, textOf
     if ("read" in body) {
       const response = responses.open(request, reply);
       const result = await refusingFailures(() => live.read(body.read, body.fresh, response.signal));
-      return sendResult(result, reply, response, heldRows);
+      return sendResult(result, reply, response, retainedRows);
     }
     if ("freshEpochs" in body) {
       const { signal } = responses.open(request, reply);
       const epochs = await refusingFailures(() => live.freshEpochs(body.freshEpochs, signal));
       return reply.type("application/json").send(JSON.stringify(epochs));
     }
-    const streams = streamsByUser.get(live) ?? new OpenStreams(live, realTimers, heldRows);
+    const streams = streamsByUser.get(live) ?? new OpenStreams(live, realTimers, retainedRows);
     streamsByUser.set(live, streams);
     const changed = streams.change(body);
     if (changed !== undefined) return reply.code(204).header(streamHeader, changed).send();
@@ -63,24 +63,24 @@ async function sendResult(
   result: Parameters<typeof encodeRowsInPieces>[0],
   reply: FastifyReply,
   response: StreamingResponse,
-  heldRows: HeldRows,
+  retainedRows: RetainedRows,
 ): Promise<unknown> {
   const pieces = encodeRowsInPieces(result);
   const length = lengthOf(result.rows);
   if (length <= wholeResultLengthMax) return reply.type("application/json").send([...pieces].join(""));
   const release = (): void => {
-    const { heldLength } = holder;
-    holder.heldLength = 0;
-    heldRows.add(holder, -heldLength);
+    const { retainedLength } = holder;
+    holder.retainedLength = 0;
+    retainedRows.add(holder, -retainedLength);
   };
   const abandon = (): void => {
     release();
     response.stop("The server keeps too many rows for slow clients.");
   };
-  const holder = { heldLength: length, abandon };
+  const holder = { retainedLength: length, abandon };
   reply.hijack();
   reply.raw.writeHead(200, { "content-type": "application/json; charset=utf-8" });
-  heldRows.add(holder, length);
+  retainedRows.add(holder, length);
   for (const piece of pieces) await sendPiece(response, piece);
   release();
   // A response that lacks rows must not look complete.

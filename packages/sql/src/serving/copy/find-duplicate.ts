@@ -1,11 +1,11 @@
-/** Finds a duplicate key among more records than fit in memory. */
+/** Checks the PRIMARY KEY of a large COPY: finds a key that its records repeat, or that the table has already. */
 
 import type { Row } from "../../common/values/sql-value.ts";
 import { createKeyReader } from "../../engine/records/key-writer.ts";
 import { sourceKeyFormatAndColumns } from "../../engine/records/source-keys.ts";
 import type { StoredRecord } from "../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import { KeyShare } from "../reads/pull/hash-range.ts";
+import { HashRange } from "../reads/pull/hash-range.ts";
 import { LatestByKey } from "../reads/pull/latest-records.ts";
 import { hasCaselessKey, idFolderOf, idOfKey } from "../writes/caseless-keys.ts";
 import { type CurrentRowsOptions, hasCurrentCopy, withAllSpellings } from "../writes/current-copy.ts";
@@ -144,7 +144,7 @@ async function findExistingInPasses(
   options: CurrentRowsOptions,
 ): Promise<Found | undefined> {
   const { memory, passBytesMax = Number.POSITIVE_INFINITY } = options;
-  const share = new KeyShare(passBytesMax);
+  const share = new HashRange(passBytesMax);
   do {
     try {
       const lines = new LatestByKey<number>(source.name, memory, () => 0, share);

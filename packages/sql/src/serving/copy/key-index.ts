@@ -1,5 +1,6 @@
 /**
- * Finds the blocks of a spool that may have a key. It is on disk, as sorted runs of entries of 64 bits:
+ * A hash index on disk over the temporary file of a large COPY, which finds the blocks that may have a key. It consists
+ * of sorted runs of entries of 64 bits:
  *
  *     hash of the key (44 bits, the first 10 are its bucket) | number of the block (20 bits)
  *

@@ -1,4 +1,4 @@
-/** Why a file does not have the layout that COPY was told, as with many files of spreadsheets. */
+/** Hints for the errors of COPY FROM: a wrong delimiter, a header among the rows, or a formatted number. */
 import type { CopyFormat } from "./copy-format.ts";
 import { splitFields } from "./split-rows.ts";
 

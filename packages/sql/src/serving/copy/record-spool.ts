@@ -1,4 +1,4 @@
-/** The records of a large load, until their commit. */
+/** Keeps the Kafka records of a large COPY or TRUNCATE in a temporary file until their commit. */
 import type { World } from "@samsa/env";
 import type { RecordToInsert } from "../writes/insert-values.ts";
 import { hashOfKey, KeyIndex } from "./key-index.ts";

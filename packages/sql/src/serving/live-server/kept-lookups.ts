@@ -1,6 +1,6 @@
 /**
- * The entries that a run has looked up by the keys of a join. Most steps touch one source of a query, and its next run
- * looks up nearly the same keys in the others. Each would cost a block of the store.
+ * Caches a live query's join lookups from one run to the next. Most steps change one source, and the next run looks up
+ * nearly the same keys in the others. Each would cost a block of the store.
  */
 
 import { entryBytes } from "../../common/values/value-bytes.ts";

@@ -1,4 +1,4 @@
-/** Gets the keys that steps of a view have changed, from its task on this server or another one. */
+/** Fetches the keys that steps of a view have changed, by which `QueryGroup` finds the live queries to run again. */
 import { areSameEnds, Deadline } from "@samsa/client/internals";
 import type { Clock } from "@samsa/env";
 import type { TrackedView } from "../../engine/epochs/tracked-view.ts";

@@ -2,10 +2,10 @@
  * The live queries of a server that read the same views and tables, and run again when these change. The group follows
  * their common epochs, and finds the queries whose ranges a step has touched.
  *
- *     snapshot ── changes ─▶ snapshot ── changes ─▶ snapshot
- *      ▲ a run began here                  ▲ the group's
+ *     read point ── changes ─▶ read point ── changes ─▶ read point
+ *      ▲ a run began here                            ▲ the group's
  *
- * A run keeps the snapshot at which it began, and so finds the changes that it has missed when it ends.
+ * A run keeps the read point at which it began, and so finds the changes that it has missed when it ends.
  */
 import assert from "node:assert";
 import { hash } from "node:crypto";
@@ -24,13 +24,13 @@ import { type PacedRun, RunQueues } from "./run-queues.ts";
 import { completeMsOf, progressIntervalMs, requireCurrent } from "./view-progress.ts";
 
 /** All lists are by view. */
-export interface GroupSnapshot {
+export interface ReadPoint {
   readonly steps: readonly ViewProgress[];
-  next?: { readonly changes: readonly ViewChanges[]; readonly snapshot: GroupSnapshot };
+  next?: { readonly changes: readonly ViewChanges[]; readonly readPoint: ReadPoint };
 }
 
 /** None of its methods throws. */
-export interface GroupMember extends PacedRun<GroupSnapshot> {
+export interface GroupMember extends PacedRun<ReadPoint> {
   /** It has a login that may read all views of the group. */
   readonly forwardQuery: QueryForwarder | undefined;
   /** A step after its last run has changed one of its ranges. */
@@ -49,16 +49,14 @@ interface Reads {
 }
 
 /** A group is `starting` until its views have a common epoch. `id` is what clients know as `view`. */
-type State =
-  | { readonly name: "starting" }
-  | { readonly name: "following"; readonly id: string; snapshot: GroupSnapshot };
+type State = { readonly name: "starting" } | { readonly name: "following"; readonly id: string; readPoint: ReadPoint };
 
 const groups = new WeakMap<TrackedView, Set<QueryGroup>>();
 
 export class QueryGroup {
   readonly views: readonly TrackedView[];
   readonly frontier: Frontier = new Frontier();
-  readonly queues: RunQueues<GroupSnapshot>;
+  readonly queues: RunQueues<ReadPoint>;
   readonly #epochs: ServiceEpochs;
   readonly #clock: Clock;
   readonly #ending = new AbortController();
@@ -92,8 +90,8 @@ export class QueryGroup {
     });
   }
 
-  get snapshot(): GroupSnapshot | undefined {
-    return this.#state.name === "starting" ? undefined : this.#state.snapshot;
+  get readPoint(): ReadPoint | undefined {
+    return this.#state.name === "starting" ? undefined : this.#state.readPoint;
   }
 
   /** Whether this server has the tasks of all views. */
@@ -114,7 +112,7 @@ export class QueryGroup {
   }
 
   /** Watches what a run has read at these steps. Returns whether a later step has touched that already. */
-  watch(member: GroupMember, sets: readonly ReadSet[], steps: readonly ViewProgress[], start: GroupSnapshot): boolean {
+  watch(member: GroupMember, sets: readonly ReadSet[], steps: readonly ViewProgress[], start: ReadPoint): boolean {
     const before = this.#members.get(member)?.nodes;
     const nodes = this.#read.map(({ ranges, indexes }, at) => {
       const set = sets[at] as ReadSet;
@@ -122,8 +120,8 @@ export class QueryGroup {
       return ranges.replace(member, before?.[at] ?? [], set.ranges);
     });
     const areTouched = sets.map((set, at) => {
-      for (let next = start.next; next !== undefined; next = next.snapshot.next)
-        if (isBefore(steps, next.snapshot.steps, at) && touches(next.changes[at] as ViewChanges, set)) return true;
+      for (let next = start.next; next !== undefined; next = next.readPoint.next)
+        if (isBefore(steps, next.readPoint.steps, at) && touches(next.changes[at] as ViewChanges, set)) return true;
       return false;
     });
     const lookups = sets.map((set, at) => (areTouched[at] ? undefined : set.lookups));
@@ -133,9 +131,9 @@ export class QueryGroup {
 
   /** Returns what a member's last run has looked up in a view, if that is known to be the same at these steps. */
   lookupsOf(member: GroupMember, steps: readonly ViewProgress[], at: number): ReadSet["lookups"] {
-    const [reads, { snapshot }] = [this.#members.get(member), this];
-    if (reads === undefined || snapshot === undefined) return undefined;
-    return isAtOrAfter(steps, reads.steps) && !isBefore(snapshot.steps, steps, at) ? reads.lookups[at] : undefined;
+    const [reads, { readPoint }] = [this.#members.get(member), this];
+    if (reads === undefined || readPoint === undefined) return undefined;
+    return isAtOrAfter(steps, reads.steps) && !isBefore(readPoint.steps, steps, at) ? reads.lookups[at] : undefined;
   }
 
   /** No step of a view goes back from one epoch to the next, so their sum orders the states on all servers. */
@@ -162,7 +160,7 @@ export class QueryGroup {
     const [epochs, { views }] = [this.#epochs, this];
     const deadline = new Deadline(this.#clock, Number.POSITIVE_INFINITY, this.#ending.signal);
     const isNew = (steps: readonly ViewProgress[]): boolean =>
-      steps.some((step, at) => step !== this.snapshot?.steps[at]);
+      steps.some((step, at) => step !== this.readPoint?.steps[at]);
     let epoch: unknown;
     const news = (): readonly ViewProgress[] | undefined => {
       const steps = views.every(({ isKnown }) => isKnown) ? epochs.commonSteps(views) : undefined;
@@ -181,12 +179,12 @@ export class QueryGroup {
   #begin(steps: readonly ViewProgress[]): void {
     // Each copy of a table counts its own steps.
     const ids = this.views.map(({ running }, at) => [steps[at]?.topicId, running.target.stored?.id]);
-    this.#state = { name: "following", id: hash("sha256", ids.join(), "base64url").slice(0, 22), snapshot: { steps } };
+    this.#state = { name: "following", id: hash("sha256", ids.join(), "base64url").slice(0, 22), readPoint: { steps } };
     this.queues.start();
   }
 
   async #advance(state: State & { name: "following" }, steps: readonly ViewProgress[]): Promise<void> {
-    const last = state.snapshot;
+    const last = state.readPoint;
     if (!isAtOrAfter(steps, last.steps)) throw new Error("A topic was created again, or has lost records.");
     const forward = this.#members.keys().next().value?.forwardQuery;
     const changes = await Promise.all(
@@ -195,9 +193,9 @@ export class QueryGroup {
       ),
     );
     this.requireCurrent();
-    assert(state.snapshot === last, "a group takes one step at a time");
-    state.snapshot = { steps };
-    last.next = { changes, snapshot: state.snapshot };
+    assert(state.readPoint === last, "a group takes one step at a time");
+    state.readPoint = { steps };
+    last.next = { changes, readPoint: state.readPoint };
     const touched = new Set<GroupMember>();
     for (const [at, { ranges, indexes }] of this.#read.entries()) {
       const own = changes[at] as ViewChanges;
@@ -227,10 +225,10 @@ export class QueryGroup {
       if (signal.aborted || this.#members.size === 0) return this.#close();
       this.requireCurrent();
       const isStuck = ({ isStopped, tail }: TrackedView): boolean => isStopped || tail.problem !== undefined;
-      if (this.snapshot === undefined && this.views.some(isStuck))
+      if (this.readPoint === undefined && this.views.some(isStuck))
         throw new Error(explainWait(this.views, this.#epochs, isStuck));
-      if (this.snapshot === undefined) continue;
-      const [{ steps }, progress] = [this.snapshot, this.progressAt(this.snapshot.steps)];
+      if (this.readPoint === undefined) continue;
+      const [{ steps }, progress] = [this.readPoint, this.progressAt(this.readPoint.steps)];
       for (const member of this.#members.keys()) member.reportProgress(steps, progress);
     }
   }

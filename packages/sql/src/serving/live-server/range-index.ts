@@ -1,6 +1,6 @@
 /**
- * Finds the readers whose ranges contain changed keys, without a pass over the others. It is a treap by the first keys of
- * the ranges, in which each node knows the highest end below it.
+ * An interval tree of the key ranges that live queries have read, which finds the readers of changed keys. It is a
+ * treap by the first keys of the ranges, in which each node knows the highest end below it.
  */
 import assert from "node:assert";
 import type { KeyRange } from "../../storage/stores/key-ranges.ts";

@@ -21,7 +21,7 @@ import type { PlannedStandardSelect } from "../reads/select/plan-select.ts";
 import { pullBatches } from "../reads/select/pull.ts";
 import { withScanReader } from "../reads/select/scan-rows.ts";
 import { bytesOfLookup } from "./kept-lookups.ts";
-import { type GroupMember, type GroupSnapshot, isAtOrAfter, QueryGroup } from "./query-group.ts";
+import { type GroupMember, isAtOrAfter, QueryGroup, type ReadPoint } from "./query-group.ts";
 import { ReadLimitExceeded, ReadRecorder, type ReadSet } from "./read-set.ts";
 import { readLimitRefusal, runMsMax, runTimeRefusal } from "./refusals.ts";
 import type { RerunPlan } from "./rerun-plans.ts";
@@ -125,13 +125,13 @@ export class RerunQuery implements GroupMember {
     this.#statement.expect(costMs);
   }
 
-  async run(snapshot: GroupSnapshot, meter: RunMeter): Promise<void> {
+  async run(readPoint: ReadPoint, meter: RunMeter): Promise<void> {
     using memory = this.#options.queryMemory.openAccount();
     const run: Run = { rows: [], steps: [], nowMs: this.#clock.nowMs() };
     this.#become("running");
     try {
-      await this.#plan.use((select) => this.#select(select, run, { snapshot, memory, meter }));
-      this.#finish(run, snapshot);
+      await this.#plan.use((select) => this.#select(select, run, { readPoint, memory, meter }));
+      this.#finish(run, readPoint);
     } catch (error) {
       this.fail(error);
     }
@@ -141,15 +141,15 @@ export class RerunQuery implements GroupMember {
     select: PlannedStandardSelect,
     run: Run,
     {
-      snapshot,
+      readPoint,
       memory,
       meter,
-    }: { readonly snapshot: GroupSnapshot; readonly memory: MemoryAccount; readonly meter: RunMeter },
+    }: { readonly readPoint: ReadPoint; readonly memory: MemoryAccount; readonly meter: RunMeter },
   ): Promise<void> {
     const [clock, { views }] = [this.#clock, this.#group];
     const running = new AbortController();
     // The first rows are the newest, like those of a SELECT. So are those of a second try.
-    let preferred = this.#last && isAtOrAfter(snapshot.steps, this.#last.steps) ? snapshot.steps : undefined;
+    let preferred = this.#last && isAtOrAfter(readPoint.steps, this.#last.steps) ? readPoint.steps : undefined;
     let timer: { cancel(): void } | undefined;
     const options = {
       ...this.#options,
@@ -209,11 +209,11 @@ export class RerunQuery implements GroupMember {
     );
   }
 
-  #finish({ rows: found, steps, recorder, nowMs }: Run, snapshot: GroupSnapshot): void {
+  #finish({ rows: found, steps, recorder, nowMs }: Run, readPoint: ReadPoint): void {
     if (this.#state === "ended") return;
     const [group, before] = [this.#group, this.#last];
     group.requireCurrent();
-    if (!isAtOrAfter(steps, before?.steps ?? steps) || !isAtOrAfter(steps, snapshot.steps))
+    if (!isAtOrAfter(steps, before?.steps ?? steps) || !isAtOrAfter(steps, readPoint.steps))
       throw new Error("A view has lost its newest steps.");
     const rows = before && haveSameItems(before.result.rows, found) ? before.result.rows : found;
     const { queryMemory } = this.#options;
@@ -225,7 +225,7 @@ export class RerunQuery implements GroupMember {
     this.#memory.add(rows.reduce((sum, row) => sum + bytesOfRow(row), 0));
     for (const { ranges, lookups = [] } of sets)
       this.#memory.add(lookups.reduce((sum, each) => sum + bytesOfLookup(each), rangeBytes * ranges.length));
-    const isTouched = group.watch(this, sets, steps, snapshot);
+    const isTouched = group.watch(this, sets, steps, readPoint);
     const progress = group.progressAt(steps);
     // A step can arrive before its epoch does.
     const epoch = Math.max(...steps.map((step) => step.epoch));

@@ -1,6 +1,6 @@
 /**
- * Measures the cost of a run by its work: the rows and ranges that it reads, and the yields of its operators. Its time
- * counts only a tenth. Otherwise every query of a busy machine would look costly, and be paced when it is late already.
+ * Measures one run of a live query for `RunQueues`, by the rows and ranges that it reads and the work of its operators.
+ * Time counts only a tenth, or every query of a busy machine would look costly, and be delayed further.
  */
 import type { Clock } from "@samsa/env";
 

@@ -12,7 +12,7 @@ async function countRuns(
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("sql");
   const ending = new AbortController();
-  const queues = new RunQueues({ snapshot: 0, isLocal: true }, clock, ending.signal);
+  const queues = new RunQueues({ readPoint: 0, isLocal: true }, clock, ending.signal);
   const runs = queries.map(({ rows, durationMs }) => {
     const own = {
       count: 0,

@@ -1,22 +1,22 @@
 /**
- * Paces the runs of a group's live queries by their cost. Each class of cost has its own queue, so a query waits only behind those
- * of its own kind:
+ * Schedules the live queries that must run again. Each class of cost has its own queue, so a query waits only behind
+ * those of its own kind:
  *
  *     first      cheap, and without rows yet     no pause
  *     touched    cheap                           no pause
  *     clock      cheap, and due only to now()    ┐ after a round, a pause of four times its length,
  *     1, 2, …    each four times as costly       ┘ for this queue in all groups of the server
  *
- * A queue works in rounds. The runs of a round read the same snapshot, so that the queries of a page have states at one epoch.
+ * A queue works in rounds. The runs of a round read the same read point, so that the queries of a page have states at one epoch.
  */
 import { type Clock, foregroundSliceMs, sleep, TimeSlice } from "@samsa/env";
 import { RunMeter } from "./run-meter.ts";
 
-export interface PacedRun<Snapshot> {
+export interface PacedRun<Point> {
   /** The expected cost of its next run. */
   readonly costMs: number;
   /** Never rejects. */
-  run(snapshot: Snapshot, meter: RunMeter): Promise<void>;
+  run(readPoint: Point, meter: RunMeter): Promise<void>;
   /** Its run is not over, but has this cost at least. */
   noteCost(costMs: number): void;
 }
@@ -24,13 +24,13 @@ export interface PacedRun<Snapshot> {
 export type RunReason = "first" | "touched" | "clock";
 type QueueName = RunReason | number;
 
-interface RunQueue<Snapshot> {
-  readonly runs: Map<PacedRun<Snapshot>, RunReason>;
+interface RunQueue<Point> {
+  readonly runs: Map<PacedRun<Point>, RunReason>;
   isWorking: boolean;
 }
 
-interface QueueHost<Snapshot> {
-  readonly snapshot: Snapshot | undefined;
+interface QueueHost<Point> {
+  readonly readPoint: Point | undefined;
   readonly isLocal: boolean;
 }
 
@@ -45,15 +45,15 @@ const pauseEnds = new WeakMap<Clock, Map<QueueName, number>>();
 const classOf = (costMs: number): number => Math.max(0, Math.ceil(Math.log2(costMs / cheapRunMs) / 2));
 const queueOf = ({ costMs }: PacedRun<never>, reason: RunReason): QueueName => classOf(costMs) || reason;
 
-export class RunQueues<Snapshot> {
-  readonly #host: QueueHost<Snapshot>;
+export class RunQueues<Point> {
+  readonly #host: QueueHost<Point>;
   readonly #clock: Clock;
   readonly #signal: AbortSignal;
   readonly #slice: TimeSlice;
-  readonly #queues = new Map<QueueName, RunQueue<Snapshot>>();
+  readonly #queues = new Map<QueueName, RunQueue<Point>>();
   readonly #pauseEnds: Map<QueueName, number>;
 
-  constructor(host: QueueHost<Snapshot>, clock: Clock, signal: AbortSignal) {
+  constructor(host: QueueHost<Point>, clock: Clock, signal: AbortSignal) {
     this.#host = host;
     this.#clock = clock;
     this.#signal = signal;
@@ -63,7 +63,7 @@ export class RunQueues<Snapshot> {
   }
 
   /** A query that waits in that queue already keeps its place. */
-  add(query: PacedRun<Snapshot>, reason: RunReason): void {
+  add(query: PacedRun<Point>, reason: RunReason): void {
     const name = queueOf(query, reason);
     const queue = this.#queues.get(name) ?? { runs: new Map(), isWorking: false };
     if (queue.runs.has(query)) return;
@@ -73,17 +73,17 @@ export class RunQueues<Snapshot> {
     this.start();
   }
 
-  delete(query: PacedRun<Snapshot>): void {
+  delete(query: PacedRun<Point>): void {
     for (const { runs } of this.#queues.values()) runs.delete(query);
   }
 
-  /** Called when the host has its first snapshot. */
+  /** Called when the host has its first read point. */
   start(): void {
-    if (this.#host.snapshot === undefined) return;
+    if (this.#host.readPoint === undefined) return;
     for (const [name, queue] of this.#queues) if (!queue.isWorking && queue.runs.size > 0) void this.#work(name, queue);
   }
 
-  async #work(name: QueueName, queue: RunQueue<Snapshot>): Promise<void> {
+  async #work(name: QueueName, queue: RunQueue<Point>): Promise<void> {
     const signal = this.#signal;
     queue.isWorking = true;
     while (queue.runs.size > 0 && !signal.aborted) {
@@ -95,8 +95,8 @@ export class RunQueues<Snapshot> {
     queue.isWorking = false;
   }
 
-  async #runRound(name: QueueName, { runs }: RunQueue<Snapshot>): Promise<void> {
-    const { snapshot, isLocal } = this.#host;
+  async #runRound(name: QueueName, { runs }: RunQueue<Point>): Promise<void> {
+    const { readPoint, isLocal } = this.#host;
     const due = [...runs].values();
     const endMs = this.#clock.monotonicMs() + roundMsMax;
     let spentMs = 0;
@@ -107,7 +107,7 @@ export class RunQueues<Snapshot> {
         if (this.#signal.aborted || !runs.delete(query)) continue;
         // The cost of a first run is estimated from the last runs of its statement.
         if (queueOf(query, reason) !== name) this.add(query, reason);
-        else spentMs += await this.#run(query, snapshot as Snapshot, name);
+        else spentMs += await this.#run(query, readPoint as Point, name);
         if (spentMs > roundMsMax || this.#clock.monotonicMs() > endMs) return;
       }
     };
@@ -115,7 +115,7 @@ export class RunQueues<Snapshot> {
   }
 
   /** The queue does not wait for a run that turns out to be too costly for it. */
-  #run(query: PacedRun<Snapshot>, snapshot: Snapshot, name: QueueName): Promise<number> {
+  #run(query: PacedRun<Point>, readPoint: Point, name: QueueName): Promise<number> {
     const clock = this.#clock;
     const { promise, resolve } = Promise.withResolvers<number>();
     const costMsMax = cheapRunMs * 4 ** (typeof name === "number" ? name : 0);
@@ -123,7 +123,7 @@ export class RunQueues<Snapshot> {
       query.noteCost(2 * costMsMax);
       resolve(costMsMax);
     });
-    void query.run(snapshot, meter).then(() => {
+    void query.run(readPoint, meter).then(() => {
       const { costMs, durationMs } = meter;
       const isPaced = typeof name === "number" || name === "clock";
       const paused = classOf(costMs) || (name === "clock" ? name : undefined);

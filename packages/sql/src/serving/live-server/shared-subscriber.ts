@@ -1,4 +1,4 @@
-/** Equal queries of a user that take one view row by row share one subscriber, and so its rows. */
+/** Lets a user's equal live queries over one view share one `Subscriber`, and so its rows. */
 import assert from "node:assert";
 import type { LiveResult } from "../../live-client/protocol.ts";
 import type { ResultListener, Subscription } from "./subscription.ts";

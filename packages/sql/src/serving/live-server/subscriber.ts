@@ -1,5 +1,5 @@
 /**
- * One live query on one version of a view.
+ * Keeps the rows of a live query that only filters and sorts one view. `ViewFollower` passes it the changed rows.
  *
  *     queued ─▶ loading ─▶ following ─▶ ended
  *        ▲─────────────────────┘ too few rows are left
@@ -177,7 +177,7 @@ class Subscriber<Item extends SqlValue> implements FollowingSubscriber {
   }
 
   #is(name: State<Item>["name"]): boolean {
-return this.#state.name === name;
+    return this.#state.name === name;
   }
 
   #become(state: State<Item>): void {

@@ -1,4 +1,4 @@
-/** The life of a subscription: it lasts while its user may read all its sources. */
+/** A subscription to a live query on a server. It ends at a failure, or when its user may no longer read a source. */
 
 import type { DataSource } from "../../language/sources/source.ts";
 import type { LiveResult } from "../../live-client/protocol.ts";

@@ -1,4 +1,4 @@
-/** EMIT CHANGES as a subscriber of its view. A slow reader gets several steps as one. */
+/** Serves SELECT … EMIT CHANGES of one view as the differences of a live query. A slow reader skips steps. */
 import assert from "node:assert";
 import { sleep } from "@samsa/env";
 import { isSameType } from "../../common/values/sql-type.ts";

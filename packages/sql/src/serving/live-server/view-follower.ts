@@ -1,4 +1,4 @@
-/** Reads the steps of a view once for all its subscribers on this server, and limits their concurrent loads. */
+/** Reads each step from a view's topic once, passes its rows to the live queries, and limits their first loads. */
 
 import { coversEnds, Deadline, type ViewProgress } from "@samsa/client/internals";
 import { type Clock, foregroundSliceMs, sleep, TimeSlice } from "@samsa/env";

@@ -79,8 +79,8 @@ import { TransientQueries, type TransientQuery } from "./selects/transient-queri
 import type { SqlServiceState } from "./service-state.ts";
 import { ownRowsOptions } from "./sessions/own-writes.ts";
 import { prepareCommand } from "./sessions/prepare-command.ts";
-import { endSession, requireUsableSession } from "./sessions/session-state.ts";
 import { failingAtErrors } from "./sessions/row-error-log.ts";
+import { endSession, requireUsableSession } from "./sessions/session-state.ts";
 import { groupTransactions, retryTransaction, withWholeTransactions } from "./sessions/whole-transactions.ts";
 import type { ConnectRequestSender } from "./statements/connect-api.ts";
 import { executeStatement, type StatementContext, validateStatements } from "./statements/execute-statement.ts";
@@ -93,7 +93,7 @@ export class SqlService implements SqlEngine {
   readonly clusterId: string;
   readonly live: LiveQueries;
   readonly #parts: SqlServiceDependencies;
-  readonly #shown = new TransientQueries();
+  readonly #transientQueries = new TransientQueries();
 
   constructor(parts: SqlServiceDependencies) {
     this.#parts = parts;
@@ -137,7 +137,7 @@ export class SqlService implements SqlEngine {
       written: text,
       tokens,
       entities,
-      shown: this.#shown,
+      transientQueries: this.#transientQueries,
       writing: { ...this.#parts, session },
       onChange,
       signal,
@@ -171,7 +171,7 @@ export class SqlService implements SqlEngine {
         session,
         written: text,
         entities: [],
-        shown: this.#shown,
+        transientQueries: this.#transientQueries,
         writing: { ...this.#parts, session },
         principal: this.#parts.user?.principal,
         epochs: this.#parts.state.epochs,
@@ -341,7 +341,7 @@ export class SqlService implements SqlEngine {
   }
 
   closeQuery(queryId: string): boolean {
-    return this.#shown.end(queryId);
+    return this.#transientQueries.end(queryId);
   }
 
   async inserter(target: string): Promise<RowInserter> {
@@ -361,7 +361,7 @@ export class SqlService implements SqlEngine {
 
   /** For a user, ends only the user's queries, since the service and the client belong to the caller. */
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#shown.endAll();
+    this.#transientQueries.endAll();
     this.live.close();
     if (this.#parts.user !== undefined) return;
     this.#parts.writer.tables.close();
@@ -466,7 +466,7 @@ export class SqlService implements SqlEngine {
       kind,
       queryId: query.id,
       ...result,
-      rows: this.#shown.follow(query, rows, memory),
+      rows: this.#transientQueries.follow(query, rows, memory),
       problems,
     };
   }
@@ -483,7 +483,7 @@ export class SqlService implements SqlEngine {
     const { registry } = state.applyOptions(new Map()).formats;
     const memory = this.#parts.memory.openAccount();
     const lines = printTopic(print, topics, { kafka, registry, signal: until, memory });
-    return { type: "lines", queryId: query.id, lines: this.#shown.follow(query, lines, memory) };
+    return { type: "lines", queryId: query.id, lines: this.#transientQueries.follow(query, lines, memory) };
   }
 
   #newQuery(statement: Statement, prefix: "query" | "transient" | "print"): TransientQuery {

@@ -1,4 +1,4 @@
-/** Writes the records of a commit, all or none, unless another server has fenced one of their tables. */
+/** Produces the records of a SQL write to Kafka, all or none. It fails if another server has fenced a table. */
 
 import assert from "node:assert";
 import { type Kafka, KafkaError, type Producer } from "@samsa/client";

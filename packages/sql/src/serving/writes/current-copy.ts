@@ -1,4 +1,4 @@
-/** Opens any step of a stored table's copy, here or on another server, together with the records after it. */
+/** Gives a write the current rows of a stored table: any step of its copy, and the topic's records after that. */
 
 import { coversEnds, Deadline, type ViewProgress } from "@samsa/client/internals";
 import type { Row } from "../../common/values/sql-value.ts";

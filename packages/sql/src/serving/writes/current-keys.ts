@@ -1,11 +1,11 @@
-/** The keys of all rows of a table as a transaction sees them, in limited memory. */
+/** Scans a table's keys as a transaction sees them, in limited memory: for TRUNCATE, COPY and ADD COLUMN. */
 
 import { toBufferView } from "@samsa/values";
 import type { StoredRecord } from "../../engine/topics/topic-records.ts";
 import { readTopicRecords } from "../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { flatMapInBatches } from "../reads/pull/execute-node.ts";
-import { KeyShare } from "../reads/pull/hash-range.ts";
+import { HashRange } from "../reads/pull/hash-range.ts";
 import { LatestByKey } from "../reads/pull/latest-records.ts";
 import { type CurrentRowsOptions, hasCurrentCopy, namesOf } from "./current-copy.ts";
 import { encodeKey } from "./insert-values.ts";
@@ -57,7 +57,7 @@ export async function* readLatestInPasses<Item>(
   bytesOf: (item: Item) => number,
 ): AsyncGenerator<readonly [string, Item][], void, undefined> {
   const { memory, passBytesMax = Number.POSITIVE_INFINITY } = options;
-  const share = new KeyShare(passBytesMax);
+  const share = new HashRange(passBytesMax);
   do {
     const latest = new LatestByKey(source.name, memory, bytesOf, share);
     await visitRecords(source, options, (id, record) => latest.set(id, itemOf(record, latest.items.get(id))));

@@ -1,6 +1,7 @@
 /**
- * Reads a copy from before ADD COLUMN while the next one is built. Its rows get the defaults of the new columns. That is
- * only right for those without a later record, so the tail must begin before the statement.
+ * Lets statements use a stored table after ADD COLUMN, while its next copy is built. Rows of the former copy get the
+ * new columns' defaults. That is only right for rows without a later record, so the caller reads the topic from ADD
+ * COLUMN on.
  */
 
 import { relationOfSource } from "../../language/planning/read-source.ts";

@@ -1,6 +1,7 @@
 /**
- * The requests with which a server uses a lease at the owner of the writes. Each is a SELECT with the request in a
- * property, so it has the user's login. The response has an empty row for each second of waiting, and then the reply.
+ * The messages by which a transaction locks and commits at the owner, the one server that writes all tables. A request
+ * is a SELECT with a property, so it has the user's login. The response has an empty row for each second of waiting,
+ * and then the reply.
  */
 
 import { isPlainObject } from "@samsa/values";

@@ -1,6 +1,7 @@
 /**
- * A forwarded write has the user's password, and whoever may acknowledge problems can write the status topic. So an owner
- * also creates a transactional id with its endpoint, which only servers may do.
+ * Verifies that the endpoint to which writes are forwarded is a server, because they have the user's password.
+ * Operators can write the status topic that names it. So the server also creates a transactional id with its endpoint,
+ * which only servers may do.
  */
 
 import type { Kafka } from "@samsa/client";

@@ -1,5 +1,6 @@
 /**
- * A lease at another server. The statements still run here, and only their locks, serial numbers and records go there.
+ * Forwards a transaction's locks, serial numbers and commit to the server that owns the writes. Its statements still
+ * run here. That server keeps the locks as a lease, which expires unless this one renews it.
  *
  * Invariant: after a request without a reply, the lease sends no other, because that one could still arrive.
  */

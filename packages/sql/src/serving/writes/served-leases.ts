@@ -1,4 +1,4 @@
-/** The other end of `RemoteLease`: the leases that this server holds for the transactions of other servers. */
+/** Executes the locks and commits that other servers forward to this one, as the owner of the writes. */
 
 import type { Kafka } from "@samsa/client";
 import { Deadline, reachesAnyBroker } from "@samsa/client/internals";

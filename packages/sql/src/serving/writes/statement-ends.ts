@@ -1,4 +1,4 @@
-/** One set of end offsets for all stored tables of a statement, so that it reads each commit wholly or not at all. */
+/** Chooses the offsets up to which a statement reads its stored tables, so that it sees no commit in part. */
 
 import { KafkaError } from "@samsa/client";
 import { coversEnds, fetchHighWatermarks, type TopicEnds } from "@samsa/client/internals";

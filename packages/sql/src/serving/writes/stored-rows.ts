@@ -1,6 +1,6 @@
 /**
- * The rows of a stored table as a transaction sees them. Its own records hide those after the step of the copy, and
- * these hide the rows of the copy.
+ * Reads a stored table within a transaction, by merging three layers. The transaction's own records hide the topic's
+ * newest records, and these hide the rows of the table's copy.
  */
 
 import { partitionByKey } from "@samsa/client/internals";

@@ -84,12 +84,7 @@ export class TableCache {
   }
 
   /** Returns the first of the numbers. */
-  async reserve(
-    source: DataSource,
-    request: SerialRequest,
-    options: TableReadOptions,
-    stripe?: number,
-  ): Promise<bigint> {
+  async reserve(source: DataSource, request: SerialRequest, options: TableReadOptions, slot?: number): Promise<bigint> {
     const { column, count, above } = request;
     const { field, since } = counterOf(source, column);
     const key = `${source.topic} ${field}`;
@@ -98,7 +93,7 @@ export class TableCache {
     const known = this.#counters.get(key);
     const counter = known !== undefined && known.since >= since ? known : { since, last: 0n };
     const last = highestNumber([counter.last, table?.highest.get(column), above]);
-    const first = firstNumberAbove(last, count, count > 0 ? stripe : undefined);
+    const first = firstNumberAbove(last, count, count > 0 ? slot : undefined);
     this.#counters.set(key, { ...counter, last: first + BigInt(count - 1) });
     return first;
   }

@@ -1,4 +1,4 @@
-/** What the cache of a table and the tail of a stored one both do with its topic and its records. */
+/** Helpers with which writes read a table's topic: the ids of keys, ranges of offsets, and serial numbers. */
 
 import type { Kafka } from "@samsa/client";
 import { type Deadline, fetchHighWatermarks, type TopicEnds } from "@samsa/client/internals";

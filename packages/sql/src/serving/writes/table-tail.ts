@@ -1,4 +1,4 @@
-/** The records of a stored table that a step of its copy lacks. The step and these are all its current rows. */
+/** Caches the records of a stored table's topic that its copy has not applied yet, so writes see current rows. */
 
 import { coversEnds, type ViewProgress } from "@samsa/client/internals";
 import { Mutex } from "../../engine/topics/mutex.ts";

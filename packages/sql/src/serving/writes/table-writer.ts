@@ -1,5 +1,5 @@
 /**
- * Finds the owner of a service's writes, and has what this server needs to be it.
+ * A server's entry to writes: opens each transaction's lease at the owner, the one server that keeps all locks.
  *
  * The status topic names the owner. That is only advice, which keeps all locks in one place: a server that cannot reach
  * the owner names itself. What keeps two servers from writing a table at once is its fence (`table-fences.ts`).
@@ -60,7 +60,7 @@ export class TableWriter {
     // If that fails, the coordinator aborts them after their timeout.
     const abortAbandoned = (topic: string): void => void commits.abortAbandoned(topic).catch(() => {});
     const fences = new TableFences(kafka, idPrefix, logger, abortAbandoned);
-    this.#state = { locks: new RowLocks(), fences, commits, tables: this.tables, stripes: new WeakMap() };
+    this.#state = { locks: new RowLocks(), fences, commits, tables: this.tables, slots: new WeakMap() };
     this.#registry = new OwnerRegistry(kafka, idPrefix);
     this.served = new ServedLeases(this.#id, this.#state, kafka);
   }

@@ -1,4 +1,4 @@
-/** After a change of the owner, a transaction can still commit if nobody has written its rows since it read them. */
+/** Validates a transaction whose locks may be lost: it can commit if nobody has written its rows since their read. */
 
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { withCondition } from "../../common/parser/sql-state.ts";

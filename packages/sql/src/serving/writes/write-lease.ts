@@ -1,12 +1,14 @@
-/** What one transaction holds at the owner of the writes: fences on tables, and locks on rows. */
+/**
+ * A transaction's row locks and table fences at the server that owns the writes, with its serial numbers and commit.
+ */
 
 import assert from "node:assert";
 import { Deadline, fetchHighWatermarks, SharedFence, TopicFence } from "@samsa/client/internals";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { CommitScope, Commits, LargeCommit, WriteCredentials } from "./commits.ts";
+import { randomSlot } from "./interleaved-numbers.ts";
 import { OwnerChanged } from "./retry-write.ts";
 import { LockOwner, type RowLocks } from "./row-locks.ts";
-import { randomSlot } from "./interleaved-numbers.ts";
 import { ReadOffsets } from "./shared-writes.ts";
 import type { TableCache } from "./table-cache.ts";
 import { isLost, needsOwner, type TableFence, type TableFences } from "./table-fences.ts";
@@ -46,7 +48,7 @@ export interface OwnerState {
   readonly tables: TableCache;
   readonly commits: Commits;
   /** The slots of this server among the serial numbers of shared tables. Each ends with its fence. */
-  readonly stripes: WeakMap<SharedFence, number>;
+  readonly slots: WeakMap<SharedFence, number>;
 }
 
 export class LocalLease implements WriteLease {
@@ -87,7 +89,7 @@ export class LocalLease implements WriteLease {
 
   async reserve(source: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint> {
     const options = { kafka: this.#credentials.kafka, signal: wait.signal, deadline: this.#deadline(wait) };
-    const { tables, stripes } = this.#state;
+    const { tables, slots } = this.#state;
     const fence = this.#fences.get(source.topic);
     // A large TRUNCATE on another server has taken the fence, and a refused commit would use up the first numbers.
     if (typeof fence === "object" && tables.isRestarted(source, request.column)) {
@@ -98,7 +100,7 @@ export class LocalLease implements WriteLease {
     }
     if (!(fence instanceof SharedFence)) return tables.reserve(source, request, options);
     this.#numbered.add(fence);
-    return tables.reserve(source, request, options, stripes.get(fence));
+    return tables.reserve(source, request, options, slots.get(fence));
   }
 
   /** `hasMore` if further rows of the statement follow. */
@@ -122,7 +124,7 @@ export class LocalLease implements WriteLease {
     } catch (error) {
       const { random } = this.#credentials.kafka.cluster.world;
       if (error instanceof OwnerChanged)
-        for (const fence of this.#numbered) this.#state.stripes.set(fence, randomSlot(random));
+        for (const fence of this.#numbered) this.#state.slots.set(fence, randomSlot(random));
       throw error;
     }
   }

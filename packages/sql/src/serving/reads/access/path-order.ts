@@ -1,4 +1,4 @@
-/** How far the order of a key or an index is the one that a query needs. */
+/** Tells the planner whether a scan by a key or an index returns its rows in the order that a query needs. */
 
 import type { BoundKind } from "../../../language/postgresql/relations/bounds.ts";
 import type { Scan, SortColumn } from "../../../language/postgresql/relations/relation.ts";

@@ -1,4 +1,4 @@
-/** The ranges of a store that an access path reads in one run. */
+/** Turns the conditions of an access path, and the keys of a join, into the key ranges that a SELECT scans. */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import { indexPrefix, rowsPrefix } from "../../../engine/views/task/result-indexes.ts";

@@ -1,6 +1,6 @@
 /**
- * The offsets of stored tables that a statement must read, because a server of the service has acknowledged a commit
- * before them. This server knows those of its own commits, and asks the brokers while a table has another writer.
+ * For READ COMMITTED: tracks up to which offsets any server has acknowledged commits to stored tables. A SELECT must
+ * read that far. This server knows its own commits, and asks the brokers while a table has another writer.
  *
  * Invariant: after `record` has resolved, `knownEnds` and `fetchEnds` of each server include that commit.
  */

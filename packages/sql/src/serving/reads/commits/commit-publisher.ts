@@ -1,4 +1,4 @@
-/** Gives the tables of a stored commit their write notices, before the commit is acknowledged. */
+/** Before a commit is acknowledged, writes the write notices that make other servers read its tables to their ends. */
 
 import { coversEnds, Deadline, type TopicEnds } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf, sleep } from "@samsa/env";

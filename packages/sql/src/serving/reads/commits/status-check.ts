@@ -1,4 +1,4 @@
-/** Replays the status topic to its end, and asks for the ends of tables in the same requests. */
+/** Fetches the end offsets of tables, and catches up with the status topic, which says who else writes them. */
 
 import type { Kafka } from "@samsa/client";
 import { Deadline, fetchAvailableEnds, type TopicEnds } from "@samsa/client/internals";

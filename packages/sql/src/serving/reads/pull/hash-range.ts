@@ -1,8 +1,8 @@
-/** A range of the hashes of keys. Work on more keys than fit in memory takes one pass for each range. */
+/** Partitions keys by their hashes, so that work on more keys than fit in memory takes one pass for each range. */
 
 const hashCount = 2 ** 32;
 
-export class KeyShare {
+export class HashRange {
   /** The memory for the keys of one pass. */
   readonly bytesMax: number;
   #start = 0;

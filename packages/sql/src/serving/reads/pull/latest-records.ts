@@ -4,7 +4,7 @@ import { entryBytes } from "../../../common/values/value-bytes.ts";
 import type { StoredRecord } from "../../../engine/topics/topic-records.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import { bufferedRowsMax } from "./execute-node.ts";
-import type { KeyShare } from "./hash-range.ts";
+import type { HashRange } from "./hash-range.ts";
 
 /** Its bytes are latin1 strings, because a buffer would keep its whole response alive. */
 export interface PackedRecord extends Pick<StoredRecord, "timestamp" | "partition" | "offset"> {
@@ -18,11 +18,11 @@ export class LatestByKey<Item> {
   readonly #table: string;
   readonly #memory: MemoryAccount;
   readonly #bytesOf: (item: Item) => number;
-  readonly #share: KeyShare | undefined;
+  readonly #share: HashRange | undefined;
   #bytes = 0;
 
   /** With a share, it keeps only the keys of that, and narrows it when they do not fit. */
-  constructor(table: string, memory: MemoryAccount, bytesOf: (item: Item) => number, share?: KeyShare) {
+  constructor(table: string, memory: MemoryAccount, bytesOf: (item: Item) => number, share?: HashRange) {
     this.#share = share;
     this.#table = table;
     this.#memory = memory;
@@ -59,7 +59,7 @@ export class LatestByKey<Item> {
     this.#memory.add(bytes);
   }
 
-  #fit(share: KeyShare): void {
+  #fit(share: HashRange): void {
     const { size } = this.items;
     if (size === 1 || (this.#bytes <= share.bytesMax && size <= bufferedRowsMax)) return;
     share.narrow();

@@ -1,4 +1,4 @@
-/** The current rows of a stream or table, from all its records. */
+/** Decodes the records of a topic into the current rows of its stream or table, for a SELECT without a store. */
 import { messageOf } from "@samsa/env";
 import { toBufferView } from "@samsa/values";
 import { isSameValue } from "../../../common/values/comparing.ts";
@@ -25,8 +25,8 @@ import type { ReadNode } from "../../../language/planning/plan-nodes.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import { flatMapInBatches, type RowBatches } from "./execute-node.ts";
+import type { HashRange } from "./hash-range.ts";
 import type { LookupKey } from "./key-lookup.ts";
-import type { KeyShare } from "./hash-range.ts";
 import { LatestByKey, type PackedRecord, packedBytes, packRecord, unpackRecord } from "./latest-records.ts";
 
 type Batches = AsyncIterable<readonly StoredRecord[]> | Iterable<readonly StoredRecord[]>;
@@ -37,7 +37,7 @@ export interface RecordRowsOptions {
   /** The keys that the query needs; undefined for all. A table's other rows need no memory. */
   readonly keys?: readonly LookupKey[] | undefined;
   /** Only the rows of these keys are returned. */
-  readonly share?: KeyShare;
+  readonly share?: HashRange;
   /** Called before the rows are returned, if one has taken an unchanged large value from its previous row. */
   readonly checkCompaction?: (topic: string) => Promise<void>;
 }

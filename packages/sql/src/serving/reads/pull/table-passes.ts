@@ -1,4 +1,4 @@
-/** All rows of a table without a store, in limited memory: its topic is read once for each share of its keys. */
+/** Scans a table without a store in limited memory: its topic is read once for each range of the keys' hashes. */
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { createCompactionCheck } from "../../../engine/topics/compacted-topics.ts";
 import {
@@ -9,7 +9,7 @@ import {
 } from "../../../engine/topics/topic-records.ts";
 import type { ReadNode } from "../../../language/planning/plan-nodes.ts";
 import type { RowBatches } from "./execute-node.ts";
-import { KeyShare } from "./hash-range.ts";
+import { HashRange } from "./hash-range.ts";
 import { decodeRecordsToRows } from "./record-rows.ts";
 import type { TopicRowsOptions } from "./source-rows.ts";
 
@@ -45,7 +45,7 @@ export async function* decodeInPasses(
   { kafka, log, memory }: TopicRowsOptions,
   bytesMax: number,
 ): RowBatches {
-  const share = new KeyShare(bytesMax);
+  const share = new HashRange(bytesMax);
   const checkCompaction = createCompactionCheck(kafka, log);
   do yield* decodeRecordsToRows(node, records(), { log, memory, share, checkCompaction });
   while (share.advance());

@@ -1,6 +1,6 @@
 /**
- * Operators also compute values that no result needs, as for the other groups of a subquery. This rewrite turns the
- * errors of some expressions into values, which end with the rows and columns that a later node drops.
+ * Rewrites the plan of a SELECT so that it fails only for errors that its result needs. Operators also compute other
+ * values, as for the other groups of a subquery. So errors become values, which later nodes can drop.
  *
  * A row whose condition has failed is kept, with the failure in a column of its own, its *taint*. Whatever depends on
  * a tainted row has that failure too. So a result without any failure is the same whatever those values would be.

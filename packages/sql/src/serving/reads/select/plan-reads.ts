@@ -1,4 +1,4 @@
-/** The last part of planning a pull query. It depends on the stores and indexes that are available when it runs. */
+/** Chooses the indexes, join order and sort of a one-off SELECT, from the stores that are available when it runs. */
 
 import { buildQueryDataflow } from "../../../engine/dataflow/build-dataflow.ts";
 import type { Flow } from "../../../engine/dataflow/flow.ts";

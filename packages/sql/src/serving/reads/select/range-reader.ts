@@ -1,4 +1,4 @@
-/** Reads the rows of one range feed: one range after the other, or merged in the feed's order. */
+/** The index scan of a SELECT: reads key ranges of a store one after the other, or merges them in order. */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import { entryBytes } from "../../../common/values/value-bytes.ts";

@@ -1,4 +1,4 @@
-/** A view can be replaced between the plan of a SELECT and its first row, as while a fresh read waits. */
+/** Plans a SELECT again if one of its views is replaced before its first row, as while a fresh read waits. */
 
 import { Deadline } from "@samsa/client/internals";
 import { StatementError } from "../../../common/statement-error.ts";

@@ -1,4 +1,4 @@
-/** The current rows for the scans of a pull query: by their keys if conditions name these, and otherwise all. */
+/** Opens the sources of a SELECT, with all views at one epoch, and gives its scans their rows. */
 
 import { printIdentifier, printTextLiteral } from "../../../common/parser/names.ts";
 import { StatementError } from "../../../common/statement-error.ts";

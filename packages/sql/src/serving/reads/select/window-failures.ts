@@ -1,4 +1,4 @@
-/** Window functions over rows that have failures, or may not exist. The columns are positions. */
+/** Wraps window functions for a SELECT that carries errors as values. A tainted row is one whose condition failed. */
 
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import type { RowAt, WindowFunction } from "../../../language/postgresql/functions/window-function.ts";

@@ -1,4 +1,4 @@
-/** Brings all views that a SELECT reads to one epoch. */
+/** Gives a SELECT a consistent read: finds an epoch that all its views have published, and pins their steps. */
 
 import { KafkaError } from "@samsa/client";
 import { Deadline, fetchAvailableEnds, type TopicEnds, type ViewProgress } from "@samsa/client/internals";

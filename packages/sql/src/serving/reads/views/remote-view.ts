@@ -137,15 +137,15 @@ export class RemoteView {
 
   /** A short response is read to its end first, so that its connection can be used again. */
   async *#request(request: CountedRequest): AsyncGenerator<StoreEntry[], void, undefined> {
-    let held: StoreEntry[] | undefined;
+    let previous: StoreEntry[] | undefined;
     for await (const line of this.#send(request)) {
       if (!isRowLine("The server", line)) continue;
       const list = decodeRowBytes(Buffer.from(JSON.parse(line)[0], "base64"));
-      if (held === undefined) knownIndexes.set(this.#view, list as number[]);
-      else if (held.length > 0) yield held;
-      held = held === undefined ? [] : (list as StoreEntry[]);
+      if (previous === undefined) knownIndexes.set(this.#view, list as number[]);
+      else if (previous.length > 0) yield previous;
+      previous = previous === undefined ? [] : (list as StoreEntry[]);
     }
-    if (held !== undefined && held.length > 0) yield held;
+    if (previous !== undefined && previous.length > 0) yield previous;
   }
 }
 

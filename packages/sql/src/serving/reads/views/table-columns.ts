@@ -1,4 +1,4 @@
-/** The columns that a SELECT reads of a stored table. The copy can be from before a migration, and can have bad values. */
+/** Maps a SELECT's columns to those of a stored table's copy, which can be from before an ALTER TABLE. */
 
 import { KafkaError } from "@samsa/client";
 import { defaultSpelling } from "../../../common/parser/names.ts";

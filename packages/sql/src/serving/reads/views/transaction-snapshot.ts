@@ -31,7 +31,7 @@ const preservedBytesMax = 64 * 1024 * 1024;
 /** The wait for views that the first statement does not read. */
 const otherViewsWaitMs = 2000;
 
-interface HeldView {
+interface PinnedView {
   readonly view: TrackedView;
   readonly step: ViewProgress;
   /** Set if the view's task was on this server. */
@@ -42,7 +42,7 @@ export class TransactionSnapshot {
   readonly #catalogue: Catalogue;
   readonly #memory: MemoryAccount;
   /** By the keys of `ServiceEpochs.views`. */
-  readonly #views = new Map<string, HeldView>();
+  readonly #views = new Map<string, PinnedView>();
   /** By topic, for the other sources. */
   readonly #ends = new Map<string, readonly number[]>();
   readonly #starts = new Map<string, readonly number[]>();
@@ -82,9 +82,9 @@ export class TransactionSnapshot {
     for (const read of reads) {
       const { view } = read;
       const { target } = view.running;
-      const { step, local, view: held } = this.#views.get(view.topic) ?? (await this.#awaitLateView(view, options));
-      if (held !== view) throw snapshotError(target, "it was replaced since");
-      if (!(await read.hold(step, local?.task === view.task ? local?.rows : undefined)))
+      const { step, local, view: pinned } = this.#views.get(view.topic) ?? (await this.#awaitLateView(view, options));
+      if (pinned !== view) throw snapshotError(target, "it was replaced since");
+      if (!(await read.pinExactly(step, local?.task === view.task ? local?.rows : undefined)))
         throw snapshotError(target, "its rows of that epoch are no longer kept");
     }
   }
@@ -155,12 +155,12 @@ export class TransactionSnapshot {
           ? deadline.endError("The query", new KafkaError("TIMED_OUT", reason))
           : conditionError("serialization_failure", `REPEATABLE READ needs a current epoch. ${reason}`);
       }
-      if (!this.#tryHold(all)) for (const views of [needed, ...all.map((view) => [view])]) this.#tryHold(views);
+      if (!this.#tryPin(all)) for (const views of [needed, ...all.map((view) => [view])]) this.#tryPin(views);
       // A step can be known from its topic a moment before its task has ended the commit.
       for (const { view, step, local } of [...this.#views.values()]) {
         if (local !== undefined) continue;
         if (view.task?.commitEnded !== undefined) await deadline.wait(view.task.commitEnded);
-        this.#hold(view, step);
+        this.#pinView(view, step);
       }
     } finally {
       release();
@@ -168,27 +168,25 @@ export class TransactionSnapshot {
   }
 
   /** A view that was behind can still publish a step of the epoch. */
-  async #awaitLateView(view: TrackedView, options: EpochReadOptions): Promise<HeldView> {
+  async #awaitLateView(view: TrackedView, options: EpochReadOptions): Promise<PinnedView> {
     const isBehind = (): boolean => !view.isStopped && (view.steps.at(-1)?.epoch ?? -1) < (this.#epoch?.number ?? -1);
-    await options.epochs.until(() => this.#tryHold([view]) || !isBehind() || undefined, waitDeadlineOf(options), [
-      view,
-    ]);
-    const held = this.#views.get(view.topic);
-    if (held === undefined) throw snapshotError(view.running.target, "it has no step of that epoch");
-    return held;
+    await options.epochs.until(() => this.#tryPin([view]) || !isBehind() || undefined, waitDeadlineOf(options), [view]);
+    const pinned = this.#views.get(view.topic);
+    if (pinned === undefined) throw snapshotError(view.running.target, "it has no step of that epoch");
+    return pinned;
   }
 
-  /** Returns false unless all have a step of the epoch that agrees with the held ones. */
-  #tryHold(given: readonly TrackedView[]): boolean {
+  /** Returns false unless all have a step of the epoch that agrees with the pinned ones. */
+  #tryPin(given: readonly TrackedView[]): boolean {
     const views = given.filter(({ topic }) => !this.#views.has(topic));
-    const held = Array.from(this.#views, ([topic, { step }]) => ({ topic, steps: [step] }));
-    const steps = this.#epoch && stepsAt(this.#epoch, [...held, ...views])?.slice(held.length);
+    const pinned = Array.from(this.#views, ([topic, { step }]) => ({ topic, steps: [step] }));
+    const steps = this.#epoch && stepsAt(this.#epoch, [...pinned, ...views])?.slice(pinned.length);
     if (steps === undefined) return false;
-    for (const [index, view] of views.entries()) this.#hold(view, steps[index] as ViewProgress);
+    for (const [index, view] of views.entries()) this.#pinView(view, steps[index] as ViewProgress);
     return true;
   }
 
-  #hold(view: TrackedView, step: ViewProgress): void {
+  #pinView(view: TrackedView, step: ViewProgress): void {
     const { task } = view;
     const rows = task?.circuit.result?.snapshot(step.step, { add: (bytes) => this.#preserve(view, bytes) });
     this.#views.set(view.topic, { view, step, local: rows && { task, rows } });

@@ -70,7 +70,7 @@ export class ViewRead {
   }
 
   /** Reads exactly this step, from `rows` if a transaction has preserved them. Returns false if that is impossible. */
-  async hold(step: ViewProgress, rows: ResultSnapshot | undefined): Promise<boolean> {
+  async pinExactly(step: ViewProgress, rows: ResultSnapshot | undefined): Promise<boolean> {
     const { target } = this.view.running;
     this.pin(step);
     if (this.store === undefined && rows && this.#rowOf) this.store = this.#readerOf(rows, rows.readyIndexes);

@@ -1,5 +1,5 @@
 /**
- * Makes a service equal to a text of declarations:
+ * `samsa sql apply`: creates, replaces and drops objects until the service equals a file of CREATE statements:
  *
  *     source connectors ─▶ columns of tables ─▶ plan ─▶ its steps ─▶ the views catch up ─▶ sink connectors ─▶ drops
  *

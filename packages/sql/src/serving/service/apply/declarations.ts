@@ -1,4 +1,4 @@
-/** The statements of a file as declarations, each after those that it needs. */
+/** Checks the statements of a file for `samsa sql apply`, and sorts them by their dependencies. */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import type { Identifier } from "../../../common/parser/tree.ts";

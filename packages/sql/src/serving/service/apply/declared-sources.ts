@@ -1,4 +1,4 @@
-/** Compares the declaration of a stream, a table or a type with the existing one. */
+/** For `samsa sql apply`: compares a declared stream, table or type with the existing one. */
 
 import type { ColumnDefinition } from "../../../common/parser/columns.ts";
 import { defaultSpelling, printAsWritten, printTextLiteral } from "../../../common/parser/names.ts";

@@ -1,4 +1,4 @@
-/** Compares the declaration of a view with the existing one, and finds versions that lead from one to the other. */
+/** For `samsa sql apply`: compares a declared view with the existing one, and writes interim versions of its query. */
 
 import { printPostgresqlType } from "../../../common/values/postgresql-types.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";

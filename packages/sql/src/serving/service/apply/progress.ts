@@ -1,4 +1,4 @@
-/** Says what a long change waits for. */
+/** Reports every five seconds which view or table `samsa sql apply` waits for, and how far that has come. */
 
 import { sleep } from "@samsa/env";
 import { defaultSpelling } from "../../../common/parser/names.ts";

@@ -1,4 +1,4 @@
-/** Which declared views must wait for others, and the version of a reader that ends a mutual wait. */
+/** For `samsa sql apply`: decides whether a view can be replaced yet, or must wait for its sources or readers. */
 
 import { printAsWritten } from "../../../common/parser/names.ts";
 import { type Catalogue, findSource } from "../../../engine/catalogue/catalogue.ts";

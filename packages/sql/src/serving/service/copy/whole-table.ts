@@ -1,5 +1,5 @@
 /**
- * Writes more rows than a transaction can lock and keep in memory.
+ * Writes under the lock of a whole table, for a large COPY, TRUNCATE or ALTER TABLE, whose rows exceed the memory.
  *
  * The lock of the whole table at the owner makes other writers wait. This server then takes an exclusive fence, so
  * the records need not pass through the owner, and the fence keeps them correct if the lock is lost.

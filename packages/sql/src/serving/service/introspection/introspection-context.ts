@@ -25,7 +25,7 @@ export interface IntrospectionContext {
     /** For statements that are only planned. */
     applyOptions(properties: ReadonlyMap<string, string>): ApplyStatementOptions;
   };
-  readonly shown: Pick<TransientQueries, "push">;
+  readonly transientQueries: Pick<TransientQueries, "push">;
   readonly functions: FunctionRegistry;
   readonly session: Session;
   /** The text that the statements were parsed from, and the tokens of a template. */

@@ -8,7 +8,7 @@ export async function showQueries(
   isExtended: boolean,
   context: IntrospectionContext,
 ): Promise<QueriesEntity | QueryDescriptions> {
-  const { state, shown } = context;
+  const { state, transientQueries } = context;
   const persistent = [...state.catalogue.queries.values()];
   if (isExtended)
     return {
@@ -21,7 +21,7 @@ export async function showQueries(
         }),
       ),
     };
-  const push = Array.from(shown.push, ([id, queryString]): QueryInfo => {
+  const push = Array.from(transientQueries.push, ([id, queryString]): QueryInfo => {
     return { id, queryString, sinks: [], sinkKafkaTopics: [], state: "RUNNING", queryType: "PUSH" };
   });
   return { "@type": "queries", queries: [...persistent.map((query) => toQueryInfo(query, context)), ...push] };

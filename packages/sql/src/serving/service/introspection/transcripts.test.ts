@@ -75,7 +75,7 @@ async function execute(statement: Statement, written: string, service: TestServi
     written,
     functions,
     session: { properties, variables: new Map([["CITY", "Oslo"]]) },
-    shown: { push: new Map([["transient_1", "SELECT * FROM ORDERS EMIT CHANGES;"]]) },
+    transientQueries: { push: new Map([["transient_1", "SELECT * FROM ORDERS EMIT CHANGES;"]]) },
     state: {
       catalogue,
       queries: new Map([...catalogue.queries.keys()].slice(0, 1).map((id) => [id, failed])),

@@ -1,4 +1,4 @@
-/** `samsa health` cannot request a server outside the nodes, so that writes its problems to the status topic. */
+/** Writes the problems of a standalone or embedded server to the status topic, where `samsa health` reads them. */
 import { type Logger, messageOf, sleep, type World } from "@samsa/env";
 import { compareSeverities, type ProblemSource, sqlReportAgeMsMax, sqlStatusNames } from "@samsa/health/problems";
 import type { StatusTopic } from "../../../engine/status/status-topic.ts";

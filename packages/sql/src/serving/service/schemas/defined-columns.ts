@@ -1,4 +1,4 @@
-/** Gives a CREATE the columns, key and formats of a database's table. */
+/** Completes a CREATE with the columns, key and formats that a connector reports for a table of its database. */
 
 import { type Field, parseType, withSqlType } from "@samsa/values";
 import { postgresqlDialect } from "../../../common/dialects.ts";

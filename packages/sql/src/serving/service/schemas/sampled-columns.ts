@@ -1,4 +1,4 @@
-/** The columns of JSON without declared types, in the dialect `postgresql`. They must also fit the values that come later. */
+/** Infers column types from sampled JSON records, for a CREATE without columns. They must also fit later values. */
 
 import { getOwnField, isRawJsonNumber, type PlainObject } from "@samsa/values";
 import { postgresqlDialect } from "../../../common/dialects.ts";

@@ -1,4 +1,4 @@
-/** Finds the epoch from which the results of a live query have everything that is committed now. */
+/** For `caughtUp`: finds the epoch from which a live query's results have everything that is committed now. */
 import { Deadline } from "@samsa/client/internals";
 import { waitTimeoutOf } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";

@@ -1,4 +1,4 @@
-/** The live queries and one-off reads of one user. A query is planned again after each failure, and for a replaced view. */
+/** Serves `samsa/live` for one user: plans and starts each live query, and does so again after any failure. */
 
 import { KafkaError } from "@samsa/client";
 import { permittedTopics, type SourceFault } from "@samsa/client/internals";

@@ -25,9 +25,9 @@ import { findReadWarnings } from "../problems/query-problems.ts";
 import { ChangedColumnsError, isSameForDrivers } from "../sessions/changed-columns.ts";
 import { awaitOwnWrites, ownRowsOptions } from "../sessions/own-writes.ts";
 import { admitRepeatableRead } from "../sessions/repeatable-read.ts";
+import { createRowErrorLog } from "../sessions/row-error-log.ts";
 import { changeDriverSetting } from "../sessions/session-settings.ts";
 import { requireUsableSession, stateOfSession, transactionClockOf } from "../sessions/session-state.ts";
-import { createStatementLog } from "../sessions/row-error-log.ts";
 import type { WriteContext } from "../sessions/write-owner.ts";
 import { restartSequence } from "../statements/restart-sequence.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
@@ -137,7 +137,7 @@ export class PreparedSelect implements PreparedStatement {
     delay.ms = 0;
     if (restarts.size > 0) restarts.clear();
     const memory = this.#context.memory.openAccount();
-    const log = createStatementLog(onNotice);
+    const log = createRowErrorLog(onNotice);
     const { ownTables, readOwnRows } = ownRowsOptions(this.#context);
     const options: SelectOptions = {
       kafka,

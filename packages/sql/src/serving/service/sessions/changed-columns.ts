@@ -1,4 +1,4 @@
-/** Drivers keep the description of a prepared statement's rows, so a new plan must have the same one. */
+/** Detects that a prepared statement has other result columns after a new plan. Drivers keep their description. */
 import { withCondition } from "../../../common/parser/sql-state.ts";
 import { isSameType, type SqlType } from "../../../common/values/sql-type.ts";
 import { oidOfType } from "../../../common/values/type-oids.ts";

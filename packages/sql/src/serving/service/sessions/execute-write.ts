@@ -41,8 +41,8 @@ import type { SelectOptions } from "../selects/start-select.ts";
 import { restartSequencesOf } from "../statements/restart-sequence.ts";
 import { commitLoads } from "./commit-loads.ts";
 import { awaitOwnWrites, ownRowsOptions } from "./own-writes.ts";
+import { createRowErrorLog } from "./row-error-log.ts";
 import { requireWritableSession, stateOfSession } from "./session-state.ts";
-import { createStatementLog } from "./row-error-log.ts";
 import { leaseWaitOf, lockWaitOf, resumeTransaction, type WriteContext, withOwner } from "./write-owner.ts";
 
 export interface WriteOptions {
@@ -289,7 +289,7 @@ async function computeRows(
     memory,
     signal,
     isForwarded: false,
-    log: createStatementLog(onNotice),
+    log: createRowErrorLog(onNotice),
     ...ownRowsOptions({ ...context, writer: reads }, source),
   };
   const work = run();

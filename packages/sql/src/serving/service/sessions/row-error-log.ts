@@ -1,4 +1,4 @@
-/** What a statement that runs once does with the problems of its rows. */
+/** Decides whether an error in a row fails a one-off statement, or only gives its client a notice. */
 
 import { conditionOf, withCondition } from "../../../common/parser/sql-state.ts";
 import type { ProcessingLog } from "../../../engine/records/graph-context.ts";
@@ -19,7 +19,7 @@ function asDataError(cause: unknown): unknown {
 }
 
 /** Problems that do not end the statement give one notice for each operation. */
-export function createStatementLog(onNotice: StatementRunOptions["onNotice"]): ProcessingLog {
+export function createRowErrorLog(onNotice: StatementRunOptions["onNotice"]): ProcessingLog {
   const noticed: string[] = [];
   return failingAtErrors(({ doing, reason, rows = 1 }) => {
     if (rows < 0 || noticed.includes(doing)) return;

@@ -1,4 +1,4 @@
-/** The transactions of callers without a connection, which begin and end in one text. */
+/** Runs BEGIN … COMMIT within one HTTP request or embedded call, and retries it after a conflict. */
 
 import { SqlError } from "../../../common/parser/sql-error.ts";
 import { waitTimeoutOf } from "../../../language/settings/settings.ts";

@@ -1,4 +1,4 @@
-/** Runs the requests of a transaction at the owner of the writes, and continues them if that changes. */
+/** Runs a transaction's work at the server that owns the writes, and takes its locks again if that server changes. */
 
 import { Deadline } from "@samsa/client/internals";
 import { durationSettingMs } from "../../../language/settings/postgresql-settings.ts";

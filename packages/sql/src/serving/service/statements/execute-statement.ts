@@ -66,7 +66,7 @@ export interface StatementContext extends IntrospectionContext {
   readonly producer: RecordProducer;
   readonly writing: WriteContext;
   readonly state: CatalogueAndQueries;
-  readonly shown: TransientQueries;
+  readonly transientQueries: TransientQueries;
   readonly forwardQuery?: QueryForwarder | undefined;
   readonly onChange?: StatementChangeListener | undefined;
   readonly defaultDialect?: string | undefined;
@@ -78,7 +78,7 @@ export interface StatementContext extends IntrospectionContext {
 /** Throws StatementError for the first invalid statement, before any is executed. */
 export function* validateStatements(
   statements: readonly Statement[],
-  { state, session: { properties }, functions, shown, defaultDialect, written: text }: StatementContext,
+  { state, session: { properties }, functions, transientQueries, defaultDialect, written: text }: StatementContext,
 ): IncrementalWork<void> {
   let { catalogue } = state;
   const session = new Map(properties);
@@ -92,7 +92,7 @@ export function* validateStatements(
   for (const given of statements) {
     yield;
     const statement = resolveInsert(given, catalogue);
-    if (shown.terminatedBy(statement) !== undefined) continue;
+    if (transientQueries.terminatedBy(statement) !== undefined) continue;
     applySetting(statement, session, defaultDialect);
     if (statement.type === "drop source")
       for (const each of splitDrop(statement, catalogue, state.applyOptions(session))) apply(each);
@@ -167,11 +167,11 @@ export async function executeStatement(given: Statement, context: StatementConte
 type Body = KsqlEntityBody & { readonly notices?: readonly string[]; readonly losses?: readonly string[] };
 
 async function bodyOf(statement: Statement, context: StatementContext): Promise<Body> {
-  const { state, session, shown } = context;
-  const shownId = shown.terminatedBy(statement);
-  if (shownId !== undefined) {
-    shown.end(shownId);
-    return succeeded(`terminate/${shownId}/execute`, "Query terminated.");
+  const { state, session, transientQueries } = context;
+  const transientId = transientQueries.terminatedBy(statement);
+  if (transientId !== undefined) {
+    transientQueries.end(transientId);
+    return succeeded(`terminate/${transientId}/execute`, "Query terminated.");
   }
   if (statement.type === "drop source" && statement.others !== undefined) return dropSeveral(statement, context);
   if (isCatalogueStatement(statement)) {

@@ -1,4 +1,4 @@
-/** A result has the timestamp of its input, so its topic's retention deletes that of an old row at once. */
+/** Warns if a new query's topic would delete results at once, because they have the timestamps of old input rows. */
 
 import type { Kafka } from "@samsa/client";
 import { readableDuration } from "@samsa/env";

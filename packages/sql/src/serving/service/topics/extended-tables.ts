@@ -1,4 +1,4 @@
-/** A statement that only adds columns to a large stored table does not wait for its new copy. */
+/** Decides whether ADD COLUMN of a large stored table can return at once, while reads use its former copy. */
 import type { Kafka } from "@samsa/client";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import type { CatalogueStatement, StatementOutcome } from "../../../engine/catalogue/catalogue-statement.ts";

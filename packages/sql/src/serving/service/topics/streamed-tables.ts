@@ -1,4 +1,4 @@
-/** A stream over a table's topic needs each record, also those without a key, which a compacted topic refuses. */
+/** Stops or delays the compaction of a table's topic when a stream is created over it, which needs each record. */
 import { type Kafka, KafkaError } from "@samsa/client";
 import { permittedTopics } from "@samsa/client/internals";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";

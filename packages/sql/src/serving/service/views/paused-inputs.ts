@@ -1,4 +1,4 @@
-/** The paused and terminated views that other views read. */
+/** Finds the paused and terminated views that other views read, and words the warnings about them. */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";

@@ -1,6 +1,6 @@
 /**
- * A consistent view needs two topics of the service, for which a server with the ACLs of 0.9 has no permission. The ACLs
- * of 0.10 lack the topics of stored tables.
+ * Checks at CREATE that the server's own user may use the internal topics of consistent views and stored tables. The
+ * ACLs of 0.9 lack the former, and those of 0.10 the latter.
  */
 import { missingTopicOperations } from "@samsa/client/internals";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";

@@ -1,4 +1,4 @@
-/** A view's state or a table's copy can have records that their topics have deleted since. The next one would lack them. */
+/** Refuses to rebuild a view or a stored table from topics that have since deleted some of its records. */
 
 import type { Kafka } from "@samsa/client";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";

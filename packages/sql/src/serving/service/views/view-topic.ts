@@ -1,4 +1,4 @@
-/** The topic of a new materialized view, or of a table that will own it. */
+/** Checks that a new view or table can own its topic, and chooses the partitions of a view's topic. */
 import type { Kafka } from "@samsa/client";
 import type { SourceTopic, StatementOutcome } from "../../../engine/catalogue/catalogue-statement.ts";
 import { countTopicOffsets } from "../../../engine/topics/topic-records.ts";
