@@ -14,8 +14,14 @@ export interface TopicRecord extends RawRecord {
   readonly isOld: boolean;
 }
 
-/** The start position in each topic. `last`: this many offsets before the end of each partition. */
-export type StartPositions = ReadonlyMap<string, "earliest" | "latest" | { readonly last: number }>;
+/** By partition. `end` is exclusive. */
+export type OffsetRanges = ReadonlyMap<number, { readonly start: number; readonly end: number }>;
+
+/** The start position in each topic. `last`: this many offsets before the end of each partition, or of each range. */
+export type StartPositions = ReadonlyMap<
+  string,
+  "earliest" | "latest" | { readonly last: number; readonly ranges?: OffsetRanges | undefined }
+>;
 
 export interface TopicReadOptions {
   /** Stops after the last record that exists now; otherwise waits for new ones. */
@@ -212,16 +218,20 @@ export async function partitionRangesOf(
     admin.records.offsets(all, "latest", { isolation }),
     admin.records.offsets(all, "earliest"),
   ]);
-  return ends.map((end, index) => {
+  return ends.flatMap((end, index) => {
     const start = starts[index];
     if (end.error !== undefined) throw end.error;
     if (start === undefined || start.error !== undefined)
       throw start?.error ?? new Error("a partition has no start offset");
     const from = topics.get(end.topic) ?? "earliest";
     const last = typeof from === "object" ? from.last : from === "latest" ? 0 : Number.POSITIVE_INFINITY;
-    const startOffset = Math.max(start.offset, 0, end.offset - last);
+    const ranges = typeof from === "object" ? from.ranges : undefined;
+    const range = ranges?.get(end.partition);
+    const endOffset = Math.min(end.offset, range?.end ?? end.offset);
+    const startOffset = Math.max(start.offset, range?.start ?? 0, endOffset - last);
+    if (ranges !== undefined && (range === undefined || startOffset >= endOffset)) return [];
     const topicId = ids.get(end.topic);
-    return { topic: end.topic, topicId, partition: end.partition, startOffset, endOffset: end.offset };
+    return [{ topic: end.topic, topicId, partition: end.partition, startOffset, endOffset }];
   });
 }
 
