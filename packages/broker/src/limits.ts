@@ -100,8 +100,10 @@ export const telemetryClientsMax = 16_384;
 export const telemetrySamplesPerClientMax = 10_000;
 /** The number of samples of all clients together. */
 export const telemetrySamplesTotalMax = 200_000;
-/** Unused buffers are kept up to this total. It covers the tail cache, and the requests and fetches of a busy replica. */
-export const bufferPoolIdleBytesMax = 128 * 1024 * 1024;
+/** Unused buffers are kept up to this total. It covers the tail cache, and the small requests and fetches of a busy node. */
+export const bufferPoolIdleBytesMax = 64 * 1024 * 1024;
+/** The memory for large requests and fetches. It holds a producer's backlog of 64 MiB beside the request before it. */
+export const bufferRegionBytes = 128 * 1024 * 1024;
 
 assert(concurrentProducesMax <= connectionRequestsQueuedMax);
 

@@ -3,6 +3,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import fc from "fast-check";
 import { createBufferPool } from "./buffer-pool.ts";
+import type { SharedBuffer } from "./shared-buffer.ts";
 
 test("a pooled buffer has exactly the requested length in every size class", () => {
   const pool = createBufferPool({ bytesMax: 1 << 20 });
@@ -135,4 +136,39 @@ test("a full pool reuses a buffer of up to twice the size instead of replacing i
     return pool.bytesHeld;
   });
   assert.deepEqual(sizes, [4096, 4096, 4096, 1024]);
+});
+
+test("large buffers of changing sizes need no new memory in a pool with a region, and never overlap", () => {
+  const regionBytes = 32 << 20;
+  const anyUse = fc.record({ length: fc.integer({ min: 256 << 10, max: 4 << 20 }), place: fc.nat(2) });
+  fc.assert(
+    fc.property(fc.array(anyUse, { maxLength: 100, size: "max" }), (uses) => {
+      const pool = createBufferPool({ bytesMax: 0, regionBytes });
+      const inUse = new Map<number, SharedBuffer>();
+      const allocations = new Set<ArrayBufferLike>();
+      for (const { length, place } of uses) {
+        inUse.get(place)?.release();
+        inUse.delete(place);
+        const taken = pool.take(length);
+        const { byteOffset, buffer } = taken.bytes;
+        for (const { bytes } of inUse.values())
+          assert(byteOffset + length <= bytes.byteOffset || bytes.byteOffset + bytes.length <= byteOffset);
+        assert.equal(taken.bytes.length, length);
+        allocations.add(buffer);
+        inUse.set(place, taken);
+      }
+      assert(allocations.size <= 1 && pool.bytesHeld <= regionBytes);
+    }),
+    { numRuns: 30 },
+  );
+});
+
+test("a large buffer that does not fit into the region comes from its size class", () => {
+  const pool = createBufferPool({ bytesMax: 0, regionBytes: 1 << 20 });
+  const [first, second] = [pool.take(600_000), pool.take(600_000)];
+  assert.notEqual(first.bytes.buffer, second.bytes.buffer);
+  first.release();
+  second.release();
+  assert.deepEqual([pool.outstanding, pool.bytesHeld], [0, 600_000]);
+  assert.equal(pool.take(1 << 20).bytes.buffer, first.bytes.buffer);
 });

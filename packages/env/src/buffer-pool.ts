@@ -4,12 +4,14 @@
  *
  * Size classes are quarter steps between powers of two (64 KiB, 80, 96, 112, 128 …), so usually at most a quarter of a
  * buffer is unused. Buffers above `pooledBytesMax` are allocated with their exact size and freed at their last release.
+ * Large buffers come from the pool's region first, if it has one.
  *
  * Invariants: each use has its own `SharedBuffer` object, so a late release cannot affect the next user's count;
  * `bytesHeld` includes every buffer from its allocation until it is freed; unused buffers are kept only while
- * `bytesHeld` is within `bytesMax`.
+ * those outside the region are within `bytesMax`.
  */
 import assert from "node:assert";
+import { BufferRegion } from "./buffer-region.ts";
 import type { BufferPool, SharedBuffer } from "./shared-buffer.ts";
 
 const smallestClassBytes = 256;
@@ -17,11 +19,18 @@ const smallestClassBytes = 256;
 const pooledBytesMax = 64 * 1024 * 1024;
 const smallestPower = Math.log2(smallestClassBytes);
 const classCount = (Math.log2(pooledBytesMax) - smallestPower) * 4 + 1;
+/** The region has at most a few hundred buffers of this size, so a linear search is quick. */
+const regionBufferBytesMin = 256 * 1024;
+/** Stand for a size class. */
+const unpooled = -1;
+const inRegion = -2;
 const poisonByte = 0xdb;
 
 export interface BufferPoolOptions {
   /** While more bytes are held, released buffers are freed instead of kept. */
   readonly bytesMax: number;
+  /** The size of the region for large buffers, in addition to `bytesMax`. The default is none. */
+  readonly regionBytes?: number;
   /** Overwrites each buffer when it is taken and released, so that tests detect uses after the release. */
   readonly poison?: boolean;
 }
@@ -51,7 +60,9 @@ interface FreeList {
 
 class ClassedBufferPool implements BufferPool {
   outstanding = 0;
-  bytesHeld = 0;
+  /** The size of the buffers outside the region. */
+  #classedBytes = 0;
+  readonly #region: BufferRegion;
   readonly #bytesMax: number;
   readonly #poison: boolean;
   readonly #free: FreeList[] = Array.from({ length: classCount }, () => ({ buffers: [], releasedAt: [] }));
@@ -60,15 +71,25 @@ class ClassedBufferPool implements BufferPool {
   constructor(options: BufferPoolOptions) {
     assert(options.bytesMax >= 0);
     this.#bytesMax = options.bytesMax;
+    this.#region = new BufferRegion(options.regionBytes ?? 0);
     this.#poison = options.poison ?? false;
+  }
+
+  get bytesHeld(): number {
+    return this.#classedBytes + this.#region.touchedBytes;
   }
 
   take(length: number): SharedBuffer {
     assert(Number.isSafeInteger(length) && length >= 0, "the buffer length must be a non-negative integer");
-    const index = length <= pooledBytesMax ? this.#classFor(length) : -1;
+    const range = length >= regionBufferBytesMin ? this.#region.take(length) : undefined;
+    if (range !== undefined) return this.#lend(range, length, inRegion);
+    const index = length <= pooledBytesMax ? this.#classFor(length) : unpooled;
     const free = index >= 0 ? this.#free[index] : undefined;
     free?.releasedAt.pop();
-    const memory = free?.buffers.pop() ?? this.#allocate(index >= 0 ? classBytes(index) : length);
+    return this.#lend(free?.buffers.pop() ?? this.#allocate(index >= 0 ? classBytes(index) : length), length, index);
+  }
+
+  #lend(memory: Buffer, length: number, index: number): SharedBuffer {
     if (this.#poison) memory.fill(poisonByte);
     this.outstanding++;
     return new CountedBuffer(this, memory, length, index);
@@ -77,14 +98,15 @@ class ClassedBufferPool implements BufferPool {
   /** A full pool rather uses a buffer of up to twice the size, because replacing buffers causes full collections. */
   #classFor(length: number): number {
     const own = classOf(length);
-    if (this.bytesHeld + length <= this.#bytesMax) return own;
+    if (this.#classedBytes + length <= this.#bytesMax) return own;
     for (let index = own; index <= own + 4; index++) if (this.#free[index]?.buffers.length) return index;
     return own;
   }
 
   #allocate(sizeInBytes: number): Buffer {
-    if (this.bytesHeld + sizeInBytes > this.#bytesMax) this.#evictPooled(this.bytesHeld + sizeInBytes - this.#bytesMax);
-    this.bytesHeld += sizeInBytes;
+    if (this.#classedBytes + sizeInBytes > this.#bytesMax)
+      this.#evictPooled(this.#classedBytes + sizeInBytes - this.#bytesMax);
+    this.#classedBytes += sizeInBytes;
     return Buffer.allocUnsafeSlow(sizeInBytes);
   }
 
@@ -97,7 +119,7 @@ class ClassedBufferPool implements BufferPool {
       if (oldest === undefined) return;
       oldest.releasedAt.shift();
       const { length } = oldest.buffers.shift() as Buffer;
-      this.bytesHeld -= length;
+      this.#classedBytes -= length;
       left -= length;
     }
   }
@@ -105,8 +127,12 @@ class ClassedBufferPool implements BufferPool {
   takeBack(memory: Buffer, index: number): void {
     this.outstanding--;
     if (this.#poison) memory.fill(poisonByte);
-    const free = index >= 0 && this.bytesHeld <= this.#bytesMax ? this.#free[index] : undefined;
-    if (free === undefined) this.bytesHeld -= memory.length;
+    if (index === inRegion) {
+      this.#region.release(memory);
+      return;
+    }
+    const free = index >= 0 && this.#classedBytes <= this.#bytesMax ? this.#free[index] : undefined;
+    if (free === undefined) this.#classedBytes -= memory.length;
     free?.buffers.push(memory);
     free?.releasedAt.push(this.#releases++);
   }

@@ -37,7 +37,7 @@ import type { NodeConfig } from "../configuration/node-config.ts";
 import { validateNodeConfig } from "../configuration/node-config-check.ts";
 import { NodeStartError } from "../configuration/node-start-error.ts";
 import type { FaultInjector } from "../faults/fault-injector.ts";
-import { bufferPoolIdleBytesMax, shutdownDrainTimeoutMs } from "../limits.ts";
+import { bufferPoolIdleBytesMax, bufferRegionBytes, shutdownDrainTimeoutMs } from "../limits.ts";
 import type { ProcessMetrics } from "../metrics/families/node-families.ts";
 import { NodeMetrics } from "../metrics/node-metrics.ts";
 import { notReadyReasons, otherBrokersBehindReasons, replicasOutOfSyncReasons } from "../metrics/readiness.ts";
@@ -135,7 +135,12 @@ export async function createNode(world: World, config: NodeConfig, options: Node
       `node.id is ${config.nodeId}, but ${directory} was formatted for node ${properties.nodeId}`,
     );
   }
-  const pool = options.pool ?? createBufferPool({ bytesMax: scaledBudget(world, bufferPoolIdleBytesMax) });
+  const pool =
+    options.pool ??
+    createBufferPool({
+      bytesMax: scaledBudget(world, bufferPoolIdleBytesMax),
+      regionBytes: scaledBudget(world, bufferRegionBytes),
+    });
   const authorizer = options.authorizer ?? configuredAuthorizer(world, config);
   return new RunningNode(world, { config, pool, authorizer, faults: options.faults, clusterId: properties.clusterId });
 }
