@@ -13,6 +13,8 @@ const flags = [
   // The young generation is small: the main thread collects it in a millisecond, while helper threads would first have
   // to be scheduled.
   "--no-parallel-scavenge",
+  // Requests outlive a collection while the disk stalls. V8 would allocate all later ones in the old generation.
+  "--no-allocation-site-pretenuring",
   // A request passes through many small functions. If they are inlined into fewer pieces of code, a single request
   // after an idle period causes fewer cache misses.
   "--max-inlined-bytecode-size=1000",
@@ -26,4 +28,7 @@ const flags = [
 
 export function setV8FlagsForServer(): void {
   for (const flag of flags) setFlagsFromString(flag);
+  // Small buffers share a slab, and one that outlives two scavenges keeps all of it. With the 64 KiB of Node 26, these
+  // slabs caused a full collection every few seconds.
+  Buffer.poolSize = Math.min(Buffer.poolSize, 8 * 1024);
 }
