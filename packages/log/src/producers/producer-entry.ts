@@ -62,14 +62,16 @@ export class ProducerEntry {
     this.producerId = producerId;
   }
 
-  copy(): ProducerEntry {
-    const copy = new ProducerEntry(this.producerId);
-    copy.epoch = this.epoch;
-    copy.coordinatorEpoch = this.coordinatorEpoch;
-    copy.lastTimestamp = this.lastTimestamp;
-    copy.transactionFirstOffset = this.transactionFirstOffset;
-    copy.#kept = this.#kept.slice();
-    return copy;
+  /** Takes the state of `other`, or else that of a new producer. */
+  assign(other: ProducerEntry = unknownProducer): this {
+    this.epoch = other.epoch;
+    this.coordinatorEpoch = other.coordinatorEpoch;
+    this.lastTimestamp = other.lastTimestamp;
+    this.transactionFirstOffset = other.transactionFirstOffset;
+    const kept = other.#kept;
+    if (this.#kept.length !== kept.length) this.#kept = kept.slice();
+    else for (let at = 0; at < kept.length; at++) this.#kept[at] = kept[at] as number;
+    return this;
   }
 
   /** -1 if there is none. */
@@ -156,6 +158,8 @@ export class ProducerEntry {
     }
   }
 }
+
+const unknownProducer = new ProducerEntry(-1);
 
 export function computeBaseSequence(lastSequence: number, offsetDelta: number): number {
   const first = lastSequence - offsetDelta;

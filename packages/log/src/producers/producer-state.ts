@@ -33,6 +33,9 @@ const refusedMax = 1000;
 /** The most completed transactions that wait for the high watermark; beyond it, neighbours are merged. */
 const unreplicatedMax = 1024;
 
+/** The most queued changes that are searched one by one. */
+const fewChangesMax = 16;
+
 /** From this transaction version on (KIP-890), a marker's epoch is higher than that of the transaction's records. */
 const raisedEpochVersion = 2;
 
@@ -62,13 +65,16 @@ function ownMap<V>(map: Map<number, V>): Map<number, V> {
   return map === (nothing as Map<number, V>) ? new Map() : map;
 }
 
+/** Reused for the entry of a producer with queued changes. */
+const newestEntry = new ProducerEntry(-1);
+
 export class ProducerState {
   readonly committed: ProducerTable;
   /**
-   * The queued change if there is only one, which is the common case. It is applied to a copy of the producer's entry
-   * only when that is needed.
+   * The queued changes while there are few, which is the common case. They are applied to a producer's entry only to
+   * check its next batch. Either this or `#queued` is empty.
    */
-  #lone: ProducerStateUpdate | undefined;
+  #few: ProducerStateUpdate[] | undefined;
   #queued: Map<number, { readonly entry: ProducerEntry; pending: number }> = nothing;
   /**
    * The first sequence number of the earliest refused batch, by producer id. Only for producers without any written
@@ -158,12 +164,20 @@ export class ProducerState {
 
   /** Includes queued batches. */
   has(producerId: number): boolean {
-    return this.committed.has(producerId) || this.#queued.has(producerId) || this.#lone?.producerId === producerId;
+    const isQueued = this.#queued.has(producerId) || this.#few?.some((change) => change.producerId === producerId);
+    return isQueued === true || this.committed.has(producerId);
   }
 
+  /** The result is valid until the next call. */
   #newest(producerId: number): ProducerEntry | undefined {
-    if (this.#lone?.producerId === producerId) this.#queueLone(this.#lone);
-    return this.#queued.get(producerId)?.entry ?? this.committed.use(producerId);
+    if (this.#few === undefined) return this.#queued.get(producerId)?.entry ?? this.committed.use(producerId);
+    let entry = this.committed.use(producerId);
+    for (const change of this.#few) {
+      if (change.producerId !== producerId) continue;
+      if (entry !== newestEntry) entry = newestEntry.assign(entry);
+      entry.apply(change);
+    }
+    return entry;
   }
 
   /** Returns why the first batch of an unknown producer is rejected, or undefined. */
@@ -208,21 +222,19 @@ export class ProducerState {
 
   /** Adds a change to the queued state. */
   queue(change: ProducerStateUpdate): void {
-    if (this.#lone !== undefined) this.#queueLone(this.#lone);
     if (this.#queued.size > 0) this.#queue(change);
-    else this.#lone = change;
-  }
-
-  #queueLone(change: ProducerStateUpdate): void {
-    this.#lone = undefined;
-    this.#queue(change);
+    else if (this.#few === undefined) this.#few = [change];
+    else if (this.#few.push(change) > fewChangesMax) {
+      for (const each of this.#few) this.#queue(each);
+      this.#few = undefined;
+    }
   }
 
   #queue(change: ProducerStateUpdate): void {
     let queued = this.#queued.get(change.producerId);
     if (queued === undefined) {
       const committed = this.committed.use(change.producerId);
-      queued = { entry: committed?.copy() ?? new ProducerEntry(change.producerId), pending: 0 };
+      queued = { entry: new ProducerEntry(change.producerId).assign(committed), pending: 0 };
       this.#queued = ownMap(this.#queued);
       this.#queued.set(change.producerId, queued);
     }
@@ -235,8 +247,10 @@ export class ProducerState {
    * index.
    */
   commitQueued(change: ProducerStateUpdate): AbortedTransactionEntry | undefined {
-    if (change === this.#lone) {
-      this.#lone = undefined;
+    if (this.#few !== undefined) {
+      const oldest = this.#few.shift();
+      assert(change === oldest, "producer changes are committed in the order in which they were queued");
+      if (this.#few.length === 0) this.#few = undefined;
       return this.commit(change);
     }
     const queued = this.#queued.get(change.producerId);
@@ -250,7 +264,7 @@ export class ProducerState {
 
   /** Discards the queued state after a failed write. */
   dropQueued(): void {
-    this.#lone = undefined;
+    this.#few = undefined;
     this.#queued.clear();
   }
 
