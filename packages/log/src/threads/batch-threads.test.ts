@@ -100,7 +100,7 @@ test("without a spare core, a batch leaves the event loop if its decompression c
   const { GZIP, SNAPPY, ZSTD } = compression;
   assert.deepStrictEqual(offloaded(randomBytes(1000).toString("hex")), [GZIP, ZSTD]);
   assert.deepStrictEqual(offloaded(randomBytes(3000).toString("hex")), [GZIP, SNAPPY, ZSTD]);
-  assert.deepStrictEqual(offloaded(randomBytes(6000).toString("hex")), codecs);
+  assert.deepStrictEqual(offloaded(randomBytes(100_000).toString("hex")), [GZIP, SNAPPY, ZSTD]);
 });
 
 test("a real thread confirms batches of every codec, and decompresses a large one within its limit", async (context) => {

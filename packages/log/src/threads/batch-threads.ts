@@ -24,7 +24,7 @@ const jobBytes = 128 * 1024;
 const smallBatchBytesMax = 16 * 1024;
 /** The CPU that a thread adds: waiting and messages for each batch, and two copies through cold caches. */
 const handOverMs = 0.005;
-const handOverBytesPerMs = 2560 * 1024;
+const handOverBytesPerMs = 1024 * 1024;
 
 /** `summary` is undefined if the event loop must validate the batch. */
 type Validated = (summary: BatchSummary | undefined) => void;
