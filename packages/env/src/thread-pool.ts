@@ -29,6 +29,11 @@ export interface ThreadPool {
   readonly isBorrowed?: boolean;
   /** @internal Calls back when a thread was free. It bypasses all shares, so it shows how long a call waits in the pool. */
   ping(done: () => void): void;
+  /**
+   * @internal Returns for how long the event loop's thread has been ready to run and without a core, in all. Undefined
+   * where that is not known.
+   */
+  loopWaitMs?(): number | undefined;
   run<T>(work: ThreadPoolTask<T>, done: ThreadPoolCallback<T>): void;
   /** Starts no thread yet. */
   openWorkers<Request, Response>(

@@ -1,5 +1,5 @@
 /** libuv's thread pool (docs/internals/event-loop.md#the-pools-threads). */
-import { access } from "node:fs";
+import { access, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { ConcurrencyLimit } from "../common/concurrency-limit.ts";
 import type { ThreadPool, ThreadPoolCallback, ThreadPoolTask } from "../thread-pool.ts";
@@ -13,11 +13,22 @@ const threads = Math.min(Math.max(1, Number(process.env.UV_THREADPOOL_SIZE ?? 4)
 /** Shared by all worlds of the process. */
 const computing = new ConcurrencyLimit(Math.min(threads / 4, Math.max(2, availableParallelism() / 2), 4));
 
+/** Only Linux has the file. Its second number is in nanoseconds. */
+function loopWaitMs(): number | undefined {
+  if (process.platform !== "linux") return undefined;
+  try {
+    return Number(readFileSync("/proc/thread-self/schedstat", "latin1").split(" ")[1]) / 1e6;
+  } catch {
+    return undefined;
+  }
+}
+
 export function createRealThreadPool(): ThreadPool {
   return {
     shares: new ThreadShares(threads),
     // An empty path fails without asking a disk.
     ping: (done) => access("", () => done()),
+    loopWaitMs,
     run<T>(work: ThreadPoolTask<T>, done: ThreadPoolCallback<T>): void {
       computing.enter((leave) =>
         work.start((error, result) => {

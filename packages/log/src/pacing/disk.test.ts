@@ -12,11 +12,14 @@ function paced(limits?: DiskLatencyLimits) {
   let nowMs = 0;
   const world = createSimulation({ seed: 1 }).world("disk");
   const clock: Clock = { ...world.clock, monotonicMs: () => nowMs };
-  const disk = new Disk({ ...world, clock }, limits);
+  let waitedMs = 0;
+  const disk = new Disk({ clock, threads: Object.assign(world.threads, { loopWaitMs: () => waitedMs }) }, limits);
+  disk.takeLoopWaitMs();
   return {
     disk,
-    call: (tookMs: number) =>
+    call: (tookMs: number, waitForCoreMs = 0) =>
       disk.timed(0, () => {
+        waitedMs += waitForCoreMs;
         nowMs += tookMs;
       }),
     pass: (ms: number) => {
@@ -42,6 +45,14 @@ test("a file call that hangs marks the log directory as slow for a second", () =
   assert(!disk.isQuick(1));
   pass(1);
   assert(disk.isQuick(1));
+});
+
+test("a file call that is late because the event loop had no core does not mark the log directory as slow", () => {
+  const { disk, call } = paced();
+  for (let count = 0; count < 100; count++) call(40, 39);
+  assert.deepStrictEqual([disk.isQuick(1), disk.mayStall], [true, false]);
+  call(80, 39);
+  assert.deepStrictEqual([disk.isQuick(1), disk.mayStall], [false, true]);
 });
 
 test("consecutive slow file calls mark the log directory as slow", () => {

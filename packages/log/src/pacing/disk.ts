@@ -6,7 +6,8 @@
  * The node's own work is known before a call: large syncs and removals. Other causes only show in the duration of
  * calls. A single slow call proves little, because on a busy machine the thread can be preempted for a few milliseconds
  * at any time. So slow calls add up to a debt that decreases over time. One call that hangs exceeds its limit alone; one
- * that was merely preempted does not.
+ * that was merely preempted does not. The time that the thread has waited for a core is no debt where it is known,
+ * because the pool would only cost a saturated machine more.
  *
  * Invariant: from `delayed` on, no call is synchronous.
  */
@@ -26,6 +27,9 @@ const paidBackMsPerSecond = 50;
 /** The directory stays busy for this long after a large sync, because the next one often follows. */
 const busyAfterMs = 100;
 
+/** A disk that has stalled under a bulk load does so again, each time the kernel writes back or throttles. */
+const mayStallForMs = 60_000;
+
 export interface DiskLatencyLimits {
   /** The time that any call may take, regardless of its size. */
   readonly quickCallMs: number;
@@ -44,6 +48,7 @@ export class Disk {
   /** Set by `DiskLatencyMonitor`. */
   verdict: "slow" | "hanging" | undefined;
   readonly #clock: Clock;
+  readonly #threads: World["threads"];
   readonly #limits: DiskLatencyLimits;
   /** A call would then wait for the embedding program, which is worse than for a busy disk. */
   readonly #isPoolBorrowed: boolean;
@@ -51,11 +56,14 @@ export class Disk {
   /** 0 once the time has passed, so that an idle disk needs no clock. */
   #busyUntilMs = 0;
   #delayedUntilMs = 0;
+  #mayStallUntilMs = 0;
   #debtMs = 0;
   #debtAtMs = 0;
+  #loopWaitMs: number | undefined;
 
   constructor({ clock, threads }: Pick<World, "clock" | "threads">, limits = servingLimits) {
     this.#clock = clock;
+    this.#threads = threads;
     this.#limits = limits;
     this.#isPoolBorrowed = threads.isBorrowed === true;
     this.writes = new CallDurations(clock);
@@ -90,6 +98,11 @@ export class Disk {
     return this.#isPoolBorrowed || (sizeInBytes <= ownThreadBytesMax && !isLogSyncing);
   }
 
+  /** Whether a single call has lately taken longer than the whole limit of the debt. */
+  get mayStall(): boolean {
+    return this.#mayStallUntilMs !== 0 && !this.#isPoolBorrowed && this.#clock.monotonicMs() < this.#mayStallUntilMs;
+  }
+
   /** The disk is busy until the task has ended. */
   async busyWith(task: Promise<void>): Promise<void> {
     this.#busyTasks++;
@@ -116,14 +129,25 @@ export class Disk {
     const endMs = this.#clock.monotonicMs();
     durations?.add(endMs - startMs);
     const overMs = endMs - startMs - this.#limits.quickCallMs - sizeInBytes / quickBytesPerMs;
-    if (overMs > 0) this.#owe(overMs, endMs);
+    if (overMs > 0) this.#owe(Math.max(0, overMs - this.takeLoopWaitMs()), endMs);
     return result;
+  }
+
+  /**
+   * Returns how long the event loop has waited for a core since this was last called. `DiskLatencyMonitor` calls it each
+   * second, so that older waits excuse no call.
+   */
+  takeLoopWaitMs(): number {
+    const before = this.#loopWaitMs;
+    this.#loopWaitMs = this.#threads.loopWaitMs?.();
+    return before === undefined || this.#loopWaitMs === undefined ? 0 : this.#loopWaitMs - before;
   }
 
   #owe(overMs: number, nowMs: number): void {
     const paidMs = ((nowMs - this.#debtAtMs) / 1000) * paidBackMsPerSecond;
     this.#debtMs = Math.max(0, this.#debtMs - paidMs) + overMs;
     this.#debtAtMs = nowMs;
+    if (overMs > this.#limits.debtMsMax) this.#mayStallUntilMs = nowMs + mayStallForMs;
     if (this.#debtMs <= this.#limits.debtMsMax) return;
     this.delayedFor(this.#limits.delayedForMs);
     this.#debtMs = 0;
