@@ -1,5 +1,6 @@
 /** The log of a partition, in Kafka's file format, and the log directories of a node. */
 
+export { Append, type AppendSource } from "./appending/append.ts";
 export { defaultScrubConfig, type ScrubConfig, type ScrubRoundStatistics } from "./checking/log-scrub.ts";
 export type { DamagedBatch } from "./checking/scrub-partition.ts";
 export type { CleanerConfig } from "./compaction/log-cleaner.ts";

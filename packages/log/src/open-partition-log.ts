@@ -5,7 +5,7 @@ import { OpenFileCache } from "./files/file-cache.ts";
 import { parentDirectoryOf } from "./files/file-names.ts";
 import type { LogConfig } from "./log-config.ts";
 import { CoalescedTask } from "./long-work/coalesced-task.ts";
-import { DecompressionBudget } from "./long-work/decompression-budget.ts";
+import { TurnBudget } from "./long-work/turn-budget.ts";
 import { createDirectoryPacing } from "./pacing/directory-pacing.ts";
 import { PartitionLog } from "./partition-log.ts";
 import { PartitionLogState } from "./partition-state.ts";
@@ -56,7 +56,7 @@ export async function openPartitionLog(world: World, options: PartitionLogOption
     ...(options.disk !== undefined && { disk: options.disk }),
     replayBudget: new ReplayBudget(world.clock),
     names: new CoalescedTask(() => world.files.syncDirectory(parentDirectoryOf(directory))),
-    inflationBudget: new DecompressionBudget(world.clock),
+    turnBudget: new TurnBudget(world.clock),
     batchThreads: new BatchThreads(world),
     writeTurns: new AppendCoalescer(world.clock),
     producerIdExpirationMs: Number.POSITIVE_INFINITY,

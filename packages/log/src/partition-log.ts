@@ -8,6 +8,7 @@
 import assert from "node:assert";
 import { FileSystemError } from "@samsa/env";
 import { errorCode, type Int64, zeroUuid } from "@samsa/protocol";
+import { type Append, singleAppend } from "./appending/append.ts";
 import { AppendQueue } from "./appending/append-queue.ts";
 import { PartitionLogAppender } from "./appending/partition-appends.ts";
 import { type ScrubContext, scrubPartition } from "./checking/scrub-partition.ts";
@@ -241,7 +242,9 @@ export class PartitionLog {
 
   /** Returns whether the log contains records of that transaction but no marker after them. */
   hasOpenTransaction(producerId: number, producerEpoch: number): boolean {
-    return this.#state.producers.hasOpenTransaction(producerId, producerEpoch);
+    return (
+      this.#state.producers.hasOpenTransaction(producerId, producerEpoch) && !this.#appends.hasWaitingMarker(producerId)
+    );
   }
 
   /** Why the partition has failed; undefined while it works. */
@@ -367,7 +370,12 @@ export class PartitionLog {
   }
 
   append(request: AppendRequest, done: (result: AppendResult) => void): void {
-    this.#appends.append(request, done);
+    this.#appends.append(singleAppend(request, done));
+  }
+
+  /** Like `append`, for one of many batches of a request. */
+  submit(append: Append): void {
+    this.#appends.append(append);
   }
 
   /**

@@ -4,12 +4,12 @@
  */
 
 import type { BufferPool, FileSystemError, World } from "@samsa/env";
+import type { Append } from "./appending/append.ts";
 import type { AppendCoalescer } from "./appending/append-coalescer.ts";
-import type { QueuedAppend } from "./appending/append-queue.ts";
 import type { DiskSpaceReserve } from "./files/disk-reserve.ts";
 import type { OpenFileCache } from "./files/file-cache.ts";
 import type { CoalescedTask } from "./long-work/coalesced-task.ts";
-import type { DecompressionBudget } from "./long-work/decompression-budget.ts";
+import type { TurnBudget } from "./long-work/turn-budget.ts";
 import type { AppendThreads } from "./pacing/append-threads.ts";
 import type { Disk } from "./pacing/disk.ts";
 import type { PacedFileRemover } from "./pacing/paced-removal.ts";
@@ -34,9 +34,9 @@ export interface StorageContext {
   readonly remover: PacedFileRemover;
   /** Syncs the log directory, which makes the names of its partitions durable. */
   readonly names: CoalescedTask;
-  readonly inflationBudget: DecompressionBudget;
+  readonly turnBudget: TurnBudget;
   readonly batchThreads: BatchThreads;
-  readonly writeTurns: AppendCoalescer<QueuedAppend>;
+  readonly writeTurns: AppendCoalescer<Append>;
   readonly producerBudget?: ProducerBudget | undefined;
   /** `producer.id.expiration.ms`. The store may change it while partitions are open. */
   producerIdExpirationMs: number;

@@ -16,9 +16,11 @@ export const mutants: readonly Mutant[] = [
     changes: [
       {
         file: `${log}/appending/append-queue.ts`,
-        from: "const append = { batch, completion };",
-        to: `const append = { batch, completion: undefined };
-             if (completion !== undefined) this.#state.context.world.clock.defer(() => completion.done(completion.result));`,
+        from: "  push(append: Append): void {",
+        to: `  push(append: Append): void {
+             const { source } = append;
+             append.source = { ...source, owner: source.owner, done() {} };
+             this.#state.context.world.clock.defer(() => source.done(append));`,
       },
       {
         file: `${log}/appending/append-coalescer.ts`,

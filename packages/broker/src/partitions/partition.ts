@@ -339,12 +339,16 @@ export class HostedPartition {
   append(request: PartitionAppendRequest, done: (result: AppendResult) => void): void {
     const { records, owner, origin, transactionVersion, endsTransactionBelow } = request;
     const { leaderEpoch } = this;
-    const { length } = records;
     this.log.append({ records, owner, origin, leaderEpoch, transactionVersion, endsTransactionBelow }, (result) => {
-      this.traffic.appended(result, length);
-      if (result.error === errorCode.NONE) this.#advance(result.sizeInBytes);
+      this.appended(result, records.length);
       done(result);
     });
+  }
+
+  /** Must be called with each result of `log.submit`: counts the batch, and makes it readable if it is committed. */
+  appended(result: AppendResult, receivedBytes: number): void {
+    this.traffic.appended(result, receivedBytes);
+    if (result.error === errorCode.NONE) this.#advance(result.sizeInBytes);
   }
 
   /** Like `append`, for batches of a backup. They have their offsets, and the epoch of this leader. */

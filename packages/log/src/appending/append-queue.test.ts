@@ -61,7 +61,9 @@ test("a new producer's later batches are rejected after a full queue rejected it
   const append = (records: Buffer): Promise<AppendResult> =>
     new Promise((resolve) => t.log.append({ records, owner: undefined, leaderEpoch: 0, origin: "client" }, resolve));
   const appends: Promise<AppendResult>[] = [];
-  for (let index = 0; index < 68; index++) appends.push(append(Buffer.from(big)));
+  // The first batch is written at once, and the others wait for the disk.
+  t.simulation.files("disk").delay({ under: logPath, latencyMs: 1000 });
+  for (let index = 0; index < 69; index++) appends.push(append(Buffer.from(big)));
   appends.push(append(fromProducer(2 ** 31 - 2)), append(Buffer.alloc(3)));
   const results = await t.settle(Promise.all(appends));
   const timedOut = errorCode.REQUEST_TIMED_OUT;

@@ -8,47 +8,27 @@
  * failed write left in the file are truncated before the next write; at most `queuedBytesMax` bytes are queued.
  */
 import assert from "node:assert";
-import type { FileSystemError, SharedBuffer } from "@samsa/env";
-import { errorCode, type Int64 } from "@samsa/protocol";
+import type { FileSystemError } from "@samsa/env";
+import { errorCode } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
 import { asFileSystemError, formatErrorWithStack, isDiskFull } from "../files/storage-error.ts";
 import type { LogConfig } from "../log-config.ts";
-import { type AppendResult, refusedAppendResult } from "../partition-log-api.ts";
+import { largeAppendBytes } from "../pacing/append-threads.ts";
 import type { PartitionLogState } from "../partition-state.ts";
-import type { ProducerStateUpdate } from "../producers/producer-entry.ts";
 import type { LogFlusher } from "../segments/flusher.ts";
 import type { LogSegment } from "../segments/segment.ts";
+import type { Append } from "./append.ts";
 import type { AppendCoalescer, CoalescedAppendWriter } from "./append-coalescer.ts";
 
 /** With more bytes than this waiting for a slow disk, further appends are refused. */
 const queuedBytesMax = 64 * 1024 * 1024;
 
-export interface QueuedBatch {
-  readonly bytes: Buffer;
-  readonly owner: SharedBuffer | undefined;
-  readonly baseOffset: number;
-  readonly lastOffset: number;
-  readonly sizeInBytes: number;
-  readonly maxTimestamp: Int64;
-  readonly leaderEpoch: number;
-  /** The time of the append, so that the clock is read only once per append. */
-  readonly appendedMs: number;
-  readonly change: ProducerStateUpdate | undefined;
-}
-
-export interface QueuedAppend {
-  /** Undefined if only the result is queued, to keep the order. */
-  readonly batch: QueuedBatch | undefined;
-  /** Undefined if the result belongs to a later batch of the same append. */
-  readonly completion: { readonly result: AppendResult; readonly done: (result: AppendResult) => void } | undefined;
-}
-
 /** From `waiting for a thread` on, appends collect in the queue, and `hold` waits. */
 type Phase = "idle" | "scheduled" | "waiting for a thread" | "writing" | "rolling" | "flushing";
 
-export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
+export class AppendQueue implements CoalescedAppendWriter<Append> {
   readonly #state: PartitionLogState;
-  readonly #turns: AppendCoalescer<QueuedAppend>;
+  readonly #turns: AppendCoalescer<Append>;
   #phase: Phase = "idle";
   /** The queue's slot in `AppendCoalescer` while it is scheduled. */
   #slot = -1;
@@ -56,7 +36,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
    * Appends that wait longer than a turn, because a write is in progress or the queue is held. They come before all
    * those in `AppendCoalescer`. Usually there are none, and the array is undefined.
    */
-  #queue: QueuedAppend[] | undefined;
+  #queue: Append[] | undefined;
   #queuedBytes = 0;
   #holds = 0;
   /** Undefined if nobody waits for the queue. */
@@ -83,15 +63,15 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
     return this.#queuedBytes >= queuedBytesMax;
   }
 
-  /** `batch` must start at or above `endOffset`. The queue takes over the caller's reference to its owner. */
-  push(batch: QueuedBatch | undefined, completion: QueuedAppend["completion"]): void {
-    if (batch !== undefined) {
-      assert(batch.baseOffset >= this.endOffset, "offsets must increase");
-      this.endOffset = batch.lastOffset + 1;
-      this.#queuedBytes += batch.sizeInBytes;
-      if (batch.change !== undefined) this.#state.producers.queue(batch.change);
+  /** Its batch must start at or above `endOffset`. */
+  push(append: Append): void {
+    if (hasBatch(append)) {
+      assert(append.baseOffset >= this.endOffset, "offsets must increase");
+      append.owner?.retain();
+      this.endOffset = append.lastOffset + 1;
+      this.#queuedBytes += append.sizeInBytes;
+      if (append.change !== undefined) this.#state.producers.queue(append.change);
     }
-    const append = { batch, completion };
     if (this.#phase === "scheduled") this.#turns.add(this.#slot, append);
     else if (this.#mayWrite()) this.#schedule([append]);
     else if (this.#queue === undefined) this.#queue = [append];
@@ -112,7 +92,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
     this.#phase = phase;
   }
 
-  #schedule(appends: QueuedAppend[]): void {
+  #schedule(appends: Append[]): void {
     this.#begin("scheduled");
     this.#slot = this.#turns.enter(this, appends);
   }
@@ -163,20 +143,20 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
     this.#queue = undefined;
     const { producers } = this.#state;
     producers.dropQueued();
-    for (const { batch } of behind) if (batch?.change !== undefined) producers.refuseQueued(batch.change);
+    for (const { change } of behind) if (change !== undefined) producers.refuseQueued(change);
     this.endOffset = this.#state.logEndOffset;
     this.#failAll(behind);
     if (!this.#isWorking) this.#wakeIdle();
   }
 
   /** Writes the queued appends. Those that their results trigger wait for the next turn. */
-  writeTurn(appends: QueuedAppend[]): void {
+  writeTurn(appends: Append[]): void {
     this.#phase = "idle";
     this.#writeQueued(this.#queue === undefined ? appends : this.#queue.concat(appends), undefined);
   }
 
   /** `leave` is set if the queue holds a thread, and releases it. Only the first group uses that thread. */
-  #writeQueued(appends: QueuedAppend[] | undefined, leave: (() => void) | undefined): void {
+  #writeQueued(appends: Append[] | undefined, leave: (() => void) | undefined): void {
     let left = appends;
     let thread = leave;
     while (left !== undefined && left.length > 0 && this.#mayWrite() && this.#state.failure === undefined) {
@@ -200,7 +180,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
         return;
       }
       this.#waitLonger(isAll ? undefined : left.slice(count));
-      if (count === 0) this.#roll(left[0]?.batch, thread);
+      if (count === 0) this.#roll(left[0], thread);
       else this.#write(group, config, bytes, thread);
       thread = undefined;
       left = this.#queue;
@@ -213,17 +193,20 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
   }
 
   #isQuick(bytes: number): boolean {
-    return bytes === 0 || this.#state.context.disk.isAppendQuick(bytes, this.#flusher.isRunning);
+    const { disk, turnBudget } = this.#state.context;
+    // The pool costs a bulk load CPU, which is worth it only if a stall would delay others.
+    if (bytes >= largeAppendBytes && turnBudget.isShared && disk.mayStall) return false;
+    return bytes === 0 || disk.isAppendQuick(bytes, this.#flusher.isRunning);
   }
 
   /** It has a thread also on an idle disk, so that thousands of logs do not open their new files at the same time. */
-  #roll(batch: QueuedBatch | undefined, leave: (() => void) | undefined): void {
+  #roll(batch: Append | undefined, leave: (() => void) | undefined): void {
     const rolled = this.#state.context.disk.writes.measure(() => this.#state.roll(batch));
     this.#work("rolling", [], rolled.finally(leave));
   }
 
   /** The group is formed again when the thread is free, so that it includes the appends that have arrived meanwhile. */
-  #waitForThread(appends: QueuedAppend[], bytes: number): void {
+  #waitForThread(appends: Append[], bytes: number): void {
     this.#queue = appends;
     this.#begin("waiting for a thread");
     this.#state.context.appendThreads.enter(bytes, (leave) => {
@@ -233,7 +216,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
   }
 
   /** Writes the field only if it changes, which is rare. */
-  #waitLonger(appends: QueuedAppend[] | undefined): void {
+  #waitLonger(appends: Append[] | undefined): void {
     const queue = appends === undefined || appends.length === 0 ? undefined : appends;
     if (this.#queue !== queue) this.#queue = queue;
   }
@@ -249,63 +232,67 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
    * Returns how many of the appends, from the first, go into the active segment: 0 if the first needs a new one. Throws
    * `FileSystemError`.
    */
-  #groupLength(appends: readonly QueuedAppend[], config: LogConfig): number {
+  #groupLength(appends: readonly Append[], config: LogConfig): number {
     const ahead = { batches: 0, bytes: 0 };
     let count = 0;
-    for (const { batch } of appends) {
-      if (batch !== undefined) {
-        if (this.#state.segments.active.shouldRoll(config, batch, batch.appendedMs, ahead)) break;
-        ahead.batches++;
-        ahead.bytes += batch.sizeInBytes;
-      }
+    const { active } = this.#state.segments;
+    for (const append of appends) {
+      if (hasBatch(append) && active.shouldRoll(config, append, append.appendedMs, ahead)) break;
       count++;
+      if (!hasBatch(append)) continue;
+      ahead.batches++;
+      ahead.bytes += append.sizeInBytes;
       // Rolling by time starts at the timestamp of a segment's first batch, so that batch must be written before the
       // next one can be checked.
-      if (batch !== undefined && this.#state.segments.active.sizeInBytes === 0) break;
+      if (active.sizeInBytes === 0) break;
     }
     return count;
   }
 
   /** `config` must be the one that the group's size was computed with. */
-  #write(group: readonly QueuedAppend[], config: LogConfig, bytes: number, leave: (() => void) | undefined): void {
-    const parts: Buffer[] = [];
-    for (const { batch } of group) if (batch !== undefined) parts.push(batch.bytes);
-    const segment = this.#state.segments.active;
-    const { disk, reserve } = this.#state.context;
-    const take = (): void => {
-      const areMarkers = !reserve.hasRoomFor(bytes) && parts.every((part) => recordBatch.isControl(part, 0));
-      reserve.take(bytes, this.#state, areMarkers);
-    };
+  #write(group: readonly Append[], config: LogConfig, bytes: number, leave: (() => void) | undefined): void {
     if (bytes === 0) {
       this.#complete(group);
       leave?.();
-    } else if (leave !== undefined) {
-      const written = disk.writes.measure(async () => {
-        take();
-        if (segment.hasFullIndexTail) await segment.persistIndexes();
-        await segment.log.write(parts, segment.sizeInBytes);
-      });
-      this.#work("writing", group, written.finally(leave), () => this.#commit(group, segment, config, true));
-    } else {
-      try {
-        take();
-        disk.timed(bytes, () => segment.log.now().writeNow(parts, segment.sizeInBytes), disk.writes);
-      } catch (error) {
-        this.#writeFailed(group, asFileSystemError(error));
-        return;
-      }
-      this.#turns.wrote(bytes);
-      this.#commit(group, segment, config, false);
+    } else if (leave === undefined) this.#writeNow(group, config, bytes);
+    else this.#writeInPool(group, config, bytes, leave);
+  }
+
+  #writeNow(group: readonly Append[], config: LogConfig, bytes: number): void {
+    const segment = this.#state.segments.active;
+    const { disk } = this.#state.context;
+    try {
+      const parts = this.#reserve(group, bytes);
+      disk.timed(bytes, () => segment.log.now().writeNow(parts, segment.sizeInBytes), disk.writes);
+    } catch (error) {
+      this.#writeFailed(group, asFileSystemError(error));
+      return;
     }
+    this.#turns.wrote(bytes);
+    this.#commit(group, segment, config, false);
+  }
+
+  #writeInPool(group: readonly Append[], config: LogConfig, bytes: number, leave: () => void): void {
+    const segment = this.#state.segments.active;
+    const written = this.#state.context.disk.writes.measure(async () => {
+      const parts = this.#reserve(group, bytes);
+      if (segment.hasFullIndexTail) await segment.persistIndexes();
+      await segment.log.write(parts, segment.sizeInBytes);
+    });
+    this.#work("writing", group, written.finally(leave), () => this.#commit(group, segment, config, true));
+  }
+
+  /** Takes the disk space for the group's batches, and returns them. Throws `FileSystemError`. */
+  #reserve(group: readonly Append[], bytes: number): Buffer[] {
+    const parts = (group.every(hasBatch) ? group : group.filter(hasBatch)).map(bytesOf);
+    const { reserve } = this.#state.context;
+    const areMarkers = !reserve.hasRoomFor(bytes) && parts.every((part) => recordBatch.isControl(part, 0));
+    reserve.take(bytes, this.#state, areMarkers);
+    return parts;
   }
 
   /** If the work fails, `group` and all appends behind it do. */
-  #work(
-    phase: "writing" | "rolling",
-    group: readonly QueuedAppend[],
-    work: Promise<void>,
-    succeeded?: () => void,
-  ): void {
+  #work(phase: "writing" | "rolling", group: readonly Append[], work: Promise<void>, succeeded?: () => void): void {
     this.#begin(phase);
     work.then(
       () => this.#workEnded(succeeded),
@@ -322,10 +309,10 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
   }
 
   /** `isPooled`: new index entries wait for a later write. */
-  #commit(group: readonly QueuedAppend[], segment: LogSegment, config: LogConfig, isPooled: boolean): void {
+  #commit(group: readonly Append[], segment: LogSegment, config: LogConfig, isPooled: boolean): void {
     this.#isOutOfRoom = false;
     const sizeBefore = segment.sizeInBytes;
-    for (const { batch } of group) if (batch !== undefined) this.#commitBatch(batch, segment, config, isPooled);
+    for (const append of group) if (hasBatch(append)) this.#commitBatch(append, segment, config, isPooled);
     const state = this.#state;
     state.context.writeback.wrote(this.#flusher, segment.sizeInBytes - sizeBefore);
     state.context.replayBudget.added(segment.sizeInBytes - sizeBefore);
@@ -341,7 +328,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
   }
 
   /** As in Kafka, an append that reaches `flush.messages` completes only after the flush. */
-  #completeDurable(group: readonly QueuedAppend[]): void {
+  #completeDurable(group: readonly Append[]): void {
     this.#begin("flushing");
     this.#flusher.flush((failure) =>
       this.#workEnded(() => {
@@ -352,7 +339,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
     );
   }
 
-  #commitBatch(batch: QueuedBatch, segment: LogSegment, config: LogConfig, isPooled: boolean): void {
+  #commitBatch(batch: Append, segment: LogSegment, config: LogConfig, isPooled: boolean): void {
     const state = this.#state;
     this.#queuedBytes -= batch.sizeInBytes;
     // `modifiedMs` only matters for records without timestamps, so the clock is not read for others.
@@ -372,7 +359,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
   }
 
   /** If a newer leader's epoch was assigned while the batch was being written, that epoch starts after the batch. */
-  #noteEpoch({ leaderEpoch, baseOffset, lastOffset }: QueuedBatch): void {
+  #noteEpoch({ leaderEpoch, baseOffset, lastOffset }: Append): void {
     const state = this.#state;
     const { epochs } = state;
     const { latestEpoch } = epochs;
@@ -382,24 +369,20 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
     if (isBehind) state.assignEpoch(latestEpoch, lastOffset + 1);
   }
 
-  #complete(group: readonly QueuedAppend[]): void {
-    for (const { completion } of group)
-      if (completion !== undefined) this.#callDone(completion.done, completion.result);
+  #complete(group: readonly Append[]): void {
+    for (const append of group) this.#callDone(append);
   }
 
   /** Appends that were already refused keep their own error. */
-  #completeWithFailure(appends: readonly QueuedAppend[]): void {
-    for (const { completion } of appends) {
-      if (completion === undefined) continue;
-      const { done, result } = completion;
-      this.#callDone(done, result.error === 0 ? refusedAppendResult(errorCode.KAFKA_STORAGE_ERROR) : result);
-    }
+  #completeWithFailure(appends: readonly Append[]): void {
+    for (const append of appends)
+      this.#callDone(append.error === 0 ? append.refuse(errorCode.KAFKA_STORAGE_ERROR) : append);
   }
 
   /** An exception in one caller's callback must not keep the others from their results. */
-  #callDone(done: (result: AppendResult) => void, result: AppendResult): void {
+  #callDone(append: Append): void {
     try {
-      done(result);
+      append.source.done(append);
     } catch (error) {
       const { name, context } = this.#state;
       context.world.logger.error("append callback failed", { partition: name, problem: formatErrorWithStack(error) });
@@ -407,7 +390,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
   }
 
   /** After a full disk, appends continue as soon as a write succeeds. Any other error fails the partition. */
-  #writeFailed(group: readonly QueuedAppend[], error: FileSystemError): void {
+  #writeFailed(group: readonly Append[], error: FileSystemError): void {
     this.#cutNeeded = true;
     if (error.code === "ENOSPC") {
       const { context, name } = this.#state;
@@ -421,10 +404,10 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
     this.restart();
   }
 
-  #failAll(appends: readonly QueuedAppend[]): void {
-    for (const { batch } of appends) {
-      this.#queuedBytes -= batch?.sizeInBytes ?? 0;
-      batch?.owner?.release();
+  #failAll(appends: readonly Append[]): void {
+    for (const { sizeInBytes, owner } of appends.filter(hasBatch)) {
+      this.#queuedBytes -= sizeInBytes;
+      owner?.release();
     }
     this.#completeWithFailure(appends);
   }
@@ -445,8 +428,11 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
   }
 }
 
-function sizeOf(appends: readonly QueuedAppend[]): number {
+const hasBatch = (append: Append): boolean => append.sizeInBytes > 0;
+const bytesOf = (append: Append): Buffer => append.bytes;
+
+function sizeOf(appends: readonly Append[]): number {
   let bytes = 0;
-  for (const { batch } of appends) if (batch !== undefined) bytes += batch.sizeInBytes;
+  for (const { sizeInBytes } of appends) bytes += sizeInBytes;
   return bytes;
 }

@@ -11,17 +11,17 @@ import {
   batchMaxTimestamp,
   legacyMessageBytesMin,
 } from "../batches/batch-header.ts";
-import type { AppendAtOffsetsRequest } from "../partition-log-api.ts";
 import { readProducerStateUpdate } from "../producers/producer-state.ts";
-import type { QueuedBatch } from "./append-queue.ts";
+import { Append, type AppendSource } from "./append.ts";
 
 /** Returns the batches, or an error code if any of them is invalid. Their offsets must increase from `endOffset`. */
 export function validateBatchesWithOffsets(
-  { records, owner }: AppendAtOffsetsRequest,
+  records: Buffer,
+  source: AppendSource,
   endOffset: number,
   appendedMs: number,
-): QueuedBatch[] | number {
-  const batches: QueuedBatch[] = [];
+): Append[] | number {
+  const batches: Append[] = [];
   let nextOffset = endOffset;
   try {
     for (let at = 0; at < records.length; ) {
@@ -32,20 +32,15 @@ export function validateBatchesWithOffsets(
       // A message of an old format only contains its last offset.
       const baseOffset = isOld ? nextOffset : recordBatch.baseOffset(records, at);
       if (baseOffset < nextOffset || lastOffset < baseOffset) return errorCode.INVALID_RECORD;
-      batches.push({
-        bytes: records.subarray(at, end),
-        owner,
-        baseOffset,
-        lastOffset,
-        sizeInBytes: end - at,
-        maxTimestamp: batchMaxTimestamp(records, at),
-        leaderEpoch: batchLeaderEpoch(records, at),
-        appendedMs,
-        change:
-          !isOld && recordBatch.producerId(records, at) >= 0
-            ? readProducerStateUpdate(records, at, baseOffset)
-            : undefined,
-      });
+      const batch = new Append(records.subarray(at, end), batchLeaderEpoch(records, at), source, undefined);
+      batch.baseOffset = baseOffset;
+      batch.lastOffset = lastOffset;
+      batch.sizeInBytes = end - at;
+      batch.maxTimestamp = batchMaxTimestamp(records, at);
+      batch.appendedMs = appendedMs;
+      if (!isOld && recordBatch.producerId(records, at) >= 0)
+        batch.change = readProducerStateUpdate(records, at, baseOffset);
+      batches.push(batch);
       nextOffset = lastOffset + 1;
       at = end;
     }

@@ -1,20 +1,14 @@
 /**
  * A partition's appends, from the request to the queue: each batch is validated, then gets its offsets or is refused.
  *
- * Invariant: `append` and `appendAtOffsets` call back exactly once, never synchronously, in the order they were called.
+ * Invariant: each append is done exactly once, never synchronously, in the order of the calls.
  */
 import { errorCode } from "@samsa/protocol";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import { createMemoryAllocator } from "../batches/incremental-work-runner.ts";
-import {
-  type AppendAtOffsetsRequest,
-  type AppendRequest,
-  type AppendResult,
-  refusedAppendResult,
-} from "../partition-log-api.ts";
+import { type AppendAtOffsetsRequest, type AppendResult, refusedAppendResult } from "../partition-log-api.ts";
 import type { PartitionLogState } from "../partition-state.ts";
-import type { ProducerBatch, ProducerStateUpdate } from "../producers/producer-entry.ts";
-import type { BatchSummary } from "../threads/batch-program.ts";
+import { Append, type AppendSource } from "./append.ts";
 import type { AppendQueue } from "./append-queue.ts";
 import {
   type AppendValidationContext,
@@ -28,11 +22,6 @@ import { validateBatchesWithOffsets } from "./batches-at-offsets.ts";
 import { LargeBatchValidation } from "./large-batch-validation.ts";
 import { type DeferredAppend, DeferredAppendQueue, mustDeferAppend } from "./waiting-appends.ts";
 
-const diskFullResult: AppendResult = {
-  ...refusedAppendResult(errorCode.KAFKA_STORAGE_ERROR),
-  errorMessage: "The broker's disk is full",
-};
-
 export class PartitionLogAppender {
   readonly #state: PartitionLogState;
   readonly #queue: AppendQueue;
@@ -44,17 +33,15 @@ export class PartitionLogAppender {
     this.#queue = queue;
   }
 
-  append(request: AppendRequest, done: (result: AppendResult) => void): void {
-    if (this.#isForThread(request.records)) {
-      this.#waitingAppends().takeForThread(request, done);
-      return;
+  append(append: Append): void {
+    if (this.#isForThread(append.records)) {
+      this.#waitingAppends().takeForThread(append);
+    } else if (this.#waiting?.isEmpty === false || mustDeferAppend(append, this.#state.context.turnBudget)) {
+      this.#waitingAppends().take(append);
+    } else {
+      const left = this.#validate(append);
+      if (left !== undefined) this.#waitingAppends().begin(append, left);
     }
-    if (this.#waiting !== undefined || mustDeferAppend(request, this.#state.context.inflationBudget)) {
-      this.#waitingAppends().take(request, done);
-      return;
-    }
-    const left = this.#append(request, done);
-    if (left !== undefined) this.#waitingAppends().begin(request, done, left);
   }
 
   /** A batch that is converted would be decompressed twice. */
@@ -68,39 +55,47 @@ export class PartitionLogAppender {
   }
 
   #waitingAppends(): DeferredAppendQueue {
-    const { world, batchThreads, inflationBudget: turns } = this.#state.context;
-    this.#waiting ??= new DeferredAppendQueue(
-      { clock: world.clock, threads: world.threads, batchThreads, logger: world.logger, turns },
-      {
-        append: (request, done, summary) => this.#append(request, done, summary),
-        noteRefused: (records) => this.noteRefused(records),
-        refuse: (done, error) => this.#queue.push(undefined, { result: refusedAppendResult(error), done }),
-      },
-    );
+    this.#waiting ??= this.#createWaitingAppends();
     return this.#waiting;
   }
 
-  #append(
-    request: AppendRequest,
-    done: (result: AppendResult) => void,
-    summary?: BatchSummary,
-  ): DeferredAppend | undefined {
-    if (this.#refuses(request, done)) return undefined;
-    const context = this.#validationContext(request);
-    const valid = validateAppend(request.records, context, summary);
-    if (valid.valid !== undefined) {
-      this.#enqueue(request, { valid, nowMs: context.nowMs }, done);
-      return undefined;
-    }
-    const validation = new LargeBatchValidation(valid.framed, {
+  #createWaitingAppends(): DeferredAppendQueue {
+    const { world, batchThreads, turnBudget: turns } = this.#state.context;
+    return new DeferredAppendQueue(
+      { clock: world.clock, threads: world.threads, batchThreads, logger: world.logger, turns },
+      {
+        validate: (append) => this.#validate(append),
+        noteRefused: (records) => this.noteRefused(records),
+        queueRefused: (append) => this.#queue.push(append),
+      },
+    );
+  }
+
+  /** Queues the append. Returns the remaining work instead, if its validation would take too long. */
+  #validate(append: Append): DeferredAppend | undefined {
+    if (this.#refuses(append)) return undefined;
+    const context = this.#validationContext(append);
+    const valid = validateAppend(append.records, context, append.summary === "pending" ? undefined : append.summary);
+    this.#state.context.turnBudget.spendForAppend(append.records.length, append.requestBytes);
+    if (valid.valid === undefined) return this.#validateInSteps(append, valid.framed);
+    this.#enqueue(append, valid, context.nowMs);
+    return undefined;
+  }
+
+  #validateInSteps(append: Append, framed: Buffer): DeferredAppend {
+    const validation = new LargeBatchValidation(framed, {
       ...createMemoryAllocator(this.#state.context),
-      context: () => this.#validationContext(request),
+      context: () => this.#validationContext(append),
     });
     const finish = (outcome: ValidBatch | InvalidBatch): void => {
-      const nowMs = this.#state.context.world.clock.nowMs();
-      if (!this.#refuses(request, done)) this.#enqueue(request, { valid: outcome, nowMs }, done);
+      if (!this.#refuses(append)) this.#enqueue(append, outcome, this.#state.context.world.clock.nowMs());
     };
     return { work: validation.run(), finish };
+  }
+
+  /** Returns whether a marker of the producer waits behind a batch that is not validated yet. */
+  hasWaitingMarker(producerId: number): boolean {
+    return this.#waiting?.hasMarkerOf(producerId) === true;
   }
 
   /** Refuses the appends that are not validated yet, with a retriable error. */
@@ -113,72 +108,64 @@ export class PartitionLogAppender {
     await this.#waiting?.settled();
   }
 
-  #refuses(request: AppendRequest, done: (result: AppendResult) => void): boolean {
-    const isOver = request.leaderEpoch < this.#state.epochs.latestEpoch;
+  #refuses(append: Append): boolean {
+    const isOver = append.leaderEpoch < this.#state.epochs.latestEpoch;
     const refused = isOver ? errorCode.NOT_LEADER_OR_FOLLOWER : this.#refusal();
     const { context, topic, name } = this.#state;
-    const isFull = refused === 0 && request.origin === "client" && context.reserve.refusesProducersOf(topic);
+    const isFull = refused === 0 && append.source.origin === "client" && context.reserve.refusesProducersOf(topic);
     if (refused === 0 && !isFull) return false;
     if (isFull) context.foundNoRoom(name, true);
-    this.noteRefused(request.records);
-    this.#queue.push(undefined, { result: isFull ? diskFullResult : refusedAppendResult(refused), done });
+    this.noteRefused(append.records);
+    if (isFull) append.refuse(errorCode.KAFKA_STORAGE_ERROR, -1, "The broker's disk is full");
+    else append.refuse(refused);
+    this.#queue.push(append);
     return true;
   }
 
-  #validationContext({ origin, leaderEpoch }: AppendRequest): AppendValidationContext {
+  #validationContext({ source, leaderEpoch }: Append): AppendValidationContext {
     const { topic, partition, config, context } = this.#state;
     return {
       topic,
       partition,
       config,
-      origin,
+      origin: source.origin,
       leaderEpoch,
       baseOffset: this.#queue.endOffset,
       nowMs: context.world.clock.nowMs(),
       realNowMs: context.world.clock.realNowMs?.(),
-      turns: context.inflationBudget,
+      turns: context.turnBudget,
     };
   }
 
-  /** Queues a validated batch, or the error result. */
-  #enqueue(
-    request: AppendRequest,
-    { valid, nowMs }: { readonly valid: ValidBatch | InvalidBatch; readonly nowMs: number },
-    done: (result: AppendResult) => void,
-  ): void {
-    const state = this.#state;
-    if (!valid.valid) {
-      this.#queue.push(undefined, { result: this.#rejected(valid), done });
-      return;
+  /** Also an append without a batch to write is queued, so that the results keep their order. */
+  #enqueue(append: Append, outcome: ValidBatch | InvalidBatch, nowMs: number): void {
+    append.logStartOffset = this.#state.logStartOffset;
+    if (!outcome.valid) reject(append, outcome);
+    else if (this.#checkProducer(append, outcome.bytes)) {
+      append.bytes = outcome.bytes;
+      if (outcome.isConverted) append.owner = undefined;
+      append.baseOffset = this.#queue.endOffset;
+      append.lastOffset = outcome.lastOffset;
+      append.sizeInBytes = outcome.bytes.length;
+      append.maxTimestamp = outcome.maxTimestamp;
+      append.logAppendTimeMs = outcome.logAppendTimeMs;
+      append.appendedMs = nowMs;
     }
-    const baseOffset = this.#queue.endOffset;
-    let change: ProducerStateUpdate | undefined;
-    if (recordBatch.producerId(valid.bytes, 0) >= 0) {
-      const decision = state.producers.check(valid.bytes, 0, baseOffset, request);
-      if (decision.kind !== "accepted") {
-        const result =
-          decision.kind === "duplicate"
-            ? duplicate(decision.batch, state.logStartOffset)
-            : refusedAppendResult(decision.rejection.error, state.logStartOffset);
-        this.#queue.push(undefined, { result, done });
-        return;
-      }
-      change = decision.change;
+    this.#queue.push(append);
+  }
+
+  /** Returns whether the batch is to be written. Otherwise it is rejected, or a duplicate with the original's result. */
+  #checkProducer(append: Append, bytes: Buffer): boolean {
+    if (recordBatch.producerId(bytes, 0) < 0) return true;
+    const decision = this.#state.producers.check(bytes, 0, this.#queue.endOffset, append.source);
+    if (decision.kind === "accepted") append.change = decision.change;
+    else if (decision.kind === "rejected") append.refuse(decision.rejection.error, append.logStartOffset);
+    else {
+      append.baseOffset = decision.batch.lastOffset - decision.batch.offsetDelta;
+      append.lastOffset = decision.batch.lastOffset;
+      append.logAppendTimeMs = decision.batch.timestamp;
     }
-    const owner = valid.isConverted ? undefined : request.owner;
-    owner?.retain();
-    const batch = {
-      bytes: valid.bytes,
-      owner,
-      baseOffset,
-      lastOffset: valid.lastOffset,
-      sizeInBytes: valid.bytes.length,
-      maxTimestamp: valid.maxTimestamp,
-      leaderEpoch: request.leaderEpoch,
-      appendedMs: nowMs,
-      change,
-    };
-    this.#queue.push(batch, { result: appended(batch, valid.logAppendTimeMs, state.logStartOffset), done });
+    return decision.kind === "accepted";
   }
 
   /**
@@ -186,24 +173,25 @@ export class PartitionLogAppender {
    * records are not parsed, but each batch's frame and CRC are checked, and offsets must increase from the end of the
    * log. If any batch is invalid, nothing is appended (INVALID_RECORD, CORRUPT_MESSAGE).
    */
-  appendAtOffsets(request: AppendAtOffsetsRequest, done: (result: AppendResult) => void): void {
+  appendAtOffsets({ records, owner }: AppendAtOffsetsRequest, done: (result: AppendResult) => void): void {
     this.#waiting?.refuseAll();
-    const refused = this.#refusal();
-    const nowMs = this.#state.context.world.clock.nowMs();
-    const batches = refused === 0 ? validateBatchesWithOffsets(request, this.#queue.endOffset, nowMs) : refused;
-    if (typeof batches === "number") {
-      this.#queue.push(undefined, { result: refusedAppendResult(batches), done });
-      return;
-    }
-    const first = batches[0]?.baseOffset ?? -1;
-    const last = batches.at(-1)?.lastOffset ?? -1;
-    const location = { baseOffset: first, lastOffset: last, sizeInBytes: request.records.length };
-    const result = { result: appended(location, -1, this.#state.logStartOffset), done };
-    if (batches.length === 0) this.#queue.push(undefined, result);
-    for (const [index, batch] of batches.entries()) {
-      request.owner?.retain();
-      this.#queue.push(batch, index === batches.length - 1 ? result : undefined);
-    }
+    const { logStartOffset, context } = this.#state;
+    const source: AppendSource = {
+      owner,
+      origin: "replication",
+      done(append) {
+        if (append !== appends.at(-1)) return;
+        const whole = { ...append.result, baseOffset: appends[0]?.baseOffset ?? -1, sizeInBytes: records.length };
+        done(append.error === 0 ? { ...whole, logStartOffset } : refusedAppendResult(append.error));
+      },
+    };
+    const checked =
+      this.#refusal() ||
+      validateBatchesWithOffsets(records, source, this.#queue.endOffset, context.world.clock.nowMs());
+    const appends = typeof checked === "number" ? [] : checked;
+    if (appends.length === 0)
+      appends.push(new Append(records, -1, source, undefined).refuse(typeof checked === "number" ? checked : 0));
+    for (const append of appends) this.#queue.push(append);
   }
 
   /** Returns the error for new appends; 0 if they are accepted. */
@@ -224,37 +212,12 @@ export class PartitionLogAppender {
     const epoch = recordBatch.producerEpoch(records, 0);
     producers.refuse(recordBatch.producerId(records, 0), epoch, recordBatch.baseSequence(records, 0));
   }
-
-  #rejected(invalid: InvalidBatch): AppendResult {
-    const { error, errorMessage, recordErrors } = invalid;
-    const isAboutBytes =
-      error === errorCode.CORRUPT_MESSAGE ||
-      error === errorCode.MESSAGE_TOO_LARGE ||
-      error === errorCode.RECORD_LIST_TOO_LARGE;
-    const logStartOffset = isAboutBytes ? -1 : this.#state.logStartOffset;
-    return { ...refusedAppendResult(error, logStartOffset), errorMessage, recordErrors };
-  }
 }
 
-function appended(
-  { baseOffset, lastOffset, sizeInBytes }: Pick<AppendResult, "baseOffset" | "lastOffset" | "sizeInBytes">,
-  logAppendTimeMs: number,
-  logStartOffset: number,
-): AppendResult {
-  return {
-    error: 0,
-    errorMessage: null,
-    baseOffset,
-    lastOffset,
-    sizeInBytes,
-    logAppendTimeMs,
-    logStartOffset,
-    recordErrors: [],
-  };
-}
-
-/** Returns the result of the original append; its append time is the batch's timestamp. */
-function duplicate(batch: ProducerBatch, logStartOffset: number): AppendResult {
-  const baseOffset = batch.lastOffset - batch.offsetDelta;
-  return appended({ baseOffset, lastOffset: batch.lastOffset, sizeInBytes: 0 }, batch.timestamp, logStartOffset);
+function reject(append: Append, { error, errorMessage, recordErrors }: InvalidBatch): void {
+  const isAboutBytes =
+    error === errorCode.CORRUPT_MESSAGE ||
+    error === errorCode.MESSAGE_TOO_LARGE ||
+    error === errorCode.RECORD_LIST_TOO_LARGE;
+  append.refuse(error, isAboutBytes ? -1 : append.logStartOffset, errorMessage).recordErrors = recordErrors;
 }

@@ -6,10 +6,11 @@ import { createSimulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
 import { compression, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import fc from "fast-check";
-import { DecompressionBudget } from "../long-work/decompression-budget.ts";
 import { MemoryBudget } from "../long-work/memory-budget.ts";
+import { TurnBudget } from "../long-work/turn-budget.ts";
 import { buildTestBatch, createCollectingLogger, createFrozenClock, smallTestLogConfig, TestLog } from "../test-log.ts";
 import { BatchThreads } from "../threads/batch-threads.ts";
+import { singleAppend } from "./append.ts";
 import { LargeBatchValidation } from "./large-batch-validation.ts";
 import { DeferredAppendQueue } from "./waiting-appends.ts";
 
@@ -100,7 +101,7 @@ test("appends beyond the wait queue's limit are rejected in order, and a new pro
 
 test("partitions share the time for decompression fairly", async () => {
   const { clock, runTurns } = createFrozenClock();
-  const turns = new DecompressionBudget(clock);
+  const turns = new TurnBudget(clock);
   const seen: string[] = [];
   const left = { a: 3, b: 3 };
   const resume = (name: "a" | "b") => (): void => {
@@ -256,7 +257,7 @@ test("MemoryBudget grants requests in order, and grants an oversized request whe
 for (const isGranted of [false, true]) {
   test(`an append that fails ${isGranted ? "after memory was granted" : "while waiting for memory"} leaks no decompression memory`, async () => {
     const { clock, runTurns } = createFrozenClock();
-    const turns = new DecompressionBudget(clock);
+    const turns = new TurnBudget(clock);
     const { memory } = turns;
     const pool = createBufferPool({ bytesMax: 1 << 24 });
     const results: number[] = [];
@@ -280,7 +281,7 @@ for (const isGranted of [false, true]) {
         logger: createCollectingLogger([]),
       },
       {
-        append: ({ records }) => {
+        validate: ({ records }) => {
           const validation = new LargeBatchValidation(records, {
             takeMemory: (sizeInBytes) => pool.take(sizeInBytes),
             releaseReserved: (bytes) => memory.release(bytes),
@@ -289,12 +290,13 @@ for (const isGranted of [false, true]) {
           return { work: validation.run(), finish: () => results.push(0) };
         },
         noteRefused: () => {},
-        refuse: (_done, error) => results.push(error),
+        queueRefused: ({ error }) => results.push(error),
       },
     );
     const before = 60 << 20;
     memory.take(before, () => {});
-    waiting.take({ records: bomb("a"), owner: undefined, leaderEpoch: 0, origin: "client" }, () => {});
+    waiting.take(singleAppend({ records: bomb("a"), owner: undefined, leaderEpoch: 0, origin: "client" }, () => {}));
+    await runTurns();
     assert.strictEqual(memory.takenBytes, before);
     if (isGranted) memory.release(before);
     waiting.refuseAll();

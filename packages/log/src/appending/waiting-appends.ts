@@ -1,20 +1,19 @@
 /**
- * A partition's appends that wait to be validated: for a turn of the event loop that may still decompress
- * (decompression-budget.ts), for a worker thread, or for the long batch before them.
+ * A partition's appends that wait to be validated: for a turn of the event loop that has time for them
+ * (turn-budget.ts), for a worker thread, or for the long batch before them.
  *
  * Invariant: a partition's appends are validated in the order in which they arrived, compressed or not; each is
  * validated or refused once.
  */
 import type { Logger } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
-import { recordBatchHeaderBytes } from "@samsa/protocol/records";
+import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import { isCompressedBatch } from "../batches/batch-decompression.ts";
 import { type IncrementalWorkContext, IncrementalWorkRunner } from "../batches/incremental-work-runner.ts";
 import type { IncrementalWork } from "../batches/large-batch.ts";
 import { formatErrorWithStack } from "../files/storage-error.ts";
-import type { DecompressionBudget } from "../long-work/decompression-budget.ts";
-import type { AppendRequest, AppendResult } from "../partition-log-api.ts";
-import type { BatchSummary } from "../threads/batch-program.ts";
+import { largeRequestBytes, type TurnBudget } from "../long-work/turn-budget.ts";
+import type { Append } from "./append.ts";
 import { type InvalidBatch, invalidBatchResult, type ValidBatch } from "./append-validation.ts";
 
 /**
@@ -38,36 +37,35 @@ interface Tools extends IncrementalWorkContext {
 
 const refused = invalidBatchResult(errorCode.KAFKA_STORAGE_ERROR);
 
-type Done = (result: AppendResult) => void;
-
-interface WaitingAppend {
-  /** Undefined if too many bytes were already waiting. */
-  readonly request: AppendRequest | undefined;
-  readonly done: Done;
-  isOnThread: boolean;
-  summary: BatchSummary | undefined;
-}
-
 interface WaitingAppendsActions {
   /** Validates and queues a batch. Returns the remaining work if that would take too long; else undefined. */
-  append(request: AppendRequest, done: Done, summary?: BatchSummary): DeferredAppend | undefined;
+  validate(append: Append): DeferredAppend | undefined;
   /** Called for each waiting batch that is refused, because its producer will retry it. */
   noteRefused(records: Buffer): void;
-  /** Fails an append with an error. */
-  refuse(done: Done, error: number): void;
+  queueRefused(append: Append): void;
 }
 
-/** Returns whether an append must wait for a later turn: it is compressed, and this turn has decompressed enough. */
-export function mustDeferAppend({ records }: AppendRequest, turns: DecompressionBudget): boolean {
-  return turns.isSpent && records.length >= recordBatchHeaderBytes && isCompressedBatch(records);
+/**
+ * Returns whether an append must wait for a later turn. That of a small request only does if it must be decompressed,
+ * and small requests have had their own time in this turn.
+ */
+export function mustDeferAppend({ records, requestBytes, summary }: Append, turns: TurnBudget): boolean {
+  if (!turns.isSpent) return false;
+  if (requestBytes >= largeRequestBytes) return true;
+  const mustDecompress =
+    summary === undefined && records.length >= recordBatchHeaderBytes && isCompressedBatch(records);
+  return mustDecompress && turns.isOverspent;
 }
 
 /** The waiting appends of one partition. Created when the first one has to wait. */
 export class DeferredAppendQueue {
   readonly #tools: Tools;
   readonly #actions: WaitingAppendsActions;
-  #waiting: WaitingAppend[] = [];
+  /** Those with an error were refused because too many bytes were waiting. */
+  #waiting: Append[] = [];
   #waitingBytes = 0;
+  /** The transaction markers among them. */
+  readonly #markers: Append[] = [];
   /** The validation of the first waiting append. */
   #inProgress: IncrementalWorkRunner<Outcome> | undefined;
   #unfinished = 0;
@@ -84,61 +82,57 @@ export class DeferredAppendQueue {
     return this.#waiting.length === 0;
   }
 
-  take(request: AppendRequest, done: Done): void {
-    if (this.#waiting.length === 0 && !mustDeferAppend(request, this.#tools.turns)) {
-      const left = this.#actions.append(request, done);
-      if (left !== undefined) this.begin(request, done, left);
-      return;
-    }
-    this.#wait(request, done);
-    if (this.#waiting.length === 1) this.#tools.turns.wait(this.#resume);
+  hasMarkerOf(producerId: number): boolean {
+    return this.#markers.some(({ records }) => recordBatch.producerId(records, 0) === producerId);
+  }
+
+  take(append: Append): void {
+    this.#wait(append);
+    if (this.#waiting.length === 1) this.#tools.turns.wait(this.#resume, append.requestBytes);
   }
 
   /** Threads validate a partition's batches concurrently. Each gets its offsets when it is the first in the queue. */
-  takeForThread(request: AppendRequest, done: Done): void {
-    const append = this.#wait(request, done);
-    if (append.request === undefined) return;
-    append.isOnThread = true;
-    this.#beginWork(request);
-    this.#tools.batchThreads.validate(request.records, (summary) => {
-      append.isOnThread = false;
+  takeForThread(append: Append): void {
+    this.#wait(append);
+    if (append.error !== errorCode.NONE) return;
+    append.summary = "pending";
+    this.#beginWork(append);
+    this.#tools.batchThreads.validate(append.records, (summary) => {
       append.summary = summary;
       if (this.#waiting[0] === append) this.#advance();
-      this.#endWork(request);
+      this.#endWork(append);
     });
   }
 
   /** For an append that did not have to wait, but whose validation would take too long. */
-  begin(request: AppendRequest, done: Done, left: DeferredAppend): void {
-    this.#wait(request, done);
-    this.#step(left);
+  begin(append: Append, left: DeferredAppend): void {
+    this.#wait(append);
+    this.#step(append, left);
   }
 
-  #wait(request: AppendRequest, done: Done): WaitingAppend {
-    const isFull = this.#waitingBytes >= waitingBytesMax;
-    if (isFull) {
-      this.#actions.noteRefused(request.records);
-    } else {
-      request.owner?.retain();
-      this.#waitingBytes += request.records.length;
+  #wait(append: Append): void {
+    if (this.#waitingBytes >= waitingBytesMax) {
+      this.#actions.noteRefused(append.records);
+      append.refuse(errorCode.KAFKA_STORAGE_ERROR);
     }
-    const append = { request: isFull ? undefined : request, done, isOnThread: false, summary: undefined };
+    append.source.owner?.retain();
+    this.#waitingBytes += append.records.length;
     this.#waiting.push(append);
-    return append;
+    if (append.source.origin === "coordinator" && recordBatch.isControl(append.records, 0)) this.#markers.push(append);
   }
 
   /** The work reads the batch until it ends, even if the append has been refused meanwhile. */
-  #beginWork(request: AppendRequest | undefined): void {
-    request?.owner?.retain();
+  #beginWork({ source }: Append): void {
+    source.owner?.retain();
     this.#unfinished++;
   }
 
-  #endWork(request: AppendRequest | undefined): void {
-    request?.owner?.release();
+  #endWork({ source }: Append): void {
+    source.owner?.release();
     if (--this.#unfinished === 0 && this.#idle.length > 0) for (const resolve of this.#idle.splice(0)) resolve();
   }
 
-  /** Validates waiting batches until this turn has decompressed enough. */
+  /** Validates waiting batches while this turn has time. */
   #advance(): void {
     if (this.#isAdvancing) return;
     this.#isAdvancing = true;
@@ -151,24 +145,22 @@ export class DeferredAppendQueue {
 
   /** Returns false if the batch must wait for a later turn or for its thread. */
   #validateFirst(): boolean {
-    const { request, done, isOnThread, summary } = this.#waiting[0] as WaitingAppend;
-    if (isOnThread) return false;
-    if (request !== undefined && summary === undefined && mustDeferAppend(request, this.#tools.turns)) {
-      this.#tools.turns.wait(this.#resume);
-      return false;
-    }
+    const append = this.#waiting[0] as Append;
+    if (append.summary === "pending") return false;
     let left: DeferredAppend | undefined;
-    if (request === undefined) this.#actions.refuse(done, errorCode.KAFKA_STORAGE_ERROR);
-    else left = this.#actions.append(request, done, summary);
+    if (append.error !== errorCode.NONE) this.#actions.queueRefused(append);
+    else if (mustDeferAppend(append, this.#tools.turns)) {
+      this.#tools.turns.wait(this.#resume, append.requestBytes);
+      return false;
+    } else left = this.#actions.validate(append);
     if (left === undefined) this.#leave();
-    else this.#step(left);
+    else this.#step(append, left);
     return true;
   }
 
   /** Continues the first append step by step. */
-  #step({ work, finish }: DeferredAppend): void {
-    const request = this.#waiting[0]?.request;
-    this.#beginWork(request);
+  #step(append: Append, { work, finish }: DeferredAppend): void {
+    this.#beginWork(append);
     const ended = (outcome: Outcome): void => {
       if (this.#inProgress === runner) {
         this.#inProgress = undefined;
@@ -176,7 +168,7 @@ export class DeferredAppendQueue {
         this.#leave();
         this.#advance();
       }
-      this.#endWork(request);
+      this.#endWork(append);
     };
     const runner = new IncrementalWorkRunner<Outcome>(this.#tools, work, {
       ended,
@@ -193,9 +185,10 @@ export class DeferredAppendQueue {
 
   /** Removes the first append. */
   #leave(): void {
-    const request = this.#waiting.shift()?.request;
-    this.#waitingBytes -= request?.records.length ?? 0;
-    request?.owner?.release();
+    const append = this.#waiting.shift() as Append;
+    if (append === this.#markers[0]) this.#markers.shift();
+    this.#waitingBytes -= append.records.length;
+    append.source.owner?.release();
   }
 
   /** Refuses all waiting appends. `error` must be retriable, so that the producers send their batches again. */
@@ -203,9 +196,9 @@ export class DeferredAppendQueue {
     this.#inProgress?.abandon(refused);
     this.#inProgress = undefined;
     while (this.#waiting.length > 0) {
-      const { request, done } = this.#waiting[0] as WaitingAppend;
-      if (request !== undefined) this.#actions.noteRefused(request.records);
-      this.#actions.refuse(done, error);
+      const append = this.#waiting[0] as Append;
+      this.#actions.noteRefused(append.records);
+      this.#actions.queueRefused(append.refuse(error));
       this.#leave();
     }
   }

@@ -1,12 +1,12 @@
 /**
- * Runs work that yields, within the limits of each event loop turn (decompression-budget.ts): validating appends, searching
+ * Runs work that yields, within the limits of each event loop turn (turn-budget.ts): validating appends, searching
  * and compacting stored batches.
  *
  * Invariant: work ends exactly once, even if it is abandoned; a buffer that a pool thread reads is kept until the
  * thread is done.
  */
 import type { Clock } from "@samsa/env";
-import type { DecompressionBudget } from "../long-work/decompression-budget.ts";
+import type { TurnBudget } from "../long-work/turn-budget.ts";
 import type { StorageContext } from "../storage-context.ts";
 import { decompressedBatchBytesMax } from "./batch-decompression.ts";
 import {
@@ -22,7 +22,7 @@ import {
 
 export interface IncrementalWorkContext extends OtherThreads {
   readonly clock: Clock;
-  readonly turns: DecompressionBudget;
+  readonly turns: TurnBudget;
 }
 
 interface PausingWorkEnd<T> {
@@ -111,10 +111,10 @@ export class IncrementalWorkRunner<T> {
 }
 
 /** Returns memory tools that respect the node's limits. */
-export function createMemoryAllocator({ pool, inflationBudget }: StorageContext): MemoryAllocator {
+export function createMemoryAllocator({ pool, turnBudget }: StorageContext): MemoryAllocator {
   return {
     takeMemory: (sizeInBytes) => pool.take(sizeInBytes),
-    releaseReserved: (bytes) => inflationBudget.memory.release(bytes),
+    releaseReserved: (bytes) => turnBudget.memory.release(bytes),
   };
 }
 
@@ -123,7 +123,7 @@ export function processLargeBatch<T>(
   context: StorageContext,
   work: (memory: LargeBatchMemory) => IncrementalWork<T>,
 ): Promise<T> {
-  const { world, batchThreads, inflationBudget: turns } = context;
+  const { world, batchThreads, turnBudget: turns } = context;
   const memory = new LargeBatchMemory(createMemoryAllocator(context), decompressedBatchBytesMax);
   function* withMemory(): IncrementalWork<T | Promise<T>> {
     try {

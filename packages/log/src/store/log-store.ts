@@ -26,7 +26,7 @@ import { partitionDirectoryName, remoteIndexCacheDirectoryName, strayDirectoryNa
 import { statWithLatencyGuard } from "../files/latency-guarded-files.ts";
 import { LogDirectoryError } from "../files/meta-properties.ts";
 import type { LogConfig } from "../log-config.ts";
-import { DecompressionBudget } from "../long-work/decompression-budget.ts";
+import { TurnBudget } from "../long-work/turn-budget.ts";
 import { recoverFutureLogs } from "../moving/future-logs.ts";
 import type { DirectoryAssigner } from "../moving/replica-move.ts";
 import { ReplicaMover } from "../moving/replica-moves.ts";
@@ -251,7 +251,7 @@ export class LogStore {
       fileCache: new OpenFileCache(world.files, limits),
       indexCache: new IndexCache({ bytesMax: scaledBudget(world, limits.indexCacheBytesMax) }),
       tailCache: new TailCache(options.pool, { bytesMax: scaledBudget(world, limits.tailCacheBytesMax) }),
-      inflationBudget: new DecompressionBudget(world.clock, world.memoryScale),
+      turnBudget: new TurnBudget(world.clock, world.memoryScale),
       batchThreads: new BatchThreads(world),
       writeTurns: new AppendCoalescer(world.clock),
       producerBudget,

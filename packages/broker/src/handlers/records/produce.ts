@@ -8,7 +8,8 @@
  * The first records of a transaction in a partition wait until its coordinator has verified or added the partition
  * (`produce-verification.ts`). Those of a durable producer are synced if no other replica has them.
  */
-import { type AppendResult, refusedAppendResult } from "@samsa/log";
+import type { SharedBuffer } from "@samsa/env";
+import { Append, type AppendSource, type RecordError } from "@samsa/log";
 import { errorByCode, errorCode, zeroUuid } from "@samsa/protocol";
 import {
   type ProduceRequest,
@@ -16,7 +17,11 @@ import {
   type ProduceRequestTopicProduceData,
   produceRequest,
 } from "@samsa/protocol/messages/produce-request";
-import { type ProduceResponse, produceResponse } from "@samsa/protocol/messages/produce-response";
+import {
+  type ProduceResponse,
+  type ProduceResponseBatchIndexAndErrorMessage,
+  produceResponse,
+} from "@samsa/protocol/messages/produce-response";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { isLeaderMoving } from "../../partitions/leader-move.ts";
@@ -53,27 +58,27 @@ export const produceHandler = defineHandler({
   },
 });
 
-interface PartitionOutcome {
-  readonly partition: HostedPartition | undefined;
-  readonly result: AppendResult;
-}
-
-interface TopicOutcome {
-  readonly topic: ProduceRequestTopicProduceData;
-  readonly partitions: (PartitionOutcome | undefined)[];
-}
+/** The tag is undefined if the partition is not hosted here. */
+type PartitionAppend = Append<HostedPartition | undefined>;
 
 interface WaitingAppend extends RecordsAwaitingVerification {
-  readonly outcome: TopicOutcome;
+  /** The appends of its topic, and its place among them. */
+  readonly appends: PartitionAppend[];
   readonly at: number;
   readonly data: ProduceRequestPartitionProduceData;
 }
 
+const noRecords = Buffer.alloc(0);
+
 /** The appends of one request; it responds when all are done. */
-class ProduceOperation {
+class ProduceOperation implements AppendSource<HostedPartition | undefined> {
+  readonly origin = "client";
+  readonly owner: SharedBuffer;
+  readonly transactionVersion: number;
   readonly #exchange: RequestResponseExchange<ProduceRequest, ProduceResponse>;
   readonly #services: NodeServices;
-  readonly #outcomes: TopicOutcome[] = [];
+  /** By topic and partition, in the order of the request. */
+  readonly #appends: PartitionAppend[][] = [];
   /**
    * Records of a transaction without a transactional id, or with one for which the client is not authorized: the whole
    * request is refused.
@@ -85,10 +90,14 @@ class ProduceOperation {
   #pending = 1;
   /** Undefined if no append waits for other replicas. */
   #replication: DelayedProduce | undefined;
+  /** The appends that began while their leader was moving; usually undefined. */
+  #moving: Set<PartitionAppend> | undefined;
 
   constructor(exchange: RequestResponseExchange<ProduceRequest, ProduceResponse>, services: NodeServices) {
     this.#exchange = exchange;
     this.#services = services;
+    this.owner = exchange.frame;
+    this.transactionVersion = transactionVersionForProduceVersion(exchange.version);
     const { request, connection } = exchange;
     const { transactionalId: name } = request;
     const mayWrite = name !== null && connection.allows("WRITE", { type: "TRANSACTIONAL_ID", name });
@@ -99,36 +108,34 @@ class ProduceOperation {
 
   begin(): Promise<void> | undefined {
     for (const topic of this.#exchange.request.topicData) {
-      const outcome: TopicOutcome = { topic, partitions: new Array(topic.partitionData.length) };
-      this.#outcomes.push(outcome);
+      const appends = new Array<PartitionAppend>(topic.partitionData.length);
+      this.#appends.push(appends);
       const name = this.#topicName(topic);
       const error = this.#authorizationError(name);
-      for (const [at, data] of topic.partitionData.entries()) {
-        if (error === errorCode.NONE) this.#append(outcome, at, name, data);
-        else outcome.partitions[at] = { partition: undefined, result: refusedAppendResult(error) };
+      for (let at = 0; at < appends.length; at++) {
+        const data = topic.partitionData[at] as ProduceRequestPartitionProduceData;
+        if (error === errorCode.NONE) this.#append(appends, at, name, data, false);
+        else appends[at] = this.#newAppend(undefined, data).refuse(error);
       }
     }
     if (this.#unadmitted !== undefined) return this.#admit(this.#unadmitted);
-    this.#done();
+    this.#countDone();
     return undefined;
   }
 
   async #admit(waiting: readonly WaitingAppend[]): Promise<void> {
-    const exchange = this.#exchange;
-    const services = this.#services;
-    const refusalOf = await verifyTransactionalRecords(exchange, services, waiting);
-    for (const { outcome, at, topic, data } of waiting) {
+    const refusalOf = await verifyTransactionalRecords(this.#exchange, this.#services, waiting);
+    for (const { appends, at, topic, data } of waiting) {
       const refusal = refusalOf(topic, data.index);
       if (refusal === undefined) {
-        this.#append(outcome, at, topic, data, { isAdmitted: true });
+        this.#append(appends, at, topic, data, true);
         continue;
       }
-      const partition = services.partitions.get(topic, data.index);
-      const result = { ...refusedAppendResult(refusal.error), errorMessage: refusal.message };
-      outcome.partitions[at] = { partition, result };
+      const partition = this.#services.partitions.get(topic, data.index);
+      appends[at] = this.#newAppend(partition, data).refuse(refusal.error, -1, refusal.message);
       noteRefused(partition, data.records, refusal.error);
     }
-    this.#done();
+    this.#countDone();
   }
 
   #topicName({ name, topicId }: ProduceRequestTopicProduceData): string {
@@ -143,40 +150,50 @@ class ProduceOperation {
     return isPermitted ? errorCode.NONE : errorCode.TOPIC_AUTHORIZATION_FAILED;
   }
 
+  #newAppend(partition: HostedPartition | undefined, { records }: ProduceRequestPartitionProduceData): PartitionAppend {
+    return new Append(records ?? noRecords, partition?.leaderEpoch ?? -1, this, partition);
+  }
+
   #append(
-    outcome: TopicOutcome,
+    appends: PartitionAppend[],
     at: number,
     topic: string,
     data: ProduceRequestPartitionProduceData,
-    { isAdmitted }: { readonly isAdmitted: boolean } = { isAdmitted: false },
+    isAdmitted: boolean,
   ): void {
     const partition = this.#services.partitions.get(topic, data.index);
+    const append = this.#newAppend(partition, data);
+    appends[at] = append;
     const error = this.#refusal(partition, topic, data);
-    if (error !== errorCode.NONE || partition === undefined || data.records === null) {
-      const logStartOffset = error === errorCode.NOT_ENOUGH_REPLICAS ? (partition?.log.logStartOffset ?? -1) : -1;
-      outcome.partitions[at] = { partition, result: refusedAppendResult(error, logStartOffset) };
+    if (error !== errorCode.NONE || partition === undefined) {
+      append.refuse(error, error === errorCode.NOT_ENOUGH_REPLICAS ? partition?.log.logStartOffset : -1);
       noteRefused(partition, data.records, error);
       return;
     }
-    if (!isAdmitted && needsTransactionVerification(this.#services, partition, data.records)) {
+    if (!isAdmitted && needsTransactionVerification(this.#services, partition, append.records)) {
       this.#unadmitted ??= [];
-      this.#unadmitted.push({ outcome, at, topic, data, partition: data.index, records: data.records });
+      this.#unadmitted.push({ appends, at, topic, data, partition: data.index, records: append.records });
       return;
     }
     this.#pending++;
-    const { frame, version } = this.#exchange;
-    const transactionVersion = transactionVersionForProduceVersion(version);
-    const needsCommit = this.#needsCommit(partition);
-    const wasMoving = this.#wouldLoseRecords(partition);
-    partition.append({ records: data.records, owner: frame, origin: "client", transactionVersion }, (result) => {
-      outcome.partitions[at] = { partition, result };
-      // A move may have advanced during the append, or ended this leadership.
-      const needsWait = needsCommit || (wasMoving && !partition.isLeader) || this.#wouldLoseRecords(partition);
-      const isWaitedFor = needsWait && result.error === errorCode.NONE;
-      if (!needsWait && result.error === errorCode.NONE) partition.acknowledgedEndOffset = result.lastOffset + 1;
-      if (isWaitedFor && partition.log.highWatermark <= result.lastOffset) this.#awaitReplicas(partition, outcome, at);
-      else this.#committed(partition, outcome, at, result);
-    });
+    if (this.#wouldLoseRecords(partition)) this.#moving = (this.#moving ?? new Set()).add(append);
+    partition.log.submit(append);
+  }
+
+  /** This node's log has the records, or has refused them. */
+  done(append: PartitionAppend): void {
+    const partition = append.tag as HostedPartition;
+    partition.appended(append, append.records.length);
+    if (append.error !== errorCode.NONE) {
+      this.#countDone();
+      return;
+    }
+    // A move may have advanced during the append, or ended this leadership.
+    const hasMoved = this.#moving?.has(append) === true && !partition.isLeader;
+    const needsWait = this.#needsCommit(partition) || hasMoved || this.#wouldLoseRecords(partition);
+    if (!needsWait) partition.acknowledgedEndOffset = append.lastOffset + 1;
+    if (needsWait && partition.log.highWatermark <= append.lastOffset) this.#awaitReplicas(partition, append);
+    else this.#committed(partition, append);
   }
 
   /** A coordinator that outlives a power failure of this node would commit the rest of a transaction. */
@@ -186,16 +203,16 @@ class ProduceOperation {
     return transactionalId !== null && !this.#services.transactions.isSyncedAtCommit(transactionalId, partition);
   }
 
-  #committed(partition: HostedPartition, outcome: TopicOutcome, at: number, result: AppendResult): void {
-    const isReliedOn = this.#isReliedOn(partition) && result.error === errorCode.NONE;
-    if (!isReliedOn || !needsSync(partition, result.lastOffset + 1)) {
-      this.#done();
-      return;
-    }
+  #committed(partition: HostedPartition, append: PartitionAppend): void {
+    if (this.#isReliedOn(partition) && needsSync(partition, append.lastOffset + 1)) this.#awaitSync(partition, append);
+    else this.#countDone();
+  }
+
+  #awaitSync(partition: HostedPartition, append: PartitionAppend): void {
     this.#exchange.waitsForOthers();
-    syncOnlyCopy(partition, result.lastOffset + 1, (error) => {
-      if (error !== errorCode.NONE) outcome.partitions[at] = { partition, result: { ...result, error } };
-      this.#done();
+    syncOnlyCopy(partition, append.lastOffset + 1, (error) => {
+      append.error = error;
+      this.#countDone();
     });
   }
 
@@ -212,23 +229,22 @@ class ProduceOperation {
   }
 
   /** Waits until the other replicas have the records. */
-  #awaitReplicas(partition: HostedPartition, outcome: TopicOutcome, at: number): void {
+  #awaitReplicas(partition: HostedPartition, append: PartitionAppend): void {
     this.#exchange.waitsForOthers();
     this.#replication ??= new DelayedProduce(this.#services.world.clock, this.#exchange.request.timeoutMs);
-    const result = outcome.partitions[at]?.result ?? refusedAppendResult(errorCode.UNKNOWN_SERVER_ERROR);
     const ended = (error: number): void => {
       // Records that are in the log keep their offsets in the response, even if the write counts as failed.
-      const committed = error === errorCode.NONE ? result : { ...result, error };
-      if (error !== errorCode.NONE) outcome.partitions[at] = { partition, result: committed };
-      this.#committed(partition, outcome, at, committed);
+      append.error = error;
+      if (error === errorCode.NONE) this.#committed(partition, append);
+      else this.#countDone();
     };
-    this.#replication.add(partition, result.lastOffset + 1, ended, !this.#needsCommit(partition));
+    this.#replication.add(partition, append.lastOffset + 1, ended, !this.#needsCommit(partition));
   }
 
   #refusal(partition: HostedPartition | undefined, topic: string, data: ProduceRequestPartitionProduceData): number {
     const { acks } = this.#exchange.request;
     const missing = partition === undefined ? this.#missing(topic, data.index) : errorCode.NONE;
-    if (unknownToMetadata.has(missing)) return missing;
+    if (missing === errorCode.UNKNOWN_TOPIC_OR_PARTITION || missing === errorCode.UNKNOWN_TOPIC_ID) return missing;
     const recordsError = produceRecordsErrorCode(data.records, this.#exchange.version);
     if (recordsError !== errorCode.NONE) return recordsError;
     if (acks < -1 || acks > 1) return errorCode.INVALID_REQUIRED_ACKS;
@@ -259,7 +275,7 @@ class ProduceOperation {
     return this.#exchange.version >= topicIdVersion;
   }
 
-  #done(): void {
+  #countDone(): void {
     if (--this.#pending > 0) return;
     this.#replication?.end();
     if (this.#exchange.request.acks === 0) this.#finishSilently();
@@ -270,11 +286,11 @@ class ProduceOperation {
 
   #respond(): void {
     const leaders = new CurrentLeaderHints(this.#services, this.#exchange.connection.listenerName);
-    const responses = this.#outcomes.map(({ topic, partitions }) => ({
+    const responses = this.#exchange.request.topicData.map((topic, topicAt) => ({
       name: topic.name,
       topicId: topic.topicId,
-      partitionResponses: partitions.map((outcome, at) =>
-        this.#partitionResponse(topic, topic.partitionData[at], outcome, leaders),
+      partitionResponses: topic.partitionData.map(({ index }, at) =>
+        this.#partitionResponse(topic, index, this.#appends[topicAt]?.[at] as PartitionAppend, leaders),
       ),
     }));
     this.#exchange.respond({ responses, nodeEndpoints: leaders.endpoints });
@@ -282,35 +298,29 @@ class ProduceOperation {
 
   #partitionResponse(
     { name, topicId }: { readonly name: string; readonly topicId: string },
-    data: ProduceRequestPartitionProduceData | undefined,
-    outcome: PartitionOutcome | undefined,
+    index: number,
+    append: PartitionAppend,
     leaders: CurrentLeaderHints,
   ) {
-    const result = outcome?.result ?? refusedAppendResult(errorCode.UNKNOWN_SERVER_ERROR);
-    const moved = this.#exchange.version >= currentLeaderVersion && result.error === errorCode.NOT_LEADER_OR_FOLLOWER;
     const response = {
-      index: data?.index ?? -1,
-      errorCode: result.error,
-      baseOffset: result.baseOffset,
-      logAppendTimeMs: result.logAppendTimeMs,
-      logStartOffset: result.logStartOffset,
-      recordErrors: result.recordErrors.map(({ batchIndex, message }) => ({
-        batchIndex,
-        batchIndexErrorMessage: message,
-      })),
-      errorMessage: result.errorMessage,
+      index,
+      errorCode: append.error,
+      baseOffset: append.baseOffset,
+      logAppendTimeMs: append.logAppendTimeMs,
+      logStartOffset: append.logStartOffset,
+      recordErrors: toResponseErrors(append.recordErrors),
+      errorMessage: append.errorMessage,
     };
     // Object spread is slow in the engine, so it is used only where it is needed, as in Fetch's response.
-    if (!moved) return response;
-    const requested = { topic: name, topicId, partition: response.index };
-    return { ...response, ...leaders.forError(result.error, outcome?.partition, requested) };
+    if (append.error !== errorCode.NOT_LEADER_OR_FOLLOWER || this.#exchange.version < currentLeaderVersion)
+      return response;
+    return { ...response, ...leaders.forError(append.error, append.tag, { topic: name, topicId, partition: index }) };
   }
 
   /** With `acks=0` there is no response; the producer learns of an error when the connection closes. */
   #finishSilently(): void {
-    for (const { topic, partitions } of this.#outcomes) {
-      for (const [at, outcome] of partitions.entries()) {
-        const error = outcome?.result.error ?? errorCode.UNKNOWN_SERVER_ERROR;
+    for (const [topicAt, topic] of this.#exchange.request.topicData.entries()) {
+      for (const [at, { error }] of (this.#appends[topicAt] ?? []).entries()) {
         if (error === errorCode.NONE) continue;
         const name = topic.topicId === zeroUuid ? topic.name : topic.topicId;
         const what = `${name}-${topic.partitionData[at]?.index}: ${errorByCode(error).name}`;
@@ -322,10 +332,12 @@ class ProduceOperation {
   }
 }
 
-const unknownToMetadata: ReadonlySet<number> = new Set([
-  errorCode.UNKNOWN_TOPIC_OR_PARTITION,
-  errorCode.UNKNOWN_TOPIC_ID,
-]);
+const noRecordErrors: ProduceResponseBatchIndexAndErrorMessage[] = [];
+
+function toResponseErrors(errors: readonly RecordError[]): ProduceResponseBatchIndexAndErrorMessage[] {
+  if (errors.length === 0) return noRecordErrors;
+  return errors.map(({ batchIndex, message }) => ({ batchIndex, batchIndexErrorMessage: message }));
+}
 
 /** Upon these errors a producer retries. */
 const passing: ReadonlySet<number> = new Set([
