@@ -12,10 +12,14 @@
  */
 import assert from "node:assert";
 import type { Clock } from "@samsa/env";
+import type { TurnBudget } from "../long-work/turn-budget.ts";
 import { largeAppendBytes } from "../pacing/append-threads.ts";
 
 /** A turn has up to four rounds of deferred work. The page cache takes four times this much in one or two milliseconds. */
 const largeBytesMax = 512 * 1024;
+
+/** The most turns by which a write is postponed. */
+const postponedMax = 3;
 
 export interface CoalescedAppendWriter<Append> {
   writeTurn(appends: Append[]): void;
@@ -31,7 +35,17 @@ export class AppendCoalescer<Append> {
   /** The turn that new writers are added to. */
   #next: 0 | 1 = 0;
   #largeBytes = 0;
+  readonly #budget: TurnBudget | undefined;
+  /** `TurnBudget.totalBytes` at the end of the last turn, and how often the next write was postponed. */
+  #seenBytes = 0;
+  #postponed = 0;
+  readonly #writeNextTurn = (): void => this.#clock.defer(this.#write);
   readonly #write = (): void => {
+    if (this.#postpones()) {
+      // A promise runs after all deferred callbacks of this turn.
+      void Promise.resolve().then(this.#writeNextTurn);
+      return;
+    }
     const turn = this.#turns[this.#next];
     this.#next = this.#next === 0 ? 1 : 0;
     this.#largeBytes = 0;
@@ -40,8 +54,23 @@ export class AppendCoalescer<Append> {
     turn.appends = [];
   };
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, budget?: TurnBudget) {
     this.#clock = clock;
+    this.#budget = budget;
+  }
+
+  /**
+   * A bulk load that is alone is written after a turn without further requests. Those that have arrived during its
+   * validation then share its writes, which cost more than the validation.
+   */
+  #postpones(): boolean {
+    const budget = this.#budget;
+    if (budget === undefined) return false;
+    const hasGrown = budget.totalBytes > this.#seenBytes;
+    this.#seenBytes = budget.totalBytes;
+    const postpones = hasGrown && !budget.isShared && !budget.isSpent && this.#postponed < postponedMax;
+    this.#postponed = postpones ? this.#postponed + 1 : 0;
+    return postpones;
   }
 
   /** Returns the writer's slot, which is valid until the writer is called back. */

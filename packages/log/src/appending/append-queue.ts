@@ -284,7 +284,8 @@ export class AppendQueue implements CoalescedAppendWriter<Append> {
 
   /** Takes the disk space for the group's batches, and returns them. Throws `FileSystemError`. */
   #reserve(group: readonly Append[], bytes: number): Buffer[] {
-    const parts = (group.every(hasBatch) ? group : group.filter(hasBatch)).map(bytesOf);
+    const parts: Buffer[] = [];
+    for (const append of group) if (hasBatch(append)) parts.push(append.bytes);
     const { reserve } = this.#state.context;
     const areMarkers = !reserve.hasRoomFor(bytes) && parts.every((part) => recordBatch.isControl(part, 0));
     reserve.take(bytes, this.#state, areMarkers);
@@ -429,7 +430,6 @@ export class AppendQueue implements CoalescedAppendWriter<Append> {
 }
 
 const hasBatch = (append: Append): boolean => append.sizeInBytes > 0;
-const bytesOf = (append: Append): Buffer => append.bytes;
 
 function sizeOf(appends: readonly Append[]): number {
   let bytes = 0;

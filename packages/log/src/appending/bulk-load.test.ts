@@ -90,6 +90,23 @@ test("after a write has stalled, the slow write of a bulk load leaves the event 
   assert.deepStrictEqual(completed, ["small", "large", "slow"]);
 });
 
+test("the requests of a bulk load that arrive in consecutive turns share their writes, unless small requests append", async (context) => {
+  const { t, logs, context: storage, request } = await openLogs(4);
+  const writes = context.mock.method(storage.writeback, "wrote");
+  const nextTurn = () => new Promise<void>((resolve) => t.world.clock.defer(resolve));
+  const writesOf = async (turns: number): Promise<number> => {
+    writes.mock.resetCalls();
+    const requests: Promise<unknown>[] = [];
+    for (; requests.length < turns; await nextTurn()) requests.push(request("bulk", logs, batchOf(10_000)));
+    await Promise.all(requests);
+    return writes.mock.callCount() / logs.length;
+  };
+  assert.strictEqual(await t.settle(writesOf(3)), 3);
+  storage.turnBudget.totalBytes += 2 ** 30;
+  assert.strictEqual(await t.settle(writesOf(3)), 1);
+  assert((await t.settle(writesOf(40))) >= 5, "an endless load is written, too");
+});
+
 test("a transaction whose marker waits behind a large request is no longer open", async () => {
   const { t, logs, request } = await openLogs(30);
   const log = logs.at(-1)!;

@@ -30,15 +30,16 @@ const inflatedBytesInFlightMax = 64 * 1024 * 1024;
 
 interface WaitingWork {
   readonly resume: () => void;
-  /** A value of `#totalBytes`. */
+  /** A value of `totalBytes`. */
   readonly dueAtBytes: number;
 }
 
 export class TurnBudget {
   /** The memory for batches that are processed in steps. */
   readonly memory: MemoryBudget;
+  /** The bytes of all turns together. */
+  totalBytes = 0;
   readonly #clock: Clock;
-  #totalBytes = 0;
   #aloneFromBytes = 0;
   /** 1 is the whole budget. */
   #spentShare = 0;
@@ -70,17 +71,17 @@ export class TurnBudget {
 
   /** Whether small requests have appended lately. */
   get isShared(): boolean {
-    return this.#totalBytes < this.#aloneFromBytes;
+    return this.totalBytes < this.#aloneFromBytes;
   }
 
   /** Counts the validation and the write of a batch, without its decompression. Those of a small request are free. */
   spendForAppend(batchBytes: number, requestBytes: number): void {
-    if (requestBytes < largeRequestBytes) this.#aloneFromBytes = this.#totalBytes + aloneAfterBytes;
+    if (requestBytes < largeRequestBytes) this.#aloneFromBytes = this.totalBytes + aloneAfterBytes;
     else this.spend(batchBytes, batchMs + batchBytes / batchBytesPerMs);
   }
 
   spend(bytes: number, ms: number): void {
-    this.#totalBytes += bytes;
+    this.totalBytes += bytes;
     this.#spentShare += Math.max(bytes / turnBytesMax, ms / (this.isShared ? turnMsMax : aloneFactor * turnMsMax));
     this.#schedule();
   }
@@ -88,7 +89,7 @@ export class TurnBudget {
   /** Calls `resume` once, in a turn that has time. The work of a smaller request passes that of a larger one. */
   wait(resume: () => void, requestBytes = turnBytesMax): void {
     const waiting = this.#waiting;
-    const work = { resume, dueAtBytes: this.#totalBytes + requestBytes };
+    const work = { resume, dueAtBytes: this.totalBytes + requestBytes };
     const at = waiting.findLastIndex((other) => other.dueAtBytes <= work.dueAtBytes) + 1;
     if (at === waiting.length) waiting.push(work);
     else waiting.splice(at, 0, work);

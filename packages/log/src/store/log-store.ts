@@ -245,15 +245,16 @@ export class LogStore {
   static async open(world: World, options: LogStoreOptions): Promise<LogStore> {
     const limits = { ...defaultLogStoreLimits, ...options.limits };
     const { producerBudget } = options;
+    const turnBudget = new TurnBudget(world.clock, world.memoryScale);
     const shared: SharedStorageContext = {
       world,
       pool: options.pool,
       fileCache: new OpenFileCache(world.files, limits),
       indexCache: new IndexCache({ bytesMax: scaledBudget(world, limits.indexCacheBytesMax) }),
       tailCache: new TailCache(options.pool, { bytesMax: scaledBudget(world, limits.tailCacheBytesMax) }),
-      turnBudget: new TurnBudget(world.clock, world.memoryScale),
+      turnBudget,
       batchThreads: new BatchThreads(world),
-      writeTurns: new AppendCoalescer(world.clock),
+      writeTurns: new AppendCoalescer(world.clock, turnBudget),
       producerBudget,
       producerIdExpirationMs: limits.producerIdExpirationMs,
     };
