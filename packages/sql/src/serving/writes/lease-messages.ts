@@ -2,6 +2,9 @@
  * The messages by which a transaction locks and commits at the owner, the one server that writes all tables. A request
  * is a SELECT with a property, so it has the user's login. The response has an empty row for each second of waiting,
  * and then the reply.
+ *
+ * A lease is what the owner keeps for one transaction: its row locks, and the records that it has added. Most
+ * operations are the methods of `WriteLease`. `reserve` takes serial numbers, and `add` sends records before `commit`.
  */
 
 import { isPlainObject } from "@samsa/values";

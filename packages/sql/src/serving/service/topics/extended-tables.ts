@@ -1,4 +1,8 @@
-/** Decides whether ADD COLUMN of a large stored table can return at once, while reads use its former copy. */
+/**
+ * Decides whether ADD COLUMN of a large stored table can return at once. The server then builds a new copy of the table's
+ * rows from its topic. Meanwhile reads use the former copy: its rows get the defaults of the new columns, because no
+ * record before the offsets that are logged with the statement has their fields.
+ */
 import type { Kafka } from "@samsa/client";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import type { CatalogueStatement, StatementOutcome } from "../../../engine/catalogue/catalogue-statement.ts";
