@@ -73,3 +73,25 @@ test("twenty tails that begin together cause no warning about the listeners of t
   await t.waitFor(() => assert(all.every(isLoaded)), { timeout: 60_000 });
   assert.equal(mock.callCount(), 0);
 });
+
+test("a tail reads only the last records of its topic, unless none of them has a state", async (t) => {
+  await using stack = new AsyncDisposableStack();
+  const node = stack.use(await startNode({ topics: { a: 1 } }));
+  const kafka = stack.use(new Kafka({ brokers: node.bootstrapServers, logger: silentLogger }));
+  const { signal } = stack.adopt(new AbortController(), (closing) => closing.abort());
+  const producer = stack.use(kafka.producer());
+  for (let count = 0; count < 4; count++) await producer.send("a", { value: "x" });
+  const tails = new LogTails(kafka, silentLogger, signal, () => {});
+  async function offsetsRead(stateOffset: number): Promise<number[]> {
+    const offsets: number[] = [];
+    const take = ({ offset }: { readonly offset: number }): boolean => {
+      offsets.push(offset);
+      return offset === stateOffset;
+    };
+    const tail = tails.follow("a", { async prepare() {}, take, recentOffsets: 2 });
+    await t.waitFor(() => assert(isLoaded(tail)), { timeout: 60_000 });
+    return offsets;
+  }
+  assert.deepEqual(await offsetsRead(2), [2, 3]);
+  assert.deepEqual(await offsetsRead(0), [2, 3, 0, 1, 2, 3]);
+});
