@@ -386,8 +386,12 @@ export class PartitionLog {
     this.#appends.noteRefused(records);
   }
 
-  /** Refuses the appends that are not validated yet, because the leader epoch has ended. */
-  refuseWaiting(): void {
+  /**
+   * Refuses the appends that are not validated yet, because the leader epoch has ended. If this node stays the leader,
+   * those that wait only for a turn are queued instead: a producer with `acks=0` could not retry them.
+   */
+  refuseWaiting({ staysLeader } = { staysLeader: false }): void {
+    if (staysLeader) this.#appends.hurryWaiting();
     this.#appends.refuseWaiting(errorCode.NOT_LEADER_OR_FOLLOWER);
   }
 
@@ -400,8 +404,9 @@ export class PartitionLog {
     this.#appends.appendAtOffsets(request, done);
   }
 
-  /** Resolves when all validated appends are written. */
+  /** Resolves when all appends are written, except those that wait for a thread or for a long batch. */
   whenWritten(): Promise<void> {
+    this.#appends.hurryWaiting();
     return this.#queue.drain();
   }
 
@@ -614,6 +619,7 @@ export class PartitionLog {
    */
   async close(): Promise<void> {
     if (this.#state.isClosed) return;
+    this.#appends.hurryWaiting();
     this.#state.isClosed = true;
     this.#appends.refuseWaiting();
     await this.#queue.drain();

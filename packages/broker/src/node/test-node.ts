@@ -94,7 +94,7 @@ export async function withTestNode(
     logger: (host) => (host === testNodeHost ? warningsInto(lines) : silent()),
   });
   const world = simulation.world(testNodeHost);
-  const pool = createBufferPool({ bytesMax: 1 << 26, poison: true });
+  const pool = createBufferPool({ bytesMax: 1 << 26, regionBytes: 4 << 20, poison: true });
   const whole = async () => {
     await formatSimulatedNode(world, { ...testNodeConfig, ...options.config }, { clusterId: "testclustertestcluster" });
     const start = async () => {

@@ -243,7 +243,7 @@ export class HostedPartition {
     this.#image = image;
     this.#noteImage();
     const isNewEpoch = image.leaderEpoch !== before.leaderEpoch;
-    if (isNewEpoch) this.log.refuseWaiting();
+    if (isNewEpoch) this.log.refuseWaiting({ staysLeader: this.isLeader && before.leader === image.leader });
     if (this.isLeader) this.#lead({ isNewEpoch });
     else this.#endLeadership(errorCode.NOT_LEADER_OR_FOLLOWER);
     const hasOthers = this.#replicaCount > 1;

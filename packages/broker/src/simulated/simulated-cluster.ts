@@ -113,7 +113,7 @@ export class SimulatedCluster {
     if (!this.#formatted.has(id))
       await formatSimulatedNode(world, config, { clusterId: this.clusterId, initialVoters });
     this.#formatted.add(id);
-    const pool = createBufferPool({ bytesMax: pooledBytesMax, poison: true });
+    const pool = createBufferPool({ bytesMax: pooledBytesMax, regionBytes: 4 << 20, poison: true });
     const node = await createNode(world, config, { pool });
     this.#lives.set(id, { node, pool });
     await node.start();

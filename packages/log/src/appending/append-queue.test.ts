@@ -5,6 +5,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
+import { defaultLogConfig } from "../log-config.ts";
 import type { AppendResult } from "../partition-log-api.ts";
 import { buildTestBatch, smallTestLogConfig, type TestBatchOptions, TestLog } from "../test-log.ts";
 
@@ -71,6 +72,15 @@ test("a new producer's later batches are rejected after a full queue rejected it
   assert.strictEqual((await t.append(fromProducer(0))).error, errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
   assert.strictEqual((await t.append(fromProducer(2 ** 31 - 2))).error, 0);
   assert.strictEqual((await t.append(fromProducer(0))).error, 0);
+});
+
+test("a failed index write fails the partition, and the pipelined batches of a producer still get their results", async () => {
+  const t = await TestLog.open({ config: { ...defaultLogConfig, indexIntervalBytes: 0 } });
+  await t.append(fromProducer(0));
+  t.simulation.files("disk").fail({ under: logPath.replace(".log", ".index"), code: "EIO", times: 1 });
+  for (let sequence = 2; t.log.failure === undefined && sequence < 10_000; sequence += 10)
+    await t.settle(Promise.all([0, 2, 4, 6, 8].map((more) => t.start(fromProducer(sequence + more)))));
+  assert.strictEqual(t.log.failure?.code, "EIO");
 });
 
 test("a producer id above 2^53 is rejected, and the log stays usable", async () => {

@@ -346,8 +346,8 @@ export class AppendQueue implements CoalescedAppendWriter<Append> {
     // `modifiedMs` only matters for records without timestamps, so the clock is not read for others.
     segment.modifiedMs = batch.maxTimestamp < 0 ? state.context.world.clock.nowMs() : batch.appendedMs;
     try {
-      segment.appended(config, batch, isPooled);
       const aborted = batch.change === undefined ? undefined : state.producers.commitQueued(batch.change);
+      segment.appended(config, batch, isPooled);
       if (aborted !== undefined) segment.transactionIndex.appendEntry(aborted, isPooled);
     } catch (error) {
       // The batch is in the log, but its index entry is missing: the partition takes no further appends.

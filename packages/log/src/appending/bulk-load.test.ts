@@ -119,4 +119,22 @@ test("a transaction whose marker waits behind a large request is no longer open"
   );
   assert(!log.hasOpenTransaction(9, 0), "a late batch would begin a transaction that no coordinator ends");
   await t.settle(Promise.all([bulk, marker]));
+  await t.append(log, "t", { producerId: 9, producerEpoch: 0, baseSequence: 1, isTransactional: true });
+  assert(log.hasOpenTransaction(9, 0));
 });
+
+const endings: Readonly<Record<string, (log: PartitionLog) => unknown>> = {
+  "a new epoch of the same leader": (log) => {
+    log.refuseWaiting({ staysLeader: true });
+    log.assignEpoch(1, log.logEndOffset);
+  },
+  "a clean stop": (log) => log.close(),
+  "`whenWritten` resolves": (log) => log.whenWritten().then(() => assert.strictEqual(log.logEndOffset, 2)),
+};
+for (const [name, end] of Object.entries(endings)) {
+  test(`batches that wait only for a turn are written before ${name}`, async () => {
+    const { t, logs, completed, request } = await openLogs(30);
+    await t.settle(Promise.all([request("bulk", logs, batchOf(100_000)), ...logs.map(end)]));
+    assert.deepStrictEqual(new Set(completed), new Set(["bulk"]));
+  });
+}

@@ -98,6 +98,10 @@ export class PartitionLogAppender {
     return this.#waiting?.hasMarkerOf(producerId) === true;
   }
 
+  hurryWaiting(): void {
+    this.#waiting?.hurry();
+  }
+
   /** Refuses the appends that are not validated yet, with a retriable error. */
   refuseWaiting(error?: number): void {
     this.#waiting?.refuseAll(error);

@@ -132,24 +132,29 @@ export class DeferredAppendQueue {
     if (--this.#unfinished === 0 && this.#idle.length > 0) for (const resolve of this.#idle.splice(0)) resolve();
   }
 
+  /** Validates the batches that wait only for a turn, although this one has no time. */
+  hurry(): void {
+    this.#advance(true);
+  }
+
   /** Validates waiting batches while this turn has time. */
-  #advance(): void {
+  #advance(isUrgent = false): void {
     if (this.#isAdvancing) return;
     this.#isAdvancing = true;
     try {
-      while (this.#inProgress === undefined && this.#waiting.length > 0 && this.#validateFirst());
+      while (this.#inProgress === undefined && this.#waiting.length > 0 && this.#validateFirst(isUrgent));
     } finally {
       this.#isAdvancing = false;
     }
   }
 
   /** Returns false if the batch must wait for a later turn or for its thread. */
-  #validateFirst(): boolean {
+  #validateFirst(isUrgent: boolean): boolean {
     const append = this.#waiting[0] as Append;
     if (append.summary === "pending") return false;
     let left: DeferredAppend | undefined;
     if (append.error !== errorCode.NONE) this.#actions.queueRefused(append);
-    else if (mustDeferAppend(append, this.#tools.turns)) {
+    else if (!isUrgent && mustDeferAppend(append, this.#tools.turns)) {
       this.#tools.turns.wait(this.#resume, append.requestBytes);
       return false;
     } else left = this.#actions.validate(append);

@@ -90,9 +90,14 @@ export class TurnBudget {
   wait(resume: () => void, requestBytes = turnBytesMax): void {
     const waiting = this.#waiting;
     const work = { resume, dueAtBytes: this.totalBytes + requestBytes };
-    const at = waiting.findLastIndex((other) => other.dueAtBytes <= work.dueAtBytes) + 1;
-    if (at === waiting.length) waiting.push(work);
-    else waiting.splice(at, 0, work);
+    let low = 0;
+    for (let high = waiting.length; low < high; ) {
+      const middle = (low + high) >>> 1;
+      if ((waiting[middle] as WaitingWork).dueAtBytes <= work.dueAtBytes) low = middle + 1;
+      else high = middle;
+    }
+    if (low === waiting.length) waiting.push(work);
+    else waiting.splice(low, 0, work);
     this.#schedule();
   }
 

@@ -14,7 +14,6 @@ function paced(limits?: DiskLatencyLimits) {
   const clock: Clock = { ...world.clock, monotonicMs: () => nowMs };
   let waitedMs = 0;
   const disk = new Disk({ clock, threads: Object.assign(world.threads, { loopWaitMs: () => waitedMs }) }, limits);
-  disk.takeLoopWaitMs();
   return {
     disk,
     call: (tookMs: number, waitForCoreMs = 0) =>
@@ -22,7 +21,8 @@ function paced(limits?: DiskLatencyLimits) {
         waitedMs += waitForCoreMs;
         nowMs += tookMs;
       }),
-    pass: (ms: number) => {
+    pass: (ms: number, waitForCoreMs = 0) => {
+      waitedMs += waitForCoreMs;
       nowMs += ms;
     },
   };
@@ -49,9 +49,16 @@ test("a file call that hangs marks the log directory as slow for a second", () =
 
 test("a file call that is late because the event loop had no core does not mark the log directory as slow", () => {
   const { disk, call } = paced();
+  call(4, 3);
   for (let count = 0; count < 100; count++) call(40, 39);
   assert.deepStrictEqual([disk.isQuick(1), disk.mayStall], [true, false]);
-  call(80, 39);
+});
+
+test("a file call that hangs marks the log directory as slow, although the event loop has waited for a core before it", () => {
+  const { disk, call, pass } = paced();
+  call(4, 3);
+  pass(900, 450);
+  call(100, 10);
   assert.deepStrictEqual([disk.isQuick(1), disk.mayStall], [false, true]);
 });
 

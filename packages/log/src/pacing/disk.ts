@@ -29,6 +29,10 @@ const busyAfterMs = 100;
 
 /** A disk that has stalled under a bulk load does so again, each time the kernel writes back or throttles. */
 const mayStallForMs = 60_000;
+/** Reading the loop's wait for a core costs more than a call, so it is only done for this long after a late one. */
+const watchedForMs = 10_000;
+/** Older waits excuse no call. */
+const loopWaitAgeMsMax = 5;
 
 export interface DiskLatencyLimits {
   /** The time that any call may take, regardless of its size. */
@@ -59,7 +63,9 @@ export class Disk {
   #mayStallUntilMs = 0;
   #debtMs = 0;
   #debtAtMs = 0;
-  #loopWaitMs: number | undefined;
+  #watchedUntilMs = 0;
+  #loopWaitMs = 0;
+  #loopWaitReadMs = 0;
 
   constructor({ clock, threads }: Pick<World, "clock" | "threads">, limits = servingLimits) {
     this.#clock = clock;
@@ -125,22 +131,25 @@ export class Disk {
   /** Makes the call and measures its duration. */
   timed<T>(sizeInBytes: number, call: () => T, durations?: CallDurations): T {
     const startMs = this.#clock.monotonicMs();
+    if (startMs < this.#watchedUntilMs && startMs - this.#loopWaitReadMs > loopWaitAgeMsMax)
+      this.#takeLoopWaitMs(startMs);
     const result = call();
     const endMs = this.#clock.monotonicMs();
     durations?.add(endMs - startMs);
     const overMs = endMs - startMs - this.#limits.quickCallMs - sizeInBytes / quickBytesPerMs;
-    if (overMs > 0) this.#owe(Math.max(0, overMs - this.takeLoopWaitMs()), endMs);
+    if (overMs <= 0) return result;
+    const waitedMs = this.#takeLoopWaitMs(endMs);
+    this.#owe(startMs < this.#watchedUntilMs ? Math.max(0, overMs - waitedMs) : overMs, endMs);
+    this.#watchedUntilMs = endMs + watchedForMs;
     return result;
   }
 
-  /**
-   * Returns how long the event loop has waited for a core since this was last called. `DiskLatencyMonitor` calls it each
-   * second, so that older waits excuse no call.
-   */
-  takeLoopWaitMs(): number {
+  /** Returns how long the event loop has waited for a core since this was last called. */
+  #takeLoopWaitMs(nowMs: number): number {
     const before = this.#loopWaitMs;
-    this.#loopWaitMs = this.#threads.loopWaitMs?.();
-    return before === undefined || this.#loopWaitMs === undefined ? 0 : this.#loopWaitMs - before;
+    this.#loopWaitMs = this.#threads.loopWaitMs?.() ?? 0;
+    this.#loopWaitReadMs = nowMs;
+    return this.#loopWaitMs - before;
   }
 
   #owe(overMs: number, nowMs: number): void {

@@ -52,7 +52,6 @@ export class DiskLatencyMonitor {
     const nowMs = this.#world.clock.monotonicMs();
     const lateMs = Math.max(0, nowMs - this.#checkedMs - latencyCheckIntervalMs);
     this.#checkedMs = nowMs;
-    disk.takeLoopWaitMs();
     const waitMs = waitFactor * Math.max(lateMs, this.#poolWaitMs());
     this.#bytesPerSecond += (reserve.writtenBytes - this.#writtenBytes - this.#bytesPerSecond) / rateChecks;
     this.#writtenBytes = reserve.writtenBytes;

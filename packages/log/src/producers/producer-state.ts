@@ -39,7 +39,7 @@ const fewChangesMax = 16;
 /** From this transaction version on (KIP-890), a marker's epoch is higher than that of the transaction's records. */
 const raisedEpochVersion = 2;
 
-type AppendSource = Pick<AppendRequest, "origin" | "transactionVersion" | "endsTransactionBelow">;
+type AppendRules = Pick<AppendRequest, "origin" | "transactionVersion" | "endsTransactionBelow">;
 
 interface Transaction {
   readonly producerId: number;
@@ -133,7 +133,7 @@ export class ProducerState {
   }
 
   /** Checks a batch that the leader is about to append. Changes nothing; call `queue` if it is accepted. */
-  check(b: Buffer, at: number, offset: number, request: AppendSource): ProducerCheckResult {
+  check(b: Buffer, at: number, offset: number, request: AppendRules): ProducerCheckResult {
     const { origin } = request;
     const producerId = recordBatch.producerId(b, at);
     const entry = this.#newest(producerId);
@@ -184,7 +184,7 @@ export class ProducerState {
   #outOfOrder(
     change: ProducerStateUpdate,
     firstSequence: number,
-    { origin, transactionVersion = 0 }: AppendSource,
+    { origin, transactionVersion = 0 }: AppendRules,
   ): ProducerRejection | undefined {
     if (origin !== "client" || change.kind !== "data") return undefined;
     const reject = (expected: string): ProducerRejection => ({
@@ -395,7 +395,7 @@ function rejectionOf(
   entry: ProducerEntry,
   change: ProducerStateUpdate,
   firstSequence: number,
-  { origin, transactionVersion = 0 }: AppendSource,
+  { origin, transactionVersion = 0 }: AppendRules,
 ): ProducerRejection | undefined {
   const { producerId } = change;
   if (change.epoch < entry.epoch) {
