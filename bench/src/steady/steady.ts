@@ -27,6 +27,8 @@ const warmUpStepSeconds = { samsa: 3, "apache-kafka": 15 };
 const warmUpMegabytesPerSecondMax = 50;
 /** The page cache hides the disk for the first seconds. */
 const capacitySeconds = 15;
+/** A broker that takes less of the offered rate is saturated. */
+const takenShareMin = 0.97;
 
 interface Participant extends Pick<PhaseContext, "node" | "ballast"> {
   readonly name: BrokerName;
@@ -105,6 +107,15 @@ async function measureCapacities(
     const summary = `${megabytesPerSecond!.toFixed(0)} MB/s, at ${machinePercent!.toFixed(0)} % of the machine's CPU`;
     console.log(`capacity: ${participant.name}: ${summary}`);
   }
+  // A producer with a limit sends smaller batches, which cost more. So the slowest broker may not take its share.
+  const lowest = Math.min(...capacities.values());
+  const slowest = participants.find(({ name }) => capacities.get(name) === lowest)!;
+  const phase = phases["near-capacity"]!;
+  const offered = Math.round(phase.share! * lowest);
+  const taken = (await runPhase(phase, { ...slowest, ...load, bulkMegabytesPerSecond: offered })).figures
+    .megabytesPerSecond!;
+  console.log(`capacity: ${slowest.name}: ${taken.toFixed(0)} of ${offered} MB/s`);
+  if (taken < takenShareMin * offered) capacities.set(slowest.name, Math.round(taken));
   return capacities;
 }
 
@@ -120,8 +131,7 @@ function report(
   );
   if (out === undefined) return;
   const rates = Array.from(capacities, ([name, rate]) => `${titleOf(name)} took ${rate} MB/s`).join(", ");
-  const head =
-    capacities.size === 0 ? [] : [`The bulk loads are shares of the lowest rate without a limit: ${rates}.\n`];
+  const head = capacities.size === 0 ? [] : [`The bulk loads are shares of the lowest capacity: ${rates}.\n`];
   writeFileSync(`${out}.md`, [...head, markdown].join("\n"));
   writeFileSync(`${out}.svg`, drawLatencyChart(series, caption));
   console.log(`Wrote ${out}.md and ${out}.svg`);
