@@ -16,14 +16,18 @@ export class QueryParameters {
   readonly #tentativeTypes = new Map<number, SqlType>();
   /** The values that have become a part of the plan. */
   readonly #planned = new Map<number, SqlValue>();
+  /** Each returns whether the values still take a branch that the plan has taken. */
+  readonly #decisions: (() => boolean)[] = [];
+  readonly #hasValues: boolean;
   /** Undefined until the run has read it. */
   #time: SqlValue | undefined;
   #values: Row;
 
   /** Without values, the plan only serves to find types. */
-  constructor(types: readonly (SqlType | undefined)[], values: Row = []) {
+  constructor(types: readonly (SqlType | undefined)[], values?: Row) {
     this.#types = [...types];
-    this.#values = values;
+    this.#values = values ?? [];
+    this.#hasValues = values !== undefined;
   }
 
   get types(): SqlType[] {
@@ -35,7 +39,7 @@ export class QueryParameters {
     for (const [index, value] of this.#planned) if ((values[index] ?? null) !== value) return false;
     this.#values = values;
     this.#time = undefined;
-    return true;
+    return this.#decisions.every((holds) => holds());
   }
 
   compile(index: number): CompiledExpression {
@@ -54,6 +58,17 @@ export class QueryParameters {
   /** Makes the plan depend on the parameter's value. */
   pin(index: number): void {
     this.#planned.set(index, this.#values[index] ?? null);
+  }
+
+  /**
+   * Makes the plan depend on the result of a test of the values. Without values the test is not even prepared, because a
+   * parameter gets its type from its first use. Such a plan then serves no run.
+   */
+  decide(prepare: () => () => boolean | undefined): boolean | undefined {
+    const test = this.#hasValues ? prepare() : undefined;
+    const result = test?.();
+    this.#decisions.push(() => test !== undefined && test() === result);
+    return result;
   }
 
   /** The time is read once in each run. */

@@ -61,6 +61,8 @@ interface Template {
 type PlanningContext = Omit<SelectContext, "text">;
 
 const templatesMax = 200;
+/** A template has a plan for each concurrent run, and for each combination of its optional filters. */
+const idlePlansMax = 32;
 /** Elsewhere a literal can mean something else than a parameter, as in `ORDER BY 1`. */
 const endsInComparison = /(?:^|[\w\s)"])(?:=|<>|!=|<=?|>=?) *$/;
 
@@ -96,16 +98,18 @@ export class RerunPlans {
   }
 
   async #use(template: Template, values: Row, work: (select: PlannedStandardSelect) => Promise<void>): Promise<void> {
-    let bound = this.#recent.get(template.key)?.idle.pop();
-    if (!bound?.parameters.bind(values))
-      bound = plan(template.query, new QueryParameters(template.types, values), template.context);
+    const idle = this.#recent.get(template.key)?.idle ?? [];
+    const at = idle.findLastIndex(({ parameters }) => parameters.bind(values));
+    const bound =
+      (at >= 0 && idle.splice(at, 1)[0]) ||
+      plan(template.query, new QueryParameters(template.types, values), template.context);
     await work(bound.select);
     this.#keep(template, bound);
   }
 
   #keep(template: Template, bound: BoundPlan): void {
     const entry = this.#recent.get(template.key) ?? { template, idle: [] };
-    entry.idle.push(bound);
+    if (entry.idle.push(bound) > idlePlansMax) entry.idle.shift();
     this.#recent.delete(template.key);
     this.#recent.set(template.key, entry);
     if (this.#recent.size > templatesMax) this.#recent.delete(this.#recent.keys().next().value as string);

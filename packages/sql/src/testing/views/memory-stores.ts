@@ -4,6 +4,7 @@ import { createSimulation } from "@samsa/env/simulated";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { indexPrefix, rowsPrefix } from "../../engine/views/task/result-indexes.ts";
 import { ResultSnapshot } from "../../engine/views/task/result-snapshot.ts";
+import { QueryParameters } from "../../language/expressions/parameters.ts";
 import { relationOfSource } from "../../language/planning/read-source.ts";
 import { syntaxOf } from "../../language/settings/statement-version.ts";
 import type { DataSource } from "../../language/sources/source.ts";
@@ -23,6 +24,11 @@ import { openTestService, runStatements } from "../open-test-service.ts";
 /** The values by the names of their columns, in lower case. */
 export type NamedRow = Readonly<Record<string, SqlValue>>;
 
+interface Selected {
+  readonly rows: Row[];
+  readonly rowsRead: number;
+}
+
 const { clock } = createSimulation({ seed: 1 }).world("sql");
 
 export class MemoryStores {
@@ -39,7 +45,27 @@ export class MemoryStores {
   }
 
   /** Without `usesStores`, the query gets all rows of its views, as it does from their topics. */
-  async select(text: string, usesStores = true): Promise<{ readonly rows: Row[]; readonly rowsRead: number }> {
+  select(text: string, usesStores = true): Promise<Selected> {
+    return this.#run(this.#plan(text), usesStores);
+  }
+
+  /** Like a prepared statement, the function plans again only for values that its last plan does not serve. */
+  prepare(text: string): (...values: Row) => Promise<Selected & { readonly plans: number }> {
+    let parameters = new QueryParameters([]);
+    this.#plan(text, parameters);
+    const { types } = parameters;
+    parameters = new QueryParameters(types);
+    let [plan, plans] = [this.#plan(text, parameters), 0];
+    return async (...values) => {
+      if (!parameters.bind(values)) {
+        parameters = new QueryParameters(types, values);
+        [plan, plans] = [this.#plan(text, parameters), plans + 1];
+      }
+      return { ...(await this.#run(plan, true)), plans };
+    };
+  }
+
+  async #run(plan: PlannedStandardSelect, usesStores: boolean): Promise<Selected> {
     const all = this.#rows;
     const read = Object.assign(
       async function* ([{ source }]: readonly [{ readonly source: DataSource }, ...unknown[]]) {
@@ -53,7 +79,7 @@ export class MemoryStores {
     const context = { log, clock, memory: new QueryMemory().openAccount(), signal: new AbortController().signal };
     this.#rowsRead = 0;
     const rows: Row[] = [];
-    for await (const row of runStandardPull(this.#plan(text), read, context)) rows.push(row);
+    for await (const row of runStandardPull(plan, read, context)) rows.push(row);
     return { rows, rowsRead: this.#rowsRead };
   }
 
@@ -61,10 +87,11 @@ export class MemoryStores {
     return printReads(this.#plan(text));
   }
 
-  #plan(text: string): PlannedStandardSelect {
+  #plan(text: string, parameters?: QueryParameters): PlannedStandardSelect {
     const { catalogue, properties, context } = this.#service;
     const [statement] = parseStatements(text, syntaxOf(this.#service));
-    return planStandardSelect(statement as StandardSelect, { text, properties, catalogue, plan: context });
+    const plan = parameters ? { ...context, parameters } : context;
+    return planStandardSelect(statement as StandardSelect, { text, properties, catalogue, plan });
   }
 
   #load(source: DataSource, given: readonly NamedRow[]): void {

@@ -12,7 +12,7 @@ export function randomRead(random: Random): string {
       (type) => `${type}'2026-01-0${1 + random.integer(5)}${type.length > 5 ? " 10:00" : ""}'`,
     );
   const operator = (): string => pick("=", "<", "<=", ">", ">=");
-  const condition = (): string =>
+  const comparison = (): string =>
     pick(
       `o.customer = ${random.integer(12)}`,
       `o.customer ${operator()} ${customer()}`,
@@ -28,6 +28,17 @@ export function randomRead(random: Random): string {
       `o.${pick("customer", "price", "name")} IS ${pick("", "NOT ")}NULL`,
       pick("o.paid", "NOT o.paid", "TRUE", "o.id % 7 = 0"),
     );
+  const truth = (): string => pick("1 IS NULL", "NULL IS NULL", "NULL", "'a' = ''", "2 = ANY('{1,2}')");
+  const optional = (): string =>
+    pick(
+      `(${truth()} OR ${comparison()})`,
+      `(${comparison()} AND ${truth()} OR ${comparison()})`,
+      `(${comparison()} AND (${comparison()} OR ${comparison()}) OR ${comparison()})`,
+      `CASE WHEN ${truth()} THEN ${comparison()} ${pick("", "ELSE TRUE", `ELSE ${comparison()}`)} END`,
+      `o.customer ${operator()} coalesce(${customer()}, o.customer)`,
+      `o.price = CASE WHEN ${truth()} THEN o.price ELSE ${price()} END`,
+    );
+  const condition = (): string => (random.integer(4) === 0 ? optional() : comparison());
   const where = pick(condition(), `${condition()} AND ${condition()}`, `(${condition()} OR ${condition()})`);
   const direction = (): string => pick("", " DESC", "", " DESC", " NULLS FIRST", " DESC NULLS LAST");
   const order = `${pick("", `o.${pick("day", "price", "name")}${direction()}, `, `o.customer${direction()}, o.day${direction()}, `)}o.id${direction()}`;
@@ -50,6 +61,7 @@ export function randomRead(random: Random): string {
     `SELECT c.id, g.m FROM @c c JOIN (SELECT o.customer, ${extreme()} AS m FROM @o o GROUP BY 1) g ON g.customer = c.id WHERE ${some} ORDER BY 1`,
     `SELECT o.customer, o.day, count(*) FROM @o o WHERE ${pick("TRUE", where)} GROUP BY 1, 2 HAVING count(*) > ${random.integer(4)} ORDER BY 1${direction()}, ${pick("", "3, ")}2${direction()} ${limit}`,
     `SELECT c.id, u.id AS u FROM @c c JOIN (SELECT id, customer FROM @o o WHERE ${where} UNION ALL SELECT city, id FROM @c) u ON u.customer = c.id WHERE ${some} ORDER BY 1, 2`,
+    `SELECT o.id FROM @o o ${pick("", "LEFT")} JOIN @c c ON c.id = o.customer WHERE (${condition()} AND ${some}) OR (${condition()} AND ${pick("c.city = 1", "c.id IS NULL", "TRUE")}) ORDER BY ${order} ${limit}`,
     `SELECT o.* FROM @o o WHERE ${where} ORDER BY ${order} ${limit}`,
     `SELECT o.id FROM @o o WHERE ${condition()} ORDER BY ${order} ${limit}`,
     `SELECT o.id, c.city FROM @o o ${pick("", "LEFT", "RIGHT", "FULL")} JOIN @c c ON c.id = o.customer WHERE ${pick(where, some, `${where} AND c.city = 1`)} ORDER BY ${order}, c.id ${limit}`,

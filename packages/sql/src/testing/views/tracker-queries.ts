@@ -90,6 +90,23 @@ export const trackerQueries: Readonly<Record<string, readonly [text: string, row
   ],
   "OR of two indexes": ["SELECT id FROM issues WHERE author = 3 OR assignee IN (4, 5) OR id = 3 ORDER BY id", 60],
   "OR for a page": [`SELECT i.id FROM issues i WHERE author = 3 OR assignee = 4 OR project = 3 ${page}`, 25],
+  "an OR within a branch of an OR": [
+    "SELECT id FROM issues WHERE (title <> '' AND (author = 3 OR assignee = 4)) OR id = 7 ORDER BY id",
+    45,
+  ],
+  "an OR that restricts a table of a join in each branch": [
+    `SELECT i.id FROM issues i, users u WHERE (u.id = i.author AND u.id = 3 AND i.title LIKE 'i%')
+    OR (u.id = i.author AND u.id = 4 AND i.title LIKE '%4') ORDER BY 1`,
+    45,
+  ],
+  "an optional filter": ["SELECT id FROM issues WHERE (3 IS NULL OR author = 3) ORDER BY id", 20],
+  "an optional filter by COALESCE": ["SELECT id FROM issues WHERE author = coalesce(3, author) ORDER BY id", 20],
+  "an optional filter on the padded side of a join": [
+    "SELECT i.id FROM issues i LEFT JOIN users u ON u.id = i.author WHERE (3 IS NULL OR u.id = 3) ORDER BY 1",
+    21,
+  ],
+  "an optional subquery": [`SELECT i.id FROM issues i WHERE (4 IS NULL OR ${isMember}) ${page}`, 35],
+  "a condition that is always false": ["SELECT count(*) FROM issues WHERE 1 = 0 AND title <> ''", 0],
   "ANY for a page": [`SELECT i.id FROM issues i WHERE project = ANY('{1,2,3}') ${page}`, 30],
   "the next page": [
     "SELECT id FROM issues WHERE (modified, id) < (5000, 70) ORDER BY modified DESC, id DESC LIMIT 10",

@@ -12,7 +12,16 @@ import { cast, comparedType, withoutModifiers } from "../expressions/conversions
 import { dayMs } from "../expressions/times.ts";
 import { isClockCall } from "../expressions/volatile.ts";
 import { allNodes, conjunctsOf, disjunctsOf, isLongPlainList, parameterIndexOf, rowItems } from "../parser/nodes.ts";
-import { allBounds, anyBounds, type Bound, type BoundKind, type Bounds, unbounded } from "../relations/bounds.ts";
+import {
+  allBounds,
+  allBoundsWithBranches,
+  anyBounds,
+  type Bound,
+  type BoundKind,
+  type Bounds,
+  noRows,
+  unbounded,
+} from "../relations/bounds.ts";
 import { type Column, type Scalar, withoutRow } from "../relations/scalar.ts";
 
 type Bind = (node: Expression) => Scalar;
@@ -35,13 +44,15 @@ export function conditionBounds(node: Expression, bind: Bind): Bounds {
     return callBounds("ANY", [value, { type: "array", items, at }, { type: "text", value: "=", at }], bind);
   }
   const [conjuncts, disjuncts] = [conjunctsOf(node), disjunctsOf(node)];
-  if (conjuncts.length > 1) return allBounds(conjuncts.map((part) => conditionBounds(part, bind)));
+  if (conjuncts.length > 1) return allBoundsWithBranches(conjuncts.map((part) => conditionBounds(part, bind)));
   if (disjuncts[0] !== node) return anyBounds(disjuncts.map((part) => conditionBounds(part, bind)));
   switch (node.type) {
     case "infix":
       return node.operator in mirrors
         ? rowBounds(node.operator as Operator, rowItems(node.left), rowItems(node.right), bind)
         : unbounded;
+    case "boolean":
+      return node.value ? unbounded : noRows;
     case "column":
       return fixed(node, true, bind);
     case "prefix":
@@ -190,9 +201,12 @@ function constantOperand(node: Expression, bind: Bind): CompiledExpression | und
   const value = scalar.inputs.length === 0 ? withoutRow(scalar) : undefined;
   if (value === undefined || value.isLiteral) return value;
   if (node.type === "array" && isLongPlainList(node.items) && node.items.some(isParameter)) return value;
-  const calls = allNodes(node).filter((part) => part.type === "call");
+  const parts = allNodes(node);
+  const calls = parts.filter((part) => part.type === "call");
   const isOfRun = (call: FunctionCall): boolean => parameterIndexOf(call) !== undefined || isClockCall(call);
-  return calls.some(isOfRun) && calls.every((call) => isOfRun(call) || standardFunctions.has(call.name.name))
+  // Any other constant would be a literal, unless it fails. A column here is in a branch that is not taken.
+  const isComputedLate = calls.some(isOfRun) || parts.some(({ type }) => type === "column");
+  return isComputedLate && calls.every((call) => isOfRun(call) || standardFunctions.has(call.name.name))
     ? value
     : undefined;
 }

@@ -19,6 +19,7 @@ import { compileStandardExpression, constantInterval } from "../expressions/comp
 import { cast } from "../expressions/conversions.ts";
 import { clockTypeOf, isVolatile } from "../expressions/volatile.ts";
 import { conjunctsOf, disjunctsOf, isLongPlainList, isRow, operatorCall, simpleValueKindOf } from "../parser/nodes.ts";
+import type { Bounds } from "../relations/bounds.ts";
 import { withColumn } from "../relations/build.ts";
 import { notNullTestOf } from "../relations/not-null.ts";
 import type { Relation, SortColumn } from "../relations/relation.ts";
@@ -35,6 +36,8 @@ import {
   withoutRow,
 } from "../relations/scalar.ts";
 import { factorDisjunction } from "../rules/factor-disjunction.ts";
+import { ConditionFolder } from "../rules/fold-condition.ts";
+import { restrictDisjunction } from "../rules/restrict-disjunction.ts";
 import { branchesMax } from "../rules/split-disjunction.ts";
 import { isAggregateCall } from "./aggregate-calls.ts";
 import { comparedScalars, keyFunctionOf, keyScalar } from "./comparable.ts";
@@ -145,10 +148,7 @@ export class ExpressionBinder {
             ...bound,
             comparison: this.#comparisonOf(node),
             restriction: this.#restrictionOf(node),
-            bounds:
-              this.context.kind === "pull" && !hasSubquery(node)
-                ? conditionBounds(node, (part) => this.#bind(part))
-                : undefined,
+            bounds: this.context.kind === "pull" && !hasSubquery(node) ? this.#boundsOf(node) : undefined,
             branches: rulesOf(this.context.plan, this.context.kind).includes("splitDisjunctions")
               ? this.#branchesOf(node)
               : undefined,
@@ -326,12 +326,51 @@ export class ExpressionBinder {
 
   /** Conditions with subqueries come last, so that their joins get only the rows that the others leave. */
   #conjunctsOf(condition: Expression): Expression[] {
-    const written = conjunctsOf(condition);
+    const written = this.context.kind === "pull" ? this.#oneOffConjunctsOf(condition) : conjunctsOf(condition);
     // A one-off SELECT has no stored plan to keep.
     if (!versionOf(this.context.plan).rewritesConditions && this.context.kind !== "pull") return written;
     const all = written.flatMap((node) => factorDisjunction(node, (part) => this.idOf(part)));
     if (!versionOf(this.context.plan).rewritesConditions) return all;
     return [...all.filter((node) => !hasSubquery(node)), ...all.filter(hasSubquery)];
+  }
+
+  #oneOffConjunctsOf(condition: Expression): Expression[] {
+    // After GROUP BY, a part of a grouped expression has no value of its own.
+    if (this.#known.size > 0) return conjunctsOf(condition);
+    const tableOf = (node: ColumnReference): string | undefined => {
+      const field = this.fieldOf(node);
+      return field && this.fields.includes(field) ? field.table : undefined;
+    };
+    const isRestriction = (node: Expression): boolean => this.#boundsOf(node).kinds.size > 0;
+    return conjunctsOf(condition)
+      .flatMap((node) => conjunctsOf(this.#folded(node)))
+      .flatMap((node) => {
+        if (node.type !== "infix" || node.operator !== "OR" || hasSubquery(node)) return [node];
+        // The condition as it was written gives the errors, and the types of its parameters.
+        this.#bind(node);
+        return [node, ...restrictDisjunction(node, { tableOf, isRestriction })];
+      });
+  }
+
+  /** A subquery always stays, so that a statement reads the same tables with any values. */
+  #folded(node: Expression): Expression {
+    const { condition, dropped } = this.#folder().fold(node);
+    if (condition === node || dropped.some(hasSubquery)) return node;
+    // What is dropped must be valid too.
+    for (const part of hasSubquery(node) ? dropped : [node]) this.#bind(part);
+    return condition;
+  }
+
+  #folder(): ConditionFolder {
+    return new ConditionFolder((part) => this.#bind(part), (this.context.plan as CompilerContext).parameters);
+  }
+
+  #boundsOf(node: Expression): Bounds {
+    return conditionBounds(node, (part) => {
+      const scalar = this.#bind(part);
+      if (scalar.inputs.length === 0 || this.#known.size > 0 || !this.#folder().skipsColumns(part)) return scalar;
+      return { ...scalar, inputs: [], compile: () => withoutRow(scalar) };
+    });
   }
 
   #branchesOf(node: Expression): Scalar["branches"] {

@@ -48,6 +48,26 @@ export function disjunctsOf(node: Expression): Expression[] {
   return node.list.map((right) => ({ type: "infix", operator: "=", left: node.value, right, at: node.at }));
 }
 
+/** The operands of a chain of one operator, as they are written. */
+export function operandsOf(node: Expression, operator: "AND" | "OR"): Expression[] {
+  const [operands, rest] = [[] as Expression[], [node]];
+  for (let part = rest.pop(); part !== undefined; part = rest.pop())
+    if (part.type === "infix" && part.operator === operator) rest.push(part.right, part.left);
+    else operands.push(part);
+  return operands;
+}
+
+/** Returns undefined without operands. */
+export function chainOf(
+  operator: "AND" | "OR",
+  operands: readonly Expression[],
+  at: TextRange,
+): Expression | undefined {
+  return operands.length === 0
+    ? undefined
+    : operands.reduce((left, right) => ({ type: "infix", operator, left, right, at }));
+}
+
 /** The kind of a literal or a parameter; undefined for any other expression. */
 export function simpleValueKindOf(node: Expression): "number" | "text" | "null" | "parameter" | undefined {
   if (node.type === "number" || node.type === "text" || node.type === "null") return node.type;

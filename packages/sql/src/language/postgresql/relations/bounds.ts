@@ -30,8 +30,11 @@ const combinationsMax = 10_000;
 const branchesMax = 16;
 
 export const unbounded: Bounds = { kinds: new Map(), alternatives: () => [[]] };
+/** Those of a condition that is false for all rows. */
+export const noRows: Bounds = { kinds: new Map(), alternatives: () => [] };
 
 export function allBounds(parts: readonly Bounds[]): Bounds {
+  if (parts.includes(noRows)) return noRows;
   const kinds = new Map<Column, BoundKind>();
   for (const [column, kind] of parts.flatMap((part) => [...part.kinds]))
     if (boundKinds.indexOf(kind) <= boundKinds.indexOf(kinds.get(column) ?? "range")) kinds.set(column, kind);
@@ -47,11 +50,21 @@ export function allBounds(parts: readonly Bounds[]): Bounds {
   return (parts.length === 1 && parts[0]) || { kinds, alternatives };
 }
 
-export function anyBounds(parts: readonly Bounds[]): Bounds {
+/** Like `allBounds`, but it keeps the branches of one OR among the parts, each with the bounds of the other parts. */
+export function allBoundsWithBranches(parts: readonly Bounds[]): Bounds {
+  const all = allBounds(parts);
+  const split = parts.find(({ branches }) => branches !== undefined);
+  if (split === undefined || all === noRows) return all;
+  const others = parts.filter((part) => part !== split);
+  return { ...all, branches: split.branches?.map((branch) => allBounds([branch, ...others])) };
+}
+
+export function anyBounds(given: readonly Bounds[]): Bounds {
+  const parts = given.flatMap((part) => part.branches ?? [part]);
   const columns = [...new Set(parts.flatMap(({ kinds }) => [...kinds.keys()]))];
   const groups = [...Map.groupBy(parts, ({ kinds }) => columns.map((column) => kinds.has(column)).join()).values()];
   const canSplit = groups.length > 1 && groups.length <= branchesMax && parts.every(({ kinds }) => kinds.size > 0);
-  return canSplit ? { ...commonBounds(parts), branches: groups.map(commonBounds) } : commonBounds(parts);
+  return canSplit ? { ...commonBounds(given), branches: groups.map(commonBounds) } : commonBounds(given);
 }
 
 function commonBounds(parts: readonly Bounds[]): Bounds {

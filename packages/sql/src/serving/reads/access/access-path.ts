@@ -3,7 +3,7 @@
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { namesOf } from "../../../engine/dataflow/flow.ts";
 import { relationOfSource } from "../../../language/planning/read-source.ts";
-import { allBounds, type BoundKind, type Bounds } from "../../../language/postgresql/relations/bounds.ts";
+import { allBounds, type BoundKind, type Bounds, noRows } from "../../../language/postgresql/relations/bounds.ts";
 import type { Scan, SortColumn } from "../../../language/postgresql/relations/relation.ts";
 import type { Column, Scalar } from "../../../language/postgresql/relations/scalar.ts";
 import { sortedKeyOf, type ViewIndex } from "../../../language/sources/source.ts";
@@ -47,6 +47,7 @@ export function chooseAccessPaths(
   given: AccessNeeds,
 ): readonly AccessPath[] {
   const all = conditions.flatMap(({ bounds }) => bounds ?? []);
+  if (all.includes(noRows)) return [{ ...pathOf(scan, [], undefined, given), bounds: noRows, rows: 0 }];
   const { kinds } = allBounds(all);
   const needs = { ...given, order: given.order?.filter(({ column }) => kinds.get(column) !== "value") };
   const bestPath = (bounds: readonly Bounds[], own: AccessNeeds): AccessPath =>
@@ -108,6 +109,7 @@ function pathOf(scan: Scan, all: readonly Bounds[], index: ViewIndex | undefined
 }
 
 export function printAccessPaths(paths: readonly AccessPath[]): string {
+  if (paths.every(({ bounds }) => bounds === noRows)) return " SKIPPED";
   const used = paths.filter(({ bounded, isOrderUsed }) => bounded.length > 0 || isOrderUsed);
   return used.length === 0 ? "" : ` USING ${used.map(printAccessPath).join(" OR ")}`;
 }

@@ -60,6 +60,8 @@ interface Plan {
 
 /** A check costs a request to a broker, which is several times the work of a lookup. */
 const permissionsValidMs = 1000;
+/** A statement with optional filters has a plan for each combination that its values take. */
+const idlePlansMax = 8;
 /** That of a timer. */
 const delayMsMax = 2 ** 31 - 1;
 
@@ -69,8 +71,8 @@ export class PreparedSelect implements PreparedStatement {
   readonly sources: PlannedStandardSelect["sources"];
   readonly #statement: StandardSelect;
   readonly #context: PreparedSelectContext;
-  /** Undefined while a run has it. */
-  #idle: Plan | undefined;
+  /** Those that no run has. The last one was used most recently. */
+  #idle: Plan[];
 
   private constructor(statement: StandardSelect, context: PreparedSelectContext, plan: Plan) {
     this.parameterTypes = plan.parameters.types;
@@ -78,7 +80,7 @@ export class PreparedSelect implements PreparedStatement {
     this.sources = plan.select.sources;
     this.#statement = statement;
     this.#context = context;
-    this.#idle = plan;
+    this.#idle = [plan];
   }
 
   static async create(
@@ -99,17 +101,13 @@ export class PreparedSelect implements PreparedStatement {
 
   /** Whether preparing the text again would have the same result. */
   get isCurrent(): boolean {
-    const { state, session, kafka } = this.#context;
-    if (this.#idle?.expiresMs !== undefined && this.#idle.expiresMs < kafka.cluster.world.clock.monotonicMs())
-      return false;
-    return this.#idle?.catalogue === state.catalogue && this.#idle.timeZone === timeZoneOf(session.properties);
+    const plan = this.#idle.at(-1);
+    return plan !== undefined && this.#isCurrent(plan);
   }
 
   revalidate(values: Row): Promise<void> | undefined {
     if (this.isCurrent) return undefined;
-    return this.#planAgain(values).then((plan) => {
-      this.#idle = plan;
-    });
+    return this.#planAgain(values).then((plan) => this.#keep(plan));
   }
 
   async *run(
@@ -197,14 +195,23 @@ export class PreparedSelect implements PreparedStatement {
       return `SELECT ${count}`;
     } finally {
       memory.close();
-      this.#idle = plan;
+      this.#keep(plan);
     }
   }
 
   #takeIdlePlan(values: Row): Plan | undefined {
-    const plan = this.isCurrent && this.#idle?.parameters.bind(values) ? this.#idle : undefined;
-    this.#idle = undefined;
-    return plan;
+    const at = this.#idle.findLastIndex((plan) => this.#isCurrent(plan) && plan.parameters.bind(values));
+    return at < 0 ? undefined : this.#idle.splice(at, 1)[0];
+  }
+
+  #keep(plan: Plan): void {
+    this.#idle = [...this.#idle.filter((each) => this.#isCurrent(each)), plan].slice(-idlePlansMax);
+  }
+
+  #isCurrent({ expiresMs, catalogue, timeZone }: Plan): boolean {
+    const { state, session, kafka } = this.#context;
+    if (expiresMs !== undefined && expiresMs < kafka.cluster.world.clock.monotonicMs()) return false;
+    return catalogue === state.catalogue && timeZone === timeZoneOf(session.properties);
   }
 
   /** Drivers keep the description of the rows, so it must stay valid. */
