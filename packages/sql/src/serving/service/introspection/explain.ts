@@ -22,7 +22,13 @@ import type { ExplainStatement } from "../../../language/statements/statement.ts
 import type { StandardSelect } from "../../../language/statements/views.ts";
 import { printHints } from "../../reads/access/index-advice.ts";
 import { printReads } from "../../reads/select/plan-reads.ts";
-import { chooseDialect, type PlannedStandardSelect, sessionPlanContext } from "../../reads/select/plan-select.ts";
+import {
+  chooseDialect,
+  type PlannedStandardSelect,
+  planStandardSelect,
+  type SelectContext,
+  sessionPlanContext,
+} from "../../reads/select/plan-select.ts";
 import type { DescribedQuery } from "../entities.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
 import { describePlannedQuery, describeQuery } from "./query-info.ts";
@@ -46,6 +52,11 @@ export function explainStatement({ what }: ExplainStatement, context: Introspect
     if (query !== undefined) return describePlannedQuery(query, catalogue);
   }
   throw new StatementError(what, `${printStatement(what)} has no query, so there is nothing to explain.`);
+}
+
+/** Plans the SELECT of a driver's EXPLAIN with its parameters. */
+export function explainWithParameters(statement: StandardSelect, context: SelectContext): string {
+  return describeStandardSelect(planStandardSelect(statement, context)).executionPlan;
 }
 
 function explainSelect(statement: SelectStatement | StandardSelect, context: IntrospectionContext): DescribedQuery {

@@ -48,6 +48,44 @@ test("runs of one statement have their own values, also at the same time", async
   assert.equal(await run(await prepare("SELECT id FROM t ORDER BY id LIMIT '2'")), "1 2");
 });
 
+test("an optional filter follows the values of each run, in a SELECT and in a write", async () => {
+  await service.execute(
+    "CREATE TABLE o (id int PRIMARY KEY, n int) WITH (STORED = true); INSERT INTO o VALUES (1, 0), (2, 0)",
+    session,
+  );
+  const select = await prepare(
+    "SELECT n FROM o WHERE ($1::int IS NULL OR id = $1) AND n = coalesce($2, n) ORDER BY id",
+  );
+  const update = await prepare("UPDATE o SET n = n + 1 WHERE $1::int IS NULL OR id = $1");
+  for (const id of [2, null, 2]) await run(update, id);
+  const results = [];
+  for (const values of [
+    [2, null],
+    [null, null],
+    [1, null],
+    [null, 3],
+    [1, 3],
+    [null, null],
+  ])
+    results.push(await run(select, ...values));
+  assert.deepEqual(results, ["3", "1 3", "1", "3", "", "1 3"]);
+});
+
+test("EXPLAIN takes parameters, and shows the plan for their values", async () => {
+  await service.execute(
+    "CREATE TABLE e (id int PRIMARY KEY, n int) WITH (STORED = true); CREATE INDEX by_n ON e (n)",
+    session,
+  );
+  const explain = await prepare("EXPLAIN SELECT id FROM e WHERE n = $1 OR $1 IS NULL LIMIT $2");
+  assert.deepEqual(
+    explain.parameterTypes.map((type) => formatPostgresqlType(type)),
+    ["integer", "bigint"],
+  );
+  assert.match(await run(explain, 7, 1), /USING INDEX by_n/);
+  assert.doesNotMatch(await run(explain, null, 1), /by_n/);
+  await assert.rejects(prepare("EXPLAIN SELECT nothing FROM e WHERE n = $1"), /nothing/i);
+});
+
 test("set_config changes the session in each run, and not when it is prepared", async () => {
   const current = await prepare("SELECT current_setting('Application_Name')");
   const change = await prepare("SELECT set_config('application_name', 'shop', false)");

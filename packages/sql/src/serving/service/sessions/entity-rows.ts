@@ -26,16 +26,21 @@ const listFields: Partial<Record<ShowStatement["what"], readonly string[]>> = {
   "SINK CONNECTORS": connectorFields,
 };
 
+export const planColumns: readonly string[] = ["QUERY PLAN"];
+
+export function planRowsOf(plan: string): Row[] {
+  return plan
+    .trimEnd()
+    .split("\n")
+    .map((line) => [line]);
+}
+
 /** The columns follow from the statement alone, since drivers ask for them first. */
 export function entityTableOf(statement: Statement): EntityTable {
   if (statement.type === "explain")
     return {
-      names: ["QUERY PLAN"],
-      rowsOf: (entity) =>
-        (entity as QueryDescription).queryDescription.executionPlan
-          .trimEnd()
-          .split("\n")
-          .map((line) => [line]),
+      names: planColumns,
+      rowsOf: (entity) => planRowsOf((entity as QueryDescription).queryDescription.executionPlan),
     };
   const fields = statement.type === "show" && !statement.isExtended ? listFields[statement.what] : undefined;
   if (fields === undefined) return { names: ["name", "value"], rowsOf: propertyRows };

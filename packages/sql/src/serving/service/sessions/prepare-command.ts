@@ -11,20 +11,24 @@ import type { Row } from "../../../common/values/sql-value.ts";
 import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import { QueryParameters } from "../../../language/expressions/parameters.ts";
+import { allNodes, parameterIndexOf } from "../../../language/postgresql/parser/nodes.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
 import { isTransactionEnd } from "../../../language/statements/postgresql/session-control.ts";
 import type { WriteRows } from "../../../language/statements/postgresql/write-rows.ts";
 import { propertyNameOf, type SetProperty, type UnsetProperty } from "../../../language/statements/settings.ts";
 import type { Statement } from "../../../language/statements/statement.ts";
+import type { StandardSelect } from "../../../language/statements/views.ts";
+import { sessionPlanContext } from "../../reads/select/plan-select.ts";
 import { type PlannedWrite, planWrite, resolveInsert } from "../../writes/plan-write.ts";
 import type { PreparedStatement, QueryResultColumn, Session, StatementRunOptions } from "../engine.ts";
 import type { Entity } from "../entities.ts";
+import { explainWithParameters } from "../introspection/explain.ts";
 import { isIntrospectionStatement } from "../introspection/introspect.ts";
 import { stateVisibleToUser } from "../visible-state.ts";
 import { ChangedColumnsError } from "./changed-columns.ts";
 import { controlSession } from "./control-session.ts";
 import { executeWriteStatement } from "./empty-tables.ts";
-import { entityTableOf } from "./entity-rows.ts";
+import { entityTableOf, planColumns, planRowsOf } from "./entity-rows.ts";
 import { changeDriverSetting, showSetting } from "./session-settings.ts";
 import { requireUsableSession, stateOfSession, transactionClockOf } from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
@@ -55,7 +59,7 @@ export async function prepareCommand(
     revalidate = () => undefined,
     columns,
     parameterTypes = new QueryParameters(types).types,
-  } = statement.type === "write rows" ? await prepareWrite(statement, types, context) : commandOf(statement, context);
+  } = await commandWithTypes(statement, types, context);
   return {
     parameterTypes,
     columns,
@@ -66,6 +70,43 @@ export async function prepareCommand(
       if (columns !== undefined && rows.length > 0) yield rows;
       return tag;
     },
+  };
+}
+
+function commandWithTypes(
+  statement: Statement,
+  types: GivenTypes,
+  context: CommandContext,
+): Command | Promise<Command> {
+  if (statement.type === "write rows") return prepareWrite(statement, types, context);
+  const what = statement.type === "explain" ? statement.what : undefined;
+  if (what?.type === "standard select" && allNodes(what.query).some(isParameter))
+    return prepareExplain(what, types, context);
+  return commandOf(statement, context);
+}
+
+const isParameter = (node: ReturnType<typeof allNodes>[number]): boolean =>
+  node.type === "call" && parameterIndexOf(node) !== undefined;
+
+/** It shows the plan for the values of each run. */
+async function prepareExplain(select: StandardSelect, types: GivenTypes, context: CommandContext): Promise<Command> {
+  const { state, user, functions, text, session } = context;
+  const explain = async (parameters: QueryParameters): Promise<string> => {
+    const { catalogue } = await stateVisibleToUser(state, user);
+    const { properties } = session;
+    const plan = { ...sessionPlanContext(catalogue, functions, properties, postgresqlVersion), parameters };
+    return withSqlErrors(text, () => explainWithParameters(select, { text, properties, catalogue, plan }));
+  };
+  const inferring = new QueryParameters(types);
+  await explain(inferring);
+  const parameterTypes = inferring.types;
+  return {
+    parameterTypes,
+    columns: planColumns.map(textColumn),
+    execute: async (_, values) => ({
+      tag: "EXPLAIN",
+      rows: planRowsOf(await explain(new QueryParameters(parameterTypes, values))),
+    }),
   };
 }
 
