@@ -7,7 +7,7 @@ import { allBounds, type BoundKind, type Bounds, noRows } from "../../../languag
 import type { Scan, SortColumn } from "../../../language/postgresql/relations/relation.ts";
 import type { Column, Scalar } from "../../../language/postgresql/relations/scalar.ts";
 import { sortedKeyOf, type ViewIndex } from "../../../language/sources/source.ts";
-import { ascending } from "../../../storage/stores/sort-keys.ts";
+import { ascending, type SortIndex } from "../../../storage/stores/sort-keys.ts";
 import { matchOrder, type OrderNeeds, type PathOrder } from "./path-order.ts";
 
 /** What the nodes above a scan can make use of. */
@@ -30,6 +30,16 @@ export interface AccessPath extends PathOrder {
   readonly score: number;
   /** A guess of the rows that it reads for one key, in a table of `tableRows`. */
   readonly rows: number;
+  /** Set if the path has the order for a limit, and others have conditions that it lacks. They are read in turns. */
+  readonly filter?: FilterPaths | undefined;
+}
+
+export interface FilterPaths {
+  readonly paths: readonly AccessPath[];
+  /** That of the ordered path, with the columns that break its ties. */
+  readonly order: readonly SortIndex[];
+  /** They have a higher score than the ordered path. */
+  readonly isProbablyNarrow: boolean;
 }
 
 /** There are no statistics, so each table is taken to have this many rows. */
@@ -50,18 +60,62 @@ export function chooseAccessPaths(
   if (all.includes(noRows)) return [{ ...pathOf(scan, [], undefined, given), bounds: noRows, rows: 0 }];
   const { kinds } = allBounds(all);
   const needs = { ...given, order: given.order?.filter(({ column }) => kinds.get(column) !== "value") };
-  const bestPath = (bounds: readonly Bounds[], own: AccessNeeds): AccessPath =>
-    [undefined, ...indexes]
-      .map((index) => pathOf(scan, bounds, index, own))
-      .reduce((best, path) => (path.score > best.score ? path : best));
-  // Only the rows of a table have a key by which their second copy is found.
-  const disjunctions = scan.source.kind === "TABLE" ? all.filter(({ branches }) => branches !== undefined) : [];
+  const best = bestOf(candidatesOf(scan, all, indexes, needs)) as Paths;
+  const mayRace = needs.isLimited && !needs.isPerKey && hasRowKey(scan) && !best.some(takesKeys);
+  return (mayRace && withFilterPaths(best, scan, all, indexes, { ...needs, keys: [] })) || best;
+}
+
+type Paths = readonly AccessPath[];
+
+/** Only the rows of a table have a key by which their second copy is found. */
+const hasRowKey = ({ source }: Scan): boolean => source.kind === "TABLE";
+const takesKeys = ({ columns }: AccessPath): boolean => columns.some(({ key }) => key >= 0);
+
+/** The key, each index, and for each OR the best paths of its branches. */
+function candidatesOf(scan: Scan, all: readonly Bounds[], indexes: readonly ViewIndex[], needs: AccessNeeds): Paths[] {
+  const singles = (bounds: readonly Bounds[], own: AccessNeeds): Paths[] =>
+    [undefined, ...indexes].map((index) => [pathOf(scan, bounds, index, own)]);
+  const disjunctions = hasRowKey(scan) ? all.filter(({ branches }) => branches !== undefined) : [];
   const unions = disjunctions.map(({ branches = [] }) =>
-    branches.map((branch) => bestPath([branch, ...all], { ...needs, keys: [], isBranch: true })),
+    branches.flatMap((branch) => bestOf(singles([branch, ...all], { ...needs, keys: [], isBranch: true })) ?? []),
   );
-  const scoreOf = (paths: readonly AccessPath[]): number =>
+  return [...singles(all, needs), ...unions];
+}
+
+/** Among equally good ones it takes the first. */
+function bestOf(candidates: readonly Paths[]): Paths | undefined {
+  const scoreOf = (paths: Paths): number =>
     Math.min(...paths.map(({ score }) => score)) + (paths.length > 1 ? scores.or : 0);
-  return unions.reduce((best, paths) => (scoreOf(paths) > scoreOf(best) ? paths : best), [bestPath(all, needs)]);
+  return candidates.reduce<Paths | undefined>(
+    (best, paths) => (best === undefined || scoreOf(paths) > scoreOf(best) ? paths : best),
+    undefined,
+  );
+}
+
+/** Returns undefined unless the order and a condition need different indexes. Only the rows can tell which is better. */
+function withFilterPaths(
+  best: Paths,
+  scan: Scan,
+  all: readonly Bounds[],
+  indexes: readonly ViewIndex[],
+  needs: AccessNeeds,
+): Paths | undefined {
+  const isOrdered = (paths: Paths): boolean => paths.every(({ order }) => order !== "none");
+  const isProbablyNarrow = !isOrdered(best);
+  if (best.every(({ score }) => score >= scores.wholeKey)) return undefined;
+  const singles = (): Paths[] => candidatesOf(scan, all, indexes, needs).filter(({ length }) => length === 1);
+  const [ordered, second] = (isProbablyNarrow ? bestOf(singles().filter(isOrdered)) : best) ?? [];
+  if (ordered === undefined || second !== undefined || !ordered.isOrderUsed) return undefined;
+  const isNarrower = ({ bounded }: AccessPath): boolean => bounded.some((column) => !ordered.bounded.includes(column));
+  const paths = bestOf(candidatesOf(scan, all, indexes, { keys: [] }).filter((each) => each.every(isNarrower)));
+  if (paths === undefined) return undefined;
+  const ties = ordered.columns.map(({ column, isDescending, areNullsFirst }) => ({
+    index: scan.columns.indexOf(column),
+    isDescending: isDescending !== ordered.isBackward,
+    areNullsFirst: areNullsFirst !== ordered.isBackward,
+  }));
+  const filter = { paths, order: [...ordered.orderedBy, ...ties], isProbablyNarrow };
+  return [{ ...ordered, rows: best.reduce((sum, { rows }) => sum + rows, 0), filter }];
 }
 
 function pathOf(scan: Scan, all: readonly Bounds[], index: ViewIndex | undefined, needs: AccessNeeds): AccessPath {
@@ -70,11 +124,11 @@ function pathOf(scan: Scan, all: readonly Bounds[], index: ViewIndex | undefined
   const ofKey = sortedKeyOf(source).map((name) => ({ name, ...ascending }));
   const { kinds } = allBounds(all);
   // A join's key follows only single values, so that no two keys share a range.
-  let takesKeys = true;
+  let followsKeys = true;
   const columns = [...(index?.columns ?? []), ...ofKey].map(({ name, isDescending, areNullsFirst }) => {
     const column = scan.columns[names.indexOf(name)] as Column;
-    const key = takesKeys ? needs.keys.indexOf(column) : -1;
-    takesKeys &&= key >= 0 || kinds.get(column) === "value";
+    const key = followsKeys ? needs.keys.indexOf(column) : -1;
+    followsKeys &&= key >= 0 || kinds.get(column) === "value";
     return { column, isDescending, areNullsFirst, key };
   });
   const keyed = columns.flatMap(({ column, key }) => (key < 0 ? [] : [column]));
@@ -114,11 +168,12 @@ export function printAccessPaths(paths: readonly AccessPath[]): string {
   return used.length === 0 ? "" : ` USING ${used.map(printAccessPath).join(" OR ")}`;
 }
 
-function printAccessPath({ index, bounded, columns, isOrderUsed, isBackward, merge }: AccessPath): string {
+function printAccessPath({ index, bounded, columns, isOrderUsed, isBackward, merge, filter }: AccessPath): string {
   return [
     index === undefined ? "KEY" : `INDEX ${defaultSpelling(index.name)}`,
     bounded.length > 0 ? ` (${namesOf(bounded)})` : "",
     columns.some(({ key }) => key >= 0) ? " FOR EACH KEY OF THE JOIN" : "",
     isOrderUsed ? `${merge ? " MERGED" : ""} IN ${isBackward ? "REVERSE " : ""}ORDER` : "",
+    filter ? `, IN TURNS WITH ${filter.paths.map(printAccessPath).join(" OR ")}` : "",
   ].join("");
 }

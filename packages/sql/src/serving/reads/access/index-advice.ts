@@ -53,8 +53,14 @@ export function adviseIndexes(plan: PlannedStandardSelect, indexesOf: IndexesOf)
   const { feed } = planReads(plan, (source) =>
     indexesOf(source)?.concat(offered.flatMap((each) => (each.source === source ? [each.index] : []))),
   );
-  const used = allFeeds(feed).flatMap((each) => (each.type === "range" ? each.paths : []));
+  const paths = allFeeds(feed).flatMap((each) => (each.type === "range" ? each.paths : []));
+  const used = paths.flatMap(advisedPathsOf);
   return [...new Set(used.flatMap(({ index }) => (index !== undefined && index.id < 0 ? [index.name] : [])))];
+}
+
+/** Of two that are read in turns, a probably narrow filter needs no index for the order. */
+function advisedPathsOf(path: AccessPath): readonly AccessPath[] {
+  return path.filter?.isProbablyNarrow ? path.filter.paths : [path, ...(path.filter?.paths ?? [])];
 }
 
 function candidatesOf(node: Relation, uses: Uses): Candidate[] {

@@ -82,7 +82,9 @@ function chooseReads(plan: PlannedStandardSelect, count: number, indexesOf: Inde
   const isRandom = callsOfPlan(plan.statement.query, plan).some((node) => isVolatile(node) && !isClockCall(node));
   const rewrite = (node: Relation): Relation => (isRandom ? node : postponeSubqueries(node));
   const fed = planFeeds(rewrite(relation), { keys: [], order, isLimited }, indexesOf);
-  const isMerged = fed.feed.type === "range" && fed.feed.paths.some(({ merge }) => merge !== undefined);
+  // Beside a narrow filter, an index for the order must not change how ties are broken.
+  const isMerged =
+    fed.feed.type === "range" && fed.feed.paths.some(({ merge, filter }) => merge || filter?.isProbablyNarrow);
   const takesAny = order.length === 0 && !plan.statement.query.offset;
   if ((fed.order === "whole" && isRowByRow(relation) && !isMerged) || (takesAny && relation.isAppendOnly))
     return buildReads(plan, fed, { isStreamed: true, isRandom });

@@ -5,11 +5,12 @@ import { entryBytes } from "../../../common/values/value-bytes.ts";
 import type { RangeRequest } from "../../../engine/views/task/result-snapshot.ts";
 import type { KeyRange } from "../../../storage/stores/key-ranges.ts";
 import { compareRows, mapKeyOfColumns } from "../../../storage/stores/sort-keys.ts";
-import type { AccessPath } from "../access/access-path.ts";
+import type { AccessPath, FilterPaths } from "../access/access-path.ts";
 import type { RangeFeed } from "../access/feeds.ts";
 import { orderedRangesOf, rangesOf } from "../access/path-ranges.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import type { StoreReader } from "./feed-runner.ts";
+import { filterLeadRows, RangeRace } from "./raced-ranges.ts";
 import { isWait, type Wait, withWaits } from "./waits.ts";
 
 type RowBatches = Generator<Row[] | Wait, void, undefined>;
@@ -35,14 +36,13 @@ export class RangeReader {
   /** No range is read twice. */
   readonly #readKeys = new Set<string | number>();
   /** The keys of the rows so far, if several paths can have a row. */
-  readonly #readRows: Set<string | number> | undefined;
+  readonly #readRows = new Set<string | number>();
 
   constructor(feed: RangeFeed, store: StoreReader, memory: MemoryAccount) {
     this.#feed = feed;
     this.#store = store;
     this.#memory = memory;
     this.#usedKeys = feed.paths.flatMap(({ columns }) => columns.flatMap(({ key }) => (key < 0 ? [] : [key])));
-    this.#readRows = feed.paths.length > 1 ? new Set() : undefined;
   }
 
   /** `count` is set if the caller will probably stop after so many rows. It must not stop unless they are in order. */
@@ -57,11 +57,27 @@ export class RangeReader {
     const isMerged = wanted !== undefined && order !== "none" && paths.some(({ merge }) => merge !== undefined);
     const ranges = isMerged ? paths.map((path) => this.#rangesOf(orderedRangesOf, path, keys)) : [];
     if (isMerged && ranges.every((each) => each !== undefined) && ranges.flat().length <= mergedRangesMax)
-      return { batches: this.#merged(ranges, wanted), isOrdered: true };
+      return { batches: this.#raced(this.#merged(ranges, wanted), keys, wanted), isOrdered: true };
+    const [{ filter, merge }] = paths as [AccessPath];
+    if (filter?.isProbablyNarrow && merge !== undefined)
+      return { batches: this.#filtered(filter, keys, undefined, filter.paths.length > 1), isOrdered: false };
     const requests = paths.map((path) =>
       requestOf(path, this.#rangesOf(rangesOf, path, keys), isMerged ? undefined : wanted),
     );
-    return { batches: this.#inTurn(requests, this.#readRows !== undefined), isOrdered: !isMerged };
+    const batches = this.#inTurn(requests, paths.length > 1);
+    return { batches: merge ? batches : this.#raced(batches, keys, wanted), isOrdered: !isMerged };
+  }
+
+  #raced(ordered: RowBatches, keys: Row[], count = batchLengthMax): RowBatches {
+    const filter = this.#feed.paths[0]?.filter;
+    if (filter === undefined) return ordered;
+    const filtered = this.#filtered(filter, keys, filter.isProbablyNarrow ? filterLeadRows : count, false);
+    return new RangeRace(this.#feed, filter, this.#memory).read(ordered, filtered, count);
+  }
+
+  *#filtered({ paths }: FilterPaths, keys: Row[], count: number | undefined, skipsRead: boolean): RowBatches {
+    const requests = paths.map((path) => requestOf(path, this.#rangesOf(rangesOf, path, keys), count));
+    yield* this.#inTurn(requests, skipsRead);
   }
 
   /** Prepares `read` for each of these keys alone. */
@@ -99,7 +115,6 @@ export class RangeReader {
   }
 
   #isNew(row: Row): boolean {
-    if (this.#readRows === undefined) return true;
     const key = mapKeyOfColumns(row, this.#feed.rowKey);
     if (this.#readRows.has(key)) return false;
     this.#readRows.add(key);
@@ -126,7 +141,7 @@ export class RangeReader {
       let [batch, length] = [[] as Row[], Math.min(count, batchLengthMax)];
       for (let cursor = cursors.at(-1); cursor !== undefined; cursor = cursors.at(-1)) {
         const row = cursor.rows[cursor.next++] as Row;
-        if (this.#isNew(row) && batch.push(row) === length) {
+        if ((this.#feed.paths.length === 1 || this.#isNew(row)) && batch.push(row) === length) {
           yield batch;
           [batch, length] = [[], Math.min(2 * length, batchLengthMax)];
         }

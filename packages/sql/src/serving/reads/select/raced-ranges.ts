@@ -1,0 +1,113 @@
+/**
+ * Reads the first rows in an order, if one index has that order and another one the rows of the filter. The first is
+ * quick if many rows pass the filter, and the second if few do. A guess would also be wrong whenever those rows lie at
+ * one end of the order, so both are read in turns:
+ *
+ * - The rows of the ordered index are passed on at once. The reader stops as soon as it has enough of them.
+ * - The rows of the filter's index are kept. If it ends first, they are sorted and passed on, and that is all.
+ *
+ * So it reads about twice as many rows as the better index alone, at most.
+ */
+
+import type { Row } from "../../../common/values/sql-value.ts";
+import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
+import { compareRows, mapKeyOfColumns } from "../../../storage/stores/sort-keys.ts";
+import type { FilterPaths } from "../access/access-path.ts";
+import type { RangeFeed } from "../access/feeds.ts";
+import type { MemoryAccount } from "../query-memory.ts";
+import { isWait, type Wait } from "./waits.ts";
+
+type RowBatches = Generator<Row[] | Wait, void, undefined>;
+
+/** Beyond this, only the first half of the filter's rows is kept. The ordered index has the others. */
+const keptBytesMax = 768 * 1024;
+const batchLengthMax = 500;
+/** A filter that is probably narrow reads so many rows before the ordered index gets its first turn. */
+export const filterLeadRows = 200;
+
+export class RangeRace {
+  readonly #feed: RangeFeed;
+  readonly #filter: FilterPaths;
+  readonly #memory: MemoryAccount;
+  #kept: Row[] = [];
+  #keptBytes = 0;
+  /** The first of the filter's rows that was not kept. */
+  #firstDropped: Row | undefined;
+  /** The last row that was passed on, and the keys of those that tie with it. */
+  #last: Row | undefined;
+  readonly #ties = new Set<string | number>();
+
+  constructor(feed: RangeFeed, filter: FilterPaths, memory: MemoryAccount) {
+    this.#feed = feed;
+    this.#filter = filter;
+    this.#memory = memory;
+  }
+
+  /** Yields the rows in the feed's order, each once. The reader will probably stop after `count`. */
+  *read(ordered: RowBatches, filtered: RowBatches, count: number): RowBatches {
+    try {
+      for (let lead = this.#filter.isProbablyNarrow ? filterLeadRows : 0; ; ) {
+        const isFiltered = lead > 0;
+        const { done, value: rows } = (isFiltered ? filtered : ordered).next();
+        if (done && !isFiltered) return;
+        if (done) break;
+        if (isWait(rows)) yield rows;
+        else {
+          lead += isFiltered ? -rows.length : rows.length;
+          if (isFiltered) this.#keep(rows);
+          // An empty batch lets the reader pause.
+          yield isFiltered ? [] : this.#takeNew(rows);
+        }
+      }
+      const kept = this.#sortKept();
+      for (let [at, length] = [0, count]; at < kept.length; [at, length] = [at + length, 2 * length]) {
+        length = Math.min(length, batchLengthMax);
+        yield this.#takeNew(kept.slice(at, at + length));
+      }
+      if (this.#firstDropped !== undefined) for (const rows of ordered) yield isWait(rows) ? rows : this.#takeNew(rows);
+    } finally {
+      this.#memory.add(-this.#keptBytes - entryBytes * this.#ties.size);
+      ordered.return();
+      filtered.return();
+    }
+  }
+
+  #keep(rows: readonly Row[]): void {
+    for (const row of rows) {
+      if (this.#firstDropped && compareRows(row, this.#firstDropped, this.#filter.order) >= 0) continue;
+      this.#kept.push(row);
+      this.#account(bytesOf(row));
+      if (this.#keptBytes <= keptBytesMax) continue;
+      const dropped = this.#sortKept().splice(this.#kept.length >> 1);
+      this.#firstDropped = dropped[0];
+      for (const each of dropped) this.#account(-bytesOf(each));
+    }
+  }
+
+  #account(bytes: number): void {
+    this.#keptBytes += bytes;
+    this.#memory.add(bytes);
+  }
+
+  #sortKept(): Row[] {
+    return this.#kept.sort((one, other) => compareRows(one, other, this.#filter.order));
+  }
+
+  /** Takes sorted rows, and leaves out those that were passed on or come before one that was. */
+  #takeNew(rows: readonly Row[]): Row[] {
+    const { orderedBy, rowKey } = this.#feed;
+    const { size } = this.#ties;
+    const fresh = rows.filter((row) => {
+      const sign = this.#last === undefined ? 1 : compareRows(row, this.#last, orderedBy);
+      if (sign < 0) return false;
+      if (sign > 0) this.#ties.clear();
+      this.#last = row;
+      const key = mapKeyOfColumns(row, rowKey);
+      return !this.#ties.has(key) && this.#ties.add(key);
+    });
+    this.#memory.add(entryBytes * (this.#ties.size - size));
+    return fresh;
+  }
+}
+
+const bytesOf = (row: Row): number => entryBytes + estimateBytes(row);
