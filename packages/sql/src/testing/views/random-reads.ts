@@ -62,6 +62,8 @@ export function randomRead(random: Random): string {
     `SELECT o.customer, o.day, count(*) FROM @o o WHERE ${pick("TRUE", where)} GROUP BY 1, 2 HAVING count(*) > ${random.integer(4)} ORDER BY 1${direction()}, ${pick("", "3, ")}2${direction()} ${limit}`,
     `SELECT c.id, u.id AS u FROM @c c JOIN (SELECT id, customer FROM @o o WHERE ${where} UNION ALL SELECT city, id FROM @c) u ON u.customer = c.id WHERE ${some} ORDER BY 1, 2`,
     `SELECT o.id FROM @o o ${pick("", "LEFT")} JOIN @c c ON c.id = o.customer WHERE (${condition()} AND ${some}) OR (${condition()} AND ${pick("c.city = 1", "c.id IS NULL", "TRUE")}) ORDER BY ${order} ${limit}`,
+    `SELECT p.id AS p, o.id FROM @o p ${pick("", "LEFT")} JOIN @o o ON (o.customer = p.${pick("id", "customer")} OR o.id = p.customer ${pick("", "AND o.paid", "OR o.price = p.price")}) ${pick("", `AND ${condition()}`)} WHERE ${pick(`p.id = ${random.integer(12)}`, "p.id < 9", "p.customer = 3", "p.customer IS NULL")} ORDER BY 1, 2 ${limit}`,
+    `SELECT c.id FROM @c c WHERE ${pick(some, "c.id = 3")} AND ${pick("", "NOT")} EXISTS (SELECT 1 FROM @o o WHERE (o.customer = c.city OR o.id = c.id) AND ${where}) ORDER BY 1`,
     `SELECT o.* FROM @o o WHERE ${where} ORDER BY ${order} ${limit}`,
     `SELECT o.id FROM @o o WHERE ${condition()} ORDER BY ${order} ${limit}`,
     `SELECT o.id, c.city FROM @o o ${pick("", "LEFT", "RIGHT", "FULL")} JOIN @c c ON c.id = o.customer WHERE ${pick(where, some, `${where} AND c.city = 1`)} ORDER BY ${order}, c.id ${limit}`,

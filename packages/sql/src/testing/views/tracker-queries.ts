@@ -99,6 +99,22 @@ export const trackerQueries: Readonly<Record<string, readonly [text: string, row
     OR (u.id = i.author AND u.id = 4 AND i.title LIKE '%4') ORDER BY 1`,
     45,
   ],
+  "an OR in a join with one row": [
+    "SELECT i.id FROM users u JOIN issues i ON i.author = u.id OR i.assignee = u.id WHERE u.id = 4 ORDER BY 1",
+    45,
+  ],
+  "an OR in a join with several rows": [
+    "SELECT m.project, i.id FROM members m JOIN issues i ON m.person IN (i.author, i.assignee) WHERE m.person = 4 ORDER BY 1, 2",
+    45,
+  ],
+  "an OR in a LEFT JOIN": [
+    "SELECT i.id, u.name FROM issues i LEFT JOIN users u ON u.id = i.author OR u.id = i.assignee WHERE i.author = 4 ORDER BY 1, 2",
+    70,
+  ],
+  "an OR in a subquery": [
+    "SELECT (SELECT count(*) FROM issues i WHERE i.author = u.id OR i.assignee = u.id) FROM users u WHERE u.id = 4",
+    45,
+  ],
   "an optional filter": ["SELECT id FROM issues WHERE (3 IS NULL OR author = 3) ORDER BY id", 20],
   "an optional filter by COALESCE": ["SELECT id FROM issues WHERE author = coalesce(3, author) ORDER BY id", 20],
   "an optional filter on the padded side of a join": [

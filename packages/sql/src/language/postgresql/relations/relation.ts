@@ -60,6 +60,8 @@ export interface Filter {
 /** Joins each row with the tuples that `tuples` returns for it: UNNEST, VALUES, and tumbling and hopping windows. */
 export interface Expand {
   readonly type: "expand";
+  /** Set if each copy of a row has one of these values in its place among the added columns, and NULL in the others. */
+  readonly eachOf?: readonly Scalar[] | undefined;
   readonly input: Relation;
   readonly tuples: Scalar;
   readonly added: readonly Column[];

@@ -45,7 +45,8 @@ export function splitDisjunctions(plan: Relation, query: SyntaxNode): Relation {
   return requireFewNodes(join(kind, left, matches.relation, matches.conditions, mark), query);
 }
 
-function equalityOf(branch: readonly Scalar[], left: Relation): Comparison<Scalar> | undefined {
+/** Its left operand reads that side of the join. */
+export function equalityOf(branch: readonly Scalar[], left: Relation): Comparison<Scalar> | undefined {
   return branch
     .map((condition) => comparisonAcross(condition, left.columns))
     .find((across) => across?.operator === "=" && across.right.inputs.length > 0);
@@ -83,5 +84,8 @@ function withEachKey(input: Relation, keys: readonly Scalar[]): Selection {
   const tuples = computedScalar(`EACH KEY OF ${keys.map(({ text }) => text).join(", ")}`, tupleType, keys, (values) =>
     values.flatMap((value, own) => (value === null ? [] : [values.map((_, index) => (index === own ? value : null))])),
   );
-  return { input: withFacts({ type: "expand", input, tuples, added: columns, addedKey: columns }), columns };
+  return {
+    input: withFacts({ type: "expand", input, tuples, added: columns, addedKey: columns, eachOf: keys }),
+    columns,
+  };
 }

@@ -30,6 +30,8 @@ export interface AccessPath extends PathOrder {
   readonly score: number;
   /** A guess of the rows that it reads for one key, in a table of `tableRows`. */
   readonly rows: number;
+  /** It serves a branch of an OR in a join, and reads nothing for a key with NULL in its column. */
+  readonly skipsNullKeys?: boolean | undefined;
   /** Set if the path has the order for a limit, and others have conditions that it lacks. They are read in turns. */
   readonly filter?: FilterPaths | undefined;
 }
@@ -68,7 +70,7 @@ export function chooseAccessPaths(
 type Paths = readonly AccessPath[];
 
 /** Only the rows of a table have a key by which their second copy is found. */
-const hasRowKey = ({ source }: Scan): boolean => source.kind === "TABLE";
+export const hasRowKey = ({ source }: Scan): boolean => source.kind === "TABLE";
 const takesKeys = ({ columns }: AccessPath): boolean => columns.some(({ key }) => key >= 0);
 
 /** The key, each index, and for each OR the best paths of its branches. */

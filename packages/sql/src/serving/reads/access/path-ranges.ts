@@ -59,8 +59,9 @@ export function orderedRangesOf(
 }
 
 /** False for an alternative that needs another value than the join's key has. */
-function fits({ columns }: AccessPath, bounds: readonly Bound[], joinKey: Row): boolean {
+function fits({ columns, skipsNullKeys }: AccessPath, bounds: readonly Bound[], joinKey: Row): boolean {
   if (joinKey.length === 0) return true;
+  if (skipsNullKeys && columns.some(({ key }) => key >= 0 && joinKey[key] === null)) return false;
   for (const { column, operator, value } of bounds) {
     const given = operator === "=" ? joinKey[columns.find((each) => each.column === column)?.key ?? -1] : undefined;
     if (given !== undefined && sortKey(given) !== sortKey(value)) return false;

@@ -9,11 +9,17 @@ import type {
   Relation,
   Scan,
 } from "../../../language/postgresql/relations/relation.ts";
-import { type Column, isEquality, type Scalar } from "../../../language/postgresql/relations/scalar.ts";
+import {
+  type Column,
+  type Comparison,
+  isEquality,
+  type Scalar,
+} from "../../../language/postgresql/relations/scalar.ts";
 import { inputsOf, mapInputs } from "../../../language/postgresql/relations/traverse.ts";
+import { equalityOf } from "../../../language/postgresql/rules/split-disjunction.ts";
 import type { DataSource, ViewIndex } from "../../../language/sources/source.ts";
 import { ascending } from "../../../storage/stores/sort-keys.ts";
-import { type AccessNeeds, type AccessPath, chooseAccessPaths, tableRows } from "./access-path.ts";
+import { type AccessNeeds, type AccessPath, chooseAccessPaths, hasRowKey, tableRows } from "./access-path.ts";
 import type { Feed } from "./feeds.ts";
 
 export interface FedRelation extends Pick<Choice, "feed" | "order"> {
@@ -97,9 +103,26 @@ class FeedPlanner {
         const keys = needs.keys.map((key) => key && node.input.columns[node.columns.indexOf(key)]);
         return this.choose(node.input, { keys });
       }
+      case "expand": {
+        const keys = needs.keys.map((key) => key && node.eachOf?.[node.added.indexOf(key)]?.column);
+        const hasEach = node.eachOf !== undefined && keys.filter(Boolean).length === node.eachOf.length;
+        const isEach = hasEach && node.added.every((column) => needs.keys.includes(column));
+        return (isEach && this.#byAnyKey(node.input, keys)) || this.choose(node.input, needs);
+      }
       default:
         return this.choose(node.input, needs);
     }
+  }
+
+  /** Reads the rows that match in any one of the keys. Returns undefined unless each has an index. */
+  #byAnyKey(node: Relation, keys: AccessNeeds["keys"]): Choice | undefined {
+    const scan = node.type === "filter" ? node.input : node;
+    if (scan.type !== "scan" || !hasRowKey(scan)) return undefined;
+    const choices = keys.flatMap((key, at) => (key ? [this.choose(node, { keys: keys.map(onlyAt(at)) })] : []));
+    const feeds = choices.flatMap(({ feed, usedKeys }) => (feed.type === "range" && usedKeys.length > 0 ? [feed] : []));
+    if (feeds[0] === undefined || feeds.length < choices.length) return undefined;
+    const paths = feeds.flatMap((feed) => feed.paths).map((path) => ({ ...path, skipsNullKeys: true }));
+    return { ...inSequence(choices), feed: { ...feeds[0], paths, order: "none", orderedBy: [] } };
   }
 
   #scan(relation: Relation, scan: Scan, conditions: readonly Scalar[], needs: AccessNeeds): Choice {
@@ -189,9 +212,11 @@ class FeedPlanner {
     if (node.kind === "full") return inSequence([node.right, node.left].map((side) => this.choose(side, noNeeds)));
     const dropsRows = needsMatch || completeSides[node.kind] === 2;
     const [left, right] = sidesOf(node);
-    const first = this.#lookUp(left, needs, dropsRows) ?? this.#readBoth(left, needs);
+    const lookUp = (side: JoinSide, drops: boolean): Choice | undefined =>
+      this.#lookUp(side, needs, drops) ?? this.#lookUpByAny(side, node.conditions, needs);
+    const first = lookUp(left, dropsRows) ?? this.#readBoth(left, needs);
     if (!dropsRows) return first;
-    const second = this.#lookUp(right, needs, true) ?? (needsMatch ? first : this.#readBoth(right, needs));
+    const second = lookUp(right, true) ?? (needsMatch ? first : this.#readBoth(right, needs));
     return second.cost + second.rows < first.cost + first.rows ? second : first;
   }
 
@@ -202,6 +227,29 @@ class FeedPlanner {
       feed: { type: "sequence", feeds: [inner.feed, outer.feed] },
       cost: outer.cost + inner.cost,
       rows: Math.min(tableRows, outer.rows * (comparisons.some(isEquality) ? 1 : inner.rows)),
+    };
+  }
+
+  /** For a join whose only link is an OR with an equality in each branch. */
+  #lookUpByAny(
+    { own, other, comparisons }: JoinSide,
+    conditions: readonly Scalar[],
+    needs: AccessNeeds,
+  ): Choice | undefined {
+    const equalities = conditions.map((each) => keysOfBranches(each, own)).find((each) => each !== undefined);
+    if (equalities === undefined || comparisons.length > 0) return undefined;
+    const outer = this.choose(own, needs);
+    const inner = this.#byAnyKey(
+      other,
+      equalities.map(({ right }) => right),
+    );
+    if (inner === undefined || !outer.isNarrow) return undefined;
+    const feeds = { outer: outer.feed, inner: inner.feed };
+    return {
+      ...outer,
+      feed: { type: "lookup", relation: own, equalities, ...feeds, isInnerOrdered: false, mayScan: false },
+      cost: outer.cost + Math.min(tableRows, outer.rows * inner.cost),
+      rows: Math.min(tableRows, outer.rows * inner.rows),
     };
   }
 
@@ -229,6 +277,22 @@ class FeedPlanner {
     };
   }
 }
+
+/** An outer row with NULL in one of them can still match by another, so they do not have the operator `=`. */
+function keysOfBranches({ branches }: Scalar, own: Relation): Comparison<Column>[] | undefined {
+  const keys = (branches ?? []).flatMap((branch) => {
+    const { left, right } = equalityOf(branch, own) ?? {};
+    return left?.column && right?.column
+      ? [{ operator: "IS NOT DISTINCT FROM", left: left.column, right: right.column } as const]
+      : [];
+  });
+  return keys.length > 1 && keys.length === branches?.length ? keys : undefined;
+}
+
+const onlyAt =
+  (position: number) =>
+  (key: Column | undefined, at: number): Column | undefined =>
+    at === position ? key : undefined;
 
 function inSequence(choices: readonly Choice[]): Choice {
   return {
