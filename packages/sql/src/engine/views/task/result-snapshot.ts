@@ -4,10 +4,10 @@ import { KafkaError } from "@samsa/client";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { estimateBytes } from "../../../common/values/value-bytes.ts";
 import { type KeyRange, rangeBeyond } from "../../../storage/stores/key-ranges.ts";
-import { lowerBound } from "../../../storage/stores/lsm/layer.ts";
 import type { LsmStore } from "../../../storage/stores/lsm/lsm-store.ts";
 import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
 import { compareKeys } from "../../../storage/stores/sort-keys.ts";
+import { keysWithin } from "../../../storage/stores/sorted-keys.ts";
 
 /** Entries of `resultRowsOperator`; undefined if the key has no row. */
 export interface ResultChange {
@@ -18,20 +18,11 @@ export interface ResultChange {
 /** What a committed step has changed. All snapshots of earlier steps share it. */
 export class CommittedStep {
   readonly bytes: number;
-  readonly #changes: ReadonlyMap<string, ResultChange>;
-  #sortedKeys: readonly string[] | undefined;
+  readonly changes: ReadonlyMap<string, ResultChange>;
 
   constructor(changes: ReadonlyMap<string, ResultChange>, bytes: number) {
-    this.#changes = changes;
+    this.changes = changes;
     this.bytes = bytes;
-  }
-
-  /** Sets the entries that it has replaced in the range. */
-  undo([first, end]: KeyRange, entries: Map<string, Row | undefined>): void {
-    this.#sortedKeys ??= [...this.#changes.keys()].sort();
-    const keys = this.#sortedKeys;
-    for (const key of keys.slice(lowerBound(keys, first, 0), lowerBound(keys, end, 0)))
-      entries.set(key, this.#changes.get(key)?.before);
   }
 }
 
@@ -44,6 +35,7 @@ export interface SnapshotSource {
   /** The first one that has a key has its oldest entry. They are valid until the event loop runs. */
   readonly layers: () => {
     readonly undo: LsmStore | undefined;
+    /** It only grows. */
     readonly changes: ReadonlyMap<string, ResultChange>;
     readonly rows: Pick<LsmStore, "take">;
   };
@@ -75,7 +67,7 @@ export class ResultSnapshot {
   /** Those that were committed when it was taken. The newest comes first. */
   #laterSteps: readonly CommittedStep[] = [];
   /** The entries that steps have replaced since then. */
-  readonly #preserved = new Map<string, Row | undefined>();
+  #preserved = new Map<string, Row | undefined>();
   #failure: { readonly error: unknown } | undefined;
 
   constructor(step: number, memory: SnapshotMemory, source: SnapshotSource) {
@@ -98,8 +90,7 @@ export class ResultSnapshot {
         if (rest === undefined && batch.length < length && ++reads % batchLength > 0) continue;
         yield batch;
         [layers, batch] = [this.#layers(index), []];
-        // Each part looks at all keys in memory, so it grows with them.
-        length = Math.min(2 * length, Math.max(batchLength, (layers.changes.size + this.#preserved.size) >>> 4));
+        length = Math.min(2 * length, batchLength);
       }
     if (batch.length > 0) yield batch;
   }
@@ -125,7 +116,7 @@ export class ResultSnapshot {
   close(): void {
     this.#source.closed();
     for (const [key, entry] of this.#preserved) this.#memory.add(-bytesOf(key, entry));
-    if (this.#preserved.size > 0) this.#preserved.clear();
+    if (this.#preserved.size > 0) this.#preserved = new Map();
     if (this.#laterSteps.length > 0) this.#memory.add(-bytesOfSteps(this.#laterSteps));
     this.#laterSteps = [];
   }
@@ -166,11 +157,12 @@ export class ResultSnapshot {
       [first, end] = isBackward ? [key, end] : [first, rest[0]];
     }
     const older = new Map<string, Row | undefined>();
-    for (const key of changes.keys()) if (isInside(key)) older.set(key, changes.get(key)?.before);
+    for (const key of keysWithin(changes, [first, end])) older.set(key, changes.get(key)?.before);
     for (const [key, [before]] of undone?.entries ?? [])
       if (isInside(key)) older.set(key, (before as Row | null) ?? undefined);
-    for (const key of this.#preserved.keys()) if (isInside(key)) older.set(key, this.#preserved.get(key));
-    for (const step of this.#laterSteps) step.undo([first, end], older);
+    for (const key of keysWithin(this.#preserved, [first, end])) older.set(key, this.#preserved.get(key));
+    for (const step of this.#laterSteps)
+      for (const key of keysWithin(step.changes, [first, end])) older.set(key, step.changes.get(key)?.before);
     for (const entry of older.size === 0 ? current.entries : withOlder(current.entries, older, isBackward))
       if (isInside(entry[0])) batch.push(entry);
     return rest;
