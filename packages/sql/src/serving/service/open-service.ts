@@ -2,7 +2,7 @@
 
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import { loggerFromOptions, topicSizeLimits } from "@samsa/client/internals";
-import { createRealWorld, isReleaseUpTo, type Release } from "@samsa/env";
+import { createRealWorld, isReleaseUpTo, type Release, scaledBudget } from "@samsa/env";
 import { sqlQueryPrefix, sqlStatusTopic } from "@samsa/health/problems";
 import { dialectNameUnlessAuto } from "../../common/dialects.ts";
 import { ServiceEpochs } from "../../engine/epochs/service-epochs.ts";
@@ -11,6 +11,7 @@ import { StatusTopic } from "../../engine/status/status-topic.ts";
 import { createFunctionRegistry } from "../../language/expressions/calls/registry.ts";
 import { defaultSqlSemanticsVersion } from "../../language/settings/statement-version.ts";
 import { RemoteRegistry } from "../../storage/formats/registry/schema-registry.ts";
+import { blockCache, blockCacheBytesMax } from "../../storage/stores/lsm/block-cache.ts";
 import { QueryMemory } from "../reads/query-memory.ts";
 import { TableWriter } from "../writes/table-writer.ts";
 import type { SqlOptions } from "./options.ts";
@@ -38,6 +39,7 @@ export async function openSqlService(
   const kafka = new Kafka({ clientId: `samsa-sql-${serviceId}`, ...kafkaOptions });
   const nowMs = (): number => Math.floor(now?.() ?? world.clock.nowMs());
   const functions = createFunctionRegistry(world, userDefined, nowMs);
+  blockCache.bytesMax = scaledBudget(world, blockCacheBytesMax);
   let directory: LockedStateDirectory | undefined;
   try {
     const { clusterId } = await kafka.admin().cluster.describe();

@@ -111,7 +111,7 @@ export class MemoryStores {
       const count = Math.min(countMax, to - from);
       this.#rowsRead += count;
       const taken = isBackward ? entries.slice(to - count, to).reverse() : entries.slice(from, from + count);
-      return { entries: taken, isAll: count < countMax };
+      return { entries: taken as never[], lastKey: count < countMax ? undefined : taken.at(-1)?.[0] };
     };
     const snapshot = new ResultSnapshot(0, new QueryMemory().openAccount(), {
       layers: () => ({ undo: undefined, changes: new Map(), rows: { take } }),

@@ -151,7 +151,7 @@ export class ResultSnapshot {
     let rest: KeyRange | undefined;
     const isInside = (key: string): boolean => key >= first && key < end;
     for (const taken of [current, undone]) {
-      const key = taken?.isAll ? undefined : taken?.entries.at(-1)?.[0];
+      const key = taken?.lastKey;
       if (key === undefined || !isInside(key)) continue;
       rest = rangeBeyond(range, key, isBackward);
       [first, end] = isBackward ? [key, end] : [first, rest[0]];

@@ -218,5 +218,6 @@ export class ResultStore extends LsmStore {
 
   close(reason: Error): void {
     for (const snapshot of [...this.#snapshots, ...(this.#frozen?.snapshots ?? [])]) snapshot.fail(reason);
+    this.dropCachedBlocks();
   }
 }

@@ -10,6 +10,7 @@ import { decodeRowBytes } from "../../formats/read-row.ts";
 import { encodeRowBytes } from "../../formats/write-row.ts";
 import type { PageStorage } from "../operator-store.ts";
 import { Block } from "./block.ts";
+import { blockCache, type CachedBlocks } from "./block-cache.ts";
 
 /** 0 is the kind of a `PagedStore`. A row of garbage lists blocks that only a frozen store needs. */
 export const rowKinds = { journal: 1, run: 2, block: 3, garbage: 4 } as const;
@@ -30,7 +31,10 @@ const peeked = Buffer.allocUnsafeSlow(spares.bytes);
 
 export class LsmRows {
   timestamp = 0;
+  /** Set while a SELECT reads. Writers pass each block once, so they add none to the cache of the process. */
+  sharesBlocks = false;
   readonly #storage: PageStorage;
+  readonly #shared: CachedBlocks;
   readonly #blocks = new Map<number, Block>();
   readonly #buffers: Buffer[] = [];
   #cachedBytes = 0;
@@ -40,8 +44,9 @@ export class LsmRows {
   #frozenId = 0;
   #hasGarbage: boolean;
 
-  constructor(storage: PageStorage) {
+  constructor(storage: PageStorage, shared: CachedBlocks = new Map()) {
     this.#storage = storage;
+    this.#shared = shared;
     this.#hasGarbage = this.readAll(rowKinds.garbage).length > 0;
   }
 
@@ -60,7 +65,7 @@ export class LsmRows {
 
   /** It is valid until `dropCache`. `lastKey` is the one that its run has for it. */
   cachedBlock(id: number, lastKey: string): Block {
-    return this.#blocks.get(id) ?? this.#load(id, lastKey);
+    return blockCache.get(this.#shared, id) ?? this.#blocks.get(id) ?? this.#load(id, lastKey);
   }
 
   readBlock(id: number, spare?: Buffer): Block {
@@ -81,7 +86,10 @@ export class LsmRows {
   }
 
   remove(kind: RowKind, ids: Iterable<number>): void {
-    for (const id of ids) this.#set(keyOf(kind, id), null);
+    for (const id of ids) {
+      if (kind === rowKinds.block) blockCache.delete(this.#shared, id);
+      this.#set(keyOf(kind, id), null);
+    }
   }
 
   removeBlocks(ids: Iterable<number>): void {
@@ -95,7 +103,7 @@ export class LsmRows {
   /** Returns a reader of the current blocks, which stay until `thaw`. */
   freeze(): LsmRows {
     this.#frozenId = this.#lastId;
-    return new LsmRows(this.#storage);
+    return new LsmRows(this.#storage, this.#shared);
   }
 
   thaw(): void {
@@ -115,10 +123,21 @@ export class LsmRows {
     spares.buffers.push(...this.#buffers.splice(0).slice(0, spares.countMax - spares.buffers.length));
   }
 
+  /** Makes room for the blocks of other stores. */
+  dropSharedBlocks(): void {
+    for (const id of this.#shared.keys()) blockCache.delete(this.#shared, id);
+  }
+
   #load(id: number, lastKey: string): Block {
     const spare = spares.buffers.pop() ?? Buffer.allocUnsafeSlow(spares.bytes);
     const block = this.readBlock(id, spare);
     assert(block.lastEntry.key === lastKey, "A block of the view's state is not that of its run. REFRESH the view.");
+    if (this.sharesBlocks && blockCache.admits(block)) {
+      const copy = new Block(Buffer.from(new Uint8Array(block.bytes).buffer));
+      blockCache.add(this.#shared, id, copy);
+      spares.buffers.push(spare);
+      return copy;
+    }
     this.#buffers.push(spare);
     this.#blocks.set(id, block);
     this.#cachedBytes += Math.max(spares.bytes, block.bytes.length);

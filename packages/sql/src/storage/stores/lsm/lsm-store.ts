@@ -103,8 +103,18 @@ export class LsmStore implements OperatorStore {
     return entry && [entry.key, entry.value];
   }
 
-  take(range: KeyRange, isBackward: boolean, countMax: number): TakenEntries {
-    return this.#cursor.take(range, isBackward, countMax);
+  take<Item = StoreEntry>(
+    range: KeyRange,
+    isBackward: boolean,
+    countMax: number,
+    itemOf?: (entry: Entry) => Item,
+  ): TakenEntries<Item> {
+    return this.#cursor.take(range, isBackward, countMax, itemOf);
+  }
+
+  /** Called when no SELECT will read the store any more. */
+  dropCachedBlocks(): void {
+    this.#rows.dropSharedBlocks();
   }
 
   visit(range: KeyRange, visitor: ValueVisitor): string | undefined {

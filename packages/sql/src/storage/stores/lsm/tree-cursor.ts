@@ -18,12 +18,15 @@ export interface Tree {
   readonly bounds: string[];
 }
 
-export interface TakenEntries {
-  readonly entries: StoreEntry[];
-  readonly isAll: boolean;
+export interface TakenEntries<Item = StoreEntry> {
+  readonly entries: Item[];
+  /** That of the last entry, unless the range has ended. */
+  readonly lastKey: string | undefined;
 }
 
 const takenBytesMax = 256 * 1024;
+
+const storeEntryOf = ({ key, value }: Entry): StoreEntry => [key, value];
 
 export class TreeCursor {
   /** A range can continue with `next` while this stays the same. */
@@ -87,18 +90,31 @@ export class TreeCursor {
     return this.#settle();
   }
 
-  /** Returns the entries at one end of a range, the outermost first. It stops early if they are large. */
-  take([first, end]: KeyRange, isBackward: boolean, countMax: number): TakenEntries {
-    const entries: StoreEntry[] = [];
-    let entry = this.open(first, end, isBackward ? -1 : 1);
-    for (let bytes = 0; entry !== undefined; entry = this.next()) {
-      bytes += entry.end - entry.start;
-      if (entries.push([entry.key, entry.value]) >= countMax || bytes > takenBytesMax) break;
+  /**
+   * Returns the entries at one end of a range, the outermost first, or what `itemOf` makes of them. It stops early if
+   * they are large. Its blocks go to the cache of the process.
+   */
+  take<Item = StoreEntry>(
+    [first, end]: KeyRange,
+    isBackward: boolean,
+    countMax: number,
+    itemOf = storeEntryOf as (entry: Entry) => Item,
+  ): TakenEntries<Item> {
+    const entries: Item[] = [];
+    this.#rows.sharesBlocks = true;
+    try {
+      let entry = this.open(first, end, isBackward ? -1 : 1);
+      for (let bytes = 0; entry !== undefined; entry = this.next()) {
+        bytes += entry.end - entry.start;
+        if (entries.push(itemOf(entry)) >= countMax || bytes > takenBytesMax) break;
+      }
+      return { entries, lastKey: entry?.key };
+    } finally {
+      this.#rows.sharesBlocks = false;
     }
-    return { entries, isAll: entry === undefined };
   }
 
-  /** Like `take`, without the cost of the keys. Returns the key at which the rest begins, if there is one. */
+  /** Like `take`, without a list and without the cache of the process. Returns the key at which the rest begins, if there is one. */
   visit([first, end]: KeyRange, { countMax, decode, visit }: ValueVisitor): string | undefined {
     let entry = this.open(first, end, 1);
     for (let count = 0, bytes = 0; entry !== undefined; entry = this.next()) {
