@@ -3,7 +3,7 @@
  * includes ranges without rows, and of a range that a LIMIT has ended only the part that was read.
  */
 
-import type { RangeRequest } from "../../engine/views/task/result-snapshot.ts";
+import type { RangeRequest, RowBatch } from "../../engine/views/task/result-snapshot.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { type KeyRange, mergeRanges } from "../../storage/stores/key-ranges.ts";
 import type { StoreEntry } from "../../storage/stores/operator-store.ts";
@@ -91,6 +91,14 @@ export class ReadRecorder {
             prefetch: store.prefetch,
             rowOf: store.rowOf,
             read: (request) => this.#record(own, request, this.#read(own, store, request)),
+            rowReaderOf: (columns) => {
+              const readRows = store.rowReaderOf?.(columns);
+              return (request) => {
+                // Kept lookups need whole entries.
+                const batches = isLookup(request) ? undefined : readRows?.(request);
+                return batches && this.#recordRows(own, request, batches);
+              };
+            },
           }
         );
       },
@@ -116,15 +124,30 @@ export class ReadRecorder {
   }
 
   #record(own: SourceReads, request: RangeRequest, batches: Batches): Batches {
-    const read: RecordedRead = { request, lastKey: undefined };
-    own.reads.push(read);
-    this.#count(own, request.ranges.length);
+    const read = this.#begin(own, request);
     const note = (entries: readonly StoreEntry[]): readonly StoreEntry[] => {
       this.#count(own, entries.length);
       read.lastKey = entries.at(-1)?.[0] ?? read.lastKey;
       return entries;
     };
     return Symbol.iterator in batches ? recordLocal(batches, note, read) : recordRemote(batches, note, read);
+  }
+
+  #recordRows(own: SourceReads, request: RangeRequest, batches: Iterable<RowBatch>): Iterable<RowBatch> {
+    const read = this.#begin(own, request);
+    const note = (batch: RowBatch): RowBatch => {
+      this.#count(own, batch.rows.length);
+      read.lastKey = batch.lastKey;
+      return batch;
+    };
+    return recordLocal(batches, note, read);
+  }
+
+  #begin(own: SourceReads, request: RangeRequest): RecordedRead {
+    const read: RecordedRead = { request, lastKey: undefined };
+    own.reads.push(read);
+    this.#count(own, request.ranges.length);
+    return read;
   }
 
   async *#recordAll(own: SourceReads, batches: ReturnType<ScanReader>): ReturnType<ScanReader> {

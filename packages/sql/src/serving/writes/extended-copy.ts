@@ -29,6 +29,7 @@ export function extendedColumnsOf(source: DataSource, copy: DataSource): CopyCol
     table: new TableColumns(source, new Set(names.filter((name) => !added.some((column) => column.name === name)))),
     complete: (store) => ({
       ...store,
+      rowReaderOf: undefined,
       rowOf(entry) {
         const row = [...store.rowOf(entry)];
         for (const [at, value] of defaults) row[at] = value;

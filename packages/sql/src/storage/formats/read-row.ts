@@ -8,6 +8,21 @@ import { rowBytesVersion, rowBytesTypeTags as tags } from "./row-bytes-form.ts";
 /** Nesting depth of values. Types in statements cannot be nested deeper. */
 const depthMax = 250;
 
+const fixedSizes = new Map<number, number>([
+  [tags.null, 1],
+  [tags.false, 1],
+  [tags.true, 1],
+  [tags.float64, 9],
+  [tags.int16, 3],
+  [tags.int32, 5],
+  [tags.int48, 7],
+  [tags.uuid, 1 + packedUuidBytes],
+]);
+/** The bytes of a value by its tag; 0 if a count follows. */
+const sizes = Uint8Array.from({ length: 256 }, (_, tag) =>
+  tag >= tags.smallNumber ? 1 + Math.max(0, tag - tags.shortText) : (fixedSizes.get(tag) ?? 0),
+);
+
 export function decodeRowBytes(source: Buffer): Row {
   const reader = new ValueReader(source);
   const row = reader.values(reader.count(), 0);
@@ -98,8 +113,8 @@ export class ValueReader {
   /** It spares the cost of a text. */
   skipValue(): void {
     const tag = this.bytes[this.at] as number;
-    if (tag >= tags.shortText) this.skip(1 + tag - tags.shortText);
-    else if (tag === tags.uuid) this.skip(1 + packedUuidBytes);
+    const size = sizes[tag] as number;
+    if (size > 0) this.skip(size);
     else if (tag !== tags.text) this.value();
     else {
       this.skip(1);

@@ -4,10 +4,11 @@ import { KafkaError } from "@samsa/client";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { estimateBytes } from "../../../common/values/value-bytes.ts";
 import { type KeyRange, rangeBeyond } from "../../../storage/stores/key-ranges.ts";
+import type { DecodeValue } from "../../../storage/stores/lsm/entry.ts";
 import type { LsmStore } from "../../../storage/stores/lsm/lsm-store.ts";
 import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
 import { compareKeys } from "../../../storage/stores/sort-keys.ts";
-import { keysWithin } from "../../../storage/stores/sorted-keys.ts";
+import { hasKeyWithin, keysWithin } from "../../../storage/stores/sorted-keys.ts";
 
 /** Entries of `resultRowsOperator`; undefined if the key has no row. */
 export interface ResultChange {
@@ -53,6 +54,18 @@ export interface RangeRequest {
   readonly count: number | undefined;
 }
 
+/** Turns the value of an entry into a row, from its bytes or after it was decoded. Both give the same columns. */
+export interface RowDecoder {
+  readonly fromBytes: DecodeValue;
+  readonly fromEntry: (entry: StoreEntry) => Row;
+}
+
+export interface RowBatch {
+  readonly rows: Row[];
+  /** The ranges were read up to this key. */
+  readonly lastKey: string;
+}
+
 type Layers = ReturnType<SnapshotSource["layers"]>;
 
 /** The query can start again: the view's task has moved, or an index was dropped. */
@@ -86,13 +99,31 @@ export class ResultSnapshot {
     let reads = 0;
     for (const range of isBackward ? ranges.toReversed() : ranges)
       for (let rest: KeyRange | undefined = range; rest !== undefined; ) {
-        rest = this.#readPart(layers, rest, isBackward, length, batch);
+        const key = this.#readPart(layers, rest, isBackward, length, batch);
+        rest = key === undefined ? undefined : rangeBeyond(range, key, isBackward);
         if (rest === undefined && batch.length < length && ++reads % batchLength > 0) continue;
         yield batch;
         [layers, batch] = [this.#layers(index), []];
         length = Math.min(2 * length, batchLength);
       }
     if (batch.length > 0) yield batch;
+  }
+
+  /** Like `read`, without the cost of keys and of the columns that the decoder skips. */
+  *readRows(request: RangeRequest, decoder: RowDecoder): Generator<RowBatch, void, undefined> {
+    const { index, ranges, isBackward, count = batchLength } = request;
+    let [layers, rows, length] = [this.#layers(index), [] as Row[], Math.max(1, Math.min(count, batchLength))];
+    let [reads, lastKey] = [0, ""];
+    for (const range of isBackward ? ranges.toReversed() : ranges)
+      for (let rest: KeyRange | undefined = range; rest !== undefined; ) {
+        const key = this.#decodePart(layers, rest, isBackward, length, decoder, rows);
+        rest = key === undefined ? undefined : rangeBeyond(range, key, isBackward);
+        lastKey = key ?? range[isBackward ? 0 : 1];
+        if (rest === undefined && rows.length < length && ++reads % batchLength > 0) continue;
+        yield { rows, lastKey };
+        [layers, rows, length] = [this.#layers(index), [], Math.min(2 * length, batchLength)];
+      }
+    if (rows.length > 0) yield { rows, lastKey };
   }
 
   /** Goes back through these steps. Like `preserve`, it never throws. */
@@ -138,23 +169,48 @@ export class ResultSnapshot {
     return this.#source.layers();
   }
 
-  /** Appends entries from one end of the range. Returns the rest of the range, if it may have more. */
+  /** Like `#readPart`. Only a range that no later step has changed is decoded straight from the store. */
+  #decodePart(
+    layers: Layers,
+    range: KeyRange,
+    isBackward: boolean,
+    length: number,
+    decoder: RowDecoder,
+    rows: Row[],
+  ): string | undefined {
+    const isChanged =
+      layers.undo !== undefined ||
+      hasKeyWithin(layers.changes, range) ||
+      hasKeyWithin(this.#preserved, range) ||
+      this.#laterSteps.some(({ changes }) => hasKeyWithin(changes, range));
+    if (!isChanged) {
+      const taken = layers.rows.take(range, isBackward, length, (entry) => entry.decode(decoder.fromBytes));
+      rows.push(...taken.entries);
+      return taken.lastKey;
+    }
+    const entries: StoreEntry[] = [];
+    const lastKey = this.#readPart(layers, range, isBackward, length, entries);
+    for (const entry of entries) rows.push(decoder.fromEntry(entry));
+    return lastKey;
+  }
+
+  /** Appends entries from one end of the range. Returns the key up to which it has read, if the range may have more. */
   #readPart(
     { undo, changes, rows }: Layers,
     range: KeyRange,
     isBackward: boolean,
     length: number,
     batch: StoreEntry[],
-  ): KeyRange | undefined {
+  ): string | undefined {
     const [current, undone] = [rows.take(range, isBackward, length), undo?.take(range, isBackward, length)];
     let [first, end] = range;
-    let rest: KeyRange | undefined;
+    let lastKey: string | undefined;
     const isInside = (key: string): boolean => key >= first && key < end;
     for (const taken of [current, undone]) {
       const key = taken?.lastKey;
       if (key === undefined || !isInside(key)) continue;
-      rest = rangeBeyond(range, key, isBackward);
-      [first, end] = isBackward ? [key, end] : [first, rest[0]];
+      lastKey = key;
+      [first, end] = isBackward ? [key, end] : [first, `${key}\0`];
     }
     const older = new Map<string, Row | undefined>();
     for (const key of keysWithin(changes, [first, end])) older.set(key, changes.get(key)?.before);
@@ -165,7 +221,7 @@ export class ResultSnapshot {
       for (const key of keysWithin(step.changes, [first, end])) older.set(key, step.changes.get(key)?.before);
     for (const entry of older.size === 0 ? current.entries : withOlder(current.entries, older, isBackward))
       if (isInside(entry[0])) batch.push(entry);
-    return rest;
+    return lastKey;
   }
 }
 

@@ -8,6 +8,7 @@ import { intType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { ascending } from "../../../storage/stores/sort-keys.ts";
 import { indexPrefix, rowsPrefix } from "./result-indexes.ts";
+import type { RangeRequest, RowDecoder } from "./result-snapshot.ts";
 import { ResultStore } from "./result-store.ts";
 import { openSection, sharedStoreDefinition } from "./shared-store.ts";
 
@@ -16,6 +17,7 @@ function opener(): (step: number, isInStep: boolean) => ResultStore {
   return (step, isInStep) => new ResultStore(openSection(shared, 16), openSection(shared, 1), step, isInStep);
 }
 
+const wholeEntries: RowDecoder = { fromBytes: (reader) => reader.value() as Row, fromEntry: ([, entry]) => entry };
 const sorted = (rows: ReadonlyMap<string, Row>): Row[] => [...rows.keys()].sort().map((key) => rows.get(key) as Row);
 
 for (const seed of [1, 2, 3])
@@ -44,13 +46,13 @@ for (const seed of [1, 2, 3])
       const [first, isBackward] = [index === undefined ? someKey() : prefix, random.integer(2) === 0];
       const wanted = sorted(expected).filter(([key]) => index !== undefined || String(key) >= first);
       if (index !== undefined) wanted.sort((one, other) => Number(one[3]) - Number(other[3]));
-      const [batches, found] = [
-        snapshot.read({ index, ranges: [[first, `${prefix}\xff`]], isBackward, count: 200 }),
-        [] as Row[],
-      ];
+      const request: RangeRequest = { index, ranges: [[first, `${prefix}\xff`]], isBackward, count: 200 };
+      const batches = random.integer(2) === 0 ? snapshot.read(request) : snapshot.readRows(request, wholeEntries);
+      const found: Row[] = [];
       scans.push(() => {
         const { value } = batches.next();
-        if (value !== undefined) return found.push(...value.map(([, entry]) => entry)) >= 0;
+        if (value !== undefined)
+          return found.push(...("rows" in value ? value.rows : value.map(([, entry]) => entry))) >= 0;
         assert.equal(found.join(), (isBackward ? wanted.reverse() : wanted).join());
         snapshot.close();
         finished++;

@@ -4,15 +4,15 @@ import type { Row } from "../../../common/values/sql-value.ts";
 import { indexIn } from "../../../engine/dataflow/flow.ts";
 import type { DataflowNode, ScanNode } from "../../../engine/dataflow/nodes.ts";
 import { type Emit, pickColumns } from "../../../engine/dataflow/operators/operator.ts";
-import type { RangeRequest } from "../../../engine/views/task/result-snapshot.ts";
+import type { RangeRequest, RowBatch } from "../../../engine/views/task/result-snapshot.ts";
 import type { Relation } from "../../../language/postgresql/relations/relation.ts";
 import type { DataSource, ViewIndex } from "../../../language/sources/source.ts";
 import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
-import { compareRows, mapKeyOfColumns, type SortIndex } from "../../../storage/stores/sort-keys.ts";
+import { mapKeyOfColumns } from "../../../storage/stores/sort-keys.ts";
 import type { Feed, LimitFeed, LookupFeed, RangeFeed } from "../access/feeds.ts";
 import { LocalCircuit, type LocalQueryContext } from "./local-circuit.ts";
 import type { FeedFlow, PlannedReads } from "./plan-reads.ts";
-import { RangeReader } from "./range-reader.ts";
+import { inOrder, prefetchedEntries, RangeReader } from "./range-reader.ts";
 import { isWait, type Wait } from "./waits.ts";
 
 /** The store of a view at one step, on this server or another one. */
@@ -22,6 +22,13 @@ export interface StoreReader {
   read(request: RangeRequest): Iterable<readonly StoreEntry[]> | AsyncIterable<readonly StoreEntry[]>;
   /** Gets the first entries of each range in one round trip, for reads of single ranges. Only for another server. */
   readonly prefetch?: ((request: RangeRequest) => Promise<void>) | undefined;
+  /**
+   * Only for a store on this server. Its function returns the rows of `read`, which may have NULL in all other columns
+   * than these. It returns undefined for a request that needs `read`.
+   */
+  readonly rowReaderOf?:
+    | ((columns: readonly number[]) => (request: RangeRequest) => Iterable<RowBatch> | undefined)
+    | undefined;
   /** It is laid out as in `ReadNode`. */
   rowOf(entry: StoreEntry): Row;
 }
@@ -39,9 +46,8 @@ interface Lookup {
 
 /** A feed that gets this in place of keys reads all rows. */
 const allKeys: readonly Row[] = [[]];
-const prefetchedEntries = 500;
 /** A table without a condition is looked up in another one up to this size. */
-const lookedUpRowsMax = 5000;
+export const lookedUpRowsMax = 5000;
 
 export class FeedRunner {
   readonly local: LocalCircuit;
@@ -112,30 +118,9 @@ export class FeedRunner {
 
   *#range(feed: RangeFeed, keys: readonly Row[], count: number | undefined): Feeding {
     const scans = [this.#flowOf(feed).firstNode as ScanNode];
-    const { batches, isOrdered } = this.#readerOf(feed).read(keys, count);
-    const holdsTies = isOrdered && count !== undefined && feed.order === "first columns";
-    let [passed, due] = [0, (isOrdered ? count : undefined) ?? Number.POSITIVE_INFINITY];
-    let lastRow: Row | undefined;
-    for (let rows of batches) {
-      if (isWait(rows)) {
-        yield rows;
-        continue;
-      }
-      if (holdsTies && rows.length > 0) {
-        const end = startOfLastTie(rows, lastRow, feed.orderedBy);
-        lastRow = rows.at(-1);
-        if (end >= 0 && passed + end >= due) {
-          yield* this.emit(scans, rows.slice(0, end));
-          [rows, passed, due] = [rows.slice(end), passed + end, 2 * (passed + end)];
-          yield true;
-        }
-      }
-      yield* this.emit(scans, rows);
-      passed += rows.length;
-      // Each stop costs a flush, so their distance doubles.
-      const isDue = !holdsTies && passed >= due;
-      if (isDue) due = 2 * passed;
-      yield isDue;
+    for (const item of this.#readerOf(feed).read(keys, count)) {
+      if (Array.isArray(item)) yield* this.emit(scans, item);
+      yield isWait(item) ? item : item === inOrder;
     }
   }
 
@@ -184,9 +169,10 @@ export class FeedRunner {
   }
 
   #readerOf(feed: RangeFeed): RangeReader {
-    const { source } = this.#flowOf(feed).firstNode as ScanNode;
+    const { source, columns } = this.#flowOf(feed).firstNode as ScanNode;
     const reader =
-      this.#readers.get(feed) ?? new RangeReader(feed, this.#storeOf(source) as StoreReader, this.#context.memory);
+      this.#readers.get(feed) ??
+      new RangeReader(feed, this.#storeOf(source) as StoreReader, columns, this.#context.memory);
     this.#readers.set(feed, reader);
     return reader;
   }
@@ -215,11 +201,4 @@ export class FeedRunner {
   #flowOf(feed: Feed): FeedFlow {
     return this.#reads.flows.get(feed) as FeedFlow;
   }
-}
-
-/** Returns the first of the rows that tie with the last one, or -1 if the row before them does too. */
-function startOfLastTie(rows: readonly Row[], before: Row | undefined, order: readonly SortIndex[]): number {
-  const last = rows.at(-1) as Row;
-  const start = rows.findLastIndex((row) => compareRows(row, last, order) !== 0) + 1;
-  return start === 0 && before !== undefined && compareRows(before, last, order) === 0 ? -1 : start;
 }

@@ -2,9 +2,9 @@
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import { entryBytes } from "../../../common/values/value-bytes.ts";
-import type { RangeRequest } from "../../../engine/views/task/result-snapshot.ts";
+import type { RangeRequest, RowBatch } from "../../../engine/views/task/result-snapshot.ts";
 import type { KeyRange } from "../../../storage/stores/key-ranges.ts";
-import { compareRows, mapKeyOfColumns } from "../../../storage/stores/sort-keys.ts";
+import { compareRows, mapKeyOfColumns, type SortIndex } from "../../../storage/stores/sort-keys.ts";
 import type { AccessPath, FilterPaths } from "../access/access-path.ts";
 import type { RangeFeed } from "../access/feeds.ts";
 import { orderedRangesOf, rangesOf } from "../access/path-ranges.ts";
@@ -14,6 +14,12 @@ import { filterLeadRows, RangeRace } from "./raced-ranges.ts";
 import { isWait, type Wait, withWaits } from "./waits.ts";
 
 type RowBatches = Generator<Row[] | Wait, void, undefined>;
+
+/** Stands between batches: all rows so far come before all others in the needed order. */
+export const inOrder = "in order";
+export type OrderedBatches = Generator<Row[] | Wait | typeof inOrder, void, undefined>;
+
+export type ReadRanges = (request: RangeRequest) => RowBatches;
 
 /** A range of a merge, and its next row. */
 interface Cursor {
@@ -25,12 +31,15 @@ interface Cursor {
 /** More ranges are read whole. */
 const mergedRangesMax = 5000;
 const batchLengthMax = 500;
+/** What one request to another server gets for the limits of several keys. */
+export const prefetchedEntries = 500;
 /** So many ranges of one key are prefetched together with those of other keys. */
 const fewRanges = 2;
 
 export class RangeReader {
   readonly #feed: RangeFeed;
   readonly #store: StoreReader;
+  readonly #readRanges: ReadRanges;
   readonly #memory: MemoryAccount;
   readonly #usedKeys: readonly number[];
   /** No range is read twice. */
@@ -38,15 +47,48 @@ export class RangeReader {
   /** The keys of the rows so far, if several paths can have a row. */
   readonly #readRows = new Set<string | number>();
 
-  constructor(feed: RangeFeed, store: StoreReader, memory: MemoryAccount) {
+  /** Its rows are laid out as in `ReadNode`. Only `columns` must have their values. */
+  constructor(feed: RangeFeed, store: StoreReader, columns: readonly number[], memory: MemoryAccount) {
+    // Rows are compared and told apart by the columns of their paths, which end with the key.
+    const compared = feed.paths.flatMap((path) => (path.isOrderUsed || feed.paths.length > 1 ? path.columns : []));
+    const positions = compared.map(({ column }) => feed.relation.columns.indexOf(column));
+    this.#readRanges = rangeReaderOf(store, [...columns, ...positions, ...feed.orderedBy.map(({ index }) => index)]);
     this.#feed = feed;
     this.#store = store;
     this.#memory = memory;
     this.#usedKeys = feed.paths.flatMap(({ columns }) => columns.flatMap(({ key }) => (key < 0 ? [] : [key])));
   }
 
-  /** `count` is set if the caller will probably stop after so many rows. It must not stop unless they are in order. */
-  read(
+  /** `count` is set if the caller will probably stop after so many rows. It may stop only after `inOrder`. */
+  read(keys: readonly Row[], count: number | undefined): OrderedBatches {
+    const { batches, isOrdered } = this.#batchesOf(keys, count);
+    return isOrdered && count !== undefined ? this.#withStops(batches, count) : batches;
+  }
+
+  /** Each stop costs the caller some work, so their distance doubles. */
+  *#withStops(batches: RowBatches, count: number): OrderedBatches {
+    const { order, orderedBy } = this.#feed;
+    let [passed, due] = [0, count];
+    let lastRow: Row | undefined;
+    for (const rows of batches) {
+      if (isWait(rows)) {
+        yield rows;
+        continue;
+      }
+      const holdsTies = order === "first columns" && rows.length > 0;
+      const end = holdsTies ? startOfLastTie(rows, lastRow, orderedBy) : order === "first columns" ? -1 : rows.length;
+      lastRow = rows.at(-1) ?? lastRow;
+      if (end >= 0 && passed + end >= due) {
+        due = 2 * (passed + end);
+        yield holdsTies ? rows.slice(0, end) : rows;
+        yield inOrder;
+        if (holdsTies) yield rows.slice(end);
+      } else yield rows;
+      passed += rows.length;
+    }
+  }
+
+  #batchesOf(
     given: readonly Row[],
     count: number | undefined,
   ): { readonly batches: RowBatches; readonly isOrdered: boolean } {
@@ -106,12 +148,8 @@ export class RangeReader {
   *#inTurn(requests: readonly RangeRequest[], skipsRead: boolean): RowBatches {
     for (const request of requests)
       if (request.ranges.length > 0)
-        for (const entries of withWaits(this.#store.read(request)))
-          if (isWait(entries)) yield entries;
-          else {
-            const rows = entries.map(this.#store.rowOf);
-            yield skipsRead ? rows.filter((row) => this.#isNew(row)) : rows;
-          }
+        for (const rows of this.#readRanges(request))
+          yield skipsRead && !isWait(rows) ? rows.filter((row) => this.#isNew(row)) : rows;
   }
 
   #isNew(row: Row): boolean {
@@ -166,6 +204,17 @@ export class RangeReader {
   }
 }
 
+/** Its rows are laid out as in `ReadNode`. Only `columns` must have their values. */
+export function rangeReaderOf(store: StoreReader, columns: readonly number[]): ReadRanges {
+  const readRows = store.rowReaderOf?.(columns);
+  return (request) => rowsOf(store, request, readRows?.(request));
+}
+
+function* rowsOf(store: StoreReader, request: RangeRequest, decoded: Iterable<RowBatch> | undefined): RowBatches {
+  if (decoded !== undefined) for (const { rows } of decoded) yield rows;
+  else for (const entries of withWaits(store.read(request))) yield isWait(entries) ? entries : entries.map(store.rowOf);
+}
+
 const nextRowOf = ({ rows, next }: Cursor): Row => rows[next] as Row;
 
 /** Returns false at the end of its range. */
@@ -187,4 +236,11 @@ function requestOf(
   count: number | undefined,
 ): RangeRequest {
   return { index: index?.id, ranges, isBackward, count };
+}
+
+/** Returns the first of the rows that tie with the last one, or -1 if the row before them does too. */
+function startOfLastTie(rows: readonly Row[], before: Row | undefined, order: readonly SortIndex[]): number {
+  const last = rows.at(-1) as Row;
+  const start = rows.findLastIndex((row) => compareRows(row, last, order) !== 0) + 1;
+  return start === 0 && before !== undefined && compareRows(before, last, order) === 0 ? -1 : start;
 }

@@ -13,6 +13,7 @@ import { type ServiceEpochs, viewReplacedError } from "../../../engine/epochs/se
 import { columnNameOf, missingColumnCause } from "../../../engine/status/remedies.ts";
 import { badColumnsOf, outdatedPositionOf, type TableEntry } from "../../../engine/views/table/table-rows.ts";
 import type { StepProgress } from "../../../engine/views/task/barriers.ts";
+import type { RowDecoder } from "../../../engine/views/task/result-snapshot.ts";
 import type { PlanContext } from "../../../language/planning/plan-context.ts";
 import { relationOfSource } from "../../../language/planning/read-source.ts";
 import { isFreshRead } from "../../../language/settings/settings.ts";
@@ -21,25 +22,33 @@ import { type DataSource, extensionOffsetsOf, sortedKeyOf, type ViewIndex } from
 import { fieldNameOf } from "../../../storage/formats/row-format.ts";
 import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
 import { type EpochReadOptions, firstReadTimeoutMs, waitDeadlineOf } from "./common-epoch.ts";
+import { tableDecoder } from "./row-decoders.ts";
 import type { ViewNeeds } from "./view-read.ts";
 
 type RowOf = (entry: StoreEntry) => Row;
+
+export interface CopyReader {
+  /** Its rows are laid out as in `ReadNode`. */
+  readonly rowOf: RowOf;
+  /** Its rows have that layout too, but may have NULL in all other columns than these. */
+  readonly decoderOf: (columns: readonly number[]) => RowDecoder;
+}
 
 export class TableColumns {
   /** The table as the SELECT was planned with it. */
   readonly source: DataSource;
   readonly #names: ReadonlySet<string>;
-  #last: { readonly copy: DataSource; readonly rowOf: RowOf | undefined } | undefined;
+  #last: { readonly copy: DataSource; readonly reader: CopyReader | undefined } | undefined;
 
   constructor(source: DataSource, names: ReadonlySet<string>) {
     this.source = source;
     this.#names = names;
   }
 
-  /** Its rows are laid out as in `ReadNode`. Returns undefined if the copy lacks a column that is read. */
-  readerOf(copy: DataSource): RowOf | undefined {
-    if (this.#last?.copy !== copy) this.#last = { copy, rowOf: this.#compile(copy) };
-    return this.#last.rowOf;
+  /** Returns undefined if the copy lacks a column that is read. */
+  readerOf(copy: DataSource): CopyReader | undefined {
+    if (this.#last?.copy !== copy) this.#last = { copy, reader: this.#compile(copy) };
+    return this.#last.reader;
   }
 
   /**
@@ -62,7 +71,7 @@ export class TableColumns {
     }
   }
 
-  #compile(copy: DataSource): RowOf | undefined {
+  #compile(copy: DataSource): CopyReader | undefined {
     const layout = relationOfSource(this.source, this.source.name).columns;
     const positions = layout.map(({ name, type }) => {
       if (name === "ROWOFFSET") return copy.columns.length;
@@ -76,7 +85,7 @@ export class TableColumns {
     if (layout.some(({ isPseudo }, at) => !isPseudo && isRead(at) && positions[at] === -1)) return undefined;
     const read = positions.filter((_, at) => isRead(at));
     const timeAt = layout.findIndex(({ name }) => name === "ROWTIME");
-    return ([, entry]) => {
+    const rowOf: RowOf = ([, entry]) => {
       const stored = (entry as TableEntry)[3];
       const bad = badColumnsOf(stored)?.find((index) => read.includes(index));
       if (bad !== undefined) throw badValueError(copy, bad, stored);
@@ -89,6 +98,7 @@ export class TableColumns {
       row[timeAt + 1] = (entry as TableEntry)[1];
       return row;
     };
+    return { rowOf, decoderOf: (columns) => tableDecoder({ positions, timeAt, rowOf }, columns) };
   }
 }
 

@@ -16,7 +16,8 @@ import { hasSmallTopic, restoreErrorOfQuery, TableRestoring } from "../pull/rest
 import type { StoreReader } from "../select/feed-runner.ts";
 import type { EpochReadOptions } from "./common-epoch.ts";
 import { RemoteView } from "./remote-view.ts";
-import type { TableColumns } from "./table-columns.ts";
+import { wholeDecoder } from "./row-decoders.ts";
+import type { CopyReader, TableColumns } from "./table-columns.ts";
 
 export interface ViewNeeds {
   /** Undefined for all rows. */
@@ -36,7 +37,7 @@ export class ViewRead {
   readonly #needs: ViewNeeds;
   readonly #options: EpochReadOptions;
   /** Undefined if the rows must come from the topic. */
-  readonly #rowOf: StoreReader["rowOf"] | undefined;
+  readonly #reader: CopyReader | undefined;
   #latest: LatestByKey<PackedRecord> | undefined;
   #step: ViewProgress | undefined;
   #snapshot: ResultSnapshot | undefined;
@@ -48,9 +49,9 @@ export class ViewRead {
     this.#needs = needs;
     this.#options = options;
     const rows = needs.needsPosition ? undefined : view.graph.rows;
-    this.#rowOf = rows
-      ? ([, entry]) => rows.rowOf(noKey, currentResult(entry)) as Row
-      : needs.table?.readerOf(view.running.target);
+    const rowOf: CopyReader["rowOf"] | undefined =
+      rows && (([, entry]) => rows.rowOf(noKey, currentResult(entry)) as Row);
+    this.#reader = rowOf ? { rowOf, decoderOf: () => wholeDecoder(rowOf) } : needs.table?.readerOf(view.running.target);
   }
 
   /** False if records of a later step were read already. */
@@ -60,7 +61,7 @@ export class ViewRead {
 
   /** Without a step there are no rows. Returns false if the store is here, but no longer has the step. */
   pin(step: ViewProgress | undefined): boolean {
-    const result = this.#rowOf && this.view.task?.circuit.result;
+    const result = this.#reader && this.view.task?.circuit.result;
     this.#needs.table?.requireInDatabase(this.#options.epochs);
     this.#step = step;
     this.#snapshot?.close();
@@ -73,7 +74,7 @@ export class ViewRead {
   async pinExactly(step: ViewProgress, rows: ResultSnapshot | undefined): Promise<boolean> {
     const { target } = this.view.running;
     this.pin(step);
-    if (this.store === undefined && rows && this.#rowOf) this.store = this.#readerOf(rows, rows.readyIndexes);
+    if (this.store === undefined && rows && this.#reader) this.store = this.#readerOf(rows, rows.readyIndexes);
     // The topic of a stored table can have lost rows.
     if (this.store === undefined && target.stored && this.view.task === undefined) await this.#forward(step);
     if (this.store !== undefined || target.stored) return this.store !== undefined;
@@ -106,7 +107,7 @@ export class ViewRead {
 
   /** Sets `store` if another server has the pinned step. Otherwise it returns the reason if a store will have it soon. */
   async openRemote(): Promise<TableRestoring | undefined> {
-    if (this.#step === undefined || this.#rowOf === undefined || this.view.task !== undefined) return undefined;
+    if (this.#step === undefined || this.#reader === undefined || this.view.task !== undefined) return undefined;
     return (await this.#forward(this.#step)) ?? restoreErrorOfQuery(this.view.running);
   }
 
@@ -139,14 +140,22 @@ export class ViewRead {
     return this.#needs.table?.source ?? this.view.running.target;
   }
 
-  #readerOf(source: Pick<StoreReader, "read" | "prefetch">, readyIndexes: readonly number[]): StoreReader {
+  #readerOf(source: ResultSnapshot | RemoteView, readyIndexes: readonly number[]): StoreReader {
     const { table } = this.#needs;
+    const { rowOf, decoderOf } = this.#reader as CopyReader;
     const ready = this.view.indexes.filter(({ id }) => readyIndexes.includes(id));
     return {
       indexes: table?.usableIndexes(ready, this.view.running.target, this.#step) ?? ready,
       read: (request) => source.read(request),
-      prefetch: source.prefetch,
-      rowOf: this.#rowOf as StoreReader["rowOf"],
+      prefetch: source instanceof RemoteView ? source.prefetch : undefined,
+      rowReaderOf:
+        source instanceof RemoteView
+          ? undefined
+          : (columns) => {
+              const decoder = decoderOf(columns);
+              return (request) => source.readRows(request, decoder);
+            },
+      rowOf,
     };
   }
 

@@ -1,0 +1,48 @@
+/** Decodes the entries of a store for a SELECT. Of a stored table it takes only the needed columns. */
+
+import { newRow } from "../../../common/values/new-row.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
+import type { RowDecoder } from "../../../engine/views/task/result-snapshot.ts";
+import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
+
+/** How the `TableEntry` of a table's copy becomes a row. */
+export interface TableLayout {
+  /** For each column of the row, its position in the stored one, or -1. */
+  readonly positions: readonly number[];
+  /** The column with the timestamp. That with the partition follows it. */
+  readonly timeAt: number;
+  readonly rowOf: (entry: StoreEntry) => Row;
+}
+
+export function wholeDecoder(rowOf: TableLayout["rowOf"]): RowDecoder {
+  return { fromBytes: (reader) => rowOf(["", reader.value() as Row]), fromEntry: rowOf };
+}
+
+/** Its rows may have NULL in all other columns than these. */
+export function tableDecoder({ positions, timeAt, rowOf }: TableLayout, columns: readonly number[]): RowDecoder {
+  const whole = wholeDecoder(rowOf);
+  if (columns.includes(timeAt) || columns.includes(timeAt + 1)) return whole;
+  /** For each stored position, its column in the row, or -1. */
+  const targets: number[] = [];
+  for (const column of columns) {
+    const position = positions[column] as number;
+    while (targets.length <= position) targets.push(-1);
+    if (position >= 0) targets[position] = column;
+  }
+  const fromBytes: RowDecoder["fromBytes"] = (reader) => {
+    const start = reader.at;
+    const row = newRow(positions.length);
+    for (let before = reader.enterArray() - 1; before > 0; before--) reader.skipValue();
+    const count = reader.enterArray() - 1;
+    for (let position = 0; position < count; position++) {
+      const target = position < targets.length ? (targets[position] as number) : -1;
+      if (target < 0) reader.skipValue();
+      else row[target] = reader.value();
+    }
+    if (reader.value() === null) return row;
+    // The row has a bad value, and the error names its key.
+    reader.at = start;
+    return whole.fromBytes(reader);
+  };
+  return { fromBytes, fromEntry: rowOf };
+}
