@@ -2,6 +2,7 @@
 
 import { Backlog, type TransactionBudget } from "../../storage/stores/backlog.ts";
 import type { OperatorStore } from "../../storage/stores/operator-store.ts";
+import { ErrorCounts, type RowErrors } from "./error-counts.ts";
 import type { DataflowNode, OperatorContext, OperatorNode } from "./nodes.ts";
 import type { ChangeOperator, Emit, RowOrigin, Work } from "./operators/operator.ts";
 import { SmallStateOperator } from "./operators/small-state.ts";
@@ -18,14 +19,6 @@ export interface CircuitHost extends Pick<OperatorContext, "isFinal" | "reportLa
   readonly bufferBytesMax: () => number;
   /** Set if a flush may leave work to the next one. */
   readonly budget?: TransactionBudget;
-}
-
-/** `rows` is negative if more rows with an error were retracted than inserted. */
-export interface RowErrors {
-  readonly doing: string;
-  reason: string;
-  rows: number;
-  cause?: unknown;
 }
 
 interface FlushedOperator {
@@ -55,7 +48,7 @@ export class Circuit {
   readonly #sharedBacklogs: Backlog[] = [];
   /** Only nodes with state are shared. */
   readonly #readers = new Map<DataflowNode, Emit[]>();
-  readonly #errors = new Map<string, RowErrors>();
+  readonly #errors = new ErrorCounts();
 
   constructor(host: CircuitHost) {
     this.#host = host;
@@ -182,19 +175,10 @@ export class Circuit {
 
   /** Returns the errors since the last call, one for each expression. */
   takeErrors(): RowErrors[] {
-    if (this.#errors.size === 0) return [];
-    const errors = [...this.#errors.values()].filter(({ rows }) => rows !== 0);
-    this.#errors.clear();
-    return errors;
+    return this.#errors.take();
   }
 
-  readonly report: OperatorContext["report"] = (doing, reason, weight, cause) => {
-    const errors = this.#errors.get(doing) ?? { doing, reason, rows: 0 };
-    errors.rows += weight;
-    if (weight > 0) errors.reason = reason;
-    if (cause !== undefined) errors.cause = cause;
-    this.#errors.set(doing, errors);
-  };
+  readonly report: OperatorContext["report"] = this.#errors.report;
 
   readonly #buffer = (bytes: number): void => {
     this.bufferedBytes += bytes;

@@ -1,6 +1,7 @@
 /** The nodes that produce the rows of a relation, and in which tasks these rows are. */
 
 import { messageOf } from "@samsa/env";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { takeValueLosses } from "../../common/values/value-losses.ts";
 import type { Relation, RelationFacts } from "../../language/postgresql/relations/relation.ts";
 import {
@@ -70,9 +71,17 @@ export function namesOf(columns: readonly Column[]): string {
 export function evaluator(
   scalar: Scalar,
   flow: Pick<Flow, "layout">,
+  context: Pick<ChangeContext, "report">,
+): Evaluate {
+  return reportingErrors(scalar, scalar.compile(indexIn(flow)).evaluate, context);
+}
+
+/** `evaluate` is the compiled scalar. */
+export function reportingErrors(
+  scalar: Scalar,
+  evaluate: (row: Row) => SqlValue,
   { report }: Pick<ChangeContext, "report">,
 ): Evaluate {
-  const { evaluate } = scalar.compile(indexIn(flow));
   if (scalar.column !== undefined) return evaluate;
   const doing = `evaluating ${scalar.text}`;
   return (row, weight) => {

@@ -20,3 +20,18 @@ export function mergeRanges(ranges: readonly KeyRange[]): KeyRange[] {
 export function rangeBeyond([first, end]: KeyRange, key: string, isBackward: boolean): KeyRange {
   return isBackward ? [first, key < end ? key : end] : [key < first ? first : `${key}\0`, end];
 }
+
+/** Returns the parts of the ranges that none of the others has. Both lists ascend without overlaps. */
+export function subtractRanges(ranges: readonly KeyRange[], others: readonly KeyRange[]): KeyRange[] {
+  const parts: KeyRange[] = [];
+  let next = 0;
+  for (let [first, end] of ranges) {
+    for (let other = others[next]; other !== undefined && other[0] < end; other = others[++next]) {
+      if (other[0] > first) parts.push([first, other[0]]);
+      if (other[1] > first) first = other[1];
+      if (other[1] > end) break;
+    }
+    if (first < end) parts.push([first, end]);
+  }
+  return parts;
+}

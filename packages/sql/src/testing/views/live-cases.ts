@@ -67,7 +67,7 @@ export function randomLiveCase(seed: number): LiveCase {
 }
 
 /** The grammar also has a stream, and windows of its time. */
-function randomOfTables(random: Random): string {
+export function randomOfTables(random: Random): string {
   const text = randomQuery(random, 1, postgresqlGrammar);
   return /TUMBLE|HOP|SESSION|\bts\b/.test(text) ? randomOfTables(random) : text.replace(/\bs\b/g, "t");
 }

@@ -1,6 +1,7 @@
-/** Runs SELECTs over views whose rows and indexes are lists in memory, and counts the rows that they read. */
+/** Runs SELECTs over views whose rows and indexes are in memory, and counts the rows that they read. */
 
 import { createSimulation } from "@samsa/env/simulated";
+import { InMemoryStoreRows } from "@samsa/streams/internals";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { indexPrefix, rowsPrefix } from "../../engine/views/task/result-indexes.ts";
 import { ResultSnapshot } from "../../engine/views/task/result-snapshot.ts";
@@ -12,13 +13,15 @@ import { parseStatements } from "../../language/statements/read-statements.ts";
 import type { StandardSelect } from "../../language/statements/views.ts";
 import { QueryMemory } from "../../serving/reads/query-memory.ts";
 import type { StoreReader } from "../../serving/reads/select/feed-runner.ts";
-import { printReads } from "../../serving/reads/select/plan-reads.ts";
+import type { LocalQueryContext } from "../../serving/reads/select/local-circuit.ts";
 import { type PlannedStandardSelect, planStandardSelect } from "../../serving/reads/select/plan-select.ts";
-import { runStandardPull } from "../../serving/reads/select/pull.ts";
-import { lowerBound } from "../../storage/stores/lsm/layer.ts";
-import type { LsmStore } from "../../storage/stores/lsm/lsm-store.ts";
+import { printReads } from "../../serving/reads/select/print-reads.ts";
+import { runStandardPull, type ScanReader } from "../../serving/reads/select/pull.ts";
+import { wholeDecoder } from "../../serving/reads/views/row-decoders.ts";
+import { LsmStore } from "../../storage/stores/lsm/lsm-store.ts";
 import type { StoreEntry } from "../../storage/stores/operator-store.ts";
-import { ascending, compareKeys, orderedKeyOfColumns } from "../../storage/stores/sort-keys.ts";
+import { isIdentical } from "../../storage/stores/row-map.ts";
+import { ascending, orderedKeyOfColumns } from "../../storage/stores/sort-keys.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
 
 /** The values by the names of their columns, in lower case. */
@@ -29,24 +32,29 @@ interface Selected {
   readonly rowsRead: number;
 }
 
+export interface SelectOptions extends Partial<LocalQueryContext> {
+  readonly wrap?: (read: ScanReader) => ScanReader;
+}
+
 const { clock } = createSimulation({ seed: 1 }).world("sql");
 
 export class MemoryStores {
   readonly #service = openTestService();
   readonly #rows = new Map<string, Row[]>();
   readonly #stores = new Map<string, StoreReader>();
+  readonly #entries = new Map<string, Map<string, Row>>();
+  readonly #plans = new Map<string, PlannedStandardSelect>();
   #rowsRead = 0;
 
   /** The statements are in the dialect `postgresql`. `rows` has those of each view. */
   constructor(statements: string, rows: Readonly<Record<string, readonly NamedRow[]>>) {
     runStatements(this.#service, `SET 'samsa.sql.dialect' = 'postgresql'; ${statements}`);
-    for (const [name, own] of Object.entries(rows))
-      this.#load(this.#service.catalogue.sources.get(name.toUpperCase()) as DataSource, own);
+    for (const [name, own] of Object.entries(rows)) this.replace(name, own);
   }
 
   /** Without `usesStores`, the query gets all rows of its views, as it does from their topics. */
-  select(text: string, usesStores = true): Promise<Selected> {
-    return this.#run(this.#plan(text), usesStores);
+  select(text: string, usesStores = true, options: SelectOptions = {}): Promise<Selected> {
+    return this.#run(this.#knownPlan(text), usesStores, options);
   }
 
   /** Like a prepared statement, the function plans again only for values that its last plan does not serve. */
@@ -65,7 +73,7 @@ export class MemoryStores {
     };
   }
 
-  async #run(plan: PlannedStandardSelect, usesStores: boolean): Promise<Selected> {
+  async #run(plan: PlannedStandardSelect, usesStores: boolean, options: SelectOptions = {}): Promise<Selected> {
     const all = this.#rows;
     const read = Object.assign(
       async function* ([{ source }]: readonly [{ readonly source: DataSource }, ...unknown[]]) {
@@ -79,12 +87,30 @@ export class MemoryStores {
     const context = { log, clock, memory: new QueryMemory().openAccount(), signal: new AbortController().signal };
     this.#rowsRead = 0;
     const rows: Row[] = [];
-    for await (const row of runStandardPull(plan, read, context)) rows.push(row);
+    for await (const row of runStandardPull(plan, options.wrap?.(read) ?? read, { ...context, ...options }))
+      rows.push(row);
     return { rows, rowsRead: this.#rowsRead };
   }
 
+  /** Replaces all rows of a view. Returns the keys of the entries that have changed. */
+  replace(name: string, rows: readonly NamedRow[]): string[] {
+    const source = this.#service.catalogue.sources.get(name.toUpperCase()) as DataSource;
+    const before = this.#entries.get(source.name) ?? new Map<string, Row>();
+    const after = this.#load(source, rows);
+    this.#entries.set(source.name, after);
+    return [...new Set([...before.keys(), ...after.keys()])].filter(
+      (key) => !isIdentical(before.get(key) ?? null, after.get(key) ?? null),
+    );
+  }
+
   explain(text: string): string {
-    return printReads(this.#plan(text));
+    return printReads(this.#knownPlan(text));
+  }
+
+  #knownPlan(text: string): PlannedStandardSelect {
+    const plan = this.#plans.get(text) ?? this.#plan(text);
+    this.#plans.set(text, plan);
+    return plan;
   }
 
   #plan(text: string, parameters?: QueryParameters): PlannedStandardSelect {
@@ -94,7 +120,7 @@ export class MemoryStores {
     return planStandardSelect(statement as StandardSelect, { text, properties, catalogue, plan });
   }
 
-  #load(source: DataSource, given: readonly NamedRow[]): void {
+  #load(source: DataSource, given: readonly NamedRow[]): Map<string, Row> {
     const names = relationOfSource(source, source.name).columns.map(({ name }) => name);
     const rows = given.map((row) => names.map((name) => row[name.toLowerCase()] ?? null));
     const { indexes = [], sortedBy = [] } = source.view ?? {};
@@ -104,14 +130,13 @@ export class MemoryStores {
       const prefix = index === undefined ? rowsPrefix : indexPrefix(index.id);
       return rows.map((row): StoreEntry => [prefix + orderedKeyOfColumns(row, order), row]);
     });
-    entries.sort((one, other) => compareKeys(one[0], other[0]));
-    const keys = entries.map(([key]) => key);
-    const take: LsmStore["take"] = ([first, end], isBackward, countMax) => {
-      const [from, to] = [lowerBound(keys, first, 0), lowerBound(keys, end, 0)];
-      const count = Math.min(countMax, to - from);
-      this.#rowsRead += count;
-      const taken = isBackward ? entries.slice(to - count, to).reverse() : entries.slice(from, from + count);
-      return { entries: taken as never[], lastKey: count < countMax ? undefined : taken.at(-1)?.[0] };
+    const store = new LsmStore({ rows: new InMemoryStoreRows(() => 1), writeChange: () => {} });
+    for (const [key, row] of entries) store.write(key, row);
+    store.save();
+    const take: LsmStore["take"] = (...request) => {
+      const taken = store.take(...request);
+      this.#rowsRead += taken.entries.length;
+      return taken;
     };
     const snapshot = new ResultSnapshot(0, new QueryMemory().openAccount(), {
       layers: () => ({ undo: undefined, changes: new Map(), rows: { take } }),
@@ -119,6 +144,16 @@ export class MemoryStores {
       closed: () => {},
     });
     this.#rows.set(source.name, rows);
-    this.#stores.set(source.name, { indexes, read: (request) => snapshot.read(request), rowOf: ([, row]) => row });
+    this.#stores.set(source.name, {
+      indexes,
+      read: (request) => snapshot.read(request),
+      rowOf: ([, row]) => row,
+      // Like a table's decoder, it leaves out the other columns.
+      rowReaderOf(columns) {
+        const decoder = wholeDecoder(([, row]) => row.map((value, at) => (columns.includes(at) ? value : null)));
+        return (request) => snapshot.readRows(request, decoder);
+      },
+    });
+    return new Map(entries);
   }
 }

@@ -73,3 +73,28 @@ export function randomRead(random: Random): string {
     `SELECT o.id, p.id AS p FROM (SELECT * FROM @o o ORDER BY ${order} LIMIT 3) o JOIN @o p ON p.customer IS NOT DISTINCT FROM o.customer AND p.day = o.day JOIN @c c ON c.city = p.id % 3 AND ${some} ORDER BY 1, 2`,
   );
 }
+
+/** A join or subquery whose inner rows `p` are in a range that depends on the outer row `o`. */
+export function randomRangeJoin(random: Random): string {
+  const pick = (...choices: string[]): string => choices[random.integer(choices.length)] as string;
+  const compared = (name: string): string => `p.${name} ${pick("<", "<=", ">", ">=")} o.${name}`;
+  const link = pick(
+    `p.customer ${pick("=", "=", "IS NOT DISTINCT FROM")} o.customer AND ${compared(pick("day", "day", "id", "price"))}`,
+    `p.day = o.day AND ${compared("id")}`,
+    `p.customer IN (1, 2, 7) AND ${compared("day")}`,
+    `p.paid AND ${compared("day")} AND p.day > '2026-01-02'`,
+    compared(pick("id", "price", "name", "customer")),
+    `p.id BETWEEN o.id - 2 AND o.id + ${random.integer(4)}`,
+    `${compared("price")} AND ${compared("id")}`,
+    `p.id > o.customer AND p.id <= o.id`,
+  );
+  const some = pick("TRUE", `o.id < ${random.integer(20)}`, `o.customer = ${random.integer(12)}`, "o.id % 9 = 0");
+  const limit = pick("", "LIMIT 2", "LIMIT 7");
+  return pick(
+    `SELECT o.id, (SELECT ${pick("count(*)", "max(p.price)", "sum(p.id)")} FROM @o p WHERE ${link}) FROM @o o WHERE ${some} ORDER BY 1 ${limit}`,
+    `SELECT o.id, p.id AS p FROM @o o ${pick("", "LEFT")} JOIN @o p ON ${link} WHERE ${some} ORDER BY o.id, p.id ${limit}`,
+    `SELECT o.id, count(*) FROM @o p JOIN @o o ON ${link} WHERE ${some} GROUP BY o.id ORDER BY 1 ${limit}`,
+    `SELECT o.id FROM @o o WHERE ${some} AND ${pick("", "NOT")} EXISTS (SELECT FROM @o p WHERE ${link}) ORDER BY 1 ${limit}`,
+    `SELECT o.id, y.id AS y FROM @o o, LATERAL (SELECT p.id FROM @o p WHERE ${link} ORDER BY p.id ${pick("", "DESC")} LIMIT 2) y WHERE ${some} ORDER BY 1, 2`,
+  );
+}

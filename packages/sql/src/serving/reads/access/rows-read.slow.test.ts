@@ -10,6 +10,7 @@ import { randomRead } from "../../../testing/views/random-reads.ts";
 import { openTracker, trackerQueries } from "../../../testing/views/tracker-queries.ts";
 
 const [small, large] = [openTracker(5), openTracker(25)];
+const onOperators = { needsOperators: true };
 
 for (const [name, [text, rowsMax]] of Object.entries(trackerQueries))
   test(`${name}: the query reads at most ${rowsMax} rows, also at five times the size`, async () => {
@@ -31,14 +32,15 @@ test("a sorted join of a few rows needs no store, and one that outgrows its memo
     `SELECT c.id, i.id FROM (SELECT * FROM comments ORDER BY id LIMIT ${limit}) c
     LEFT JOIN issues i ON i.id = c.id - 50 ORDER BY 1`;
   const { mock } = t.mock.method(PagedStore.prototype, "write");
-  assert.equal((await large.select(textOf(100))).rows.length, 100);
+  assert.equal((await large.select(textOf(100), true, onOperators)).rows.length, 100);
   assert.equal(mock.callCount(), 0);
   mock.restore();
   // Few rows pass the condition, so the join is flushed many times.
   const rare = `SELECT c.id, i.id FROM comments c LEFT JOIN issues i ON i.id = c.id / 3
     WHERE (c.id + coalesce(i.id, 0)) % 500 = 1 ORDER BY c.id LIMIT 14`;
   for (const text of [textOf(7000), rare])
-    assert.deepEqual((await large.select(text)).rows, (await large.select(text, false)).rows);
+    for (const options of [{}, onOperators])
+      assert.deepEqual((await large.select(text, true, options)).rows, (await large.select(text, false)).rows);
 });
 
 test("the groups of a few sorted rows need no store, and keep their rows, order and errors in one", async (t) => {
@@ -46,7 +48,7 @@ test("the groups of a few sorted rows need no store, and keep their rows, order 
     `SELECT project, ${calls} FROM issues WHERE project < 4 GROUP BY ${rest}`;
   const { mock } = t.mock.method(PagedStore.prototype, "write");
   const few = textOf("count(*), avg(id), array_agg(title ORDER BY id DESC)", "1 ORDER BY 2");
-  assert.equal((await small.select(few)).rows.length, 4);
+  assert.equal((await small.select(few, true, onOperators)).rows.length, 4);
   assert.equal(mock.callCount(), 0);
   mock.restore();
   const others = ["array_agg(author % 2 ORDER BY author % 2)", "count(DISTINCT author)"];
@@ -54,7 +56,8 @@ test("the groups of a few sorted rows need no store, and keep their rows, order 
   const flushed = `SELECT c.id, (SELECT count(*) FROM issues i WHERE i.project = c.author % 7) n FROM comments c
     WHERE (c.id + (SELECT sum(id) FROM issues i WHERE i.id = c.issue)) % 100 = 1 ORDER BY c.id LIMIT 9`;
   for (const text of [few, flushed, ...others.map((calls) => textOf(calls, "1 ORDER BY 1"))])
-    assert.deepEqual((await small.select(text)).rows, (await small.select(text, false)).rows, text);
+    for (const options of [{}, onOperators])
+      assert.deepEqual((await small.select(text, true, options)).rows, (await small.select(text, false)).rows, text);
   await assert.rejects(small.select(textOf("jsonb_object_agg(assignee, id)", "1 ORDER BY 1")), /cannot be NULL/);
 });
 

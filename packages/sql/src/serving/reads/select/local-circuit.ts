@@ -20,7 +20,9 @@ export interface LocalQueryContext {
   readonly memory: MemoryAccount;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** Gets the number of further yields of the operators. */
+  /** Set to compare cursors with operators. */
+  readonly needsOperators?: boolean | undefined;
+  /** Gets the number of further steps of the operators or cursors. */
   readonly onWork?: (yields: number) => void;
 }
 

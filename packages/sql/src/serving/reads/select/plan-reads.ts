@@ -2,23 +2,17 @@
 
 import { buildQueryDataflow } from "../../../engine/dataflow/build-dataflow.ts";
 import type { Flow } from "../../../engine/dataflow/flow.ts";
-import {
-  allNodes,
-  type DataflowNode,
-  printDataflow,
-  type RepartitionNode,
-  type ScanNode,
-} from "../../../engine/dataflow/nodes.ts";
+import { allNodes, type DataflowNode, type RepartitionNode, type ScanNode } from "../../../engine/dataflow/nodes.ts";
 import { isClockCall, isVolatile } from "../../../language/postgresql/expressions/volatile.ts";
 import { callsOfPlan } from "../../../language/postgresql/plan-query.ts";
 import { firstRows } from "../../../language/postgresql/relations/build.ts";
 import type { Relation } from "../../../language/postgresql/relations/relation.ts";
+import type { Column } from "../../../language/postgresql/relations/scalar.ts";
 import { inputsOf } from "../../../language/postgresql/relations/traverse.ts";
 import { joinSingleValues } from "../../../language/postgresql/rules/join-single-value.ts";
 import { postponeSubqueries } from "../../../language/postgresql/rules/postpone-subqueries.ts";
 import { hasStore, indexesOf } from "../../../language/sources/source.ts";
 import { ascending, type SortIndex } from "../../../storage/stores/sort-keys.ts";
-import { printAccessPaths } from "../access/access-path.ts";
 import { allFeeds, type Feed } from "../access/feeds.ts";
 import { type FedRelation, type IndexesOf, isRowByRow, planFeeds } from "../access/plan-feeds.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
@@ -26,6 +20,9 @@ import type { PlannedStandardSelect } from "./plan-select.ts";
 export interface PlannedReads {
   /** Its rows have the fields, and then the values by which they must be sorted. */
   readonly root: RepartitionNode;
+  /** The plan that the root was built from, and the columns of its rows. */
+  readonly relation: Relation;
+  readonly columns: readonly Column[];
   readonly order: readonly SortIndex[];
   readonly feed: Feed;
   readonly flows: ReadonlyMap<Feed, FeedFlow>;
@@ -34,7 +31,10 @@ export interface PlannedReads {
   readonly isAppendOnly: boolean;
   /** Each result is final and in its place when it arrives. */
   readonly isStreamed: boolean;
+  readonly isLimited: boolean;
   readonly isBuffered: boolean;
+  /** It calls a function whose result differs for each call. */
+  readonly isRandom: boolean;
   /** Nothing depends on the order in which its operators emit, and they can compute a result again. */
   readonly startsSmall: boolean;
 }
@@ -129,6 +129,10 @@ function buildReads(
   const wholeScans = [...Map.groupBy(whole, ({ source }) => source).values()].reverse() as [ScanNode][];
   return {
     root,
+    relation,
+    columns,
+    isRandom,
+    isLimited: plan.limit !== undefined,
     feed,
     flows,
     wholeScans,
@@ -147,12 +151,3 @@ function isBuffered(node: Relation): boolean {
 
 /** As if all were built. */
 export const declaredIndexes: IndexesOf = (source) => (hasStore(source) ? indexesOf(source) : undefined);
-
-/** For EXPLAIN. */
-export function printReads(plan: PlannedStandardSelect): string {
-  const { root, flows } = planReads(plan, declaredIndexes);
-  const notes = new Map<DataflowNode, string>();
-  for (const [feed, { firstNode }] of flows)
-    if (feed.type === "range") notes.set(firstNode, (notes.get(firstNode) ?? "") + printAccessPaths(feed.paths));
-  return printDataflow(root, 0, notes);
-}

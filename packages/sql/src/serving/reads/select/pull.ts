@@ -1,4 +1,4 @@
-/** Runs a pull query in standard SQL: the operators of a view, over the current rows. */
+/** Runs a pull query in standard SQL over the current rows: on cursors, or else on the operators of a view. */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import type { ScanNode } from "../../../engine/dataflow/nodes.ts";
@@ -7,6 +7,9 @@ import type { DataSource } from "../../../language/sources/source.ts";
 import type { Change } from "../../../storage/stores/change-set.ts";
 import { sortIncrementally } from "../../../storage/stores/incremental-sort.ts";
 import { compareRows, orderedKeyOfColumns, type SortIndex } from "../../../storage/stores/sort-keys.ts";
+import type { IndexesOf } from "../access/plan-feeds.ts";
+import { chooseExecutor } from "../cursors/plan-cursors.ts";
+import { runCursors } from "../cursors/run-cursors.ts";
 import { FeedRunner, type StoreReader } from "./feed-runner.ts";
 import type { LocalQueryContext } from "./local-circuit.ts";
 import { type RowBatches, type RunPlan, withNeededErrors } from "./needed-errors.ts";
@@ -35,7 +38,18 @@ export function pullBatches(plan: PlannedStandardSelect, read: ScanReader, conte
   return context.log.failsAtErrors ? withNeededErrors(plan, run, context) : run(plan, context);
 }
 
-async function* runPlan(plan: PlannedStandardSelect, read: ScanReader, context: LocalQueryContext): RowBatches {
+function runPlan(plan: PlannedStandardSelect, read: ScanReader, context: LocalQueryContext): RowBatches {
+  const runOperators = (): RowBatches => runOnOperators(plan, read, context);
+  if (plan.limit === 0 || context.needsOperators) return runOperators();
+  const storeOf = (source: DataSource): StoreReader => read.storeOf?.(source) as StoreReader;
+  const indexesOf: IndexesOf = (source) => read.storeOf?.(source)?.indexes;
+  const reads = planReads(plan, indexesOf);
+  const executor = chooseExecutor(reads, indexesOf);
+  if (executor.type === "operators") return runOperators();
+  return runCursors({ plan, reads, root: executor.root, storeOf, runOperators }, context);
+}
+
+async function* runOnOperators(plan: PlannedStandardSelect, read: ScanReader, context: LocalQueryContext): RowBatches {
   const { offset, limit = Number.POSITIVE_INFINITY, fields } = plan;
   if (limit === 0) return;
   const storeOf = (source: DataSource): StoreReader | undefined => read.storeOf?.(source);

@@ -21,7 +21,6 @@ import { printStatement } from "../../../language/statements/print-statement.ts"
 import type { ExplainStatement } from "../../../language/statements/statement.ts";
 import type { StandardSelect } from "../../../language/statements/views.ts";
 import { printHints } from "../../reads/access/index-advice.ts";
-import { printReads } from "../../reads/select/plan-reads.ts";
 import {
   chooseDialect,
   type PlannedStandardSelect,
@@ -29,6 +28,7 @@ import {
   type SelectContext,
   sessionPlanContext,
 } from "../../reads/select/plan-select.ts";
+import { printReads } from "../../reads/select/print-reads.ts";
 import type { DescribedQuery } from "../entities.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
 import { describePlannedQuery, describeQuery } from "./query-info.ts";

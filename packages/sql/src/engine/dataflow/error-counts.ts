@@ -1,0 +1,31 @@
+/** Counts the rows for which each expression has failed. */
+
+import type { ChangeContext } from "./operators/operator.ts";
+
+/** `rows` is negative if more rows with an error were retracted than inserted. */
+export interface RowErrors {
+  readonly doing: string;
+  reason: string;
+  rows: number;
+  cause?: unknown;
+}
+
+export class ErrorCounts {
+  readonly #errors = new Map<string, RowErrors>();
+
+  readonly report: ChangeContext["report"] = (doing, reason, weight, cause) => {
+    const errors = this.#errors.get(doing) ?? { doing, reason, rows: 0 };
+    errors.rows += weight;
+    if (weight > 0) errors.reason = reason;
+    if (cause !== undefined) errors.cause = cause;
+    this.#errors.set(doing, errors);
+  };
+
+  /** Returns the errors since the last call, one for each expression. */
+  take(): RowErrors[] {
+    if (this.#errors.size === 0) return [];
+    const errors = [...this.#errors.values()].filter(({ rows }) => rows !== 0);
+    this.#errors.clear();
+    return errors;
+  }
+}

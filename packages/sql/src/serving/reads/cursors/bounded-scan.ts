@@ -1,0 +1,130 @@
+/**
+ * Passes the inequalities of a join to the index of its inner input. For `x.channel = m.channel AND x.id > m.last_read`,
+ * each outer row gives one range of an index on (channel, id). No entry is read twice, also if these ranges overlap.
+ */
+
+import type { Row } from "../../../common/values/sql-value.ts";
+import { entryBytes } from "../../../common/values/value-bytes.ts";
+import { isIndexable } from "../../../language/postgresql/binding/condition-bounds.ts";
+import type { Bound, Bounds } from "../../../language/postgresql/relations/bounds.ts";
+import type { Scan } from "../../../language/postgresql/relations/relation.ts";
+import {
+  type Column,
+  type Comparison,
+  columnComparison,
+  isEquality,
+  isSubset,
+  mirrored,
+} from "../../../language/postgresql/relations/scalar.ts";
+import { type KeyRange, mergeRanges, subtractRanges } from "../../../storage/stores/key-ranges.ts";
+import { type AccessPath, chooseAccessPaths } from "../access/access-path.ts";
+import type { Feed, RangeFeed } from "../access/feeds.ts";
+import { rangesOf } from "../access/path-ranges.ts";
+import type { IndexesOf } from "../access/plan-feeds.ts";
+import { type ReadRanges, rangeReaderOf } from "../select/range-reader.ts";
+import { type Batches, type Cursor, type CursorPlan, idOf } from "./cursor.ts";
+import type { CursorRun } from "./cursor-run.ts";
+import { positionsIn, usedKeysOf, withPauses } from "./scan-cursor.ts";
+
+export interface BoundedPath {
+  readonly feed: RangeFeed;
+  readonly path: AccessPath;
+  /** The left operands are the outer values. A key of the join has those of its equalities, and then these. */
+  readonly inequalities: readonly Comparison<Column>[];
+  readonly equalityCount: number;
+}
+
+/** After so many separate ranges for the same equal values, it reads all their entries. */
+const readRangesMax = 1000;
+
+/** Returns undefined unless an inequality narrows the path of the feed further. */
+export function chooseBoundedPath(
+  feed: Feed,
+  comparisons: readonly Comparison<Column>[],
+  indexesOf: IndexesOf,
+): BoundedPath | undefined {
+  if (feed.type !== "range" || feed.paths.length > 1) return undefined;
+  const { relation } = feed;
+  const [scan, conditions] = relation.type === "filter" ? [relation.input, relation.conditions] : [relation, []];
+  const usable = comparisons.filter((each) => !isEquality(each) && isIndexable(each.right.type));
+  if (scan.type !== "scan" || usable.length === 0) return undefined;
+  const keys = comparisons.filter(isEquality).map(({ right }) => right);
+  // The values are only known for each outer row.
+  const ranges = usable.map((each) => {
+    const bounds: Bounds = { kinds: new Map([[each.right, "range"]]), alternatives: () => [[]] };
+    return { ...columnComparison(each), bounds };
+  });
+  const [path, second] = chooseAccessPaths(scan, [...conditions, ...ranges], indexesOf(scan.source) ?? [], { keys });
+  if (path === undefined || second !== undefined) return undefined;
+  const inequalities = usable.filter(({ right }) => path.bounded.includes(right));
+  const isNarrower = inequalities.length > 0 && isSubset((feed.paths[0] as AccessPath).bounded, path.bounded);
+  return isNarrower ? { feed, path, inequalities, equalityCount: keys.length } : undefined;
+}
+
+/** Unlike other cursors it takes any keys, and yields each row at most once in a run. */
+export function boundedScanPlan(scan: Scan, bounded: BoundedPath, needed: readonly Column[]): CursorPlan {
+  const [columns, usedKeys] = [positionsIn(scan, needed), usedKeysOf([bounded.path])];
+  return {
+    layout: scan.columns,
+    usedKeys,
+    open: (run) => new BoundedScan(bounded, usedKeys, rangeReaderOf(run.storeOf(scan.source), columns), run),
+  };
+}
+
+class BoundedScan implements Cursor {
+  readonly #bounded: BoundedPath;
+  readonly #usedKeys: readonly number[];
+  readonly #readRanges: ReadRanges;
+  readonly #run: CursorRun;
+  /** By the values of the equalities. */
+  readonly #read = new Map<unknown, readonly KeyRange[]>();
+
+  constructor(bounded: BoundedPath, usedKeys: readonly number[], readRanges: ReadRanges, run: CursorRun) {
+    this.#bounded = bounded;
+    this.#usedKeys = usedKeys;
+    this.#readRanges = readRanges;
+    this.#run = run;
+  }
+
+  prefetch(): undefined {}
+
+  *read(keys: readonly Row[]): Batches {
+    const { path } = this.#bounded;
+    const alternatives = path.bounds.alternatives();
+    const unread: KeyRange[][] = [];
+    for (const [id, own] of Map.groupBy(keys, (key) => idOf(key, this.#usedKeys))) {
+      const before = this.#read.get(id) ?? [];
+      const wanted: KeyRange[][] = [];
+      if (before.length > readRangesMax) wanted.push(rangesOf(path, alternatives, own.slice(0, 1)));
+      else
+        for (const key of own) {
+          const bounds = this.#boundsOf(key);
+          wanted.push(
+            rangesOf(
+              path,
+              alternatives.map((each) => [...each, ...bounds]),
+              [key],
+            ),
+          );
+          const wait = this.#run.pause();
+          if (wait !== undefined) yield wait;
+        }
+      const ranges = subtractRanges(mergeRanges(wanted.flat()), before);
+      if (ranges.length === 0) continue;
+      this.#run.memory.add(2 * entryBytes * ranges.length);
+      this.#read.set(id, mergeRanges([...before, ...ranges]));
+      unread.push(ranges);
+    }
+    const request = { index: path.index?.id, ranges: mergeRanges(unread.flat()), isBackward: false, count: undefined };
+    if (unread.length > 0) yield* withPauses(this.#readRanges(request), this.#run);
+  }
+
+  #boundsOf(key: Row): Bound[] {
+    const { inequalities, equalityCount } = this.#bounded;
+    return (key.length === 0 ? [] : inequalities).map((each, at) => ({
+      column: each.right,
+      operator: mirrored(each).operator as Bound["operator"],
+      value: key[equalityCount + at] ?? null,
+    }));
+  }
+}

@@ -1,0 +1,90 @@
+/** What the cursors of one run share: its stores, its memory, its errors, and its turns on the event loop. */
+
+import { foregroundSliceMs, TimeSlice } from "@samsa/env";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
+import { ErrorCounts } from "../../../engine/dataflow/error-counts.ts";
+import { indexIn, reportingErrors } from "../../../engine/dataflow/flow.ts";
+import type { Evaluate } from "../../../engine/dataflow/operators/operator.ts";
+import type { Column, Scalar } from "../../../language/postgresql/relations/scalar.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
+import { sortIncrementally } from "../../../storage/stores/incremental-sort.ts";
+import { compareRows, orderedKeyOfColumns, type SortIndex } from "../../../storage/stores/sort-keys.ts";
+import type { MemoryAccount } from "../query-memory.ts";
+import type { StoreReader } from "../select/feed-runner.ts";
+import type { LocalQueryContext } from "../select/local-circuit.ts";
+import type { Wait } from "../select/waits.ts";
+
+export type Waits<Result = void> = Generator<Wait, Result, undefined>;
+
+/** More rows are sorted by keys, and with pauses. */
+const sortedAtOnceMax = 2000;
+
+export class CursorRun {
+  readonly storeOf: (source: DataSource) => StoreReader;
+  readonly errors: ErrorCounts = new ErrorCounts();
+  /** `close` frees only what this run has added. */
+  readonly memory: MemoryAccount;
+  readonly #context: LocalQueryContext;
+  readonly #slice: TimeSlice;
+  #bytes = 0;
+
+  constructor(storeOf: CursorRun["storeOf"], context: LocalQueryContext) {
+    this.storeOf = storeOf;
+    this.#context = context;
+    this.#slice = new TimeSlice(context.clock, foregroundSliceMs);
+    const add = (bytes: number): void => {
+      this.#bytes += bytes;
+      context.memory.add(bytes);
+    };
+    this.memory = { add, close: () => add(-this.#bytes) };
+  }
+
+  /** Returns a promise if other work must run first. `steps` counts the work since the last call, beside reading. */
+  pause(steps = 0): Wait | undefined {
+    if (steps > 0) this.#context.onWork?.(steps);
+    return this.#slice.isOver ? this.#slice.pause() : undefined;
+  }
+
+  /** Counts the memory of rows that are kept, and returns their bytes. Throws if the query needs too much. */
+  keep(rows: readonly Row[]): number {
+    let bytes = rows.length * entryBytes;
+    for (const row of rows) bytes += estimateBytes(row);
+    this.memory.add(bytes);
+    return bytes;
+  }
+
+  /** A stable sort, which may change the given list. */
+  *sort(rows: Row[], order: readonly SortIndex[]): Waits<Row[]> {
+    if (rows.length <= sortedAtOnceMax) return rows.sort((one, other) => compareRows(one, other, order));
+    return yield* this.sortByKey(rows, (row) => orderedKeyOfColumns(row, order));
+  }
+
+  *sortByKey<Item>(items: readonly Item[], keyOf: (item: Item) => string): Waits<Item[]> {
+    let [counted, bytes] = [0, 0];
+    const work = sortIncrementally(items, (item) => {
+      const key = keyOf(item);
+      bytes += entryBytes + key.length;
+      return { item, key };
+    });
+    for (let step = work.next(); ; step = work.next()) {
+      this.memory.add((step.done ? 0 : bytes) - counted);
+      if (step.done) return step.value.map(({ item }) => item);
+      counted = bytes;
+      const wait = this.pause(1);
+      if (wait !== undefined) yield wait;
+    }
+  }
+
+  logErrors(): void {
+    for (const errors of this.errors.take()) this.#context.log(errors);
+  }
+}
+
+/** An expression is compiled once for all runs. Each run counts its own errors, and has NULL for them. */
+export type Expression = (run: CursorRun) => Evaluate;
+
+export function expressionOf(scalar: Scalar, layout: readonly Column[]): Expression {
+  const { evaluate } = scalar.compile(indexIn({ layout }));
+  return (run) => reportingErrors(scalar, evaluate, run.errors);
+}

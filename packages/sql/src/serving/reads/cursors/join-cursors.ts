@@ -1,0 +1,182 @@
+/**
+ * Joins. The outer input gives its keys to the inner one, many at a time, so that another server gets them in one
+ * request. No key is looked up twice. Either input can be the one in the hash table.
+ */
+
+import type { Row } from "../../../common/values/sql-value.ts";
+import { entryBytes } from "../../../common/values/value-bytes.ts";
+import { indexIn } from "../../../engine/dataflow/flow.ts";
+import { pickColumns } from "../../../engine/dataflow/operators/operator.ts";
+import type { Join } from "../../../language/postgresql/relations/relation.ts";
+import { type Column, type Comparison, isEquality, mirrored } from "../../../language/postgresql/relations/scalar.ts";
+import { lookedUpRowsMax } from "../select/feed-runner.ts";
+import { inOrder } from "../select/range-reader.ts";
+import { isWait } from "../select/waits.ts";
+import type { BoundedPath } from "./bounded-scan.ts";
+import { allKeys, type Batches, type Cursor, type CursorPlan, hasNullIn, idOf, noKeys } from "./cursor.ts";
+import type { CursorRun, Waits } from "./cursor-run.ts";
+import { JoinTable, type JoinTablePlan, planJoinTable } from "./join-table.ts";
+
+export interface JoinInputs {
+  readonly outer: CursorPlan;
+  readonly inner: CursorPlan;
+  /** Their left operands are columns of the outer input. */
+  readonly comparisons: readonly Comparison<Column>[];
+  /** Set if the inner input also takes the values of inequalities. */
+  readonly bounded: BoundedPath | undefined;
+  /** If the outer input has many rows, one scan of the inner one replaces their lookups. */
+  readonly mayScan: boolean;
+}
+
+interface LookupPlan extends JoinInputs {
+  readonly table: JoinTablePlan;
+  /** The positions of a key's values in an outer row. */
+  readonly keyColumns: readonly number[];
+  /** Those that the inner input uses, in an outer row and in an inner one. */
+  readonly usedColumns: { readonly outer: readonly number[]; readonly inner: readonly number[] };
+}
+
+function planLookups(inputs: JoinInputs, table: JoinTablePlan): LookupPlan {
+  const { outer, inner, comparisons, bounded } = inputs;
+  const all = [...comparisons.filter(isEquality), ...(bounded?.inequalities ?? [])];
+  const used = all.filter((_, at) => inner.usedKeys.includes(at));
+  return {
+    ...inputs,
+    table,
+    keyColumns: all.map(({ left }) => indexIn(outer)(left)),
+    usedColumns: {
+      outer: used.map(({ left }) => indexIn(outer)(left)),
+      inner: used.map(({ right }) => indexIn(inner)(right)),
+    },
+  };
+}
+
+/** Keeps the inner rows. Its result has the order of the outer input. */
+export function lookupJoinPlan(node: Join, inputs: JoinInputs): CursorPlan {
+  const { outer, inner, comparisons } = inputs;
+  const plan = planLookups(inputs, planJoinTable(node, comparisons, outer.layout, inner.layout));
+  return { layout: plan.table.layout, usedKeys: outer.usedKeys, open: (run) => new LookupJoin(plan, run) };
+}
+
+/** Keeps the outer rows, and drops those without a match. Its result has the order of the inner input. */
+export function reversedJoinPlan(node: Join, inputs: JoinInputs): CursorPlan {
+  const { outer, inner, comparisons } = inputs;
+  const plan = planLookups(inputs, planJoinTable(node, comparisons.map(mirrored), inner.layout, outer.layout));
+  return {
+    layout: plan.table.layout,
+    usedKeys: [],
+    open: (run) => ({ read: (_, count) => readReversed(plan, run, count), prefetch: () => undefined }),
+  };
+}
+
+class LookupJoin implements Cursor {
+  readonly #plan: LookupPlan;
+  readonly #run: CursorRun;
+  readonly #outer: Cursor;
+  readonly #inner: Cursor;
+  readonly #table: JoinTable;
+  /** The keys that were looked up. */
+  readonly #known = new Set<unknown>();
+  /** What the table has of the inner input. */
+  #state: "nothing" | "some keys" | "all rows" = "nothing";
+
+  constructor(plan: LookupPlan, run: CursorRun) {
+    this.#plan = plan;
+    this.#run = run;
+    this.#outer = plan.outer.open(run);
+    this.#inner = plan.inner.open(run);
+    this.#table = new JoinTable(plan.table, run);
+  }
+
+  prefetch(keys: readonly Row[], count: number): Promise<void> | undefined {
+    return this.#outer.prefetch(keys, count);
+  }
+
+  *read(keys: readonly Row[], count: number | undefined): Batches {
+    const mayScan = this.#plan.mayScan || keys === allKeys;
+    let [waiting, bytes] = [[] as Row[][], 0];
+    let waitingCount = 0;
+    for (const item of this.#outer.read(keys, count)) {
+      if (isWait(item)) yield item;
+      else if (item !== inOrder && this.#state === "all rows") yield* this.#table.probe(item);
+      else {
+        if (item !== inOrder) {
+          waiting.push(item);
+          waitingCount += item.length;
+          bytes += this.#run.keep(item);
+          if (waitingCount <= lookedUpRowsMax) continue;
+        }
+        yield* this.#join(waiting, mayScan && waitingCount > lookedUpRowsMax);
+        this.#run.memory.add(-bytes);
+        [waiting, waitingCount, bytes] = [[], 0, 0];
+        if (item === inOrder) yield item;
+      }
+    }
+    yield* this.#join(waiting, false);
+    this.#run.memory.add(-bytes);
+  }
+
+  *#join(batches: readonly Row[][], prefersScan: boolean): Batches {
+    const { inner, bounded } = this.#plan;
+    if (batches.every(({ length }) => length === 0)) return;
+    const takesKeys = inner.usedKeys.length > 0 || bounded !== undefined;
+    if (this.#state === "nothing" && (prefersScan || !takesKeys)) {
+      this.#state = "all rows";
+      yield* this.#load(takesKeys ? allKeys : noKeys, undefined);
+    } else if (this.#state !== "all rows") {
+      this.#state = "some keys";
+      yield* this.#lookUp(batches);
+    }
+    for (const rows of batches) {
+      yield* this.#table.probe(rows);
+      const wait = this.#run.pause();
+      if (wait !== undefined) yield wait;
+    }
+  }
+
+  *#lookUp(batches: readonly Row[][]): Waits {
+    const { table, keyColumns, usedColumns, bounded } = this.#plan;
+    const keys = new Map<unknown, Row>();
+    for (const rows of batches)
+      for (const row of rows) {
+        if (hasNullIn(row, table.probing.required)) continue;
+        const id = idOf(row, bounded ? keyColumns : usedColumns.outer);
+        if (this.#known.has(id)) continue;
+        this.#known.add(id);
+        keys.set(id, pickColumns(row, keyColumns));
+      }
+    this.#run.memory.add(keys.size * entryBytes);
+    if (keys.size > 0) yield* this.#load([...keys.values()], bounded ? undefined : keys);
+  }
+
+  /** Rows of other keys than `wanted` can be incomplete, and can come again. */
+  *#load(keys: readonly Row[], wanted: ReadonlyMap<unknown, unknown> | undefined): Waits {
+    const used = this.#plan.usedColumns.inner;
+    for (const item of this.#inner.read(keys, undefined))
+      if (isWait(item)) yield item;
+      else if (item !== inOrder) this.#table.add(wanted ? item.filter((row) => wanted.has(idOf(row, used))) : item);
+  }
+}
+
+function* readReversed(plan: LookupPlan, run: CursorRun, count: number | undefined): Batches {
+  const { outer, inner, keyColumns, usedColumns, mayScan } = plan;
+  const table = new JoinTable(plan.table, run);
+  const keys = new Map<unknown, Row>();
+  let outerCount = 0;
+  for (const item of outer.open(run).read(noKeys, undefined))
+    if (isWait(item)) yield item;
+    else if (item !== inOrder) {
+      table.add(item);
+      outerCount += item.length;
+      run.memory.add(item.length * entryBytes);
+      for (const row of item)
+        if (!hasNullIn(row, plan.table.kept.required))
+          keys.set(idOf(row, usedColumns.outer), pickColumns(row, keyColumns));
+    }
+  if (keys.size === 0) return;
+  const cursor = inner.open(run);
+  const scans = mayScan && outerCount > lookedUpRowsMax;
+  for (const item of scans ? cursor.read(allKeys, undefined) : cursor.read([...keys.values()], count))
+    if (Array.isArray(item)) yield* table.probe(item);
+    else yield item;
+}

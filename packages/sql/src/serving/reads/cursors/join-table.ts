@@ -1,0 +1,156 @@
+/** The hash table of a join. It keeps the rows of one input, and finds the matches of the other input's rows. */
+
+import { newRow } from "../../../common/values/new-row.ts";
+import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
+import { indexIn } from "../../../engine/dataflow/flow.ts";
+import { concatRows, type Evaluate } from "../../../engine/dataflow/operators/operator.ts";
+import type { Join } from "../../../language/postgresql/relations/relation.ts";
+import {
+  type Column,
+  type Comparison,
+  columnComparison,
+  isEquality,
+} from "../../../language/postgresql/relations/scalar.ts";
+import { ascending, compareSortValues } from "../../../storage/stores/sort-keys.ts";
+import { type Batches, batchLength, hasNullIn, holdsAll, idOf } from "./cursor.ts";
+import { type CursorRun, type Expression, expressionOf, type Waits } from "./cursor-run.ts";
+
+export interface JoinColumns {
+  /** Those of the equalities. */
+  readonly keys: readonly number[];
+  /** A row with NULL in one of these has no match. */
+  readonly required: readonly number[];
+}
+
+export interface JoinTablePlan {
+  readonly kind: Join["kind"];
+  /** That of the result. */
+  readonly layout: readonly Column[];
+  readonly probing: JoinColumns;
+  readonly kept: JoinColumns;
+  readonly padding: Row;
+  /** The kept rows of a key are sorted by the column of the first inequality. */
+  readonly sortedBy: number | undefined;
+  /** The inequalities with that column, by the position of their probing operand. */
+  readonly bounds: readonly { readonly index: number; readonly operator: string }[];
+  readonly conditions: readonly Expression[];
+}
+
+const noRows: readonly Row[] = [];
+const marks = { matched: [true], unmatched: [false] } as const;
+
+/** The left operands of the comparisons are probing columns. Only probing rows can be padded or marked. */
+export function planJoinTable(
+  { kind, mark, conditions }: Join,
+  comparisons: readonly Comparison<Column>[],
+  probing: readonly Column[],
+  kept: readonly Column[],
+): JoinTablePlan {
+  const columnsOf = (layout: readonly Column[], side: "left" | "right"): JoinColumns => {
+    const indexOf = (each: Comparison<Column>): number => indexIn({ layout })(each[side]);
+    const required = comparisons.filter(({ operator }) => operator !== "IS NOT DISTINCT FROM");
+    return { keys: comparisons.filter(isEquality).map(indexOf), required: required.map(indexOf) };
+  };
+  const inequalities = comparisons.filter((each) => !isEquality(each));
+  const sorted = inequalities[0]?.right;
+  const pair = [...probing, ...kept];
+  return {
+    kind,
+    layout: kind === "mark" ? [...probing, mark as Column] : pair,
+    probing: columnsOf(probing, "left"),
+    kept: columnsOf(kept, "right"),
+    padding: newRow(kept.length),
+    sortedBy: sorted && kept.indexOf(sorted),
+    bounds: inequalities
+      .filter(({ right }) => right === sorted)
+      .map(({ left, operator }) => ({ index: probing.indexOf(left), operator })),
+    conditions: [...inequalities.map(columnComparison), ...conditions].map((each) => expressionOf(each, pair)),
+  };
+}
+
+export class JoinTable {
+  readonly #plan: JoinTablePlan;
+  readonly #run: CursorRun;
+  readonly #conditions: readonly Evaluate[];
+  readonly #rows = new Map<unknown, Row[]>();
+  /** The keys that have new rows, if these must be sorted. */
+  readonly #unsorted = new Set<unknown>();
+  #pairs = 0;
+
+  constructor(plan: JoinTablePlan, run: CursorRun) {
+    this.#plan = plan;
+    this.#run = run;
+    this.#conditions = plan.conditions.map((each) => each(run));
+  }
+
+  add(rows: readonly Row[]): void {
+    const { kept, sortedBy } = this.#plan;
+    this.#run.keep(rows);
+    for (const row of rows) {
+      if (hasNullIn(row, kept.required)) continue;
+      const id = idOf(row, kept.keys);
+      const known = this.#rows.get(id);
+      if (known === undefined) this.#rows.set(id, [row]);
+      else known.push(row);
+      if (known !== undefined && sortedBy !== undefined) this.#unsorted.add(id);
+    }
+  }
+
+  /** Yields the results in the order of these rows. */
+  *probe(rows: readonly Row[]): Batches {
+    if (this.#unsorted.size > 0) yield* this.#sort();
+    const { kind, probing, padding, bounds } = this.#plan;
+    let results: Row[] = [];
+    for (const row of rows) {
+      const candidates =
+        (hasNullIn(row, probing.required) ? undefined : this.#rows.get(idOf(row, probing.keys))) ?? noRows;
+      const end = bounds.length === 0 ? candidates.length : this.#boundary(candidates, row, ">");
+      let hasMatch = false;
+      for (let at = bounds.length === 0 ? 0 : this.#boundary(candidates, row, "<"); at < end; at++) {
+        const pair = concatRows(row, candidates[at] as Row);
+        if (holdsAll(this.#conditions, pair)) {
+          hasMatch = true;
+          if (kind === "mark") break;
+          results.push(pair);
+        }
+        if (++this.#pairs % batchLength > 0) continue;
+        yield results;
+        results = [];
+        const wait = this.#run.pause(batchLength);
+        if (wait !== undefined) yield wait;
+      }
+      if (kind === "mark") results.push(concatRows(row, hasMatch ? marks.matched : marks.unmatched));
+      else if (kind === "left" && !hasMatch) results.push(concatRows(row, padding));
+    }
+    yield results;
+  }
+
+  *#sort(): Waits {
+    const order = [{ ...ascending, index: this.#plan.sortedBy as number }];
+    for (const id of this.#unsorted) {
+      this.#rows.set(id, yield* this.#run.sort(this.#rows.get(id) as Row[], order));
+      const wait = this.#run.pause();
+      if (wait !== undefined) yield wait;
+    }
+    this.#unsorted.clear();
+  }
+
+  /** Returns the first candidate that the row's values are below, or the end of those that they are above. */
+  #boundary(candidates: readonly Row[], row: Row, sign: "<" | ">"): number {
+    const column = this.#plan.sortedBy as number;
+    let boundary = sign === "<" ? 0 : candidates.length;
+    for (const { index, operator } of this.#plan.bounds) {
+      if (operator[0] !== sign) continue;
+      const isAfterEqual = operator === "<" || operator === ">=";
+      let [low, high] = sign === "<" ? [boundary, candidates.length] : [0, boundary];
+      while (low < high) {
+        const middle = (low + high) >>> 1;
+        const order = compareSortValues((candidates[middle] as Row)[column] as SqlValue, row[index] as SqlValue);
+        if (order < 0 || (order === 0 && isAfterEqual)) low = middle + 1;
+        else high = middle;
+      }
+      boundary = low;
+    }
+    return boundary;
+  }
+}

@@ -1,0 +1,270 @@
+/**
+ * Turns the plan of a SELECT into cursors. It follows the feeds, so cursors use the indexes, the order of joins and the
+ * limits that operators would, and read no more rows.
+ */
+
+import { isSameList } from "../../../engine/dataflow/flow.ts";
+import { followsClock } from "../../../language/postgresql/relations/facts.ts";
+import { type JoinSide, sidesOf } from "../../../language/postgresql/relations/join-facts.ts";
+import type {
+  Aggregate,
+  Join,
+  Ordered,
+  Relation,
+  Scan,
+  Union,
+} from "../../../language/postgresql/relations/relation.ts";
+import { type Column, isEquality, type Scalar } from "../../../language/postgresql/relations/scalar.ts";
+import { inputsOf } from "../../../language/postgresql/relations/traverse.ts";
+import { ascending } from "../../../storage/stores/sort-keys.ts";
+import type { AccessPath } from "../access/access-path.ts";
+import { allFeeds, type Feed } from "../access/feeds.ts";
+import { type IndexesOf, isRowByRow } from "../access/plan-feeds.ts";
+import type { PlannedReads } from "../select/plan-reads.ts";
+import { aggregatePlan } from "./aggregate-cursor.ts";
+import { type BoundedPath, boundedScanPlan, chooseBoundedPath } from "./bounded-scan.ts";
+import type { CursorPlan } from "./cursor.ts";
+import { lookupJoinPlan, reversedJoinPlan } from "./join-cursors.ts";
+import { concatPlan, expandPlan, extendPlan, filterPlan, limitPlan, narrowPlan, projectPlan } from "./row-cursors.ts";
+import { scanPlan } from "./scan-cursor.ts";
+import { topPlan } from "./top-cursor.ts";
+
+export type Executor =
+  /** `paths` has those that replace the paths of a feed. */
+  | { readonly type: "cursors"; readonly root: CursorPlan; readonly paths: ReadonlyMap<Feed, AccessPath> }
+  /** `cause` names what the plan has that cursors lack. */
+  | { readonly type: "operators"; readonly cause: string };
+
+/** What the cursors above need of a relation. */
+interface Demand {
+  readonly columns: readonly Column[];
+  /** Set if its caller stops once it has enough rows: the first ones in the order of the feed, or any. */
+  readonly limit?: "first rows" | "any rows" | undefined;
+  /** Its rows become the result in the order in which they come. */
+  readonly showsOrder?: boolean | undefined;
+}
+
+/** The inputs of a join, as its feed reads them. */
+interface FedJoin extends JoinSide {
+  readonly outer: Feed;
+  readonly inner: Feed;
+}
+
+class NeedsOperators extends Error {}
+
+const known = new WeakMap<PlannedReads, Executor>();
+
+/** `indexesOf` is the one that the reads were planned with. */
+export function chooseExecutor(reads: PlannedReads, indexesOf: IndexesOf): Executor {
+  const executor = known.get(reads) ?? chooseAnew(reads, indexesOf);
+  known.set(reads, executor);
+  return executor;
+}
+
+function chooseAnew(reads: PlannedReads, indexesOf: IndexesOf): Executor {
+  const { relation, feed, columns, order } = reads;
+  try {
+    if (reads.wholeScans.length > 0) refuse("a source without a store");
+    if (reads.flows.size === 0) refuse("no source");
+    if (reads.isRandom) refuse("a volatile function");
+    const planner = new CursorPlanner(indexesOf);
+    const limit = reads.isStreamed && reads.isLimited ? "any rows" : undefined;
+    const root = projectPlan(planner.plan(relation, feed, { columns, limit, showsOrder: order.length === 0 }), columns);
+    return { type: "cursors", root, paths: new Map([...planner.bounded].map(([own, { path }]) => [own, path])) };
+  } catch (error) {
+    if (error instanceof NeedsOperators) return { type: "operators", cause: error.message };
+    throw error;
+  }
+}
+
+function refuse(cause: string): never {
+  throw new NeedsOperators(cause);
+}
+
+const otherFeed = "a way to read that only operators have";
+const byAnyKey = "a lookup by an OR";
+
+class CursorPlanner {
+  readonly bounded: Map<Feed, BoundedPath> = new Map();
+  readonly #indexesOf: IndexesOf;
+
+  constructor(indexesOf: IndexesOf) {
+    this.#indexesOf = indexesOf;
+  }
+
+  /** The layout can have more columns than the demand, but their values may be missing. */
+  plan(node: Relation, feed: Feed, given: Demand): CursorPlan {
+    const demand = { ...given, columns: node.columns.filter((column) => given.columns.includes(column)) };
+    if (followsClock(node)) refuse("a condition that follows the clock");
+    if (feed.type === "limit" && feed.relation === node)
+      return limitPlan(this.plan(node, feed.input, { columns: demand.columns, limit: "first rows" }), feed);
+    switch (node.type) {
+      case "scan":
+        return this.#scan(node, feed, demand);
+      case "filter":
+        return filterPlan(this.plan(node.input, feed, withInputs(demand, node.conditions)), node.conditions);
+      case "extend":
+        if (!demand.columns.includes(node.column)) return this.plan(node.input, feed, demand);
+        return extendPlan(this.plan(node.input, feed, withInputs(demand, [node.definition])), node);
+      case "expand":
+        if (node.window !== undefined) refuse("windows of time");
+        return expandPlan(this.plan(node.input, feed, withInputs(demand, [node.tuples])), node);
+      case "rename": {
+        const own = (column: Column): Column => node.renamed.get(column) ?? column;
+        const columns = node.input.columns.filter((column) => demand.columns.includes(own(column)));
+        const input = this.plan(node.input, feed, { ...demand, columns });
+        return { ...input, layout: input.layout.map(own) };
+      }
+      case "union":
+        return this.#union(node, feed, demand);
+      case "aggregate":
+        return this.#aggregate(node, feed, demand);
+      case "ordered":
+        return this.#top(node, feed, demand);
+      case "join":
+        return this.#join(node, feed, demand);
+    }
+  }
+
+  #scan(scan: Scan, feed: Feed, { columns }: Demand): CursorPlan {
+    if (feed.type !== "range") return refuse(otherFeed);
+    const bounded = this.bounded.get(feed);
+    const plan = bounded ? boundedScanPlan(scan, bounded, columns) : scanPlan(scan, feed, columns);
+    // Several paths return a row only for the first key that finds it.
+    return feed.paths.length > 1 && plan.usedKeys.length > 0 ? refuse(byAnyKey) : plan;
+  }
+
+  #union(node: Union, feed: Feed, demand: Demand): CursorPlan {
+    if (feed.type !== "sequence" || feed.feeds.length !== node.branches.length) return refuse(otherFeed);
+    const inputs = node.branches.map(({ input, columns }, at) => {
+      const own = demand.columns.map((column) => columns[node.columns.indexOf(column)] as Column);
+      return projectPlan(this.plan(input, feed.feeds[at] as Feed, { ...demand, columns: own }), own);
+    });
+    return concatenated(inputs, demand.columns);
+  }
+
+  #aggregate(node: Aggregate, feed: Feed, demand: Demand): CursorPlan {
+    if (node.mergesSessions) refuse("sessions");
+    const groupBy = node.groupBy.filter(
+      (column) => !node.dependent?.includes(column) || demand.columns.includes(column),
+    );
+    const calls = node.calls.filter(({ column }) => demand.columns.includes(column));
+    const own = withInputs(
+      { columns: groupBy, limit: demand.limit },
+      calls.map(({ value }) => value),
+    );
+    // `min` and `max` each read their own first row.
+    const limits = feed.type === "sequence" ? feed.feeds : [];
+    const isByLimits =
+      limits.length > 0 && limits.every((each) => each.type === "limit" && each.relation === node.input);
+    const inputs = (isByLimits ? limits : [feed]).map((each) => this.plan(node.input, each, own));
+    const [first] = inputs as [CursorPlan];
+    const input =
+      inputs.length === 1
+        ? first
+        : concatenated(
+            inputs.map((each) => projectPlan(each, first.layout)),
+            first.layout,
+          );
+    return aggregatePlan(
+      input,
+      { groupBy, dependent: node.dependent ?? [], calls },
+      { sortsGroups: demand.showsOrder === true, keepsGroups: demand.limit === "any rows" },
+    );
+  }
+
+  #top({ input, partitionBy, order: given, calls, session }: Ordered, feed: Feed, demand: Demand): CursorPlan {
+    const [call, second] = calls;
+    if (call?.ranking !== "unique" || second !== undefined || session !== undefined) return refuse("a window function");
+    // The operator breaks ties by the key too.
+    const ties = input.keys[0].map((column) => ({ column, ...ascending }));
+    const order = [...given, ...ties].filter(({ column }) => !partitionBy.includes(column));
+    const columns = [...demand.columns, ...partitionBy, ...order.map(({ column }) => column)];
+    const limit = Math.max(0, Math.floor(call.limit ?? Number.POSITIVE_INFINITY));
+    return topPlan(narrowPlan(this.plan(input, feed, { columns }), columns), {
+      partitionBy,
+      order,
+      limit,
+      number: call.column,
+    });
+  }
+
+  #join(node: Join, feed: Feed, demand: Demand): CursorPlan {
+    if (node.kind === "full") refuse("a full join");
+    const fed = feed.type === "lookup" ? lookupOf(node, feed) : this.#sequenceOf(node, feed, demand);
+    const { own, other, comparisons } = fed;
+    const isInnerOrdered = feed.type === "lookup" && feed.isInnerOrdered;
+    const isReversed = node.kind === "inner" ? isInnerOrdered : own === node.right;
+    if (demand.limit !== undefined && isReversed !== isInnerOrdered) refuse(otherFeed);
+    if (hasBandOfOneColumn(comparisons.map((each) => ({ ...each, right: isReversed ? each.left : each.right }))))
+      refuse("a join on a range around its inner rows");
+    const bounded = isReversed ? undefined : this.#boundedPathOf(fed);
+    if (bounded !== undefined) this.bounded.set(fed.inner, bounded);
+    const compared = comparisons.flatMap(({ left, right }) => [left, right]);
+    const { columns } = withInputs({ columns: [...demand.columns, ...compared] }, node.conditions);
+    const planOf = (input: Relation, its: Feed, isLimited: boolean): CursorPlan =>
+      narrowPlan(this.plan(input, its, { columns, limit: isLimited ? demand.limit : undefined }), columns);
+    const [outer, inner] = [planOf(own, fed.outer, !isReversed), planOf(other, fed.inner, isReversed)];
+    if (isReversed && outer.usedKeys.length > 0) refuse(otherFeed);
+    const inputs = { outer, inner, comparisons, bounded, mayScan: feed.type !== "lookup" || feed.mayScan };
+    return (isReversed ? reversedJoinPlan : lookupJoinPlan)(node, inputs);
+  }
+
+  /** The feed reads both inputs without keys. An inner join can then take the one that an inequality narrows as inner. */
+  #sequenceOf(node: Join, feed: Feed, { limit }: Demand): FedJoin {
+    const [inner, outer, third] = feed.type === "sequence" ? feed.feeds : [];
+    if (inner === undefined || outer === undefined || third !== undefined) return refuse(otherFeed);
+    const [left, right] = sidesOf(node);
+    const [side, opposite] =
+      feedsPartOf(outer, node.right) || feedsPartOf(inner, node.left) ? [right, left] : [left, right];
+    if (side === right && node.kind !== "inner") refuse(otherFeed);
+    const [given, swapped] = [
+      { ...side, outer, inner },
+      { ...opposite, outer: inner, inner: outer },
+    ];
+    const maySwap =
+      node.kind === "inner" && limit === undefined && readsAll(outer) && this.#boundedPathOf(swapped) !== undefined;
+    return maySwap && (!readsAll(inner) || this.#boundedPathOf(given) === undefined) ? swapped : given;
+  }
+
+  #boundedPathOf({ other, inner, comparisons }: FedJoin): BoundedPath | undefined {
+    return isRowByRow(other) ? chooseBoundedPath(inner, comparisons, this.#indexesOf) : undefined;
+  }
+}
+
+function lookupOf(node: Join, { relation, equalities, outer, inner }: Feed & { readonly type: "lookup" }): FedJoin {
+  const side = sidesOf(node).find(({ own }) => own === relation) ?? refuse(otherFeed);
+  const keys = side.comparisons.filter(isEquality).map(({ right }) => right);
+  const hasOwnKeys = isSameList(
+    keys,
+    equalities.map(({ right }) => right),
+  );
+  return hasOwnKeys ? { ...side, outer, inner } : refuse(byAnyKey);
+}
+
+/** An input that ignores a key would be read again for each. */
+function concatenated(inputs: readonly CursorPlan[], layout: readonly Column[]): CursorPlan {
+  if (new Set(inputs.map(({ usedKeys }) => usedKeys.join())).size > 1)
+    refuse("a union whose parts take different keys");
+  return concatPlan(inputs, layout);
+}
+
+/** As in `a.t BETWEEN b.t - 1 AND b.t + 1`. The operator searches for both ends, and a hash table only for one. */
+function hasBandOfOneColumn(comparisons: JoinSide["comparisons"]): boolean {
+  const ends = new Set(comparisons.filter((each) => !isEquality(each)).map(({ right }) => right));
+  return new Set([...ends].map((column) => column.definition?.shift?.column ?? column)).size < ends.size;
+}
+
+function feedsPartOf(feed: Feed, node: Relation): boolean {
+  const first = allFeeds(feed).find((each) => each.type === "range");
+  const contains = (own: Relation): boolean => own === first?.relation || inputsOf(own).some(contains);
+  return contains(node);
+}
+
+function readsAll(feed: Feed): boolean {
+  return feed.type === "range" && feed.paths.some(({ bounded }) => bounded.length === 0);
+}
+
+function withInputs(demand: Demand, scalars: readonly Scalar[]): Demand {
+  return { ...demand, columns: [...demand.columns, ...scalars.flatMap(({ inputs }) => inputs)] };
+}

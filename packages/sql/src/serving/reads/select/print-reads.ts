@@ -1,0 +1,23 @@
+/** Prints the plan of a one-off SELECT for EXPLAIN: its nodes, their indexes, and what runs them. */
+
+import { type DataflowNode, printDataflow } from "../../../engine/dataflow/nodes.ts";
+import { printAccessPaths } from "../access/access-path.ts";
+import { chooseExecutor } from "../cursors/plan-cursors.ts";
+import { declaredIndexes, planReads } from "./plan-reads.ts";
+import type { PlannedStandardSelect } from "./plan-select.ts";
+
+export function printReads(plan: PlannedStandardSelect): string {
+  const reads = planReads(plan, declaredIndexes);
+  const executor = chooseExecutor(reads, declaredIndexes);
+  const notes = new Map<DataflowNode, string>();
+  for (const [feed, { firstNode }] of reads.flows) {
+    if (feed.type !== "range") continue;
+    const bounded = executor.type === "cursors" ? executor.paths.get(feed) : undefined;
+    const note = bounded
+      ? `${printAccessPaths([bounded])} WITHIN THE RANGES OF THE JOIN`
+      : printAccessPaths(feed.paths);
+    notes.set(firstNode, (notes.get(firstNode) ?? "") + note);
+  }
+  const runner = executor.type === "cursors" ? "cursors" : `operators, because it has ${executor.cause}`;
+  return `${printDataflow(reads.root, 0, notes)}\nIt runs on ${runner}.`;
+}
