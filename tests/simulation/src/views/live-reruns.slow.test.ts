@@ -105,6 +105,31 @@ for (const [count, host] of [
         );
     }));
 
+for (const host of ["one", "two"])
+  test(`an optional filter and a rare filter under another order watch only their rows, on server ${host}`, () =>
+    Tracker.play(async (tracker) => {
+      await tracker.change("INSERT INTO issues SELECT n, n / 2, n FROM generate_series(1, 400) n;");
+      if (host === "two") await tracker.servers.start(host);
+      // Both subscribers share a template, whose plan differs with the value.
+      const optional = ["SELECT count(*)::int FROM issues WHERE 0 = ", " OR project = ", ""];
+      const [some, all] = [7, 0].map((value) => tracker.follow(optional, [value, value], host)) as [string[], string[]];
+      const rare = tracker.follow(
+        ["SELECT id FROM issues, (SELECT 1) one WHERE project < 2 ORDER BY id DESC LIMIT 2"],
+        [],
+        host,
+      );
+      await Promise.all([tracker.until(some, "[2]"), tracker.until(all, "[400]"), tracker.until(rare, "[3],[2]")]);
+      await tracker.change("INSERT INTO issues VALUES (500, 100, 1);");
+      await tracker.until(all, "[401]");
+      const before = await tracker.runCount(host);
+      await tracker.change("DELETE FROM issues WHERE id = 200;");
+      assert.equal((await tracker.runCount(host)) - before, 1, "only the query without a filter has read that row");
+      await tracker.change(
+        "UPDATE issues SET project = 1 WHERE id = 100; UPDATE issues SET project = 7 WHERE id = 101;",
+      );
+      await Promise.all([tracker.until(some, "[3]"), tracker.until(all, "[400]"), tracker.until(rare, "[100],[3]")]);
+    }));
+
 test("a run looks up only the new keys of a join, unless a step has touched that table", (t) =>
   Tracker.play(async (tracker) => {
     await tracker.change(`CREATE TABLE comments (id int PRIMARY KEY, issue int) WITH (STORED = true);

@@ -62,6 +62,23 @@ test("a branch that is not taken must be valid, and a constant fails only if a r
   await assert.rejects(tasks.select(countWhere("id > 0 OR 1 / 0 = 1")), /by zero/);
 });
 
+test("an OR over two tables selects the pairs for which its value is true", async () => {
+  for (const kind of ["", "LEFT", "FULL"])
+    for (const condition of [
+      "(a.team = 1 AND b.team = 3) OR (a.team = 2 AND (b.id < 14 OR a.id = 8))",
+      "(a.team = 1 AND b.id % 2 = 0) OR b.team = 7",
+      "(a.id > 50 AND b.id IS NULL) OR (a.id < 2 AND b.team > 0) OR (a.id IS NULL AND b.id = 5)",
+    ]) {
+      const from = `FROM tasks a ${kind} JOIN tasks b ON b.id = 2 * a.id`;
+      const expected = await tasks.select(`SELECT count(CASE WHEN ${condition} THEN 1 END) ${from}`);
+      assert.deepEqual(
+        (await tasks.select(`SELECT count(*) ${from} WHERE ${condition}`)).rows,
+        expected.rows,
+        condition,
+      );
+    }
+});
+
 test("conditions with constant parts select the rows for which their value is true", async () => {
   const truths = ["TRUE", "FALSE", "NULL", "NULL::int = 1", "team < 5"];
   const shapes = [
