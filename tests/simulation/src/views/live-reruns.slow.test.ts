@@ -130,6 +130,24 @@ for (const host of ["one", "two"])
       await Promise.all([tracker.until(some, "[3]"), tracker.until(all, "[400]"), tracker.until(rare, "[100],[3]")]);
     }));
 
+test("the reported time of a run is measured, and has no share for each row", (t) =>
+  Tracker.play(async (tracker) => {
+    await tracker.change("INSERT INTO issues SELECT n, 1, n FROM generate_series(1, 500) n;");
+    const { clock } = tracker.node.simulation.world("one");
+    const [monotonicMs, take] = [clock.monotonicMs.bind(clock), LsmStore.prototype.take];
+    let spentMs = 0;
+    await tracker.until(tracker.follow(["SELECT max(id) FROM issues WHERE id < 9"]), "[8]");
+    t.mock.method(clock, "monotonicMs", () => monotonicMs() + spentMs);
+    t.mock.method(LsmStore.prototype, "take", function (this: LsmStore, ...given: Parameters<typeof take>) {
+      spentMs = 2;
+      return take.apply(this, given);
+    });
+    await tracker.until(tracker.follow(["SELECT sum(modified)::int FROM issues"]), "[125250]");
+    const [statement, cheapest] = await tracker.servers.on("one").live.statements();
+    assert.deepEqual([statement?.runs, statement?.runMs, statement?.rowsRead], [1, 2, 501]);
+    assert.deepEqual([cheapest?.text, cheapest?.load], ["SELECT max(id) FROM issues WHERE id < ?", 0]);
+  }));
+
 test("a run looks up only the new keys of a join, unless a step has touched that table", (t) =>
   Tracker.play(async (tracker) => {
     await tracker.change(`CREATE TABLE comments (id int PRIMARY KEY, issue int) WITH (STORED = true);
@@ -225,11 +243,6 @@ test("a query beyond the limit is refused with its index, a costly one is paced,
     assert((await tracker.runCount("one", /b\.issue/)) <= 5);
     const statements = await tracker.servers.on("one").live.statements();
     assert.equal(statements.filter(({ refusals }) => refusals > 0).length, 2);
-    assert.equal(
-      statements[3]?.text,
-      "SELECT max(modified) FROM issues, notes WHERE notes.id = ?",
-      "the cheapest is last",
-    );
     await tracker.run("CREATE INDEX ON notes (issue);");
     await tracker.until(refused, '["109"]');
   }));

@@ -203,7 +203,7 @@ export class RerunQuery implements GroupMember {
     const indexes = Array.from(recorder.sources.values(), ({ store }) => store?.indexes.map(({ id }) => id));
     this.#lastCostMs = costMs;
     this.#statement.expect(costMs);
-    this.#statement.addRun(Math.max(costMs, durationMs), recorder.count);
+    this.#statement.addRun(durationMs, recorder.count);
     this.#statement.advise(indexes.join(";"), () =>
       adviseIndexes(select, ({ name }) => recorder.sources.get(name)?.store?.indexes),
     );

@@ -26,6 +26,7 @@ export class RunMeter {
     return this.#startMs === undefined ? 0 : this.#clock.monotonicMs() - this.#startMs;
   }
 
+  /** An estimate for scheduling, which is never reported. */
   get costMs(): number {
     return Math.max(this.#workMs, timeShare * this.durationMs);
   }

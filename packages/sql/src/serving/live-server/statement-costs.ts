@@ -10,7 +10,7 @@ export interface LiveStatement {
   readonly kind: "rows" | "runs";
   readonly subscribers: number;
   readonly runs: number;
-  /** The averages of a run. */
+  /** The averages of a run. The time is measured, and includes the waits for other servers. */
   readonly runMs: number;
   readonly rowsRead: number;
   /** The share of the server's time that its runs have taken in about the last minute. */
