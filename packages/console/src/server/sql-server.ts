@@ -73,6 +73,9 @@ export interface SqlLiveStatement {
   readonly text: string;
   readonly kind: "rows" | "runs";
   readonly subscribers: number;
+  /** A server before 0.12 has none. */
+  readonly temporaryViews?: number;
+  readonly temporaryViewBytes?: number;
   readonly runs: number;
   readonly runMs: number;
   readonly rowsRead: number;

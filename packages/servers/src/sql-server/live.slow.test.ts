@@ -10,6 +10,7 @@ import { after, type TestContext, test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import { openSqlService } from "@samsa/sql";
 import { connectLive, connectSql, createLiveHandler, type LiveQuery, sql } from "@samsa/sql/live";
+import { runLimits } from "@samsa/sql/testing";
 import Fastify from "fastify";
 import { startNode } from "samsa";
 import { createSqlServer } from "./server.ts";
@@ -208,6 +209,8 @@ test("a user who is logged out loses the rows at the next check, which the other
 });
 
 test("a page's queries of two views change together, and have each write after caughtUp or a fresh read", async (t) => {
+  // The query `most` becomes a temporary view.
+  t.mock.property(runLimits, "readsMax", 0);
   await run(`CREATE TABLE notes (id int PRIMARY KEY, edits int); INSERT INTO notes VALUES (1, 0);
     CREATE MATERIALIZED VIEW listed AS SELECT * FROM notes;
     CREATE MATERIALIZED VIEW summed AS SELECT sum(edits)::int AS edits FROM notes;`);
@@ -217,6 +220,7 @@ test("a page's queries of two views change together, and have each write after c
     queries: {
       list: () => db.live<{ edits: number }>`SELECT edits FROM listed ${sql`WHERE id = ${1}`}`,
       sum: () => db.live<{ edits: number }>`SELECT edits FROM summed`,
+      most: () => db.live<{ edits: number }>`SELECT max(edits) AS edits FROM listed`,
       idle: () => ordersOf("bob"),
       broken: () => db.live`SELECT missing FROM orders`,
     },
@@ -227,7 +231,7 @@ test("a page's queries of two views change together, and have each write after c
     fetch: (to, init) => handler.fetch(new Request(to, init)),
   });
   t.after(() => [page.close(), handler.close()]);
-  const queries = [page.query("list"), page.query("sum")];
+  const queries = [page.query("list"), page.query("sum"), page.query("most")];
   const shown = () => queries.map((query) => query.getSnapshot().rows[0]?.edits);
   await becomes(t, page.query("idle"), "live", [{ id: 2 }]);
   await becomes(t, page.query("broken"), "failed");
@@ -237,14 +241,15 @@ test("a page's queries of two views change together, and have each write after c
     query.subscribe(() => {
       // On a very slow machine a query can be late, and then says so.
       const isLate = queries.some((each) => each.getSnapshot().warning !== undefined);
-      if (shown()[0] !== shown()[1] && !isLate) disagreements.push(shown());
+      if (new Set(shown()).size > 1 && !isLate) disagreements.push(shown());
     });
   for (let edits = 1; edits <= 6; edits++) {
     await run(`UPDATE notes SET edits = ${edits};`);
     await (edits % 2 === 0 ? page.caughtUp() : page.query("sum").read({ fresh: true }));
     assert.equal(shown()[1], edits);
+    if (edits % 2 === 0) assert.equal(shown()[2], edits);
   }
-  assert.deepEqual([shown(), disagreements], [[6, 6], []]);
+  assert.deepEqual([shown(), disagreements], [[6, 6, 6], []]);
 });
 
 test("a large result reaches a read and a subscriber whole, and equal queries share their rows", async (t) => {

@@ -17,7 +17,10 @@
 
 export { valueToJson } from "../common/values/json-text.ts";
 export { formatSqlValue } from "../common/values/value-text.ts";
+export { runLimits } from "../serving/live-server/read-set.ts";
+export { temporaryViewLimits } from "../serving/live-server/temporary-views/view-limits.ts";
 export { LsmStore } from "../storage/stores/lsm/lsm-store.ts";
+export { PagedStore } from "../storage/stores/paged-store.ts";
 export { evaluateStandard, sampleColumns } from "./evaluate-standard.ts";
 export { queryFinalRows } from "./final-rows.ts";
 export { randomFuzzedStatement } from "./fuzzed-statements.ts";

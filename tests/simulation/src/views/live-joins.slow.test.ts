@@ -11,6 +11,7 @@ import {
   randomLiveCase,
   resultsOfLiveCase,
   resultText,
+  runLimits,
 } from "@samsa/sql/testing";
 import { StreamsNode } from "../streams/streams-node.ts";
 import { TableServers } from "./table-servers.ts";
@@ -35,6 +36,7 @@ class StateChecker {
   readonly wrong: string[] = [];
   /** For each commit that has begun, a time at which it was certainly committed. */
   readonly committedMs: number[] = [0];
+  viewCount = 0;
   readonly #given: LiveCase;
   readonly #results: readonly (readonly string[])[];
   /** By server and query: the result, or the failure. */
@@ -62,7 +64,9 @@ class StateChecker {
     this.#shown.set(host, shown);
     for (const [index, query] of this.#given.queries.entries()) {
       let least = 0;
+      let leaveFrontier: (() => void) | undefined;
       live.follow(query.template, (update: Update) => {
+        leaveFrontier?.();
         if ("error" in update) {
           shown[index] = update.message;
           if (update.error !== "unavailable") this.wrong.push(`${query.text}: ${update.message}`);
@@ -84,6 +88,14 @@ class StateChecker {
         if (!claims.every((claim) => this.#narrow(claim, index, text)) || fitting.length === 0)
           this.wrong.push(`${host}: ${query.text}: ${text} after commit ${least}, at ${claims}`);
         [shown[index], least] = [text, fitting[0] ?? least];
+        const { frontier } = update;
+        const checkFrontier = (): void => {
+          const [, epoch = -1] = frontier?.epochs ?? [];
+          if (epoch > (update.epochs?.[1] ?? epoch) && !this.#narrow(`epoch ${epoch}`, index, text))
+            this.wrong.push(`${host}: ${query.text}: ${text} at the frontier's epoch ${epoch}`);
+        };
+        frontier?.listeners.add(checkFrontier);
+        leaveFrontier = () => frontier?.listeners.delete(checkFrontier);
       });
     }
   }
@@ -148,15 +160,28 @@ async function runScenario(node: StreamsNode, given: LiveCase, checker: StateChe
     await node.until("all queries are current", isDone, 120_000).catch(() => {});
     assert.deepEqual([...checker.wrong, ...checker.behind].slice(0, 3), [], `after commit ${number}`);
   }
+  for (const { temporaryViews } of await servers.on("one").live.statements()) checker.viewCount += temporaryViews;
   for (const host of hosts) await servers.stop(host);
 }
 
-for (const seed of seedsOf([1]))
-  test(`each state of a live join is its SELECT at a commit, and the last one is reached, on two servers with kills, replacements and changed indexes (seed ${seed})`, async () => {
-    const given = randomLiveCase(seed);
-    const checker = new StateChecker(given, await resultsOfLiveCase(given));
-    const topics = Object.fromEntries(Object.keys(liveCaseTables).map((name) => [topicOf(name), 1]));
-    await StreamsNode.with(topics, (node) => runScenario(node, given, checker), {
-      "transaction.abort.timed.out.transaction.cleanup.interval.ms": "1000",
-    });
+/** Returns the number of temporary views at the end. */
+async function checkSeed(seed: number): Promise<number> {
+  const given = randomLiveCase(seed);
+  const checker = new StateChecker(given, await resultsOfLiveCase(given));
+  const topics = Object.fromEntries(Object.keys(liveCaseTables).map((name) => [topicOf(name), 1]));
+  await StreamsNode.with(topics, (node) => runScenario(node, given, checker), {
+    "transaction.abort.timed.out.transaction.cleanup.interval.ms": "1000",
   });
+  return checker.viewCount;
+}
+
+for (const seed of seedsOf([1])) {
+  test(`each state of a live join is its SELECT at a commit, and the last one is reached, on two servers with kills, replacements and changed indexes (seed ${seed})`, async () => {
+    assert.equal(await checkSeed(seed), 0);
+  });
+
+  test(`so is each state of a temporary view, which replaces the runs when the tables have grown (seed ${seed})`, async (t) => {
+    t.mock.property(runLimits, "readsMax", 5);
+    assert((await checkSeed(seed)) >= 20, "most queries have a view at the end");
+  });
+}

@@ -2,77 +2,13 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { LsmStore } from "@samsa/sql/testing";
-import { StreamsNode } from "../streams/streams-node.ts";
-import { TableServers } from "./table-servers.ts";
+import { LsmStore, temporaryViewLimits } from "@samsa/sql/testing";
+import { dialect, Tracker } from "./live-tracker.ts";
 
-const dialect = "SET 'samsa.sql.dialect' = 'postgresql';";
-const schema = `CREATE TABLE member_rows (person int, project int, PRIMARY KEY (person, project));
-  CREATE TABLE issues (id int PRIMARY KEY, project int, modified int) WITH (STORED = true);
-  CREATE MATERIALIZED VIEW members AS SELECT * FROM member_rows;
-  CREATE INDEX newest ON issues (project, modified DESC);`;
 const issuesOf = [
   "SELECT i.id FROM issues i JOIN members m ON m.project = i.project AND m.person = ",
   " ORDER BY i.modified DESC, i.id LIMIT 2",
 ];
-
-class Tracker {
-  readonly node: StreamsNode;
-  readonly servers: TableServers;
-
-  constructor(node: StreamsNode) {
-    this.node = node;
-    this.servers = new TableServers(node, "memory");
-  }
-
-  static play(
-    work: (tracker: Tracker) => Promise<void>,
-    options?: Parameters<TableServers["start"]>[1],
-  ): Promise<void> {
-    return StreamsNode.with({}, async (node) => {
-      const tracker = new Tracker(node);
-      await tracker.servers.start("one", options);
-      await tracker.run(schema);
-      await work(tracker);
-      for (const host of [...tracker.servers.running.keys()]) await tracker.servers.stop(host);
-    });
-  }
-
-  run(text: string): Promise<void> {
-    return this.servers.execute("one", dialect + text);
-  }
-
-  /** Resolves when the views have the change, and the runs that it causes have ended. */
-  async change(text: string): Promise<void> {
-    await this.run(text);
-    await this.servers.select("one", "SELECT 1 FROM members, issues LIMIT 1", "on");
-    await this.node.sleep(200);
-  }
-
-  /** The list gets each different state. */
-  follow(sql: readonly string[], values: readonly unknown[] = [], host = "one", timeZone?: string): string[] {
-    const states: string[] = [];
-    this.servers.on(host).live.follow({ sql, values, timeZone }, (update) => {
-      const state =
-        "rows" in update ? update.rows.join() + (update.warning ?? "") : `${update.error}: ${update.message}`;
-      if (states.at(-1) !== state) states.push(state);
-    });
-    return states;
-  }
-
-  until(states: readonly string[], expected: string | RegExp): Promise<void> {
-    const holds = (state = "none"): boolean =>
-      typeof expected === "string" ? state === expected : expected.test(state);
-    return this.node
-      .until("the state", () => holds(states.at(-1)), 120_000)
-      .catch(() => assert.fail(`${states.join("; ")} instead of ${expected}`));
-  }
-
-  async runCount(host = "one", text = /./): Promise<number> {
-    const statements = await this.servers.on(host).live.statements();
-    return statements.reduce((sum, each) => sum + (text.test(each.text) ? each.runs : 0), 0);
-  }
-}
 
 for (const [count, host] of [
   [10, "one"],
@@ -211,8 +147,9 @@ test("once a membership is deleted, its user gets no row of a later transaction,
     assert.doesNotMatch([...second, ...late].join(), /\[3\]/);
   }));
 
-test("a query beyond the limit is refused with its index, a costly one is paced, and neither delays a cheap one", () =>
+test("a query beyond all limits is refused with its index, a costly one is paced, and neither delays a cheap one", (t) =>
   Tracker.play(async (tracker) => {
+    t.mock.property(temporaryViewLimits, "countMax", 0);
     await tracker.change(`INSERT INTO member_rows VALUES (1, 7); INSERT INTO issues VALUES (1, 7, 1);
       CREATE MATERIALIZED VIEW notes AS SELECT n AS id, n % 4 AS kind, n % 1000 AS issue FROM generate_series(1, 10500) n, members;`);
     // Ten scans of the view exceed the limit.

@@ -11,6 +11,7 @@ import { silentLogger } from "@samsa/env";
 import { Registry } from "@samsa/registry";
 import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
 import { openSqlService, type Session, type SqlService } from "@samsa/sql";
+import { runLimits } from "@samsa/sql/testing";
 import { startNode } from "samsa";
 import { createAuthenticator } from "../../registry-server/login.ts";
 import { createRegistryServer } from "../../registry-server/server.ts";
@@ -317,6 +318,32 @@ test("a live join needs READ on each of its sources, also if another user follow
   await become('["1"]', '["1"]');
   await admin.admin().acls.delete([{ principal: "User:dora", operation: "READ", resourceName: "closed_count" }]);
   await become('["1"]', "denied");
+});
+
+test("users share a temporary view, which needs only READ on its sources, and outlives the access of the first", async (t) => {
+  t.mock.property(runLimits, "readsMax", 0);
+  const [dora, server] = [authenticate("dora"), authenticate("server")];
+  t.after(() => Promise.all([dora[Symbol.asyncDispose](), server[Symbol.asyncDispose]()]));
+  const strict: Session = { properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() };
+  await server.execute("CREATE TABLE tickets (id int PRIMARY KEY) WITH (STORED = true);", strict);
+  await Promise.all([allow("User:dora", "READ", "tickets"), allow("User:dora", "WRITE", "tickets")]);
+  const last: string[] = [];
+  const become = (...expected: string[]) => t.waitFor(() => assert.deepEqual(last, expected), { timeout: 60_000 });
+  const follow = ({ live }: SqlService, index: number) =>
+    live.follow({ sql: ["SELECT count(*)::int FROM tickets"], values: [] }, (update) => {
+      last[index] = "error" in update ? update.error : update.rows.join();
+    });
+  follow(dora, 0);
+  await become("[0]");
+  follow(server, 1);
+  await become("[0]", "[0]");
+  const statement = (await server.live.statements()).find(({ text }) => text.includes("tickets"));
+  assert.deepEqual([statement?.subscribers, statement?.temporaryViews], [2, 1]);
+  await admin.admin().acls.delete([{ principal: "User:dora", operation: "READ", resourceName: "tickets" }]);
+  await become("denied", "[0]");
+  await server.execute("INSERT INTO tickets VALUES (1);", strict);
+  follow(dora, 2);
+  await become("denied", "[1]", "denied");
 });
 
 test("a user with READ only on a view is warned of an input's row with an error, without its reason", async (t) => {

@@ -37,9 +37,9 @@ const oneColumn: Row = [null];
 export function scanFlow(scan: Scan, demand: Demand, context: FlowContext, conditions: readonly Scalar[] = []): Flow {
   const {
     source,
-    isAppendOnly,
     keys: [key],
   } = scan;
+  const emitsRows = scan.isAppendOnly || scan.emitsChanges;
   const layout = scan.columns.filter((column) => demand.columns.includes(column));
   const indexOf = indexIn({ layout: scan.columns });
   const scanNode: ScanNode = {
@@ -49,12 +49,12 @@ export function scanFlow(scan: Scan, demand: Demand, context: FlowContext, condi
     signature: [source.name, layoutSignature(layout), layoutSignature(key)],
     source,
     columns: layout.map(indexOf),
-    key: isAppendOnly ? undefined : key.map(indexOf),
+    key: emitsRows ? undefined : key.map(indexOf),
     restrictionOf: (index) => restrictedValues(scan.columns[index] as Column, conditions),
     isTimed: demand.times.length > 0,
   };
   const read: Flow = { branches: [scanNode], layout, partitionedBy: [] };
-  if (isAppendOnly) return read;
+  if (emitsRows) return read;
   const groupOf = (record: Row): string | undefined => (record as TableRecord)[0]?.map(sortKey).join("");
   return withOperator(repartition(read, key, context, { groupOf }), layout, {
     text: `TABLE ${source.name}`,

@@ -118,7 +118,7 @@ export function syntaxOf(of: Versioned): { readonly dialect: string } {
 }
 
 /** `pull` is a one-off SELECT. */
-export function rulesOf(of: Versioned, kind: "pull" | "push" | "view"): readonly RuleName[] {
+export function rulesOf(of: Versioned, kind: "pull" | "push" | "view" | "live"): readonly RuleName[] {
   return kind === "pull" ? versionOf(of).oneOffRules : versionOf(of).rules;
 }
 

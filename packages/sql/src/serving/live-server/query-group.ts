@@ -1,6 +1,6 @@
 /**
- * The live queries of a server that read the same views and tables, and run again when these change. The group follows
- * their common epochs, and finds the queries whose ranges a step has touched.
+ * The live queries of a server that read the same views and tables, and run again or are updated when these change. The
+ * group follows their common epochs, and finds the queries whose ranges a step has touched.
  *
  *     read point ── changes ─▶ read point ── changes ─▶ read point
  *      ▲ a run began here                            ▲ the group's
@@ -20,7 +20,7 @@ import { explainWait } from "../reads/views/fresh-reads.ts";
 import { fetchViewChanges, touches, type ViewChanges } from "./key-changes.ts";
 import { RangeIndex, type RangeNode } from "./range-index.ts";
 import type { ReadSet } from "./read-set.ts";
-import { type PacedRun, RunQueues } from "./run-queues.ts";
+import { RunQueues } from "./run-queues.ts";
 import { completeMsOf, progressIntervalMs, requireCurrent } from "./view-progress.ts";
 
 /** All lists are by view. */
@@ -30,11 +30,13 @@ export interface ReadPoint {
 }
 
 /** None of its methods throws. */
-export interface GroupMember extends PacedRun<ReadPoint> {
+export interface GroupMember {
   /** It has a login that may read all views of the group. */
   readonly forwardQuery: QueryForwarder | undefined;
   /** A step after its last run has changed one of its ranges. */
   touch(): void;
+  /** The group has a new read point, and its frontier moves next. The first one has no changes. */
+  advance?(changes: readonly ViewChanges[]): void;
   /** Called every second, with the group's steps and their progress. */
   reportProgress(steps: readonly ViewProgress[], progress: ResultProgress): void;
   fail(error: unknown): void;
@@ -101,14 +103,12 @@ export class QueryGroup {
 
   add(member: GroupMember): void {
     this.#members.set(member, undefined);
-    this.queues.add(member, "first");
   }
 
   delete(member: GroupMember): void {
     const nodes = this.#members.get(member)?.nodes;
     for (const [at, { ranges }] of this.#read.entries()) ranges.replace(member, nodes?.[at] ?? [], []);
     this.#members.delete(member);
-    this.queues.delete(member);
   }
 
   /** Watches what a run has read at these steps. Returns whether a later step has touched that already. */
@@ -181,6 +181,7 @@ export class QueryGroup {
     const ids = this.views.map(({ running }, at) => [steps[at]?.topicId, running.target.stored?.id]);
     this.#state = { name: "following", id: hash("sha256", ids.join(), "base64url").slice(0, 22), readPoint: { steps } };
     this.queues.start();
+    for (const member of this.#members.keys()) member.advance?.([]);
   }
 
   async #advance(state: State & { name: "following" }, steps: readonly ViewProgress[]): Promise<void> {
@@ -216,6 +217,7 @@ export class QueryGroup {
       for (const id of lost) indexes.delete(id);
     }
     for (const member of touched) member.touch();
+    for (const member of this.#members.keys()) member.advance?.(changes);
   }
 
   async #reportProgress(): Promise<void> {

@@ -41,7 +41,9 @@ export interface SourceReads {
 }
 
 /** The rows and ranges that one run may read. */
-const liveReadsMax = 100_000;
+export const runLimits = { readsMax: 100_000 };
+
+export const readLimitText = (): string => `A live query can read ${runLimits.readsMax} rows in a run.`;
 
 export class ReadLimitExceeded extends Error {
   readonly sources: ReadonlyMap<string, SourceReads>;
@@ -49,7 +51,7 @@ export class ReadLimitExceeded extends Error {
   readonly largest: SourceReads;
 
   constructor(sources: ReadonlyMap<string, SourceReads>) {
-    super(`A live query can read ${liveReadsMax} rows in a run.`);
+    super(readLimitText());
     this.sources = sources;
     this.largest = [...sources.values()].reduce((most, each) => (each.count > most.count ? each : most));
   }
@@ -162,7 +164,7 @@ export class ReadRecorder {
     own.count += count;
     this.count += count;
     this.#meter.add("read", count);
-    if (this.count > liveReadsMax) throw new ReadLimitExceeded(this.sources);
+    if (this.count > runLimits.readsMax) throw new ReadLimitExceeded(this.sources);
   }
 }
 

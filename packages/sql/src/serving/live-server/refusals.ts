@@ -6,7 +6,9 @@ import { type DataSource, isLogOfRows } from "../../language/sources/source.ts";
 import { LiveError } from "../../live-client/protocol.ts";
 import { adviseIndexes } from "../reads/access/index-advice.ts";
 import type { PlannedStandardSelect } from "../reads/select/plan-select.ts";
-import type { ReadLimitExceeded } from "./read-set.ts";
+import type { LastResult } from "./group-results.ts";
+import { type ReadLimitExceeded, readLimitText } from "./read-set.ts";
+import { liveRowsMax } from "./subscription.ts";
 
 export const runMsMax = 30_000;
 
@@ -32,25 +34,53 @@ export function runTimeRefusal(): LiveError {
   );
 }
 
-export function readLimitRefusal(
-  { message, largest, sources }: ReadLimitExceeded,
-  select: PlannedStandardSelect,
-): LiveError {
-  const name = defaultSpelling(largest.source.name);
-  if (isLogOfRows(largest.source))
-    return new CostlyQueryError(
-      "invalid",
-      `${message} This one reads all of ${name}, which has no store. Replace that view with one that has STORED = true, and index it.`,
-    );
-  if (largest.store === undefined)
-    return new CostlyQueryError(
-      "unavailable",
-      `${message} This server must read all of ${name} from its topic, because it cannot reach the server with its store.`,
-    );
-  const indexes = adviseIndexes(select, (source) => sources.get(source.name)?.store?.indexes);
-  const remedy =
-    indexes.length > 0
+export function rowLimitRefusal(): LiveError {
+  return new LiveError("invalid", `A live query can have ${liveRowsMax} rows. Add a condition or a LIMIT.`);
+}
+
+/** A run has read too much, so its subscribers continue with a temporary view. */
+export class ReadLimitRefusal extends Error {
+  /** What they have got so far. */
+  readonly last: LastResult | undefined;
+  readonly lacksIndexes: boolean;
+  readonly #remedy: string;
+
+  constructor(name: string, indexes: readonly string[], last: LastResult | undefined) {
+    super(`${readLimitText()} This one reads more, most of them from ${name}.`);
+    this.last = last;
+    this.lacksIndexes = indexes.length > 0;
+    this.#remedy = this.lacksIndexes
       ? `It would read fewer after: ${indexes.join(" ")}`
       : `No index would help. Compute the part that reads ${name} in a materialized view, and follow that.`;
-  return new CostlyQueryError("invalid", `${message} This one reads more, most of them from ${name}. ${remedy}`);
+  }
+
+  /** Returns the error of a query that can have no temporary view either. */
+  because(reason: string): LiveError {
+    const message = `${this.message} A temporary view cannot replace its runs, because ${reason}. ${this.#remedy}`;
+    return new CostlyQueryError("invalid", message);
+  }
+}
+
+export function readLimitRefusal(
+  { largest, sources }: ReadLimitExceeded,
+  select: PlannedStandardSelect,
+  last: LastResult | undefined,
+): Error {
+  if (largest.store === undefined) return refusalWithoutStore(largest.source);
+  const indexes = adviseIndexes(select, (source) => sources.get(source.name)?.store?.indexes);
+  return new ReadLimitRefusal(defaultSpelling(largest.source.name), indexes, last);
+}
+
+/** For a query that reads too much, and has no store for this source. */
+export function refusalWithoutStore(source: DataSource): LiveError {
+  const [message, name] = [readLimitText(), defaultSpelling(source.name)];
+  return isLogOfRows(source)
+    ? new CostlyQueryError(
+        "invalid",
+        `${message} This one reads all of ${name}, which has no store. Replace that view with one that has STORED = true, and index it.`,
+      )
+    : new CostlyQueryError(
+        "unavailable",
+        `${message} This server must read all of ${name} from its topic, because it cannot reach the server with its store.`,
+      );
 }

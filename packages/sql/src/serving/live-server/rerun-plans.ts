@@ -29,6 +29,7 @@ import { parseSelect } from "./parse-select.ts";
 import { refusalOfSource } from "./refusals.ts";
 
 export interface RerunPlan extends Description {
+  readonly context: PlanningContext;
   /** Nothing else uses the plan until the work has ended. */
   use(work: (select: PlannedStandardSelect) => Promise<void>): Promise<void>;
 }
@@ -58,7 +59,7 @@ interface Template {
   readonly context: PlanningContext;
 }
 
-type PlanningContext = Omit<SelectContext, "text">;
+export type PlanningContext = Omit<SelectContext, "text">;
 
 const templatesMax = 200;
 /** A template has a plan for each concurrent run, and for each combination of its optional filters. */
@@ -94,7 +95,7 @@ export class RerunPlans {
   }
 
   #planOf(template: Template, values: Row): RerunPlan {
-    return { ...template.description, use: (work) => this.#use(template, values, work) };
+    return { ...template.description, context: template.context, use: (work) => this.#use(template, values, work) };
   }
 
   async #use(template: Template, values: Row, work: (select: PlannedStandardSelect) => Promise<void>): Promise<void> {

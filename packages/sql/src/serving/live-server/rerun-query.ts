@@ -10,8 +10,7 @@ import type { ViewProgress } from "@samsa/client/internals";
 import type { Clock } from "@samsa/env";
 import { entryBytes } from "../../common/values/value-bytes.ts";
 import type { TrackedView } from "../../engine/epochs/tracked-view.ts";
-import { withoutFrontier } from "../../live-client/frontier.ts";
-import { haveSameItems, LiveError, type LiveResult, type ResultProgress } from "../../live-client/protocol.ts";
+import type { ResultProgress } from "../../live-client/protocol.ts";
 import type { Transitions } from "../../live-client/transitions.ts";
 import { assertTransition } from "../../live-client/transitions.ts";
 import { adviseIndexes } from "../reads/access/index-advice.ts";
@@ -20,16 +19,17 @@ import type { MemoryAccount } from "../reads/query-memory.ts";
 import type { PlannedStandardSelect } from "../reads/select/plan-select.ts";
 import { pullBatches } from "../reads/select/pull.ts";
 import { withScanReader } from "../reads/select/scan-rows.ts";
+import { GroupResults } from "./group-results.ts";
 import { bytesOfLookup } from "./kept-lookups.ts";
 import { type GroupMember, isAtOrAfter, QueryGroup, type ReadPoint } from "./query-group.ts";
 import { ReadLimitExceeded, ReadRecorder, type ReadSet } from "./read-set.ts";
-import { readLimitRefusal, runMsMax, runTimeRefusal } from "./refusals.ts";
+import { readLimitRefusal, rowLimitRefusal, runMsMax, runTimeRefusal } from "./refusals.ts";
 import type { RerunPlan } from "./rerun-plans.ts";
 import type { RunMeter } from "./run-meter.ts";
-import type { RunReason } from "./run-queues.ts";
+import type { PacedRun, RunReason } from "./run-queues.ts";
 import type { StatementCost } from "./statement-costs.ts";
 import type { ResultListener } from "./subscription.ts";
-import { type FollowOptions, liveRowsMax, type Subscription, Subscriptions } from "./subscription.ts";
+import { type FollowOptions, liveRowsMax, type Subscription } from "./subscription.ts";
 import { viewOf } from "./view-progress.ts";
 
 type State = "due" | "running" | "current" | "ended";
@@ -51,10 +51,8 @@ interface Run {
 }
 
 const rangeBytes = 3 * entryBytes;
-/** A query that has waited this long for its run gets a warning. */
-const staleAfterMs = 10_000;
 
-export class RerunQuery implements GroupMember {
+export class RerunQuery implements GroupMember, PacedRun<ReadPoint> {
   readonly forwardQuery: QueryForwarder | undefined;
   readonly #plan: RerunPlan;
   readonly #statement: StatementCost;
@@ -62,15 +60,12 @@ export class RerunQuery implements GroupMember {
   readonly #onEnd: () => void;
   readonly #clock: Clock;
   readonly #group: QueryGroup;
-  readonly #subscriptions = new Subscriptions((error) => this.fail(error));
+  readonly #results: GroupResults;
   #state: State = "due";
   #running: AbortController | undefined;
   /** For its rows and ranges. */
   #memory: MemoryAccount | undefined;
-  #last: { readonly steps: Run["steps"]; result: LiveResult } | undefined;
   #lastCostMs: number | undefined;
-  /** By the monotonic clock. */
-  #dueSinceMs = 0;
 
   /** Throws if a view is not running on this server yet. */
   constructor(plan: RerunPlan, statement: StatementCost, options: Omit<FollowOptions, "signal">, onEnd: () => void) {
@@ -82,7 +77,9 @@ export class RerunQuery implements GroupMember {
     this.#onEnd = onEnd;
     this.#clock = options.kafka.cluster.world.clock;
     this.#group = QueryGroup.of(views as [TrackedView], options.epochs);
+    this.#results = new GroupResults(this.#group, plan, options.epochs, (error) => this.fail(error));
     this.#group.add(this);
+    this.#group.queues.add(this, "first");
   }
 
   get costMs(): number {
@@ -92,8 +89,7 @@ export class RerunQuery implements GroupMember {
   /** A result has a warning if the query has waited long for its run. The query ends with its last subscription. */
   subscribe(listener: ResultListener): Subscription {
     assert(this.#state !== "ended", "a query that has ended is no longer shared");
-    this.#group.requireCurrent();
-    return this.#subscriptions.add(listener, this.#last?.result);
+    return this.#results.subscribe(listener);
   }
 
   touch(): void {
@@ -102,13 +98,9 @@ export class RerunQuery implements GroupMember {
   }
 
   reportProgress(steps: readonly ViewProgress[], progress: ResultProgress): void {
-    const last = this.#last;
-    if (last === undefined) return;
-    if (this.#state !== "current") {
-      const isStale = this.#clock.monotonicMs() - this.#dueSinceMs > staleAfterMs;
-      this.#publish({ ...last.result, warning: isStale ? "view-stale" : undefined });
-    } else if (this.#plan.usesClock) this.#becomeDue("clock");
-    else if (isAtOrAfter(steps, last.steps)) this.#publish({ ...last.result, ...progress });
+    if (this.#state !== "current") this.#results.reportWait();
+    else if (this.#plan.usesClock) this.#becomeDue("clock");
+    else this.#results.reportProgress(steps, progress);
   }
 
   fail(error: unknown): void {
@@ -117,8 +109,9 @@ export class RerunQuery implements GroupMember {
     this.#running?.abort();
     this.#memory?.close();
     this.#group.delete(this);
+    this.#group.queues.delete(this);
     this.#onEnd();
-    for (const listener of [...this.#subscriptions.listeners]) listener.fail(error);
+    this.#results.fail(error);
   }
 
   noteCost(costMs: number): void {
@@ -146,10 +139,10 @@ export class RerunQuery implements GroupMember {
       meter,
     }: { readonly readPoint: ReadPoint; readonly memory: MemoryAccount; readonly meter: RunMeter },
   ): Promise<void> {
-    const [clock, { views }] = [this.#clock, this.#group];
+    const [clock, { views }, { last }] = [this.#clock, this.#group, this.#results];
     const running = new AbortController();
     // The first rows are the newest, like those of a SELECT. So are those of a second try.
-    let preferred = this.#last && isAtOrAfter(readPoint.steps, this.#last.steps) ? readPoint.steps : undefined;
+    let preferred = last && isAtOrAfter(readPoint.steps, last.steps) ? readPoint.steps : undefined;
     let timer: { cancel(): void } | undefined;
     const options = {
       ...this.#options,
@@ -185,12 +178,11 @@ export class RerunQuery implements GroupMember {
           memory.add(bytesOfRow(row));
           run.rows.push(row);
         }
-        if (run.rows.length > liveRowsMax)
-          throw new LiveError("invalid", `A live query can have ${liveRowsMax} rows. Add a condition or a LIMIT.`);
+        if (run.rows.length > liveRowsMax) throw rowLimitRefusal();
       }
       running.signal.throwIfAborted();
     } catch (error) {
-      throw error instanceof ReadLimitExceeded ? readLimitRefusal(error, select) : error;
+      throw error instanceof ReadLimitExceeded ? readLimitRefusal(error, select, this.#results.last) : error;
     } finally {
       timer?.cancel();
       this.#running = undefined;
@@ -209,13 +201,12 @@ export class RerunQuery implements GroupMember {
     );
   }
 
-  #finish({ rows: found, steps, recorder, nowMs }: Run, readPoint: ReadPoint): void {
+  #finish({ rows, steps, recorder, nowMs }: Run, readPoint: ReadPoint): void {
     if (this.#state === "ended") return;
-    const [group, before] = [this.#group, this.#last];
+    const [group, before] = [this.#group, this.#results.last];
     group.requireCurrent();
     if (!isAtOrAfter(steps, before?.steps ?? steps) || !isAtOrAfter(steps, readPoint.steps))
       throw new Error("A view has lost its newest steps.");
-    const rows = before && haveSameItems(before.result.rows, found) ? before.result.rows : found;
     const { queryMemory } = this.#options;
     this.#memory?.close();
     const sets = this.#plan.scanned.map(
@@ -225,23 +216,10 @@ export class RerunQuery implements GroupMember {
     this.#memory.add(rows.reduce((sum, row) => sum + bytesOfRow(row), 0));
     for (const { ranges, lookups = [] } of sets)
       this.#memory.add(lookups.reduce((sum, each) => sum + bytesOfLookup(each), rangeBytes * ranges.length));
-    const isTouched = group.watch(this, sets, steps, readPoint);
-    const progress = group.progressAt(steps);
-    // A step can arrive before its epoch does.
-    const epoch = Math.max(...steps.map((step) => step.epoch));
-    const result: LiveResult = {
-      ...progress,
-      ...(this.#plan.usesClock && { completeMs: Math.min(progress.completeMs, Math.floor(nowMs)) }),
-      columns: this.#plan.columns,
-      rows,
-      epochs: this.#options.epochs.rangeOf(steps) ?? [epoch, epoch],
-      frontier: isTouched ? undefined : group.frontier,
-    };
-    this.#last = { steps, result };
-    this.#become(isTouched ? "due" : "current");
-    this.#dueSinceMs = this.#clock.monotonicMs();
-    if (isTouched) group.queues.add(this, "touched");
-    this.#publish(result);
+    const state = group.watch(this, sets, steps, readPoint) ? "due" : "current";
+    this.#become(state);
+    if (state === "due") group.queues.add(this, "touched");
+    this.#results.publish({ rows, steps, nowMs }, state);
   }
 
   #become(state: State): void {
@@ -253,14 +231,7 @@ export class RerunQuery implements GroupMember {
     const wasCurrent = this.#state === "current";
     this.#become("due");
     this.#group.queues.add(this, reason);
-    if (!wasCurrent || this.#last === undefined) return;
-    this.#dueSinceMs = this.#clock.monotonicMs();
-    this.#publish(withoutFrontier(this.#last.result));
-  }
-
-  #publish(result: LiveResult): void {
-    if (this.#last !== undefined) this.#last.result = result;
-    for (const listener of [...this.#subscriptions.listeners]) listener.publish(result);
+    if (wasCurrent) this.#results.outdate();
   }
 }
 

@@ -9,6 +9,9 @@ export interface LiveStatement {
   /** `rows`: it takes the changed rows of one view, and needs no runs. `runs`: it runs again when a step touches it. */
   readonly kind: "rows" | "runs";
   readonly subscribers: number;
+  /** The temporary views that have replaced the runs of some of them, and their memory. Each update counts as a run. */
+  readonly temporaryViews: number;
+  readonly temporaryViewBytes: number;
   readonly runs: number;
   /** The averages of a run. The time is measured, and includes the waits for other servers. */
   readonly runMs: number;
@@ -31,6 +34,8 @@ const expectedRuns = 3;
 export class StatementCost {
   subscribers = 0;
   refusals = 0;
+  /** The memory of each temporary view. */
+  readonly views: Set<{ readonly bytes: number }> = new Set();
   /** A user sees the statement only with the permission to read all of these. */
   readonly topics: readonly string[];
   readonly #description: Pick<LiveStatement, "text" | "kind">;
@@ -75,6 +80,8 @@ export class StatementCost {
     return {
       ...this.#description,
       subscribers: this.subscribers,
+      temporaryViews: this.views.size,
+      temporaryViewBytes: [...this.views].reduce((sum, { bytes }) => sum + bytes, 0),
       runs,
       runMs: runs && ms / runs,
       rowsRead: runs && Math.round(rows / runs),

@@ -20,21 +20,21 @@ export interface MemoryAccount {
 export const defaultQueryBytesMax = (): number => heapShare * getHeapStatistics().heap_size_limit;
 
 export class QueryMemory {
-  readonly #bytesMax: number;
+  readonly bytesMax: number;
   #bytes = 0;
 
   constructor(bytesMax: number = defaultQueryBytesMax()) {
-    this.#bytesMax = bytesMax;
+    this.bytesMax = bytesMax;
   }
 
   /** What one pass over a share of many keys may hold. The rest is left to other queries. */
   get passBytesMax(): number {
-    return this.#bytesMax / 2;
+    return this.bytesMax / 2;
   }
 
   /** A cache must ask, because small accounts are never refused, and many of them would crowd out other queries. */
   get hasRoomForCaches(): boolean {
-    return this.#bytes < this.#bytesMax / 4;
+    return this.#bytes < this.bytesMax / 4;
   }
 
   openAccount(): MemoryAccount & Disposable {
@@ -47,7 +47,7 @@ export class QueryMemory {
       add: (bytes) => {
         own += bytes;
         this.#bytes += bytes;
-        if (bytes > 0 && this.#bytes > this.#bytesMax && own > smallQueryBytesMax)
+        if (bytes > 0 && this.#bytes > this.bytesMax && own > smallQueryBytesMax)
           throw withCondition("out_of_memory", this.#refusal(own));
       },
       close,
@@ -56,9 +56,9 @@ export class QueryMemory {
   }
 
   #refusal(own: number): KafkaError {
-    const limit = `the server's limit of ${Math.round(this.#bytesMax / 2 ** 20)} MiB`;
+    const limit = `the server's limit of ${Math.round(this.bytesMax / 2 ** 20)} MiB`;
     // Its share decides, because a query that is too large rarely runs quite alone.
-    if (own < 0.9 * this.#bytesMax) {
+    if (own < 0.9 * this.bytesMax) {
       const message = `The running queries need more memory than ${limit}. Try again later.`;
       return new KafkaError("THROTTLING_QUOTA_EXCEEDED", message, { retriable: true });
     }

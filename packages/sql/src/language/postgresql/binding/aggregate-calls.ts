@@ -238,7 +238,8 @@ function bindList(call: FunctionCall, binder: ExpressionBinder): Bound {
     index: given.length + index,
   }));
   const keyOf = (tuple: SqlValue): string => orderedKeyOfColumns(tuple as Row, order) + sortKey(tuple);
-  const bytesMax = binder.context.kind === "pull" ? oneOffListBytesMax : listBytesMax;
+  const { kind } = binder.context;
+  const bytesMax = kind === "pull" || kind === "live" ? oneOffListBytesMax : listBytesMax;
   const listed = (compute: (tuples: readonly Row[]) => SqlValue): Bound["accumulator"] => ({
     kind: "list",
     keyOf,

@@ -278,7 +278,8 @@ export class ExpressionBinder {
     const aggregated = node.type === "call" ? this.context.outerAggregates.get(node.at) : undefined;
     if (aggregated !== undefined) return aggregated;
     if (node.type === "call") this.#requireScalarCall(node);
-    const clockType = node.type === "call" && this.context.kind === "view" ? clockTypeOf(node) : undefined;
+    const followsClock = this.context.kind === "view" || this.context.kind === "live";
+    const clockType = node.type === "call" && followsClock ? clockTypeOf(node) : undefined;
     if (clockType !== undefined) {
       const clock = clockColumns.find(({ type }) => type === clockType);
       if (clock === undefined) throw continuousClockError(node, this.context.textOf(node));
@@ -304,7 +305,7 @@ export class ExpressionBinder {
         "An aggregate function is only allowed in SELECT, HAVING and ORDER BY, and not inside another one.",
         "grouping_error",
       );
-    if (kind !== "pull" && call.name.name === "COLLATE" && dialectOf(plan).hasCollations)
+    if (kind !== "pull" && kind !== "live" && call.name.name === "COLLATE" && dialectOf(plan).hasCollations)
       throw new StatementError(
         call,
         "COLLATE with a language is not supported in a query that keeps running. Use it in the SELECT that reads a view.",

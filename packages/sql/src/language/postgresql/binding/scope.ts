@@ -51,8 +51,11 @@ export interface Correlation {
 
 export const uncorrelated: Correlation = { conditions: [], keys: [] };
 
-/** A view and a push query follow the changes of their sources. A pull query reads their current rows. */
-export type QueryKind = "view" | "push" | "pull";
+/**
+ * A view and a push query follow the changes of their sources. A pull query reads their current rows. `live` is a pull
+ * query that is kept as a temporary view.
+ */
+export type QueryKind = "view" | "push" | "pull" | "live";
 
 export interface BindContext {
   readonly plan: PlanContext;

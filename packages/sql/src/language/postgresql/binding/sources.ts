@@ -39,7 +39,8 @@ export function bindSource(name: Identifier, { plan, kind, countTable }: BindCon
     constraints: (source.declaration?.uniqueKeys ?? [])
       .filter((names) => names.every(({ name }) => columns.has(name)))
       .map((names) => names.map(({ name }) => columnOf(name))),
-    isAppendOnly: kind === "pull" || source.kind === "STREAM" || view?.isAppendOnly === true,
+    isAppendOnly: kind === "pull" || (kind !== "live" && (source.kind === "STREAM" || view?.isAppendOnly === true)),
+    ...(kind === "live" && { emitsChanges: true }),
     times: new Map(
       kind === "view" && watermark ? [[columnOf(watermark.column), { lagMs: watermark.delayMs, isWindow: false }]] : [],
     ),

@@ -33,6 +33,8 @@ export interface Scan extends RelationFacts {
   readonly source: DataSource;
   /** The unique constraints of a database's table. Several rows can have NULL in one, so they are no keys. */
   readonly constraints?: readonly UniqueKey[];
+  /** It gets insertions and retractions of rows, instead of the records of a table. */
+  readonly emitsChanges?: true;
 }
 
 /** Adds a computed column. */

@@ -16,9 +16,14 @@ export type RowBatches = AsyncGenerator<Row[], void, undefined>;
 export type RunPlan = (plan: PlannedStandardSelect, context: LocalQueryContext) => RowBatches;
 
 /** A run can find errors in further expressions, as for the rows that a failed condition now keeps. */
-const rerunsMax = 4;
+export const rerunsMax = 4;
 
-const doingOf = (text: string): string => `evaluating ${text}`;
+export const doingOf = (text: string): string => `evaluating ${text}`;
+
+/** Whether no other plan avoids an error of the plan that carries these. */
+export function isNeededError({ doing }: ProcessingError, carried: ReadonlySet<string>): boolean {
+  return carried.has(doing) || doing === doingOf(neededFailureText);
+}
 
 /** `context.log` throws the error. */
 export async function* withNeededErrors(
@@ -45,9 +50,7 @@ export async function* withNeededErrors(
   /** Returns whether the run has new errors. Throws one that no other plan avoids. */
   const takeErrors = (): boolean => {
     const fresh = errors.splice(0).filter(({ rows = 1 }) => rows > 0);
-    for (const error of fresh)
-      if (reruns === rerunsMax || failed.has(error.doing) || error.doing === doingOf(neededFailureText))
-        context.log(error);
+    for (const error of fresh) if (reruns === rerunsMax || isNeededError(error, failed)) context.log(error);
     const before = known;
     known = new Set([...known, ...fresh.map(({ doing }) => doing)]);
     return known.size > before.size;

@@ -26,9 +26,10 @@ import {
   type Update,
 } from "../../../live-client/protocol.ts";
 import { createRowEncoder } from "../../live-server/encode-rows.ts";
+import { staleAfterMs } from "../../live-server/group-results.ts";
 import { isLivePlan, type LivePlan, planLiveQuery } from "../../live-server/live-plan.ts";
 import { parseSelect, type WrittenSelect } from "../../live-server/parse-select.ts";
-import { CostlyQueryError } from "../../live-server/refusals.ts";
+import { CostlyQueryError, ReadLimitRefusal } from "../../live-server/refusals.ts";
 import { type RerunPlan, RerunPlans } from "../../live-server/rerun-plans.ts";
 import { RerunQuery } from "../../live-server/rerun-query.ts";
 import { SharedSubscriber } from "../../live-server/shared-subscriber.ts";
@@ -41,6 +42,7 @@ import {
 import { followView } from "../../live-server/subscriber.ts";
 import type { ResultListener } from "../../live-server/subscription.ts";
 import { type FollowOptions, liveRowsMax, runSubscription } from "../../live-server/subscription.ts";
+import { TemporaryViews } from "../../live-server/temporary-views/temporary-views.ts";
 import { followChanges } from "../../live-server/view-changes.ts";
 import type { PlannedStandardSelect, SelectContext } from "../../reads/select/plan-select.ts";
 import { sessionPlanContext } from "../../reads/select/plan-select.ts";
@@ -69,6 +71,7 @@ const properties: ReadonlyMap<string, string> = new Map([[dialectSetting, "postg
 const rerunProperties: ReadonlyMap<string, string> = new Map(properties).set("samsa.wait.timeout.ms", "100");
 /** Those of all users of a server. */
 const statementCosts = new WeakMap<SqlServiceDependencies["state"], StatementCosts>();
+const temporaryViews = new WeakMap<SqlServiceDependencies["state"], TemporaryViews>();
 
 export class LiveQueries implements LiveSource {
   readonly #parts: SqlServiceDependencies;
@@ -80,6 +83,7 @@ export class LiveQueries implements LiveSource {
   readonly #checks = new Map<string, unknown>();
   readonly #slice: TimeSlice;
   readonly #costs: StatementCosts;
+  readonly #views: TemporaryViews;
   /** Those that equal queries share, by their JSON. */
   readonly #reruns = new Map<string, RerunQuery>();
   readonly #subscribers = new Map<string, SharedSubscriber>();
@@ -101,6 +105,8 @@ export class LiveQueries implements LiveSource {
     this.#slice = new TimeSlice(clock, foregroundSliceMs);
     this.#costs = statementCosts.get(state) ?? new StatementCosts(clock);
     statementCosts.set(state, this.#costs);
+    this.#views = temporaryViews.get(state) ?? new TemporaryViews(clock, parts.memory);
+    temporaryViews.set(state, this.#views);
     this.#options = {
       kafka,
       properties,
@@ -213,39 +219,47 @@ export class LiveQueries implements LiveSource {
   }
 
   async #run(query: QueryText, listener: (update: Update) => void, options: FollowOptions): Promise<void> {
-    const { signal } = options;
+    const [{ signal }, { clock }] = [options, this.#parts.world];
+    let last: LiveResult | undefined;
+    /** Set while the listener has rows from before a failure that it has not got. */
+    let staleTimer: { cancel(): void } | undefined;
+    const send = (update: Update): void => {
+      staleTimer?.cancel();
+      [last, staleTimer] = ["error" in update ? undefined : update, undefined];
+      listener(update);
+    };
+    const warn = (): void => last && send({ ...last, warning: last.warning ?? "view-stale" });
     for (let failures = 1; !signal.aborted; failures++)
       try {
         const planned = await this.#planInTurn(query, options);
         const warningKey = `warning ${planned.sources.map(({ name }) => name)}`;
         const findWarning = () => findViewWarning(planned.sources, this.#parts.state);
-        let last: LiveResult | undefined;
         const ends = planned.plan.plainViews.map((view) => this.#parts.state.endOf(view));
         const own = ends.length === 0 ? options : { ...options, signal: AbortSignal.any([signal, ...ends]) };
         await this.#follow(query, planned, own, {
           publish: (result) => {
             failures = 0;
-            last = { ...result, warning: this.#check(warningKey, findWarning) ?? result.warning };
-            listener(last);
+            send({ ...result, warning: this.#check(warningKey, findWarning) ?? result.warning });
           },
           leaveFrontier: () => {
-            if (last?.frontier === undefined || signal.aborted) return;
-            last = withoutFrontier(last);
-            listener(last);
+            if (last?.frontier !== undefined && !signal.aborted) send(withoutFrontier(last));
           },
         });
       } catch (error) {
         const failure = classify(error);
         const isPassing = failure.error === "unavailable";
         // The first retry is not worth a message: it usually finds a replaced view.
-        if (!signal.aborted && (failures > 0 || !isPassing)) listener(failure);
+        if (!signal.aborted && (failures > 0 || !isPassing)) send(failure);
+        // A temporary view can take long to load again.
+        else staleTimer ??= clock.setTimer(staleAfterMs, warn);
         const isCostly = error instanceof CostlyQueryError;
         const delayMs = Math.min(
           (isCostly ? retryMs.costly : 0) + retryMs.first * 2 ** failures,
           isPassing && !isCostly ? retryMs.max : retryMs.refused,
         );
-        await sleep(this.#parts.world.clock, delayMs, { signal });
+        await sleep(clock, delayMs, { signal });
       }
+    staleTimer?.cancel();
   }
 
   async #follow(
@@ -256,17 +270,34 @@ export class LiveQueries implements LiveSource {
   ): Promise<never> {
     cost.subscribers++;
     try {
-      return await runSubscription(sources, options, () =>
-        ("use" in plan
-          ? this.#rerunOf(query, plan, cost)
-          : this.#subscriberOf(query, plan, catalogueVersion)
-        ).subscribe(listener),
-      );
+      if ("use" in plan) return await this.#followRuns(query as SqlText, plan, cost, options, listener);
+      const subscribe = () => this.#subscriberOf(query, plan, catalogueVersion).subscribe(listener);
+      return await runSubscription(sources, options, subscribe);
     } catch (error) {
       if (error instanceof CostlyQueryError) cost.refusals++;
       throw error;
     } finally {
       cost.subscribers--;
+    }
+  }
+
+  /** A temporary view takes over when a run reads too much. */
+  async #followRuns(
+    query: SqlText,
+    plan: RerunPlan,
+    statement: StatementCost,
+    options: FollowOptions,
+    listener: ResultListener,
+  ): Promise<never> {
+    // A view holds up no run, so it can wait for its sources.
+    const request = { query, plan, statement, options: { ...this.#rerunOptions, properties } };
+    const start = () =>
+      this.#views.join(request, listener) ?? this.#rerunOf(query, plan, statement).subscribe(listener);
+    try {
+      return await runSubscription(plan.sources, options, start);
+    } catch (error) {
+      if (!(error instanceof ReadLimitRefusal)) throw error;
+      return runSubscription(plan.sources, options, () => this.#views.takeOver(request, error, listener));
     }
   }
 

@@ -1,6 +1,6 @@
 /** The live queries of the SQL server, the costliest first. Without any, the page does not have this section. */
 import { useQuery } from "@tanstack/react-query";
-import { formatCount } from "../../../look/format.ts";
+import { formatBytes, formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
 import { ErrorNotice } from "../../parts/notices.tsx";
 
@@ -50,11 +50,17 @@ export function LiveQueries() {
 
 function StatementRow({ statement }: { readonly statement: Statement }) {
   const { text, kind, subscribers, load, runs, runMs, rowsRead, refusals, advice } = statement;
+  const { temporaryViews = 0, temporaryViewBytes = 0 } = statement;
   return (
     <tr>
       <td>
         <code>{text}</code>
         {refusals > 0 && <p className="mark bad">Refused as too costly: {formatCount(refusals)}</p>}
+        {temporaryViews > 0 && (
+          <p className="small">
+            Temporary views: {formatCount(temporaryViews)}, with {formatBytes(temporaryViewBytes)}
+          </p>
+        )}
         {advice.map((index) => (
           <p key={index} className="small">
             It would read fewer rows after <code>{index}</code>

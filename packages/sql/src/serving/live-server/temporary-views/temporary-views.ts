@@ -1,0 +1,84 @@
+/** The temporary views of one server. Equal queries share one, also those of different users. */
+
+import { type Clock, TimeSlice } from "@samsa/env";
+import { sqlStateOf } from "../../../common/parser/sql-state.ts";
+import { LiveError } from "../../../live-client/protocol.ts";
+import type { QueryMemory } from "../../reads/query-memory.ts";
+import { CostlyQueryError, type ReadLimitRefusal } from "../refusals.ts";
+import type { ResultListener, Subscription } from "../subscription.ts";
+import { TemporaryView, type ViewRequest } from "./temporary-view.ts";
+import { temporaryViewLimits, ViewMemory } from "./view-limits.ts";
+
+/** A view that has failed is not loaded again for some times the length of its load, or for longer after a limit. */
+const pause = { factor: 10, afterLimitMs: 60_000 };
+const failuresMax = 1000;
+
+export class TemporaryViews {
+  readonly #clock: Clock;
+  readonly #memory: ViewMemory;
+  readonly #slice: TimeSlice;
+  readonly #views = new Map<string, TemporaryView>();
+  /** The oldest comes first. */
+  readonly #failures = new Map<string, { readonly error: unknown; readonly untilMs: number }>();
+
+  constructor(clock: Clock, queryMemory: QueryMemory) {
+    this.#clock = clock;
+    this.#memory = new ViewMemory(queryMemory);
+    // A commit needs many turns of the event loop to reach a live query, and each waits for a slice.
+    this.#slice = new TimeSlice(clock);
+  }
+
+  /** Returns undefined unless the query has a view. The caller has checked the permissions. */
+  join(request: ViewRequest, listener: ResultListener): Subscription | undefined {
+    if (this.#views.size === 0) return undefined;
+    return this.#views.get(keyOf(request))?.subscribe(listener, request.options, undefined);
+  }
+
+  /** Continues a query whose run has read too much. Throws if it can have no view. */
+  takeOver(request: ViewRequest, refusal: ReadLimitRefusal, listener: ResultListener): Subscription {
+    const key = keyOf(request);
+    const known = this.#views.get(key);
+    const view = known ?? this.#create(key, request, refusal);
+    try {
+      return view.subscribe(listener, request.options, refusal.last);
+    } catch (error) {
+      if (known === undefined) view.fail(error);
+      throw error;
+    }
+  }
+
+  #create(key: string, request: ViewRequest, refusal: ReadLimitRefusal): TemporaryView {
+    const { countMax } = temporaryViewLimits;
+    const failure = this.#failures.get(key);
+    if (failure !== undefined && this.#clock.monotonicMs() < failure.untilMs) throw failure.error;
+    this.#failures.delete(key);
+    if (this.#views.size >= countMax) throw refusal.because(`the server has its limit of ${countMax} temporary views`);
+    const onEnd = (error: unknown, workMs: number): void => {
+      this.#views.delete(key);
+      if (isLasting(error)) this.#remember(key, error, workMs);
+    };
+    const view = new TemporaryView(request, refusal, { memory: this.#memory, slice: this.#slice, onEnd });
+    this.#views.set(key, view);
+    return view;
+  }
+
+  #remember(key: string, error: unknown, workMs: number): void {
+    const pauseMs = Math.max(pause.factor * workMs, error instanceof CostlyQueryError ? pause.afterLimitMs : 0);
+    this.#failures.set(key, { error, untilMs: this.#clock.monotonicMs() + pauseMs });
+    if (this.#failures.size > failuresMax) this.#failures.delete(this.#failures.keys().next().value as string);
+  }
+}
+
+/** A limit, or the error of a value. Neither depends on the user. */
+function isLasting(error: unknown): boolean {
+  return error instanceof LiveError ? error.code === "invalid" : /^2[12]/.test(sqlStateOf(error));
+}
+
+/** A name can mean another source for another user, or after a statement. */
+function keyOf({ query: { sql, values, timeZone }, plan: { sources, plainViews } }: ViewRequest): string {
+  return JSON.stringify([
+    [sql, values, timeZone],
+    sources.map(({ name, topic, columns }) => [name, topic, columns]),
+    plainViews.map(({ create }) => create.queryText),
+  ]);
+}
