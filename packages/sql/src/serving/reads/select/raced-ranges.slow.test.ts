@@ -61,6 +61,11 @@ test("a filter with more rows than are kept still has all its results, in order"
   }
 });
 
+test("a filter that leaves out few rows gets few turns in a long scan", async () => {
+  const { rowsRead } = await large.select("SELECT id FROM messages WHERE body > '' AND id % 2 = 2 ORDER BY id LIMIT 1");
+  assert(rowsRead < 1.6 * 5000, `${rowsRead} rows`);
+});
+
 test("EXPLAIN names both indexes", () => {
   assert.match(
     small.explain(Object.keys(queries)[0] as string),

@@ -6,7 +6,8 @@
  * - The rows of the ordered index are passed on at once. The reader stops as soon as it has enough of them.
  * - The rows of the filter's index are kept. If it ends first, they are sorted and passed on, and that is all.
  *
- * So it reads about twice as many rows as the better index alone, at most.
+ * A short query so reads about twice as many rows as the better index alone. In a long one the planner's favourite gets
+ * most of the turns, so that the other adds little to what a live query may read.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -24,6 +25,9 @@ const keptBytesMax = 768 * 1024;
 const batchLengthMax = 500;
 /** A filter that is probably narrow reads so many rows before the ordered index gets its first turn. */
 export const filterLeadRows = 200;
+const evenRowsMax = 4000;
+/** The rows that the favourite then reads for each row of the other index. */
+const favouriteShare = 8;
 
 export class RangeRace {
   readonly #feed: RangeFeed;
@@ -46,14 +50,17 @@ export class RangeRace {
   /** Yields the rows in the feed's order, each once. The reader will probably stop after `count`. */
   *read(ordered: RowBatches, filtered: RowBatches, count: number): RowBatches {
     try {
-      for (let lead = this.#filter.isProbablyNarrow ? filterLeadRows : 0; ; ) {
+      const { isProbablyNarrow } = this.#filter;
+      for (let [lead, total] = [isProbablyNarrow ? filterLeadRows : 0, 0]; ; ) {
         const isFiltered = lead > 0;
         const { done, value: rows } = (isFiltered ? filtered : ordered).next();
         if (done && !isFiltered) return;
         if (done) break;
         if (isWait(rows)) yield rows;
         else {
-          lead += isFiltered ? -rows.length : rows.length;
+          total += rows.length;
+          const weight = total > evenRowsMax && isFiltered !== isProbablyNarrow ? favouriteShare : 1;
+          lead += weight * (isFiltered ? -rows.length : rows.length);
           if (isFiltered) this.#keep(rows);
           // An empty batch lets the reader pause.
           yield isFiltered ? [] : this.#takeNew(rows);
