@@ -133,6 +133,10 @@ export const trackerQueries: Readonly<Record<string, readonly [text: string, row
     30,
   ],
   "NULLS LAST": ["SELECT id FROM issues ORDER BY modified DESC NULLS LAST, id DESC LIMIT 10", 20],
+  "IS NOT NULL in a descending order": [
+    "SELECT id FROM issues WHERE modified IS NOT NULL ORDER BY modified DESC, id DESC LIMIT 10",
+    10,
+  ],
   "LEFT JOIN": [
     `SELECT i.id, u.name FROM issues i LEFT JOIN users u ON u.id = i.assignee WHERE project = 2 ${page}`,
     20,

@@ -25,7 +25,7 @@ import {
 import { type Column, type Scalar, withoutRow } from "../relations/scalar.ts";
 
 type Bind = (node: Expression) => Scalar;
-type Operator = Exclude<Bound["operator"], "begins with">;
+type Operator = Exclude<Bound["operator"], "begins with" | "is not null">;
 
 const mirrors: Readonly<Record<string, Operator>> = { "=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<=" };
 const exactNumbers: readonly string[] = ["INT", "BIGINT", "DECIMAL"];

@@ -8,7 +8,7 @@ import type { Column } from "./scalar.ts";
 /** `=` with NULL stands for IS NULL. */
 export interface Bound {
   readonly column: Column;
-  readonly operator: "=" | "<" | "<=" | ">" | ">=" | "begins with";
+  readonly operator: "=" | "<" | "<=" | ">" | ">=" | "begins with" | "is not null";
   readonly value: SqlValue;
 }
 
@@ -32,6 +32,11 @@ const branchesMax = 16;
 export const unbounded: Bounds = { kinds: new Map(), alternatives: () => [[]] };
 /** Those of a condition that is false for all rows. */
 export const noRows: Bounds = { kinds: new Map(), alternatives: () => [] };
+
+/** It has no kind, because it is no reason to choose an index. */
+export function notNullBounds(column: Column): Bounds {
+  return { kinds: new Map(), alternatives: () => [[{ column, operator: "is not null", value: null }]] };
+}
 
 export function allBounds(parts: readonly Bounds[]): Bounds {
   if (parts.includes(noRows)) return noRows;

@@ -3,7 +3,13 @@
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { namesOf } from "../../../engine/dataflow/flow.ts";
 import { relationOfSource } from "../../../language/planning/read-source.ts";
-import { allBounds, type BoundKind, type Bounds, noRows } from "../../../language/postgresql/relations/bounds.ts";
+import {
+  allBounds,
+  type BoundKind,
+  type Bounds,
+  noRows,
+  notNullBounds,
+} from "../../../language/postgresql/relations/bounds.ts";
 import type { Scan, SortColumn } from "../../../language/postgresql/relations/relation.ts";
 import type { Column, Scalar } from "../../../language/postgresql/relations/scalar.ts";
 import { sortedKeyOf, type ViewIndex } from "../../../language/sources/source.ts";
@@ -64,7 +70,15 @@ export function chooseAccessPaths(
   const needs = { ...given, order: given.order?.filter(({ column }) => kinds.get(column) !== "value") };
   const best = bestOf(candidatesOf(scan, all, indexes, needs)) as Paths;
   const mayRace = needs.isLimited && !needs.isPerKey && hasRowKey(scan) && !best.some(takesKeys);
-  return (mayRace && withFilterPaths(best, scan, all, indexes, { ...needs, keys: [] })) || best;
+  const paths = (mayRace && withFilterPaths(best, scan, all, indexes, { ...needs, keys: [] })) || best;
+  return paths.map((path) => withoutNulls(path, conditions));
+}
+
+/** An order can begin with many NULLs that a condition drops, as in `at IS NOT NULL ORDER BY at DESC`. */
+function withoutNulls(path: AccessPath, conditions: readonly Scalar[]): AccessPath {
+  const next = path.columns.find(({ column }) => !path.bounded.includes(column))?.column;
+  if (!path.isOrderUsed || !next || !conditions.some(({ strictIn }) => strictIn?.includes(next))) return path;
+  return { ...path, bounds: allBounds([path.bounds, notNullBounds(next)]) };
 }
 
 type Paths = readonly AccessPath[];

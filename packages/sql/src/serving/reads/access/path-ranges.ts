@@ -107,6 +107,7 @@ function keyRangeOf(path: AccessPath, bounds: readonly Bound[], joinKey: Row): K
 function rangeWithin(prefix: string, bounds: readonly Bound[], order: SortOrder): KeyRange {
   let [first, end] = nonNullKeys;
   for (const { operator, value } of bounds) {
+    if (operator === "is not null") continue;
     const key = orderedKey(value, order);
     // The last character of a text's key marks its end, and is `afterAllKeys` in a descending order.
     const [before, after] =
