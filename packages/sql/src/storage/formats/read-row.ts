@@ -122,6 +122,22 @@ export class ValueReader {
     }
   }
 
+  /** Like `skipValue` for each, with one check of the end. */
+  skipValues(count: number): void {
+    const { bytes } = this;
+    let { at } = this;
+    for (let left = count; left > 0; left--) {
+      const size = sizes[bytes[at] ?? tags.null] as number;
+      if (size > 0) at += size;
+      else {
+        this.at = at;
+        this.skipValue();
+        at = this.at;
+      }
+    }
+    this.skip(at - this.at);
+  }
+
   #countedValue(tag: number, depth: number): SqlValue {
     if (depth === depthMax) throw new Error(`the row has more than ${depthMax} nested values`);
     const count = this.count();

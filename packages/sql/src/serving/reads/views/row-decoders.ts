@@ -22,23 +22,23 @@ export function wholeDecoder(rowOf: TableLayout["rowOf"]): RowDecoder {
 export function tableDecoder({ positions, timeAt, rowOf }: TableLayout, columns: readonly number[]): RowDecoder {
   const whole = wholeDecoder(rowOf);
   if (columns.includes(timeAt) || columns.includes(timeAt + 1)) return whole;
-  /** For each stored position, its column in the row, or -1. */
-  const targets: number[] = [];
-  for (const column of columns) {
-    const position = positions[column] as number;
-    while (targets.length <= position) targets.push(-1);
-    if (position >= 0) targets[position] = column;
-  }
+  const stored = columns.filter((column, at) => (positions[column] as number) >= 0 && columns.indexOf(column) === at);
+  stored.sort((one, other) => (positions[one] as number) - (positions[other] as number));
   const fromBytes: RowDecoder["fromBytes"] = (reader) => {
     const start = reader.at;
     const row = newRow(positions.length);
-    for (let before = reader.enterArray() - 1; before > 0; before--) reader.skipValue();
+    reader.skipValues(reader.enterArray() - 1);
     const count = reader.enterArray() - 1;
-    for (let position = 0; position < count; position++) {
-      const target = position < targets.length ? (targets[position] as number) : -1;
-      if (target < 0) reader.skipValue();
-      else row[target] = reader.value();
+    let next = 0;
+    for (let at = 0; at < stored.length; at++) {
+      const column = stored[at] as number;
+      const position = positions[column] as number;
+      if (position >= count) break;
+      if (position > next) reader.skipValues(position - next);
+      row[column] = reader.value();
+      next = position + 1;
     }
+    reader.skipValues(count - next);
     if (reader.value() === null) return row;
     // The row has a bad value, and the error names its key.
     reader.at = start;
