@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import { silentLogger } from "@samsa/env";
+import { LsmStore } from "@samsa/sql/testing";
 import { tableScenario as scenario, type TableServers } from "./table-servers.ts";
 
 const over = (topic: string, more = "STORED = true"): string =>
@@ -397,4 +398,39 @@ scenario("servers without the task of a stored table log no warning", async (sql
   await sql.run("CREATE TABLE t (id int PRIMARY KEY) WITH (STORED = true)");
   await sql.node.sleep(15_000);
   assert.deepEqual(warnings, []);
+});
+
+scenario("a range in a subquery reads few rows on any server, and has a transaction's own writes", async (sql) => {
+  await sql.run(`CREATE TABLE channels (id int PRIMARY KEY, last_read int) WITH (STORED = true);
+    CREATE TABLE messages (id int PRIMARY KEY, channel int) WITH (STORED = true);
+    CREATE INDEX ON messages (channel, id);
+    INSERT INTO channels VALUES (0, 396), (1, 400);
+    INSERT INTO messages SELECT n, n % 2 FROM generate_series(1, 400) n`);
+  const query = `SELECT id, (SELECT count(*) FROM messages x WHERE x.channel = c.id AND x.id > c.last_read)
+    FROM channels c ORDER BY id`;
+  assert.equal(await sql.fresh(query), "0,2 1,0");
+  await sql.start("two");
+  assert.equal(await sql.fresh(query, "two"), "0,2 1,0");
+  for (const host of ["one", "two"]) {
+    const session = { properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() };
+    const run = async (text: string): Promise<string> => {
+      const statement = await sql.on(host).prepare(text, session);
+      const rows: string[] = [];
+      for await (const batch of statement.run([], new AbortController())) rows.push(...batch.map(String));
+      return rows.join(" ");
+    };
+    const select = async (expected: string): Promise<void> => {
+      const take = mock.method(LsmStore.prototype, "take");
+      const rows = await run(query);
+      const entries = take.mock.calls.reduce((sum, { result }) => sum + (result?.entries.length ?? 0), 0);
+      take.mock.restore();
+      assert.equal(rows, expected, host);
+      assert(entries > 0 && entries <= 10, `${entries} entries on ${host}`);
+    };
+    await select("0,2 1,0");
+    for (const text of ["BEGIN", "INSERT INTO messages VALUES (401, 1)", "DELETE FROM messages WHERE id = 398"])
+      await run(text);
+    await select("0,1 1,1");
+    await run("ROLLBACK");
+  }
 });

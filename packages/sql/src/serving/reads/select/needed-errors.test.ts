@@ -4,10 +4,12 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { sqlStateOf } from "../../../common/parser/sql-state.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
 import { queryFinalRows } from "../../../testing/final-rows.ts";
 import { openTestService, runStatements } from "../../../testing/open-test-service.ts";
 import type { TestService } from "../../../testing/test-service.ts";
+import { MemoryStores } from "../../../testing/views/memory-stores.ts";
 import { failingAtErrors } from "../../service/sessions/row-error-log.ts";
 
 const failingLog = failingAtErrors(() => {});
@@ -40,8 +42,10 @@ function openShop(quantity: number, note: string, moreLines = 0): TestService {
 const rowsOf = async (service: TestService, query: string) =>
   (await queryFinalRows(service, query, undefined, failingLog)).rows;
 
-const resultOf = (service: TestService, query: string): Promise<string> =>
-  rowsOf(service, query).then(
+const resultOf = (service: TestService, query: string): Promise<string> => textOf(rowsOf(service, query));
+
+const textOf = (selecting: Promise<readonly Row[]>): Promise<string> =>
+  selecting.then(
     (rows) => `(${rows.map((row) => row.map(String)).join(") (")})`,
     (error: Error) => `${sqlStateOf(error)} ${error.message}`,
   );
@@ -59,6 +63,28 @@ test("a SELECT fails for the values that its result needs, and for no others", a
     if (result.startsWith("(") && !/(?:WHEN|\(WHERE) quantity|min\(quantity\)/.test(query))
       for (const other of repaired) assert.equal(await resultOf(other, query), result, query);
   }
+});
+
+test("a SELECT on cursors fails for the same values", async () => {
+  const stores = new MemoryStores(
+    `CREATE TABLE t_orders (id int PRIMARY KEY, customer text);
+    CREATE TABLE t_lines (id int PRIMARY KEY, order_id int, cents int, quantity int, note text);
+    CREATE MATERIALIZED VIEW orders WITH (TASKS = 1) AS SELECT * FROM t_orders;
+    CREATE MATERIALIZED VIEW lines WITH (TASKS = 1) AS SELECT * FROM t_lines;
+    CREATE INDEX ON lines (order_id);`,
+    {
+      orders: (await rowsOf(shop, "SELECT * FROM orders")).map(([id = null, customer = null]) => ({ id, customer })),
+      lines: (await rowsOf(shop, "SELECT * FROM lines")).map((row) =>
+        Object.fromEntries(["id", "order_id", "cents", "quantity", "note"].map((name, at) => [name, row[at] ?? null])),
+      ),
+    },
+  );
+  const cases = [...recorded.matchAll(/^(.+)\n {2}(.+)$/gm)].filter(([, query = ""]) =>
+    /on cursors/.test(stores.explain(query)),
+  );
+  assert(cases.length > 60, `${cases.length} cases`);
+  for (const [, query = "", result] of cases)
+    assert.equal(await textOf(stores.select(query, true, { log: failingLog }).then(({ rows }) => rows)), result, query);
 });
 
 test("an error after the first rows neither repeats them nor hides a needed value", async () => {
