@@ -55,8 +55,8 @@ test("pages of tied rows neither overlap nor leave gaps, whichever index ends fi
 });
 
 test("a filter with more rows than are kept still has all its results, in order", async () => {
-  for (const order of ["id DESC", "day DESC, id", "at DESC NULLS LAST, id"]) {
-    const text = `SELECT id, length(padding) FROM messages WHERE body LIKE 'Old%' AND id % 100 = 0 ORDER BY ${order} LIMIT 24`;
+  for (const order of ["id DESC", "kind DESC, id DESC", "at DESC NULLS LAST, id"]) {
+    const text = `SELECT id, length(padding) FROM messages WHERE day < 140 AND id % 100 = 0 ORDER BY ${order} LIMIT 9`;
     assert.deepEqual((await large.select(text)).rows, (await large.select(text, false)).rows, text);
   }
 });
