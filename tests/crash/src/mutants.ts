@@ -24,8 +24,8 @@ export const mutants: readonly Mutant[] = [
       },
       {
         file: `${log}/appending/append-coalescer.ts`,
-        from: "this.#clock.defer(this.#write);",
-        to: "this.#clock.setTimer(3, this.#write);",
+        from: "=== 0) this.#clock.defer(this.#write);",
+        to: "=== 0) this.#clock.setTimer(3, this.#write);",
       },
     ],
     caughtBy: "acknowledged records survive a kill",

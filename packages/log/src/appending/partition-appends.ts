@@ -98,6 +98,7 @@ export class PartitionLogAppender {
     return this.#waiting?.hasMarkerOf(producerId) === true;
   }
 
+  /** Queues the appends that wait only for a turn. */
   hurryWaiting(): void {
     this.#waiting?.hurry();
   }

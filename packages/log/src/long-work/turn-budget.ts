@@ -3,9 +3,9 @@
  * steps. When a turn has reached its limit, on any partition of the node, the rest continues in the next one, so that
  * other clients are served in between. It also limits the decompressed data in memory.
  *
- * Invariants: beside small requests, such work takes little more than `turnMsMax` of a turn; waiting work is passed by at most as many bytes
- * as its own request has; batches that are processed in steps use at most `inflatedBytesInFlightMax`, unless a single
- * one needs more.
+ * Invariants: beside small requests, such work takes little more than `turnMsMax` of a turn; waiting work is passed by
+ * at most as many bytes as its own request has; batches that are processed in steps use at most
+ * `inflatedBytesInFlightMax`, unless a single one needs more.
  */
 import { type Clock, scaledBudget } from "@samsa/env";
 import { MemoryBudget } from "./memory-budget.ts";
