@@ -11,7 +11,8 @@ export const contentsSource = "docs/contents.md";
 export function documentFiles() {
   /** @type {{ files: string[] }} */
   const { files } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-  return ["README.md", ...files.filter((path) => !/^!?(bin|dist)\b/.test(path))].flatMap(filesBelow);
+  const included = ["README.md", ...files.filter((path) => !/^(!|(bin|dist)\b)/.test(path))].flatMap(filesBelow);
+  return included.filter((path) => !files.includes(`!${path}`));
 }
 
 /**
