@@ -36,7 +36,7 @@ export { openPartitionLog, type PartitionLogOptions } from "./open-partition-log
 export { defaultUnsyncedBytesMax } from "./pacing/writeback.ts";
 export { type PartitionLog, remoteStorageRetentionHolder } from "./partition-log.ts";
 export type * from "./partition-log-api.ts";
-export { emptyReadResult, refusedAppendResult } from "./partition-log-api.ts";
+export { emptyReadResult } from "./partition-log-api.ts";
 export { advanceProducerSnapshot } from "./producers/advance-snapshot.ts";
 export { encodeOpenTransactionsSnapshot, openTransactionsInSnapshot } from "./producers/open-transactions.ts";
 export { ProducerBudget } from "./producers/producer-budget.ts";

@@ -43,20 +43,6 @@ export interface AppendResult {
   readonly recordErrors: readonly RecordError[];
 }
 
-/** Returns the result of an append that was refused. */
-export function refusedAppendResult(error: number, logStartOffset = -1): AppendResult {
-  return {
-    error,
-    errorMessage: null,
-    baseOffset: -1,
-    lastOffset: -1,
-    sizeInBytes: 0,
-    logAppendTimeMs: -1,
-    logStartOffset,
-    recordErrors: [],
-  };
-}
-
 /** Whole batches that already have their offsets and epochs, from a leader or the raft log. */
 export interface AppendAtOffsetsRequest {
   readonly records: Buffer;

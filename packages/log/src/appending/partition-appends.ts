@@ -6,7 +6,7 @@
 import { errorCode } from "@samsa/protocol";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import { createMemoryAllocator } from "../batches/incremental-work-runner.ts";
-import { type AppendAtOffsetsRequest, type AppendResult, refusedAppendResult } from "../partition-log-api.ts";
+import type { AppendAtOffsetsRequest, AppendResult } from "../partition-log-api.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import { Append, type AppendSource } from "./append.ts";
 import type { AppendQueue } from "./append-queue.ts";
@@ -187,7 +187,7 @@ export class PartitionLogAppender {
       done(append) {
         if (append !== appends.at(-1)) return;
         const whole = { ...append.result, baseOffset: appends[0]?.baseOffset ?? -1, sizeInBytes: records.length };
-        done(append.error === 0 ? { ...whole, logStartOffset } : refusedAppendResult(append.error));
+        done(append.error === 0 ? { ...whole, logStartOffset } : append.result);
       },
     };
     const checked =

@@ -29,6 +29,6 @@ const flags = [
 export function setV8FlagsForServer(): void {
   for (const flag of flags) setFlagsFromString(flag);
   // Small buffers share a slab, and one that outlives two scavenges keeps all of it. With the 64 KiB of Node 26, these
-  // slabs caused a full collection every few seconds.
+  // slabs would cause a full collection every few seconds.
   Buffer.poolSize = Math.min(Buffer.poolSize, 8 * 1024);
 }
