@@ -188,6 +188,8 @@ export interface ViewIndex {
   readonly id: number;
   readonly name: string;
   readonly columns: readonly IndexColumn[];
+  /** Set for a search index. It compiles the function that returns the keys of a row's terms. */
+  readonly search?: (view: Pick<DataSource, "columns">) => ((row: Row) => ReadonlySet<string>) | undefined;
 }
 
 export interface IndexColumn {

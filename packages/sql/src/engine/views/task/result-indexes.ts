@@ -4,6 +4,7 @@
  *
  *     0  the key's columns                      a row
  *     1  index id, its columns, the key's       a copy of the row
+ *     1  index id, a term, the key's         nothing, in a search index (`search-entries.ts`)
  *     2  index id                               `IndexState`
  */
 
@@ -15,6 +16,7 @@ import type { LsmStore } from "../../../storage/stores/lsm/lsm-store.ts";
 import { orderedKeyOfColumns, type SortIndex, sortKey } from "../../../storage/stores/sort-keys.ts";
 import type { Work } from "../../dataflow/operators/operator.ts";
 import { currentResult } from "../../dataflow/operators/result-rows.ts";
+import { type EntryChange, type SearchEntries, searchEntriesOf } from "./search-entries.ts";
 
 export const rowsPrefix = "\0";
 const statesPrefix = "\x02";
@@ -25,10 +27,10 @@ type IndexState =
   | readonly [id: number, name: "ready", firstStep: number]
   | readonly [id: number, name: "dropping"];
 
-type EntryChange = readonly [key: string, entry: Row | undefined, before?: Row | undefined];
-
 /** Changes are sorted in runs of this size, because the store is quickest in order. */
 const pendingBytesMax = 4 * 1024 * 1024;
+/** What a change of a search index's entry takes in memory, besides its key. */
+const termOverheadBytes = 64;
 /** What one transaction builds or removes. The view's next step waits for it. */
 const chunk = { entriesMax: 10_000, bytesMax: 8 * 1024 * 1024 };
 
@@ -38,6 +40,8 @@ export class ResultIndexes {
   readonly #states = new Map<number, IndexState>();
   /** The order of each index in the catalogue, by its id. */
   #wanted = new Map<number, readonly SortIndex[]>();
+  /** The wanted indexes that have several entries for a row. */
+  #searches = new Map<number, SearchEntries>();
   /** Those that have missed changes. They must be removed, even if they are wanted again. */
   readonly #outdated = new Set<number>();
   #pending: EntryChange[] = [];
@@ -57,7 +61,12 @@ export class ResultIndexes {
   /** Must be called before the first change. Another version of the view can lack the columns of an index. */
   want(indexes: readonly ViewIndex[], view: Pick<DataSource, "columns">): void {
     this.#wanted = new Map();
-    for (const { id, columns } of indexes) {
+    this.#searches = new Map();
+    for (const index of indexes) {
+      const { id, columns } = index;
+      const search = searchEntriesOf(index, view, indexPrefix(id));
+      if (search !== undefined) this.#searches.set(id, search);
+      else if (index.search !== undefined) continue;
       const order = columns.map((each) => ({
         ...each,
         index: view.columns.findIndex(({ name }) => name === each.name),
@@ -89,6 +98,11 @@ export class ResultIndexes {
     const before = this.#store.get(key);
     for (const id of this.#states.keys()) {
       if (this.#outdated.has(id)) continue;
+      const search = this.#searches.get(id);
+      if (search !== undefined) {
+        this.#pendingBytes += appendEntries(this.#pending, search(key.slice(1), before, after));
+        continue;
+      }
       const [oldKey, newKey] = [before && this.#keyOf(id, key, before), after && this.#keyOf(id, key, after)];
       if (oldKey !== undefined && oldKey !== newKey) this.#pending.push([oldKey, undefined, before]);
       if (newKey !== undefined) this.#pending.push([newKey, after, oldKey === newKey ? before : undefined]);
@@ -123,15 +137,17 @@ export class ResultIndexes {
   /** No snapshot reads an index before it is ready, so these entries need no undo log. */
   *#build(id: number, firstKey: string, builtRows: number, step: number): Work {
     const entries: EntryChange[] = [];
-    let [bytes, next] = [0, [id, "ready", step] as IndexState];
+    const search = this.#searches.get(id);
+    let [rows, bytes, next] = [0, 0, [id, "ready", step] as IndexState];
     this.#states.set(id, [id, "building", firstKey]);
     for (const [key, entry] of this.#store.scan(firstKey, rowsPrefix)) {
-      if (entries.length >= chunk.entriesMax || bytes > chunk.bytesMax) {
-        next = [id, "building", key, builtRows + entries.length];
+      if (rows >= chunk.entriesMax || bytes > chunk.bytesMax) {
+        next = [id, "building", key, builtRows + rows];
         break;
       }
-      bytes += estimateBytes(entry);
-      yield void entries.push([this.#keyOf(id, key, entry), entry]);
+      if (search === undefined) entries.push([this.#keyOf(id, key, entry), entry]);
+      bytes += search ? appendEntries(entries, search(key.slice(1), undefined, entry)) : estimateBytes(entry);
+      yield void rows++;
     }
     for (const [key, entry] of sortedByKey(entries)) yield void this.#store.write(key, entry);
     this.#setState(id, this.#outdated.has(id) ? [id, "dropping"] : next);
@@ -152,6 +168,12 @@ export class ResultIndexes {
     if (state === undefined) this.#states.delete(id);
     else this.#states.set(id, state);
   }
+}
+
+/** Returns their bytes. */
+function appendEntries(all: EntryChange[], added: readonly EntryChange[]): number {
+  for (const change of added) all.push(change);
+  return added.reduce((bytes, [key]) => bytes + key.length + termOverheadBytes, 0);
 }
 
 function sortedByKey(changes: EntryChange[]): EntryChange[] {

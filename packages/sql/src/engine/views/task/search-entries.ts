@@ -1,0 +1,34 @@
+/**
+ * The entries of a search index. A row has one for each of its terms, which are lexemes or trigrams. The key of an entry
+ * is the index's prefix, the term and the row's key. Its value is empty.
+ */
+
+import type { Row } from "../../../common/values/sql-value.ts";
+import type { DataSource, ViewIndex } from "../../../language/sources/source.ts";
+import { currentResult } from "../../dataflow/operators/result-rows.ts";
+
+export type EntryChange = readonly [key: string, entry: Row | undefined, before?: Row | undefined];
+
+/** Returns the entries that differ between two versions of a row. `rowKey` has no prefix. */
+export type SearchEntries = (rowKey: string, before: Row | undefined, after: Row | undefined) => EntryChange[];
+
+const present: Row = [];
+const noTerms: ReadonlySet<string> = new Set();
+
+/** Returns undefined for an ordered index, and if this version of the view lacks a column. */
+export function searchEntriesOf(
+  index: ViewIndex,
+  view: Pick<DataSource, "columns">,
+  prefix: string,
+): SearchEntries | undefined {
+  const termsOf = index.search?.(view);
+  if (termsOf === undefined) return undefined;
+  return (rowKey, before, after) => {
+    const old = before ? termsOf(currentResult(before).value) : noTerms;
+    const added = after ? termsOf(currentResult(after).value) : noTerms;
+    const changes: EntryChange[] = [];
+    for (const term of old) if (!added.has(term)) changes.push([prefix + term + rowKey, undefined, present]);
+    for (const term of added) if (!old.has(term)) changes.push([prefix + term + rowKey, present]);
+    return changes;
+  };
+}
