@@ -43,7 +43,8 @@ switch (name) {
   }
   case "freshness": {
     const { runFreshnessBench } = await import("./freshness.ts");
-    await runFreshnessBench();
+    useTemporaryDirectory();
+    await runFreshnessBench(words);
     break;
   }
   case "reads": {

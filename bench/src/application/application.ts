@@ -1,46 +1,35 @@
-/** `npm run bench -- application`: what the views of a shop in PostgreSQL cost, beside 0.10. Progress goes to stderr. */
+/** `npm run bench -- application`: what the views of a shop in PostgreSQL cost, beside the last release. Progress goes to stderr. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { install } from "@samsa/interop-tests/install";
-import { run } from "@samsa/interop-tests/processes";
-import { buildCommit } from "../against/earlier-build.ts";
-import { releaseCommits } from "../broker-names.ts";
-import { root } from "../brokers.ts";
+import { parseOrExit } from "../arguments.ts";
 import { type Figures, measure, measurePostgresql } from "./meter.ts";
 import {
   type ApplicationOptions,
   applicationUsage,
   type PhaseName,
   parseApplicationOptions,
-  type ReleaseName,
+  type Scenario,
 } from "./options.ts";
 import { type Measurement, summarize } from "./page.ts";
 import { Pipeline } from "./pipeline.ts";
-import { Shop, shopViews, type ViewSet } from "./shop.ts";
+import { prepareRelease, type Release } from "./releases.ts";
+import { Shop, shopViews, tableNames } from "./shop.ts";
+import { subscribe, subscriberIndexes } from "./subscribers.ts";
 
 const transactionsPerSecondMax = 200;
-const bundleMsMax = 600_000;
 
 export async function runApplicationBench(words: readonly string[]): Promise<void> {
-  let options: ApplicationOptions;
-  try {
-    options = parseApplicationOptions(words);
-  } catch (error) {
-    console.error(`${error}\n${applicationUsage}`);
-    process.exit(2);
-  }
+  const options = parseOrExit(() => parseApplicationOptions(words), applicationUsage);
   install(["postgres-server"], console.error);
-  const { rounds, viewSets, releases } = options;
-  if (releases.includes("samsa"))
-    await run(process.execPath, [join(root, "packages/samsa/tools/bundle.ts")], { timeoutMs: bundleMsMax });
   const all: Measurement[] = [];
-  for (let round = 1; round <= rounds; round++)
-    for (const views of viewSets)
-      for (const release of round % 2 === 1 ? releases : releases.toReversed()) {
-        for await (const result of runPhases(release, views, options)) {
-          all.push({ round, views, ...result });
+  for (let round = 1; round <= options.rounds; round++)
+    for (const scenario of options.scenarios)
+      for (const name of round % 2 === 1 ? scenario.releases : scenario.releases.toReversed()) {
+        for await (const result of runPhases(await prepareRelease(name, options.form), scenario, options)) {
+          all.push({ round, rows: scenario.rows, views: scenario.views, ...result });
           console.error(`round ${round}: ${summarize(all.slice(-1)).table.split("\n").at(-1)}`);
           writeResults(all, options);
         }
@@ -49,17 +38,16 @@ export async function runApplicationBench(words: readonly string[]): Promise<voi
   if (summarize(all).misses.length > 0) process.exitCode = 1;
 }
 
-/** Yields a phase only if all views are right after it. */
+/** Yields a phase only if all views and live queries are right after it. */
 async function* runPhases(
-  release: ReleaseName,
-  viewSet: ViewSet,
-  { rows, phases, seconds }: ApplicationOptions,
-): AsyncGenerator<Omit<Measurement, "round" | "views">, void, undefined> {
+  release: Release,
+  { rows, views: viewSet, phases }: Scenario,
+  { seconds, profileFolder }: ApplicationOptions,
+): AsyncGenerator<Pick<Measurement, "phase" | "release" | "figures">, void, undefined> {
   await using stack = new AsyncDisposableStack();
   const [shop, views] = [new Shop(rows), shopViews(viewSet)];
-  const commit = releaseCommits[release];
-  const entry = commit === undefined ? join(root, "dist/samsa.js") : buildCommit(commit);
-  const pipeline = await Pipeline.start(stack, entry, shop.schema, rows);
+  const pipeline = await Pipeline.start(stack, { release, tables: tableNames, schema: shop.schema, profileFolder });
+  let checkSubscribers: (() => Promise<void>) | undefined;
 
   async function change(rate: number, durationSeconds: number): Promise<void> {
     const [length, startMs] = [Math.ceil(rate / transactionsPerSecondMax), performance.now()];
@@ -71,24 +59,41 @@ async function* runPhases(
   }
 
   async function runPhase(phase: PhaseName): Promise<Figures> {
-    if (phase === "load") return measure(pipeline, () => pipeline.createViews(views, release));
-    if (phase === "idle") return measure(pipeline, () => sleep(1000 * seconds));
+    const profiled = (work: () => Promise<unknown>): Promise<Figures> =>
+      pipeline.profile(`${viewSet}-${phase}`, () => measure(pipeline, work));
+    if (phase === "snapshot") return profiled(() => pipeline.takeSnapshot(rows));
+    if (phase === "load") {
+      await pipeline.importTables();
+      return profiled(async () => {
+        await pipeline.storeTables(viewSet === "live" ? subscriberIndexes : []);
+        await pipeline.createViews(views);
+      });
+    }
+    if (viewSet === "live" && checkSubscribers === undefined) {
+      // The check needs them.
+      await pipeline.database.unsafe(subscriberIndexes.join(""));
+      checkSubscribers = await subscribe(stack, pipeline);
+    }
+    if (phase === "idle") {
+      await pipeline.settle();
+      return profiled(() => sleep(1000 * seconds));
+    }
     if (phase === "restart") {
       await pipeline.stopSql();
       await change(20, 1);
-      return measure(pipeline, () => pipeline.startSql());
+      return profiled(() => pipeline.startSql());
     }
     // The warm-up lets V8 compile the code of small steps.
     await change(Number(phase), seconds / 2);
     await pipeline.catchUp();
-    return measure(pipeline, () => change(Number(phase), seconds));
+    return profiled(() => change(Number(phase), seconds));
   }
 
   for (const phase of phases) {
     const figures = await runPhase(phase);
-    if (phase !== "idle") await pipeline.check(views);
-    yield { phase, release, figures };
-    if (phase === "load" && release === "samsa")
+    if (phase !== "snapshot" && phase !== "idle") await Promise.all([pipeline.check(views), checkSubscribers?.()]);
+    yield { phase, release: release.name, figures };
+    if (phase === "load" && release.name === "samsa" && views.size > 0)
       yield { phase, release: "PostgreSQL", figures: await measurePostgresql(pipeline, views) };
   }
 }
@@ -96,10 +101,10 @@ async function* runPhases(
 /** Returns the page. */
 function writeResults(
   measurements: readonly Measurement[],
-  { rows, seconds, rounds, out }: ApplicationOptions,
+  { seconds, rounds, form, out }: ApplicationOptions,
 ): string {
   const machine = `${new Date().toISOString().slice(0, 10)}, ${availableParallelism()} cores, Node ${process.versions.node}`;
-  const caption = `${machine}; ${rows} rows, phases of ${seconds} s, ${rounds === 1 ? "one round" : `medians of ${rounds} rounds`}.`;
+  const caption = `${machine}; from the ${form}, phases of ${seconds} s, ${rounds === 1 ? "one round" : `medians of ${rounds} rounds`}.`;
   const { table, misses } = summarize(measurements);
   const page = ["# The views of an application", caption, table, ...misses.map((miss) => `Missed: ${miss}`)].join(
     "\n\n",

@@ -9,12 +9,14 @@ export const figureTitles = {
   seconds: "s",
   lagSeconds: "current after, s",
   cpuSeconds: "CPU, s",
+  nodeCpuSeconds: "of it node",
   sqlCpuSeconds: "of it SQL",
   connectorCpuSeconds: "of it connector",
   cores: "cores",
   sqlMb: "SQL, MB",
   nodeMb: "node, MB",
   sockets: "sockets",
+  requestsPerSecond: "requests/s",
   syncs: "syncs",
   logMb: "to logs, MB",
   writtenMb: "to the disk, MB",
@@ -46,6 +48,7 @@ function readCounters({ nodePid, sqlPid, syncsFile, directory }: Pipeline) {
 
 /** Leaves out the connections that the benchmark keeps for its reads, which have the listener's port. */
 function countSockets({ sqlPid, sqlPort }: Pipeline): number {
+  if (sqlPid === undefined) return 0;
   const port = `:${sqlPort.toString(16).toUpperCase().padStart(4, "0")}`;
   const served = readFileSync("/proc/net/tcp", "utf8")
     .split("\n")
@@ -58,7 +61,7 @@ function countSockets({ sqlPid, sqlPort }: Pipeline): number {
   return readdirSync(`/proc/${sqlPid}/fd`).filter(isCounted).length;
 }
 
-/** Measures `work`, and the time after it until all views are current. It may start the SQL server, but not stop it. */
+/** Measures `work`, and the time after it until all tables and views are current. It may start the SQL server, but not stop it. */
 export async function measure(pipeline: Pipeline, work: () => Promise<unknown>): Promise<Figures> {
   const peaks = { sqlMb: 0, nodeMb: 0 };
   const sample = (): void => {
@@ -67,10 +70,12 @@ export async function measure(pipeline: Pipeline, work: () => Promise<unknown>):
     if (sqlPid !== undefined) peaks.sqlMb = Math.max(peaks.sqlMb, memoryMbOf(sqlPid, "RssAnon"));
   };
   using _sampling = setInterval(sample, sampleIntervalMs);
+  const requestsBefore = await pipeline.countRequests();
   const [before, startMs] = [readCounters(pipeline), performance.now()];
   await work();
   const endMs = performance.now();
   const sockets = countSockets(pipeline);
+  const requests = (await pipeline.countRequests()) - requestsBefore;
   await pipeline.catchUp();
   const [seconds, after] = [(performance.now() - startMs) / 1000, readCounters(pipeline)];
   const used = (name: keyof typeof after): number => after[name] - before[name];
@@ -79,11 +84,13 @@ export async function measure(pipeline: Pipeline, work: () => Promise<unknown>):
     seconds,
     lagSeconds: seconds - (endMs - startMs) / 1000,
     cpuSeconds,
+    nodeCpuSeconds: used("nodeCpu"),
     sqlCpuSeconds: used("sqlCpu"),
     connectorCpuSeconds: used("connectorCpu"),
     cores: cpuSeconds / seconds,
     ...peaks,
     sockets,
+    requestsPerSecond: (1000 * requests) / (endMs - startMs),
     syncs: used("syncs"),
     logMb: used("logBytes") / 1e6,
     writtenMb: used("writtenBytes") / 1e6,

@@ -1,30 +1,40 @@
 /** PostgreSQL, a node with its connector, and a SQL server of one release. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka } from "@samsa/client";
 import { Deadline, fetchAvailableEnds } from "@samsa/client/internals";
 import { PostgresServer } from "@samsa/interop-tests/postgres-server";
 import { type Daemon, startDaemon } from "@samsa/interop-tests/processes";
 import { freePorts, type NodeSetup, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
+import { childrenOf } from "../cpu.ts";
 import { readRows } from "../nexmark/check.ts";
 import { digestOf } from "../nexmark/digest.ts";
 import { post, retry } from "../requests.ts";
-import type { ReleaseName } from "./options.ts";
-import { tableNames } from "./shop.ts";
+import { Profiles } from "./profiles.ts";
+import type { Release } from "./releases.ts";
 
-/** 0.10 needs 20 minutes for the first load of 30 views. */
-const catchUpMsMax = 2 * 3_600_000;
+const catchUpMsMax = 3_600_000;
+const settleMs = 2000;
 const processMsMax = 600_000;
 const topicOf = (table: string): string => `shop.public.${table}`;
 const execute = (port: number, ksql: string): Promise<string> =>
   post(port, "ksql", { ksql, streamsProperties: { "samsa.sql.dialect": "postgresql" } });
 
-interface PipelineParts {
+interface PipelineOptions {
+  readonly release: Release;
+  readonly tables: readonly string[];
+  /** Creates and fills the tables. */
+  readonly schema: string;
+  readonly profileFolder: string | undefined;
+}
+
+interface PipelineParts extends PipelineOptions {
   readonly stack: AsyncDisposableStack;
-  /** The command of the release. */
-  readonly entry: string;
   readonly setup: NodeSetup;
   readonly postgres: PostgresServer;
+  readonly connectPort: number;
+  readonly metricsPort: number;
   readonly sqlPort: number;
 }
 
@@ -33,46 +43,68 @@ export class Pipeline {
   readonly directory: string;
   readonly syncsFile: string;
   readonly nodePid: number;
+  readonly kafka: Kafka;
   readonly #parts: PipelineParts;
-  readonly #kafka: Kafka;
+  readonly #profiles: Profiles | undefined;
   #sql: Daemon | undefined;
-  #views: readonly string[] = [];
+  /** The stored tables, or the views over them. */
+  #results: readonly string[] = [];
   #mark = 0;
 
   private constructor(parts: PipelineParts) {
-    const { stack, setup, postgres } = parts;
+    const { stack, setup, postgres, profileFolder } = parts;
     this.#parts = parts;
     this.directory = setup.directory;
     this.syncsFile = join(setup.directory, ".syncs");
     this.database = stack.adopt(postgres.connect("postgres"), (sql) => sql.end());
+    this.#profiles = profileFolder === undefined ? undefined : new Profiles(profileFolder, setup.directory);
     this.nodePid = this.#run(["start", setup.configFile]).process.pid ?? 0;
-    this.#kafka = stack.use(new Kafka({ brokers: setup.bootstrap }));
+    this.kafka = stack.use(new Kafka({ brokers: setup.bootstrap }));
   }
 
-  /** Resolves when the topics have that many rows of the schema, and SQL has its tables. */
-  static async start(stack: AsyncDisposableStack, entry: string, schema: string, rows: number): Promise<Pipeline> {
+  /** Resolves when the node can take a connector. */
+  static async start(stack: AsyncDisposableStack, options: PipelineOptions): Promise<Pipeline> {
     const postgres = stack.adopt(await PostgresServer.start(), (each) => each.close());
-    const [connectPort = 0, sqlPort = 0] = await freePorts(2);
+    const [connectPort = 0, metricsPort = 0, sqlPort = 0] = await freePorts(3);
     // Without the cleaner, the growth of the logs is what was appended.
     const properties = {
       "samsa.servers": "connect",
       "samsa.connect.port": `${connectPort}`,
+      "samsa.metrics.port": `${metricsPort}`,
       "log.cleaner.enable": "false",
     };
-    const setup = stack.adopt(await setUpNode({ formatBy: "samsa", properties }), removeSetup);
-    const pipeline = new Pipeline({ stack, entry, setup, postgres, sqlPort });
-    await pipeline.database.unsafe(schema);
-    const config = { "connector.class": "postgresql", url: postgres.url("postgres") };
+    const samsaProgram = options.release.entry;
+    const setup = stack.adopt(await setUpNode({ formatBy: "samsa", samsaProgram, properties }), removeSetup);
+    const pipeline = new Pipeline({ ...options, stack, setup, postgres, connectPort, metricsPort, sqlPort });
+    // No view reads `marks`, which shows how far the connector is.
+    await pipeline.database.unsafe(
+      `${options.schema}; CREATE TABLE marks (id int PRIMARY KEY); INSERT INTO marks VALUES (0)`,
+    );
+    await retry(async () => assert((await fetch(`http://127.0.0.1:${connectPort}/connectors`)).ok));
+    return pipeline;
+  }
+
+  /** Creates the connector, and resolves when its topics have that many rows. */
+  async takeSnapshot(rows: number): Promise<void> {
+    const { postgres, release, connectPort } = this.#parts;
+    const config = { "connector.class": "postgresql", url: postgres.url("postgres"), ...release.connectorSettings };
     await retry(() => post(connectPort, "connectors", { name: "shop", config }));
     await retry(
-      async () => assert((await pipeline.#countRecords()) >= rows, "The snapshot is not complete."),
+      async () => assert((await this.#countRecords()) >= rows, "The snapshot is not complete."),
       processMsMax,
     );
-    await pipeline.catchUp();
-    await pipeline.startSql();
-    for (const name of tableNames)
-      await retry(() => execute(sqlPort, `CREATE TABLE ${name} WITH (KAFKA_TOPIC = '${topicOf(name)}');`));
-    return pipeline;
+    await this.catchUp();
+  }
+
+  /** Starts the SQL server, and declares the tables. */
+  async importTables(): Promise<void> {
+    await this.startSql();
+    for (const name of this.#parts.tables)
+      await retry(() => execute(this.sqlPort, `CREATE TABLE ${name} WITH (KAFKA_TOPIC = '${topicOf(name)}');`));
+  }
+
+  get logDirectory(): string {
+    return this.#parts.setup.logDirectory;
   }
 
   get sqlPid(): number | undefined {
@@ -95,27 +127,51 @@ export class Pipeline {
     this.#sql = undefined;
   }
 
-  /** 0.10 has neither stored tables nor compression. */
-  async createViews(views: ReadonlyMap<string, string>, release: ReleaseName): Promise<void> {
-    const isCurrent = release === "samsa";
-    const stored = isCurrent ? tableNames.map((name) => `ALTER TABLE ${name} SET (STORED = true);`) : [];
-    const compression = isCurrent ? ", COMPRESSION = 'lz4'" : "";
-    const created = Array.from(
-      views,
-      ([name, query]) => `CREATE MATERIALIZED VIEW ${name} WITH (KAFKA_TOPIC = '${name}'${compression}) AS ${query};`,
-    );
-    for (const ksql of [...stored, ...created]) await execute(this.sqlPort, ksql);
-    this.#views = [...views.keys()];
+  async storeTables(indexStatements: readonly string[]): Promise<void> {
+    const { tables } = this.#parts;
+    const stored = tables.map((name) => `ALTER TABLE ${name} SET (STORED = true);`);
+    for (const ksql of [...stored, ...indexStatements]) await execute(this.sqlPort, ksql);
+    this.#results = tables;
   }
 
-  /** Resolves when the views have all changes so far. */
+  async createViews(views: ReadonlyMap<string, string>): Promise<void> {
+    for (const [name, query] of views)
+      await execute(
+        this.sqlPort,
+        `CREATE MATERIALIZED VIEW ${name} WITH (KAFKA_TOPIC = '${name}', COMPRESSION = 'lz4') AS ${query};`,
+      );
+    if (views.size > 0) this.#results = [...views.keys()];
+  }
+
+  /** Waits for the work that follows the last change, such as a checkpoint. */
+  async settle(): Promise<void> {
+    await sleep(settleMs);
+  }
+
+  /** Those that the node has answered so far. */
+  async countRequests(): Promise<number> {
+    const metrics = await (await fetch(`http://127.0.0.1:${this.#parts.metricsPort}/metrics`)).text();
+    const counts = [...metrics.matchAll(/^kafka_network_requestmetrics_requests_total\{.*\} (\S+)$/gm)];
+    assert(counts.length > 0, "The node reports no requests.");
+    return counts.reduce((sum, [, count]) => sum + Number(count), 0);
+  }
+
+  /** Runs `work`. If profiles are wanted, it records one for each server that is running. */
+  profile<Result>(title: string, work: () => Promise<Result>): Promise<Result> {
+    const pids = new Map([["node", this.nodePid]]);
+    for (const [index, pid] of childrenOf(this.nodePid).entries()) pids.set(`connect${index || ""}`, pid);
+    if (this.sqlPid !== undefined) pids.set("sql", this.sqlPid);
+    return this.#profiles?.record(`${this.#parts.release.name}-${title}`, pids, work) ?? work();
+  }
+
+  /** Resolves when the stored tables and the views have all changes so far. */
   async catchUp(): Promise<void> {
     await this.database.unsafe(`INSERT INTO marks VALUES (${++this.#mark})`);
     await retry(
-      async () => assert.equal((await readRows(this.#kafka, topicOf("marks"))).length, this.#mark + 1),
+      async () => assert.equal((await readRows(this.kafka, topicOf("marks"))).length, this.#mark + 1),
       processMsMax,
     );
-    await Promise.all(this.#views.map((view) => retry(() => this.#readFresh(view), catchUpMsMax)));
+    await Promise.all(this.#results.map((view) => retry(() => this.#readFresh(view), catchUpMsMax)));
   }
 
   /** A timeout comes after the status 200, as the last line. */
@@ -127,7 +183,7 @@ export class Pipeline {
   /** Rejects if the topic of a view has other rows than PostgreSQL's result. */
   async check(views: ReadonlyMap<string, string>): Promise<void> {
     for (const [name, query] of views) {
-      const actual = digestOf(await readRows(this.#kafka, name));
+      const actual = digestOf(await readRows(this.kafka, name));
       const expected = digestOf(
         (await this.database.unsafe(`SELECT to_json(v) AS row FROM (${query}) v`)).map(({ row }) => row),
       );
@@ -136,8 +192,8 @@ export class Pipeline {
   }
 
   async #countRecords(): Promise<number> {
-    const deadline = new Deadline(this.#kafka.cluster.world.clock, processMsMax);
-    const ends = await fetchAvailableEnds(this.#kafka.cluster, tableNames.map(topicOf), {
+    const deadline = new Deadline(this.kafka.cluster.world.clock, processMsMax);
+    const ends = await fetchAvailableEnds(this.kafka.cluster, this.#parts.tables.map(topicOf), {
       isReadCommitted: true,
       deadline,
     });
@@ -145,11 +201,11 @@ export class Pipeline {
   }
 
   #run(args: readonly string[]): Daemon {
-    const { stack, entry } = this.#parts;
-    const command = ["--import", join(import.meta.dirname, "count-syncs.mjs"), entry, ...args];
+    const { stack, release } = this.#parts;
+    const command = ["--import", join(import.meta.dirname, "count-syncs.mjs"), release.entry, ...args];
     const daemon = startDaemon(process.execPath, command, {
       cwd: this.directory,
-      env: { SAMSA_BENCH_SYNCS: this.syncsFile },
+      env: { SAMSA_BENCH_SYNCS: this.syncsFile, ...this.#profiles?.env },
     });
     return stack.adopt(daemon, async () => void (await daemon.end("SIGKILL")));
   }

@@ -7,8 +7,10 @@ type TableName = (typeof tableNames)[number];
 const stride = 7919;
 const idOf = (table: TableName, number: number | string): string => `md5('${table}' || (${number}))::uuid`;
 
-/** A number means that many views of three shapes, which have different filters. */
-export type ViewSet = number | "different";
+export const branchCount = 100;
+
+/** A number means that many views of three shapes, which have different filters. `live` has live queries instead. */
+export type ViewSet = number | "different" | "live";
 
 const differentQueries = [
   "SELECT o.id, o.status, c.name FROM orders o JOIN customers c ON c.id = o.customer_id",
@@ -28,6 +30,7 @@ const differentQueries = [
 
 /** Returns the queries by the name of their view. */
 export function shopViews(set: ViewSet): Map<string, string> {
+  if (set === "live") return new Map();
   const queries = set === "different" ? differentQueries : similarQueries(set);
   return new Map(queries.map((query, index) => [`view${index}`, query]));
 }
@@ -54,13 +57,12 @@ export class Shop {
     this.#counts = { customers: 6 * percent, products: percent, orders: 31 * percent, items: 62 * percent };
   }
 
-  /** With the first rows. No view reads `marks`, which shows how far the connector is. */
+  /** With the first rows. */
   get schema(): string {
     return `CREATE TABLE customers (id uuid PRIMARY KEY, name text, country text);
       CREATE TABLE products (id uuid PRIMARY KEY, name text, category int);
       CREATE TABLE orders (id uuid PRIMARY KEY, customer_id uuid, shop int, status text, created_at timestamptz);
       CREATE TABLE items (id uuid PRIMARY KEY, order_id uuid, product_id uuid, cents int);
-      CREATE TABLE marks (id int PRIMARY KEY); INSERT INTO marks VALUES (0);
       ${tableNames.map((table) => this.#insert(table, 0, this.#counts[table] - 1)).join(";")}`;
   }
 
@@ -80,7 +82,7 @@ export class Shop {
     const columns = {
       customers: "'Customer ' || n, 'Country ' || n % 40",
       products: "'Product ' || n, n % 50",
-      orders: `${some("customers")}, n % 100, 'new', now()`,
+      orders: `${some("customers")}, n % ${branchCount}, 'new', now()`,
       items: `${idOf("orders", "n / 2")}, ${some("products")}, 100 + n % 9900`,
     };
     return `INSERT INTO ${table} SELECT ${idOf(table, "n")}, ${columns[table]} FROM generate_series(${first}::bigint, ${last}) n`;
