@@ -54,6 +54,14 @@ export class Delivery implements Promise<SentRecord> {
   }
 
   /**
+   * The result without a promise; undefined if it must be awaited.
+   * @internal
+   */
+  get acknowledged(): SentRecord | undefined {
+    return this.#failure === undefined ? this.#batch?.acknowledged(this.#index) : undefined;
+  }
+
+  /**
    * The record was added to a batch.
    * @internal
    */

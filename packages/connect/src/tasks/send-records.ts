@@ -1,5 +1,5 @@
 /** Sends any number of records in a transaction, within the producer's memory. */
-import type { RecordToSend, Transaction } from "@samsa/client";
+import type { Delivery, RecordToSend, Transaction } from "@samsa/client";
 
 type Bytes = Uint8Array | null;
 
@@ -31,13 +31,14 @@ export async function sendRecords(
   records: readonly RoutedRecord[],
 ): Promise<readonly StoredPosition[]> {
   const stored: StoredPosition[] = [];
-  let deliveries: Promise<StoredPosition>[] = [];
+  let deliveries: Delivery[] = [];
   let bytes = 0;
   for (const [index, { topic, record }] of records.entries()) {
     deliveries.push(transaction.send(topic, record));
     bytes += recordSizeInBytes(record) + overheadBytes;
     if (bytes < unacknowledgedBytesMax && index < records.length - 1) continue;
-    for (const each of await Promise.all(deliveries)) stored.push(each);
+    // Only the first record of a batch needs a promise. A failure of a later one fails the transaction, too.
+    for (const each of deliveries) stored.push(each.acknowledged ?? (await each));
     deliveries = [];
     bytes = 0;
   }

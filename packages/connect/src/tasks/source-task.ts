@@ -551,10 +551,13 @@ class SourceTask {
       const changed = this.#options.interceptor.transformed(given, transform(given, this.#reportTransform));
       if (changed === undefined) return undefined;
       stage = "KEY_CONVERTER";
-      const key = await converters.key.toBytes(changed.topic, changed.key);
+      // Most converters return at once, and each `await` costs as much as a small key.
+      let key = converters.key.toBytes(changed.topic, changed.key);
+      if (isPending(key)) key = await key;
       this.#options.interceptor.keyConverted(given, changed, key);
       stage = "VALUE_CONVERTER";
-      const value = await converters.value.toBytes(changed.topic, changed.value);
+      let value = converters.value.toBytes(changed.topic, changed.value);
+      if (isPending(value)) value = await value;
       stage = "HEADER_CONVERTER";
       const headers: { key: string; value: Bytes }[] = [];
       for (const header of changed.headers)
@@ -570,23 +573,23 @@ class SourceTask {
         );
       const isFirstPartition = record.isOrdered === true && (changed.key.value ?? null) === null;
       const { partition = isFirstPartition ? 0 : undefined, timestampMs } = changed;
-      return {
-        topic: changed.topic,
-        given,
-        record: {
-          key,
-          value,
-          headers,
-          ...(partition === undefined ? {} : { partition }),
-          ...(timestampMs === undefined ? {} : { timestamp: timestampMs }),
-        },
+      const outgoing: { -readonly [Name in keyof RoutedRecord["record"]]: RoutedRecord["record"][Name] } = {
+        key,
+        value,
+        headers,
       };
+      if (partition !== undefined) outgoing.partition = partition;
+      if (timestampMs !== undefined) outgoing.timestamp = timestampMs;
+      return { topic: changed.topic, given, record: outgoing };
     } catch (error) {
       const letter = this.#refuse(given, stage, error);
       return letter && { ...letter, given: undefined };
     }
   }
 }
+
+const isPending = (bytes: Bytes | Promise<Buffer | null>): bytes is Promise<Buffer | null> =>
+  bytes !== null && !ArrayBuffer.isView(bytes);
 
 function tooLarge({ topic, record }: RoutedRecord): Error {
   const size = recordSizeInBytes(record);

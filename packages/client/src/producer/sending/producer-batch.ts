@@ -48,7 +48,12 @@ interface Part {
   readonly batch: ProducerBatch;
 }
 
-type Outcome = { readonly baseOffset: number; readonly logAppendTimeMs: number } | UnhandledFailure;
+interface Stored {
+  readonly baseOffset: number;
+  readonly logAppendTimeMs: number;
+}
+
+type Outcome = Stored | UnhandledFailure;
 
 /** The producer's id, epoch and sequence number when the batch was first sent. */
 export interface BatchIdentity {
@@ -192,6 +197,13 @@ export class ProducerBatch {
     }
   }
 
+  /** Undefined unless this batch has stored the record. */
+  acknowledged(index: number): SentRecord | undefined {
+    const outcome = this.#outcome;
+    if (outcome === undefined || "error" in outcome || index < this.countExpired) return undefined;
+    return this.#sent(outcome, index);
+  }
+
   whenOver(over: () => void): void {
     const last = this.#parts.at(-1);
     if (last !== undefined) last.batch.whenOver(over);
@@ -231,11 +243,11 @@ export class ProducerBatch {
   }
 
   #settleWaiter(outcome: Outcome, index: number, waiter: BatchWaiter): void {
-    if ("error" in outcome) {
-      waiter.reject(outcome.error);
-      return;
-    }
-    const { baseOffset, logAppendTimeMs } = outcome;
+    if ("error" in outcome) waiter.reject(outcome.error);
+    else waiter.resolve(this.#sent(outcome, index));
+  }
+
+  #sent({ baseOffset, logAppendTimeMs }: Stored, index: number): SentRecord {
     const sent = {
       topic: this.topic,
       partition: this.partition,
@@ -243,6 +255,6 @@ export class ProducerBatch {
       timestamp: logAppendTimeMs < 0 ? (this.#timestamps[index] ?? -1) : logAppendTimeMs,
     };
     const { settings, logStartOffset } = this;
-    waiter.resolve(settings === undefined ? sent : Object.assign(sent, { logAppendTimeMs, logStartOffset }));
+    return settings === undefined ? sent : Object.assign(sent, { logAppendTimeMs, logStartOffset });
   }
 }
