@@ -1,11 +1,12 @@
 /** JSON, with the schema in each record or without schemas. */
 import { BoundedMap } from "@samsa/env";
 import { isPlainObject, parseLosslessJson, printJson } from "@samsa/values";
-import type { Data } from "../connector/index.ts";
+import type { Data, Schema } from "../connector/index.ts";
 import { memoize } from "../connector/memoize.ts";
 import { type Converter, defineConverterPlugin } from "./converter.ts";
 import { connectSchemaFromJson, createJsonDecoder, isConnectSchema, schemaToJsonText } from "./json-schemas.ts";
-import { type DecimalFormat, toJsonValue } from "./json-values.ts";
+import { createJsonPrinter, type JsonPrinter } from "./json-text.ts";
+import type { DecimalFormat } from "./json-values.ts";
 import { createConversionLossCheck } from "./registry/read-losses.ts";
 import { connectSchemaToRegistryType } from "./registry/registry-types.ts";
 
@@ -29,18 +30,25 @@ export class JsonConverter implements Converter {
   readonly #options: JsonConverterOptions;
   readonly #readers = new BoundedMap<string, Reader>(schemasMax);
   readonly #fixed: Reader | undefined;
+  readonly #printers = new WeakMap<Schema, JsonPrinter>();
+  readonly #printWithoutSchema: JsonPrinter;
 
   constructor(options: JsonConverterOptions) {
     const { hasSchemas, decimals, schemaContent } = options;
     this.structs = { hasSchema: hasSchemas === true, decimals: decimals === "BASE64" ? "bytes" : "number" };
     this.#options = options;
+    this.#printWithoutSchema = createJsonPrinter(undefined, options);
     this.#fixed = schemaContent ? this.#readerOf(parseLosslessJson(schemaContent)) : undefined;
   }
 
   toBytes(_: string, { schema, value }: Data): Buffer | null {
-    const { hasSchemas, decimals, replacesNull } = this.#options;
+    const { hasSchemas } = this.#options;
     if (value === null && (schema === undefined || hasSchemas !== true)) return null;
-    const payload = JSON.stringify(toJsonValue(schema, value, decimals, replacesNull) ?? null);
+    const print =
+      schema === undefined
+        ? this.#printWithoutSchema
+        : memoize(this.#printers, schema, () => createJsonPrinter(schema, this.#options));
+    const payload = print(value) ?? "null";
     if (hasSchemas !== true) return Buffer.from(payload);
     return Buffer.from(`{"schema":${schema === undefined ? "null" : schemaToJsonText(schema)},"payload":${payload}}`);
   }

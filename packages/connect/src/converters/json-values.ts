@@ -30,7 +30,7 @@ export type DecimalFormat = "BASE64" | "NUMERIC";
 
 const depthMax = 100;
 
-interface WritingRules {
+export interface JsonWritingRules {
   readonly decimals: DecimalFormat;
   readonly replacesNull: boolean;
 }
@@ -53,7 +53,7 @@ export function toJsonValue(
 ): unknown {
   if (schema === undefined) return withoutSchema(value);
   const compiled = encoders[decimals][replacesNull ? 1 : 0];
-  return memoize(compiled, schema, () => encoderOf(schema, { decimals, replacesNull }))(value);
+  return memoize(compiled, schema, () => createJsonEncoder(schema, { decimals, replacesNull }))(value);
 }
 
 /** JSON has no NaN and Infinity. Kafka Connect writes them as strings, too. */
@@ -82,7 +82,7 @@ function withoutSchema(given: unknown, depth = 0): unknown {
   return isMap(value) ? Array.from(value, inner) : value;
 }
 
-function encoderOf(schema: Schema | undefined, rules: WritingRules): ValueMapper {
+export function createJsonEncoder(schema: Schema | undefined, rules: JsonWritingRules): ValueMapper {
   if (schema === undefined) return (value) => withoutSchema(value);
   const change = presentEncoderOf(schema, rules);
   const defaultValue = schema.default ?? null;
@@ -96,7 +96,7 @@ function encoderOf(schema: Schema | undefined, rules: WritingRules): ValueMapper
   };
 }
 
-function presentEncoderOf(schema: Schema, rules: WritingRules): ValueMapper {
+function presentEncoderOf(schema: Schema, rules: JsonWritingRules): ValueMapper {
   if (schema.name === logicalTypeNames.decimal) {
     const scale = decimalScaleOf(schema);
     return rules.decimals === "NUMERIC"
@@ -110,12 +110,12 @@ function presentEncoderOf(schema: Schema, rules: WritingRules): ValueMapper {
       return (value) =>
         withoutSchema(typeof value === "number" && Math.fround(value) === value ? shortestFloat32(value) : value);
     case "array":
-      return listMapper(encoderOf(schema.items, rules));
+      return listMapper(createJsonEncoder(schema.items, rules));
     case "map":
       return mapEncoderOf(schema, rules);
     case "struct":
       return structMapper(
-        (schema.fields ?? []).map((field) => ({ from: field.field, change: encoderOf(field, rules) })),
+        (schema.fields ?? []).map((field) => ({ from: field.field, change: createJsonEncoder(field, rules) })),
       );
     default: {
       const ofObject = dateValueMapper(schema);
@@ -135,11 +135,11 @@ function encodeBytes(value: unknown): unknown {
 }
 
 /** In an object, a key that is not a string is its text, or its JSON if it is a struct or a list. */
-function mapEncoderOf({ keys = { type: "string" }, values }: Schema, rules: WritingRules): ValueMapper {
-  const change = encoderOf(values, rules);
+function mapEncoderOf({ keys = { type: "string" }, values }: Schema, rules: JsonWritingRules): ValueMapper {
+  const change = createJsonEncoder(values, rules);
   if (keys.type === "string")
     return (value) => Object.fromEntries(namedEntriesOf(value).map(([name, each]) => [name, change(each)]));
-  const encodeKey = encoderOf(keys, rules);
+  const encodeKey = createJsonEncoder(keys, rules);
   const keyOf = (key: unknown): unknown => {
     if (typeof key !== "string" || keys.name === logicalTypeNames.decimal) return encodeKey(key);
     return keys.type === "bytes" ? key : withoutSchema(parseLosslessJson(key));

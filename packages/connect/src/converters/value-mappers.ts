@@ -23,7 +23,7 @@ export function throwConversionError(value: unknown, reason: string): never {
   throw new ConversionError(new UnconvertibleValue(value, reason));
 }
 
-const within = (error: unknown, step: string | number): unknown =>
+export const errorWithin = (error: unknown, step: string | number): unknown =>
   error instanceof ConversionError ? new ConversionError(error.misfit.within(step)) : error;
 
 export function listMapper(change: ValueMapper): ValueMapper {
@@ -33,7 +33,7 @@ export function listMapper(change: ValueMapper): ValueMapper {
     try {
       for (const item of value) items.push(change(item));
     } catch (error) {
-      throw within(error, items.length);
+      throw errorWithin(error, items.length);
     }
     return items;
   };
@@ -70,7 +70,7 @@ export function structMapper(fields: readonly FieldMapper[]): ValueMapper {
         const found = isInherited ? getOwnField(given, from) : given[from];
         setOwnField(changed, to, change(alias === undefined ? found : (found ?? getOwnField(given, alias) ?? found)));
       } catch (error) {
-        throw within(error, from);
+        throw errorWithin(error, from);
       }
     }
     return changed;
