@@ -60,7 +60,7 @@ export async function openPostgresTables(
     })) {
       hasEnded ||= entries.at(-1)?.type === "end";
       yield entries.flatMap((each) =>
-        each.type === "row" ? records.ofSnapshot(each.shape, each.tuple, each.origin) : [],
+        each.type === "rows" ? records.ofSnapshot(each.shape, each.tuples, each.origin) : [],
       );
     }
     if (!hasEnded) throw new Error("The table was altered or dropped meanwhile, or row-level security hides its rows.");

@@ -3,7 +3,7 @@
 import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import { placeholderPredicate } from "@samsa/values";
 import type { SourceRecord } from "../../../connector/index.ts";
-import { estimateValueBytes } from "../../../connector/values/value-bytes.ts";
+import { estimateValueBytes, type FlatStruct, shareStruct } from "../../../connector/values/value-bytes.ts";
 import { type snapshotFieldValues, storedPlaceholderDifference } from "../../debezium/envelope-schema.ts";
 import type { MysqlServerFlavor } from "../settings.ts";
 import type { MysqlTableMapping } from "./table-mapping.ts";
@@ -44,6 +44,10 @@ export class MysqlRecordBuilder {
   #bytes = 0;
   /** The keys that have changed since the running snapshot of a table began. */
   #changed: (Pick<MysqlTableMapping, "database" | "table"> & { readonly keys: Set<string> }) | undefined;
+  /** The rows of a snapshot have the same `source`. */
+  #snapshot:
+    | { readonly shape: MysqlTableMapping; readonly origin: ChangeOrigin; readonly source: FlatStruct }
+    | undefined;
 
   constructor(settings: MysqlRecordSettings, nowMs: () => number) {
     this.#settings = settings;
@@ -126,9 +130,27 @@ export class MysqlRecordBuilder {
     origin: ChangeOrigin,
   ): SourceRecord {
     const nowMs = this.#nowMs();
+    const source = origin.snapshot === "false" ? this.#source(shape, origin) : this.#snapshotSource(shape, origin);
+    const nowNs = BigInt(nowMs) * 1_000_000n;
+    const value = { before, after, source, transaction: null, op, ts_ms: nowMs, ts_us: nowMs * 1000, ts_ns: nowNs };
+    return {
+      topic: shape.topic,
+      key: shape.keySchema && keyOf(shape, after ?? before ?? {}),
+      isOrdered: shape.keySchema === undefined,
+      value: { schema: shape.envelope, value },
+    };
+  }
+
+  #snapshotSource(shape: MysqlTableMapping, origin: ChangeOrigin): FlatStruct {
+    if (this.#snapshot?.origin !== origin || this.#snapshot.shape !== shape)
+      this.#snapshot = { shape, origin, source: shareStruct(this.#source(shape, origin)) };
+    return this.#snapshot.source;
+  }
+
+  #source(shape: MysqlTableMapping, origin: ChangeOrigin): FlatStruct {
     const { version, flavor, prefix } = this.#settings;
     const { timestampMs } = origin;
-    const source: Record<string, unknown> = {
+    const source: Record<string, FlatStruct[string]> = {
       version,
       connector: flavor,
       name: prefix,
@@ -148,14 +170,7 @@ export class MysqlRecordBuilder {
       query: null,
     };
     if (shape.columnTypes !== undefined) source.columns = shape.columnTypes;
-    const nowNs = BigInt(nowMs) * 1_000_000n;
-    const value = { before, after, source, transaction: null, op, ts_ms: nowMs, ts_us: nowMs * 1000, ts_ns: nowNs };
-    return {
-      topic: shape.topic,
-      key: shape.keySchema && keyOf(shape, after ?? before ?? {}),
-      isOrdered: shape.keySchema === undefined,
-      value: { schema: shape.envelope, value },
-    };
+    return source;
   }
 }
 

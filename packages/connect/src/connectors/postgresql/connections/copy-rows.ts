@@ -18,10 +18,12 @@ export class CopyRowParser {
   *take(chunk: Buffer): Generator<{ readonly row: CopyTextRow; readonly sizeInBytes: number }> {
     let from = 0;
     for (let end = chunk.indexOf(newline); end >= 0; end = chunk.indexOf(newline, from)) {
-      const last = chunk.subarray(from, end);
-      const line = this.#parts.length === 0 ? last : Buffer.concat([...this.#parts.splice(0), last]);
+      const joined =
+        this.#parts.length === 0 ? undefined : Buffer.concat([...this.#parts.splice(0), chunk.subarray(from, end)]);
+      const line = joined?.toString() ?? chunk.toString("utf8", from, end);
+      const fields = line.split("\t");
+      yield { row: line.includes("\\") ? fields.map(valueIn) : fields, sizeInBytes: joined?.length ?? end - from };
       from = end + 1;
-      yield { row: line.toString("utf8").split("\t").map(valueIn), sizeInBytes: line.length };
     }
     if (from < chunk.length) this.#parts.push(chunk.subarray(from));
   }

@@ -88,7 +88,9 @@ export class PostgresTransaction implements PipelinedQueries, Disposable {
     const parser = new CopyRowParser();
     let rows: CopyTextRow[] = [];
     let bytes = 0;
-    for await (const chunk of rejectEachIfSilent(stream as unknown as AsyncIterable<Buffer>, probe)) {
+    for await (const first of rejectEachIfSilent(stream as unknown as AsyncIterable<Buffer>, probe)) {
+      // Each row is a chunk of its own, and a wait for one needs a timer.
+      const chunk = stream.readableLength > 0 ? Buffer.concat([first, stream.read(stream.readableLength)]) : first;
       for (const { row, sizeInBytes } of parser.take(chunk)) {
         rows.push(row);
         bytes += sizeInBytes;

@@ -417,11 +417,11 @@ function recordsOf(
   }
   if (entry.type === "truncate")
     return loading.takeTruncate(entry.shape) ? [records.ofTruncate(entry.shape, entry.origin)] : [];
-  const { shape, tuple, origin, order } = entry;
+  const { shape, tuples, origin, order } = entry;
   if (order.length > 0)
     loading.advance(
       shape,
-      order.map((index) => tuple[index] ?? ""),
+      order.map((index) => tuples.at(-1)?.[index] ?? ""),
     );
-  return loading.isOutdated(shape, tuple) ? [] : [records.ofSnapshot(shape, tuple, origin)];
+  return records.ofSnapshot(shape, loading.withoutOutdated(shape, tuples), origin);
 }

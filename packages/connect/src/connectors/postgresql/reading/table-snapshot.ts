@@ -24,9 +24,10 @@ const goneCodes: ReadonlySet<unknown> = new Set(["42P01", "3F000"]);
 export type SnapshotEntry =
   | { readonly type: "truncate"; readonly shape: PostgresTableMapping; readonly origin: ChangeOrigin }
   | {
-      readonly type: "row";
+      readonly type: "rows";
       readonly shape: PostgresTableMapping;
-      readonly tuple: PgoutputTuple;
+      /** At least one. */
+      readonly tuples: readonly PgoutputTuple[];
       /** The indexes of the columns by which the rows are sorted. */
       readonly order: readonly number[];
       readonly origin: ChangeOrigin;
@@ -38,7 +39,7 @@ export type SnapshotEntry =
       readonly origin: ChangeOrigin;
     };
 
-type Row = Extract<SnapshotEntry, { type: "row" }>;
+type Rows = Extract<SnapshotEntry, { type: "rows" }>;
 
 export interface SnapshotContext {
   /** Sees the current state of the database. */
@@ -86,7 +87,7 @@ export class TableSnapshot {
    * is the last one, since Debezium marks it.
    */
   async *read(tables: readonly DiscoveredTable[], reading: SnapshotContext): AsyncGenerator<readonly SnapshotEntry[]> {
-    let held: Row | undefined;
+    let held: Rows | undefined;
     let behindHeld: SnapshotEntry[] = [];
     let isFirst = true;
     const release = (mark: ChangeOrigin["snapshot"]): SnapshotEntry[] => {
@@ -106,13 +107,16 @@ export class TableSnapshot {
         }
         let isFirstOfTable = true;
         const order = reading.lastKeyOf === undefined ? [] : await this.#primaryKeyOf(shape);
-        for await (const tuples of await this.#rowsOf(table, shape, order, reading)) {
+        for await (const batch of await this.#rowsOf(table, shape, order, reading)) {
           const entries: SnapshotEntry[] = [];
-          for (const tuple of tuples) {
+          // The first and the last row can get a mark of their own.
+          const second = isFirstOfTable && batch.length > 1 ? 1 : 0;
+          for (const tuples of [batch.slice(0, second), batch.slice(second, -1), batch.slice(-1)]) {
+            if (tuples.length === 0) continue;
             for (const entry of release(isFirstOfTable ? "last_in_data_collection" : (held?.origin.snapshot ?? "true")))
               entries.push(entry);
             const snapshot = isFirstOfTable ? "first_in_data_collection" : "true";
-            held = { type: "row", shape, tuple, order, origin: { ...this.#origin, snapshot } };
+            held = { type: "rows", shape, tuples, order, origin: { ...this.#origin, snapshot } };
             isFirstOfTable = false;
           }
           yield entries;

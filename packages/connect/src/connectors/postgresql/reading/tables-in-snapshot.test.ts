@@ -26,25 +26,28 @@ function restarted({ isRequested = false } = {}): TablesInSnapshot {
   return loading;
 }
 
+const isOutdated = (loading: TablesInSnapshot, shape: PostgresTableMapping, tuple: (string | null)[]): boolean =>
+  loading.withoutOutdated(shape, [tuple]).length === 0;
+
 test("a restarted PostgreSQL snapshot skips the rows for which a newer change has already been emitted", () => {
   const loading = restarted();
   assert.deepEqual(
     loading.admit({ shape: keyed, change, transactionId: 99 }, records, () => truncate),
     records,
   );
-  assert.equal(loading.isOutdated(keyed, ["7"]), false);
+  assert.equal(isOutdated(loading, keyed, ["7"]), false);
   assert.deepEqual(
     loading.admit({ shape: keyed, change, transactionId: 100 }, records, () => truncate),
     records,
   );
-  assert.deepEqual([loading.isOutdated(keyed, ["7"]), loading.isOutdated(keyed, ["8"])], [true, false]);
+  assert.deepEqual([isOutdated(loading, keyed, ["7"]), isOutdated(loading, keyed, ["8"])], [true, false]);
 });
 
 test("a change of a PostgreSQL row with the text null does not outdate a row with NULL", () => {
   const loading = restarted();
   const shape = { ...keyed, identity: [], columns: [{ name: "k" }] } as unknown as PostgresTableMapping;
   loading.admit({ shape, change: { ...change, before: ["null"] }, transactionId: 100 }, records, () => truncate);
-  assert.deepEqual([loading.isOutdated(shape, ["null"]), loading.isOutdated(shape, [null])], [true, false]);
+  assert.deepEqual([isOutdated(loading, shape, ["null"]), isOutdated(loading, shape, [null])], [true, false]);
 });
 
 test("a change outdates a PostgreSQL row also if its partition has another replica identity than the table", () => {
@@ -55,7 +58,7 @@ test("a change outdates a PostgreSQL row also if its partition has another repli
   ] as const) {
     const loading = restarted();
     loading.admit({ shape: partition, change: { ...change, before }, transactionId: 100 }, records, () => truncate);
-    assert.deepEqual([loading.isOutdated(table, ["7", "a"]), loading.isOutdated(table, ["8", "a"])], [true, false]);
+    assert.deepEqual([isOutdated(loading, table, ["7", "a"]), isOutdated(loading, table, ["8", "a"])], [true, false]);
   }
 });
 
@@ -68,7 +71,7 @@ test("a change does not outdate another PostgreSQL row that shares its deferrabl
     const shape = { ...keyed, columns, identity: [isInIdentityIndex ? 1 : 0] } as unknown as PostgresTableMapping;
     const loading = restarted();
     loading.admit({ shape, change: { ...change, before: ["7", "a"] }, transactionId: 100 }, records, () => truncate);
-    assert.deepEqual([loading.isOutdated(shape, ["7", "a"]), loading.isOutdated(shape, ["7", "b"])], [true, false]);
+    assert.deepEqual([isOutdated(loading, shape, ["7", "a"]), isOutdated(loading, shape, ["7", "b"])], [true, false]);
   }
 });
 
@@ -91,7 +94,7 @@ test("a PostgreSQL snapshot writes one truncate record before the first row or c
     [99, 100, 101].map((id) => admit(changed, id)),
     [records, [truncate, ...records], records],
   );
-  assert.deepEqual([changed.takeTruncate(keyed), changed.isOutdated(keyed, ["7"])], [false, true]);
+  assert.deepEqual([changed.takeTruncate(keyed), isOutdated(changed, keyed, ["7"])], [false, true]);
   const read = restarted({ isRequested: true });
   assert.deepEqual([read.takeTruncate(keyed), admit(read, 100)], [true, records]);
 });

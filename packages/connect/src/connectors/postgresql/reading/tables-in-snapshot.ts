@@ -257,11 +257,14 @@ export class TablesInSnapshot {
     return attempt.beginsWithTruncate && this.takeTruncate(shape) ? [truncateRecord(), ...records] : records;
   }
 
-  /** Whether a newer state of the snapshot's row is written already. */
-  isOutdated(shape: PostgresTableMapping, tuple: PgoutputTuple): boolean {
+  /** Leaves out the snapshot's rows of which a newer state is written already. */
+  withoutOutdated(shape: PostgresTableMapping, tuples: readonly PgoutputTuple[]): readonly PgoutputTuple[] {
     const attempt = this.#tables.get(formatTableName(shape))?.attempt;
-    if (attempt === undefined || attempt.isTruncated) return true;
-    return attempt.changedKeys.size > 0 && identitiesOf(shape, tuple).some((each) => attempt.changedKeys.has(each));
+    if (attempt === undefined || attempt.isTruncated) return [];
+    const { changedKeys } = attempt;
+    if (changedKeys.size === 0) return tuples;
+    const identities = identitiesOf(shape);
+    return tuples.filter((tuple) => !identities.some((identityOf) => changedKeys.has(identityOf(tuple))));
   }
 
   /** Resolves when there is room to remember more changes. */
@@ -285,7 +288,8 @@ export class TablesInSnapshot {
 function noteChange(attempt: Attempt, shape: PostgresTableMapping, change: TableRowChange["change"]): void {
   if (change.type === "truncate") attempt.isTruncated = true;
   const tuples = ["before" in change ? change.before : undefined, "after" in change ? change.after : undefined];
-  for (const key of tuples.flatMap((tuple) => (tuple === undefined ? [] : identitiesOf(shape, tuple)))) {
+  const identities = identitiesOf(shape);
+  for (const key of tuples.flatMap((tuple) => (tuple ? identities.map((identityOf) => identityOf(tuple)) : []))) {
     if (!attempt.changedKeys.has(key)) attempt.bytes += entryBytes + key.length;
     attempt.changedKeys.add(key);
   }
@@ -296,19 +300,19 @@ function noteChange(attempt: Attempt, shape: PostgresTableMapping, change: Table
  * A deferrable primary key does not identify a row, because two rows can share it within a transaction.
  * A table with `message.key.columns` may have no unique columns. Its changes have whole rows then.
  */
-function identitiesOf({ identity, columns }: PostgresTableMapping, tuple: PgoutputTuple): string[] {
-  const textOf = (isPart: (column: MappedColumn, index: number) => boolean): string =>
+function identitiesOf({ identity, columns }: PostgresTableMapping): ((tuple: PgoutputTuple) => string)[] {
+  const partsOf = (isPart: (column: MappedColumn, index: number) => boolean) =>
     columns
       .flatMap((column, index) =>
-        isPart(column, index) ? [`${column.current?.position ?? column.name}=${JSON.stringify(tuple[index])}`] : [],
+        isPart(column, index) ? [{ index, label: `,${column.current?.position ?? column.name}=` }] : [],
       )
-      .toSorted()
-      .join();
-  if (identity.length === 0) return [textOf(({ current }) => !current?.isGenerated)];
+      .toSorted((a, b) => (a.label < b.label ? -1 : 1));
+  const textOf = (parts: ReturnType<typeof partsOf>) => (tuple: PgoutputTuple) =>
+    parts.reduce((text, { index, label }) => text + label + JSON.stringify(tuple[index]), "");
+  if (identity.length === 0) return [textOf(partsOf(({ current }) => !current?.isGenerated))];
   const isDeferrable = identity.every((index) => columns[index]?.current?.isInDeferrableKey);
-  const texts = [
-    textOf(({ isKey }, index) => identity.includes(index) || (isDeferrable && isKey)),
-    textOf(({ current }) => current?.isPrimaryKey === true && !current.isInDeferrableKey),
-  ];
-  return texts.filter((text) => text !== "");
+  const replica = partsOf(({ isKey }, index) => identity.includes(index) || (isDeferrable && isKey));
+  const primary = partsOf(({ current }) => current?.isPrimaryKey === true && !current.isInDeferrableKey);
+  const isSame = primary.length === replica.length && primary.every(({ index }, at) => index === replica[at]?.index);
+  return (isSame ? [replica] : [replica, primary]).filter((parts) => parts.length > 0).map(textOf);
 }

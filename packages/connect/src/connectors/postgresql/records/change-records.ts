@@ -4,6 +4,7 @@ import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import { defaultUnavailablePlaceholder, normalizeInteger, placeholderPredicate, setOwnField } from "@samsa/values";
 import type { Schema, SourceRecord } from "../../../connector/index.ts";
 import { logicalTypeNames } from "../../../connector/values/logical-names.ts";
+import { type FlatStruct, shareStruct } from "../../../connector/values/value-bytes.ts";
 import { type snapshotFieldValues, storedPlaceholderDifference } from "../../debezium/envelope-schema.ts";
 import { formatTableName } from "../catalog/table-catalog.ts";
 import type { PgoutputChange, PgoutputTuple } from "../pgoutput.ts";
@@ -37,6 +38,12 @@ export interface ChangeOrigin {
 type Row = Record<string, unknown>;
 type Operation = "r" | "c" | "u" | "d" | "t";
 
+interface EventMetadata {
+  readonly source: FlatStruct;
+  readonly nowMs: number;
+  readonly nowNs: bigint;
+}
+
 export class PostgresRecordBuilder {
   readonly #settings: PostgresRecordSettings;
   readonly #nowMs: () => number;
@@ -50,8 +57,10 @@ export class PostgresRecordBuilder {
     this.#isPlaceholder = placeholderPredicate(settings.placeholder);
   }
 
-  ofSnapshot(shape: PostgresTableMapping, tuple: PgoutputTuple, origin: ChangeOrigin): SourceRecord {
-    return this.#record(shape, "r", { before: null, after: this.#row(shape, tuple) }, origin);
+  ofSnapshot(shape: PostgresTableMapping, tuples: readonly PgoutputTuple[], origin: ChangeOrigin): SourceRecord[] {
+    const metadata = this.#metadata(shape, origin);
+    shareStruct(metadata.source);
+    return tuples.map((tuple) => this.#recordWith(shape, "r", null, this.#row(shape, tuple), metadata));
   }
 
   /** Sinks delete all rows that the topic had before. */
@@ -116,17 +125,22 @@ export class PostgresRecordBuilder {
     { before, after }: { readonly before: Row | null; readonly after: Row | null },
     origin: ChangeOrigin,
   ): SourceRecord {
+    return this.#recordWith(shape, op, before, after, this.#metadata(shape, origin));
+  }
+
+  #metadata(shape: PostgresTableMapping, origin: ChangeOrigin): EventMetadata {
     const nowMs = this.#nowMs();
-    const value = {
-      before,
-      after,
-      source: this.#source(shape, origin),
-      transaction: null,
-      op,
-      ts_ms: nowMs,
-      ts_us: nowMs * 1000,
-      ts_ns: BigInt(nowMs) * 1_000_000n,
-    };
+    return { source: this.#source(shape, origin), nowMs, nowNs: BigInt(nowMs) * 1_000_000n };
+  }
+
+  #recordWith(
+    shape: PostgresTableMapping,
+    op: Operation,
+    before: Row | null,
+    after: Row | null,
+    { source, nowMs, nowNs }: EventMetadata,
+  ): SourceRecord {
+    const value = { before, after, source, transaction: null, op, ts_ms: nowMs, ts_us: nowMs * 1000, ts_ns: nowNs };
     const isValid = !shape.columns.some(
       ({ name, isRequired, isInOldRow }) =>
         isRequired && (after?.[name] === null || (isInOldRow && before?.[name] === null)),
@@ -143,7 +157,7 @@ export class PostgresRecordBuilder {
   #source(
     shape: PostgresTableMapping,
     { snapshot, committedUs, transactionId, lsn, lastCommitLsn }: ChangeOrigin,
-  ): Row {
+  ): FlatStruct {
     const { version, prefix, database } = this.#settings;
     return {
       version,
