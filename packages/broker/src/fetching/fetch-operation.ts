@@ -17,6 +17,7 @@ import { missingPartitionErrorCode } from "../topics/missing-partition.ts";
 import type { DelayedFetch } from "./delayed-fetches.ts";
 import {
   type FetchedPartition,
+  fetchOffsetLimit,
   fetchResultWithoutRecords,
   missingPartitionResult,
   type ResolvedFetchPartition,
@@ -204,7 +205,11 @@ export class FetchOperation {
   /** The reader stores its position elsewhere, where no start after a power failure can correct it. */
   async #respondWhenSynced(results: readonly FetchedPartition[]): Promise<void> {
     const sent = results.flatMap(({ partition, parts }) => (parts.length > 0 && partition) || []);
-    await Promise.all(sent.map((each) => new Promise((done) => syncOnlyCopy(each, each.log.highWatermark, done))));
+    // An open transaction that the reader cannot see needs no sync yet.
+    const { isolation } = this.#reader;
+    await Promise.all(
+      sent.map((each) => new Promise((done) => syncOnlyCopy(each, fetchOffsetLimit(each, isolation), done))),
+    );
     if (this.#exchange.abandoned) this.#abort(results);
     else this.#respond(results);
   }

@@ -276,7 +276,7 @@ export class TopicFence {
       });
       const options = {
         deadline,
-        isDurable: false,
+        isDurable: true,
         purpose: "fenced records",
         onAttempt: () => void attempts++,
       } as const;

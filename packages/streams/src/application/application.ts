@@ -138,10 +138,11 @@ export class Application implements AsyncDisposable {
             : undefined,
         );
     const startOffsets = new StartOffsets(kafka, logger, topology, settings);
-    const createReader: TaskOpenerOptions["createReader"] = (onFailure) => {
+    const createReader: TaskOpenerOptions["createReader"] = (onFailure, options) => {
       const reader = kafka.partitionReader(
         { isolation: "read_committed", ...(settings.fetchWaitMsMax && { maxWaitMs: settings.fetchWaitMsMax }) },
         {
+          ...options,
           arrived: wake,
           compacted: settings.onCompacted,
           outOfRange: (input: ConsumedPartitionState, isRecreated = false): void =>

@@ -70,6 +70,7 @@ export class EpochLog {
   readonly #boundaries: SourceBoundaries;
   readonly #stableEnds: StableEnds;
   readonly #producer: Producer<string, string>;
+  readonly #commitsProducer: Producer<string, string>;
   /** The offset after the last record that was taken. */
   #nextOffset = 0;
   readonly #commitsTopic: string;
@@ -91,8 +92,11 @@ export class EpochLog {
     this.#tails = tails;
     this.#boundaries = boundaries;
     this.#stableEnds = new StableEnds(kafka.cluster);
-    this.#producer = kafka.producer({ lingerMs: 0 });
+    // After a power failure, the number of a lost epoch would be given again.
+    this.#producer = kafka.producer({ lingerMs: 0, durable: true });
+    this.#commitsProducer = kafka.producer({ lingerMs: 0 });
     this.tail = tails.follow(topic, {
+      isDurable: true,
       prepare: async () => {
         this.#nextOffset = 0;
         await ensureInternalTopic(kafka, topic, configs);
@@ -234,12 +238,12 @@ export class EpochLog {
       throw error;
     });
     await this.#marking;
-    await this.#producer.send(this.#commitsTopic, { partition: 0, value: JSON.stringify({ parts }) });
+    await this.#commitsProducer.send(this.#commitsTopic, { partition: 0, value: JSON.stringify({ parts }) });
   }
 
   /** An unsent epoch does not matter. */
   async close(): Promise<void> {
-    await this.#producer.close({ timeoutMs: 0 }).catch(() => {});
+    await Promise.allSettled([this.#producer, this.#commitsProducer].map((each) => each.close({ timeoutMs: 0 })));
   }
 
   async #startCommitLog(): Promise<void> {

@@ -1,5 +1,5 @@
 /**
- * Tails topics with one partition, all in the same fetches: the epochs, the list of commits, and the progress of each
+ * Tails topics with one partition, in shared fetches: the epochs, the list of commits, and the progress of each
  * view. A listener needs the current state of its topic, so a tail begins a little before the end. It reads the whole
  * topic only if those last records have no state.
  *
@@ -26,6 +26,8 @@ export interface TailListener {
   readonly take: (record: RawRecord) => boolean;
   /** How far before the end a state is expected. */
   readonly recentOffsets?: number;
+  /** A single node syncs each record before it is taken. */
+  readonly isDurable?: boolean;
   /** Called when the records from before the start are taken. */
   readonly loaded?: () => void;
 }
@@ -86,9 +88,9 @@ export class LogTails {
   readonly #changed: () => void;
   readonly #signal: AbortSignal;
   readonly #tails = new Set<LogTail>();
-  /** A reader has each partition once, but the versions of a view follow one topic. */
-  readonly #readers = new Set<PartitionReader>();
-  readonly #createReader: () => PartitionReader;
+  /** With whether each is durable. A reader has each partition once, but the versions of a view follow one topic. */
+  readonly #readers = new Map<PartitionReader, boolean>();
+  readonly #createReader: (isDurable: boolean) => PartitionReader;
 
   constructor(kafka: Kafka, logger: Logger, signal: AbortSignal, changed: () => void) {
     this.#kafka = kafka;
@@ -101,20 +103,22 @@ export class LogTails {
       if (!signal.aborted) logger.warn(`The progress of views cannot be read: ${messageOf(error)}`);
       restart();
     };
-    this.#createReader = () =>
+    this.#createReader = (isDurable) =>
       kafka.partitionReader(
         { isolation: "read_committed", maxWaitMs },
-        { arrived: () => this.#takeAll(), outOfRange: restart, truncated: restart, failed },
+        { arrived: () => this.#takeAll(), outOfRange: restart, truncated: restart, failed, isDurable },
       );
     signal.addEventListener("abort", () => {
-      for (const reader of this.#readers) reader.close();
+      for (const reader of this.#readers.keys()) reader.close();
     });
   }
 
   follow(topic: string, listener: TailListener): LogTail {
     const taken = [...this.#tails].flatMap((each) => (each.topic === topic ? each.reader : []));
-    const reader = [...this.#readers].find((each) => !taken.includes(each)) ?? this.#createReader();
-    this.#readers.add(reader);
+    const { isDurable = false } = listener;
+    const fits = (each: PartitionReader): boolean => this.#readers.get(each) === isDurable && !taken.includes(each);
+    const reader = [...this.#readers.keys()].find(fits) ?? this.#createReader(isDurable);
+    this.#readers.set(reader, isDurable);
     const tail: LogTail = { reader, topic, listener, phase: { name: "opening" }, problem: undefined };
     this.#tails.add(tail);
     void this.#open(tail, 0);
@@ -168,7 +172,7 @@ export class LogTails {
 
   #takeAll(): void {
     for (const tail of this.#tails) takeFetched(tail);
-    for (const reader of this.#readers) reader.wake();
+    for (const reader of this.#readers.keys()) reader.wake();
     this.#changed();
   }
 }

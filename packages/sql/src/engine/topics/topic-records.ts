@@ -31,10 +31,11 @@ export interface TopicReadOptions {
   readonly signal: AbortSignal;
   /** Gets the report if records are deleted before they are read. */
   readonly log?: ProcessingLog;
-  /** Counts the prefetched records. */
   /** Counts the buffered bytes. */
   readonly memory?: { add(bytes: number): void };
   readonly isolation?: "read_committed" | "read_uncommitted";
+  /** For a cache: a single node first syncs the records, so no others can get their offsets. */
+  readonly isDurable?: boolean;
 }
 
 /** Records in one batch. */
@@ -56,7 +57,15 @@ interface Partition {
 export async function* readTopicRecords(
   kafka: Kafka,
   topics: StartPositions,
-  { endsWithLast, marksEnd = false, signal, log, memory, isolation = "read_committed" }: TopicReadOptions,
+  {
+    endsWithLast,
+    marksEnd = false,
+    signal,
+    log,
+    memory,
+    isolation = "read_committed",
+    isDurable = false,
+  }: TopicReadOptions,
 ): AsyncGenerator<readonly TopicRecord[], void, undefined> {
   let wake = (): void => {};
   let failure: { readonly error: unknown } | undefined;
@@ -67,6 +76,7 @@ export async function* readTopicRecords(
   const reader = kafka.partitionReader(
     { isolation },
     {
+      isDurable,
       arrived: () => wake(),
       // The next records were deleted, or the topic was deleted and created again.
       outOfRange: (state, isRecreated) => void seekFirst(state, isRecreated).catch(fail),

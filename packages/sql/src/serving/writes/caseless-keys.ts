@@ -86,7 +86,7 @@ export class KeySpellings {
     const source = this.#source;
     const [idOf, fold] = [keyIdentifier(source), idFolderOf(source)];
     if (offsetsBetween(this.#ends, ends) === 0) return;
-    for await (const records of readBetween(source.topic, this.#ends, ends, { kafka, signal }))
+    for await (const records of readBetween(source.topic, this.#ends, ends, { kafka, signal, isDurable: true }))
       for (const { key, value, headers } of records) {
         const id = key === null ? "" : idOf(key, headers?.headers);
         const folded = fold(id);

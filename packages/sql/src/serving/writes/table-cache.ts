@@ -168,7 +168,8 @@ class CachedTable {
       const starts = this.ends;
       if (offsetsBetween(starts, ends) === 0) return;
       if (this.latest !== undefined || this.highest.size > 0 || this.keptPartitions?.items.size)
-        for await (const records of readBetween(topic, starts, ends, { kafka, signal })) await this.#apply(records);
+        for await (const records of readBetween(topic, starts, ends, { kafka, signal, isDurable: true }))
+          await this.#apply(records);
       signal.throwIfAborted();
       for (const [partition, end] of ends.entries())
         this.#nextOffsets[partition] = Math.max(starts[partition] ?? 0, end);

@@ -70,7 +70,7 @@ export class TableTail {
       const { ends: next } = this.#startAt(step);
       const starts = [...next];
       if (!coversEnds(next, ends)) {
-        for await (const records of readBetween(topic, starts, ends, options))
+        for await (const records of readBetween(topic, starts, ends, { ...options, isDurable: true }))
           if (!(await this.#apply(records))) return undefined;
         options.signal.throwIfAborted();
       }

@@ -48,7 +48,10 @@ export interface TaskOpenerOptions extends TaskRecordCollectorOptions {
   readonly output: StreamsProducer;
   readonly reader: PartitionReader;
   /** The caller closes it. */
-  readonly createReader: (failed: (error: unknown, input: { readonly topic: string }) => void) => PartitionReader;
+  readonly createReader: (
+    failed: (error: unknown, input: { readonly topic: string }) => void,
+    options?: { readonly isDurable: boolean },
+  ) => PartitionReader;
   readonly startOffsets: StartOffsets;
   readonly followers: PartitionTailers;
   readonly globalTables: GlobalTables;

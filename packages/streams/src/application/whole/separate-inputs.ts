@@ -38,7 +38,8 @@ export class SeparateInputs {
 
   #addReader(): readonly [PartitionReader, Map<string, WholeInputs>] {
     const taken = new Map<string, WholeInputs>();
-    const reader = this.#parts.createReader((error, { topic }) => taken.get(topic)?.fail(error));
+    // No transaction has the offsets of these inputs, so none syncs their records.
+    const reader = this.#parts.createReader((error, { topic }) => taken.get(topic)?.fail(error), { isDurable: true });
     this.#readers.set(reader, taken);
     return [reader, taken];
   }
