@@ -23,6 +23,8 @@ const sizes = Uint8Array.from({ length: 256 }, (_, tag) =>
   tag >= tags.smallNumber ? 1 + Math.max(0, tag - tags.shortText) : (fixedSizes.get(tag) ?? 0),
 );
 
+const truncatedError = (): Error => new Error("the row is truncated in the middle of a value");
+
 export function decodeRowBytes(source: Buffer): Row {
   const reader = new ValueReader(source);
   const row = reader.values(reader.count(), 0);
@@ -54,7 +56,7 @@ export class ValueReader {
   skip(length: number): number {
     const start = this.at;
     this.at += length;
-    if (this.at > this.bytes.length) throw new Error("the row is truncated in the middle of a value");
+    if (this.at > this.bytes.length) throw truncatedError();
     return start;
   }
 
@@ -122,12 +124,12 @@ export class ValueReader {
     }
   }
 
-  /** Like `skipValue` for each, with one check of the end. */
-  skipValues(count: number): void {
+  /** Returns where so many values from `start` on end. The caller must check that against the end of the bytes. */
+  endOfValues(start: number, count: number): number {
     const { bytes } = this;
-    let { at } = this;
+    let at = start;
     for (let left = count; left > 0; left--) {
-      const size = sizes[bytes[at] ?? tags.null] as number;
+      const size = sizes[bytes[at] as number] as number;
       if (size > 0) at += size;
       else {
         this.at = at;
@@ -135,7 +137,7 @@ export class ValueReader {
         at = this.at;
       }
     }
-    this.skip(at - this.at);
+    return at;
   }
 
   #countedValue(tag: number, depth: number): SqlValue {
@@ -165,7 +167,9 @@ export class ValueReader {
   }
 
   #byte(): number {
-    return this.bytes[this.skip(1)] as number;
+    const byte = this.bytes[this.at++];
+    if (byte === undefined) throw truncatedError();
+    return byte;
   }
 
   #int16(): number {
@@ -174,7 +178,10 @@ export class ValueReader {
   }
 
   #int32(): number {
-    return (this.#int16() << 16) | (this.#int16() & 0xffff);
+    const { bytes } = this;
+    const at = this.skip(4);
+    const high = ((bytes[at] as number) << 8) | (bytes[at + 1] as number);
+    return (high << 16) | ((bytes[at + 2] as number) << 8) | (bytes[at + 3] as number);
   }
 
   #bigint(length: number): bigint {

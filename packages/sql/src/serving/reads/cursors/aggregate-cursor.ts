@@ -5,7 +5,7 @@ import { newRow } from "../../../common/values/new-row.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
 import { indexIn } from "../../../engine/dataflow/flow.ts";
-import { type Evaluate, pickColumns } from "../../../engine/dataflow/operators/operator.ts";
+import type { Evaluate } from "../../../engine/dataflow/operators/operator.ts";
 import { type Accumulator, foldOf, initialState } from "../../../language/postgresql/functions/accumulator.ts";
 import type { Aggregate, AggregateCall } from "../../../language/postgresql/relations/relation.ts";
 import type { Column } from "../../../language/postgresql/relations/scalar.ts";
@@ -13,8 +13,9 @@ import { groupPrefix } from "../../../storage/stores/operator-store.ts";
 import { compareSortValues, keyOfColumns } from "../../../storage/stores/sort-keys.ts";
 import { inOrder } from "../select/range-reader.ts";
 import { isWait } from "../select/waits.ts";
-import { type Batches, batchLength, type Cursor, type CursorPlan, idOf } from "./cursor.ts";
+import { type Batches, batchLength, type Cursor, type CursorPlan } from "./cursor.ts";
 import { type CursorRun, type Expression, expressionOf, type Waits } from "./cursor-run.ts";
+import { DistinctRows } from "./distinct-rows.ts";
 
 export interface GroupOptions {
   /** They then have the order in which the operator emits them. */
@@ -23,22 +24,21 @@ export interface GroupOptions {
   readonly keepsGroups: boolean;
 }
 
+type Call = Omit<AggregateCall, "value"> & { readonly value: Expression; readonly sign: number };
+
 interface GroupsPlan extends GroupOptions {
   readonly groupBy: readonly number[];
   /** Those of them that tell the groups apart. */
   readonly keys: readonly number[];
-  readonly calls: readonly (Omit<AggregateCall, "value"> & { readonly value: Expression; readonly sign: number })[];
+  /** The same in a group. */
+  readonly groupKeys: readonly number[];
+  readonly calls: readonly Call[];
 }
 
 type CountedValues = Map<string, [value: SqlValue, count: number]>;
 
-interface Group {
-  readonly row: Row;
-  /** For each call, the state of its fold or its first value. */
-  readonly states: SqlValue[];
-  /** For each call that needs them, its different values by their keys. */
-  values: CountedValues[] | undefined;
-}
+/** It becomes a row of the result. Until then, each call has the state of its fold or its first value. */
+type Group = SqlValue[];
 
 export function aggregatePlan(
   input: CursorPlan,
@@ -46,9 +46,11 @@ export function aggregatePlan(
   options: GroupOptions,
 ): CursorPlan {
   const indexesOf = (columns: readonly Column[]): number[] => columns.map(indexIn(input));
+  const keys = groupBy.filter((column) => !dependent?.includes(column));
   const plan: GroupsPlan = {
     groupBy: indexesOf(groupBy),
-    keys: indexesOf(groupBy.filter((column) => !dependent?.includes(column))),
+    keys: indexesOf(keys),
+    groupKeys: keys.map((column) => groupBy.indexOf(column)),
     calls: calls.map((call) => ({ ...call, value: expressionOf(call.value, input.layout), sign: signOf(call) })),
     ...options,
   };
@@ -69,9 +71,11 @@ class AggregateCursor implements Cursor {
   readonly #input: Cursor;
   readonly #run: CursorRun;
   readonly #values: readonly Evaluate[];
-  #groups = new Map<unknown, Group>();
-  /** Those that were not returned yet. */
-  #pending: Group[] = [];
+  #groups: DistinctRows<Group>;
+  /** For each call that needs them, the different values of a group by their keys. */
+  #counted = new Map<Group, CountedValues[]>();
+  /** So many of the groups were returned. */
+  #returned = 0;
   /** Of the groups. Those that the account lacks are added after each batch. */
   #bytes = 0;
 
@@ -80,6 +84,7 @@ class AggregateCursor implements Cursor {
     this.#input = input;
     this.#run = run;
     this.#values = plan.calls.map(({ value }) => value(run));
+    this.#groups = new DistinctRows(plan.groupKeys, run.seed);
   }
 
   prefetch(keys: readonly Row[], count: number): Promise<void> | undefined {
@@ -95,16 +100,17 @@ class AggregateCursor implements Cursor {
         yield item;
       }
     // Without GROUP BY the result has a row also without any input.
-    if (this.#plan.groupBy.length === 0 && this.#groups.size === 0) this.#addGroup("", []);
+    if (this.#plan.groupBy.length === 0 && this.#groups.rows.length === 0) this.#addGroup([]);
     yield* this.#takeResults();
   }
 
   #addAll(rows: readonly Row[]): void {
     const { keys, calls } = this.#plan;
     const before = this.#bytes;
+    const groups = this.#groups;
     for (const row of rows) {
-      const id = keys.length === 0 ? "" : idOf(row, keys);
-      const group = this.#groups.get(id) ?? this.#addGroup(id, row);
+      const position = groups.find(row, keys);
+      const group = position < 0 ? this.#addGroup(row) : (groups.rows[position] as Group);
       for (let at = 0; at < calls.length; at++) {
         const value = (this.#values[at] as Evaluate)(row, 1);
         if (value !== null) this.#addValue(group, at, value);
@@ -113,59 +119,65 @@ class AggregateCursor implements Cursor {
     this.#run.memory.add(this.#bytes - before);
   }
 
-  #addGroup(id: unknown, given: Row): Group {
+  #addGroup(given: Row): Group {
     const { groupBy, calls } = this.#plan;
-    const group: Group = { row: pickColumns(given, groupBy), states: newRow(calls.length), values: undefined };
-    for (const [at, { accumulator }] of calls.entries()) group.states[at] = initialState(accumulator);
-    this.#groups.set(id, group);
-    this.#pending.push(group);
-    if (given.length > 0) this.#bytes += 2 * entryBytes + estimateBytes(group.row) + estimateBytes(group.states);
+    const group = newRow(groupBy.length + calls.length);
+    for (let at = 0; at < groupBy.length; at++) group[at] = given[groupBy[at] as number] ?? null;
+    for (let at = 0; at < calls.length; at++)
+      group[groupBy.length + at] = initialState((calls[at] as Call).accumulator);
+    this.#groups.add(group);
+    if (given.length > 0) this.#bytes += entryBytes + estimateBytes(group);
     return group;
   }
 
-  #addValue(group: Group, at: number, value: SqlValue): void {
-    const { accumulator, sign } = this.#plan.calls[at] as GroupsPlan["calls"][number];
-    const { states } = group;
-    const state = states[at] as SqlValue;
-    if (accumulator.kind === "fold") states[at] = accumulator.add(state, value, 1);
+  #addValue(group: Group, call: number, value: SqlValue): void {
+    const { accumulator, sign } = this.#plan.calls[call] as Call;
+    const at = this.#plan.groupBy.length + call;
+    const state = group[at] as SqlValue;
+    if (accumulator.kind === "fold") group[at] = accumulator.add(state, value, 1);
     else if (accumulator.kind === "first") {
       const isFirst =
         state === null ||
         (sign === 0 ? accumulator.keyOf(value) < accumulator.keyOf(state) : sign * compareSortValues(value, state) < 0);
       if (!isFirst) return;
-      states[at] = value;
+      group[at] = value;
       this.#bytes += estimateBytes(value) - estimateBytes(state);
-    } else if (this.#count(group, at, accumulator.keyOf(value), value) && accumulator.kind === "distinct")
-      states[at] = accumulator.fold.add(state, value, 1);
+    } else if (this.#count(group, call, accumulator.keyOf(value), value) && accumulator.kind === "distinct")
+      group[at] = accumulator.fold.add(state, value, 1);
   }
 
   /** Returns true if the value is new. */
-  #count(group: Group, at: number, key: string, value: SqlValue): boolean {
-    group.values ??= [];
-    group.values[at] ??= new Map();
-    const known = group.values[at].get(key);
+  #count(group: Group, call: number, key: string, value: SqlValue): boolean {
+    const counted = this.#counted.get(group) ?? [];
+    if (counted.length === 0) {
+      this.#counted.set(group, counted);
+      this.#bytes += 2 * entryBytes;
+    }
+    counted[call] ??= new Map();
+    const known = counted[call].get(key);
     if (known !== undefined) known[1]++;
-    else group.values[at].set(key, [value, 1]);
+    else counted[call].set(key, [value, 1]);
     if (known === undefined) this.#bytes += 2 * entryBytes + key.length + estimateBytes(value);
     return known === undefined;
   }
 
   *#takeResults(): Batches {
-    const [{ groupBy, calls, sortsGroups, keepsGroups }, run] = [this.#plan, this.#run];
-    const bytes = keepsGroups ? 0 : this.#bytes;
-    let groups = this.#pending;
-    this.#pending = [];
-    if (!keepsGroups) [this.#groups, this.#bytes] = [new Map(), 0];
+    const [{ groupBy, groupKeys, calls, sortsGroups, keepsGroups }, run] = [this.#plan, this.#run];
+    const [bytes, counted] = [keepsGroups ? 0 : this.#bytes, this.#counted];
+    let groups = keepsGroups ? this.#groups.rows.slice(this.#returned) : this.#groups.rows;
+    if (keepsGroups) this.#returned += groups.length;
+    else if (groups.length > 0)
+      [this.#groups, this.#counted, this.#bytes] = [new DistinctRows(groupKeys, run.seed), new Map(), 0];
     const all = groupBy.map((_, at) => at);
-    if (sortsGroups) groups = yield* run.sortByKey(groups, ({ row }) => groupPrefix(keyOfColumns(row, all)));
+    if (sortsGroups) groups = yield* run.sortByKey(groups, (group) => groupPrefix(keyOfColumns(group, all)));
     let rows: Row[] = [];
-    for (const group of groups) {
-      const row = newRow(groupBy.length + calls.length);
-      for (let at = 0; at < groupBy.length; at++) row[at] = group.row[at] as SqlValue;
-      for (let at = 0; at < calls.length; at++) {
-        const { accumulator, column } = calls[at] as GroupsPlan["calls"][number];
-        const list = accumulator.kind === "list" ? yield* this.#sorted(group.values?.[at]) : [];
-        row[groupBy.length + at] = this.#resultOf(accumulator, column, group.states[at] as SqlValue, list);
+    for (let position = 0; position < groups.length; position++) {
+      const group = groups[position] as Group;
+      const row = keepsGroups ? group.slice() : group;
+      for (let call = 0, at = groupBy.length; call < calls.length; call++, at++) {
+        const { accumulator, column } = calls[call] as Call;
+        const list = accumulator.kind === "list" ? yield* this.#sorted(counted.get(group)?.[call]) : undefined;
+        row[at] = this.#resultOf(accumulator, column, group[at] as SqlValue, list);
       }
       if (rows.push(row) < batchLength) continue;
       yield rows;
@@ -183,9 +195,9 @@ class AggregateCursor implements Cursor {
     return (yield* this.#run.sortByKey([...(values ?? [])], ([key]) => key)).map(([, counted]) => counted);
   }
 
-  #resultOf(accumulator: Accumulator, { name }: Column, state: SqlValue, list: [SqlValue, number][]): SqlValue {
+  #resultOf(accumulator: Accumulator, { name }: Column, state: SqlValue, list?: [SqlValue, number][]): SqlValue {
     try {
-      if (accumulator.kind === "list") return accumulator.result(list);
+      if (accumulator.kind === "list") return accumulator.result(list ?? []);
       return accumulator.kind === "first" ? state : foldOf(accumulator).result(state);
     } catch (error) {
       this.#run.errors.report(`evaluating ${name}`, messageOf(error), 1, error);

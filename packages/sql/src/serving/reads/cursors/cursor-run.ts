@@ -25,6 +25,8 @@ export class CursorRun {
   readonly errors: ErrorCounts = new ErrorCounts();
   /** `close` frees only what this run has added. */
   readonly memory: MemoryAccount;
+  /** For hash tables. No result depends on it. */
+  readonly seed: number;
   readonly #context: LocalQueryContext;
   readonly #slice: TimeSlice;
   #bytes = 0;
@@ -32,6 +34,7 @@ export class CursorRun {
   constructor(storeOf: CursorRun["storeOf"], context: LocalQueryContext) {
     this.storeOf = storeOf;
     this.#context = context;
+    this.seed = (1e6 * context.clock.monotonicMs()) | 0;
     this.#slice = new TimeSlice(context.clock, foregroundSliceMs);
     const add = (bytes: number): void => {
       this.#bytes += bytes;

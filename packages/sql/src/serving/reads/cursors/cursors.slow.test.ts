@@ -155,6 +155,6 @@ test("a query above the memory limit fails, unless the operators need less", asy
   assert.deepEqual((await select("SELECT id FROM messages ORDER BY author DESC, id LIMIT 1", 1.1)).rows, [[144]]);
   const wide = `SELECT count(*) FROM (SELECT DISTINCT ${list(40, (at) => `id % ${at + 2} AS c${at}`).join()}, id FROM messages) x`;
   assert.deepEqual([(await select(wide, 100)).rows, mock.callCount()], [[[messageCount]], 0]);
-  assert.deepEqual((await select(wide, 15)).rows, [[messageCount]]);
+  assert.deepEqual((await select(wide, 14)).rows, [[messageCount]]);
   assert(mock.callCount() > 0);
 });

@@ -13,8 +13,9 @@ import { lookedUpRowsMax } from "../select/feed-runner.ts";
 import { inOrder } from "../select/range-reader.ts";
 import { isWait } from "../select/waits.ts";
 import type { BoundedPath } from "./bounded-scan.ts";
-import { allKeys, type Batches, type Cursor, type CursorPlan, hasNullIn, idOf, noKeys } from "./cursor.ts";
+import { allKeys, type Batches, type Cursor, type CursorPlan, hasNullIn, noKeys } from "./cursor.ts";
 import type { CursorRun, Waits } from "./cursor-run.ts";
+import { DistinctRows } from "./distinct-rows.ts";
 import { JoinTable, type JoinTablePlan, planJoinTable } from "./join-table.ts";
 
 export interface JoinInputs {
@@ -32,19 +33,20 @@ interface LookupPlan extends JoinInputs {
   readonly table: JoinTablePlan;
   /** The positions of a key's values in an outer row. */
   readonly keyColumns: readonly number[];
-  /** Those that the inner input uses, in an outer row and in an inner one. */
-  readonly usedColumns: { readonly outer: readonly number[]; readonly inner: readonly number[] };
+  /** Those that the inner input uses: in a key, in an outer row and in an inner one. */
+  readonly usedColumns: Readonly<Record<"key" | "outer" | "inner", readonly number[]>>;
 }
 
 function planLookups(inputs: JoinInputs, table: JoinTablePlan): LookupPlan {
   const { outer, inner, comparisons, bounded } = inputs;
   const all = [...comparisons.filter(isEquality), ...(bounded?.inequalities ?? [])];
-  const used = all.filter((_, at) => inner.usedKeys.includes(at));
+  const used = all.filter((_, at) => bounded !== undefined || inner.usedKeys.includes(at));
   return {
     ...inputs,
     table,
     keyColumns: all.map(({ left }) => indexIn(outer)(left)),
     usedColumns: {
+      key: used.map((each) => all.indexOf(each)),
       outer: used.map(({ left }) => indexIn(outer)(left)),
       inner: used.map(({ right }) => indexIn(inner)(right)),
     },
@@ -76,7 +78,7 @@ class LookupJoin implements Cursor {
   readonly #inner: Cursor;
   readonly #table: JoinTable;
   /** The keys that were looked up. */
-  readonly #known = new Set<unknown>();
+  readonly #known: DistinctRows;
   /** What the table has of the inner input. */
   #state: "nothing" | "some keys" | "all rows" = "nothing";
 
@@ -86,6 +88,7 @@ class LookupJoin implements Cursor {
     this.#outer = plan.outer.open(run);
     this.#inner = plan.inner.open(run);
     this.#table = new JoinTable(plan.table, run);
+    this.#known = new DistinctRows(plan.usedColumns.key, run.seed);
   }
 
   prefetch(keys: readonly Row[], count: number): Promise<void> | undefined {
@@ -135,33 +138,34 @@ class LookupJoin implements Cursor {
   }
 
   *#lookUp(batches: readonly Row[][]): Waits {
-    const { table, keyColumns, usedColumns, bounded } = this.#plan;
-    const keys = new Map<unknown, Row>();
-    for (const rows of batches)
-      for (const row of rows) {
-        if (hasNullIn(row, table.probing.required)) continue;
-        const id = idOf(row, bounded ? keyColumns : usedColumns.outer);
-        if (this.#known.has(id)) continue;
-        this.#known.add(id);
-        keys.set(id, pickColumns(row, keyColumns));
-      }
-    this.#run.memory.add(keys.size * entryBytes);
-    if (keys.size > 0) yield* this.#load([...keys.values()], bounded ? undefined : keys);
+    const { table, bounded } = this.#plan;
+    const first = this.#known.rows.length;
+    for (const rows of batches) addKeys(this.#known, rows, this.#plan, table.probing.required);
+    const keys = this.#known.rows.slice(first);
+    this.#run.memory.add(keys.length * 2 * entryBytes);
+    if (keys.length > 0) yield* this.#load(keys, bounded ? undefined : first);
   }
 
-  /** Rows of other keys than `wanted` can be incomplete, and can come again. */
-  *#load(keys: readonly Row[], wanted: ReadonlyMap<unknown, unknown> | undefined): Waits {
+  /** Takes only the rows of the known keys from `first` on, because others can be incomplete, and can come again. */
+  *#load(keys: readonly Row[], first: number | undefined): Waits {
     const used = this.#plan.usedColumns.inner;
     for (const item of this.#inner.read(keys, undefined))
       if (isWait(item)) yield item;
-      else if (item !== inOrder) this.#table.add(wanted ? item.filter((row) => wanted.has(idOf(row, used))) : item);
+      else if (item !== inOrder)
+        this.#table.add(first === undefined ? item : item.filter((row) => this.#known.find(row, used) >= first));
   }
 }
 
+function addKeys(keys: DistinctRows, rows: readonly Row[], plan: LookupPlan, required: readonly number[]): void {
+  for (const row of rows)
+    if (!hasNullIn(row, required) && keys.find(row, plan.usedColumns.outer) < 0)
+      keys.add(pickColumns(row, plan.keyColumns));
+}
+
 function* readReversed(plan: LookupPlan, run: CursorRun, count: number | undefined): Batches {
-  const { outer, inner, keyColumns, usedColumns, mayScan } = plan;
+  const { outer, inner, usedColumns, mayScan } = plan;
   const table = new JoinTable(plan.table, run);
-  const keys = new Map<unknown, Row>();
+  const keys = new DistinctRows(usedColumns.key, run.seed);
   let outerCount = 0;
   for (const item of outer.open(run).read(noKeys, undefined))
     if (isWait(item)) yield item;
@@ -169,14 +173,12 @@ function* readReversed(plan: LookupPlan, run: CursorRun, count: number | undefin
       table.add(item);
       outerCount += item.length;
       run.memory.add(item.length * entryBytes);
-      for (const row of item)
-        if (!hasNullIn(row, plan.table.kept.required))
-          keys.set(idOf(row, usedColumns.outer), pickColumns(row, keyColumns));
+      addKeys(keys, item, plan, plan.table.kept.required);
     }
-  if (keys.size === 0) return;
+  if (keys.rows.length === 0) return;
   const cursor = inner.open(run);
   const scans = mayScan && outerCount > lookedUpRowsMax;
-  for (const item of scans ? cursor.read(allKeys, undefined) : cursor.read([...keys.values()], count))
+  for (const item of scans ? cursor.read(allKeys, undefined) : cursor.read(keys.rows, count))
     if (Array.isArray(item)) yield* table.probe(item);
     else yield item;
 }

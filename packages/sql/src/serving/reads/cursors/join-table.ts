@@ -12,8 +12,9 @@ import {
   isEquality,
 } from "../../../language/postgresql/relations/scalar.ts";
 import { ascending, compareSortValues } from "../../../storage/stores/sort-keys.ts";
-import { type Batches, batchLength, hasNullIn, holdsAll, idOf } from "./cursor.ts";
+import { type Batches, batchLength, hasNullIn, holdsAll } from "./cursor.ts";
 import { type CursorRun, type Expression, expressionOf, type Waits } from "./cursor-run.ts";
+import { DistinctRows } from "./distinct-rows.ts";
 
 export interface JoinColumns {
   /** Those of the equalities. */
@@ -72,27 +73,36 @@ export class JoinTable {
   readonly #plan: JoinTablePlan;
   readonly #run: CursorRun;
   readonly #conditions: readonly Evaluate[];
-  readonly #rows = new Map<unknown, Row[]>();
-  /** The keys that have new rows, if these must be sorted. */
-  readonly #unsorted = new Set<unknown>();
+  readonly #firstRows: DistinctRows;
+  /** By the position of a key's first row: all its rows, if it has several. It ends with the last such key. */
+  readonly #lists: (Row[] | undefined)[] = [];
+  /** The positions of the lists that have new rows, if these must be sorted. */
+  readonly #unsorted = new Set<number>();
   #pairs = 0;
 
   constructor(plan: JoinTablePlan, run: CursorRun) {
     this.#plan = plan;
     this.#run = run;
     this.#conditions = plan.conditions.map((each) => each(run));
+    this.#firstRows = new DistinctRows(plan.kept.keys, run.seed);
   }
 
   add(rows: readonly Row[]): void {
     const { kept, sortedBy } = this.#plan;
+    const [firstRows, lists] = [this.#firstRows, this.#lists];
     this.#run.keep(rows);
     for (const row of rows) {
       if (hasNullIn(row, kept.required)) continue;
-      const id = idOf(row, kept.keys);
-      const known = this.#rows.get(id);
-      if (known === undefined) this.#rows.set(id, [row]);
-      else known.push(row);
-      if (known !== undefined && sortedBy !== undefined) this.#unsorted.add(id);
+      const position = firstRows.find(row, kept.keys);
+      if (position < 0) {
+        firstRows.add(row);
+        continue;
+      }
+      while (lists.length <= position) lists.push(undefined);
+      const list = lists[position];
+      if (list === undefined) lists[position] = [firstRows.rows[position] as Row, row];
+      else list.push(row);
+      if (sortedBy !== undefined) this.#unsorted.add(position);
     }
   }
 
@@ -101,9 +111,13 @@ export class JoinTable {
     if (this.#unsorted.size > 0) yield* this.#sort();
     const { kind, probing, padding, bounds } = this.#plan;
     let results: Row[] = [];
-    for (const row of rows) {
+    const single: Row[] = [padding];
+    for (let index = 0; index < rows.length; index++) {
+      const row = rows[index] as Row;
+      const position = hasNullIn(row, probing.required) ? -1 : this.#firstRows.find(row, probing.keys);
+      if (position >= 0) single[0] = this.#firstRows.rows[position] as Row;
       const candidates =
-        (hasNullIn(row, probing.required) ? undefined : this.#rows.get(idOf(row, probing.keys))) ?? noRows;
+        position < 0 ? noRows : position < this.#lists.length ? (this.#lists[position] ?? single) : single;
       const end = bounds.length === 0 ? candidates.length : this.#boundary(candidates, row, ">");
       let hasMatch = false;
       for (let at = bounds.length === 0 ? 0 : this.#boundary(candidates, row, "<"); at < end; at++) {
@@ -127,8 +141,8 @@ export class JoinTable {
 
   *#sort(): Waits {
     const order = [{ ...ascending, index: this.#plan.sortedBy as number }];
-    for (const id of this.#unsorted) {
-      this.#rows.set(id, yield* this.#run.sort(this.#rows.get(id) as Row[], order));
+    for (const position of this.#unsorted) {
+      this.#lists[position] = yield* this.#run.sort(this.#lists[position] as Row[], order);
       const wait = this.#run.pause();
       if (wait !== undefined) yield wait;
     }

@@ -39,7 +39,7 @@ const layout: TableLayout = {
 function decode(entry: TableEntry, columns: readonly number[]): Row {
   const reader = new ValueReader(Buffer.from(encodeRowBytes([entry])), true);
   reader.count();
-  return tableDecoder(layout, columns).fromBytes(reader);
+  return tableDecoder(layout, columns).fromBytes(reader, reader.bytes.length);
 }
 
 test("each column is decoded alone, after values of any type and after older versions", () => {
@@ -57,5 +57,14 @@ test("each column is decoded alone, after values of any type and after older ver
 });
 
 test("a row with a bad value is checked as a whole, also if its list of bad columns ends with a zero byte", () => {
-  for (const bad of [[1], [256]]) assert.throws(() => decode([0, 0, null, [...values, 42, bad]], [0]), /a bad value/);
+  const wide = [...values, ...new Array<number>(250).fill(42)];
+  assert.throws(() => decode([0, 0, null, [...values, 42, [1]]], [0]), /a bad value/);
+  assert.throws(() => decode([0, 0, null, [...wide, [256]]], [0]), /a bad value/);
+  assert.deepEqual(decode([0, 0, null, [...wide, null]], [0])[0], values.at(-1));
+});
+
+test("short texts keep their values, also with equal hashes, or if one has the other's bytes as characters", () => {
+  const texts = ["", "Aa", "BB", "Aa", "Ã©", "é", "Ã©", "\0", "", "\0\0", "a".repeat(16), "a".repeat(17)];
+  const column = positions.indexOf(0);
+  for (const text of [...texts, ...texts]) assert.equal(decode([0, 0, null, [text, null]], [column])[column], text);
 });

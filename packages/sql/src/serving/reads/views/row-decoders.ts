@@ -3,6 +3,8 @@
 import { newRow } from "../../../common/values/new-row.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import type { RowDecoder } from "../../../engine/views/task/result-snapshot.ts";
+import { rowBytesTypeTags as tags } from "../../../storage/formats/row-bytes-form.ts";
+import { readSharedValue } from "../../../storage/formats/shared-texts.ts";
 import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
 
 /** How the `TableEntry` of a table's copy becomes a row. */
@@ -14,6 +16,11 @@ export interface TableLayout {
   readonly rowOf: (entry: StoreEntry) => Row;
 }
 
+/** A `TableEntry` begins with the tag of an array and its length. */
+const [entryHeaderBytes, valuesBeforeRow] = [2, 3];
+/** Up to this width, no list of bad columns ends with the byte of NULL. */
+const narrowColumnsMax = 250;
+
 export function wholeDecoder(rowOf: TableLayout["rowOf"]): RowDecoder {
   return { fromBytes: (reader) => rowOf(["", reader.value() as Row]), fromEntry: rowOf };
 }
@@ -24,25 +31,25 @@ export function tableDecoder({ positions, timeAt, rowOf }: TableLayout, columns:
   if (columns.includes(timeAt) || columns.includes(timeAt + 1)) return whole;
   const stored = columns.filter((column, at) => (positions[column] as number) >= 0 && columns.indexOf(column) === at);
   stored.sort((one, other) => (positions[one] as number) - (positions[other] as number));
-  const fromBytes: RowDecoder["fromBytes"] = (reader) => {
-    const start = reader.at;
-    const row = newRow(positions.length);
-    reader.skipValues(reader.enterArray() - 1);
+  const fromBytes: RowDecoder["fromBytes"] = (reader, end) => {
+    const { bytes, at: start } = reader;
+    reader.at = reader.endOfValues(start + entryHeaderBytes, valuesBeforeRow);
     const count = reader.enterArray() - 1;
+    const row = newRow(positions.length);
     let next = 0;
     for (let at = 0; at < stored.length; at++) {
       const column = stored[at] as number;
       const position = positions[column] as number;
       if (position >= count) break;
-      if (position > next) reader.skipValues(position - next);
-      row[column] = reader.value();
+      reader.at = reader.endOfValues(reader.at, position - next);
+      row[column] = readSharedValue(reader);
       next = position + 1;
     }
-    reader.skipValues(count - next);
-    if (reader.value() === null) return row;
+    const badColumnsAt = count <= narrowColumnsMax ? end - 1 : reader.endOfValues(reader.at, count - next);
+    if (bytes[badColumnsAt] === tags.null) return row;
     // The row has a bad value, and the error names its key.
     reader.at = start;
-    return whole.fromBytes(reader);
+    return whole.fromBytes(reader, end);
   };
   return { fromBytes, fromEntry: rowOf };
 }

@@ -12,8 +12,8 @@ const longKey = 255;
 /** Up to these lengths a loop copies, because a call of Buffer has a fixed cost. */
 const copiedMax = { bytes: 160, characters: 12 };
 
-/** Reads the value of an entry in another way, such as only some of its columns. */
-export type DecodeValue = (reader: ValueReader) => Row;
+/** Reads the value of an entry in another way, such as only some of its columns. The value ends before `end`. */
+export type DecodeValue = (reader: ValueReader, end: number) => Row;
 
 export interface ValueVisitor {
   readonly countMax: number;
@@ -33,10 +33,10 @@ export class EntryBytes {
     this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 
-  valueAt(position: number, decode?: DecodeValue): Row {
+  valueAt(position: number, end: number, decode?: DecodeValue): Row {
     this.#reader ??= new ValueReader(this.bytes, true);
     this.#reader.at = position;
-    return decode === undefined ? (this.#reader.value() as Row) : decode(this.#reader);
+    return decode === undefined ? (this.#reader.value() as Row) : decode(this.#reader, end);
   }
 }
 
@@ -63,11 +63,11 @@ export class Entry {
   }
 
   get value(): Row {
-    return this.source.valueAt(this.keyEnd);
+    return this.source.valueAt(this.keyEnd, this.end);
   }
 
   decode(decode: DecodeValue | undefined): Row {
-    return this.source.valueAt(this.keyEnd, decode);
+    return this.source.valueAt(this.keyEnd, this.end, decode);
   }
 
   pointTo(source: EntryBytes, start: number, end: number): this {

@@ -102,11 +102,10 @@ export class Run implements Layer {
   }
 
   seek(key: Entry, text: string): void {
-    if (this.#search(key, this.#index) && (this.#index > 0 || this.#blockIndex === 0)) return;
     const blockIndex = lowerBound(this.content.lastKeys, text, Math.max(0, this.#blockIndex));
-    if (blockIndex === this.#blockIndex && this.#block !== undefined) return;
-    const hint = blockIndex === this.#blockIndex + 1 ? 0 : undefined;
-    this.#load(blockIndex, 1);
+    const isLoaded = blockIndex === this.#blockIndex && this.#block !== undefined;
+    const hint = isLoaded ? this.#index : blockIndex === this.#blockIndex + 1 ? 0 : undefined;
+    if (!isLoaded) this.#load(blockIndex, 1);
     this.#search(key, hint);
   }
 

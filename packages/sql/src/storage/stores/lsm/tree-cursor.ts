@@ -104,11 +104,19 @@ export class TreeCursor {
     this.#rows.sharesBlocks = true;
     try {
       let entry = this.open(first, end, isBackward ? -1 : 1);
-      for (let bytes = 0; entry !== undefined; entry = this.next()) {
-        bytes += entry.end - entry.start;
-        if (entries.push(itemOf(entry)) >= countMax || bytes > takenBytesMax) break;
+      for (let bytes = 0; entry !== undefined; entry = this.#settle()) {
+        const layer = this.#layer as Layer;
+        const direction = this.#direction;
+        const rival = this.#passHidden();
+        // Most entries follow one of the same layer, and need only this comparison.
+        do {
+          bytes += entry.end - entry.start;
+          if (entries.push(itemOf(entry)) >= countMax || bytes > takenBytesMax) return { entries, lastKey: entry.key };
+          layer.step(direction);
+          entry = layer.entry;
+        } while (entry !== undefined && direction * entry.compare(rival) < 0 && !entry.isDeletion);
       }
-      return { entries, lastKey: entry?.key };
+      return { entries, lastKey: undefined };
     } finally {
       this.#rows.sharesBlocks = false;
     }
@@ -201,6 +209,22 @@ export class TreeCursor {
     for (const run of this.#runs)
       if (run !== layer && run.entry?.compare(layer.entry as Entry) === 0) run.step(this.#direction);
     layer.step(this.#direction);
+  }
+
+  /** Moves beyond the entries that the current one hides. Returns the nearest key of the other layers, or the limit. */
+  #passHidden(): Entry {
+    const layer = this.#layer as Layer;
+    const direction = this.#direction;
+    const { memtable } = this.#tree;
+    let rival = this.#limit;
+    if (layer !== memtable && memtable.entry !== undefined && direction * memtable.entry.compare(rival) < 0)
+      rival = memtable.entry;
+    for (const run of this.#runs) {
+      if (run === layer) continue;
+      if (run.entry?.compare(layer.entry as Entry) === 0) run.step(direction);
+      if (run.entry !== undefined && direction * run.entry.compare(rival) < 0) rival = run.entry;
+    }
+    return rival;
   }
 
   #settle(): Entry | undefined {
