@@ -48,8 +48,13 @@ switch (name) {
     break;
   }
   case "reads": {
-    const { runReadsBench } = await import("./reads.ts");
-    await runReadsBench(words.includes("--short"));
+    const { runReadsBench } = await import("./reads/reads.ts");
+    await runReadsBench(words);
+    break;
+  }
+  case "view-reads": {
+    const { runViewReadsBench } = await import("./reads/view-reads.ts");
+    await runViewReadsBench(words.includes("--short"));
     break;
   }
   case "commits": {

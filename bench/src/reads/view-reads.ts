@@ -1,23 +1,11 @@
-/** `npm run bench -- reads [--short]`: pgbench reads a view and stored tables that change, and the same rows in PostgreSQL. */
+/** `npm run bench -- view-reads [--short]`: pgbench reads a view and stored tables that change, and the same rows in PostgreSQL. */
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
-import { mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
-import { cpus, tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
+import { cpus } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { promisify } from "node:util";
-import { json, Kafka } from "@samsa/client";
-import { install } from "@samsa/interop-tests/install";
-import { PostgresServer } from "@samsa/interop-tests/postgres-server";
-import { startDaemon } from "@samsa/interop-tests/processes";
-import { freePorts, removeSetup, samsaCommand, setUpNode, startBroker } from "@samsa/interop-tests/targets";
-import { cpuSecondsOf, endedChildrenSecondsOf } from "./cpu.ts";
-import { median } from "./report.ts";
-
-interface Server {
-  readonly url: string;
-  readonly cpuSeconds: () => number;
-}
+import { median } from "../report.ts";
+import { measureRead, psql, readFresh, type Server, startServers } from "./servers.ts";
 
 const sizes = {
   full: { rows: 1_000_000, seconds: 4, rounds: 3 },
@@ -53,12 +41,10 @@ const reads: Readonly<Record<string, readonly [text: string, ratioMax: number]>>
   ],
 };
 
-export async function runReadsBench(isShort: boolean): Promise<void> {
+export async function runViewReadsBench(isShort: boolean): Promise<void> {
   const { rows, seconds, rounds } = isShort ? sizes.short : sizes.full;
-  install(["postgres-server"]);
   await using stack = new AsyncDisposableStack();
-  const { path } = stack.use(mkdtempDisposableSync(join(tmpdir(), "samsa-reads-")));
-  const { samsa, postgres, change } = await startServers(stack, path, rows);
+  const { samsa, postgres, change } = await loadServers(stack, rows);
   const changing = new AbortController();
   const changed = (async () => {
     const changes: Promise<void>[] = [];
@@ -68,29 +54,9 @@ export async function runReadsBench(isShort: boolean): Promise<void> {
     await Promise.all(changes);
   })();
   stack.defer(() => changing.abort());
-  const script = join(path, "read.sql");
-  /** Returns the microseconds of CPU for a read. */
-  async function measure({ url, cpuSeconds }: Server, text: string, background: number): Promise<number> {
-    writeFileSync(
-      script,
-      `\\set customer random(0, ${rows / ordersPerCustomer - 1})\n\\set buyer random(0, ${rows / linesPerOrder / ordersPerCustomer - 1})\n\\set row random(100, ${rows - 1})\n${text};\n`,
-    );
-    const before = cpuSeconds();
-    const output = await runClient("pgbench", [
-      "-n",
-      "-M",
-      "prepared",
-      "-c",
-      `${clients}`,
-      "-T",
-      `${seconds}`,
-      "-f",
-      script,
-      url,
-    ]);
-    // The time of PostgreSQL's backends is known once they have ended.
-    await sleep(100);
-    return (1e6 * (cpuSeconds() - before - background)) / Number(/actually processed: (\d+)/.exec(output)?.[1]);
+  function measure(server: Server, text: string, background: number): Promise<number> {
+    const script = `\\set customer random(0, ${rows / ordersPerCustomer - 1})\n\\set buyer random(0, ${rows / linesPerOrder / ordersPerCustomer - 1})\n\\set row random(100, ${rows - 1})\n${text};\n`;
+    return measureRead(server, { script, clients, seconds }, background);
   }
   for (const [text] of Object.values(reads)) await measure(samsa, text, 0);
   const idleBefore = samsa.cpuSeconds();
@@ -117,23 +83,23 @@ export async function runReadsBench(isShort: boolean): Promise<void> {
   await changed;
   for (const [read] of Object.values(reads)) {
     const text = `SET samsa.fresh = on; ${read.replace(/:customer|:buyer/, "0").replace(":row", "5000")}`;
-    assert.equal(await psql(samsa.url, text), await psql(postgres.url, text));
+    assert.equal(await psql(samsa, text), await psql(postgres, text));
   }
   const caption = `${rows} rows, medians of ${rounds} rounds, ${cpus()[0]?.model}, Node ${process.version}. The changes alone take ${Math.round((100 * background) / seconds)} % of a core, which is subtracted.`;
   const report = [
     "# Reads of a view and of stored tables",
     "",
-    `Written by \`npm run bench -- reads\`. ${caption}`,
+    `Written by \`npm run bench -- view-reads\`. ${caption}`,
     "",
     ...lines,
     "",
   ].join("\n");
   console.log(report);
-  if (!isShort) writeFileSync(join(import.meta.dirname, "../results/reads.md"), report);
+  if (!isShort) writeFileSync(join(import.meta.dirname, "../../results/view-reads.md"), report);
 }
 
-async function startServers(stack: AsyncDisposableStack, directory: string, rows: number) {
-  const database = stack.adopt(await PostgresServer.start(), (each) => each.close());
+async function loadServers(stack: AsyncDisposableStack, rows: number) {
+  const { samsa, postgres, database, producer } = await startServers(stack);
   const sql = stack.adopt(database.connect("postgres"), (each) => each.end());
   // The primes scatter the entries of the indexes.
   const itemOf = (id: number) => ({
@@ -153,26 +119,7 @@ async function startServers(stack: AsyncDisposableStack, directory: string, rows
     INSERT INTO orders SELECT id, id % ${buyers}, id FROM generate_series(0, ${orders - 1}) id;
     INSERT INTO lines SELECT id, id / ${linesPerOrder}, id % 1000, id % 9973 FROM generate_series(0, ${rows - 1}) id`);
   await sql.unsafe("VACUUM ANALYZE");
-  const [port = 0, pgPort = 0] = await freePorts(2);
-  const setup = stack.adopt(await setUpNode(), removeSetup);
-  stack.adopt(await startBroker("samsa", setup), async (each) => void (await each.stop()));
-  const options = {
-    "--bootstrap-server": setup.bootstrap,
-    "--port": `${port}`,
-    "--pg": `${pgPort}`,
-    "--state-directory": directory,
-  };
-  const server = stack.adopt(
-    startDaemon(...samsaCommand(["sql", "server", ...Object.entries(options).flat()])),
-    async (each) => void (await each.end("SIGTERM")),
-  );
-  await server.printed(/postgresql:/, 120_000);
-  const samsa: Server = {
-    url: `postgresql://127.0.0.1:${pgPort}/samsa`,
-    cpuSeconds: () => cpuSecondsOf(server.process.pid as number),
-  };
-  await psql(samsa.url, [table, ...storedTables].join("; "));
-  const producer = stack.use(new Kafka({ brokers: setup.bootstrap })).producer({ key: json(), value: json() });
+  await psql(samsa, [table, ...storedTables].join("; "));
   for (let id = 0; id < rows; id++) {
     const sent = [
       producer.send("items", { key: id, value: itemOf(id) }),
@@ -183,13 +130,12 @@ async function startServers(stack: AsyncDisposableStack, directory: string, rows
   }
   async function load(subject: string, statements: string, read: string): Promise<void> {
     const before = samsa.cpuSeconds();
-    await psql(samsa.url, `SET samsa.wait.timeout.ms = 900000; ${statements}; SET samsa.fresh = on; ${read}`);
+    await readFresh(samsa, read, statements);
     console.log(`${subject} and two indexes took ${Math.round(samsa.cpuSeconds() - before)} s of CPU.`);
   }
   await load("The view", `CREATE MATERIALIZED VIEW totals AS ${query}; ${indexes}`, "SELECT 1 FROM totals LIMIT 1");
   const storing = ["orders", "lines"].map((name) => `ALTER TABLE ${name} SET (STORED = true)`).join("; ");
   await load("The stored tables", `${storing}; ${storedIndexes}`, "SELECT 1 FROM orders, lines WHERE false");
-  const postmaster = Number.parseInt(readFileSync(database.pathOf("postmaster.pid"), "utf8"), 10);
   async function change(count: number): Promise<void> {
     const id = (count * 15_485_863) % rows;
     const item = { ...itemOf(id), cents: rows + count };
@@ -201,15 +147,5 @@ async function startServers(stack: AsyncDisposableStack, directory: string, rows
         UPDATE totals SET total = ${item.cents} WHERE customer = ${item.customer} AND number = ${item.number}`),
     ]);
   }
-  return {
-    samsa,
-    postgres: { url: database.url("postgres"), cpuSeconds: () => endedChildrenSecondsOf(postmaster) },
-    change,
-  };
-}
-
-const psql = (url: string, text: string): Promise<string> => runClient("psql", ["-XAqt", "-c", text, url]);
-
-async function runClient(name: string, args: readonly string[]): Promise<string> {
-  return (await promisify(execFile)(name, args)).stdout;
+  return { samsa, postgres, change };
 }
