@@ -77,6 +77,19 @@ tableScenario("a stored table adds no sync to the transactions of its topic", as
   assert.deepEqual([syncs("t"), syncs("unread")], [40, 40]);
 });
 
+tableScenario("a stored table that reads up to an open transaction does not sync that", async (sql) => {
+  await sql.node.createTopic("t", 0);
+  await using producer = sql.node.kafka.producer({ transactionalId: "connector" });
+  await producer.transaction((transaction) => transaction.send("t", { key: "1", value: "{}" }));
+  await producer.transaction(async (transaction) => {
+    await transaction.send("t", { key: "2", value: "{}" });
+    const syncs = countSyncs(sql);
+    await sql.run(createTable(true));
+    assert.match(await sql.read("SELECT count(*) FROM t"), /^1\b/);
+    assert.equal(syncs("t"), 0);
+  });
+});
+
 /** Returns a function that has the syncs of a topic's files from now on. */
 function countSyncs({ node }: TableServers): (topic: string) => number {
   const files = node.simulation.world("node").files as unknown as { drawFault(call: string, path: string): unknown };
