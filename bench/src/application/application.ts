@@ -86,7 +86,9 @@ async function* runPhases(
     // The warm-up lets V8 compile the code of small steps.
     await change(Number(phase), seconds / 2);
     await pipeline.catchUp();
-    return profiled(() => change(Number(phase), seconds));
+    const figures = await profiled(() => change(Number(phase), seconds));
+    const writingSeconds = (figures.seconds ?? Number.NaN) - (figures.lagSeconds ?? Number.NaN);
+    return { ...figures, changesPerSecond: (Number(phase) * seconds) / writingSeconds };
   }
 
   for (const phase of phases) {

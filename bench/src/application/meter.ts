@@ -8,6 +8,7 @@ import type { Pipeline } from "./pipeline.ts";
 export const figureTitles = {
   seconds: "s",
   lagSeconds: "current after, s",
+  changesPerSecond: "changes/s",
   cpuSeconds: "CPU, s",
   nodeCpuSeconds: "of it node",
   sqlCpuSeconds: "of it SQL",

@@ -33,9 +33,11 @@ export const applicationUsage = `application takes: --short, --limits, --rows N,
 const pair = ["samsa", baseline] as const;
 /** Each cell that has a limit. Only the load needs a million rows. */
 const limitScenarios: readonly Scenario[] = [
-  { rows: 100_000, views: "live", phases: ["snapshot", "load", "20", "idle"], releases: pair },
+  { rows: 10_000, views: "live", phases: ["snapshot", "load", "20", "idle"], releases: pair },
   { rows: 10_000, views: 3, phases: ["snapshot", "load", "20"], releases: pair },
-  { rows: 10_000, views: 30, phases: ["snapshot", "load", "1000", "5000"], releases: pair },
+  { rows: 10_000, views: 30, phases: ["snapshot", "load", "1000", "5000"], releases: ["samsa"] },
+  // It would need minutes to catch up with 5,000.
+  { rows: 10_000, views: 30, phases: ["snapshot", "load", "1000"], releases: [baseline] },
   { rows: 1_000_000, views: 3, phases: ["snapshot", "load"], releases: ["samsa-lz4", ...pair] },
 ];
 
