@@ -230,6 +230,9 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
     await this.#between(async () => {
       this.#isRevoking = true;
       try {
+        const revoked = tasks.map((task) => this.#slots.get(formatTaskId(task))?.task);
+        const needsCommit = revoked.some((task) => task instanceof WholeTask && task.prepareRevocation());
+        if (needsCommit && !this.#hasBegun && !this.#hasFailed) this.#hasBegun = await this.#begin();
         await this.#commit();
       } finally {
         this.#isRevoking = false;
@@ -292,6 +295,9 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
   async #work(): Promise<void> {
     // A due commit comes first, because a slice can take long.
     const isBusy = !this.#isPaused && this.#commitInMs > 0 && (await this.#workSlice());
+    for (const task of this.tasks)
+      if (task instanceof WholeTask && task.hasUnfinishedSlice)
+        await task.finishSlice().catch((error: unknown) => this.#recover(error));
     if (this.#finishing !== undefined && (this.#isPaused || this.tasks.every(({ task }) => task.unfinished === 0)))
       this.#finishing.resolve();
     if (!isBusy) this.#options.pacing.idle();

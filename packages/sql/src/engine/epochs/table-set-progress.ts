@@ -4,6 +4,7 @@
  * server that starts can read.
  */
 
+import type { Producer } from "@samsa/client";
 import { decodeViewProgress, type RawRecord } from "@samsa/client/internals";
 import { tablesPerSetMax } from "../catalogue/stored-tables.ts";
 import type { BadValues, StepProgress } from "../views/task/barriers.ts";
@@ -43,6 +44,7 @@ export class TableSetProgress {
   readonly #last = new Map<string, LoggedStep & { readonly value: string }>();
   readonly #work = new Map<string, LongWork | undefined>();
   readonly #left = new Set<string>();
+  #producer: Producer<string, string> | undefined;
   #topicIds: ReadonlyMap<string, string> = new Map();
   /** The offset from which the next marker is due. */
   #markerDueAt = offsetsPerMarker;
@@ -88,8 +90,17 @@ export class TableSetProgress {
     return [[markerKey, ""], ...steps];
   }
 
-  close(): void {
+  /** For a step in memory. Returns the offset of its record. */
+  async append(key: string, value: string): Promise<number> {
+    if (this.tail.phase.name === "removed") throw new Error("The table set is closed.");
+    this.#producer ??= this.#epochs.kafka.producer({ lingerMs: 0, durable: true });
+    return (await this.#producer.send(this.tail.topic, { partition: 0, key, value })).offset;
+  }
+
+  /** The last checkpoint has the steps whose records are unsent. */
+  async close(): Promise<void> {
     this.#epochs.tails.remove(this.tail);
+    await this.#producer?.close({ timeoutMs: 0 }).catch(() => {});
   }
 
   async #prepare(): Promise<void> {
@@ -111,18 +122,26 @@ export class TableSetProgress {
     const last = this.#last.get(id);
     const decoded = last?.value === value || offset < (last?.offset ?? 0) ? undefined : decodeViewProgress(value);
     if (decoded === undefined) return false;
+    const progress = { ...decoded, ...tableFieldsOf(value) };
+    // The record of a former owner can arrive late.
+    if (progress.isInMemory && progress.step <= (last?.progress.step ?? 0)) return false;
     const [topic = ""] = decoded.sources.keys();
     const isValid = isLoaded(this.tail) || (this.#topicIds.get(topic) ?? decoded.topicId) === decoded.topicId;
-    const step = { progress: { ...decoded, badValues: badValuesOf(value) }, offset, isValid, value };
+    const step = { progress, offset, isValid, value };
     this.#last.set(id, step);
     if (isLoaded(this.tail)) this.#listener.stepped(id, step);
     return false;
   }
 }
 
-function badValuesOf(value: string): BadValues | undefined {
-  const { badValues } = JSON.parse(value);
-  return Array.isArray(badValues) && badValues.every(Array.isArray) ? (badValues as unknown as BadValues) : undefined;
+function tableFieldsOf(value: string): Pick<StepProgress, "badValues" | "hasUnlistedSteps" | "isInMemory"> {
+  const { badValues, hasUnlistedSteps, isInMemory } = JSON.parse(value);
+  const areValid = Array.isArray(badValues) && badValues.every(Array.isArray);
+  return {
+    badValues: areValid ? (badValues as unknown as BadValues) : undefined,
+    hasUnlistedSteps: hasUnlistedSteps === true || undefined,
+    isInMemory: isInMemory === true || undefined,
+  };
 }
 
 function longWorkOf(value: string): LongWork | undefined {

@@ -4,6 +4,7 @@
  */
 
 import {
+  areSameEnds,
   coversEnds,
   Deadline,
   decodeViewProgress,
@@ -71,7 +72,7 @@ export class TrackedView implements BarrierSource {
   readonly tail: LogTail;
   /** The SELECTs that read it now. They can end although the view is replaced. */
   readonly reads: Set<object> = new Set();
-  /** In the order of their offsets. */
+  /** In the order of their offsets. A step without a record has the offset of the one before it. */
   steps: (StepProgress & { readonly offset: number })[] = [];
   task: ViewTask | undefined;
   /** Those of the catalogue, which can be newer than the query's target. */
@@ -190,8 +191,19 @@ export class TrackedView implements BarrierSource {
     const { lineage, retirement } = this.running.query;
     const gate = this.#gate;
     if (gate.name === "waiting" && coversEnds(this.steps.at(-1)?.ends, gate.ends)) this.#gate = { name: "open" };
-    if (this.#gate.name !== "open") return false;
+    if (this.#gate.name !== "open" || this.mayLackShownSteps) return false;
     return isLoaded(this.tail) && (this.steps.length > 0 || (lineage ?? retirement) === undefined);
+  }
+
+  /**
+   * Whether readers can have seen later rows of this table than this server has. That lasts until a new owner has taken
+   * its first step, until the owner has noticed this server, or until the checkpoint after a reload of the steps.
+   */
+  get mayLackShownSteps(): boolean {
+    const [last, { task }] = [this.steps.at(-1), this];
+    if (last === undefined || !this.#isTable) return false;
+    if (task !== undefined && (task.shownStep || task.firstStep) > last.step) return true;
+    return last.hasUnlistedSteps === true && last.step > (task?.shownStep ?? 0);
   }
 
   /** Reads of a table's topic have had all its records, so the first one of the copy must not go back. */
@@ -406,8 +418,10 @@ export class TrackedView implements BarrierSource {
     if (this.sourceTopics.length > 0) this.#epochs.request(Math.min(this.intervalMs, epochIntervalMs));
   }
 
-  published(progress: ViewProgress, offset: number): void {
-    this.add(progress, offset);
+  published(progress: StepProgress, offset: number | undefined): void {
+    const last = this.steps.at(-1);
+    // A step without a record must not hide one of the next owner.
+    if (offset !== undefined || progress.step > (last?.step ?? 0)) this.add(progress, offset ?? last?.offset ?? 0);
     this.#epochs.notify();
   }
 
@@ -449,14 +463,18 @@ export class TrackedView implements BarrierSource {
     this.#epochs.notify();
   }
 
-  /** A step of this server's task arrives twice. */
+  /** A step of this server's task arrives twice, and a checkpoint repeats a table's last step. */
   add(progress: StepProgress, offset: number): void {
     if (progress.topicId !== this.#topicId) this.steps = [];
     this.#topicId = progress.topicId;
     const { steps } = this;
     if (steps.length === 0 && this.running.query.lineage) void this.#versions.advance(this.running.query, "complete");
     const before = steps.findLastIndex((step) => step.offset <= offset);
-    if (steps[before]?.offset !== offset) steps.splice(before + 1, 0, { ...progress, offset });
+    const known = steps[before];
+    if (known?.step === progress.step && areSameEnds(known.ends, progress.ends))
+      Object.assign(known, { offset, hasUnlistedSteps: progress.hasUnlistedSteps });
+    else if (known?.offset !== offset || known.step < progress.step)
+      steps.splice(before + 1, 0, { ...progress, offset });
     if (steps.length <= keptSteps.max) return;
     const needed = new Set(this.#epochs.log.recent.map((epoch) => steps.findLast((step) => fitsEpoch(step, epoch))));
     this.steps = steps.filter((step, index) => needed.has(step) || index >= steps.length - keptSteps.recent);

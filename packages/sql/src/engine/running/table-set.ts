@@ -132,8 +132,7 @@ export class TableSet {
 
   async close(): Promise<void> {
     this.#closing.abort();
-    this.progress.close();
-    await this.#running;
+    await Promise.all([this.progress.close(), this.#running]);
   }
 
   async #keepRunning(): Promise<void> {
@@ -218,6 +217,7 @@ export class TableSet {
         members: this.#members,
         isObsolete: (id, number) => isLoaded(tail) && isObsolete(id, number),
         repeatedRecords: (written) => this.progress.repeat(copyIds, written),
+        list: (id, value) => this.progress.append(id, value),
       },
       context,
     );

@@ -60,6 +60,11 @@ export class TaskRecordCollector {
     return this.#buffer.bytes > 0;
   }
 
+  /** Those of all records since the last commit. */
+  get uncommittedBytes(): number {
+    return this.#writtenBytes + this.#buffer.bytes;
+  }
+
   /** Called with the timestamp of a record that a broker has accepted. */
   noteAccepted(timestamp: number): void {
     const { limits } = this.#options;
@@ -103,7 +108,7 @@ export class TaskRecordCollector {
       requestCommit();
     } else if (this.#bufferedBytesMax === 0 || !this.#buffer.add(record)) void this.#write(record, step, source);
     else if (this.#buffer.bytes > this.#bufferedBytesMax) this.#sendBuffered();
-    if (this.#writtenBytes + this.#buffer.bytes > writtenBytesMax) requestCommit();
+    if (this.uncommittedBytes > writtenBytesMax) requestCommit();
   };
 
   #write(record: OutgoingRecord, step: string, source: TopicRecord | undefined): Promise<SentRecord> {

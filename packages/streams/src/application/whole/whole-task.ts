@@ -5,7 +5,8 @@
  * transactions commits the anchor's offset, which fences a former owner. The sources are in a second sub-topology whose
  * tasks do nothing, so that the group is subscribed to them.
  */
-import { formatTopicPartition, type OffsetWithTopicId } from "@samsa/client/internals";
+import { Deadline, formatTopicPartition, type OffsetWithTopicId } from "@samsa/client/internals";
+import { describeStreamsGroup } from "../../group/describe-group.ts";
 import type { OutgoingRecord } from "../../records/topic-record.ts";
 import type { StreamsProducer } from "../output/output.ts";
 import type { StartOffset } from "../start-offsets.ts";
@@ -29,6 +30,8 @@ export interface WholeTaskContext extends Pick<TaskOpenerOptions, "kafka" | "wak
   readonly endsOf: (topic: string) => Promise<TopicEndsWithId>;
   /** Frees what `endsOf` remembers of a topic that is no longer written. */
   readonly forgetEnds: (topic: string) => void;
+  /** Asks the brokers how many instances the application has. */
+  readonly countMembers: () => Promise<number | undefined>;
   /**
    * Appends a record to the anchor topic, and returns its offset; undefined if it is lost. The group has a lag until a
    * record `isFinal`. With another topic, the record goes to its first partition.
@@ -40,6 +43,12 @@ export interface WholeTaskProcessor {
   readonly hasWork: boolean;
   /** Does a little work. Returns false if there was none. */
   process(): boolean;
+  /** Whether `process` has left work for `finishSlice`. */
+  readonly hasUnfinishedSlice?: boolean;
+  /** Does asynchronous work between two commits. What it writes belongs to the next one. */
+  finishSlice?(): Promise<void>;
+  /** Returns whether it needs a last commit, even if it has processed nothing. */
+  prepareRevocation?(): boolean;
   /** Writes everything that the records so far have changed. */
   prepareCommit(): Promise<void>;
   committed(): void;
@@ -50,12 +59,16 @@ export type WholeTaskOpener = (context: WholeTaskContext) => Promise<WholeTaskPr
 
 /** A small step sends its changelog in one batch. The brokers append that of a large one while it is computed. */
 const bufferedBytesMax = 512 * 1024;
+/** A task that has written this much between two commits does not wait for the interval. */
+const checkpointBytesMax = 4 * 1024 * 1024;
+const describeTimeoutMs = 5000;
 
 export class WholeTask extends ActiveTask {
   readonly #inputs: WholeInputs;
   readonly #separateInputs: SeparateInputs;
   readonly #producer: StreamsProducer;
   readonly #collector: ActiveTaskDependencies["output"];
+  readonly #requestCommit: () => void;
   readonly #lastCommits = new Map<string, OffsetWithTopicId>();
   #anchor: OffsetWithTopicId;
   #processor: WholeTaskProcessor | undefined;
@@ -66,6 +79,7 @@ export class WholeTask extends ActiveTask {
     this.#separateInputs = new SeparateInputs({ ...options, lateRecords: parts.task.lateRecords });
     this.#producer = options.output;
     this.#collector = parts.output;
+    this.#requestCommit = options.requestCommit;
     this.#anchor = { topic: anchor.topic, topicId: anchor.topicId, partition: 0, offset: anchor.offset };
   }
 
@@ -95,6 +109,10 @@ export class WholeTask extends ActiveTask {
         outputRoom: parts.output.room,
         endsOf: (topic) => output.flush().then(() => ends.of(topic)),
         forgetEnds: (topic) => ends.forget(topic),
+        countMembers: async () => {
+          const deadline = new Deadline(kafka.cluster.world.clock, describeTimeoutMs, signal);
+          return (await describeStreamsGroup(kafka, options.applicationId, deadline))?.members.length;
+        },
         announce: (key, value, isFinal, topic) =>
           task.#announce(key, value, isFinal, kafka.cluster.world.clock.nowMs(), topic),
       });
@@ -122,10 +140,27 @@ export class WholeTask extends ActiveTask {
     return this.#processor?.process() === true;
   }
 
-  async prepareCommit(): Promise<void> {
+  get hasUnfinishedSlice(): boolean {
+    return this.#processor?.hasUnfinishedSlice === true;
+  }
+
+  async finishSlice(): Promise<void> {
+    await this.#write(() => this.#processor?.finishSlice?.());
+    if (this.#collector.uncommittedBytes > checkpointBytesMax) this.#requestCommit();
+  }
+
+  prepareRevocation(): boolean {
+    return this.#processor?.prepareRevocation?.() === true;
+  }
+
+  prepareCommit(): Promise<void> {
+    return this.#write(() => this.#processor?.prepareCommit());
+  }
+
+  async #write(work: () => Promise<void> | undefined): Promise<void> {
     try {
       this.#collector.bufferChanges(bufferedBytesMax);
-      await this.#processor?.prepareCommit();
+      await work();
     } catch (error) {
       // The processor cannot continue in the middle, so the task restarts from its last commit.
       await this.#producer.abort();

@@ -35,6 +35,10 @@ export type BadValues = readonly (readonly [column: string, rows: number])[];
 /** The `ends` of a stored table are those of its own topic. */
 export interface StepProgress extends ViewProgress {
   readonly badValues?: BadValues | undefined;
+  /** Set if the owner of a table was the only server, and so can have shown later steps without a record. */
+  readonly hasUnlistedSteps?: true | undefined;
+  /** Set in a record outside a transaction, which does not fence a former owner. */
+  readonly isInMemory?: true | undefined;
 }
 
 export interface PublishedView {

@@ -18,7 +18,7 @@ interface StepKeys {
   readonly bytes: number;
 }
 
-const stepsMax = 64;
+const stepsMax = 256;
 /** A view is watched while somebody has asked within its last `stepsMax` steps. */
 const bytesMax = { watched: 8 * 1024 * 1024, unwatched: 256 * 1024 };
 

@@ -25,7 +25,7 @@ import {
 /** The undo log of a step in memory. */
 const changesBytesMax = 8 * 1024 * 1024;
 /** The undo logs of earlier steps. */
-const history = { bytesMax: 2 * 1024 * 1024, stepsMax: 64 };
+const history = { bytesMax: 2 * 1024 * 1024, stepsMax: 256 };
 const changeOverheadBytes = 100;
 
 /** The newest step comes first. */

@@ -1,7 +1,8 @@
 /**
  * Runs several `ViewTask`s as the members of one task, with one store, changelog and transaction. Each has its own
- * inputs, phase and steps. It writes only while it prepares a commit, and takes part only in those that it requests. So
- * a member that waits costs the others nothing, and one that fails leaves between two commits.
+ * inputs, phase and steps. A view writes only while it prepares a commit, and takes part only in those that it requests.
+ * So a member that waits costs the others nothing, and one that fails leaves between two commits. A busy table also ends
+ * steps between the commits, which are its checkpoints. It leaves after the next one.
  *
  * In a commit the tables come first, so their views can take the same step. Then each view gets one slice of its work,
  * until the commit's budget is spent. At last all write their progress side by side, so that they share the requests.
@@ -15,9 +16,11 @@ import type { StoreContext, WholeTaskContext, WholeTaskProcessor } from "@samsa/
 import type { PageStorage } from "../../../storage/stores/operator-store.ts";
 import type { TableHistory } from "../table/table-history.ts";
 import type { SharedTables } from "../table/table-reader.ts";
+import { Checkpoints } from "./checkpoints.ts";
 import { memberPrefixBytes, openSection, sharedStoreName } from "./shared-store.ts";
 import { StoredPositions } from "./stored-positions.ts";
 import { UndoableWrites } from "./undoable-writes.ts";
+import { ViewTask } from "./view-task.ts";
 
 export type MemberProcessor = WholeTaskProcessor & { readonly history?: TableHistory | undefined };
 
@@ -44,6 +47,8 @@ export interface SharedTaskOptions {
   readonly isObsolete: (id: string, number: number) => boolean;
   /** Returns the progress records that must be written again before further ones, given those that this task wrote. */
   readonly repeatedRecords: (written: ReadonlyMap<string, string>) => Iterable<readonly [key: string, value: string]>;
+  /** Appends a progress record outside the transaction, and returns its offset. */
+  readonly list: (key: string, value: string) => Promise<number>;
 }
 
 interface Slot {
@@ -52,6 +57,8 @@ interface Slot {
   readonly closing: AbortController;
   /** Undefined while it is being opened. */
   processor: MemberProcessor | undefined;
+  /** The same for a stored table. */
+  table?: ViewTask | undefined;
   /** Set for a view. */
   readonly writes: UndoableWrites | undefined;
   /** Set while it computes its part of a commit. */
@@ -99,9 +106,14 @@ export class SharedTask implements WholeTaskProcessor {
   readonly #slotsById = new Map<string, Slot>();
   /** The keys of its records about members that have left. */
   readonly #announced = new Set<string>();
+  readonly #checkpoints: Checkpoints;
   #busy: Slot[] = [];
   /** Those that have requested the next commit. */
   readonly #due = new Set<Slot>();
+  /** The tables that end a step in memory instead. */
+  readonly #stepping = new Set<Slot>();
+  /** The tables that only wait for their last checkpoint. */
+  readonly #leaving = new Set<Slot>();
   /** Set from the preparation of a commit to its end. */
   #committing: readonly Slot[] | undefined;
   #commitCount = 0;
@@ -116,6 +128,7 @@ export class SharedTask implements WholeTaskProcessor {
     this.#store = context.store<StoreContext>(sharedStoreName);
     this.#positions = new StoredPositions(openSection(this.#store, Buffer.alloc(memberPrefixBytes)));
     this.#directory = new Map((this.#positions.get(directoryKey) ?? []) as [string, number][]);
+    this.#checkpoints = new Checkpoints(context, () => this.#reservedTables);
   }
 
   /** Called when the `members` or the results of `isObsolete` have changed. */
@@ -130,16 +143,17 @@ export class SharedTask implements WholeTaskProcessor {
     this.#busy = [];
     for (const slot of this.#slots.values())
       try {
+        if (this.#leaving.has(slot)) continue;
         slot.inputs.throwIfFailed();
         if (slot.processor?.hasWork) this.#busy.push(slot);
       } catch (error) {
         this.#fail(slot, error);
       }
-    return this.#busy.length > 0 || this.#obsoleteIds.length > 0;
+    return this.#busy.length > 0 || this.#needsCommit;
   }
 
   process(): boolean {
-    if (this.#obsoleteIds.length > 0) this.#context.requestCommit();
+    if (this.#needsCommit) this.#context.requestCommit();
     this.#busy = this.#busy.filter((slot) => {
       try {
         return slot.processor?.process();
@@ -150,8 +164,24 @@ export class SharedTask implements WholeTaskProcessor {
     return this.#busy.length > 0;
   }
 
+  get hasUnfinishedSlice(): boolean {
+    return this.#stepping.size > 0;
+  }
+
+  /** The tables compute side by side, so that their records share a request. */
+  async finishSlice(): Promise<void> {
+    const slots = [...this.#stepping];
+    this.#stepping.clear();
+    throwFirstFailure(await Promise.allSettled(slots.map((slot) => this.#stepInMemory(slot))), slots);
+  }
+
+  prepareRevocation(): boolean {
+    this.#checkpoints.audience = "leaving";
+    return this.#reservedTables.length > 0;
+  }
+
   async prepareCommit(): Promise<void> {
-    const due = [...this.#due].filter(({ writes }) => writes === undefined);
+    const due = [...this.#slots.values()].filter((slot) => slot.table && this.#takesPart(slot, slot.table));
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#committing = due;
     this.#allComputed = promise;
@@ -179,22 +209,46 @@ export class SharedTask implements WholeTaskProcessor {
     for (const [key] of left) this.#announced.add(key);
     const writing = Promise.allSettled([...preparations.map(({ ended }) => ended), ...announcing]);
     if (due.some(({ writes }) => writes)) await this.#watchOutputs(due, writing);
-    const outcomes = await writing;
-    const index = outcomes.findIndex(({ status }) => status === "rejected");
-    if (index < 0) return;
-    const { reason } = outcomes[index] as PromiseRejectedResult;
-    // The task starts again. Without this, a member with damaged state would fail each of its commits.
-    if (!KafkaError.is(reason)) due[index]?.member.failed(reason);
-    throw reason;
+    throwFirstFailure(await writing, due);
+    this.#checkpoints.prepared();
   }
 
   committed(): void {
     for (const { processor } of this.#committing ?? []) processor?.committed();
     this.#committing = undefined;
+    this.#checkpoints.committed();
+    this.#hasNewMembers ||= this.#leaving.size > 0;
+    for (const slot of this.#leaving) this.#close(slot);
   }
 
   close(): void {
     for (const slot of this.#slots.values()) this.#close(slot);
+  }
+
+  get #needsCommit(): boolean {
+    return this.#obsoleteIds.length + this.#leaving.size > 0 || this.#checkpoints.isDue;
+  }
+
+  get #reservedTables(): ViewTask[] {
+    return [...this.#slots.values()].flatMap(({ table }) => (table?.hasReservation ? table : []));
+  }
+
+  async #stepInMemory(slot: Slot): Promise<void> {
+    const { member, table } = slot;
+    const list = (record: string): Promise<number> => {
+      this.#written.set(member.id, record);
+      return this.#options.list(member.id, record);
+    };
+    if (table === undefined || !(await table.stepInMemory())) this.#due.add(slot);
+    else if (await this.#checkpoints.show(table, list)) return;
+    this.#context.requestCommit();
+  }
+
+  /** Only a table's own commit begins a reservation. */
+  #takesPart(slot: Slot, table: ViewTask): boolean {
+    const isDue = this.#due.has(slot);
+    if (!isDue && !table.hasReservation) return false;
+    return table.renewReservation(this.#leaving.has(slot) ? "leaving" : this.#checkpoints.audience) || isDue;
   }
 
   /** Views with short steps come first. The one that has waited longest precedes them, so that none starves. */
@@ -273,7 +327,7 @@ export class SharedTask implements WholeTaskProcessor {
   }
 
   async #prepareAndDescribe(slot: Slot): Promise<void> {
-    await slot.processor?.prepareCommit();
+    await (this.#due.has(slot) ? slot.processor?.prepareCommit() : slot.table?.prepareCheckpoint());
     await this.#afterComputing(slot, false);
     const [before, work] = [slot.work, slot.member.describeWork()];
     slot.work = work;
@@ -284,10 +338,10 @@ export class SharedTask implements WholeTaskProcessor {
   #followMembers(): void {
     const { members, isObsolete } = this.#options;
     this.#hasNewMembers = false;
-    for (const slot of this.#slots.values()) if (!members.has(slot.member)) this.#close(slot);
+    for (const slot of this.#slots.values()) if (!members.has(slot.member)) this.#remove(slot);
     for (const member of members)
-      if (!this.#slots.has(member) && this.#directory.get(member.id) !== partlyRemoved) void this.#open(member);
-    const open = new Set(Array.from(members, ({ id }) => id));
+      if (!this.#slotsById.has(member.id) && this.#directory.get(member.id) !== partlyRemoved) void this.#open(member);
+    const open = new Set([...Array.from(members, ({ id }) => id), ...this.#slotsById.keys()]);
     this.#obsoleteIds = [...this.#directory].flatMap(([id, number]) =>
       number === partlyRemoved || (!open.has(id) && isObsolete(id, number)) ? id : [],
     );
@@ -316,8 +370,9 @@ export class SharedTask implements WholeTaskProcessor {
           signal,
           store: <Store>() => store as Store,
           requestCommit: () => {
-            this.#due.add(slot);
-            if (this.#committing === undefined) context.requestCommit();
+            const isInMemory = slot.table?.canStepInMemory && this.#checkpoints.hasLease;
+            (isInMemory ? this.#stepping : this.#due).add(slot);
+            if (!isInMemory && this.#committing === undefined) context.requestCommit();
           },
           send: (record) => writes?.defer(() => context.send(record)),
           endsOf: (topic) => this.#afterComputing(slot, true).then(() => context.endsOf(topic)),
@@ -331,6 +386,7 @@ export class SharedTask implements WholeTaskProcessor {
         },
         tables,
       );
+      if (writes === undefined && slot.processor instanceof ViewTask) slot.table = slot.processor;
       if (signal.aborted) slot.processor.close();
       else context.wake();
     } catch (error) {
@@ -339,14 +395,20 @@ export class SharedTask implements WholeTaskProcessor {
   }
 
   #fail(slot: Slot, error: unknown): void {
-    this.#close(slot);
+    this.#remove(slot);
     slot.member.failed(error);
+  }
+
+  #remove(slot: Slot): void {
+    for (const slots of [this.#due, this.#stepping]) slots.delete(slot);
+    if (slot.table?.hasReservation) this.#leaving.add(slot);
+    else this.#close(slot);
   }
 
   #close(slot: Slot): void {
     this.#slots.delete(slot.member);
     if (this.#slotsById.get(slot.member.id) === slot) this.#slotsById.delete(slot.member.id);
-    this.#due.delete(slot);
+    this.#leaving.delete(slot);
     slot.closing.abort();
     slot.processor?.close();
     slot.inputs.close();
@@ -370,6 +432,15 @@ export class SharedTask implements WholeTaskProcessor {
     }
     if (id !== undefined || added.length > 0) this.#positions.set(directoryKey, [...directory], timestamp);
   }
+}
+
+function throwFirstFailure(outcomes: readonly PromiseSettledResult<unknown>[], slots: readonly Slot[]): void {
+  const index = outcomes.findIndex(({ status }) => status === "rejected");
+  if (index < 0) return;
+  const { reason } = outcomes[index] as PromiseRejectedResult;
+  // The task starts again. Without this, a member with damaged state would fail each of its commits.
+  if (!KafkaError.is(reason)) slots[index]?.member.failed(reason);
+  throw reason;
 }
 
 /** Returns true if none is left. */

@@ -1,10 +1,11 @@
 /**
  * Takes a consistent view from one epoch to a later one. A small step is one transaction. A large one can commit in any
- * phase, and continues there after a crash:
+ * phase, and continues there after a crash. A busy stored table ends its small steps in memory instead.
  *
  *     published ─▶ reading: up to a barrier ─▶ publishing: the changed rows, then the progress ─▶ published
  */
 
+import assert from "node:assert";
 import {
   decodeViewProgress,
   encodeViewProgress,
@@ -17,12 +18,13 @@ import type { StoreContext, StoredInput, WholeTaskContext, WholeTaskProcessor } 
 import type { Row } from "../../../common/values/sql-value.ts";
 import type { ViewIndex } from "../../../language/sources/source.ts";
 import type { TableHistory } from "../table/table-history.ts";
-import { type Barrier, endsOf, isSameBarrier } from "./barriers.ts";
+import { type Barrier, endsOf, isSameBarrier, type StepProgress } from "./barriers.ts";
 import { Handover, type HandoverHost } from "./handover.ts";
 import { assertFollows, type Phase } from "./phases.ts";
 import { type BacklogKind, permitRecordsMin, type ReadPermits } from "./read-permits.ts";
 import { ViewTaskMoved } from "./result-snapshot.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
+import { type Audience, StepReservation } from "./step-reservation.ts";
 import { StoredPositions } from "./stored-positions.ts";
 import { type ViewDefinition, WholeCircuit } from "./whole-circuit.ts";
 
@@ -51,8 +53,8 @@ export interface BarrierSource {
   connectorsOf(barrier: Barrier): ViewProgress["connectors"];
   /** Called when a source has new records. */
   requestEpoch(): void;
-  /** Called for each committed step, with the offset of its progress. */
-  published(progress: ViewProgress, offset: number): void;
+  /** Called for each step that readers may see, with the offset of its record if it has one. A checkpoint repeats it. */
+  published(progress: StepProgress, offset: number | undefined): void;
   closed(task: ViewTask): void;
 }
 
@@ -68,7 +70,7 @@ export interface ViewTaskOptions extends ViewDefinition {
   readonly handoverHost?: HandoverHost | undefined;
 }
 
-/** `barrier` is a progress without the view's ends. */
+/** `step` can be the end of a `StepReservation`. `barrier` is a progress without the view's ends. */
 type StoredPhase = readonly [step: number, watermarkMs: number, name: Phase["name"], barrier: string, afterKey: string];
 
 export interface LongWork {
@@ -86,9 +88,17 @@ const phaseKey = "!";
 
 export class ViewTask implements WholeTaskProcessor {
   readonly circuit: WholeCircuit;
+  /** The number that was stored when it was opened. */
+  readonly firstStep: number;
+  /** The last step that this task has shown; 0 if none. */
+  shownStep = 0;
   readonly #options: ViewTaskOptions;
   readonly #context: WholeTaskContext;
   readonly #positions: StoredPositions;
+  /** Only a stored table ever reserves steps. */
+  readonly #reservation = new StepReservation();
+  /** As of the last `#save`, without the reservation. */
+  #storedPhase: StoredPhase;
   /** Set until the first step of a version that replaces another. */
   #handover: Handover | undefined;
   #phase: Phase;
@@ -101,9 +111,11 @@ export class ViewTask implements WholeTaskProcessor {
   /** The step that has its record `pending`. */
   #announcedStep = 0;
   /** Undefined until this task has published. So each start publishes ends that are valid, also in a restored topic. */
-  #last: { readonly progress: ViewProgress; readonly writtenBytes: number } | undefined;
-  /** Set while the last transaction of a step is committed. */
-  #committing: { readonly offset: number; readonly ended: PromiseWithResolvers<void> } | undefined;
+  #last: { readonly progress: StepProgress; readonly writtenBytes: number } | undefined;
+  /** Set while other servers can know a step that is not shown here yet. */
+  #showing: PromiseWithResolvers<void> | undefined;
+  /** That of the progress record in the open transaction. */
+  #recordOffset: number | undefined;
 
   private constructor(options: ViewTaskOptions, context: WholeTaskContext) {
     this.#options = options;
@@ -111,14 +123,9 @@ export class ViewTask implements WholeTaskProcessor {
     this.#positions = new StoredPositions(
       openSection(context.store<StoreContext>(sharedStoreName), sections.positions),
     );
-    const [step, watermarkMs, name, barrier, afterKey] = (this.#positions.get(phaseKey) ?? [
-      0,
-      -1,
-      "published",
-      "",
-      "",
-    ]) as StoredPhase;
-    this.#step = step;
+    this.#storedPhase = (this.#positions.get(phaseKey) ?? [0, -1, "published", "", ""]) as StoredPhase;
+    const [step, watermarkMs, name, barrier, afterKey] = this.#storedPhase;
+    this.#step = this.firstStep = step;
     this.#epoch = options.firstEpoch;
     this.#phase =
       name === "publishing"
@@ -168,7 +175,20 @@ export class ViewTask implements WholeTaskProcessor {
 
   /** The group's offsets can show a step before this server has the response to its commit. */
   get commitEnded(): Promise<void> | undefined {
-    return this.#committing?.ended.promise;
+    return this.#showing?.promise;
+  }
+
+  get hasReservation(): boolean {
+    return this.#reservation.end > 0;
+  }
+
+  /** Whether the commit that it has requested is only for the end of a small step. */
+  get canStepInMemory(): boolean {
+    const { circuit } = this;
+    if (this.#step + 1 >= this.#reservation.end || this.#phase.name !== "reading") return false;
+    return (
+      this.#context.inputs.isAtEnd && !circuit.isFull() && !circuit.hasBacklog && !circuit.result?.areChangesStored
+    );
   }
 
   get hasWork(): boolean {
@@ -206,12 +226,64 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   async prepareCommit(): Promise<void> {
+    const outcome = await this.#compute();
+    if (outcome !== "stopped") await this.prepareCheckpoint();
+    if (outcome !== "unfinished" || this.#phase.name === "published" || this.#announcedStep > this.#step) return;
+    if (this.#handover !== undefined && this.#phase.name === "reading") return;
+    this.#announcedStep = this.#step + 1;
+    await this.#context.announce(progressKeys.pending, String(this.#announcedStep), false);
+  }
+
+  /** Returns whether the step has ended. It must then be shown, by `showStep` or by a checkpoint. */
+  async stepInMemory(): Promise<boolean> {
+    return (await this.#compute()) === "ended";
+  }
+
+  /** Returns the progress record of a step in memory; undefined if it needs none. */
+  takeRecordToList(audience: Audience): string | undefined {
+    if (this.#reservation.hasUnlistedSteps && this.#ownAudience(audience) === "this server") return undefined;
+    this.#reservation.hasUnlistedSteps = false;
+    this.#showing = Promise.withResolvers();
+    const progress: StepProgress = { ...this.#lastProgress, isInMemory: true };
+    return encodeViewProgress(progress);
+  }
+
+  showStep(offset: number | undefined): void {
+    this.#options.readPermits.committed(this);
+    if (this.shownStep < this.#step) this.circuit.result?.published(this.#step);
+    this.shownStep = this.#step;
+    this.#options.barriers.published(this.#lastProgress, offset);
+    this.#showing?.resolve();
+    this.#showing = undefined;
+  }
+
+  needsCheckpoint(audience: Audience): boolean {
+    return this.#reservation.isOutdated(this.#ownAudience(audience), this.#nowMs);
+  }
+
+  /** Called for a table before a commit of its task. Returns whether it needs `prepareCheckpoint` or `prepareCommit`. */
+  renewReservation(audience: Audience): boolean {
+    return this.#reservation.renew(this.#step, this.#ownAudience(audience), this.#nowMs);
+  }
+
+  /** Writes the number and the progress of the last step. The records that it has read since stay in memory. */
+  async prepareCheckpoint(): Promise<void> {
+    // A view of a shared task must not write after it has waited for the brokers.
+    if (this.#options.target.stored) this.#savePhase();
+    if (!this.#reservation.needsRecord) return;
+    this.#reservation.needsRecord = false;
+    this.#recordOffset = await this.#context.announce(progressKeys.step, encodeViewProgress(this.#lastProgress), true);
+    if (this.shownStep < this.#step) this.#showing ??= Promise.withResolvers();
+  }
+
+  /** Writes what the records so far have changed. */
+  async #compute(): Promise<"stopped" | "unfinished" | "ended"> {
     this.#options.readPermits.committing(this);
     await this.#options.barriers.doubtsStored();
     // The step stays unfinished, so readers keep the last one.
-    if (this.#options.guard?.isStopped || this.circuit.tables?.areTablesOpen === false) return;
+    if (this.#options.guard?.isStopped || this.circuit.tables?.areTablesOpen === false) return "stopped";
     const { circuit } = this;
-    const { inputs, announce } = this.#context;
+    const { inputs } = this.#context;
     // An index of an empty view is complete at once.
     if (this.isInFirstStep) await circuit.run(circuit.updateIndexes(1));
     if (circuit.result?.needsClearing) await circuit.run(circuit.clearUndoLog());
@@ -235,25 +307,19 @@ export class ViewTask implements WholeTaskProcessor {
     if (this.#phase.name === "publishing") {
       const { barrier } = this.#phase;
       const afterKey = await circuit.run((this.#handover ?? circuit).publish(this.#phase.afterKey));
-      if (afterKey === undefined) return this.#endStep(barrier);
+      if (afterKey === undefined) return this.#endStep(barrier).then(() => "ended");
       this.#enter({ name: "publishing", barrier, afterKey });
     }
     circuit.result?.storeUndoLog();
     this.#save();
-    if (this.#phase.name === "published" || this.#announcedStep > this.#step) return;
-    if (this.#handover !== undefined && this.#phase.name === "reading") return;
-    this.#announcedStep = this.#step + 1;
-    await announce(progressKeys.pending, String(this.#announcedStep), false);
+    return "unfinished";
   }
 
   committed(): void {
     this.#options.readPermits.committed(this);
     this.#handover?.committed();
-    if (this.#committing === undefined || this.#last === undefined) return;
-    this.circuit.result?.published(this.#step);
-    this.#options.barriers.published(this.#last.progress, this.#committing.offset);
-    this.#committing.ended.resolve();
-    this.#committing = undefined;
+    if (this.#recordOffset !== undefined) this.showStep(this.#recordOffset);
+    this.#recordOffset = undefined;
   }
 
   close(): void {
@@ -262,7 +328,22 @@ export class ViewTask implements WholeTaskProcessor {
     this.#handover?.close();
     this.#options.readPermits.remove(this);
     this.#options.barriers.closed(this);
-    this.#committing?.ended.resolve();
+    this.#showing?.resolve();
+  }
+
+  get #nowMs(): number {
+    return this.#context.kafka.cluster.world.clock.monotonicMs();
+  }
+
+  get #lastProgress(): StepProgress {
+    assert(this.#last !== undefined, "only a step that has ended has a progress");
+    return { ...this.#last.progress, hasUnlistedSteps: this.#reservation.hasUnlistedSteps || undefined };
+  }
+
+  /** Reads switch to a table's next copy when that covers the last record of the former one. So this lists each step. */
+  #ownAudience(audience: Audience): Audience {
+    const { currentTable, target } = this.#options;
+    return audience === "this server" && currentTable?.()?.stored?.id !== target.stored?.id ? "all servers" : audience;
   }
 
   /** A busy view does that work with its steps. */
@@ -305,10 +386,10 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   #chooseBarrier(): void {
-    const { inputs, kafka } = this.#context;
+    const { inputs } = this.#context;
     const { barriers, stepIntervalMs } = this.#options;
     const phase = this.#phase;
-    const nowMs = kafka.cluster.world.clock.monotonicMs();
+    const nowMs = this.#nowMs;
     if (phase.name === "reading") {
       if (
         phase.barrier &&
@@ -383,9 +464,10 @@ export class ViewTask implements WholeTaskProcessor {
       badValues: this.circuit.badValues,
     };
     this.history?.stepEnded({ ...progress, timeMs: this.#context.inputs.streamTimeMs });
-    const offset = await this.#context.announce(progressKeys.step, encodeViewProgress(progress), true);
+    // Each start takes a step, which does not make a table busy.
+    if (this.#last !== undefined) this.#reservation.stepped(this.#nowMs);
+    this.#reservation.needsRecord = true;
     this.#last = { progress, writtenBytes };
-    if (offset !== undefined) this.#committing = { offset, ended: Promise.withResolvers() };
   }
 
   #endsOfTopic({ sources }: Barrier): TopicPosition | Promise<TopicPosition> {
@@ -402,7 +484,13 @@ export class ViewTask implements WholeTaskProcessor {
       phase.name === "publishing"
         ? [encodeViewProgress({ ...phase.barrier, step: 0, topicId: "", ends: [] }), phase.afterKey]
         : ["", ""];
-    write(phaseKey, [this.#step, this.circuit.watermarkMs, phase.name, barrier, afterKey] satisfies StoredPhase);
+    this.#storedPhase = [this.#step, this.circuit.watermarkMs, phase.name, barrier, afterKey];
+    this.#savePhase();
     this.#context.inputs.save(write);
+  }
+
+  #savePhase(): void {
+    const [step, ...others] = this.#storedPhase;
+    this.#positions.set(phaseKey, [Math.max(step, this.#reservation.end), ...others], this.circuit.timestamp);
   }
 }

@@ -29,7 +29,7 @@ export function restoreErrorOf(
   return undefined;
 }
 
-export function restoreErrorOfQuery({ target, state, application }: TrackedQuery): TableRestoring | undefined {
+export function restoreErrorOfQuery({ target, state, application, view }: TrackedQuery): TableRestoring | undefined {
   const { restored = 0, remaining = 0 } = application?.restoreProgress ?? {};
   const reason = `The table ${target.name} is not available yet`;
   if (restored + remaining > 0)
@@ -38,6 +38,8 @@ export function restoreErrorOfQuery({ target, state, application }: TrackedQuery
     );
   if (state === "STARTING" || application?.state === "rebalancing" || application?.restoreProgress !== undefined)
     return new TableRestoring(`${reason}: its query is starting or rebalancing. Try again later.`);
+  if (view?.mayLackShownSteps)
+    return new TableRestoring(`${reason}: it repeats the steps after its last checkpoint. Try again later.`);
   return undefined;
 }
 
