@@ -20,6 +20,7 @@ const refusedClients = ["tests/simulation/src/refusals/clients-scenario.ts", "ru
 const refusedGroups = ["tests/simulation/src/refusals/groups-scenario.ts", "runRefusedGroups"] as const;
 const cluster = ["tests/simulation/src/cluster/cluster-scenario.ts", "runClusterScenario"] as const;
 const allReplicas = ["tests/simulation/src/power/all-replicas-scenario.ts", "runAllReplicasScenario"] as const;
+const checkpoints = ["tests/simulation/src/views/checkpoint-scenario.ts", "runCrashBetweenCheckpoints"] as const;
 
 /** The controller must ignore the reports too: they have arrived by the time that an operator starts an election. */
 const withoutLogReports = {
@@ -129,6 +130,23 @@ const mutants: readonly ClusterMutant[] = [
     ],
     scenario: refusedGroups,
     seeds: 20,
+  },
+  {
+    name: "serve a stored table before its replay has ended",
+    changes: [
+      {
+        file: "packages/sql/src/engine/epochs/tracked-view.ts",
+        from: "if (last === undefined || !this.#isTable) return false;",
+        to: "return false;",
+      },
+      {
+        file: "packages/sql/src/engine/views/task/view-task.ts",
+        from: "Math.max(step, this.#reservation.end)",
+        to: "step",
+      },
+    ],
+    scenario: checkpoints,
+    seeds: 1,
   },
 ];
 

@@ -1,6 +1,6 @@
 /**
- * Customers transfer money in PostgreSQL and read their own writes from views, while each kind of process is killed.
- * The balances add up to zero after each transaction. `SAMSA_SMALL_BANK=1` has one broker, and kills only a SQL server.
+ * Customers transfer money in PostgreSQL and read their own writes from views and stored tables, while each kind of
+ * process is killed. The balances add up to zero after each transaction. `SAMSA_SMALL_BANK=1` has one broker, and kills only a SQL server.
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -32,6 +32,9 @@ const selects = {
   lookups: `${scan} WHERE id IN (${ids})`,
   join: `SELECT c.cents - d.cents, b.booked, d.payments
     FROM balances b JOIN credits c ON c.id = b.id JOIN debits d ON d.id = b.id`,
+  stored: `SELECT (c.cents - d.cents)::int, a.cents, d.payments::int FROM stored_accounts a
+    JOIN (SELECT payee, sum(cents) AS cents FROM stored_transfers GROUP BY 1) c ON c.payee = a.id
+    JOIN (SELECT payer, sum(cents) AS cents, count(*) AS payments FROM stored_transfers GROUP BY 1) d ON d.payer = a.id`,
 };
 
 type Rows = readonly (readonly number[])[];
@@ -54,7 +57,7 @@ async function payAndRead({ database, retry, select }: Pipeline, payer: number, 
     UPDATE accounts SET cents = cents + ${cents} WHERE id = ${payee}`;
   await retry(() => database.unsafe(transfer));
   const [account] = await retry(() => database`SELECT payments FROM accounts WHERE id = ${payer}`);
-  const lookup = `SELECT payments FROM ${payer % 2 === 0 ? "balances" : "debits"} WHERE id = ${payer};`;
+  const lookup = `SELECT payments FROM ${["balances", "debits", "stored_accounts"][payer % 3]} WHERE id = ${payer};`;
   let server = round;
   const rows = await retry(() => select(server++, lookup, { fresh: true }));
   assert.deepEqual(rows, [[account?.payments]], `A fresh read has ${rows} for ${account?.payments}: ${lookup}`);
@@ -86,6 +89,9 @@ test(`through kills, no reader shows a wrong total, and none of ${freshReadsMin}
   const nodes = isSmall ? 1 : 3;
   const pipeline = await startViewPipeline(stack, { nodes, sqlServers: 2, schema, views, copiedView: "balances" });
   const { kafka, database, copy, retry, select } = pipeline;
+  for (const name of ["accounts", "transfers"])
+    await pipeline.servers.execute(`SET 'samsa.sql.dialect' = 'postgresql';
+      CREATE TABLE stored_${name} WITH (KAFKA_TOPIC = 'bank.public.${name}', STORED = true);`);
   const table = await kafka.table("balances", { value: json<Record<"cents" | "booked" | "payments", number>>() });
   const tableRows = (): Rows => Array.from(table.rows.values(), (row) => [row.cents, row.booked, row.payments]);
   const readers = new Map<string, () => Promise<Rows>>();
@@ -101,8 +107,16 @@ test(`through kills, no reader shows a wrong total, and none of ${freshReadsMin}
   const customers = ids.map(async (id) => {
     for (let round = 0; !done.signal.aborted; freshReads[id] = ++round) await payAndRead(pipeline, id, round);
   });
+  /** The most transfers that the stored tables have shown, on any server. */
+  let storedMax = 0;
   const auditors = Array.from(readers, async ([name, read], index) => {
-    for (; !done.signal.aborted; await sleep(readIntervalMs)) states[index]?.add(audit(name, await retry(read)));
+    for (; !done.signal.aborted; await sleep(readIntervalMs)) {
+      const [before, transfers] = [storedMax, audit(name, await retry(read))];
+      states[index]?.add(transfers);
+      if (!name.startsWith("stored")) continue;
+      assert(transfers >= before, `${name} has gone back from ${before} transfers to ${transfers}`);
+      storedMax = Math.max(storedMax, transfers);
+    }
   });
   async function auditChanges(): Promise<void> {
     for await (const _ of table.changes({ signal: done.signal })) audit("the table", tableRows());

@@ -65,15 +65,15 @@ for (const seed of seedsOf(1))
         (host) => sql.run(`SET 'samsa.wait.timeout.ms' = '1'; REFRESH TABLE ${random.integer(2) ? "t" : "u"}`, host),
         (host) => sql.run("SET 'samsa.wait.timeout.ms' = '1'; DROP INDEX t_n_idx; CREATE INDEX ON t (n)", host),
       ];
-      const seen = new Map<object, number>();
+      let seen = 0;
       const pickHost = (): string => hosts[random.integer(2)] as string;
       const read = async (): Promise<void> => {
         const host = pickHost();
         const reading = sql.read(query, { "samsa.wait.timeout.ms": "120000" }, host);
         const [last = 0, ...totals] = ((await reading).split(" ")[0] as string).split(",").map(Number);
         assert.deepEqual(totals, [sums[last], sums[last], sums[last]], `transaction ${last}`);
-        assert(last >= (seen.get(sql.on(host)) ?? 0), `${host} has gone back to transaction ${last}`);
-        seen.set(sql.on(host), last);
+        assert(last >= seen, `${host} has gone back from transaction ${seen} to ${last}`);
+        seen = last;
       };
       for (let round = 0; round < 10; round++) {
         await disturbances[random.integer(disturbances.length)]?.(pickHost());

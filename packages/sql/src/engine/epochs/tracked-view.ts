@@ -465,7 +465,10 @@ export class TrackedView implements BarrierSource {
 
   /** A step of this server's task arrives twice, and a checkpoint repeats a table's last step. */
   add(progress: StepProgress, offset: number): void {
-    if (progress.topicId !== this.#topicId) this.steps = [];
+    const last = this.steps.at(-1);
+    // A SELECT of several tables could otherwise go back to a step before the unlisted ones.
+    const hasGap = last?.hasUnlistedSteps && progress.step > last.step + 1;
+    if (progress.topicId !== this.#topicId || hasGap) this.steps = [];
     this.#topicId = progress.topicId;
     const { steps } = this;
     if (steps.length === 0 && this.running.query.lineage) void this.#versions.advance(this.running.query, "complete");
