@@ -77,7 +77,7 @@ scenario(
 );
 
 scenario(
-  "REPEATABLE READ keeps local rows beyond 64 steps, and is refused those of another server's table",
+  "REPEATABLE READ keeps local rows beyond 256 steps, and is refused those of another server's table",
   async (sql) => {
     await sql.run(schema);
     await sql.fresh("SELECT * FROM top, total, kept");
@@ -86,7 +86,7 @@ scenario(
     const owner = sql.ownerOf("KEPT");
     const [near, far] = [connect(sql, owner), connect(sql, owner === "one" ? "two" : "one")];
     for (const session of [near, far]) assert.equal(await session(`${begin}; SELECT n FROM apart`), "0");
-    for (let n = 1; n <= 66; n++) {
+    for (let n = 1; n <= 258; n++) {
       await sql.put("kept", 1, { n });
       await sql.node.sleep(150);
     }
