@@ -3,7 +3,13 @@ import { sanitizeName } from "@samsa/registry/types";
 import { readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { publishesDefinitions } from "../configuration/copy-profile.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
-import type { ComparableSource, DatabaseLocale, DatabaseTable, IndexedColumn } from "../connector/rows/comparable.ts";
+import type {
+  ComparableSource,
+  DatabaseLocale,
+  DatabaseTable,
+  IndexedColumn,
+  OtherIndex,
+} from "../connector/rows/comparable.ts";
 import type { TableDefinition } from "../connector/rows/table-definition.ts";
 import { defineColumns } from "../connectors/debezium/published-definitions.ts";
 import type { ConfiguredConnector } from "../storage/configurations.ts";
@@ -16,6 +22,7 @@ type DescribedTable = Pick<TableDefinition, "table" | "topic" | "columns" | "key
   readonly not_null: readonly string[];
   readonly unique: readonly (readonly string[])[];
   readonly indexes: readonly (readonly IndexedColumn[])[];
+  readonly other_indexes?: readonly OtherIndex[];
 };
 
 export type DescribedTables =
@@ -69,6 +76,7 @@ async function describeTable(table: DatabaseTable, nameOf: (name: string) => str
   const key = keySchema?.fields ?? [];
   const excludedKey = key.filter(({ field }) => fields.every((each) => each.field !== field));
   const columns = [...defineColumns(excludedKey, undefined), ...defineColumns(fields, columnTypes)];
+  const otherIndexes = (await table.listOtherIndexes?.()) ?? [];
   return {
     table: table.name,
     topic: table.topic,
@@ -80,5 +88,6 @@ async function describeTable(table: DatabaseTable, nameOf: (name: string) => str
     indexes: ((await table.listIndexes?.()) ?? []).map((own) =>
       own.map((each) => ({ ...each, name: nameOf(each.name) })),
     ),
+    ...(otherIndexes.length > 0 && { other_indexes: otherIndexes }),
   };
 }

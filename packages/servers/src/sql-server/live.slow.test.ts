@@ -8,9 +8,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, type TestContext, test } from "node:test";
 import { silentLogger } from "@samsa/env";
+import { testSeed } from "@samsa/env/seeds";
+import { createSimulation } from "@samsa/env/simulated";
 import { openSqlService } from "@samsa/sql";
 import { connectLive, connectSql, createLiveHandler, type LiveQuery, sql } from "@samsa/sql/live";
-import { runLimits } from "@samsa/sql/testing";
+import { postColumns, postIndexes, RandomSearches, runLimits } from "@samsa/sql/testing";
 import Fastify from "fastify";
 import { startNode } from "samsa";
 import { createSqlServer } from "./server.ts";
@@ -104,6 +106,27 @@ test("a live query has joins, nested JSON and COLLATE, and keeps the objects of 
   await run("DELETE FROM items WHERE id = 21;");
   await becomes(t, query, "live", [emil, { customer: "Zoe", list: [{ id: 23 }] }]);
   assert.equal(query.getSnapshot().rows[0], kept);
+});
+
+test("random live searches have the rows of their SELECT after each change", async (t) => {
+  const { random } = createSimulation({ seed: testSeed }).world("searches");
+  const searches = new RandomSearches(random);
+  const write = (length: number) =>
+    run(
+      searches.writes(
+        "posts",
+        Array.from({ length }, () => random.integer(60)),
+      ),
+    );
+  await run(`CREATE TABLE posts (${postColumns}) WITH (STORED = true); ${postIndexes("posts")}`);
+  const texts = Array.from({ length: 20 }, () => [searches.select("posts")]).map((each) =>
+    Object.assign(each, { raw: each }),
+  );
+  const queries = texts.map((text) => db.live(text));
+  for (const length of [60, 1, 1, 3, 3, 10]) {
+    await write(length);
+    for (const query of queries) await becomes(t, query, "live", [...(await query.read({ fresh: true }))]);
+  }
 });
 
 test("values and parameters are those of the driver pg", async () => {

@@ -45,6 +45,7 @@ export {
 export { digestOfResults, randomViewCase, runViewCase, type ViewCase, viewCaseSources } from "./views/random-cases.ts";
 export { toPostgres } from "./views/random-queries.ts";
 export { randomRead } from "./views/random-reads.ts";
+export { postColumns, postIndexes, RandomSearches } from "./views/random-searches.ts";
 export { SimulatedView } from "./views/simulated-view.ts";
 export { planOfView } from "./views/view-plans.ts";
 export { openZoneSample, zoneSample } from "./zone-sample.ts";

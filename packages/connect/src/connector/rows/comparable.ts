@@ -38,6 +38,16 @@ export interface DatabaseTable {
   listUniqueKeys?(): Promise<readonly (readonly string[])[]>;
   /** Returns the columns of each B-tree or hash index without an expression or a condition, also of the primary key. */
   listIndexes?(): Promise<readonly (readonly IndexedColumn[])[]>;
+  listOtherIndexes?(): Promise<readonly OtherIndex[]>;
+}
+
+/** An index that `listIndexes` leaves out. */
+export interface OtherIndex {
+  readonly name: string;
+  readonly method: string;
+  /** Each column or expression, with its operator class. */
+  readonly items: readonly string[];
+  readonly is_partial: boolean;
 }
 
 export interface IndexedColumn {

@@ -11,7 +11,14 @@ import { sleepOrThrow } from "../../tasks/task-context.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
 import { listUnseenTables } from "../debezium/known-tables.ts";
 import { readDatabaseLocale } from "./catalog/database-locale.ts";
-import { formatTableName, listColumns, listIndexes, listTables, listUniqueKeys } from "./catalog/table-catalog.ts";
+import {
+  formatTableName,
+  listColumns,
+  listIndexes,
+  listOtherIndexes,
+  listTables,
+  listUniqueKeys,
+} from "./catalog/table-catalog.ts";
 import type { PostgresAddress } from "./connections/address.ts";
 import { atOneMoment, openSourceSession } from "./connections/source-session.ts";
 import { sourceOffsetToWalPosition } from "./position.ts";
@@ -74,6 +81,7 @@ export async function openPostgresTables(
       unread: missingReadPrivilegeProblem(table, address.user),
       listUniqueKeys: () => listUniqueKeys(database, table.id),
       listIndexes: () => listIndexes(database, table.id),
+      listOtherIndexes: () => listOtherIndexes(database, table.id),
       async open() {
         const { keySchema, envelope, columnTypes, columns } = await shapes.ofCatalog(
           table,

@@ -81,10 +81,10 @@ function readItemType(reader: TokenReader): WithoutTextRange<DataType> {
       labels: reader.inParentheses(() => (reader.isSymbol(")") ? [] : reader.list(readText))),
     };
   }
-  // Migrations and dumps quote these like any other name.
+  // Migrations and dumps quote these like any other name. PostgreSQL prints the weight of `setweight` as a "char".
   if (
     reader.next.kind === "quoted name" &&
-    /^(?:text|bytea|uuid|jsonb?|date|citext|inet|tsvector)$/.test(reader.next.value)
+    /^(?:text|bytea|uuid|jsonb?|date|char|citext|inet|tsvector)$/.test(reader.next.value)
   ) {
     const name = reader.readLabel().name.toLowerCase();
     return opaqueTypeNames.has(name) ? { type: "opaque", name } : { type: "postgresql", name, modifiers: [] };

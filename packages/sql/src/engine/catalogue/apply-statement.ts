@@ -148,7 +148,7 @@ function applyByType(
     case "alter table":
       return alterTable(statement, catalogue, context, options);
     case "create index":
-      return createIndex(statement, catalogue, options.number);
+      return createIndex(statement, catalogue, options);
     case "drop index":
       return dropIndex(statement, catalogue);
     case "alter type":

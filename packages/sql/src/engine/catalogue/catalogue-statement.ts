@@ -56,6 +56,8 @@ export interface ApplyStatementOptions {
   readonly keepsFunctions?: boolean | undefined;
   /** The topic of an altered table has records, which must keep their meaning. */
   readonly hasRecords?: boolean | undefined;
+  /** The statement is from the log, so the server that wrote it has found it valid. */
+  readonly isReplayed?: true;
   /** Set for a statement from the log: by field, the defaults of its new columns in JSON. */
   readonly missingFields?: Readonly<Record<string, string>> | undefined;
   /** Set for a statement from the log. */

@@ -6,6 +6,7 @@ import { StatementError } from "../../common/statement-error.ts";
 import { formatPostgresqlType } from "../../common/values/postgresql-types.ts";
 import { intType } from "../../common/values/sql-type.ts";
 import { isIndexable } from "../../language/postgresql/binding/condition-bounds.ts";
+import { compileSearchIndex } from "../../language/postgresql/text-search/search-index.ts";
 import {
   columnsWithRole,
   type DataSource,
@@ -17,14 +18,21 @@ import {
 } from "../../language/sources/source.ts";
 import type { CreateIndex, DropIndex } from "../../language/statements/postgresql/indexes.ts";
 import { type Catalogue, findSource, withSource } from "./catalogue.ts";
-import type { StatementOutcome } from "./catalogue-statement.ts";
+import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
+import { defineSearch, idOfSearchIndex } from "./search-indexes.ts";
 
-/** Each has a copy of all rows. */
+/** Each has a copy of all rows. Search indexes count separately. */
 export const indexesMax = 32;
 /** As in PostgreSQL. */
 const indexColumnsMax = 32;
+export const orderedOnlyReason = "an index takes only columns with an order, or a search with the method gin";
 
-export function createIndex(create: CreateIndex, catalogue: Catalogue, id: number): StatementOutcome {
+export function createIndex(
+  create: CreateIndex,
+  given: Catalogue,
+  { number, isReplayed }: Pick<ApplyStatementOptions, "number" | "isReplayed">,
+): StatementOutcome {
+  const catalogue = isReplayed ? withoutSearchIndexNamed(create, given) : given;
   const source = findSource(create.on, catalogue);
   if (source.view === undefined && source.stored === undefined) {
     const reason = create.isUnique
@@ -32,30 +40,51 @@ export function createIndex(create: CreateIndex, catalogue: Catalogue, id: numbe
       : "only a stored table or a materialized view has indexes. Run ALTER TABLE … SET (STORED = true) first";
     return withoutEffect(create, catalogue, reason);
   }
+  const { search, reasons, columns: read } = defineSearch(create.searched ?? [], source);
   // Migrations have such indexes, and must still run after a table is stored.
-  if (source.stored !== undefined && !hasPlainColumns(create, source))
-    return withoutEffect(create, catalogue, "an index takes only columns with an order, and the method btree");
+  if (source.stored !== undefined && search === undefined && !hasPlainColumns(create, source))
+    return withoutEffect(create, catalogue, reasons[0]?.[1] ?? orderedOnlyReason);
+  requireStored(create, source);
+  if (search === undefined && reasons[0] !== undefined)
+    throw new StatementError(create, `${reasons[0][0]} cannot be indexed: ${reasons[0][1]}.`);
   const indexes = indexesOf(source);
-  const columns = indexColumnsOf(create, source);
+  const columns = search ? read : indexColumnsOf(create, source);
   // Without a name, a second index of the same columns would only cost.
-  const same = indexes.find((index) => JSON.stringify(index.columns) === JSON.stringify(columns));
-  const name = create.name?.name ?? same?.name ?? unusedName([source, ...columns], catalogue);
+  const same = indexes.find(
+    (index) => JSON.stringify([index.columns, index.search]) === JSON.stringify([columns, search]),
+  );
+  // Ordered indexes have the same names and limit in a release that skips search indexes.
+  const suffix = search?.slice(0, 1).map(({ kind }) => ({ name: kind })) ?? [];
+  const name = create.name?.name ?? same?.name ?? unusedName([source, ...columns, ...suffix], catalogue);
   if (viewOfIndex(name, catalogue) !== undefined) {
     const message = `The index ${defaultSpelling(name)} already exists.`;
     if (create.ifNotExists || create.name === undefined) return { catalogue, message };
     throw new StatementError(create.name, message);
   }
-  if (indexes.length >= indexesMax)
-    throw new StatementError(create, `A ${kindInWords(source)} can have at most ${indexesMax} indexes.`);
+  if (indexes.filter((index) => !index.search === !search).length >= indexesMax)
+    throw new StatementError(
+      create,
+      `A ${kindInWords(source)} can have at most ${indexesMax} ${search ? "search " : ""}indexes.`,
+    );
   const hasKey = columnsWithRole(source, "key").every((key) => columns.some((each) => each.name === key.name));
+  const index = search ? { id: idOfSearchIndex(number), name, columns, search } : { id: number, name, columns };
   return {
-    catalogue: withIndexes(catalogue, source, [...indexes, { id, name, columns }]),
+    catalogue: withIndexes(catalogue, source, [...indexes, index]),
     message: "Index created",
     warnings: [
       ...(create.isUnique && !hasKey ? ["UNIQUE is not enforced."] : []),
       ...(create.isPartial ? ["WHERE has no effect: an index has all rows."] : []),
+      ...reasons.map(([item, reason]) => `The index leaves out ${item}: ${reason}.`),
     ],
   };
+}
+
+/** Release 0.11 skips search indexes, so it can give the name of one to an ordered index. That one then counts. */
+function withoutSearchIndexNamed({ name, at }: CreateIndex, catalogue: Catalogue): Catalogue {
+  const source = name && viewOfIndex(name.name, catalogue);
+  if (!name || !source || !indexesOf(source).some((index) => index.name === name.name && index.search))
+    return catalogue;
+  return dropIndex({ type: "drop index", names: [name], text: "", at }, catalogue).catalogue;
 }
 
 /** It is no part of `createIndex`, because a view gets its default TASKS only when it is logged. */
@@ -90,17 +119,21 @@ function hasPlainColumns({ columns }: CreateIndex, source: DataSource): boolean 
   return columns?.every(({ name }) => isIndexable(typeOf(name)?.type ?? intType)) === true;
 }
 
+function requireStored(create: CreateIndex, { view }: DataSource): void {
+  if (view?.isStored === false)
+    throw new StatementError(
+      create,
+      "This view keeps its rows only in its topic, so it cannot have an index. CREATE OR REPLACE it WITH (STORED = true).",
+    );
+}
+
 function indexColumnsOf(create: CreateIndex, source: DataSource): IndexColumn[] {
   const refuse = (reason: string): never => {
     throw new StatementError(create, reason);
   };
-  if (source.view?.isStored === false)
-    refuse(
-      "This view keeps its rows only in its topic, so it cannot have an index. CREATE OR REPLACE it WITH (STORED = true).",
-    );
   const columns =
     create.columns ??
-    refuse("An index takes only columns and the method btree. Make the expression a column of the view.");
+    refuse("An index takes only columns, or a search with the method gin. Make the expression a column of the view.");
   if (columns.length > indexColumnsMax) refuse(`An index can have at most ${indexColumnsMax} columns.`);
   return columns.map(({ name, isDescending, areNullsFirst }) => {
     const column = source.columns.find((each) => each.name.toUpperCase() === name.name.toUpperCase());
@@ -127,7 +160,9 @@ function viewOfIndex(name: string, { sources }: Catalogue): DataSource | undefin
 export function canHaveIndex({ view, stored, columns }: DataSource, index: ViewIndex): boolean {
   return (
     (stored !== undefined || view?.isStored === true) &&
-    index.columns.every(({ name }) => columns.some((each) => each.name === name && isIndexable(each.type)))
+    (index.search
+      ? compileSearchIndex(index, { columns }) !== undefined
+      : index.columns.every(({ name }) => columns.some((each) => each.name === name && isIndexable(each.type))))
   );
 }
 

@@ -116,7 +116,8 @@ function tableLookupOf(use: TableUse, key: readonly number[]): TableLookup | und
 /** All views derive the same index from the same columns. */
 function indexOn(source: DataSource, names: readonly string[]): ViewIndex {
   const declared = indexesOf(source).find(
-    ({ columns }) => columns.length === names.length && names.every((name) => columns.some((own) => own.name === name)),
+    ({ columns, search }) =>
+      !search && columns.length === names.length && names.every((name) => columns.some((own) => own.name === name)),
   );
   const id = firstDerivedId + hash("sha256", JSON.stringify(names), "buffer").readUIntBE(0, 5);
   return declared ?? { id, name: "", columns: names.map((name) => ({ name, ...ascending })) };

@@ -5,7 +5,9 @@ import { bigintType, type SqlType } from "../../common/values/sql-type.ts";
 import type { PlainView } from "../../language/planning/plain-view.ts";
 import { relationOfSource, windowColumnNames } from "../../language/planning/read-source.ts";
 import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
+import { quoteName } from "../../language/postgresql/parser/words.ts";
 import { notNullColumns } from "../../language/postgresql/relations/not-null.ts";
+import { printDocuments } from "../../language/postgresql/text-search/search-index.ts";
 import { syntaxOf } from "../../language/settings/statement-version.ts";
 import { type DataSource, declaredKeyOf, type IndexColumn, isGeneratedKey } from "../../language/sources/source.ts";
 import { parseStatements } from "../../language/statements/read-statements.ts";
@@ -22,6 +24,8 @@ export interface Class {
   readonly plainView?: PlainView;
   readonly query?: PersistentQuery | undefined;
   readonly index?: { readonly table: Class; readonly kind: "primary" | "unique" | "plain" };
+  /** The items of a search index, as in CREATE INDEX. */
+  readonly documents?: readonly string[];
 }
 
 export interface Attribute {
@@ -118,13 +122,14 @@ function indexesOf(table: Class, source: DataSource): Class[] {
     attributes.length === 0 ? [] : [{ schema: "public", name, kind: "i", attributes, source, index: { table, kind } }];
   if (source.kind === "STREAM") return [];
   const key = [...declaredKeyOf(source), ...windowNamesOf(source)].flatMap((name) => attributeOf(name));
-  const created = ((source.view ?? source.stored)?.indexes ?? []).flatMap(({ name, columns }) =>
-    index(
-      defaultSpelling(name),
-      "plain",
-      columns.flatMap((each) => attributeOf(each.name, orderOf(each))),
-    ),
-  );
+  const created = ((source.view ?? source.stored)?.indexes ?? []).flatMap((own) => {
+    const attributes = own.columns.flatMap((each) => attributeOf(each.name, orderOf(each)));
+    const documents = own.search && printDocuments(own, (column) => quoteName(spellingOfColumn(source, column)));
+    return index(defaultSpelling(own.name), "plain", attributes).map((each) => ({
+      ...each,
+      ...(documents && { documents }),
+    }));
+  });
   if (source.view === undefined) return [...index(`${table.name}_pkey`, "primary", key), ...created];
   return [...index(`${table.name}_key`, "unique", key), ...created];
 }

@@ -7,7 +7,7 @@ import { definitionOf } from "./classes.ts";
 import { defineRelation, type SystemClass } from "./define-relation.ts";
 import { authorOf, databaseName, indexDefinitionOf, roleOf, type SystemObjects, schemaOids } from "./system-objects.ts";
 
-const btreeOid = 403;
+const [btreeOid, ginOid] = [403, 2742];
 export const utf8Encoding = 6;
 
 const ownerOid = (objects: SystemObjects, principal?: string): number => objects.oidOf("role", roleOf(principal));
@@ -55,12 +55,12 @@ export const pgCatalog: readonly SystemClass[] = [
     reltype:oid relpages:int4 reltuples:float4 relnatts:int2 relhassubclass:bool relispopulated:bool relacl:text[]`,
     (objects) => {
       const indexed = new Set(indexesIn(objects).map(({ tableOid }) => tableOid));
-      return [...objects.classes].map(([oid, { schema, name, kind, index, attributes }]) => ({
+      return [...objects.classes].map(([oid, { schema, name, kind, index, attributes, documents }]) => ({
         oid,
         relname: name,
         relnamespace: schemaOids.get(schema),
         relowner: ownerOid(objects, authorOf(objects.classes.get(oid) as Class)),
-        relam: index && btreeOid,
+        relam: index && (documents ? ginOid : btreeOid),
         relhasindex: indexed.has(oid),
         relpersistence: "p",
         relkind: kind,
@@ -171,7 +171,10 @@ export const pgCatalog: readonly SystemClass[] = [
           conkey: numbers,
         })),
   ),
-  defineRelation("pg_am", "oid:oid amname", () => [{ oid: btreeOid, amname: "btree" }]),
+  defineRelation("pg_am", "oid:oid amname", () => [
+    { oid: btreeOid, amname: "btree" },
+    { oid: ginOid, amname: "gin" },
+  ]),
   defineRelation("pg_roles", "oid:oid rolname", ({ roles }) => [...roles].map(([oid, rolname]) => ({ oid, rolname }))),
   defineRelation(
     "pg_database",

@@ -100,5 +100,6 @@ export const indexedColumnsOf = ({ attributes }: Class): string =>
 export function indexDefinitionOf(each: Class): string | undefined {
   if (each.index === undefined) return undefined;
   const head = `CREATE ${each.index.kind === "plain" ? "" : "UNIQUE "}INDEX ${quoteName(each.name)}`;
-  return `${head} ON public.${quoteName(each.index.table.name)} USING btree ${indexedColumnsOf(each)}`;
+  const items = each.documents ? `gin (${each.documents.join(", ")})` : `btree ${indexedColumnsOf(each)}`;
+  return `${head} ON public.${quoteName(each.index.table.name)} USING ${items}`;
 }

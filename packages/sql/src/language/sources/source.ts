@@ -184,12 +184,21 @@ export function readOnlyReason({ view }: Pick<DataSource, "view">): string {
 }
 
 export interface ViewIndex {
-  /** The number of its statement, so that an index with a reused name is built again. */
+  /** It comes from the number of its statement, so that an index with a reused name is built again. */
   readonly id: number;
   readonly name: string;
   readonly columns: readonly IndexColumn[];
-  /** Set for a search index. It compiles the function that returns the keys of a row's terms. */
-  readonly search?: (view: Pick<DataSource, "columns">) => ((row: Row) => ReadonlySet<string>) | undefined;
+  /** Set for a search index. It has no order, and `columns` are those that these read. */
+  readonly search?: readonly SearchDocument[] | undefined;
+}
+
+/** An expression whose terms a search index has, in the normal form of `text-search/documents.ts`. */
+export interface SearchDocument<Column = number> {
+  readonly kind: "lexemes" | "trigrams";
+  readonly shape: string;
+  /** By default their positions in the index. */
+  readonly columns: readonly Column[];
+  readonly constants: readonly string[];
 }
 
 export interface IndexColumn {

@@ -93,6 +93,8 @@ export class ReadRecorder {
             prefetch: store.prefetch,
             rowOf: store.rowOf,
             read: (request) => this.#record(own, request, this.#read(own, store, request)),
+            probe: (request) => this.#record(own, { ...request, ranges: [] }, store.read(request)),
+            dependOn: (request) => void this.#begin(own, request),
             rowReaderOf: (columns) => {
               const readRows = store.rowReaderOf?.(columns);
               return (request) => {

@@ -369,6 +369,7 @@ export class SqlServiceState {
       endOffsets,
       version,
       keepsFunctions: !isCorrected,
+      isReplayed: true,
     });
     if (Error.isError(outcome)) {
       this.#options.logger.error(`Statement ${number} cannot be executed here: ${outcome.message}\n${text}`);

@@ -145,6 +145,7 @@ async function withNewerRows(
     return ranges.flatMap(([first, end]) => entries.slice(lowerBound(keys, first, 0), lowerBound(keys, end, 0)));
   }
   async function* read(request: RangeRequest): AsyncGenerator<readonly StoreEntry[], void, undefined> {
+    if (store.indexes.some(({ id, search }) => search && id === request.index)) return yield* store.read(request);
     const sign = request.isBackward ? -1 : 1;
     /** The next one comes last. */
     const waiting = request.isBackward ? newerIn(request) : newerIn(request).reverse();
@@ -160,7 +161,8 @@ async function withNewerRows(
     }
     yield waiting.reverse();
   }
-  return { indexes: store.indexes, prefetch: store.prefetch, read, rowOf: ([, row]) => row };
+  const unindexedKeys = (): string[] => newer.map(keyOf).sort();
+  return { indexes: store.indexes, prefetch: store.prefetch, read, unindexedKeys, rowOf: ([, row]) => row };
 }
 
 /** Includes the numbers of deleted rows that this server has seen. Undefined if the rows must come from the topic. */

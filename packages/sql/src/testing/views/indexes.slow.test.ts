@@ -11,6 +11,7 @@ import { openSqlService } from "../../serving/service/open-service.ts";
 import type { SqlService } from "../../serving/service/sql-service.ts";
 import { LsmStore } from "../../storage/stores/lsm/lsm-store.ts";
 import { randomRead } from "./random-reads.ts";
+import { postColumns, postIndexes, RandomSearches } from "./random-searches.ts";
 
 const servers = new Map<string, SqlService>();
 after(() => Promise.all([...servers.values()].map((each) => each[Symbol.asyncDispose]())));
@@ -44,8 +45,13 @@ const run = async (text: string) => JSON.stringify(await service.execute(text, s
 const { random } = createSimulation({ seed: 1 }).world("reads");
 const producer = kafka.producer({ key: json(), value: nullable(json()) });
 
-async function select(text: string, on = service, fresh = "off"): Promise<string> {
-  const result = await on.query(text, sessionOf({ "samsa.fresh": fresh }), new AbortController());
+async function select(
+  text: string,
+  on = service,
+  fresh = "off",
+  session = sessionOf({ "samsa.fresh": fresh }),
+): Promise<string> {
+  const result = await on.query(text, session, new AbortController());
   assert(result.type === "rows");
   const rows: string[] = [];
   for await (const { columns } of result.rows) rows.push(columns.join());
@@ -183,4 +189,45 @@ test("a long IN list finds the rows of a short one", async () => {
     assert.equal(await idsOf(Array(101).fill(items).join()), short);
   }
   assert.match(await run(`EXPLAIN SELECT id FROM vo WHERE id IN (${[...Array(101).keys()]})`), /USING KEY \(id\)/);
+});
+
+test("random searches have the same rows with and without indexes, on either server and with own writes", async () => {
+  const searches = new RandomSearches(random);
+  const someIds = (length: number): number[] => Array.from({ length }, () => random.integer(300));
+  await run(`CREATE TABLE posts (${postColumns}) WITH (STORED = true); ${searches.writes("posts", someIds(300))}
+    ${postIndexes("posts")} CREATE MATERIALIZED VIEW vp AS SELECT * FROM posts; ${postIndexes("vp")}`);
+  const third = await open("third");
+  const unindexed = "(SELECT * FROM posts ORDER BY id + 0 LIMIT 1000) posts";
+  for (let round = 0; round < 24; round++) {
+    const [on, session] = [round % 2 ? service : third, sessionOf({ "samsa.fresh": "on" })];
+    const table = round % 3 === 2 ? "vp" : "posts";
+    await on.execute((round % 3 === 0 ? "BEGIN;" : "") + searches.writes("posts", someIds(30)), session);
+    for (const text of [searches.select("@"), searches.select("@")]) {
+      const of = (from: string) => select(text.replaceAll(/(?<=FROM |JOIN )@/g, from), on, "on", session);
+      assert.equal(await of(table), await of(unindexed), text);
+    }
+    if (round % 3 === 0) await on.execute("COMMIT", session);
+  }
+  await third[Symbol.asyncDispose]();
+  servers.delete("third:1");
+});
+
+test("a search index is listed, follows a renamed column, and is dropped with its column or by name", async () => {
+  await run(`CREATE TABLE notes (id int PRIMARY KEY, body text, tags jsonb, code text,
+      words tsvector GENERATED ALWAYS AS (to_tsvector('english', code)) STORED) WITH (STORED = true);
+    INSERT INTO notes (id, body, code) VALUES (1, 'Walrus', 'running'), (2, 'Seal', 'walks');
+    CREATE INDEX by_words ON notes USING gin (words); CREATE INDEX letters ON notes USING gin (lower(body) gin_trgm_ops);`);
+  assert.match(await run("CREATE INDEX ON notes USING gin (tags)"), /no effect: a search index takes a tsvector/);
+  assert.match(await run("CREATE INDEX ON notes USING gin (to_tsvector('german', body))"), /no effect: .*german/);
+  await assert.rejects(run("CREATE INDEX ON vo USING gin ((name || day) gin_trgm_ops)"), /cannot be indexed/);
+  await run("ALTER TABLE notes RENAME body TO content; INSERT INTO notes (id, content) VALUES (3, 'Two walruses')");
+  const search = "SELECT id FROM notes WHERE lower(content) LIKE '%walrus%' OR words @@ to_tsquery('walk') ORDER BY id";
+  assert.equal(await select(search, service, "on"), "1 2 3");
+  assert.match(await run(`EXPLAIN ${search}`), /SEARCH INDEX letters, by_words/);
+  assert.match(await run("DESCRIBE notes"), /letters USING gin \(lower\(content\) gin_trgm_ops\)/);
+  const listed = () => select("SELECT indexdef FROM pg_indexes WHERE tablename = 'notes' AND indexdef LIKE '%gin%'");
+  assert.match(await run("ALTER TABLE notes DROP content"), /The index letters is dropped too/);
+  assert.equal(await listed(), "CREATE INDEX by_words ON public.notes USING gin (words)");
+  await run("DROP INDEX by_words");
+  assert.equal(await listed(), "");
 });

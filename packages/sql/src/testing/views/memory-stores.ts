@@ -5,6 +5,7 @@ import { InMemoryStoreRows } from "@samsa/streams/internals";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { indexPrefix, rowsPrefix } from "../../engine/views/task/result-indexes.ts";
 import { ResultSnapshot } from "../../engine/views/task/result-snapshot.ts";
+import { searchEntriesOf } from "../../engine/views/task/search-entries.ts";
 import { QueryParameters } from "../../language/expressions/parameters.ts";
 import { relationOfSource } from "../../language/planning/read-source.ts";
 import { syntaxOf } from "../../language/settings/statement-version.ts";
@@ -124,9 +125,15 @@ export class MemoryStores {
     const names = relationOfSource(source, source.name).columns.map(({ name }) => name);
     const rows = given.map((row) => names.map((name) => row[name.toLowerCase()] ?? null));
     const { indexes = [], sortedBy = [] } = source.view ?? {};
+    const inOrderOfColumns = (row: Row): Row => source.columns.map(({ name }) => row[names.indexOf(name)] ?? null);
     const entries = [undefined, ...indexes].flatMap((index) => {
-      const columns = [...(index?.columns ?? []), ...sortedBy.map((name) => ({ name, ...ascending }))];
+      const search = index && searchEntriesOf(index, source, indexPrefix(index.id), inOrderOfColumns);
+      const columns = [...(search ? [] : (index?.columns ?? [])), ...sortedBy.map((name) => ({ name, ...ascending }))];
       const order = columns.map((each) => ({ ...each, index: names.indexOf(each.name) }));
+      if (search)
+        return rows.flatMap((row) =>
+          search(orderedKeyOfColumns(row, order), undefined, row).map(([key]): StoreEntry => [key, []]),
+        );
       const prefix = index === undefined ? rowsPrefix : indexPrefix(index.id);
       return rows.map((row): StoreEntry => [prefix + orderedKeyOfColumns(row, order), row]);
     });

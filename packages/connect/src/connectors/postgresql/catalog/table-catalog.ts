@@ -1,5 +1,5 @@
 /** Tables and their columns, as PostgreSQL's catalogue has them now. */
-import type { IndexedColumn } from "../../../connector/rows/comparable.ts";
+import type { IndexedColumn, OtherIndex } from "../../../connector/rows/comparable.ts";
 import type { PostgresSession } from "../connections/session.ts";
 import type { Queries } from "../connections/statements.ts";
 
@@ -263,6 +263,19 @@ export async function listIndexes(database: Queries, tableId: number): Promise<I
     [String(tableId)],
   );
   return indexes.map(({ columns }) => columns);
+}
+
+export async function listOtherIndexes(database: Queries, tableId: number): Promise<readonly OtherIndex[]> {
+  const indexes = await database.query<{ index: OtherIndex }>(
+    `SELECT json_build_object('name', c.relname, 'method', amname, 'is_partial', indpred IS NOT NULL, 'items',
+              ARRAY(SELECT pg_get_indexdef(indexrelid, n::int, false) || ' ' || opcname
+                      FROM unnest(indclass::oid[]) WITH ORDINALITY k (class, n) JOIN pg_opclass o ON o.oid = class ORDER BY n)) AS index
+       FROM pg_index JOIN pg_class c ON c.oid = indexrelid JOIN pg_am m ON m.oid = c.relam
+      WHERE indrelid = $1::text::oid AND indisvalid AND NOT (indpred IS NULL AND indexprs IS NULL AND amname IN ('btree', 'hash'))
+      ORDER BY indexrelid`,
+    [String(tableId)],
+  );
+  return indexes.map(({ index }) => index);
 }
 
 /** The stream waits meanwhile. */

@@ -4,7 +4,9 @@
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
+import { compileSearchIndex } from "../../../language/postgresql/text-search/search-index.ts";
 import type { DataSource, ViewIndex } from "../../../language/sources/source.ts";
+import { isIdentical } from "../../../storage/stores/row-map.ts";
 import { currentResult } from "../../dataflow/operators/result-rows.ts";
 
 export type EntryChange = readonly [key: string, entry: Row | undefined, before?: Row | undefined];
@@ -20,12 +22,15 @@ export function searchEntriesOf(
   index: ViewIndex,
   view: Pick<DataSource, "columns">,
   prefix: string,
+  rowOf: (entry: Row) => Row = (entry) => currentResult(entry).value,
 ): SearchEntries | undefined {
-  const termsOf = index.search?.(view);
-  if (termsOf === undefined) return undefined;
+  const compiled = index.search && compileSearchIndex(index, view);
+  if (compiled === undefined) return undefined;
+  const { inputs, termsOf } = compiled;
   return (rowKey, before, after) => {
-    const old = before ? termsOf(currentResult(before).value) : noTerms;
-    const added = after ? termsOf(currentResult(after).value) : noTerms;
+    const [oldRow, newRow] = [before && rowOf(before), after && rowOf(after)];
+    if (oldRow && newRow && inputs.every((at) => isIdentical(oldRow[at] ?? null, newRow[at] ?? null))) return [];
+    const [old, added] = [oldRow ? termsOf(oldRow) : noTerms, newRow ? termsOf(newRow) : noTerms];
     const changes: EntryChange[] = [];
     for (const term of old) if (!added.has(term)) changes.push([prefix + term + rowKey, undefined, present]);
     for (const term of added) if (!old.has(term)) changes.push([prefix + term + rowKey, present]);

@@ -196,7 +196,7 @@ function columnOf(node: Expression, bind: Bind): (Scalar & { readonly column: Co
 }
 
 /** Returns undefined unless the value is the same for all rows of a run. */
-function constantOperand(node: Expression, bind: Bind): CompiledExpression | undefined {
+export function constantOperand(node: Expression, bind: Bind): CompiledExpression | undefined {
   const scalar = bind(node);
   const value = scalar.inputs.length === 0 ? withoutRow(scalar) : undefined;
   if (value === undefined || value.isLiteral) return value;

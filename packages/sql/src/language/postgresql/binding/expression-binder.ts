@@ -53,6 +53,7 @@ import {
   findField,
   unknownColumnError,
 } from "./scope.ts";
+import { searchConditionOf } from "./search-conditions.ts";
 import { bindSubquery } from "./subqueries.ts";
 import { resolveRow } from "./whole-rows.ts";
 
@@ -149,6 +150,7 @@ export class ExpressionBinder {
             comparison: this.#comparisonOf(node),
             restriction: this.#restrictionOf(node),
             bounds: this.context.kind === "pull" && !hasSubquery(node) ? this.#boundsOf(node) : undefined,
+            search: this.#searchOf(node),
             branches: rulesOf(this.context.plan, this.context.kind).includes("splitDisjunctions")
               ? this.#branchesOf(node)
               : undefined,
@@ -372,6 +374,12 @@ export class ExpressionBinder {
       if (scalar.inputs.length === 0 || this.#known.size > 0 || !this.#folder().skipsColumns(part)) return scalar;
       return { ...scalar, inputs: [], compile: () => withoutRow(scalar) };
     });
+  }
+
+  #searchOf(node: Expression): Scalar["search"] {
+    const { kind, plan } = this.context;
+    const mayUseIndex = kind === "pull" && dialectOf(plan).hasExactTypes && !hasSubquery(node);
+    return mayUseIndex ? searchConditionOf(node, (part) => this.#bind(part)) : undefined;
   }
 
   #branchesOf(node: Expression): Scalar["branches"] {

@@ -12,6 +12,7 @@ import { findStandardCast } from "../expressions/casts.ts";
 import { compareStandard } from "../expressions/comparisons.ts";
 import { commonType, convertTo } from "../expressions/conversions.ts";
 import type { Bounds } from "./bounds.ts";
+import type { SearchCondition } from "./search.ts";
 
 export interface Column {
   /** Fingerprints hash it, so it never changes for a released statement. */
@@ -50,6 +51,7 @@ export interface Scalar {
   readonly restriction?: { readonly column: Column; readonly values: readonly SqlValue[] } | undefined;
   /** Set for a condition of a one-off SELECT. */
   readonly bounds?: Bounds | undefined;
+  readonly search?: SearchCondition | undefined;
   readonly comparison?: Comparison<Scalar> | undefined;
   /** Set if it also reads `clockColumns`. It is then a whole condition, or the whole definition of a column. */
   readonly clock?: ClockUse | undefined;

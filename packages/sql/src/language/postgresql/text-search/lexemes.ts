@@ -51,9 +51,19 @@ const englishStopWords: ReadonlySet<string> = new Set(
   while who whom why will with you your yours yourself yourselves`.split(/\s+/),
 );
 
+/** A longer string would be a slice of its document, and keep that in memory. */
+const stemCache = { wordsMax: 10_000, lengthMax: 12 };
+const stems = new Map<string, string>();
+
 function englishLexeme(token: string): string | undefined {
   if (englishStopWords.has(token)) return undefined;
-  return /^[\p{L}\p{M}-]+$/u.test(token) ? stem(token) : token;
+  const known = stems.get(token);
+  if (known !== undefined || !/^[\p{L}\p{M}-]+$/u.test(token)) return known ?? token;
+  if (token.length > stemCache.lengthMax) return stem(token);
+  if (stems.size >= stemCache.wordsMax) stems.clear();
+  const lexeme = stem(token);
+  stems.set(token, lexeme);
+  return lexeme;
 }
 
 export function findSearchConfiguration(given: string): SearchConfiguration {

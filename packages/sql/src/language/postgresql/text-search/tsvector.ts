@@ -42,17 +42,27 @@ export function parseVector(text: string, vector: SearchVector = new Map()): Sea
   return vector;
 }
 
+/** A vector is mostly read right after it was printed, as in `to_tsvector(body) @@ query`. */
+let lastPrinted: { readonly text: string; readonly vector: SearchVector } | undefined;
+
+/** Like `parseVector`, for a caller that does not change it. */
+export function readVector(text: string): SearchVector {
+  return text === lastPrinted?.text ? lastPrinted.vector : parseVector(text);
+}
+
 function lastPosition(vector: SearchVector): number {
   return [...vector.values()].flat().reduce((last, { position }) => Math.max(last, position), 0);
 }
 
 /** `newWeight` replaces all weights. */
 export function printVector(vector: SearchVector, newWeight?: string): string {
-  return [...vector]
+  const text = [...vector]
     .sort(([one], [other]) => compareStandard(one, other))
     .map(([lexeme, occurrences]) => {
       const list = occurrences.map(({ position, weight }) => position + (newWeight ?? weight).replace("D", "")).join();
       return quoteLexeme(lexeme) + (list && `:${list}`);
     })
     .join(" ");
+  lastPrinted = newWeight === undefined ? { text, vector } : undefined;
+  return text;
 }

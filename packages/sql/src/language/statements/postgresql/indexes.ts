@@ -2,6 +2,7 @@
  * Parses the statements for indexes:
  *
  *     CREATE [UNIQUE] INDEX [CONCURRENTLY] [[IF NOT EXISTS] name] ON view [USING btree] (column [DESC] [NULLS LAST], …)
+ *     CREATE INDEX … ON view USING gin (expression [gin_trgm_ops], …)
  *     DROP INDEX [CONCURRENTLY] [IF EXISTS] name, …
  */
 
@@ -19,6 +20,8 @@ export interface CreateIndex extends SyntaxNode {
   readonly isPartial: boolean;
   /** Undefined if it has an expression or another method. Tables accept these, and skip them. */
   readonly columns: readonly IndexedColumn[] | undefined;
+  /** Set for the methods gin and gist: the text of each item. */
+  readonly searched?: readonly string[] | undefined;
   /** An import creates it, so it is expected to exist after the first one. */
   readonly isImported?: true;
   readonly text: string;
@@ -61,14 +64,16 @@ function readCreate(reader: TokenReader, isUnique: boolean): Omit<CreateIndex, "
   reader.takePhrase("ONLY");
   const on = readCatalogueName(reader);
   const method = reader.takePhrase("USING") ? readCatalogueName(reader).name : "BTREE";
-  const items = reader.inParentheses(() => reader.list(() => readColumn(reader)));
+  const written = reader.inParentheses(() => reader.list(() => reader.withText(() => readColumn(reader))));
+  const items = written.map(([item]) => item);
   if (reader.takePhrase("INCLUDE")) skipParentheses(reader);
   if (!reader.takePhrase("NULLS DISTINCT")) reader.takePhrase("NULLS NOT DISTINCT");
   if (reader.takePhrase("WITH")) skipParentheses(reader);
   const isPartial = reader.takePhrase("WHERE");
   skipStatement(reader);
   const columns = ["BTREE", "HASH"].includes(method) && items.every((item) => item !== undefined) ? items : undefined;
-  return { type: "create index", name, on, isUnique, ifNotExists, isPartial, columns };
+  const searched = ["GIN", "GIST"].includes(method) ? written.map(([, text]) => text) : undefined;
+  return { type: "create index", name, on, isUnique, ifNotExists, isPartial, columns, ...(searched && { searched }) };
 }
 
 /** Skips an expression. */

@@ -14,6 +14,7 @@ import type { Scan, SortColumn } from "../../../language/postgresql/relations/re
 import type { Column, Scalar } from "../../../language/postgresql/relations/scalar.ts";
 import { sortedKeyOf, type ViewIndex } from "../../../language/sources/source.ts";
 import { ascending, type SortIndex } from "../../../storage/stores/sort-keys.ts";
+import { type PlannedSearch, planSearch, printSearch } from "../search/plan-search.ts";
 import { matchOrder, type OrderNeeds, type PathOrder } from "./path-order.ts";
 
 /** What the nodes above a scan can make use of. */
@@ -40,6 +41,8 @@ export interface AccessPath extends PathOrder {
   readonly skipsNullKeys?: boolean | undefined;
   /** Set if the path has the order for a limit, and others have conditions that it lacks. They are read in turns. */
   readonly filter?: FilterPaths | undefined;
+  /** Set if search indexes narrow its ranges. All paths of a scan have the same. */
+  readonly search?: PlannedSearch | undefined;
 }
 
 export interface FilterPaths {
@@ -56,6 +59,8 @@ export const tableRows = 1e6;
 const scores = { wholeKey: 100, joinKey: 5, equality: 4, limit: 3, range: 2, fewValues: 1, order: 0.5, or: -0.25 };
 /** The share of the rows that a limit reads. Conditions on other tables can drop most of them. */
 const limitShare = 1 / 200;
+/** A guess of the rows that a search finds. */
+const searchedRows = 100;
 
 /** Returns one path, or one for each branch of an OR. These can have rows in common. */
 export function chooseAccessPaths(
@@ -64,6 +69,22 @@ export function chooseAccessPaths(
   indexes: readonly ViewIndex[],
   given: AccessNeeds,
 ): readonly AccessPath[] {
+  const paths = chooseOrderedPaths(
+    scan,
+    conditions,
+    indexes.filter(({ search }) => !search),
+    given,
+  );
+  const search = paths.some(({ rows }) => rows > 1) ? planSearch(scan, conditions, indexes) : undefined;
+  return search ? paths.map((path) => ({ ...path, search, rows: Math.min(path.rows, searchedRows) })) : paths;
+}
+
+function chooseOrderedPaths(
+  scan: Scan,
+  conditions: readonly Scalar[],
+  indexes: readonly ViewIndex[],
+  given: AccessNeeds,
+): Paths {
   const all = conditions.flatMap(({ bounds }) => bounds ?? []);
   if (all.includes(noRows)) return [{ ...pathOf(scan, [], undefined, given), bounds: noRows, rows: 0 }];
   const { kinds } = allBounds(all);
@@ -181,7 +202,10 @@ function pathOf(scan: Scan, all: readonly Bounds[], index: ViewIndex | undefined
 export function printAccessPaths(paths: readonly AccessPath[]): string {
   if (paths.every(({ bounds }) => bounds === noRows)) return " SKIPPED";
   const used = paths.filter(({ bounded, isOrderUsed }) => bounded.length > 0 || isOrderUsed);
-  return used.length === 0 ? "" : ` USING ${used.map(printAccessPath).join(" OR ")}`;
+  const parts = [used.map(printAccessPath).join(" OR "), paths[0]?.search && printSearch(paths[0].search)].filter(
+    Boolean,
+  );
+  return parts.length === 0 ? "" : ` USING ${parts.join(" AND ")}`;
 }
 
 function printAccessPath({ index, bounded, columns, isOrderUsed, isBackward, merge, filter }: AccessPath): string {

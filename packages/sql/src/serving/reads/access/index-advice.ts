@@ -39,8 +39,8 @@ export function printHints(plan: PlannedStandardSelect): string[] {
   return [`Hint: It reads all rows of ${whole}. If it is frequent or live, keep its result in a materialized view.`];
 }
 
-const isWhole = ({ bounded, orderedBy, rows }: AccessPath): boolean =>
-  rows > 0 && bounded.length === 0 && orderedBy.length === 0;
+const isWhole = ({ bounded, orderedBy, rows, search }: AccessPath): boolean =>
+  rows > 0 && !search && bounded.length === 0 && orderedBy.length === 0;
 
 /** Returns a CREATE INDEX statement for each. */
 export function adviseIndexes(plan: PlannedStandardSelect, indexesOf: IndexesOf): string[] {

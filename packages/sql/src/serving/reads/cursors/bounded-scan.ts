@@ -21,6 +21,7 @@ import { type AccessPath, chooseAccessPaths } from "../access/access-path.ts";
 import type { Feed, RangeFeed } from "../access/feeds.ts";
 import { rangesOf } from "../access/path-ranges.ts";
 import type { IndexesOf } from "../access/plan-feeds.ts";
+import { withSearch } from "../search/searched-ranges.ts";
 import { type ReadRanges, rangeReaderOf } from "../select/range-reader.ts";
 import { type Batches, type Cursor, type CursorPlan, idOf } from "./cursor.ts";
 import type { CursorRun } from "./cursor-run.ts";
@@ -67,7 +68,11 @@ export function boundedScanPlan(scan: Scan, bounded: BoundedPath, needed: readon
   return {
     layout: scan.columns,
     usedKeys,
-    open: (run) => new BoundedScan(bounded, usedKeys, rangeReaderOf(run.storeOf(scan.source), columns), run),
+    open(run) {
+      const store = run.storeOf(scan.source);
+      const read = withSearch(rangeReaderOf(store, columns), [bounded.path], scan.columns, store, run.memory);
+      return new BoundedScan(bounded, usedKeys, read, run);
+    },
   };
 }
 

@@ -29,6 +29,11 @@ export interface StoreReader {
   readonly rowReaderOf?:
     | ((columns: readonly number[]) => (request: RangeRequest) => Iterable<RowBatch> | undefined)
     | undefined;
+  /** Only for a live query. Like `read`, but a change of these ranges counts only after `dependOn`. */
+  readonly probe?: StoreReader["read"];
+  readonly dependOn?: (request: RangeRequest) => void;
+  /** Only within a transaction: the ascending keys, without their prefix, of the rows that search indexes can lack. */
+  readonly unindexedKeys?: () => readonly string[];
   /** It is laid out as in `ReadNode`. */
   rowOf(entry: StoreEntry): Row;
 }

@@ -9,6 +9,7 @@ import type { AccessPath, FilterPaths } from "../access/access-path.ts";
 import type { RangeFeed } from "../access/feeds.ts";
 import { orderedRangesOf, rangesOf } from "../access/path-ranges.ts";
 import type { MemoryAccount } from "../query-memory.ts";
+import { withSearch } from "../search/searched-ranges.ts";
 import type { StoreReader } from "./feed-runner.ts";
 import { filterLeadRows, RangeRace } from "./raced-ranges.ts";
 import { isWait, type Wait, withWaits } from "./waits.ts";
@@ -52,7 +53,8 @@ export class RangeReader {
     // Rows are compared and told apart by the columns of their paths, which end with the key.
     const compared = feed.paths.flatMap((path) => (path.isOrderUsed || feed.paths.length > 1 ? path.columns : []));
     const positions = compared.map(({ column }) => feed.relation.columns.indexOf(column));
-    this.#readRanges = rangeReaderOf(store, [...columns, ...positions, ...feed.orderedBy.map(({ index }) => index)]);
+    const read = rangeReaderOf(store, [...columns, ...positions, ...feed.orderedBy.map(({ index }) => index)]);
+    this.#readRanges = withSearch(read, feed.paths, feed.relation.columns, store, memory);
     this.#feed = feed;
     this.#store = store;
     this.#memory = memory;
@@ -126,7 +128,7 @@ export class RangeReader {
   async prefetch(keys: readonly Row[], count: number): Promise<void> {
     const { paths, order } = this.#feed;
     const [path] = paths as [AccessPath];
-    if (this.#store.prefetch === undefined || paths.length > 1) return;
+    if (this.#store.prefetch === undefined || paths.length > 1 || path.search) return;
     const alternatives = path.bounds.alternatives();
     const ranges = alternatives.length === 1 && (path.merge ? orderedRangesOf : rangesOf)(path, alternatives, keys);
     if (ranges) await this.#store.prefetch(requestOf(path, ranges, count + Number(order === "first columns")));
@@ -169,7 +171,8 @@ export class RangeReader {
       for (const [at, path] of this.#feed.paths.entries())
         for (let first = 0, own = ranges[at] ?? []; first < own.length; first += batchLengthMax) {
           const part = own.slice(first, first + batchLengthMax);
-          if (total > fewRanges && this.#store.prefetch) yield this.#store.prefetch(requestOf(path, part, countOfEach));
+          if (total > fewRanges && this.#store.prefetch && !path.search)
+            yield this.#store.prefetch(requestOf(path, part, countOfEach));
           for (const range of part) {
             const batches = this.#inTurn([requestOf(path, [range], countOfEach)], false);
             const cursor = { batches, rows: [], next: 0 };

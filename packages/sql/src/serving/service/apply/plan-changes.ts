@@ -296,7 +296,9 @@ function declareIndex({ statement: given, properties }: InSession<CreateIndex>, 
 
 function findOutdatedIndexes({ catalogue, drop }: PlanOptions, target: Catalogue): Step[] {
   const allIndexesOf = ({ sources }: Catalogue) =>
-    [...sources].flatMap(([on, source]) => indexesOf(source).map(({ name, columns }) => ({ name, on, columns })));
+    [...sources].flatMap(([on, source]) =>
+      indexesOf(source).map(({ name, columns, search }) => ({ name, on, columns, search })),
+    );
   const declared = new Map(allIndexesOf(target).map((index) => [index.name, index]));
   return allIndexesOf(catalogue)
     .filter((index) => (declared.has(index.name) ? !isSameSyntax(declared.get(index.name), index) : drop))

@@ -12,6 +12,7 @@ import { buildViewDataflow } from "../../../engine/dataflow/build-dataflow.ts";
 import { allNodes, type DataflowNode, storeNames } from "../../../engine/dataflow/nodes.ts";
 import type { ViewStatistics } from "../../../engine/running/view-statistics.ts";
 import { spellingOfColumn } from "../../../language/postgresql/binding/sources.ts";
+import { printDocuments } from "../../../language/postgresql/text-search/search-index.ts";
 import { viewTasksOf } from "../../../language/settings/settings.ts";
 import { type DataSource, isStoredTable, type StoredTable, type ViewIndex } from "../../../language/sources/source.ts";
 import { QueryGroup } from "../../live-server/query-group.ts";
@@ -118,7 +119,10 @@ function sharingLines(query: PersistentQuery, catalogue: Catalogue): string[] {
   ];
 }
 
-function printIndex({ name, columns }: ViewIndex, source: DataSource): string {
+function printIndex(index: ViewIndex, source: DataSource): string {
+  const { name, columns } = index;
+  const documents = printDocuments(index, (column) => spellingOfColumn(source, column));
+  if (documents.length > 0) return `${defaultSpelling(name)} USING gin (${documents.join(", ")})`;
   const printed = columns.map((column) => spellingOfColumn(source, column.name) + printSortOrder(column));
   return `${defaultSpelling(name)} (${printed.join(", ")})`;
 }

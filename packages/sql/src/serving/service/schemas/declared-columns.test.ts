@@ -117,7 +117,10 @@ test("an import with stored takes the plain indexes, and leaves out secrets also
   await assert.rejects(run(`${importAll} OPTIONS (stored 'yes')`), /STORED must be true or false/);
   await run(importAll);
   assert.equal(indexes(), undefined);
-  assert.equal(await run(`${importAll} OPTIONS (stored 'true', omit_columns 'users.password')`), "");
+  assert.match(
+    await run(`${importAll} OPTIONS (stored 'true', omit_columns 'users.password')`),
+    /^The index on \(password\) of public.users is skipped: there is no column password.$/,
+  );
   assert.deepEqual(indexes(), ["USERS_TEAM_ID_IDX", "USERS_BORN_IDX"]);
   const { catalogue } = service;
   await run(importAll);

@@ -1,16 +1,12 @@
-/** What the options of IMPORT FOREIGN SCHEMA add to a table: properties, and the indexes of a stored one. */
+/** What the options of IMPORT FOREIGN SCHEMA add to a table: its properties. */
 
-import { printAsWritten, printIdentifier } from "../../../common/parser/names.ts";
-import type { Identifier, WithClauseProperty } from "../../../common/parser/tree.ts";
+import { printAsWritten } from "../../../common/parser/names.ts";
+import type { WithClauseProperty } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
-import { indexesMax } from "../../../engine/catalogue/indexes.ts";
-import { isIndexable } from "../../../language/postgresql/binding/condition-bounds.ts";
-import { type DataSource, sortedKeyOf, type ViewIndex } from "../../../language/sources/source.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
 import { readSourceProperties, splitNames, withProperties } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import type { ImportSchema } from "../../../language/statements/postgresql/import-schema.ts";
-import type { CreateIndex } from "../../../language/statements/postgresql/indexes.ts";
-import { printSortOrder } from "../../reads/access/index-advice.ts";
 import type { DefinedTable } from "./defined-columns.ts";
 
 export const tableNameOf = ({ table }: DefinedTable): string => table.slice(table.indexOf(".") + 1);
@@ -62,40 +58,4 @@ export function importedPropertiesOf(
   const own = { ...omitted, value: { type: "text", value: names.join(", "), at: omitted.at } } as const;
   const others = old.filter(({ name }) => name.name.toUpperCase() !== omitted.name.name);
   return withProperties(others, names.length === 0 ? properties : [...properties, own]);
-}
-
-/**
- * The database's indexes have no names, since those need not be unique here. One that the key's order covers is left
- * out. `kept` are those of the table that this one replaces.
- */
-export function importedIndexesOf(
-  table: DefinedTable,
-  on: Identifier,
-  source: DataSource,
-  kept: readonly ViewIndex[] = [],
-): CreateIndex[] {
-  const key = sortedKeyOf(source);
-  const ofDatabase = (table.indexes ?? []).map((index) => ({
-    name: undefined,
-    columns: index.map((each) => ({ name: each.name, isDescending: each.descending, areNullsFirst: each.nulls_first })),
-  }));
-  const lists = new Set<string>();
-  const statements = (source.stored ? [...kept, ...ofDatabase] : []).flatMap((index): CreateIndex[] => {
-    const columns = index.columns.flatMap(({ name, ...order }) => {
-      const at = source.columns.findIndex((each) => each.name.toUpperCase() === name.toUpperCase());
-      const [column, declared] = [source.columns[at], source.declaration?.columns[at]];
-      if (column === undefined || declared === undefined || !isIndexable(column.type)) return [];
-      return { name: declared.name, ...order };
-    });
-    const isOfKey = columns.every(({ name, isDescending }, at) => name.name === key[at] && !isDescending);
-    const list = columns.map((column) => printAsWritten(column.name) + printSortOrder(column)).join(", ");
-    if (columns.length < index.columns.length || (index.name === undefined && (isOfKey || lists.has(list)))) return [];
-    // `apply --drop` leaves out the kept ones, and then needs those of the database.
-    if (index.name === undefined) lists.add(list);
-    const name = index.name === undefined ? undefined : { name: index.name, at: on.at };
-    const text = `CREATE INDEX ${name ? `IF NOT EXISTS ${printIdentifier(name)} ` : ""}ON ${printAsWritten(on)} (${list})`;
-    const flags = { isUnique: false, ifNotExists: true, isPartial: false, isImported: true } as const;
-    return [{ type: "create index", name, on, ...flags, columns, text, at: on.at }];
-  });
-  return statements.slice(0, indexesMax);
 }

@@ -12,7 +12,8 @@ import type { ImportSchema } from "../../../language/statements/postgresql/impor
 import type { Statement } from "../../../language/statements/statement.ts";
 import type { RefreshView } from "../../../language/statements/views.ts";
 import { type DefinedTable, withDefinedColumns } from "./defined-columns.ts";
-import { importedIndexesOf, importedPropertiesOf, requireNoRenamedSecret } from "./import-options.ts";
+import { importedPropertiesOf, requireNoRenamedSecret } from "./import-options.ts";
+import { importedIndexesOf } from "./imported-indexes.ts";
 
 interface TableImportContext {
   readonly catalogue: Catalogue;
@@ -93,20 +94,20 @@ function declare(
   // It throws for columns that no table can have.
   const source = findSource(name, applyStatement(asNew, empty, applyOptions).catalogue);
   try {
-    return [withDefinedColumns(create, table, catalogue), ...importedIndexesOf(table, name, source)];
+    return [withDefinedColumns(create, table, catalogue), ...importedIndexesOf(statement, table, name, source)];
   } catch (error) {
     if (!(error instanceof StatementError) || old === undefined) throw error;
     if (isUsed(old, catalogue)) {
       if (!hasOtherKeyColumns(old, source)) throw error;
       const refreshes = findRefreshes(old, asNew, catalogue, applyOptions);
       if (refreshes === undefined) throw error;
-      return [asNew, ...importedIndexesOf(table, name, source), ...refreshes];
+      return [asNew, ...importedIndexesOf(statement, table, name, source), ...refreshes];
     }
     // Nothing depends on its earlier key, and its topic stays.
     return [
       { type: "drop source", kind: "TABLE", isIfExists: true, name, isTopicDeleted: false, isImported: true, at },
       asNew,
-      ...importedIndexesOf(table, name, source, old.stored?.indexes),
+      ...importedIndexesOf(statement, table, name, source, old.stored?.indexes),
     ];
   }
 }

@@ -39,6 +39,16 @@ export interface ConnectorTable {
     readonly descending: boolean;
     readonly nulls_first: boolean;
   }[])[];
+  /** All other indexes. A worker of 0.11 lists none. */
+  readonly other_indexes?: readonly OtherIndex[];
+}
+
+export interface OtherIndex {
+  readonly name: string;
+  readonly method: string;
+  /** Each column or expression, with its operator class. */
+  readonly items: readonly string[];
+  readonly is_partial: boolean;
 }
 
 export interface DatabaseLocale {

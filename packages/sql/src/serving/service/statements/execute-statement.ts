@@ -7,6 +7,7 @@ import { StatementError, throwAsSqlError } from "../../../common/statement-error
 import { applyStatement, createPlanContext, isCatalogueStatement } from "../../../engine/catalogue/apply-statement.ts";
 import { type Catalogue, findSource } from "../../../engine/catalogue/catalogue.ts";
 import type { CatalogueStatement } from "../../../engine/catalogue/catalogue-statement.ts";
+import { idOfSearchIndex } from "../../../engine/catalogue/search-indexes.ts";
 import { splitDrop } from "../../../engine/catalogue/split-drop.ts";
 import { tablesWithNewCopies } from "../../../engine/catalogue/stored-tables.ts";
 import { guaranteeOf } from "../../../engine/catalogue/view-tasks.ts";
@@ -196,7 +197,7 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
     notify(false);
     const ofQuery =
       statement.type === "create index"
-        ? await awaitNewIndex(done.number, context)
+        ? await awaitNewIndex(statement.searched ? idOfSearchIndex(done.number) : done.number, context)
         : await findNewQueryWarnings(done.queryId, context, before);
     const ofCopy = await awaitCopies(before, done.catalogue, context);
     return { ...statusOf(statement, done), losses: [...(done.warnings ?? []), ...ofQuery, ...ofCopy, ...readers] };

@@ -8,7 +8,7 @@ import { memoizeLast } from "../../../functions/collections/memoize-last.ts";
 import { findSearchConfiguration, type SearchConfiguration } from "../../text-search/lexemes.ts";
 import { matchesSearch } from "../../text-search/match.ts";
 import { parseSearchQuery, parseWebSearch, printSearchQuery, queryOfLexemes } from "../../text-search/tsquery.ts";
-import { parseVector, printVector, vectorOfLexemes } from "../../text-search/tsvector.ts";
+import { parseVector, printVector, readVector, vectorOfLexemes } from "../../text-search/tsvector.ts";
 import { strict } from "../evaluation.ts";
 import { onlyPostgresql, prepared, simple } from "../overloads.ts";
 import { types } from "../types.ts";
@@ -41,7 +41,7 @@ function matching(document: CompiledExpression, search: CompiledExpression): Com
   const queryOf = preparing(search, (text) => parseSearchQuery(text).query);
   return strict(types.boolean, [document, search], (vector: string, text: string) => {
     const query = queryOf(text);
-    return query !== undefined && matchesSearch(parseVector(vector), query);
+    return query !== undefined && matchesSearch(readVector(vector), query);
   });
 }
 

@@ -1,0 +1,193 @@
+/**
+ * Reads the ranges of an access path, but leaves out rows that lack the terms of its search. The filter above rechecks
+ * the others.
+ *
+ * - The posting lists have the order of the key. So a range of the key is searched directly, and a LIMIT stops that.
+ * - An ordered index is read in turns with the search, since either can have far fewer rows. If the search ends first,
+ *   its rows are sorted like that index, and stand in for it from there on.
+ */
+
+import type { Row } from "../../../common/values/sql-value.ts";
+import { entryBytes } from "../../../common/values/value-bytes.ts";
+import { indexPrefix, rowsPrefix } from "../../../engine/views/task/result-indexes.ts";
+import type { RangeRequest } from "../../../engine/views/task/result-snapshot.ts";
+import type { Column } from "../../../language/postgresql/relations/scalar.ts";
+import { anyRow } from "../../../language/postgresql/text-search/terms.ts";
+import { type KeyRange, mergeRanges, rangeBeyond } from "../../../storage/stores/key-ranges.ts";
+import { lowerBound } from "../../../storage/stores/lsm/layer.ts";
+import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
+import { afterAllKeys, orderedKeyOfColumns } from "../../../storage/stores/sort-keys.ts";
+import type { AccessPath } from "../access/access-path.ts";
+import type { MemoryAccount } from "../query-memory.ts";
+import type { StoreReader } from "../select/feed-runner.ts";
+import { isWait, type Wait, withWaits } from "../select/waits.ts";
+import { type FoundKeys, PostingLists, type Postings, rangeOfKey, requestFor } from "./posting-lists.ts";
+
+type RowBatches = Generator<Row[] | Wait, void, undefined>;
+type ReadRanges = (request: RangeRequest) => RowBatches;
+
+/** The search beside an ordered index. */
+type Race =
+  | { readonly state: "running"; readonly rest: KeyRange; readonly lead: number }
+  | { readonly state: "won" | "lost" };
+
+/** The entries that an ordered index has for the rows of a search. */
+interface FoundEntries {
+  /** They ascend. */
+  readonly keys: readonly string[];
+  readonly rowKeys: ReadonlyMap<string, string>;
+}
+
+/** Keys of a search. A request to another server costs as much as some hundred of them. */
+const batchLengths = { first: 32, remote: 256, max: 500 };
+/** A row with its recheck costs as much as several keys. */
+const race = { leadKeys: 200, keysPerRow: 4, keysMax: 20_000 };
+
+/** `layout` has the columns of the rows. */
+export function withSearch(
+  read: ReadRanges,
+  paths: readonly AccessPath[],
+  layout: readonly Column[],
+  store: StoreReader,
+  memory: MemoryAccount,
+): ReadRanges {
+  const terms = paths[0]?.search?.terms() ?? anyRow;
+  if (terms === anyRow) return read;
+  const keys = store.unindexedKeys?.() ?? [];
+  const postings: Postings =
+    keys.length === 0 ? terms : { type: "or", parts: [terms, { type: "keys", keys, dependencies: [] }] };
+  const ranges = new SearchedRanges(read, postings, store, memory);
+  const all = paths.flatMap((path) => [path, ...(path.filter?.paths ?? [])]);
+  return (request) => {
+    if (request.index === undefined) return ranges.readKey(request);
+    const { index, columns } = all.find((path) => path.index?.id === request.index) as AccessPath;
+    const order = columns
+      .slice(0, index?.columns.length)
+      .map((each) => ({ ...each, index: layout.indexOf(each.column) }));
+    return ranges.readIndex(request, (row) => indexPrefix(request.index as number) + orderedKeyOfColumns(row, order));
+  };
+}
+
+class SearchedRanges {
+  readonly #read: ReadRanges;
+  readonly #postings: Postings;
+  readonly #lists: PostingLists;
+  readonly #store: StoreReader;
+  readonly #memory: MemoryAccount;
+  #race: Race = { state: "running", rest: ["", afterAllKeys], lead: race.leadKeys };
+  /** What the race has found, and what that depends on. */
+  readonly #keys: string[] = [];
+  readonly #dependencies: RangeRequest[] = [];
+  /** By the id of the index. */
+  readonly #entries = new Map<number | undefined, FoundEntries>();
+
+  constructor(read: ReadRanges, postings: Postings, store: StoreReader, memory: MemoryAccount) {
+    this.#read = read;
+    this.#postings = postings;
+    this.#lists = new PostingLists(store, memory);
+    this.#store = store;
+    this.#memory = memory;
+  }
+
+  *readKey(request: RangeRequest): RowBatches {
+    const { ranges, isBackward } = request;
+    let wanted = Math.min(request.count ?? batchLengths.max, batchLengths.max);
+    let count = Math.max(
+      request.count === undefined ? batchLengths.first : wanted,
+      this.#store.prefetch ? batchLengths.remote : 1,
+    );
+    for (const [first, end] of isBackward ? ranges.toReversed() : ranges)
+      for (let range: KeyRange | undefined = [first.slice(1), end.slice(1)]; range !== undefined; ) {
+        const found: FoundKeys | undefined = yield* this.#lists.find(this.#postings, { range, isBackward, count });
+        if (found === undefined) {
+          yield* this.#read({ ...request, ranges: [[rowsPrefix + range[0], rowsPrefix + range[1]]] });
+          break;
+        }
+        for (const dependency of found.dependencies) this.#store.dependOn?.(dependency);
+        // An empty batch lets the reader pause.
+        if (found.keys.length === 0) yield [];
+        for (let left = found.keys; left.length > 0; wanted = Math.min(2 * wanted, batchLengths.max)) {
+          const keys = isBackward ? left.slice(-wanted) : left.slice(0, wanted);
+          left = isBackward ? left.slice(0, -wanted) : left.slice(wanted);
+          yield* this.#read({ ...requestFor(undefined, keys.map(rangeOfKey(rowsPrefix))), isBackward });
+        }
+        range = found.lastKey === undefined ? undefined : rangeBeyond(range, found.lastKey, isBackward);
+        if (range !== undefined) count = Math.min(2 * count, batchLengths.max);
+      }
+  }
+
+  /** `keyOf` returns the key of a row's entry, up to the row's key. */
+  *readIndex(request: RangeRequest, keyOf: (row: Row) => string): RowBatches {
+    let { ranges } = request;
+    if ((yield* this.#advance(0)) === "lost") return yield* this.#read(request);
+    if (this.#race.state === "running") {
+      let lastKey: string | undefined;
+      for (const entries of withWaits(this.#store.read(request))) {
+        yield isWait(entries) ? entries : entries.map(this.#store.rowOf);
+        if (isWait(entries)) continue;
+        lastKey = entries.at(-1)?.[0] ?? lastKey;
+        if ((yield* this.#advance(entries.length)) === "won") break;
+      }
+      if ((yield* this.#advance(0)) !== "won") return;
+      if (lastKey !== undefined)
+        ranges = mergeRanges(ranges.map((range) => rangeBeyond(range, lastKey, request.isBackward)));
+    }
+    yield* this.#readFound({ ...request, ranges }, keyOf);
+  }
+
+  /** Continues the search, after the index has passed on so many more rows. */
+  *#advance(rows: number): Generator<[] | Wait, Race["state"], undefined> {
+    if (this.#race.state === "running") this.#race = { ...this.#race, lead: this.#race.lead + rows * race.keysPerRow };
+    while (this.#race.state === "running" && this.#race.lead > 0) {
+      const { rest, lead } = this.#race;
+      const count = Math.max(race.leadKeys, Math.min(lead, batchLengths.max));
+      const found = yield* this.#lists.find(this.#postings, { range: rest, isBackward: false, count });
+      for (const key of found?.keys ?? []) this.#keys.push(key);
+      this.#dependencies.push(...(found?.dependencies ?? []));
+      if (found === undefined || this.#keys.length > race.keysMax) {
+        this.#keys.length = this.#dependencies.length = 0;
+        this.#race = { state: "lost" };
+      } else if (found.lastKey === undefined) this.#race = { state: "won" };
+      else this.#race = { state: "running", rest: rangeBeyond(rest, found.lastKey, false), lead: lead - count };
+      yield [];
+    }
+    return this.#race.state;
+  }
+
+  *#readFound({ index, ranges, isBackward, count }: RangeRequest, keyOf: (row: Row) => string): RowBatches {
+    const { keys, rowKeys } = this.#entries.get(index) ?? (yield* this.#sortFound(keyOf));
+    this.#entries.set(index, { keys, rowKeys });
+    const within = ranges.flatMap(([first, end]) => keys.slice(lowerBound(keys, first, 0), lowerBound(keys, end, 0)));
+    if (isBackward) within.reverse();
+    for (let length = Math.min(count ?? batchLengths.max, batchLengths.max); within.length > 0; ) {
+      const ordered = within.splice(0, length).map((key) => rowKeys.get(key) as string);
+      const entries = new Map(yield* this.#lookUp(ordered.toSorted()));
+      yield ordered.map((key) => this.#store.rowOf([rowsPrefix + key, entries.get(rowsPrefix + key) as Row]));
+      length = Math.min(2 * length, batchLengths.max);
+    }
+  }
+
+  /** It keeps no rows, because documents can be large. */
+  *#sortFound(keyOf: (row: Row) => string): Generator<[] | Wait, FoundEntries, undefined> {
+    for (const dependency of this.#dependencies.splice(0)) this.#store.dependOn?.(dependency);
+    const rowKeys = new Map<string, string>();
+    for (let at = 0; at < this.#keys.length; at += batchLengths.max) {
+      for (const entry of yield* this.#lookUp(this.#keys.slice(at, at + batchLengths.max))) {
+        const rowKey = entry[0].slice(1);
+        const key = keyOf(this.#store.rowOf(entry)) + rowKey;
+        this.#memory.add(2 * entryBytes + key.length + rowKey.length);
+        rowKeys.set(key, rowKey);
+      }
+      yield [];
+    }
+    return { keys: [...rowKeys.keys()].sort(), rowKeys };
+  }
+
+  *#lookUp(keys: readonly string[]): Generator<Wait, StoreEntry[], undefined> {
+    const all: StoreEntry[] = [];
+    for (const entries of withWaits(this.#store.read(requestFor(undefined, keys.map(rangeOfKey(rowsPrefix))))))
+      if (isWait(entries)) yield entries;
+      else all.push(...entries);
+    return all;
+  }
+}
