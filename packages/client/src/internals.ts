@@ -158,8 +158,10 @@ export {
 } from "./queue/queue-state.ts";
 export { createTopic } from "./replay/create-topic.ts";
 export { DeleteRetentions } from "./replay/delete-retentions.ts";
+export { FetchPause } from "./replay/fetch-pause.ts";
 export { createKafkaReplaySource } from "./replay/kafka-replay-source.ts";
 export { type ReplayedRecord, ReplayedTopic, type ReplaySource } from "./replay/replayed-topic.ts";
+export { quietTopicWaitMs } from "./replay/topic-reader.ts";
 export { messageOfThrown, stackOf } from "./stack-of.ts";
 export { temporaryNodeFolders } from "./temporary-nodes.ts";
 export { checkedValue, checkedWithDates } from "./values/json.ts";

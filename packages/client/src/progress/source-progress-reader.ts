@@ -5,7 +5,8 @@ import { Deadline } from "../cluster/deadline.ts";
 import type { RawRecord } from "../consumer/reading/batches/raw-record.ts";
 import type { Kafka } from "../kafka.ts";
 import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../offsets/list-offsets.ts";
-import { TopicReader } from "../replay/topic-reader.ts";
+import { FetchPause } from "../replay/fetch-pause.ts";
+import { quietTopicWaitMs, TopicReader } from "../replay/topic-reader.ts";
 import {
   parseSnapshotProgress,
   parseSourceProgress,
@@ -56,6 +57,8 @@ class ReplayedProgress {
 
 export class SourceProgressReader {
   readonly topic: Pick<TopicInfo, "name" | "id">;
+  /** For the connector that writes the topic. */
+  readonly pause: FetchPause;
   readonly #kafka: Kafka;
   readonly #listener: SourceProgressListener;
   readonly #closing = new AbortController();
@@ -65,6 +68,7 @@ export class SourceProgressReader {
   constructor(kafka: Kafka, topic: Pick<TopicInfo, "name" | "id">, listener: SourceProgressListener) {
     this.#kafka = kafka;
     this.topic = topic;
+    this.pause = new FetchPause(kafka.cluster.world.clock);
     this.#listener = listener;
     // It rejects only when it is closed.
     this.#run().catch(() => {});
@@ -136,6 +140,7 @@ export class SourceProgressReader {
   }
 
   close(): void {
+    this.pause.end();
     this.#closing.abort();
     for (const check of this.#waiting) check();
   }
@@ -158,7 +163,11 @@ export class SourceProgressReader {
   async #replay(deadline: Deadline): Promise<void> {
     const [start, end] = await Promise.all([this.listOffset("start", deadline), this.listOffset("stable", deadline)]);
     const replayed = new ReplayedProgress();
-    const reader = new TopicReader(this.#kafka, this.topic.name, { bufferBytes });
+    const reader = new TopicReader(this.#kafka, this.topic.name, {
+      bufferBytes,
+      maxWaitMs: quietTopicWaitMs,
+      pause: this.pause,
+    });
     reader.add(0, start);
     for await (const { records, nextOffset } of reader.read(this.#closing.signal)) {
       const keys = records.map((record) => replayed.apply(record));

@@ -5,13 +5,14 @@ import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { createTopic, type ReplayedTopicSettings } from "./create-topic.ts";
 import type { EndOffsets, ReplaySource } from "./replayed-topic.ts";
-import { TopicReader } from "./topic-reader.ts";
+import { TopicReader, type TopicReaderOptions } from "./topic-reader.ts";
 
 export interface KafkaReplayOptions extends ReplayedTopicSettings {
   /** Throws if a topic that exists already is unsuitable. */
   readonly check?: (topic: { readonly partitions: number; readonly cleanupPolicy: string }) => void;
   /** With `read_committed`, `open` does not wait for open transactions and the records after them. `ends` has those. */
   readonly openIsolation?: OffsetsOptions["isolation"];
+  readonly reading?: Pick<TopicReaderOptions, "maxWaitMs" | "pause">;
 }
 
 /** Brokers learn of a new topic a little later than the controller. */
@@ -20,7 +21,7 @@ const newTopicPauseMs = 100;
 
 export function createKafkaReplaySource(
   kafka: Kafka,
-  { check, openIsolation, ...settings }: KafkaReplayOptions,
+  { check, openIsolation, reading, ...settings }: KafkaReplayOptions,
 ): ReplaySource {
   const { name } = settings;
   let partitions: readonly number[] = [];
@@ -48,7 +49,7 @@ export function createKafkaReplaySource(
     async *read(signal) {
       const starts = await whenKnown(kafka, () => offsetsOf(kafka, name, partitions, "earliest"));
       if (signal.aborted) return;
-      reader = new TopicReader(kafka, name);
+      reader = new TopicReader(kafka, name, reading);
       for (const [partition, offset] of starts) reader.add(partition, offset);
       try {
         for await (const { partition, records, nextOffset } of reader.read(signal)) {

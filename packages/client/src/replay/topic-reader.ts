@@ -5,13 +5,19 @@ import type { ConsumedPartitionState } from "../consumer/reading/partition-state
 import { ReplacedLogDetector } from "../consumer/reading/replaced-logs.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
+import type { FetchPause } from "./fetch-pause.ts";
 import type { ReplayedBatch } from "./replayed-topic.ts";
 
 /** For one partition in one turn of the event loop. */
 const sliceRecordsMax = 1000;
 
+/** For the readers of a server that mostly wait. A broker responds as soon as there are records. */
+export const quietTopicWaitMs = 5000;
+
 export interface TopicReaderOptions {
   readonly bufferBytes?: number;
+  readonly maxWaitMs?: number;
+  readonly pause?: FetchPause | undefined;
   /** Returns the watch of a partition. With it, `read` throws MissedDeletionsError instead of going past such a loss. */
   readonly watchDeletions?: (() => DeletionWatch) | undefined;
 }
@@ -33,7 +39,7 @@ export class TopicReader {
   #failure: { readonly error: unknown } | undefined;
   #isClosed = false;
 
-  constructor(kafka: Kafka, topic: string, { watchDeletions, ...options }: TopicReaderOptions = {}) {
+  constructor(kafka: Kafka, topic: string, { watchDeletions, pause, ...options }: TopicReaderOptions = {}) {
     this.#watchDeletions = watchDeletions;
     this.#kafka = kafka;
     this.#topic = topic;
@@ -48,6 +54,7 @@ export class TopicReader {
         failed: (error) => this.#fail(error),
       },
     );
+    if (pause !== undefined) pause.suspend = (isSuspended) => this.#reader.suspend(isSuspended && !this.#isBehind);
   }
 
   get partitions(): ReadonlyMap<number, ConsumedPartitionState> {
@@ -98,6 +105,12 @@ export class TopicReader {
       signal.removeEventListener("abort", wake);
       this.#reader.close();
     }
+  }
+
+  get #isBehind(): boolean {
+    for (const { fetchOffset = 0, lastStableOffset } of this.#states.values())
+      if (fetchOffset < lastStableOffset) return true;
+    return false;
   }
 
   #failAsTruncated(): void {

@@ -150,10 +150,19 @@ export const commonSourceSettings = {
   "transaction.boundary": {
     type: "string",
     default: "poll",
-    values: ["poll"],
+    values: ["poll", "interval"],
     importance: "medium",
     group: "Exactly Once Support",
-    doc: "Each batch that a connector yields is one transaction.",
+    doc: "With poll, each transaction has all batches that the connector has yielded since the last one. With interval, commits are transaction.boundary.interval.ms apart, which saves CPU.",
+  },
+  "transaction.boundary.interval.ms": {
+    type: "int",
+    default: 250,
+    min: 0,
+    max: 5000,
+    importance: "low",
+    group: "Exactly Once Support",
+    doc: "The least time between two commits with transaction.boundary=interval. A fresh read or a full queue ends it.",
   },
 } as const satisfies SettingDefinitions;
 

@@ -1,6 +1,12 @@
 /** One of Connect's compacted topics, replayed into the state that it stores. */
 import type { Kafka } from "@samsa/client";
-import { createKafkaReplaySource, createTopic, ReplayedTopic } from "@samsa/client/internals";
+import {
+  createKafkaReplaySource,
+  createTopic,
+  type FetchPause,
+  quietTopicWaitMs,
+  ReplayedTopic,
+} from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 
@@ -23,7 +29,7 @@ export function createStorageTopic(
   logger: Logger,
   settings: StorageTopicSettings,
   state: StorageTopicReplayTarget,
-  openIsolation?: "read_committed",
+  { openIsolation, pause }: { readonly openIsolation?: "read_committed"; readonly pause?: FetchPause } = {},
 ): ReplayedTopic {
   const { name } = settings;
   const check = ({ cleanupPolicy }: { readonly cleanupPolicy: string }): void => {
@@ -50,6 +56,7 @@ export function createStorageTopic(
       ...compacted,
       check,
       openIsolation,
+      reading: { maxWaitMs: quietTopicWaitMs, pause },
     }),
     clock: kafka.cluster.world.clock,
     logger,

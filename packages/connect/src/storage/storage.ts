@@ -1,6 +1,6 @@
 /** Connect's three topics together: what they say, and the way to write to them. The leader writes the configurations. */
 import type { Kafka, Producer } from "@samsa/client";
-import type { ReplayedTopic } from "@samsa/client/internals";
+import { FetchPause, type ReplayedTopic } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { SourceStorage } from "../tasks/source-task.ts";
@@ -28,6 +28,8 @@ export interface WorkerStorageOptions {
 
 /** Clients wait for the response. */
 const storingMsMax = 20_000;
+/** So long after somebody has needed the newest offsets, their replay does not pause. */
+const promptReplayMs = 2000;
 /** The default of `delete.retention.ms`. Until then, a deleted key stays in its partition of the offsets topic. */
 const tombstoneMs = 86_400_000;
 
@@ -43,6 +45,7 @@ export class WorkerStorage {
   readonly #writer: ConfigurationWriter;
   readonly #configsTopic: ReplayedTopic;
   readonly #offsetsTopic: ReplayedTopic;
+  readonly #offsetsPause: FetchPause;
   readonly #statusesTopic: ReplayedTopic;
   /** The number of partitions of the offsets topic that are replayed. */
   #offsetPartitions: number | undefined;
@@ -51,12 +54,16 @@ export class WorkerStorage {
     const { topics, groupId, events, reported, requireLeader } = options;
     this.#kafka = kafka;
     this.#logger = logger;
+    this.#offsetsPause = new FetchPause(kafka.cluster.world.clock);
     this.#producer = kafka.producer({ deliveryTimeoutMs: storingMsMax, durable: true });
     this.configurations = new ConfigStore(events);
     this.statuses = new StatusStore(reported);
     this.#configsTopic = createStorageTopic(kafka, logger, topics.configs, this.configurations);
     // The transaction of a killed task stays open until its successor fences it, which may need this worker.
-    this.#offsetsTopic = createStorageTopic(kafka, logger, topics.offsets, this.offsets, "read_committed");
+    this.#offsetsTopic = createStorageTopic(kafka, logger, topics.offsets, this.offsets, {
+      openIsolation: "read_committed",
+      pause: this.#offsetsPause,
+    });
     this.#statusesTopic = createStorageTopic(kafka, logger, topics.statuses, this.statuses);
     const caughtUp = () => this.#configsTopic.caughtUp();
     this.#writer = new ConfigurationWriter(kafka, { topic: topics.configs.name, groupId, requireLeader, caughtUp });
@@ -82,6 +89,7 @@ export class WorkerStorage {
 
   async storeOffsets(records: readonly RecordToStore[]): Promise<void> {
     await this.#store(this.#offsetsTopic, records);
+    this.#offsetsPause.end(promptReplayMs);
     await this.#offsetsTopic.caughtUp();
   }
 
@@ -99,11 +107,18 @@ export class WorkerStorage {
 
   get ofSources(): SourceStorage {
     const topics = [this.#configsTopic, this.#offsetsTopic, this.#statusesTopic].map(({ name }) => name);
-    return { offsets: this.offsets, topic: this.#offsetsTopic.name, topics, caughtUp: () => this.#offsetsCaughtUp() };
+    return {
+      offsets: this.offsets,
+      topic: this.#offsetsTopic.name,
+      topics,
+      caughtUp: () => this.#offsetsCaughtUp(),
+      noteWrite: (isReadBack) => (isReadBack ? this.#offsetsPause.end(promptReplayMs) : this.#offsetsPause.noteWrite()),
+    };
   }
 
   async #offsetsCaughtUp(): Promise<void> {
     const topic = this.#offsetsTopic;
+    this.#offsetsPause.end(promptReplayMs);
     const count = await this.#countOffsetPartitions();
     this.#offsetPartitions ??= count;
     if (count !== undefined && count > (this.#offsetPartitions ?? count))

@@ -63,6 +63,11 @@ export class SourceQueue {
     return this.#records;
   }
 
+  /** Whether `take` would return a batch. */
+  get hasWaiting(): boolean {
+    return this.#waiting.length > 0;
+  }
+
   get isFull(): boolean {
     // A batch without records needs memory, too.
     return Math.max(this.#records, this.#batches) >= queuedRecordsMax || this.#bytes >= this.#bytesMax;

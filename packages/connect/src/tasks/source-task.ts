@@ -23,6 +23,7 @@ import { type BadRecord, BadRecordReporter, deadLetterWithoutPayload, type Failu
 import { BoundaryPublisher } from "./boundaries/boundary-publisher.ts";
 import { announceSource, mayUseProgressTopic } from "./boundaries/progress-topic.ts";
 import { SnapshotPublisher } from "./boundaries/snapshot-publisher.ts";
+import { CommitPacing } from "./commit-pacing.ts";
 import type { OutgoingRecord, SharedNote, SourceInterceptor, SourceWriter, TransactionSender } from "./interceptors.ts";
 import { findRejectedRecords, isRecordRejectedError, isRecordTooLargeError } from "./refused-records.ts";
 import { type RoutedRecord, recordSizeInBytes, type StoredPosition, sendRecords } from "./send-records.ts";
@@ -48,6 +49,8 @@ export interface SourceStorage {
   readonly topics: readonly string[];
   /** Resolves when all committed offsets are known. */
   caughtUp(): Promise<void>;
+  /** Call it before offsets are written. `isReadBack`: the task may soon look for them in `offsets`. */
+  noteWrite(isReadBack: boolean): void;
 }
 
 export interface SourceTaskOptions {
@@ -112,6 +115,7 @@ class SourceTask {
   readonly #topics: MissingTopicCreator;
   readonly #bad: BadRecordReporter;
   readonly #queue: SourceQueue;
+  readonly #pacing: CommitPacing;
   readonly #stalls: SourceStallWatch;
   readonly #lag: SourceLagTracker;
   readonly #types: TypesHeaderCache | undefined;
@@ -146,6 +150,9 @@ class SourceTask {
     });
     const { memoryScale } = context.kafka.cluster.world;
     this.#queue = new SourceQueue({ copiesRecords: plugin.isBuiltIn !== true, memoryScale });
+    const intervalMs =
+      framework["transaction.boundary"] === "interval" ? framework["transaction.boundary.interval.ms"] : 0;
+    this.#pacing = new CommitPacing(context.kafka.cluster.world.clock, intervalMs);
     this.#bad = new BadRecordReporter(context);
     this.#stalls = new SourceStallWatch(context.watch, context.kafka.cluster.world.clock);
     this.#lag = new SourceLagTracker(context.counts);
@@ -157,6 +164,7 @@ class SourceTask {
     const { signal } = this.#context;
     const stop = (): void => {
       ending.abort(signal.reason);
+      this.#pacing.hurry();
       this.#wake();
     };
     signal.addEventListener("abort", stop, { once: true });
@@ -189,6 +197,7 @@ class SourceTask {
       this.#lag.end();
       this.#stalls.end();
       ending.abort();
+      this.#pacing.hurry();
       this.#wake();
       await this.#ended(reading);
     }
@@ -257,12 +266,16 @@ class SourceTask {
       this.#queue.add(batch);
       this.#lag.setUncommitted(this.#queue.records);
       this.#wake();
-      if (this.#queue.isFull) this.#stalls.suspend();
+      if (this.#queue.isFull) {
+        this.#stalls.suspend();
+        this.#pacing.hurry();
+      }
       while (this.#queue.isFull && !signal.aborted) await this.#next();
       this.#stalls.restart();
     }
     this.#stalls.end();
     this.#hasEnded = true;
+    this.#pacing.hurry();
     this.#wake();
   }
 
@@ -272,7 +285,8 @@ class SourceTask {
   ): Promise<BoundaryMarker<unknown> | undefined> {
     const { transactionalId, interceptor } = this.#options;
     const wake = (): void => this.#wake();
-    const options = { source, producer: this.#producer, transactionalId, routing: interceptor.routing, wake };
+    const hurry = (): void => this.#pacing.hurry();
+    const options = { source, producer: this.#producer, transactionalId, routing: interceptor.routing, wake, hurry };
     await this.#inTurn(async () => {
       this.#queue.clearBoundaries();
       this.#boundaries = await BoundaryPublisher.open({ ...this.#context, signal }, options);
@@ -329,25 +343,33 @@ class SourceTask {
 
   async #whenIdle(): Promise<void> {
     const commit = this.#lastCommit;
+    this.#pacing.hurry();
     await commit?.catch(() => {});
     if (this.#lastCommit !== commit) await this.#whenIdle();
   }
 
   async #commitAll(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      const { boundary } = this.#queue;
-      const batches = this.#queue.take();
-      if (batches.length === 0 && !this.#boundaries?.isDue(boundary)) {
-        if (this.#hasEnded) await this.#rest(signal);
-        else await this.#next();
-        continue;
-      }
-      this.#lastCommit = this.#context.watch(this.#inTurn(() => this.#commit(batches, boundary)));
-      await this.#lastCommit;
-      this.#queue.release(batches);
-      this.#lag.setUncommitted(this.#queue.records);
-      this.#wake();
+      if (this.#queue.hasWaiting || this.#boundaries?.isDue(this.#queue.boundary)) {
+        this.#lastCommit = this.#commitNext(signal);
+        await this.#lastCommit;
+      } else if (this.#hasEnded) await this.#rest(signal);
+      else await this.#next();
     }
+  }
+
+  async #commitNext(signal: AbortSignal): Promise<void> {
+    const waiting = this.#boundaries?.isAwaited ? undefined : this.#pacing.wait();
+    if (waiting !== undefined) await waiting;
+    if (signal.aborted) return;
+    this.#pacing.begin();
+    const { boundary } = this.#queue;
+    const batches = this.#queue.take();
+    await this.#context.watch(this.#inTurn(() => this.#commit(batches, boundary)));
+    if (this.#boundaries?.hasSavedRequest) this.#pacing.pause();
+    this.#queue.release(batches);
+    this.#lag.setUncommitted(this.#queue.records);
+    this.#wake();
   }
 
   /** A producer has one transaction at a time. */
@@ -459,7 +481,13 @@ class SourceTask {
         }),
       ),
     );
+    // A database's position is read only at a start.
+    const isReadBack =
+      this.#boundaries === undefined || newest.some(({ owner, partition }) => owner ?? partition.samsa);
+    if (positions.length > 0) storage.noteWrite(isReadBack);
     const stored = await this.#transact(toSend, positions, boundary);
+    // The transaction can have taken long.
+    if (positions.length > 0 && isReadBack) storage.noteWrite(true);
     for (const [index, { offset }] of stored.entries()) toSend[index]?.given?.onStored?.(offset);
   }
 

@@ -1,9 +1,9 @@
 /** A worker publishes the boundaries of a scripted source, and a reader stops trusting them when they are stale. */
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { after, before, type TestContext, test } from "node:test";
 import { Kafka } from "@samsa/client";
-import { type Acl, Deadline, listStableEnds, SourceBoundaries } from "@samsa/client/internals";
-import { createRealWorld, silentLogger } from "@samsa/env";
+import { type Acl, Deadline, fetchHighWatermarks, listStableEnds, SourceBoundaries } from "@samsa/client/internals";
+import { createRealWorld, silentLogger, sleep } from "@samsa/env";
 import { createProblem } from "@samsa/health/problems";
 import { type RunningNode, startNode } from "samsa";
 import { ConfigurationRefused, source } from "../../connector/index.ts";
@@ -104,7 +104,7 @@ async function start(name: string, config: Record<string, string> = {}, topicPre
   });
   await written;
   return {
-    ...{ a, b, kafka, reader, latest, fresh, append },
+    ...{ a, b, kafka, reader, latest, fresh, append, deadline },
     async pause() {
       await opened.worker.setTarget(name, "PAUSED");
       await opened.reaches(name, "PAUSED", 0);
@@ -178,6 +178,60 @@ test("a quiet source stays current with few records, and fresh reads share reque
   await waitUntil(shop.kafka, async () => ((await shop.latest(shop.a))?.completeMs ?? 0) > laterMs);
   const [end] = await shop.kafka.admin().records.offsets([{ topic, partition: 0 }], "latest");
   assert.ok(end !== undefined && end.error === undefined && end.offset < 50, JSON.stringify(end));
+});
+
+/** Returns a function that counts the requests of all clients since then, by their API. */
+async function countRequests(t: TestContext): Promise<(name: RegExp) => number> {
+  const { cluster } = opened.kafka;
+  const connection = await cluster.connection("any", new Deadline(cluster.world.clock, 30_000));
+  const { mock } = t.mock.method(Object.getPrototypeOf(connection) as typeof connection, "call");
+  return (name) => mock.calls.filter((call) => name.test(call.arguments[0]?.request.name ?? "")).length;
+}
+
+/** Commits transactions in the connector's database, about 20 ms apart. */
+async function writeSteadily(name: string, count: number): Promise<void> {
+  for (let left = count; left > 0; left--) {
+    logs.set(name, `${logs.get(name)}a;`);
+    await sleep(opened.kafka.cluster.world.clock, 20);
+  }
+}
+
+test("a busy connector sends one Produce request for most commits, and fetches few of them", async (t) => {
+  await using shop = await start("busy");
+  await shop.append("ab;");
+  const count = await countRequests(t);
+  await writeSteadily("busy", 60);
+  const [commits, produced, fetched] = [count(/EndTxn/), count(/Produce/), count(/Fetch/)];
+  assert(commits > 5 && produced < 1.3 * commits && fetched < commits, `${commits}, ${produced}, ${fetched}`);
+  const [end] = (await shop.fresh(shop.a)) ?? [];
+  assert.deepEqual([end], (await fetchHighWatermarks(shop.kafka.cluster, [shop.a], shop.deadline())).get(shop.a));
+});
+
+test("an idle connector and its worker send at most four requests a second", async (t) => {
+  await using shop = await start("idle");
+  const count = await countRequests(t);
+  await shop.deadline().sleep(5000);
+  assert(count(/./) <= 20, `${count(/./)} requests`);
+});
+
+test("a boundary has the real offsets of records that follow those of another writer", async () => {
+  await using shop = await start("shifted");
+  await shop.append("a;");
+  await using producer = opened.kafka.producer();
+  await producer.send(shop.a, { value: "x" });
+  await shop.append("a;");
+  const written = await fetchHighWatermarks(shop.kafka.cluster, [shop.a], shop.deadline());
+  assert.deepEqual((await shop.latest(shop.a))?.ends, written.get(shop.a));
+});
+
+test("with transaction.boundary=interval a commit has many transactions, and a fresh read does not wait for it", async (t) => {
+  const config = { "transaction.boundary": "interval", "transaction.boundary.interval.ms": "5000" };
+  await using shop = await start("timed", config);
+  await shop.fresh(shop.a);
+  const count = await countRequests(t);
+  await writeSteadily("timed", 10);
+  assert(count(/EndTxn/) <= 1);
+  assert(((await shop.fresh(shop.a, 3000))?.[0] ?? 0) >= 13);
 });
 
 test("a topic that a transform has chosen has boundaries", async () => {

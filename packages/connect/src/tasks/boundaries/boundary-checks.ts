@@ -45,10 +45,10 @@ export class BoundaryChecks {
     return false;
   }
 
-  async wait(boundary: Boundary | undefined): Promise<void> {
+  async wait(boundary: Boundary | undefined, timeoutMs: number = waitMsMax): Promise<void> {
     let deadline: Deadline | undefined;
     while (boundary !== undefined && !this.isConfirmed(boundary) && this.#last?.state === "running") {
-      deadline ??= new Deadline(this.#clock, waitMsMax);
+      deadline ??= new Deadline(this.#clock, timeoutMs);
       if (deadline.isOver) return;
       await deadline.wait(this.#last.ended);
     }

@@ -4,7 +4,7 @@
  * Invariants: a topic is announced before its first record; each transaction reports how far it has written; a boundary
  * is published only at the end of a transaction, when exactly the records before it are written.
  */
-import type { Producer } from "@samsa/client";
+import type { Producer, Transaction } from "@samsa/client";
 import {
   Deadline,
   type SourceProgress,
@@ -30,6 +30,7 @@ import {
   afterBoundary,
   afterListing,
   afterWrite,
+  expectedPositions,
   hasLostRecords,
   isWhole,
   listTopics,
@@ -41,14 +42,22 @@ import { TopicRoutes } from "./topic-routes.ts";
 
 /** While records are written, the database is probed so often. */
 const tickMs = 1000;
+/** A small transaction has its progress in the request of its records, unless their offsets were lately not as expected. */
+const oneRequest = { recordsMax: 200, checkMsMax: 5, distrustMs: 60_000 };
+/** So long after a reader's request, the next one is read without a delay. */
+const promptRequestsMs = 300_000;
+
+type Bytes = Uint8Array | null;
 
 export interface BoundaryPublisherOptions {
   readonly source: BoundarySource<unknown>;
-  readonly producer: Producer<Uint8Array | null, Uint8Array | null>;
+  readonly producer: Producer<Bytes, Bytes>;
   readonly transactionalId: string;
   readonly routing: TopicRouting;
   /** Called when `isDue` may have changed. */
   readonly wake: () => void;
+  /** Called when a reader waits for the next commit. */
+  readonly hurry: () => void;
 }
 
 interface Progress extends Completeness {
@@ -66,6 +75,8 @@ const coverageOf = ({ uncovered, outdatedColumns }: Boundary): string =>
 
 export class BoundaryPublisher {
   readonly topic: string;
+  /** Whether the last commit had its records and its progress in one request. */
+  hasSavedRequest = false;
   readonly #context: TaskContext;
   readonly #options: BoundaryPublisherOptions;
   readonly #reader: SourceProgressReader;
@@ -83,7 +94,9 @@ export class BoundaryPublisher {
    */
   #wasInterrupted = false;
   #timer: Timer | undefined;
-  readonly #lastMs = { published: 0, written: 0, probed: 0, listed: 0 };
+  readonly #lastMs = { published: 0, written: 0, probed: 0, listed: 0, surprised: Number.NEGATIVE_INFINITY };
+  /** In the progress topic: after the marker of the last transaction, and after the last request that was read. */
+  readonly #offsets = { written: 0, requested: 0 };
 
   private constructor(context: TaskContext, options: BoundaryPublisherOptions, topic: { name: string; id: string }) {
     const { kafka, logger } = context;
@@ -92,7 +105,7 @@ export class BoundaryPublisher {
     this.#options = options;
     this.#routes = new TopicRoutes(options.routing);
     this.#checks = new BoundaryChecks(options.source, kafka.cluster.world.clock, options.wake);
-    this.#reader = new SourceProgressReader(kafka, topic, { logger, requested: () => this.#probes.start("request") });
+    this.#reader = new SourceProgressReader(kafka, topic, { logger, requested: () => this.#noteRequest() });
     this.#probes = new DatabaseProbes(options.source, {
       now: () => ({ completeMs: Math.floor(kafka.cluster.world.clock.nowMs()), completeOffset: this.#reader.position }),
       finished: options.wake,
@@ -140,6 +153,11 @@ export class BoundaryPublisher {
     return this.#progress.faults !== this.#faultsAt(boundary) || this.#probes.isAnyReached(boundary.position);
   }
 
+  /** Whether a reader waits for a boundary. */
+  get isAwaited(): boolean {
+    return this.#progress.completeOffset < this.#offsets.requested;
+  }
+
   /** Must be called before more of the source's records are sent. `boundary`: the one after all written records. */
   async prepare(boundary: Boundary | undefined): Promise<void> {
     if (this.#nowMs - this.#lastMs.listed >= sourceHeartbeatMs) await this.#listAll({ isExact: false });
@@ -153,26 +171,14 @@ export class BoundaryPublisher {
     boundary: () => Boundary | undefined,
   ): Promise<readonly StoredPosition[]> {
     await this.#announce(records);
-    const { stored, progress } = await this.#options.producer.transaction(async (transaction) => {
-      const [stored] = await Promise.all([sendRecords(transaction, records), this.#checks.wait(boundary())]);
-      const topics = new Map(this.#progress.topics);
-      for (const [topic, own] of Map.groupBy(stored, ({ topic }) => topic)) {
-        const known = topics.get(topic);
-        if (known !== undefined) topics.set(topic, afterWrite(known, own));
-      }
-      const isAhead = records.length > 0 && offsets.length === 0;
-      const progress = this.#withBoundary(
-        { ...this.#progress, topics, ...(isAhead && { isAheadOfPosition: true }) },
-        boundary(),
-      );
-      for (const [key, value] of this.#changesOf(progress)) {
-        const bytes = value === null ? null : Buffer.from(JSON.stringify(value));
-        transaction.send(this.topic, { partition: 0, key: Buffer.from(key), value: bytes });
-      }
-      // They come last, because a starting worker waits for open transactions in their topic.
-      await sendRecords(transaction, offsets);
-      return { stored, progress };
-    });
+    this.#reader.pause.noteWrite();
+    const { stored, progress } = await this.#options.producer
+      .transaction((transaction) => this.#write(transaction, records, offsets, boundary))
+      .catch((error: unknown) => {
+        // Aborted records take offsets too.
+        this.#lastMs.surprised = this.#nowMs;
+        throw error;
+      });
     this.#progress = progress;
     this.#published = progress.topics;
     this.#lastMs.published = this.#nowMs;
@@ -182,6 +188,69 @@ export class BoundaryPublisher {
 
   get #nowMs(): number {
     return this.#context.kafka.cluster.world.clock.monotonicMs();
+  }
+
+  async #write(
+    transaction: Transaction<Bytes, Bytes>,
+    records: readonly OutgoingRecord[],
+    offsets: readonly RoutedRecord[],
+    boundary: () => Boundary | undefined,
+  ): Promise<{ readonly stored: readonly StoredPosition[]; readonly progress: Progress }> {
+    const isAhead = records.length > 0 && offsets.length === 0;
+    const isSmall = records.length <= oneRequest.recordsMax;
+    const expected = isSmall ? expectedPositions(records, this.#progress.topics, this.#context.kafka) : undefined;
+    const isTrusted = expected !== undefined && this.#nowMs - this.#lastMs.surprised > oneRequest.distrustMs;
+    const known = isTrusted && this.#progress.boundary !== undefined ? boundary() : undefined;
+    await this.#checks.wait(known, oneRequest.checkMsMax);
+    const early = expected && known && this.#accepts(known) ? this.#progressAfter(expected, isAhead, known) : undefined;
+    const [stored] = await Promise.all([
+      sendRecords(transaction, records),
+      early ? this.#sendProgress(transaction, early, this.#published, offsets) : this.#checks.wait(boundary()),
+    ]);
+    const isExpected = expected?.every(
+      ({ partition, offset }, at) => stored[at]?.partition === partition && stored[at].offset === offset,
+    );
+    if (isExpected === false) this.#lastMs.surprised = this.#nowMs;
+    this.hasSavedRequest = early !== undefined && isExpected === true && records.length > 0;
+    if (early && isExpected) return { stored, progress: early };
+    const late = this.#progressAfter(stored, isAhead, early ? known : boundary());
+    // Another producer has written to a topic. Readers get the correction with the same marker.
+    const progress = early ? { ...late, completeMs: early.completeMs, completeOffset: early.completeOffset } : late;
+    await this.#sendProgress(transaction, progress, early?.topics ?? this.#published, early ? [] : offsets);
+    return { stored, progress };
+  }
+
+  #progressAfter(stored: readonly StoredPosition[], isAhead: boolean, boundary: Boundary | undefined): Progress {
+    const topics = new Map(this.#progress.topics);
+    for (const [topic, own] of Map.groupBy(stored, ({ topic }) => topic)) {
+      const known = topics.get(topic);
+      if (known !== undefined) topics.set(topic, afterWrite(known, own));
+    }
+    return this.#withBoundary({ ...this.#progress, topics, ...(isAhead && { isAheadOfPosition: true }) }, boundary);
+  }
+
+  /** The offsets come last, because a starting worker waits for open transactions in their topic. */
+  async #sendProgress(
+    transaction: Transaction<Bytes, Bytes>,
+    progress: Progress,
+    published: Progress["topics"],
+    offsets: readonly RoutedRecord[],
+  ): Promise<void> {
+    const changes = Array.from(this.#changesOf(progress, published), ([key, value]) => ({
+      topic: this.topic,
+      record: { partition: 0, key: Buffer.from(key), value: value && Buffer.from(JSON.stringify(value)) },
+    }));
+    const stored = await sendRecords(transaction, [...changes, ...offsets]);
+    // The other records are requests.
+    if (stored[0]?.offset !== this.#offsets.written) this.#reader.pause.end();
+    this.#offsets.written = (stored[changes.length - 1]?.offset ?? 0) + 2;
+  }
+
+  #noteRequest(): void {
+    this.#offsets.requested = this.#reader.position;
+    this.#reader.pause.end(promptRequestsMs);
+    this.#probes.start("request");
+    this.#options.hurry();
   }
 
   async #load(deadline: Deadline): Promise<void> {
@@ -259,15 +328,13 @@ export class BoundaryPublisher {
     return { topics, boundary, faults, completeMs, completeOffset };
   }
 
-  *#changesOf({
-    topics,
-    boundary: _,
-    faults: __,
-    ...rest
-  }: Progress): Generator<[string, TopicProgress | SourceProgress | null]> {
+  *#changesOf(
+    { topics, boundary: _, faults: __, ...rest }: Progress,
+    published: Progress["topics"],
+  ): Generator<[string, TopicProgress | SourceProgress | null]> {
     const { topicPrefix, source } = sourceProgressKeys;
-    for (const topic of this.#published.keys()) if (!topics.has(topic)) yield [topicPrefix + topic, null];
-    for (const [topic, each] of topics) if (this.#published.get(topic) !== each) yield [topicPrefix + topic, each];
+    for (const topic of published.keys()) if (!topics.has(topic)) yield [topicPrefix + topic, null];
+    for (const [topic, each] of topics) if (published.get(topic) !== each) yield [topicPrefix + topic, each];
     const connector = this.#context.connectorName;
     yield [source, { version: 1, connector, progressTopicId: this.#reader.topic.id, reportsFaults: true, ...rest }];
   }

@@ -3,11 +3,12 @@ import type { Kafka } from "@samsa/client";
 import {
   Deadline,
   listStableEnds,
+  partitionByKey,
   permittedTopics,
   type TableFault,
   type TopicProgress,
 } from "@samsa/client/internals";
-import type { StoredPosition } from "../send-records.ts";
+import type { RoutedRecord, StoredPosition } from "../send-records.ts";
 
 export const unknownTopic: TopicProgress = { topicId: "", written: [], ends: null };
 
@@ -30,6 +31,27 @@ export function afterWrite(progress: TopicProgress, stored: readonly StoredPosit
   // The transaction's marker follows the last record.
   for (const { partition, offset } of stored) written[partition] = offset + 2;
   return { ...progress, written: Array.from(written, (offset) => offset ?? 0) };
+}
+
+/** Returns where the records land if nobody else writes their topics; undefined if a partition is not known. */
+export function expectedPositions(
+  records: readonly RoutedRecord[],
+  topics: ReadonlyMap<string, TopicProgress>,
+  { cluster }: Kafka,
+): StoredPosition[] | undefined {
+  const nextOffsets = new Map<string, number[]>();
+  const positions: StoredPosition[] = [];
+  for (const { topic, record } of records) {
+    const count = cluster.metadata.topics.get(topic)?.partitions.length;
+    const next = nextOffsets.get(topic) ?? [...(topics.get(topic)?.written ?? [])];
+    const partition = record.partition ?? (count === 1 ? 0 : count && partitionByKey(record.key ?? null, count));
+    const offset = typeof partition === "number" ? next[partition] : undefined;
+    if (typeof partition !== "number" || offset === undefined) return undefined;
+    positions.push({ topic, partition, offset });
+    next[partition] = offset + 1;
+    nextOffsets.set(topic, next);
+  }
+  return positions;
 }
 
 /** `completeMs`: that of the boundary before. */
