@@ -72,10 +72,21 @@ export class SourceBoundaries {
     }
     const boundaries = new Map<string, SourceBoundary>();
     for (const [topic, ends] of stableEnds) {
-      const boundary = this.#boundaryOf(topic, ends.length);
+      const boundary = this.known(topic, ends.length);
       if (boundary !== undefined) boundaries.set(topic, boundary);
     }
     return boundaries;
+  }
+
+  /** Returns the boundary that has arrived so far, without a request. It does not notice another writer. */
+  known(topic: string, partitions: number): SourceBoundary | undefined {
+    const [only, ...others] = this.#writersOfTopic(topic).flatMap((each) => each.boundaryOf(topic, partitions) ?? []);
+    return others.length === 0 ? only : undefined;
+  }
+
+  /** By partition, the offset after all records that the topic's connector has reported. */
+  writtenOf(topic: string): readonly number[] | undefined {
+    return this.#writersOfTopic(topic)[0]?.reader.topics.get(topic)?.written;
   }
 
   /** Call it after `latest` or `fresh`, which read the evidence. */
@@ -149,7 +160,7 @@ export class SourceBoundaries {
       const own = new Map([...before].filter(([topic]) => this.#writersOf([topic]).includes(source)));
       await source.waitUntilFresh(own, deadline, ignoresColumns);
       for (const [topic, { length }] of own) {
-        const boundary = source.writes(topic) ? this.#boundaryOf(topic, length) : undefined;
+        const boundary = source.writes(topic) ? this.known(topic, length) : undefined;
         const bounded = boundary && evidenceFor(topic, boundary, ignoresColumns).ends;
         if (bounded !== undefined) ends.set(topic, bounded);
       }
@@ -210,11 +221,6 @@ export class SourceBoundaries {
     ];
     for (const relation of relations) if (all.some(relation)) return all.filter(relation);
     return [];
-  }
-
-  #boundaryOf(topic: string, partitions: number): SourceBoundary | undefined {
-    const [only, ...others] = this.#writersOfTopic(topic).flatMap((each) => each.boundaryOf(topic, partitions) ?? []);
-    return others.length === 0 ? only : undefined;
   }
 
   /** It changes when the topic gets its first record, or is created again. */

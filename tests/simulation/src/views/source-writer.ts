@@ -78,10 +78,11 @@ export class SourceWriter {
     return rows.map((row) => JSON.stringify(row)).sort();
   }
 
+  /** The marker of a transaction follows its last record. */
   #endsOf(topic: string, count: number | undefined): number[] {
     const ends = [0, 0, 0];
     for (const record of this.#records.slice(0, count))
-      if (record.topic === topic) ends[record.partition] = record.offset + 1;
+      if (record.topic === topic) ends[record.partition] = record.offset + 2;
     return ends;
   }
 }

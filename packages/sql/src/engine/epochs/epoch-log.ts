@@ -1,7 +1,7 @@
 /**
- * Samples the end offsets of the sources, and appends them as epochs to a topic that all servers read and write. There
- * is no leader: a record names the offset that its writer has expected, and is valid only there. So each epoch was
- * sampled after the one before it was written.
+ * Appends the end offsets of the sources as epochs to a topic that all servers read and write. There is no leader: a
+ * record names the offset that its writer has expected, and is valid only there. So each epoch was sampled after the one
+ * before it was written, or continues that with later boundaries of connectors.
  */
 
 import { type Kafka, KafkaError, type Producer } from "@samsa/client";
@@ -41,6 +41,10 @@ export interface SourceSample {
   readonly withOpenTransaction: ReadonlySet<string>;
   /** Whether it leaves out a commit that only some of its partitions show yet. */
   readonly isHeldBack: boolean;
+  /** Whether all sources are available, and none has an open transaction. */
+  readonly isSteady: boolean;
+  /** When the brokers were asked. */
+  readonly timeMs: number;
 }
 
 const version = 1;
@@ -61,6 +65,8 @@ export class EpochLog {
   arrivedMs: number = Number.NEGATIVE_INFINITY;
   readonly tail: LogTail;
   onEpoch: (epoch: Epoch) => void = () => {};
+  /** Called with the views that have live queries on a server without their tasks. */
+  onNotice: (topics: readonly string[]) => void = () => {};
   /** Called when this server finds that it may not read the list of commits. */
   onCommitsDenied: () => void = () => {};
   /** An old epoch is remembered while this holds. */
@@ -120,7 +126,7 @@ export class EpochLog {
     only?: Epoch["only"],
   ): Promise<boolean> {
     const { clock } = this.#kafka.cluster.world;
-    const offset = Math.max(this.#nextOffset, fetchOffsetOf(this.tail) ?? 0);
+    const offset = this.#endOffset;
     const newest = this.recent.at(-1);
     const timeMs = Math.floor(clock.nowMs());
     const { ends: available, heldMs } = await this.#sampling.run(() =>
@@ -166,6 +172,8 @@ export class EpochLog {
       boundaries,
       withOpenTransaction: new Set(writable.filter((topic) => heldMs.has(topic))),
       isHeldBack: heldBack.size > 0,
+      isSteady: topics.every((topic) => available.has(topic)) && !writable.some((topic) => heldMs.has(topic)),
+      timeMs,
       completeMs,
       outdatedColumns,
       ends: new Map([...ends].filter(([topic]) => available.has(topic))),
@@ -174,33 +182,62 @@ export class EpochLog {
       const boundary = boundaries.get(topic);
       return boundary && outdated.has(boundary.connector) ? newest?.unread?.includes(topic) : isUnread(boundary?.fault);
     });
-    const hasViews = newest?.only === undefined || only?.every((topic) => newest.only?.includes(topic));
     // A view must not wait for a table that is read again.
     const hasResumed = newest?.unread?.some((topic) => topics.includes(topic) && !unread.includes(topic));
     const hasSameColumns = topics.every(
       (topic) => String(outdatedColumns.get(topic)) === String(newest?.outdatedColumns?.get(topic)),
     );
     const isUnchanged = newest !== undefined && !hasResumed && hasSameColumns && isPartOf(ends, newest.ends);
-    if (isUnchanged && hasViews && !isDue) return true;
-    if (offset < this.#nextOffset) return false;
-    const number = newest === undefined ? offset : newest.number + 1;
-    const value = JSON.stringify({
-      version,
-      offset,
-      number,
-      fullNumber: newest === undefined ? number : newest.fullNumber + Number(only === undefined),
-      only,
-      timeMs,
-      clockMs,
-      ...encodeEnds(ends, outdatedColumns),
-      completeMs: Object.fromEntries([...completeMs].filter(([, ms]) => ms !== timeMs)),
-      unread: unread.length === 0 ? undefined : unread,
-      ...(this.#commits && commitLogMark),
-    });
-    const sending = this.#producer.send(this.tail.topic, { partition: 0, value });
-    const sent = await new Deadline(clock, 10 * sampleTimeoutMs, signal).within(sending, "an epoch was not stored");
-    if (sent.offset === offset) this.#take(value, offset);
-    return sent.offset === offset;
+    if (isUnchanged && isFor(newest, only) && !isDue) return true;
+    const epoch = { only, timeMs, clockMs, ends, outdatedColumns, completeMs };
+    return this.#append({ ...epoch, unread: unread.length === 0 ? undefined : unread }, offset, signal);
+  }
+
+  /**
+   * Like `update`, without a request for a sample: the topics of connectors go to the boundaries that have arrived, and
+   * all others stay. Returns undefined if more has changed than that.
+   */
+  advance(
+    topics: readonly string[],
+    clockMs: number,
+    signal: AbortSignal,
+    only?: Epoch["only"],
+  ): Promise<boolean> | undefined {
+    const [{ sample }, newest] = [this, this.recent.at(-1)];
+    if (sample === undefined || newest === undefined || newest.unread) return undefined;
+    if (sample.outdatedColumns.size > 0 || newest.outdatedColumns?.size) return undefined;
+    const [ends, completeMs] = [new Map<string, readonly number[]>(), new Map<string, number>()];
+    const next = { ends: new Map(sample.ends), completeMs: new Map(sample.completeMs), boundaries: new Map() };
+    for (const topic of topics) {
+      const [last, sampled] = [newest.ends.get(topic), sample.ends.get(topic)];
+      if (last === undefined || sampled === undefined) return undefined;
+      const boundary = this.#boundaries.known(topic, last.length);
+      if (boundary?.connector !== sample.boundaries.get(topic)?.connector) return undefined;
+      if (boundary === undefined) {
+        const sampledMs = areSameEnds(last, sampled) ? (sample.completeMs.get(topic) ?? 0) : 0;
+        ends.set(topic, last);
+        completeMs.set(topic, Math.max(newest.completeMs.get(topic) ?? newest.timeMs, sampledMs));
+        continue;
+      }
+      // Only a sample tells whether another server has read further, or the topic has lost records.
+      if (boundary.ends === undefined || isUnread(boundary.fault) || !coversEnds(boundary.ends, last)) return undefined;
+      const own = this.#boundaries.completenessOf(topic, { ends: boundary.ends, sampledMs: sample.timeMs });
+      for (const each of [{ ends, completeMs }, next]) {
+        each.ends.set(topic, boundary.ends);
+        each.completeMs.set(topic, own.completeMs);
+      }
+      next.boundaries.set(topic, boundary);
+    }
+    this.sample = { ...sample, ...next };
+    if (isPartOf(ends, newest.ends) && isFor(newest, only)) return Promise.resolve(true);
+    const timeMs = Math.floor(this.#kafka.cluster.world.clock.nowMs());
+    return this.#append({ only, timeMs, clockMs, ends, completeMs }, this.#endOffset, signal);
+  }
+
+  /** Servers of 0.11 ignore that record. A lost one only delays some steps. */
+  sendNotice(topics: readonly string[]): void {
+    if (topics.length === 0) return;
+    this.#producer.send(this.tail.topic, { partition: 0, value: JSON.stringify({ live: topics }) }).catch(() => {});
   }
 
   /** Returns the stable ends of the available topics, with each listed commit wholly or not at all. It writes no epoch. */
@@ -246,6 +283,36 @@ export class EpochLog {
     await Promise.allSettled([this.#producer, this.#commitsProducer].map((each) => each.close({ timeoutMs: 0 })));
   }
 
+  get #endOffset(): number {
+    return Math.max(this.#nextOffset, fetchOffsetOf(this.tail) ?? 0);
+  }
+
+  /** `offset` was the end of the topic when the epoch was sampled. */
+  async #append(epoch: Omit<Epoch, "number" | "fullNumber">, offset: number, signal: AbortSignal): Promise<boolean> {
+    if (offset < this.#nextOffset) return false;
+    const { only, timeMs, clockMs, unread } = epoch;
+    const newest = this.recent.at(-1);
+    const number = newest === undefined ? offset : newest.number + 1;
+    const value = JSON.stringify({
+      version,
+      offset,
+      number,
+      fullNumber: newest === undefined ? number : newest.fullNumber + Number(only === undefined),
+      only,
+      timeMs,
+      clockMs,
+      ...encodeEnds(epoch.ends, epoch.outdatedColumns ?? new Map()),
+      completeMs: Object.fromEntries([...epoch.completeMs].filter(([, ms]) => ms !== timeMs)),
+      unread,
+      ...(this.#commits && commitLogMark),
+    });
+    const sending = this.#producer.send(this.tail.topic, { partition: 0, value });
+    const deadline = new Deadline(this.#kafka.cluster.world.clock, 10 * sampleTimeoutMs, signal);
+    const sent = await deadline.within(sending, "an epoch was not stored");
+    if (sent.offset === offset) this.#take(value, offset);
+    return sent.offset === offset;
+  }
+
   async #startCommitLog(): Promise<void> {
     const topic = this.#commitsTopic;
     // After a rollback, the mark would stop the views of 0.11 with the same ACLs.
@@ -280,11 +347,13 @@ export class EpochLog {
   #take(value: string, offset: number): void {
     if (offset < this.#nextOffset) return;
     this.#nextOffset = offset + 1;
-    if (this.#commits === undefined && hasCommitLogMark(value)) {
+    const json = parseFields(value);
+    if (Array.isArray(json.live)) this.onNotice(json.live);
+    if (this.#commits === undefined && json.hasCommitLog === true) {
       const create = (): Promise<void> => ensureInternalTopic(this.#kafka, this.#commitsTopic, configs);
       this.#commits = new CommitLog(this.#kafka, this.#commitsTopic, this.#tails, create, this.onCommitsDenied);
     }
-    const epoch = decodeEpoch(value, offset);
+    const epoch = decodeEpoch(json, offset);
     if (epoch === undefined) return;
     // The numbers ascend also if the topic was created again.
     const number = Math.max(epoch.number, (this.recent.at(-1)?.number ?? -1) + 1);
@@ -343,17 +412,21 @@ function ignoreKafkaError(error: unknown): undefined {
   if (!KafkaError.is(error)) throw error;
 }
 
-function hasCommitLogMark(value: string): boolean {
+/** Whether these views take the epoch. Undefined stands for all. */
+function isFor(epoch: Epoch, views: Epoch["only"]): boolean {
+  return epoch.only === undefined || views?.every((topic) => epoch.only?.includes(topic)) === true;
+}
+
+function parseFields(value: string): ReturnType<typeof JSON.parse> {
   try {
-    return JSON.parse(value).hasCommitLog === true;
+    return JSON.parse(value) ?? {};
   } catch {
-    return false;
+    return {};
   }
 }
 
-function decodeEpoch(value: string, offset: number): Epoch | undefined {
+function decodeEpoch(json: ReturnType<typeof parseFields>, offset: number): Epoch | undefined {
   try {
-    const json = JSON.parse(value);
     const completeMs = new Map<string, number>(Object.entries(json.completeMs));
     const { number, fullNumber, only, timeMs, clockMs, unread } = json;
     const isValid =

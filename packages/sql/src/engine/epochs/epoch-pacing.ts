@@ -1,7 +1,7 @@
 /**
- * Limits the steps of a service, because each is a transaction with about ten syncs, however little it changes. After
- * an epoch for many views they all pause, so that their next steps combine more changes. Meanwhile, partial epochs
- * advance the urgent views: those that a reader waits for.
+ * Limits the steps of a service, because each step of a view is a transaction with about ten syncs, however little it
+ * changes. Full epochs are 100 ms apart, and more after one for many views, so that their next steps combine more
+ * changes. Meanwhile, partial epochs advance the urgent views: those that a reader waits for.
  *
  *     epoch        full   partial   partial   full
  *     urgent view   ●────────●─────────●───────●
@@ -12,30 +12,47 @@ import type { ViewProgress } from "@samsa/client/internals";
 import type { Clock } from "@samsa/env";
 import { type Epoch, fitsEpoch } from "../views/task/barriers.ts";
 
-/** The least time between two epochs, unless a fresh read waits for one. */
+/** The least time between two epochs, unless a reader waits for one. */
 export const epochIntervalMs = 100;
+/** The same for the sources of a live query. */
+export const liveIntervalMs = 5;
 /** Between two full epochs. A SELECT of several views can go back only so far. */
 export const partialEpochsMax = 32;
 const pause = { msPerView: 20, msMax: 1000 };
+/** Epochs come early only while their sum of these times is at most `burstMs` ahead of the clock. */
+const budget = { msPerEpoch: 25, msPerTopic: 0.1, msPerView: 15, perWorkMs: 4, burstMs: 150 };
+/** A server repeats its list of remote views with live queries while epochs arrive. */
+const notice = { intervalMs: 1000, validMs: 2500 };
 
 interface PacedView {
   readonly topic: string;
   readonly steps: readonly ViewProgress[];
   readonly isStopped: boolean;
+  /** Undefined if another server has it. */
+  readonly task: object | undefined;
+  readonly running: { readonly target: { readonly stored?: object | undefined } };
   /** Views with the same one share a transaction. */
   readonly tail: object;
+  readonly allSourceTopics: readonly string[];
   readonly inputViews: readonly PacedView[];
   readonly copies: readonly { readonly view: PacedView | undefined }[];
 }
 
+/** All times are of the monotonic clock. */
 export class EpochPacing {
-  /** By the monotonic clock. */
   pauseEndMs: number = Number.NEGATIVE_INFINITY;
+  /** From then on, all views may take another step. */
+  fullAtMs: number = Number.NEGATIVE_INFINITY;
   readonly #clock: Clock;
   readonly #views: ReadonlyMap<string, PacedView>;
-  /** The number of readers that wait for each view. */
-  readonly #readers = new Map<PacedView, number>();
+  /** The intervals of the readers that wait for each view. */
+  readonly #readers = new Map<PacedView, number[]>();
+  /** Until when each view has live queries on another server. */
+  readonly #remoteUntilMs = new Map<PacedView, number>();
   #fullEpoch = 0;
+  #arrivedMs = Number.NEGATIVE_INFINITY;
+  #spentUntilMs = Number.NEGATIVE_INFINITY;
+  #noticedMs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: Clock, views: ReadonlyMap<string, PacedView>) {
     this.#clock = clock;
@@ -48,40 +65,113 @@ export class EpochPacing {
 
   /** Those of the urgent views, and of the views and tables that these read. */
   get urgentTopics(): string[] {
-    const urgent = new Set(this.#readers.keys());
-    for (const view of urgent) for (const input of view.inputViews) urgent.add(input);
-    const copies = [...urgent].flatMap((each) => each.copies.flatMap(({ view }) => view ?? []));
-    return Array.from(new Set([...urgent, ...copies]), ({ topic }) => topic);
+    return Array.from(withInputs([...this.#readers.keys(), ...this.#remoteViews]), ({ topic }) => topic);
   }
 
-  /** The views are urgent until the returned function is called. */
-  hurry(views: readonly PacedView[]): () => void {
-    const count = (change: number): void => {
+  /** The views that take an epoch which is written now; undefined for all. The steps of a stored table are cheap. */
+  get only(): readonly string[] | undefined {
+    const urgent = this.#clock.monotonicMs() < this.fullAtMs ? this.urgentTopics : [];
+    if (urgent.length === 0) return undefined;
+    if (this.isPausing) return urgent;
+    for (const view of this.#views.values())
+      if (!isTable(view) && !urgent.includes(view.topic) && !view.isStopped) return urgent;
+    return undefined;
+  }
+
+  /** The views are urgent until the returned function is called. Their changes get an epoch within `intervalMs`. */
+  hurry(views: readonly PacedView[], intervalMs: number = epochIntervalMs): () => void {
+    for (const view of views) this.#readers.set(view, [...(this.#readers.get(view) ?? []), intervalMs]);
+    return () => {
       for (const view of views) {
-        const readers = (this.#readers.get(view) ?? 0) + change;
-        if (readers > 0) this.#readers.set(view, readers);
+        const intervals = this.#readers.get(view) ?? [];
+        if (intervals.length > 1) intervals.splice(intervals.indexOf(intervalMs), 1);
         else this.#readers.delete(view);
       }
     };
-    count(1);
-    return () => count(-1);
   }
+
+  /** Returns the shortest interval of the readers of changed sources. */
+  intervalMsOf(hasChanged: (topic: string) => boolean): number {
+    let least = this.#remoteViews.some((view) => view.allSourceTopics.some(hasChanged))
+      ? liveIntervalMs
+      : epochIntervalMs;
+    for (const [view, intervals] of this.#readers) {
+      const intervalMs = Math.min(...intervals);
+      if (intervalMs < least && view.allSourceTopics.some(hasChanged)) least = intervalMs;
+    }
+    return least;
+  }
+
+  /** Returns when a change with this interval may get its epoch. */
+  dueMs(intervalMs: number): number {
+    if (intervalMs === Number.POSITIVE_INFINITY) return intervalMs;
+    if (intervalMs >= epochIntervalMs) return this.fullAtMs;
+    const affordableMs = Math.min(this.#spentUntilMs - budget.burstMs, this.#arrivedMs + epochIntervalMs);
+    return Math.min(this.fullAtMs, Math.max(this.#arrivedMs + intervalMs, affordableMs));
+  }
+
+  /** Counts the work that a step has caused for live queries. With much of it, their steps combine more changes. */
+  charge(workMs: number): void {
+    this.#spend(budget.perWorkMs * workMs);
+  }
+
+  /** Returns the views with live queries whose tasks are elsewhere, if their owners must learn that again. */
+  takeNotice(): string[] {
+    if (this.#arrivedMs < this.#noticedMs + notice.intervalMs) return [];
+    this.#noticedMs = this.#arrivedMs;
+    const live = [...this.#readers].flatMap(([view, intervals]) => (intervals.includes(liveIntervalMs) ? view : []));
+    return live.filter((view) => [...withInputs([view])].some(({ task }) => !task)).map(({ topic }) => topic);
+  }
+
+  readonly noticed = (topics: readonly string[]): void => {
+    for (const view of topics.flatMap((topic) => this.#views.get(topic) ?? []))
+      this.#remoteUntilMs.set(view, this.#clock.monotonicMs() + notice.validMs);
+  };
 
   /** Whether a view that has taken this epoch gets no other before the pause ends. */
   pausesAfter(epoch: number, view: PacedView): boolean {
-    return epoch >= this.#fullEpoch && this.isPausing && !this.#readers.has(view);
+    return epoch >= this.#fullEpoch && this.isPausing && !this.#readers.has(view) && !this.#remoteUntilMs.has(view);
   }
 
   readonly arrived = (epoch: Epoch): void => {
     const nowMs = this.#clock.monotonicMs();
+    this.#arrivedMs = nowMs;
+    const stepping = [...this.#views.values()].filter(
+      (view) =>
+        epoch.only?.includes(view.topic) !== false &&
+        view.steps.slice(-1).some((step) => !fitsEpoch(step, epoch)) &&
+        !view.isStopped,
+    );
+    const urgentViews = stepping.filter((view) => !isTable(view) && (epoch.only || this.#readers.has(view)));
+    this.#spend(budget.msPerEpoch + budget.msPerTopic * epoch.ends.size + budget.msPerView * urgentViews.length);
     if (epoch.only === undefined) {
-      const needsStep = ({ steps, isStopped }: PacedView): boolean =>
-        !isStopped && steps.slice(-1).some((step) => !fitsEpoch(step, epoch));
       // The tables of a table set have one progress topic, and one transaction.
-      const tasks = new Set([...this.#views.values()].filter(needsStep).map(({ tail }) => tail));
+      const tasks = new Set(stepping.map(({ tail }) => tail));
       const pauseMs = Math.min(pause.msMax, pause.msPerView * tasks.size);
       this.#fullEpoch = epoch.number;
       this.pauseEndMs = pauseMs > epochIntervalMs ? nowMs + pauseMs : Number.NEGATIVE_INFINITY;
-    } else if (epoch.number - this.#fullEpoch >= partialEpochsMax) this.pauseEndMs = nowMs;
+      this.fullAtMs = nowMs + Math.max(pauseMs, epochIntervalMs);
+    } else if (epoch.number - this.#fullEpoch >= partialEpochsMax) this.pauseEndMs = this.fullAtMs = nowMs;
   };
+
+  get #remoteViews(): PacedView[] {
+    for (const [view, untilMs] of this.#remoteUntilMs)
+      if (untilMs < this.#clock.monotonicMs()) this.#remoteUntilMs.delete(view);
+    return [...this.#remoteUntilMs.keys()];
+  }
+
+  /** No debt lasts beyond the next ordinary epoch. */
+  #spend(ms: number): void {
+    const nowMs = this.#clock.monotonicMs();
+    this.#spentUntilMs = Math.min(Math.max(this.#spentUntilMs, nowMs) + ms, nowMs + budget.burstMs + epochIntervalMs);
+  }
+}
+
+const isTable = ({ running }: PacedView): boolean => running.target.stored !== undefined;
+
+/** Adds the views and tables that these read. */
+function withInputs(views: readonly PacedView[]): Set<PacedView> {
+  const all = new Set(views);
+  for (const view of all) for (const input of view.inputViews) all.add(input);
+  return new Set([...all, ...[...all].flatMap(({ copies }) => copies.flatMap(({ view }) => view ?? []))]);
 }

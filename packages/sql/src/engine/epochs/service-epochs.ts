@@ -1,6 +1,5 @@
-/** One server's registry of consistent views. It schedules the sampling of epochs, and lets reads wait for them. */
+/** One server's registry of consistent views. It has their epochs, and lets reads wait for them. */
 
-import assert from "node:assert";
 import type { Kafka } from "@samsa/client";
 import { Deadline, SourceBoundaries, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf } from "@samsa/env";
@@ -10,16 +9,16 @@ import { type Epoch, fitsEpoch, stepsAt } from "../views/task/barriers.ts";
 import { ReadPermits } from "../views/task/read-permits.ts";
 import { ViewTaskMoved } from "../views/task/result-snapshot.ts";
 import type { CommitParts } from "./commit-log.ts";
-import { type ClockSample, sampleClock } from "./epoch-clock.ts";
+import { sampleClock } from "./epoch-clock.ts";
 import { EpochLog } from "./epoch-log.ts";
-import { EpochPacing, epochIntervalMs } from "./epoch-pacing.ts";
-import { isLoaded, LogTails } from "./log-tails.ts";
+import { EpochPacing } from "./epoch-pacing.ts";
+import { EpochWriter, quietIntervalMs } from "./epoch-writer.ts";
+import { LogTails } from "./log-tails.ts";
 import type { TrackedQuery } from "./tracked-query.ts";
 import type { TrackedView } from "./tracked-view.ts";
 
-/** Tasks report new records. These samples find added partitions, and confirm that quiet sources are quiet. */
-const quietIntervalMs = 1000;
-const sampleIntervalMsMin = 20;
+/** An outage must not delay a report of how current a view is. */
+const confirmMsMax = 250;
 /** It covers the failover of a broker, and is below the timeout of the transaction. */
 const listTimeoutMs = 15_000;
 
@@ -52,17 +51,7 @@ export class ServiceEpochs {
   readonly #clock: Clock;
   readonly #closing = new AbortController();
   readonly #waiters = new Set<() => void>();
-  #log: EpochLog | undefined;
-  /** The shortest interval that was requested since the last sample began. */
-  #requestedMs = Number.POSITIVE_INFINITY;
-  #begunCount = 0;
-  /** The number of the last sample that the newest epoch includes. */
-  #confirmedCount = 0;
-  /** The number of the last sample that must have the current time. */
-  #timedCount = 0;
-  /** The number of the last sample that must be for all views. */
-  #fullCount = 0;
-  #problem: string | undefined;
+  #opened: { readonly log: EpochLog; readonly writer: EpochWriter } | undefined;
   /** How the last attempt to list a commit has ended. */
   #listing: "working" | "failing" = "working";
 
@@ -79,25 +68,15 @@ export class ServiceEpochs {
     this.tails = new LogTails(kafka, logger, this.#closing.signal, () => this.notify());
     this.boundaries = new SourceBoundaries(kafka, {
       logger,
-      changed: () => this.request(epochIntervalMs),
+      changed: () => this.#opened?.writer.noteBoundary(),
       importedFrom: (topic) => this.importedFrom.get(topic),
     });
   }
 
   /** It is opened for the first view, so a service without one has no such topic. */
   get log(): EpochLog {
-    if (this.#log === undefined) {
-      this.#log = new EpochLog(this.kafka, this.topic, this.#commitsTopic, this.tails, this.boundaries, this.sampling);
-      this.#log.onEpoch = this.pacing.arrived;
-      this.#log.onCommitsDenied = () =>
-        this.#logger.warn(
-          `A view can take a commit in two steps while the server's own user may not read the topic ${this.#commitsTopic}.`,
-        );
-      this.#log.isNeeded = (epoch) =>
-        this.hasLaggingView((last) => last.epoch <= epoch.number && fitsEpoch(last, epoch));
-      void this.#run(this.#log);
-    }
-    return this.#log;
+    this.#opened ??= this.#open();
+    return this.#opened.log;
   }
 
   /** Returns undefined unless it is a consistent view, or a stored table that is read from its copy. */
@@ -109,29 +88,36 @@ export class ServiceEpochs {
 
   /** Why there are no new epochs. */
   get problem(): string | undefined {
-    return this.#log?.tail.problem ?? this.#problem;
+    return this.#opened?.log.tail.problem ?? this.#opened?.writer.problem;
   }
 
   /** Whether the last sample has found one. Only the sources of consistent views are sampled. */
   hasOpenTransaction(topic: string): boolean {
-    return this.#log?.sample?.withOpenTransaction.has(topic) === true;
+    return this.#opened?.log.sample?.withOpenTransaction.has(topic) === true;
   }
 
   /** Samples the sources once the newest epoch has this age. */
   request(intervalMs: number): void {
-    if (intervalMs >= this.#requestedMs) return;
-    this.#requestedMs = intervalMs;
-    this.#wakeWaiters();
+    this.#opened?.writer.request(intervalMs);
+  }
+
+  /** Called with the last stable offsets that a task has fetched, when they have changed. */
+  noteFetched(ends: TopicEnds): void {
+    this.#writer.noteFetched(ends);
+  }
+
+  /** Lets the views confirm that these sources are quiet, unless that is recent or a connector does it. Never rejects. */
+  async confirmQuiet(topics: readonly string[], waitMs: number): Promise<void> {
+    const isRecent = this.#clock.monotonicMs() - this.#writer.sampledMs <= quietIntervalMs.watched;
+    if (isRecent || topics.every((topic) => this.log.sample?.boundaries.has(topic))) return;
+    await this.sampleNow(new Deadline(this.#clock, Math.min(waitMs, confirmMsMax))).catch(() => {});
   }
 
   /** Returns the number of an epoch that has all stable records and boundaries from before the call, and with `needsClock` its time. */
   async sampleNow(deadline: Deadline, needsClock = false): Promise<number> {
-    const { log } = this;
-    const needed = this.#begunCount + 1;
-    this.#fullCount = needed;
-    if (needsClock) this.#timedCount = needed;
-    this.request(0);
-    const epoch = await this.until(() => (this.#confirmedCount >= needed ? log.recent.at(-1) : undefined), deadline);
+    const [{ log }, writer] = [this, this.#writer];
+    const needed = writer.requestFull(needsClock);
+    const epoch = await this.until(() => (writer.confirmedCount >= needed ? log.recent.at(-1) : undefined), deadline);
     if (epoch === undefined) throw deadline.endError(`waiting for an epoch${this.problem ? ` (${this.problem})` : ""}`);
     return epoch.number;
   }
@@ -218,6 +204,7 @@ export class ServiceEpochs {
 
   notify(sampled?: TopicEnds): void {
     for (const view of this.versions) view.notify(sampled);
+    this.#opened?.writer.schedule();
     this.#wakeWaiters();
   }
 
@@ -225,7 +212,7 @@ export class ServiceEpochs {
     this.#closing.abort();
     this.boundaries.close();
     this.#wakeWaiters();
-    await this.#log?.close();
+    await this.#opened?.log.close();
   }
 
   get #sourceTopics(): Set<string> {
@@ -243,67 +230,36 @@ export class ServiceEpochs {
     this.#waiters.delete(resolve);
   }
 
-  async #run(log: EpochLog): Promise<void> {
-    const clock = this.#clock;
-    for (let lastMs = 0, retryAtMs = 0; !this.#closing.signal.aborted; ) {
-      const dueMs = Math.max(retryAtMs, this.#nextSampleMs(log, lastMs));
-      const waitMs = isLoaded(log.tail) && this.versions.size > 0 ? dueMs - clock.monotonicMs() : quietIntervalMs;
-      if (waitMs > 0) await this.#nextChange(new Deadline(clock, Math.ceil(waitMs)));
-      else {
-        lastMs = clock.monotonicMs();
-        const backoffMs = await this.#sample(log);
-        retryAtMs = clock.monotonicMs() + backoffMs;
-      }
-    }
+  #open(): { readonly log: EpochLog; readonly writer: EpochWriter } {
+    const { kafka, pacing, boundaries, tails } = this;
+    const log = new EpochLog(kafka, this.topic, this.#commitsTopic, tails, boundaries, this.sampling);
+    log.onEpoch = (epoch) => {
+      pacing.arrived(epoch);
+      log.sendNotice(pacing.takeNotice());
+    };
+    log.onNotice = pacing.noticed;
+    log.onCommitsDenied = () =>
+      this.#logger.warn(
+        `A view can take a commit in two steps while the server's own user may not read the topic ${this.#commitsTopic}.`,
+      );
+    log.isNeeded = (epoch) => this.hasLaggingView((last) => last.epoch <= epoch.number && fitsEpoch(last, epoch));
+    const writer = new EpochWriter({
+      ...{ log, pacing, boundaries, world: kafka.cluster.world, logger: this.#logger, signal: this.#closing.signal },
+      hasViews: () => this.versions.size > 0,
+      sourceTopics: () => [...this.#sourceTopics],
+      hasWatermarks: () => [...this.versions].some(({ isTimed }) => isTimed),
+      sampleClock: () => sampleClock(this.nowMs(), log.recent.at(-1), this.views.values()),
+      written: (sampled) => this.notify(sampled),
+      failed: () => {
+        if (kafka.cluster.metadata.errors.has(this.topic)) tails.restart(log.tail);
+      },
+    });
+    return { log, writer };
   }
 
-  #nextSampleMs(log: EpochLog, lastMs: number): number {
-    if (this.#requestedMs === 0) return 0;
-    const { pauseEndMs } = this.pacing;
-    if (lastMs < pauseEndMs) {
-      // No task may report new records: those here do not fetch, and that of an urgent view can be on another server.
-      const intervalMs = Math.max(sampleIntervalMsMin, Math.min(this.#requestedMs, epochIntervalMs));
-      return this.pacing.urgentTopics.length === 0 ? pauseEndMs : Math.min(pauseEndMs, lastMs + intervalMs);
-    }
-    const requestedAtMs = Math.max(log.arrivedMs + this.#requestedMs, lastMs + sampleIntervalMsMin);
-    const clockAtMs = Math.max(
-      this.#clock.monotonicMs() + this.#sampleClock(log).dueInMs,
-      Math.max(lastMs, log.arrivedMs) + epochIntervalMs,
-    );
-    return Math.min(requestedAtMs, clockAtMs, lastMs + quietIntervalMs);
-  }
-
-  #sampleClock({ recent }: EpochLog): ClockSample {
-    const sample = sampleClock(this.nowMs(), recent.at(-1), this.views.values());
-    return this.#confirmedCount < this.#timedCount ? { ...sample, isDue: true } : sample;
-  }
-
-  /** Returns the least time until the next one. */
-  async #sample(log: EpochLog): Promise<number> {
-    const [number, requestedMs] = [++this.#begunCount, this.#requestedMs];
-    const topics = this.#sourceTopics;
-    this.#requestedMs = Number.POSITIVE_INFINITY;
-    const urgent = this.pacing.isPausing && this.#confirmedCount >= this.#fullCount ? this.pacing.urgentTopics : [];
-    const only = urgent.length === 0 ? undefined : urgent;
-    try {
-      const isCurrent = await log.update([...topics], this.#sampleClock(log), this.#closing.signal, only);
-      assert(number === this.#begunCount, "a server takes one sample at a time");
-      this.#problem = undefined;
-      if (isCurrent) this.#confirmedCount = number;
-      // The other server's epoch can lack the urgent views of this one.
-      else this.request(only ? 0 : Math.min(requestedMs, epochIntervalMs));
-      // No task reports the records of that commit again.
-      if (log.sample?.isHeldBack) this.request(Math.max(sampleIntervalMsMin, Math.min(requestedMs, epochIntervalMs)));
-      this.notify(log.sample?.ends);
-      // Two servers that retry in step would invalidate each other's records again.
-      return isCurrent ? 0 : this.kafka.cluster.world.random.integer(sampleIntervalMsMin);
-    } catch (error) {
-      if (this.#problem === undefined && !this.#closing.signal.aborted)
-        this.#logger.warn(`Views cannot advance: ${messageOf(error)}`);
-      this.#problem = messageOf(error);
-      if (this.kafka.cluster.metadata.errors.has(this.topic)) this.tails.restart(log.tail);
-      return quietIntervalMs;
-    }
+  get #writer(): EpochWriter {
+    this.#opened ??= this.#open();
+    return this.#opened.writer;
   }
 }
 

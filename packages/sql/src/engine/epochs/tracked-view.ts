@@ -87,6 +87,8 @@ export class TrackedView implements BarrierSource {
   readonly silentOwner: SilentOwner;
   /** Its `commit.interval.ms`. */
   readonly intervalMs: number;
+  /** Whether it has a watermark. */
+  readonly isTimed: boolean;
   readonly #epochs: ServiceEpochs;
   readonly #versions: ViewVersionLog;
   readonly #hasClock: boolean;
@@ -98,7 +100,7 @@ export class TrackedView implements BarrierSource {
   #readers: readonly TrackedView[] = [];
   #topicId: string | undefined;
   #gate: ReadGate = { name: "open" };
-  /** The newest epoch and steps at the last `notify`. */
+  /** The newest epoch, sample and steps at the last `notify`. */
   #news: readonly unknown[] = [];
 
   /** A stored table has the `shared` progress of its table set, which passes it its steps, and decides whether it is read. */
@@ -123,6 +125,7 @@ export class TrackedView implements BarrierSource {
     this.#epochs = epochs;
     this.advancedMs = epochs.kafka.cluster.world.clock.monotonicMs();
     this.#hasClock = hasClock(this.graph.view.dataflow.root);
+    this.isTimed = allNodes(this.graph.view.dataflow.root).some((node) => node.type === "scan" && node.isTimed);
     this.#readsOwnColumns = createColumnTest(this.graph.view.dataflow.root);
     this.readColumns = shared ? [] : listReadColumns(this.graph.view.dataflow.root);
     this.tail =
@@ -148,8 +151,9 @@ export class TrackedView implements BarrierSource {
     this.ownerWait = new OwnerWait(epochs.kafka.cluster.world.clock);
     epochs.versions.add(this);
     if (query.properties.has("commit.interval.ms") && this.intervalMs <= epochIntervalMs)
-      running.closing.addEventListener("abort", epochs.pacing.hurry([this]));
+      running.closing.addEventListener("abort", epochs.pacing.hurry([this], this.intervalMs));
     if (query.replacement === undefined && !shared) epochs.views.set(this.topic, this);
+    epochs.request(epochIntervalMs);
   }
 
   /** The topics that it reads directly, without those of consistent views. */
@@ -287,11 +291,10 @@ export class TrackedView implements BarrierSource {
   }
 
   get runOptions(): Pick<InternalRunOptions, "openWholeTask" | "fetchWaitMsMax"> {
-    const isTimed = allNodes(this.graph.view.dataflow.root).some((node) => node.type === "scan" && node.isTimed);
     return {
       openWholeTask: this.openTask,
       // An open transaction holds back the watermark, and only the end of a fetch reports it.
-      fetchWaitMsMax: isTimed ? undefined : idleFetchWaitMs,
+      fetchWaitMsMax: this.isTimed ? undefined : idleFetchWaitMs,
     };
   }
 
@@ -414,8 +417,9 @@ export class TrackedView implements BarrierSource {
     return new Map([...this.#epochs.importedFrom].filter(([topic]) => sources.has(topic)));
   }
 
-  requestEpoch(): void {
-    if (this.sourceTopics.length > 0) this.#epochs.request(Math.min(this.intervalMs, epochIntervalMs));
+  requestEpoch(fetched: TopicEnds): void {
+    const { sourceTopics } = this;
+    this.#epochs.noteFetched(new Map([...fetched].filter(([topic]) => sourceTopics.includes(topic))));
   }
 
   published(progress: StepProgress, offset: number | undefined): void {
@@ -433,6 +437,7 @@ export class TrackedView implements BarrierSource {
     // Without this, each step of a view would wake the tasks of all others.
     const news = [
       this.#epochs.log.recent.at(-1),
+      this.#epochs.log.sample,
       this.steps.at(-1),
       ...this.inputViews.map(({ steps }) => steps.at(-1)),
     ];

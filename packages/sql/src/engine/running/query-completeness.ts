@@ -50,7 +50,9 @@ export class QueryCompleteness {
     const { view, stopReason } = this.#running;
     // A stopped view in stages still commits its offsets.
     if (stopReason !== undefined) return view?.completeMs;
-    return this.#needsProbes ? this.#probe.read(waitMs) : view?.completeMs || undefined;
+    if (view === undefined || this.#needsProbes) return this.#probe.read(waitMs);
+    await this.#epochs.confirmQuiet(view.allSourceTopics, waitMs);
+    return view.completeMs || undefined;
   }
 
   /** It waits for nothing, and is 0 if no time is known. */

@@ -3,7 +3,13 @@
  * `sql-status.ts` of health has the format.
  */
 import type { Kafka, Producer } from "@samsa/client";
-import { createKafkaReplaySource, Deadline, type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
+import {
+  createKafkaReplaySource,
+  Deadline,
+  quietTopicWaitMs,
+  type ReplayedRecord,
+  ReplayedTopic,
+} from "@samsa/client/internals";
 import { type Logger, messageOf } from "@samsa/env";
 import { type AcknowledgeRequest, parseSqlStatus, sqlStatusKey, sqlStatusNames } from "@samsa/health/problems";
 
@@ -48,7 +54,12 @@ export class StatusTopic {
     this.#kafka = kafka;
     this.#logger = logger;
     this.#replayed = new ReplayedTopic({
-      source: createKafkaReplaySource(kafka, { name, partitions: 1, configs }),
+      source: createKafkaReplaySource(kafka, {
+        name,
+        partitions: 1,
+        configs,
+        reading: { maxWaitMs: quietTopicWaitMs },
+      }),
       clock: kafka.cluster.world.clock,
       logger,
       replay: (record) => this.#replay(record),

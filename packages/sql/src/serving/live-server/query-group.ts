@@ -11,6 +11,7 @@ import assert from "node:assert";
 import { hash } from "node:crypto";
 import { Deadline, type ViewProgress } from "@samsa/client/internals";
 import { type Clock, sleep } from "@samsa/env";
+import { liveIntervalMs } from "../../engine/epochs/epoch-pacing.ts";
 import type { ServiceEpochs } from "../../engine/epochs/service-epochs.ts";
 import type { TrackedView } from "../../engine/epochs/tracked-view.ts";
 import { Frontier } from "../../live-client/frontier.ts";
@@ -85,7 +86,7 @@ export class QueryGroup {
     this.#read = views.map(() => ({ ranges: new RangeIndex(), indexes: new Set() }));
     this.queues = new RunQueues(this, this.#clock, this.#ending.signal);
     for (const view of views) groups.set(view, (groups.get(view) ?? new Set()).add(this));
-    this.#ending.signal.addEventListener("abort", epochs.pacing.hurry(views));
+    this.#ending.signal.addEventListener("abort", epochs.pacing.hurry(views, liveIntervalMs));
     Promise.all([this.#followEpochs(), this.#reportProgress()]).catch((error: unknown) => {
       this.#close();
       for (const member of this.#members.keys()) member.fail(error);
@@ -99,6 +100,10 @@ export class QueryGroup {
   /** Whether this server has the tasks of all views. */
   get isLocal(): boolean {
     return this.views.every(({ task }) => task !== undefined);
+  }
+
+  charge(workMs: number): void {
+    this.#epochs.pacing.charge(workMs);
   }
 
   add(member: GroupMember): void {

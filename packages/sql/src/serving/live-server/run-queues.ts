@@ -32,8 +32,12 @@ interface RunQueue<Point> {
 interface QueueHost<Point> {
   readonly readPoint: Point | undefined;
   readonly isLocal: boolean;
+  /** Called with the cost of each run that a step has caused, unless its queue has pauses. */
+  charge?(workMs: number): void;
 }
 
+/** About what it takes to send a subscriber a small change. */
+export const updateMs = 0.1;
 const cheapRunMs = 50;
 const pauseFactor = 4;
 const roundMsMax = 1000;
@@ -131,6 +135,7 @@ export class RunQueues<Point> {
       const pauseMs = pauseFactor * (isPaced ? Math.max(costMs, durationMs) : costMs);
       if (paused !== undefined)
         this.#pauseEnds.set(paused, Math.max(this.#pauseEnds.get(paused) ?? 0, clock.monotonicMs()) + pauseMs);
+      if (name === "touched") this.#host.charge?.(costMs + updateMs);
       meter.end();
       resolve(costMs);
     });

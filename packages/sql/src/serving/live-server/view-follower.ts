@@ -3,6 +3,7 @@
 import { coversEnds, Deadline, type ViewProgress } from "@samsa/client/internals";
 import { type Clock, foregroundSliceMs, sleep, TimeSlice } from "@samsa/env";
 import type { Row } from "../../common/values/sql-value.ts";
+import { liveIntervalMs } from "../../engine/epochs/epoch-pacing.ts";
 import { isLoaded } from "../../engine/epochs/log-tails.ts";
 import type { ServiceEpochs } from "../../engine/epochs/service-epochs.ts";
 import { StepRecords } from "../../engine/epochs/step-records.ts";
@@ -15,6 +16,7 @@ import { assertTransition } from "../../live-client/transitions.ts";
 import { keyOfColumns } from "../../storage/stores/sort-keys.ts";
 import { explainWait } from "../reads/views/fresh-reads.ts";
 import { RowRouter } from "./row-router.ts";
+import { updateMs } from "./run-queues.ts";
 import { completeMsOf, progressIntervalMs, requireCurrent } from "./view-progress.ts";
 
 /** None of its methods throws. */
@@ -68,7 +70,7 @@ export class ViewFollower {
     this.#epochs = epochs;
     this.#clock = epochs.kafka.cluster.world.clock;
     this.#loadSlice = new TimeSlice(this.#clock, foregroundSliceMs);
-    this.#ending.signal.addEventListener("abort", epochs.pacing.hurry([view]));
+    this.#ending.signal.addEventListener("abort", epochs.pacing.hurry([view], liveIntervalMs));
     Promise.all([this.#readSteps(), this.#reportProgress()]).catch((error: unknown) => {
       this.#close();
       for (const subscriber of this.#subscribers) subscriber.fail(error);
@@ -210,6 +212,7 @@ export class ViewFollower {
         this.requireCurrent();
         this.#become({ name: "idle", step });
         this.requestPublish(due);
+        this.#epochs.pacing.charge(due.size * updateMs);
       }
     } finally {
       records.close();

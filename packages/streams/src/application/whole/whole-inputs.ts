@@ -82,6 +82,13 @@ export class WholeInputs {
     return this.#inputs.reduce((sum, { state }) => sum + state.lastStableOffset, 0);
   }
 
+  /** The last stable offsets that the brokers have reported; -1 before that. */
+  get stableEnds(): TopicEnds {
+    const ends = new Map(Array.from(this.#partitionCounts, ([topic, count]) => [topic, Array<number>(count).fill(-1)]));
+    for (const { state } of this.#inputs) (ends.get(state.topic) ?? [])[state.partition] = state.lastStableOffset;
+    return ends;
+  }
+
   /** -1 if there is none. */
   get watermarkMs(): number {
     const timed = this.#inputs.filter(({ source }) => source.timeOf !== undefined);

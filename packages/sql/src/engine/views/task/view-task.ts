@@ -51,8 +51,8 @@ export interface BarrierSource {
   hasSlowerView(step: number): boolean;
   /** By topic, the connectors from which the barrier's sources were imported. */
   connectorsOf(barrier: Barrier): ViewProgress["connectors"];
-  /** Called when a source has new records. */
-  requestEpoch(): void;
+  /** Called when a source has new records, with the last stable offsets of the fetches. */
+  requestEpoch(fetched: TopicEnds): void;
   /** Called for each step that readers may see, with the offset of its record if it has one. A checkpoint repeats it. */
   published(progress: StepProgress, offset: number | undefined): void;
   closed(task: ViewTask): void;
@@ -196,7 +196,7 @@ export class ViewTask implements WholeTaskProcessor {
     const { tables } = this.circuit;
     if (tables !== undefined && (this.#options.barriers.isPaused || !tables.areTablesOpen)) return false;
     const { inputs } = this.#context;
-    if (inputs.endsSum !== this.#endsSum) this.#options.barriers.requestEpoch();
+    if (inputs.endsSum !== this.#endsSum) this.#options.barriers.requestEpoch(inputs.stableEnds);
     this.#endsSum = inputs.endsSum;
     this.#chooseBarrier();
     this.#paceFetches();

@@ -1,6 +1,6 @@
 /** The topic with the statements of a service: one partition without retention limits. */
 import { type Kafka, text } from "@samsa/client";
-import { createKafkaReplaySource, type ReplaySource } from "@samsa/client/internals";
+import { createKafkaReplaySource, quietTopicWaitMs, type ReplaySource } from "@samsa/client/internals";
 
 /** The operations that the statement log needs. Tests implement them in memory. */
 export interface StatementTopic extends ReplaySource {
@@ -16,7 +16,7 @@ export function createStatementTopic(kafka: Kafka, name: string): StatementTopic
   const producer = kafka.producer({ key: text, value: text, deliveryTimeoutMs: storingMsMax, durable: true });
   const configs = { "cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1" };
   return {
-    ...createKafkaReplaySource(kafka, { name, partitions: 1, configs }),
+    ...createKafkaReplaySource(kafka, { name, partitions: 1, configs, reading: { maxWaitMs: quietTopicWaitMs } }),
     async send(value) {
       await producer.send(name, { key: "statement", value });
     },

@@ -1,0 +1,213 @@
+/**
+ * Decides when this server writes an epoch, and from what. A connector's boundary is enough for one. The brokers are
+ * asked for a sample only if a task has fetched other records, a reader needs one, or the last one is old.
+ */
+
+import assert from "node:assert";
+import { areSameEnds, coversEnds, type SourceBoundaries, type TopicEnds } from "@samsa/client/internals";
+import { type Logger, messageOf, type Timer, type World } from "@samsa/env";
+import type { ClockSample } from "./epoch-clock.ts";
+import type { EpochLog } from "./epoch-log.ts";
+import { type EpochPacing, epochIntervalMs } from "./epoch-pacing.ts";
+import { isLoaded } from "./log-tails.ts";
+
+export interface EpochWriterOptions {
+  readonly log: EpochLog;
+  readonly pacing: EpochPacing;
+  readonly boundaries: SourceBoundaries;
+  readonly world: Pick<World, "clock" | "random">;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+  readonly hasViews: () => boolean;
+  readonly sourceTopics: () => readonly string[];
+  /** Whether a view closes windows by the time that samples confirm. */
+  readonly hasWatermarks: () => boolean;
+  readonly sampleClock: () => ClockSample;
+  /** `sampled` is undefined if the brokers were not asked. */
+  readonly written: (sampled: TopicEnds | undefined) => void;
+  readonly failed: () => void;
+}
+
+/** Tasks report new records. These samples find added partitions, and confirm that quiet sources are quiet. */
+export const quietIntervalMs = { watched: 1000, unwatched: 4000 } as const;
+const sampleIntervalMsMin = 20;
+/** A task can fetch a connector's records before their progress has arrived. */
+const progressWaitMs = 50;
+const never = Number.POSITIVE_INFINITY;
+
+/** All times are of the monotonic clock. */
+export class EpochWriter {
+  /** Why there are no new epochs. */
+  problem: string | undefined;
+  /** The number of the last sample that the newest epoch includes. */
+  confirmedCount = 0;
+  /** When the last sample began. */
+  sampledMs: number = Number.NEGATIVE_INFINITY;
+  readonly #options: EpochWriterOptions;
+  /** The shortest intervals that were requested since the last write began. */
+  #requestedMs = { sample: never, boundary: never };
+  /** The ends that tasks have fetched in the topics of connectors, until a progress record accounts for them. */
+  readonly #unreported = new Map<string, { readonly ends: readonly number[]; readonly sinceMs: number }>();
+  #begunCount = 0;
+  /** The number of the last sample that must have the current time. */
+  #timedCount = 0;
+  /** The number of the last sample that must be for all views. */
+  #fullCount = 0;
+  #retryAtMs = 0;
+  #isWriting = false;
+  #timer: (Timer & { readonly dueMs: number }) | undefined;
+
+  constructor(options: EpochWriterOptions) {
+    this.#options = options;
+    options.signal.addEventListener("abort", () => this.#timer?.cancel());
+  }
+
+  /** Samples the sources within this time after the newest epoch. */
+  request(intervalMs: number): void {
+    if (intervalMs >= this.#requestedMs.sample) return;
+    this.#requestedMs.sample = intervalMs;
+    this.schedule();
+  }
+
+  /** Returns the number of a sample that begins later, and whose epoch is for all views. */
+  requestFull(needsClock: boolean): number {
+    const number = this.#begunCount + 1;
+    this.#fullCount = number;
+    if (needsClock) this.#timedCount = number;
+    this.request(0);
+    return number;
+  }
+
+  noteBoundary(): void {
+    const { log, boundaries, pacing } = this.#options;
+    const newest = log.recent.at(-1)?.ends;
+    const hasChanged = (topic: string): boolean => {
+      const ends = boundaries.known(topic, newest?.get(topic)?.length ?? 0)?.ends;
+      return ends !== undefined && !areSameEnds(ends, newest?.get(topic));
+    };
+    for (const [topic, { ends }] of this.#unreported)
+      if (coversEnds(boundaries.writtenOf(topic), ends)) this.#unreported.delete(topic);
+    this.#requestedMs.boundary = Math.min(this.#requestedMs.boundary, pacing.intervalMsOf(hasChanged));
+    this.schedule();
+  }
+
+  /** Takes the last stable offsets that a task has got with its fetches. */
+  noteFetched(fetched: TopicEnds): void {
+    const { log, boundaries, pacing, world } = this.#options;
+    const changed: string[] = [];
+    for (const [topic, ends] of fetched) {
+      if (!log.sample?.boundaries.has(topic)) {
+        if (!areSameEnds(ends, log.recent.at(-1)?.ends.get(topic))) changed.push(topic);
+      } else if (!coversEnds(boundaries.writtenOf(topic), ends)) {
+        const sinceMs = this.#unreported.get(topic)?.sinceMs ?? world.clock.monotonicMs();
+        this.#unreported.set(topic, { ends, sinceMs });
+      }
+    }
+    if (changed.length > 0) this.request(pacing.intervalMsOf((topic) => changed.includes(topic)));
+    else if (this.#unreported.size > 0) this.schedule();
+  }
+
+  /** Must be called after each epoch or step, since it can make another epoch due. */
+  schedule(): void {
+    const { log, world, signal, hasViews } = this.#options;
+    if (this.#isWriting || signal.aborted || !isLoaded(log.tail) || !hasViews()) return;
+    const [nowMs, sampleAtMs] = [world.clock.monotonicMs(), this.#sampleAtMs()];
+    const dueMs = Math.max(this.#retryAtMs, Math.min(sampleAtMs, this.#boundaryAtMs()));
+    if (dueMs <= nowMs) return void this.#write(sampleAtMs <= nowMs);
+    if (this.#timer !== undefined && this.#timer.dueMs <= dueMs) return;
+    this.#timer?.cancel();
+    const timer = world.clock.setTimer(Math.ceil(dueMs - nowMs), () => {
+      this.#timer = undefined;
+      this.schedule();
+    });
+    this.#timer = { dueMs, cancel: () => timer.cancel() };
+  }
+
+  /** A full epoch must follow a partial one. */
+  #boundaryAtMs(): number {
+    const { log, pacing } = this.#options;
+    return Math.min(pacing.dueMs(this.#requestedMs.boundary), log.recent.at(-1)?.only ? pacing.fullAtMs : never);
+  }
+
+  #sampleAtMs(): number {
+    const { log, pacing, world, sampleClock } = this.#options;
+    const { sampledMs } = this;
+    if (this.#requestedMs.sample === 0) return 0;
+    const requestedAtMs = Math.max(pacing.dueMs(this.#requestedMs.sample), sampledMs + sampleIntervalMsMin);
+    // No task may report new records: those here do not fetch, and that of an urgent view can be on another server.
+    if (sampledMs < pacing.pauseEndMs)
+      return pacing.urgentTopics.length === 0
+        ? pacing.pauseEndMs
+        : Math.min(pacing.pauseEndMs, requestedAtMs, sampledMs + epochIntervalMs);
+    const clockAtMs = Math.max(
+      world.clock.monotonicMs() + sampleClock().dueInMs,
+      Math.max(sampledMs, log.arrivedMs) + epochIntervalMs,
+    );
+    let checkAtMs = sampledMs + quietIntervalMs[this.#isWatched ? "watched" : "unwatched"];
+    for (const { sinceMs } of this.#unreported.values()) checkAtMs = Math.min(checkAtMs, sinceMs + progressWaitMs);
+    return Math.min(
+      requestedAtMs,
+      clockAtMs,
+      Math.max(checkAtMs, Math.min(pacing.fullAtMs, checkAtMs + epochIntervalMs)),
+    );
+  }
+
+  /** Whether something depends on the time of the last sample. Live queries report it, unless a connector gives it. */
+  get #isWatched(): boolean {
+    const { log, pacing, hasWatermarks } = this.#options;
+    const { sample } = log;
+    if (sample === undefined || !sample.isSteady || this.problem !== undefined || hasWatermarks()) return true;
+    return pacing.intervalMsOf((topic) => !sample.boundaries.has(topic)) < epochIntervalMs;
+  }
+
+  async #write(isSampleDue: boolean): Promise<void> {
+    const { world, logger, signal } = this.#options;
+    this.#isWriting = true;
+    try {
+      // The caller may be in the middle of a change, and others of the same turn can join.
+      await undefined;
+      const isCurrent = await this.#update(isSampleDue);
+      // Two servers that retry in step would invalidate each other's records again.
+      this.#retryAtMs = isCurrent ? 0 : world.clock.monotonicMs() + world.random.integer(sampleIntervalMsMin);
+    } catch (error) {
+      if (this.problem === undefined && !signal.aborted) logger.warn(`Views cannot advance: ${messageOf(error)}`);
+      this.problem = messageOf(error);
+      this.#options.failed();
+      this.#retryAtMs = world.clock.monotonicMs() + quietIntervalMs.watched;
+    }
+    this.#isWriting = false;
+    this.schedule();
+  }
+
+  /** Returns false if another server's record came first. */
+  async #update(isSampleDue: boolean): Promise<boolean> {
+    const { log, pacing, world, signal, sourceTopics, sampleClock, written } = this.#options;
+    const [requestedMs, topics, clock] = [this.#requestedMs, sourceTopics(), sampleClock()];
+    this.#requestedMs = { sample: never, boundary: never };
+    const isFull = this.confirmedCount < this.#fullCount || (requestedMs.sample === 0 && !pacing.isPausing);
+    const only = isFull ? undefined : pacing.only;
+    const needsSample = isSampleDue || requestedMs.sample < never || clock.isDue || this.problem !== undefined;
+    const advancing = needsSample ? undefined : log.advance(topics, clock.clockMs, signal, only);
+    if (advancing !== undefined) {
+      const isCurrent = await advancing;
+      if (!isCurrent) this.#requestedMs.boundary = Math.min(this.#requestedMs.boundary, requestedMs.boundary);
+      written(undefined);
+      return isCurrent;
+    }
+    const number = ++this.#begunCount;
+    this.sampledMs = world.clock.monotonicMs();
+    this.#unreported.clear();
+    const isDue = clock.isDue || this.confirmedCount < this.#timedCount;
+    const isCurrent = await log.update(topics, { ...clock, isDue }, signal, only);
+    assert(number === this.#begunCount, "a server takes one sample at a time");
+    const intervalMs = Math.min(requestedMs.sample, requestedMs.boundary, epochIntervalMs);
+    this.problem = undefined;
+    if (isCurrent) this.confirmedCount = number;
+    // The other server's epoch can lack the urgent views of this one.
+    else this.request(only && pacing.isPausing ? 0 : intervalMs);
+    // No task reports the records of that commit again.
+    if (log.sample?.isHeldBack) this.request(Math.max(sampleIntervalMsMin, intervalMs));
+    written(log.sample?.ends);
+    return isCurrent;
+  }
+}
