@@ -32,6 +32,7 @@ export class Channel {
   #start = 0;
   #end = 0;
   #flushTimer: NodeJS.Timeout | undefined;
+  #isTickDue = false;
   /** Continues the caller of `receive` or `drain`. */
   #wake: (() => void) | undefined;
 
@@ -92,7 +93,8 @@ export class Channel {
   /** Sends the responses soon, in case the caller now waits for long. */
   flushSoon(): void {
     // A statement that waits for nothing has ended by then, and needs no timer.
-    process.nextTick(this.#startFlushTimer);
+    if (!this.#isTickDue) process.nextTick(this.#startFlushTimer);
+    this.#isTickDue = true;
   }
 
   /** Sends the responses, lets other connections run, and waits until the client has read enough. */
@@ -181,6 +183,7 @@ export class Channel {
   }
 
   readonly #startFlushTimer = (): void => {
+    this.#isTickDue = false;
     if (this.output.sizeBytes > 0) this.#flushTimer ??= setTimeout(this.#flush, flushDelayMs);
   };
 

@@ -202,7 +202,7 @@ export class Connection {
     return new Statement(prepared, this.#source, oids);
   }
 
-  async #bind(message: MessageReader): Promise<void> {
+  #bind(message: MessageReader): Promise<void> | void {
     const name = message.string();
     const statement = this.#statements.get(message.string());
     const parameterCodes = message.list(() => message.uint16());
@@ -210,11 +210,13 @@ export class Connection {
     const resultCodes = message.list(() => message.uint16());
     message.end();
     const values = statement.decodeParameters(encoded, parameterCodes, timeZoneOf(this.#session.properties));
+    const open = (): void => {
+      this.#portals.add(name, new Portal(statement, values, resultCodes, message.sizeBytes));
+      this.#channel.output.begin(responseTypes.bindComplete).end();
+    };
     // postgres.js prepares an outdated statement again only if its Bind fails.
     const revalidating = statement.prepared.revalidate?.(values);
-    if (revalidating !== undefined) await revalidating;
-    this.#portals.add(name, new Portal(statement, values, resultCodes, message.sizeBytes));
-    this.#channel.output.begin(responseTypes.bindComplete).end();
+    return revalidating === undefined ? open() : revalidating.then(open);
   }
 
   #describe(message: MessageReader): void {

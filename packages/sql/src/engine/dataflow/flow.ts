@@ -191,6 +191,6 @@ export function together(
   return partitionedBy.length > 0 ? { ...flow, partitionedBy } : repartition(flow, columns, context, options);
 }
 
-export function isSameList(one: readonly Column[], other: readonly Column[]): boolean {
+export function isSameList<Item>(one: readonly Item[], other: readonly Item[]): boolean {
   return one.length === other.length && one.every((column, index) => column === other[index]);
 }

@@ -269,7 +269,12 @@ export function viewReplacedError(source: DataSource): ViewTaskMoved {
   return new ViewTaskMoved("REBALANCE_IN_PROGRESS", message, { retriable: true });
 }
 
+/** Each read looks its tables up several times, and a `Map` would hash a new string each time. */
+const tableKeys = new WeakMap<object, string>();
+
 /** No topic has a space in its name. */
-export function viewKeyOf({ name, topic, stored }: Pick<DataSource, "topic"> & Partial<DataSource>): string {
-  return stored === undefined ? topic : `table ${name}`;
+export function viewKeyOf(source: Pick<DataSource, "topic"> & Partial<DataSource>): string {
+  if (source.stored === undefined) return source.topic;
+  if (!tableKeys.has(source)) tableKeys.set(source, `table ${source.name}`);
+  return tableKeys.get(source) as string;
 }

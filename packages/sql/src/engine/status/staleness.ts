@@ -9,12 +9,14 @@ import type { ProcessingError } from "../records/graph-context.ts";
 
 /** For a read that has not waited. */
 export function findStaleness(sources: readonly DataSource[], epochs: ServiceEpochs): ProcessingError[] {
-  return sources.flatMap((source) => {
+  const warnings: ProcessingError[] = [];
+  for (const source of sources) {
     const { name, topic, view } = source;
     const running = view === undefined ? source.stored && epochs.viewOf(source)?.running : writerOf(topic, epochs);
     const reason = running === undefined ? tableFaultOf(topic, epochs) : viewStalenessOf(running, epochs);
-    return reason === undefined ? [] : { doing: `reading ${defaultSpelling(name)}`, reason };
-  });
+    if (reason !== undefined) warnings.push({ doing: `reading ${defaultSpelling(name)}`, reason });
+  }
+  return warnings;
 }
 
 /** For a fresh read: the faults that its wait has found, unless the `known` warnings name them. */

@@ -1,5 +1,4 @@
 /** Half-open ranges of a store's keys, as scans read them: their type, and how they are merged and continued. */
-import { compareKeys } from "./sort-keys.ts";
 
 export type KeyRange = readonly [first: string, endExclusive: string];
 
@@ -7,7 +6,7 @@ export type KeyRange = readonly [first: string, endExclusive: string];
 export function mergeRanges(ranges: readonly KeyRange[]): KeyRange[] {
   const merged: KeyRange[] = [];
   let last: KeyRange | undefined;
-  for (const range of ranges.length < 2 ? ranges : ranges.toSorted((one, other) => compareKeys(one[0], other[0]))) {
+  for (const range of ranges.length < 2 ? ranges : ranges.toSorted((one, other) => (one[0] < other[0] ? -1 : 1))) {
     if (range[0] >= range[1]) continue;
     if (last === undefined || range[0] > last[1]) merged.push(range);
     else if (range[1] > last[1]) merged[merged.length - 1] = [last[0], range[1]];

@@ -96,31 +96,27 @@ class BoundedScan implements Cursor {
   *read(keys: readonly Row[]): Batches {
     const { path } = this.#bounded;
     const alternatives = path.bounds.alternatives();
-    const unread: KeyRange[][] = [];
+    const unread: KeyRange[] = [];
     for (const [id, own] of Map.groupBy(keys, (key) => idOf(key, this.#usedKeys))) {
       const before = this.#read.get(id) ?? [];
-      const wanted: KeyRange[][] = [];
-      if (before.length > readRangesMax) wanted.push(rangesOf(path, alternatives, own.slice(0, 1)));
+      const wanted: KeyRange[] = [];
+      if (before.length > readRangesMax)
+        for (const range of rangesOf(path, alternatives, own.slice(0, 1))) wanted.push(range);
       else
         for (const key of own) {
           const bounds = this.#boundsOf(key);
-          wanted.push(
-            rangesOf(
-              path,
-              alternatives.map((each) => [...each, ...bounds]),
-              [key],
-            ),
-          );
+          const narrowed = alternatives.map((each) => [...each, ...bounds]);
+          for (const range of rangesOf(path, narrowed, [key])) wanted.push(range);
           const wait = this.#run.pause();
           if (wait !== undefined) yield wait;
         }
-      const ranges = subtractRanges(mergeRanges(wanted.flat()), before);
+      const ranges = subtractRanges(mergeRanges(wanted), before);
       if (ranges.length === 0) continue;
       this.#run.memory.add(2 * entryBytes * ranges.length);
-      this.#read.set(id, mergeRanges([...before, ...ranges]));
-      unread.push(ranges);
+      this.#read.set(id, before.length === 0 ? ranges : mergeRanges([...before, ...ranges]));
+      for (const range of ranges) unread.push(range);
     }
-    const request = { index: path.index?.id, ranges: mergeRanges(unread.flat()), isBackward: false, count: undefined };
+    const request = { index: path.index?.id, ranges: mergeRanges(unread), isBackward: false, count: undefined };
     if (unread.length > 0) yield* withPauses(this.#readRanges(request), this.#run);
   }
 

@@ -27,6 +27,8 @@ export interface JoinInputs {
   readonly bounded: BoundedPath | undefined;
   /** If the outer input has many rows, one scan of the inner one replaces their lookups. */
   readonly mayScan: boolean;
+  /** The result has only these columns of the inputs. */
+  readonly needed: readonly Column[];
 }
 
 interface LookupPlan extends JoinInputs {
@@ -56,14 +58,17 @@ function planLookups(inputs: JoinInputs, table: JoinTablePlan): LookupPlan {
 /** Keeps the inner rows. Its result has the order of the outer input. */
 export function lookupJoinPlan(node: Join, inputs: JoinInputs): CursorPlan {
   const { outer, inner, comparisons } = inputs;
-  const plan = planLookups(inputs, planJoinTable(node, comparisons, outer.layout, inner.layout));
+  const plan = planLookups(inputs, planJoinTable(node, comparisons, outer.layout, inner.layout, inputs.needed));
   return { layout: plan.table.layout, usedKeys: outer.usedKeys, open: (run) => new LookupJoin(plan, run) };
 }
 
 /** Keeps the outer rows, and drops those without a match. Its result has the order of the inner input. */
 export function reversedJoinPlan(node: Join, inputs: JoinInputs): CursorPlan {
   const { outer, inner, comparisons } = inputs;
-  const plan = planLookups(inputs, planJoinTable(node, comparisons.map(mirrored), inner.layout, outer.layout));
+  const plan = planLookups(
+    inputs,
+    planJoinTable(node, comparisons.map(mirrored), inner.layout, outer.layout, inputs.needed),
+  );
   return {
     layout: plan.table.layout,
     usedKeys: [],

@@ -27,6 +27,8 @@ export interface JoinTablePlan {
   readonly kind: Join["kind"];
   /** That of the result. */
   readonly layout: readonly Column[];
+  /** The columns of the result in a probing row. The others follow: from a kept row, or the mark. */
+  readonly picked: Readonly<Record<"probing" | "kept", readonly number[]>>;
   readonly probing: JoinColumns;
   readonly kept: JoinColumns;
   readonly padding: Row;
@@ -34,6 +36,7 @@ export interface JoinTablePlan {
   readonly sortedBy: number | undefined;
   /** The inequalities with that column, by the position of their probing operand. */
   readonly bounds: readonly { readonly index: number; readonly operator: string }[];
+  /** The pairs within the bounds must pass these too. */
   readonly conditions: readonly Expression[];
 }
 
@@ -46,6 +49,7 @@ export function planJoinTable(
   comparisons: readonly Comparison<Column>[],
   probing: readonly Column[],
   kept: readonly Column[],
+  needed: readonly Column[],
 ): JoinTablePlan {
   const columnsOf = (layout: readonly Column[], side: "left" | "right"): JoinColumns => {
     const indexOf = (each: Comparison<Column>): number => indexIn({ layout })(each[side]);
@@ -54,10 +58,18 @@ export function planJoinTable(
   };
   const inequalities = comparisons.filter((each) => !isEquality(each));
   const sorted = inequalities[0]?.right;
+  const unsorted = inequalities.filter(({ right }) => right !== sorted);
   const pair = [...probing, ...kept];
+  const [own, other] = [probing, kind === "mark" ? [] : kept].map((layout) =>
+    layout.filter((column) => needed.includes(column)),
+  ) as [Column[], Column[]];
   return {
     kind,
-    layout: kind === "mark" ? [...probing, mark as Column] : pair,
+    layout: [...own, ...(kind === "mark" ? [mark as Column] : other)],
+    picked: {
+      probing: own.map(indexIn({ layout: probing })),
+      kept: kind === "mark" ? [0] : other.map(indexIn({ layout: kept })),
+    },
     probing: columnsOf(probing, "left"),
     kept: columnsOf(kept, "right"),
     padding: newRow(kept.length),
@@ -65,7 +77,7 @@ export function planJoinTable(
     bounds: inequalities
       .filter(({ right }) => right === sorted)
       .map(({ left, operator }) => ({ index: probing.indexOf(left), operator })),
-    conditions: [...inequalities.map(columnComparison), ...conditions].map((each) => expressionOf(each, pair)),
+    conditions: [...unsorted.map(columnComparison), ...conditions].map((each) => expressionOf(each, pair)),
   };
 }
 
@@ -121,11 +133,11 @@ export class JoinTable {
       const end = bounds.length === 0 ? candidates.length : this.#boundary(candidates, row, ">");
       let hasMatch = false;
       for (let at = bounds.length === 0 ? 0 : this.#boundary(candidates, row, "<"); at < end; at++) {
-        const pair = concatRows(row, candidates[at] as Row);
-        if (holdsAll(this.#conditions, pair)) {
+        const candidate = candidates[at] as Row;
+        if (this.#conditions.length === 0 || holdsAll(this.#conditions, concatRows(row, candidate))) {
           hasMatch = true;
           if (kind === "mark") break;
-          results.push(pair);
+          results.push(this.#resultOf(row, candidate));
         }
         if (++this.#pairs % batchLength > 0) continue;
         yield results;
@@ -133,16 +145,26 @@ export class JoinTable {
         const wait = this.#run.pause(batchLength);
         if (wait !== undefined) yield wait;
       }
-      if (kind === "mark") results.push(concatRows(row, hasMatch ? marks.matched : marks.unmatched));
-      else if (kind === "left" && !hasMatch) results.push(concatRows(row, padding));
+      if (kind === "mark") results.push(this.#resultOf(row, hasMatch ? marks.matched : marks.unmatched));
+      else if (kind === "left" && !hasMatch) results.push(this.#resultOf(row, padding));
     }
     yield results;
   }
 
+  #resultOf(row: Row, match: Row): Row {
+    const { probing, kept } = this.#plan.picked;
+    const result = newRow(probing.length + kept.length);
+    for (let at = 0; at < probing.length; at++) result[at] = row[probing[at] as number] as SqlValue;
+    for (let at = 0; at < kept.length; at++) result[probing.length + at] = match[kept[at] as number] as SqlValue;
+    return result;
+  }
+
   *#sort(): Waits {
-    const order = [{ ...ascending, index: this.#plan.sortedBy as number }];
+    const index = this.#plan.sortedBy as number;
     for (const position of this.#unsorted) {
-      this.#lists[position] = yield* this.#run.sort(this.#lists[position] as Row[], order);
+      const list = this.#lists[position] as Row[];
+      if (list.length > batchLength || !sortIfMonotonic(list, index))
+        this.#lists[position] = yield* this.#run.sort(list, [{ ...ascending, index }]);
       const wait = this.#run.pause();
       if (wait !== undefined) yield wait;
     }
@@ -167,4 +189,15 @@ export class JoinTable {
     }
     return boundary;
   }
+}
+
+/** The rows of a range come in the order of its index, which can descend. Returns false for any other order. */
+function sortIfMonotonic(rows: Row[], index: number): boolean {
+  let descents = 0;
+  for (let at = 1; at < rows.length; at++) {
+    if (compareSortValues((rows[at - 1] as Row)[index] ?? null, (rows[at] as Row)[index] ?? null) > 0) descents++;
+    if (descents > 0 && descents < at) return false;
+  }
+  if (descents > 0) rows.reverse();
+  return true;
 }

@@ -145,6 +145,13 @@ class CursorPlanner {
 
   #aggregate(node: Aggregate, feed: Feed, demand: Demand): CursorPlan {
     if (node.mergesSessions) refuse("sessions");
+    const { input: last } = node;
+    // A correlated subquery is also grouped by a constant, which each group needs only once.
+    if (last.type === "extend" && last.definition.inputs.length === 0 && node.groupBy.includes(last.column)) {
+      const groupBy = node.groupBy.filter((column) => column !== last.column);
+      if (groupBy.some((column) => !node.dependent?.includes(column)))
+        return extendPlan(this.#aggregate({ ...node, groupBy }, feed, demand), last);
+    }
     const groupBy = node.groupBy.filter(
       (column) => !node.dependent?.includes(column) || demand.columns.includes(column),
     );
@@ -202,11 +209,14 @@ class CursorPlanner {
     if (bounded !== undefined) this.bounded.set(fed.inner, bounded);
     const compared = comparisons.flatMap(({ left, right }) => [left, right]);
     const { columns } = withInputs({ columns: [...demand.columns, ...compared] }, node.conditions);
-    const planOf = (input: Relation, its: Feed, isLimited: boolean): CursorPlan =>
-      narrowPlan(this.plan(input, its, { columns, limit: isLimited ? demand.limit : undefined }), columns);
-    const [outer, inner] = [planOf(own, fed.outer, !isReversed), planOf(other, fed.inner, isReversed)];
+    const planOf = (input: Relation, its: Feed, isKept: boolean): CursorPlan =>
+      isKept
+        ? narrowPlan(this.plan(input, its, { columns }), columns)
+        : this.plan(input, its, { columns, limit: demand.limit });
+    const [outer, inner] = [planOf(own, fed.outer, isReversed), planOf(other, fed.inner, !isReversed)];
     if (isReversed && outer.usedKeys.length > 0) refuse(otherFeed);
-    const inputs = { outer, inner, comparisons, bounded, mayScan: feed.type !== "lookup" || feed.mayScan };
+    const mayScan = feed.type !== "lookup" || feed.mayScan;
+    const inputs = { outer, inner, comparisons, bounded, mayScan, needed: demand.columns };
     return (isReversed ? reversedJoinPlan : lookupJoinPlan)(node, inputs);
   }
 

@@ -66,8 +66,8 @@ function* numbered(batches: Batches, plan: TopPlan, run: CursorRun): Batches {
   let results: Row[] = [];
   for (const partition of partitions.values()) {
     yield* cut(partition, plan, run);
-    for (const [at, row] of partition.rows.entries()) {
-      if (results.push(concatRows(row, [at + 1])) < batchLength) continue;
+    for (let at = 0; at < partition.rows.length; at++) {
+      if (results.push(concatRows(partition.rows[at] as Row, [at + 1])) < batchLength) continue;
       yield results;
       results = [];
       const wait = run.pause(batchLength);
@@ -80,7 +80,8 @@ function* numbered(batches: Batches, plan: TopPlan, run: CursorRun): Batches {
 }
 
 function* collect(rows: readonly Row[], partitions: Map<unknown, Partition>, plan: TopPlan, run: CursorRun): Waits {
-  for (const row of rows) {
+  for (let at = 0; at < rows.length; at++) {
+    const row = rows[at] as Row;
     const id = idOf(row, plan.partitionBy);
     let partition = partitions.get(id);
     if (partition === undefined) {

@@ -37,6 +37,30 @@ export const prefetchedEntries = 500;
 /** So many ranges of one key are prefetched together with those of other keys. */
 const fewRanges = 2;
 
+interface FeedColumns {
+  /** Rows are compared and told apart by the columns of their paths, which end with the key. */
+  readonly compared: readonly number[];
+  readonly usedKeys: readonly number[];
+}
+
+const knownColumns = new WeakMap<RangeFeed, FeedColumns>();
+
+function columnsOf(feed: RangeFeed): FeedColumns {
+  const known = knownColumns.get(feed);
+  if (known !== undefined) return known;
+  const { paths, relation, orderedBy } = feed;
+  const ofPaths = paths.flatMap((path) => (path.isOrderUsed || paths.length > 1 ? path.columns : []));
+  const own: FeedColumns = {
+    compared: [
+      ...ofPaths.map(({ column }) => relation.columns.indexOf(column)),
+      ...orderedBy.map(({ index }) => index),
+    ],
+    usedKeys: paths.flatMap(({ columns }) => columns.flatMap(({ key }) => (key < 0 ? [] : [key]))),
+  };
+  knownColumns.set(feed, own);
+  return own;
+}
+
 export class RangeReader {
   readonly #feed: RangeFeed;
   readonly #store: StoreReader;
@@ -50,15 +74,13 @@ export class RangeReader {
 
   /** Its rows are laid out as in `ReadNode`. Only `columns` must have their values. */
   constructor(feed: RangeFeed, store: StoreReader, columns: readonly number[], memory: MemoryAccount) {
-    // Rows are compared and told apart by the columns of their paths, which end with the key.
-    const compared = feed.paths.flatMap((path) => (path.isOrderUsed || feed.paths.length > 1 ? path.columns : []));
-    const positions = compared.map(({ column }) => feed.relation.columns.indexOf(column));
-    const read = rangeReaderOf(store, [...columns, ...positions, ...feed.orderedBy.map(({ index }) => index)]);
+    const { compared, usedKeys } = columnsOf(feed);
+    const read = rangeReaderOf(store, compared.length === 0 ? columns : [...columns, ...compared]);
     this.#readRanges = withSearch(read, feed.paths, feed.relation.columns, store, memory);
     this.#feed = feed;
     this.#store = store;
     this.#memory = memory;
-    this.#usedKeys = feed.paths.flatMap(({ columns }) => columns.flatMap(({ key }) => (key < 0 ? [] : [key])));
+    this.#usedKeys = usedKeys;
   }
 
   /** `count` is set if the caller will probably stop after so many rows. It may stop only after `inOrder`. */

@@ -9,6 +9,7 @@ import { isSameType, type SqlType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { formatSqlValue } from "../../../common/values/value-text.ts";
 import { isText } from "../../../engine/catalogue/wider-types.ts";
+import { isSameList } from "../../../engine/dataflow/flow.ts";
 import { type ServiceEpochs, viewReplacedError } from "../../../engine/epochs/service-epochs.ts";
 import { columnNameOf, missingColumnCause } from "../../../engine/status/remedies.ts";
 import { badColumnsOf, outdatedPositionOf, type TableEntry } from "../../../engine/views/table/table-rows.ts";
@@ -98,7 +99,15 @@ export class TableColumns {
       row[timeAt + 1] = (entry as TableEntry)[1];
       return row;
     };
-    return { rowOf, decoderOf: (columns) => tableDecoder({ positions, timeAt, rowOf }, columns) };
+    // Each run of the plan asks for the same few.
+    const known: { readonly columns: readonly number[]; readonly decoder: RowDecoder }[] = [];
+    const decoderOf = (columns: readonly number[]): RowDecoder => {
+      for (const each of known) if (isSameList(each.columns, columns)) return each.decoder;
+      const decoder = tableDecoder({ positions, timeAt, rowOf }, columns);
+      known.push({ columns, decoder });
+      return decoder;
+    };
+    return { rowOf, decoderOf };
   }
 }
 

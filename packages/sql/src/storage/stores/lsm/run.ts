@@ -105,12 +105,14 @@ export class Run implements Layer {
     const blockIndex = lowerBound(this.content.lastKeys, text, Math.max(0, this.#blockIndex));
     const isLoaded = blockIndex === this.#blockIndex && this.#block !== undefined;
     const hint = isLoaded ? this.#index : blockIndex === this.#blockIndex + 1 ? 0 : undefined;
-    if (!isLoaded) this.#load(blockIndex, 1);
-    this.#search(key, hint);
+    const block = isLoaded ? this.#block : this.#load(blockIndex);
+    this.#moveTo(block?.search(key, hint) ?? 0);
   }
 
   step(direction: Direction): void {
-    if (!this.#moveTo(this.#index + direction)) this.#load(this.#blockIndex + direction, direction);
+    if (this.#moveTo(this.#index + direction)) return;
+    const block = this.#load(this.#blockIndex + direction);
+    this.#moveTo(direction > 0 ? 0 : (block?.count ?? 0) - 1);
   }
 
   /** Frees the current block. */
@@ -118,19 +120,14 @@ export class Run implements Layer {
     this.entry = this.#reused = this.#block = undefined;
   }
 
-  #search(key: Entry, hint: number | undefined): boolean {
-    const block = this.#block;
-    return block !== undefined && this.#moveTo(block.search(key, hint));
-  }
-
-  #load(blockIndex: number, direction: Direction): void {
+  #load(blockIndex: number): Block | undefined {
     const { blockIds, lastKeys } = this.content;
     const exists = blockIndex >= 0 && blockIndex < blockIds.length;
     this.#blockIndex = blockIndex;
     this.#block = exists
       ? this.#rows.cachedBlock(blockIds[blockIndex] as number, lastKeys[blockIndex] as string)
       : undefined;
-    this.#moveTo(direction > 0 ? 0 : (this.#block?.count ?? 0) - 1);
+    return this.#block;
   }
 
   /** Returns false if the current block has no such entry. */
