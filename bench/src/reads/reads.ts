@@ -21,6 +21,8 @@ interface Options {
   readonly sizes: readonly number[];
   readonly parts: readonly (typeof parts)[number][];
   readonly rounds: number;
+  /** It has all sizes and parts. */
+  readonly isFull: boolean;
 }
 
 export async function runReadsBench(words: string[]): Promise<void> {
@@ -35,7 +37,7 @@ export async function runReadsBench(words: string[]): Promise<void> {
     const section = ["", `## ${rows.toLocaleString("en")} rows`, "", ...(await measureSize(rows, options))];
     console.log(section.join("\n"));
     lines.push(...section);
-    if (words.length === 0) writeFileSync(join(import.meta.dirname, "../../results/reads.md"), `${lines.join("\n")}\n`);
+    if (options.isFull) writeFileSync(join(import.meta.dirname, "../../results/reads.md"), `${lines.join("\n")}\n`);
   }
 }
 
@@ -50,6 +52,7 @@ function parseOptions(args: string[]): Options {
     sizes: rows.split(",").map((each) => parseCount("rows", each, 20_000)),
     parts: choose(parts, values.parts),
     rounds: parseCount("rounds", rounds, 1),
+    isFull: !values.short && values.rows === undefined && values.parts === undefined,
   };
 }
 
