@@ -66,6 +66,8 @@ export async function bundle(name: string, entry: string, changes: readonly Sour
     target: "node24",
     conditions: ["node"],
     external: ["@node-rs/crc32", "snappy", "lz4-napi", "lmdb"],
+    // For dependencies in CommonJS that require Node's modules.
+    banner: { js: 'const require = process.getBuiltinModule("node:module").createRequire(import.meta.url);' },
     sourcemap: "inline",
     logLevel: "warning",
     plugins: [changing(changes)],
