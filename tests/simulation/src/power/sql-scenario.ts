@@ -3,7 +3,7 @@
  * servers lose their power too, or outlive it. New records then get the offsets of the lost ones.
  *
  * Invariants: each row that a reader has seen, and each that SQL has acknowledged, stays in its topic; no subscriber
- * goes back, in rows or in epochs; an epoch has one result; in the end the results equal the topics, without a warning.
+ * goes back, in rows or in epochs; an epoch or a step has one result; in the end the results equal the topics, without a warning.
  */
 import assert from "node:assert/strict";
 import { text } from "@samsa/client";
@@ -12,7 +12,6 @@ import type { StreamsNode } from "../streams/streams-node.ts";
 import { TableServers } from "../views/table-servers.ts";
 
 const failures = 3;
-const hosts = ["one", "two"];
 /** Each topic has its own readers, because the syncs of one would hide the faults of another. Nobody reads `unread`. */
 const topics = ["stored", "viewed", "written", "unread"] as const;
 type Topic = (typeof topics)[number];
@@ -32,6 +31,8 @@ export class SqlPowerScenario {
   readonly #node: StreamsNode;
   readonly #sql: TableServers;
   readonly #random: SeededPrng;
+  /** A server that is alone writes nothing between its checkpoints. */
+  readonly #hosts: readonly string[];
   /** Each record has a new key, so a lost one is never written again. */
   #lastId = 0;
   readonly #acknowledged = new Map<Topic, number[]>(topics.map((topic) => [topic, []]));
@@ -39,7 +40,7 @@ export class SqlPowerScenario {
   readonly #promised = new Map<Topic, Map<number, string>>(topics.map((topic) => [topic, new Map()]));
   /** By server and result: what its subscriber has last got, also before a restart. */
   readonly #shown = new Map<string, { readonly ids: readonly number[]; readonly epoch: number }>();
-  readonly #rowsAtEpoch = new Map<string, string>();
+  readonly #rowsAt = new Map<string, string>();
   readonly #wrong: string[] = [];
   #isBusy = true;
 
@@ -47,15 +48,16 @@ export class SqlPowerScenario {
     this.#node = node;
     this.#sql = new TableServers(node, "disk");
     this.#random = new SeededPrng(seed);
+    this.#hosts = seed % 2 === 0 ? ["one", "two"] : ["one"];
   }
 
   /** Resolves with the number of acknowledged records that were lost in the topic without readers. */
   async run(): Promise<number> {
     const [node, sql] = [this.#node, this.#sql];
     for (const topic of topics) await node.createTopic(topic, 0, { partitions: 2 });
-    for (const host of hosts) await sql.start(host);
+    for (const host of this.#hosts) await sql.start(host);
     await sql.run(schema);
-    for (const host of hosts) {
+    for (const host of this.#hosts) {
       for (const result of results) await sql.fresh(`SELECT id FROM ${result}`, host);
       this.#subscribe(host);
     }
@@ -70,14 +72,14 @@ export class SqlPowerScenario {
     await Promise.all(writers);
     await node.sleep(10_000);
     const lost = await this.#check();
-    for (const host of hosts) await sql.stop(host);
+    for (const host of this.#hosts) await sql.stop(host);
     return lost;
   }
 
   async #cutPower(): Promise<void> {
     const [node, sql, random] = [this.#node, this.#sql, this.#random];
     await node.sleep(1500 + random.integer(2000));
-    const beside = hosts.filter(() => random.integer(3) > 0);
+    const beside = this.#hosts.filter(() => random.integer(3) > 0);
     node.node.crash(random.integer(2) === 0 ? "random" : "lost");
     for (const host of beside) sql.kill(host);
     await node.sleep(2000 + random.integer(2000));
@@ -113,7 +115,10 @@ export class SqlPowerScenario {
     const result = results[this.#random.integer(results.length)] as Result;
     const settings = { "samsa.fresh": this.#random.integer(2) === 0 ? "on" : "off" };
     const rows = await this.#sql.read(`SELECT id FROM ${result}`, settings, this.#anyHost);
-    this.#promise(result, /^[\d ]*/.exec(rows)?.[0].match(/\d+/g)?.map(Number) ?? [], "SELECT");
+    // During the outage, a warning says that the rows are not current.
+    const [ids = "", warning = ""] = rows.split(/\d+ problems? may/);
+    if (warning.includes("may be wrong")) this.#wrong.push(warning);
+    this.#promise(result, ids.match(/\d+/g)?.map(Number) ?? [], "SELECT");
   }
 
   #subscribe(host: string): void {
@@ -127,9 +132,10 @@ export class SqlPowerScenario {
         if (ids.length < before.ids.length) this.#wrong.push(`${name} goes back to ${ids.length} rows`);
         if (epoch < before.epoch && ids.length > before.ids.length)
           this.#wrong.push(`${name} goes back from epoch ${before.epoch} to ${epoch}`);
-        for (const at of epochs.map((each) => `${result} at epoch ${each}`)) {
-          if ((this.#rowsAtEpoch.get(at) ?? ids.join()) !== ids.join()) this.#wrong.push(`${at} has two results`);
-          this.#rowsAtEpoch.set(at, ids.join());
+        const step = `step ${update.step} of ${update.view}`;
+        for (const at of [step, ...epochs.map((each) => `${result} at epoch ${each}`)]) {
+          if ((this.#rowsAt.get(at) ?? ids.join()) !== ids.join()) this.#wrong.push(`${at} has two results`);
+          this.#rowsAt.set(at, ids.join());
         }
         this.#shown.set(name, { ids, epoch });
         this.#promise(result, ids, "a subscriber");
@@ -148,7 +154,7 @@ export class SqlPowerScenario {
       if (ids.length < 20) wrong.push(`${topic} has few records`);
       for (const [id, witness] of this.#promised.get(topic) ?? [])
         if (!ids.includes(id)) wrong.push(`${witness} had the row ${id}, which its topic has lost`);
-      for (const host of hosts) {
+      for (const host of this.#hosts) {
         const rows = await this.#sql.fresh(`SELECT id FROM ${result} ORDER BY id`, host);
         if (rows !== ids.join(" "))
           wrong.push(`${result} on ${host} differs from its topic${rows.replace(/^[\d ]*/, " ")}`);
@@ -173,6 +179,6 @@ export class SqlPowerScenario {
   }
 
   get #anyHost(): string {
-    return hosts[this.#random.integer(hosts.length)] as string;
+    return this.#hosts[this.#random.integer(this.#hosts.length)] as string;
   }
 }
