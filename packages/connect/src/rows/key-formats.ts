@@ -99,7 +99,9 @@ export class KeyFormatTracker {
   add(sample: RecordKeySample): void {
     const { given, changed, version } = sample;
     const { topic } = changed;
-    const route = memoize(this.#routes, `${given.topic} ${topic}`, (): Route => {
+    // A concatenated name is hashed again for each record.
+    const name = given.topic === topic ? topic : `${given.topic} ${topic}`;
+    const route = memoize(this.#routes, name, (): Route => {
       const partition = noteKeys.keyFormat(topic, given.topic, this.#options.target);
       return { partition, stored: this.#options.offsetOf(partition), versions: new Map() };
     });

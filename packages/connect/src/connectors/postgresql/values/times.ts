@@ -114,13 +114,21 @@ export function zonedTimestampCodec(modifier: number): PostgresCodec {
   );
 }
 
+const usualUtcTimestamp = /^([1-9]\d{3}-(?:0[1-9]|1[0-2])-\d\d) (\d\d:\d\d:\d\d)(?:\.(\d+))?(?:\+00)?$/;
+
+function endOfIsoTime(fraction: string, fractionDigits: number): string {
+  const digits = fraction.padEnd(fractionDigits, "0");
+  return digits === "" ? "Z" : `.${digits}Z`;
+}
+
 /** Writes at least `fractionDigits` digits behind the seconds. */
 function isoTimestamp(text: string, fractionDigits: number): string {
+  const usual = usualUtcTimestamp.exec(text);
+  if (usual !== null) return `${usual[1]}T${usual[2]}${endOfIsoTime(usual[3] ?? "", fractionDigits)}`;
   if (text.endsWith("infinity")) return text;
   const { year, month, day, epochDay } = dateParts(text);
   const [, clock = "00:00:00", fraction = ""] = / (\d\d:\d\d:\d\d)(?:\.(\d+))?/.exec(text) ?? [];
-  const digits = fraction.padEnd(fractionDigits, "0");
-  const end = `${digits === "" ? "" : `.${digits}`}Z`;
+  const end = endOfIsoTime(fraction, fractionDigits);
   const offsetSeconds = offsetSecondsOf(text);
   if (offsetSeconds === 0) return `${yearText(year)}-${month}-${day}T${clock}${end}`;
   const seconds = microsecondsOfDay(clock) / 1e6 - offsetSeconds;
