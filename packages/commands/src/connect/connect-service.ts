@@ -29,6 +29,16 @@ export interface ConnectorProgress {
   readonly behind_bytes: number | null;
   readonly behind_ms: number | null;
   readonly newest_change_ms: number | null;
+  /** While a database source reads the rows of tables. */
+  readonly snapshot?: SnapshotProgress;
+}
+
+export interface SnapshotProgress {
+  readonly tables: number;
+  readonly tables_done: number;
+  readonly rows: number;
+  readonly estimated_rows: number | null;
+  readonly left_ms: number | null;
 }
 
 export interface ListedConnector {

@@ -28,3 +28,16 @@ test("the connector table prints a lag that is not available as unknown", () => 
   assert.match(shown({}), /5 +1 +unknown +-$/m);
   assert.match(shown({ behind_records: 0 }), /5 +1 +0 /);
 });
+
+test("the connector table is followed by the progress of a snapshot, as far as it is known", () => {
+  const lag = { behind_records: null, behind_bytes: null, behind_ms: null, newest_change_ms: null };
+  const shown = (estimatedRows: number | null, leftMs: number | null): string | undefined => {
+    const snapshot = { tables: 4, tables_done: 1, rows: 2500, estimated_rows: estimatedRows, left_ms: leftMs };
+    const progress = { records: 5, skipped: 0, ...lag, snapshot };
+    return formatConnectorTable([{ ...connector("shop", "a:8083"), progress }], 0)
+      .split("\n")
+      .at(-2);
+  };
+  assert.equal(shown(10_000, 2100), "Snapshot of shop: 1 of 4 tables, 2,500 of about 10,000 rows, about 3 s left.");
+  assert.equal(shown(null, null), "Snapshot of shop: 1 of 4 tables, 2,500 rows.");
+});

@@ -1,7 +1,8 @@
-/** Connectors as a table, and below it why some of them do not run. */
+/** Connectors as a table, and below it their snapshots, and why some of them do not run. */
+import { formatCount } from "@samsa/health";
 import { readableDuration, readableSize } from "../terminal/readable.ts";
 import { formatTable, type TableColumns } from "../terminal/table.ts";
-import type { ListedConnector } from "./connect-service.ts";
+import type { ListedConnector, SnapshotProgress } from "./connect-service.ts";
 import {
   connectorFailureReasons,
   countTasksByWorker,
@@ -27,7 +28,18 @@ export function formatConnectorTable(connectors: readonly ListedConnector[], now
   const reasons = connectors.flatMap((each) =>
     connectorFailureReasons(each).map((reason) => `\n${each.status.name}: ${reason}\n`),
   );
-  return shown + reasons.join("");
+  const snapshots = connectors.map(({ status, progress }) =>
+    progress?.snapshot ? `\nSnapshot of ${status.name}: ${formatSnapshotProgress(progress.snapshot)}.\n` : "",
+  );
+  return shown + snapshots.join("") + reasons.join("");
+}
+
+/** Such as `1 of 4 tables, 250,000 of about 1,000,000 rows, about 30 s left`. */
+export function formatSnapshotProgress(snapshot: SnapshotProgress): string {
+  const { tables, tables_done: tablesDone, rows, estimated_rows: estimatedRows, left_ms: leftMs } = snapshot;
+  const read = estimatedRows === null ? "" : `${rows.toLocaleString("en")} of about `;
+  const left = leftMs === null ? "" : `, about ${readableDuration(Math.ceil(leftMs / 1000) * 1000)} left`;
+  return `${tablesDone} of ${formatCount(tables, "table", "en")}, ${read}${formatCount(estimatedRows ?? rows, "row", "en")}${left}`;
 }
 
 function progressColumns(nowMs: number): TableColumns<ListedConnector> {

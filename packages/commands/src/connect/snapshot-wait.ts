@@ -1,11 +1,11 @@
 /** Waits for the snapshot of a database source, and prints its progress. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { formatCount } from "@samsa/health";
 import type { SourceSnapshots } from "@samsa/health/verification";
 import { createProgressPrinter } from "../terminal/progress.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type ConnectRestClient, connectorPath, type ListedConnector } from "./connect-service.ts";
 import { mostSevereConnectorState } from "./connector-state.ts";
+import { formatSnapshotProgress } from "./connector-table.ts";
 
 const pollIntervalMs = 1000;
 /** A task finds an added table within seconds, unless it cannot read it. */
@@ -40,10 +40,16 @@ export async function waitForSnapshot(
     if (source === undefined || state === "FAILED" || state === "STOPPED" || state === "PAUSED") return undefined;
     const awaited = new Set([...unfinished, ...(poll < discoveryPollsMax ? unseen : [])]);
     if (awaited.size === 0 && state === "RUNNING") return tables.filter((table) => !unseen.includes(table));
-    const rows = formatCount(source.progress?.records ?? 0, "row", "en");
+    const progress = formatSnapshotProgress({
+      rows: source.progress?.records ?? 0,
+      estimated_rows: null,
+      left_ms: null,
+      ...source.progress?.snapshot,
+      // Earlier snapshots can have read some of them.
+      tables: tables.length,
+      tables_done: tables.length - awaited.size,
+    });
     const reason = state === "RUNNING" ? "" : ` The source is ${state}. ${source.status.tasks[0]?.trace ?? ""}`;
-    print(
-      `Snapshot: ${tables.length - awaited.size} of ${formatCount(tables.length, "table", "en")}, ${rows}.${reason}`,
-    );
+    print(`Snapshot: ${progress}.${reason}`);
   }
 }

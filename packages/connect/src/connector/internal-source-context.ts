@@ -2,6 +2,8 @@
 
 import type { ProblemReporter } from "../problems/problem-reporter.ts";
 import type { BoundaryOpener, SnapshotSource } from "./rows/boundaries.ts";
+import type { SnapshotCounts } from "./snapshot-meter.ts";
+
 export interface InternalSourceContext {
   /** The topics in which the worker stores its connectors, their offsets and their states. */
   readonly storageTopics?: readonly string[];
@@ -28,6 +30,8 @@ export interface InternalSourceContext {
   readonly announceSnapshot?: (source: SnapshotSource) => Promise<void>;
   /** Takes the reasons why that snapshot lacks tables, by their topics. */
   readonly reportUnreadTables?: (reasons: ReadonlyMap<string, string>) => void;
+  /** Takes the counts of the running snapshot, which the source keeps current, and undefined at its end. */
+  readonly reportSnapshot?: (counts: SnapshotCounts | undefined) => void;
   readonly openBoundaries?: BoundaryOpener;
   /** After the first call, the task is stalled if the source neither calls it nor yields for a minute. */
   readonly reportAlive?: () => void;

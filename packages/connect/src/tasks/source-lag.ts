@@ -1,5 +1,6 @@
 /** The lag of a source: what it has not read, and what it has read but Kafka has not committed. */
 import type { SourceLag } from "../connector/index.ts";
+import type { SnapshotCounts } from "../connector/snapshot-meter.ts";
 import type { TaskMetrics } from "./task-context.ts";
 
 export class SourceLagTracker {
@@ -20,6 +21,10 @@ export class SourceLagTracker {
     this.#publish();
   }
 
+  reportSnapshot(snapshot: SnapshotCounts | undefined): void {
+    if (!this.#hasEnded) this.#counts.snapshot = snapshot;
+  }
+
   setUncommitted(records: number): void {
     this.#uncommitted = records;
     this.#publish();
@@ -28,6 +33,7 @@ export class SourceLagTracker {
   /** The lag of a task that does not run is unknown, whatever its source still reports. */
   end(): void {
     this.report({ behindRecords: null, behindBytes: null });
+    this.reportSnapshot(undefined);
     this.#hasEnded = true;
   }
 

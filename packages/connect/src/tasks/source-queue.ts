@@ -15,6 +15,8 @@ import { canonicalJson } from "../storage/json-objects.ts";
 import { TaskStopped } from "./task-context.ts";
 
 const queuedRecordsMax = 5000;
+/** The requests of a transaction cost as much as a thousand rows of a snapshot. */
+const snapshotRecordsMax = 15_000;
 export const sourceQueueBytesMax = 16 * 1024 * 1024;
 
 export interface QueuedBatch {
@@ -42,6 +44,7 @@ export interface Boundary {
 }
 
 export class SourceQueue {
+  isInSnapshot = false;
   readonly #bytesMax: number;
   readonly #copiesRecords: boolean;
   #waiting: QueuedBatch[] = [];
@@ -70,7 +73,8 @@ export class SourceQueue {
 
   get isFull(): boolean {
     // A batch without records needs memory, too.
-    return Math.max(this.#records, this.#batches) >= queuedRecordsMax || this.#bytes >= this.#bytesMax;
+    const recordsMax = this.isInSnapshot ? snapshotRecordsMax : queuedRecordsMax;
+    return Math.max(this.#records, this.#batches) >= recordsMax || this.#bytes >= this.#bytesMax;
   }
 
   /** Throws TaskStopped if the batch does not have the documented form. */

@@ -225,6 +225,10 @@ class SourceTask {
       ...({
         storageTopics: storage.topics,
         problems,
+        reportSnapshot: (snapshot) => {
+          this.#lag.reportSnapshot(snapshot);
+          this.#queue.isInSnapshot = snapshot !== undefined;
+        },
         reportAlive: this.#stalls.reportAlive,
         sourcesOf,
         hasKeySchemas: configuration.converters.key.structs?.hasSchema === true,

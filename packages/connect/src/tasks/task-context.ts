@@ -6,6 +6,7 @@ import { withPlace } from "../compat/store-place.ts";
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { createMaskingLogger } from "../configuration/hidden-secrets.ts";
 import type { ConnectorContext, MachineAccess, SettingDefinitions } from "../connector/index.ts";
+import type { SnapshotCounts } from "../connector/snapshot-meter.ts";
 import type { TaskProblems } from "../problems/task-problems.ts";
 import type { StringMap } from "../storage/configurations.ts";
 
@@ -33,6 +34,7 @@ export interface TaskMetrics {
   behindBytes: number | undefined;
   /** When the newest record that is written was made. */
   newestMs: number | undefined;
+  snapshot?: SnapshotCounts | undefined;
 }
 
 export function createEmptyTaskMetrics(): TaskMetrics {

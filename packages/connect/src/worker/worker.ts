@@ -15,6 +15,7 @@ import type { SecretProviders } from "../configuration/secrets.ts";
 import { ConnectError } from "../connect-error.ts";
 import type { MachineAccess, SettingError } from "../connector/index.ts";
 import type { TopicTableOpener } from "../connector/rows/comparable.ts";
+import { snapshotTimeLeftMs } from "../connector/snapshot-meter.ts";
 import { RegistrationQueue } from "../converters/registration-queue.ts";
 import type { WorkerAddress } from "../group/group-messages.ts";
 import { NotOwnerError, WorkerGroup } from "../group/worker-group.ts";
@@ -185,8 +186,11 @@ export class Worker {
   }
 
   /** Those of the tasks that run here. */
-  counts(name: string): readonly TaskMetrics[] {
-    return [...(this.#connectors.get(name)?.counts.values() ?? [])];
+  counts(name: string): readonly (TaskMetrics & { readonly snapshotLeftMs?: number | undefined })[] {
+    const nowMs = this.#setup.world.clock.nowMs();
+    return Array.from(this.#connectors.get(name)?.counts.values() ?? [], (each) =>
+      each.snapshot ? { ...each, snapshotLeftMs: snapshotTimeLeftMs(each.snapshot, nowMs) } : each,
+    );
   }
 
   /**

@@ -87,6 +87,12 @@ export interface ConnectorSummary {
     readonly behindBytes: number | null;
     /** How long the oldest record waits. */
     readonly waitingMs: number | null;
+    /** While a database source reads the rows of tables. */
+    readonly snapshot?: {
+      readonly rows: number;
+      readonly estimatedRows: number | null;
+      readonly leftMs: number | null;
+    };
   } | null;
   /** It has everything that the original sources had committed at this time. */
   readonly completeMs?: number | undefined;

@@ -99,6 +99,7 @@ export const connectSuites: readonly Suite[] = [
       { name: "database-failovers", needs: ["postgres-server"] },
       { name: "database-alters", needs: ["postgres-server"] },
       { name: "database-starts", needs: ["postgres-server"] },
+      { name: "database-snapshots", needs: ["postgres-server"] },
       { name: "database-unseen-changes", needs: ["postgres-server"] },
       {
         name: "long-database-setups",

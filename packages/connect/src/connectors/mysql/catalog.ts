@@ -277,3 +277,20 @@ export async function readCharacterSets(server: MysqlDatabase): Promise<Characte
   }
   return sets;
 }
+
+/** Returns the rows by the full names of the tables, according to the server's statistics. */
+export async function estimateRows(server: MysqlDatabase, tables: readonly TableName[]): Promise<Map<string, number>> {
+  const estimates = new Map(tables.map((table) => [fullTableName(table), 0]));
+  for (const [database, own] of Map.groupBy(tables, (table) => table.database)) {
+    const rows = await server.query(
+      `SELECT TABLE_NAME, TABLE_ROWS FROM information_schema.TABLES
+        WHERE TABLE_SCHEMA = ? AND TABLE_NAME IN (${own.map(() => "?")})`,
+      [database, ...own.map(({ table }) => table)],
+    );
+    for (const row of rows) {
+      const name = fullTableName({ database, table: String(row.TABLE_NAME) });
+      if (estimates.has(name)) estimates.set(name, Number(row.TABLE_ROWS ?? 0));
+    }
+  }
+  return estimates;
+}

@@ -65,6 +65,8 @@ export async function buildConnectorProgress(worker: Worker, name: string, count
   const isSink = connectorTypeOf(worker, config["connector.class"]) === "sink";
   // One group that cannot be described must not hide the other connectors.
   const behind = isSink ? await worker.offsets.behind(worker.connector(name)).catch(() => undefined) : undefined;
+  // A database source has one task.
+  const { snapshot, snapshotLeftMs } = counts.find((each) => each.snapshot) ?? {};
   return {
     records: sum(counts.map(({ records }) => records)),
     skipped: sum(counts.map(({ skipped }) => skipped)),
@@ -72,6 +74,15 @@ export async function buildConnectorProgress(worker: Worker, name: string, count
     behind_bytes: lag(counts.map(({ behindBytes }) => behindBytes)),
     behind_ms: behind?.waitingMs ?? null,
     newest_change_ms: newest.length === 0 ? null : Math.max(...newest),
+    ...(snapshot && {
+      snapshot: {
+        tables: snapshot.tables,
+        tables_done: snapshot.tablesDone,
+        rows: snapshot.rows,
+        estimated_rows: snapshot.rowsLeft === 0 ? null : snapshot.rows + snapshot.rowsLeft,
+        left_ms: snapshotLeftMs ?? null,
+      },
+    }),
   };
 }
 

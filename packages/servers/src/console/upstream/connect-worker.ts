@@ -239,6 +239,13 @@ function shownConnector(connector: ExpandedConnector, topics: readonly string[],
             behindRecords: progress.behind_records,
             behindBytes: progress.behind_bytes,
             waitingMs: oldestUnwrittenRecordAgeMs(connector, nowMs) ?? null,
+            ...(progress.snapshot && {
+              snapshot: {
+                rows: progress.snapshot.rows,
+                estimatedRows: progress.snapshot.estimated_rows,
+                leftMs: progress.snapshot.left_ms,
+              },
+            }),
           },
   };
 }

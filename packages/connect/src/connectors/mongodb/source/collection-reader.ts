@@ -16,6 +16,7 @@ import {
   type SourceRecord,
 } from "../../../connector/index.ts";
 import { reportSourceAlive } from "../../../connector/internal-source-context.ts";
+import { SnapshotMeter } from "../../../connector/snapshot-meter.ts";
 import { isTopicCompacted, topicHasRecords } from "../../../connector/topics/topic-records.ts";
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { droppedTableProblems } from "../../debezium/dropped-tables.ts";
@@ -254,12 +255,14 @@ export class CollectionReader {
     }
     yield* this.#replacedRows.store();
     for (const name of kept) this.#problems.raise(keptDocumentsProblem(name, "is read again"));
-    for (const [name, collection] of this.#listed) {
-      const known = this.#known.get(name);
-      if (!this.#takesSnapshots || (known !== undefined && known.isUnfinished !== true)) continue;
-      if (known === undefined && !isCopy && !kept.includes(name))
+    const unread = [...this.#listed].filter(
+      ([name]) => this.#takesSnapshots && (!this.#known.has(name) || this.#known.get(name)?.isUnfinished),
+    );
+    using meter = await this.#meterOf(unread.map(([, collection]) => collection));
+    for (const [name, collection] of unread) {
+      if (!this.#known.has(name) && !isCopy && !kept.includes(name))
         await this.#clear(collection, this.#position.time, "is read again");
-      yield* this.#snapshot(collection, collection.uuid);
+      yield* this.#snapshot(collection, collection.uuid, meter);
     }
     this.#listed.clear();
   }
@@ -342,7 +345,10 @@ export class CollectionReader {
   async *#renamedTo(namespace: MongoNamespace, time: OplogTime, uuid: string | undefined): Batches {
     const name = formatMongoNamespace(namespace);
     await this.#removed(namespace, time, "was replaced by a renamed collection");
-    if (this.#takesSnapshots) return yield* this.#snapshot(namespace, uuid);
+    if (this.#takesSnapshots) {
+      using meter = await this.#meterOf([namespace]);
+      return yield* this.#snapshot(namespace, uuid, meter);
+    }
     this.#setKnown(name, { uuid });
     this.#problems.raise(
       createProblem(
@@ -371,7 +377,11 @@ export class CollectionReader {
     );
   }
 
-  async *#snapshot(namespace: MongoNamespace, uuid: string | undefined): Batches {
+  async #meterOf(namespaces: readonly MongoNamespace[]): Promise<SnapshotMeter> {
+    return new SnapshotMeter(this.#context, await this.#server.estimateDocuments(namespaces));
+  }
+
+  async *#snapshot(namespace: MongoNamespace, uuid: string | undefined, meter: SnapshotMeter): Batches {
     const name = formatMongoNamespace(namespace);
     this.#context.report({ behindRecords: null });
     // The truncate record is not repeated for an unfinished snapshot, so it comes first.
@@ -380,6 +390,7 @@ export class CollectionReader {
     this.#setKnown(name, { uuid, isUnfinished: true });
     for await (const documents of this.#server.documents(namespace, range)) {
       for (const each of documents) this.#pending.push(this.#records.ofSnapshot(namespace, this.#position.time, each));
+      meter.add(name, documents.length);
       if (range !== undefined) this.#advance(uuid, documents.at(-1));
       yield* this.#flush();
     }
@@ -389,6 +400,7 @@ export class CollectionReader {
     // The list of collections precedes the records of a flush.
     if (this.#pending.length > 0) yield* this.#flush();
     this.#lastKey = undefined;
+    meter.finish(name);
     this.#setKnown(name, { uuid });
     yield* this.#flush();
     yield* this.#replacedRows.store();

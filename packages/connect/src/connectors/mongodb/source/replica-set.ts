@@ -20,6 +20,7 @@ import {
   capturedCollectionFilter,
   capturedDatabaseFilter,
   changeStreamDatabaseName,
+  formatMongoNamespace,
   isAtlas,
   type MongoNamespace,
   type MongoSourceSettings,
@@ -107,6 +108,22 @@ export class MongoReplicaSet {
       }
     }
     return listed.filter(capturedCollectionFilter(this.#config));
+  }
+
+  /** Returns the documents by the names of the collections. A count that fails is 0, because the snapshot does not need it. */
+  async estimateDocuments(namespaces: readonly MongoNamespace[]): Promise<Map<string, number>> {
+    const estimates = new Map<string, number>();
+    for (const each of namespaces) {
+      const count = this.#connection.client.db(each.db).command({ count: each.coll });
+      estimates.set(
+        formatMongoNamespace(each),
+        await count.then(
+          ({ n }) => Number(n),
+          () => 0,
+        ),
+      );
+    }
+    return estimates;
   }
 
   /** Each document is at least as new as the call. A snapshot session would expire after five minutes. */

@@ -7,9 +7,11 @@
  * 4. It can end after any batch. The next snapshot continues after the last key, and earlier rows get all their changes.
  */
 
+import { SnapshotMeter } from "../../../connector/snapshot-meter.ts";
 import {
   type CatalogTable,
   currentColumnRoles,
+  estimateRows,
   fullTableName,
   readCatalogColumns,
   readCatalogTables,
@@ -70,10 +72,12 @@ async function* writeRows(
   reading.noteKey(shape);
   reportInexactSnapshot(reading, table, shape, start);
   const origin = snapshotChangeOrigin(reading, start);
+  using meter = new SnapshotMeter(context, await estimateRows(database, [table]));
   let rows = 0;
   for await (const row of database.rows(table, columns, keyOrderClauses(table, key, last))) {
     records.add(shape, null, row, origin);
     rows++;
+    meter.add(name, 1);
     if (records.fill < 1) continue;
     reading.position = { ...reading.position, lastKey: { table: name, values: encodeKey(key, row) } };
     yield reading.batch();

@@ -9,8 +9,9 @@
 
 import { createProblem } from "@samsa/health/problems";
 import type { SnapshotRequest } from "../../../connector/index.ts";
+import { SnapshotMeter } from "../../../connector/snapshot-meter.ts";
 import { droppedSnapshotRequestProblem, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
-import { currentColumnRoles, fullTableName, readCatalogColumns, readCatalogTables } from "../catalog.ts";
+import { currentColumnRoles, estimateRows, fullTableName, readCatalogColumns, readCatalogTables } from "../catalog.ts";
 import { MysqlDatabase } from "../database.ts";
 import { buildMysqlTableMapping } from "../records/table-mapping.ts";
 import type { BinlogChangeReader } from "./change-reader.ts";
@@ -77,10 +78,12 @@ export async function* writeRequestedSnapshot(
   const hasUniqueKey = shape.keySchema !== undefined && reading.shapeSettings.keyColumnsOf(name) === undefined;
   const changedKeys = hasUniqueKey ? records.trackChangedKeys(shape) : undefined;
   context.logger.info(`The requested snapshot of ${name} begins`);
+  using meter = new SnapshotMeter(context, await estimateRows(database, [table]));
   let rows = 0;
   for await (const row of database.rows(table, columns, keyOrderClauses(table, key, last))) {
     records.add(shape, null, row, origin);
     rows++;
+    meter.add(name, 1);
     if (records.fill < 1) continue;
     if (key.length > 0)
       reading.position = { ...reading.position, lastKey: { table: name, values: encodeKey(key, row), request: id } };

@@ -2,8 +2,9 @@
 
 import { createProblem } from "@samsa/health/problems";
 import { ConfigurationRefused } from "../../../connector/index.ts";
+import { SnapshotMeter } from "../../../connector/snapshot-meter.ts";
 import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
-import { type CatalogTable, fullTableName, readCatalogColumns } from "../catalog.ts";
+import { type CatalogTable, estimateRows, fullTableName, readCatalogColumns } from "../catalog.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
 import { buildMysqlTableMapping, type MysqlTableMapping } from "../records/table-mapping.ts";
 import { encodeKey, keyOrderClauses, orderedKeyOf } from "./key-order.ts";
@@ -18,7 +19,9 @@ export async function* writeSnapshot(
 ): SourceBatches {
   const { database } = reading;
   const unfinished = new Set(reading.unreadTables);
-  for (const table of tables.filter((each) => unfinished.has(fullTableName(each)))) {
+  const unread = tables.filter((each) => unfinished.has(fullTableName(each)));
+  using meter = new SnapshotMeter(reading.context, await estimateRows(database, unread));
+  for (const table of unread) {
     const name = fullTableName(table);
     // Without it, the table could not be altered until the end of the snapshot.
     await database.query("SAVEPOINT before_table");
@@ -27,9 +30,10 @@ export async function* writeSnapshot(
       throw new ConfigurationRefused(
         `The user may not read ${name}. Grant SELECT on it, or exclude it with table.include.list or table.exclude.list.`,
       );
-    if (access === "readable") yield* writeTable(reading, table, at);
+    if (access === "readable") yield* writeTable(reading, table, at, meter);
     await database.query("ROLLBACK TO SAVEPOINT before_table");
     reading.finish(name);
+    meter.finish(name);
     yield reading.batch();
     reading.markBoundary();
     yield* reading.replacedRows.store();
@@ -37,7 +41,12 @@ export async function* writeSnapshot(
   yield* reading.storeTables();
 }
 
-async function* writeTable(reading: MysqlSourceRun, table: CatalogTable, start: SnapshotBinlogPosition): SourceBatches {
+async function* writeTable(
+  reading: MysqlSourceRun,
+  table: CatalogTable,
+  start: SnapshotBinlogPosition,
+  meter: SnapshotMeter,
+): SourceBatches {
   const { database, records, context } = reading;
   const name = fullTableName(table);
   const columns = await readCatalogColumns(database, table);
@@ -69,6 +78,7 @@ async function* writeTable(reading: MysqlSourceRun, table: CatalogTable, start: 
   for await (const row of database.rows(table, columns, keyOrderClauses(table, key, last))) {
     records.add(shape, null, row, origin);
     rows++;
+    meter.add(name, 1);
     if (records.fill < 1) continue;
     if (key.length > 0)
       reading.position = { ...reading.position, lastKey: { table: name, values: encodeKey(key, row) } };

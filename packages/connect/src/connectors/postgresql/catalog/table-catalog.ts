@@ -292,3 +292,21 @@ export async function isTableEmpty(database: PostgresSession, id: number): Promi
     throw error;
   }
 }
+
+/** Returns the rows by the names of the tables. The count of live rows can be twice too high after a load, or reset by a crash. */
+export async function estimateRows(
+  database: Queries,
+  tables: readonly PostgresTableInfo[],
+): Promise<Map<string, number>> {
+  const idsOf = (table: PostgresTableInfo): number[] =>
+    (table.isPartitioned ? table.partitions : [table]).map(({ id }) => id);
+  const found = await database.query<{ id: string; rows: string }>(
+    `SELECT oid::text AS id, (CASE WHEN reltuples > 0 THEN reltuples::int8 ELSE pg_stat_get_live_tuples(oid) END)::text AS rows
+       FROM pg_class WHERE oid = ANY(string_to_array($1, ',')::oid[])`,
+    [tables.flatMap(idsOf).join()],
+  );
+  const rows = new Map(found.map((each) => [Number(each.id), Number(each.rows)]));
+  return new Map(
+    tables.map((table) => [formatTableName(table), idsOf(table).reduce((sum, id) => sum + (rows.get(id) ?? 0), 0)]),
+  );
+}

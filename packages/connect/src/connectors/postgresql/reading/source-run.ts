@@ -11,10 +11,11 @@ import { problemKey } from "@samsa/health/problems";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../../connector/index.ts";
 import { type InternalSourceContext, reportSourceAlive } from "../../../connector/internal-source-context.ts";
 import type { BoundaryMarker, SourceTables } from "../../../connector/rows/boundaries.ts";
+import { SnapshotMeter } from "../../../connector/snapshot-meter.ts";
 import { AsyncIteratorMerger } from "../../async-iterator-merger.ts";
 import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
-import { formatTableName } from "../catalog/table-catalog.ts";
+import { estimateRows, formatTableName } from "../catalog/table-catalog.ts";
 import type { PostgresAddress } from "../connections/address.ts";
 import { type ReplicationMessage, ReplicationStream } from "../connections/replication-stream.ts";
 import type { PostgresSession } from "../connections/session.ts";
@@ -366,6 +367,7 @@ export class PostgresSourceRun {
     const { stream, changes, loading, shapes } = running;
     const { config, name } = this.#context;
     const { database, address } = this.#options;
+    const estimates = await estimateRows(database, tables);
     await using session = await openSourceSession(address, name, this.#context.clock);
     if (this.#stream === undefined) return false;
     this.#snapshotSession = session;
@@ -380,7 +382,9 @@ export class PostgresSourceRun {
     }
     loading.beginRows();
     for (const table of tables) running.problems.beginSnapshot(formatTableName(table));
+    using meter = new SnapshotMeter(this.#context, estimates);
     const entries = snapshot.read(tables, {
+      meter,
       database,
       shapes,
       rowsMax: config["snapshot.fetch.size"],

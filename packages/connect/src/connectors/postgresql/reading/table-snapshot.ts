@@ -1,4 +1,5 @@
 /** Reads the rows that tables have at one moment. */
+import type { SnapshotMeter } from "../../../connector/snapshot-meter.ts";
 import {
   findRootTable,
   formatTableName,
@@ -46,6 +47,7 @@ export interface SnapshotContext {
   readonly database: Queries;
   readonly shapes: CatalogTableMappings;
   readonly rowsMax: number;
+  readonly meter?: SnapshotMeter;
   /** If it is given, rows have the order of their primary key, and begin after the returned one. */
   lastKeyOf?(table: DiscoveredTable): readonly string[] | undefined;
   /** Whether the topic may have earlier rows that this snapshot does not replace. */
@@ -119,6 +121,7 @@ export class TableSnapshot {
             held = { type: "rows", shape, tuples, order, origin: { ...this.#origin, snapshot } };
             isFirstOfTable = false;
           }
+          reading.meter?.add(formatTableName(table), batch.length);
           yield entries;
         }
         behindHeld.push({
@@ -128,6 +131,7 @@ export class TableSnapshot {
           origin: { ...this.#origin, snapshot: "true" },
         });
       }
+      reading.meter?.finish(formatTableName(table));
       // Releases the lock, so that the table can be altered while the others are read.
       await this.#transaction.query("ROLLBACK TO SAVEPOINT unlocked");
     }
@@ -171,7 +175,7 @@ export class TableSnapshot {
     table: DiscoveredTable,
     shape: PostgresTableMapping,
     order: readonly number[],
-    { rowsMax, lastKeyOf }: SnapshotContext,
+    { rowsMax, lastKeyOf, meter }: SnapshotContext,
   ): Promise<AsyncIterable<readonly PgoutputTuple[]>> {
     const isNeeded = (index: number): boolean =>
       shape.identity.length === 0 || shape.identity.includes(index) || order.includes(index);
@@ -183,6 +187,13 @@ export class TableSnapshot {
     const last = lastKeyOf?.(table);
     const rest = last?.length === order.length ? ` AND (${key}) > (${last.map(quoteLiteral).join(", ")})` : "";
     const query = `SELECT ${columns.join(", ")} FROM ${fromOf(table)} WHERE (${filter})${rest}${key && ` ORDER BY ${key}`}`;
+    if (meter !== undefined && (rest !== "" || filter !== "true")) {
+      const [plan] = await this.#transaction.query<{ "QUERY PLAN": string }>(`EXPLAIN ${query}`);
+      meter.expect(
+        formatTableName(table),
+        Number(/ rows=(\d+) width=\d+\)$/.exec(plan?.["QUERY PLAN"] ?? "")?.[1] ?? 0),
+      );
+    }
     return this.#transaction.copy(query, { rowsMax, bytesMax: batchBytesMax });
   }
 }

@@ -24,3 +24,10 @@ test("a connector's lag is shown in records or bytes, with the age of the oldest
   assert.equal(lag(null, null, null), "unknown");
   assert.equal(formatConnectorLag({ progress: null } as Connector), "");
 });
+
+test("a source in a snapshot shows its progress and the time left instead of its lag", () => {
+  const lag = (estimatedRows: number | null, leftMs: number | null) =>
+    formatConnectorLag({ progress: { behindBytes: 0, snapshot: { rows: 2500, estimatedRows, leftMs } } } as Connector);
+  assert.equal(lag(10_000, 2100), "snapshot: 25 %, 3 seconds left");
+  assert.equal(lag(null, null), "snapshot: 2,500 records");
+});

@@ -1,5 +1,5 @@
 /** The page's texts for connectors. */
-import { formatBytes, formatCount, formatDuration } from "../../../look/format.ts";
+import { formatBytes, formatCount, formatDuration, formatRecordCount } from "../../../look/format.ts";
 import type { ApiResult } from "../../api.ts";
 
 export type Connector = ApiResult<"listConnectors">[number];
@@ -15,10 +15,15 @@ export function extractTraceMessages(trace: string): string {
   return lines.join("\n").trim();
 }
 
-/** How far a connector is behind, such as `1,204 records, 3 minutes`. */
+/** How far a connector is behind, such as `1,204 records, 3 minutes`, or how far its snapshot is. */
 export function formatConnectorLag({ progress }: Connector): string {
   if (progress === null) return "";
-  const { behindRecords, behindBytes, waitingMs } = progress;
+  const { behindRecords, behindBytes, waitingMs, snapshot } = progress;
+  if (snapshot !== undefined) {
+    const { rows, estimatedRows, leftMs } = snapshot;
+    const done = estimatedRows === null ? formatRecordCount(rows) : `${Math.floor((100 * rows) / estimatedRows)} %`;
+    return `snapshot: ${done}${leftMs === null ? "" : `, ${formatDuration(Math.ceil(leftMs / 1000) * 1000)} left`}`;
+  }
   if (behindRecords === null && behindBytes === null) return "unknown";
   const isNothing = behindRecords === 0 || (behindRecords === null && behindBytes === 0);
   if (isNothing) return "nothing";
