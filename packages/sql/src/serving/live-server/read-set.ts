@@ -70,6 +70,7 @@ export class ReadRecorder {
   /** By their names. */
   readonly sources: Map<string, SourceReads> = new Map();
   readonly reader: ScanReader;
+  #neededCount = 0;
   readonly #meter: RunMeter;
   readonly #earlierLookupsOf: (source: DataSource) => ReadSet["lookups"];
 
@@ -130,7 +131,7 @@ export class ReadRecorder {
   #record(own: SourceReads, request: RangeRequest, batches: Batches): Batches {
     const read = this.#begin(own, request);
     const note = (entries: readonly StoreEntry[]): readonly StoreEntry[] => {
-      this.#count(own, entries.length);
+      this.#count(own, request, entries.length);
       read.lastKey = entries.at(-1)?.[0] ?? read.lastKey;
       return entries;
     };
@@ -140,7 +141,7 @@ export class ReadRecorder {
   #recordRows(own: SourceReads, request: RangeRequest, batches: Iterable<RowBatch>): Iterable<RowBatch> {
     const read = this.#begin(own, request);
     const note = (batch: RowBatch): RowBatch => {
-      this.#count(own, batch.rows.length);
+      this.#count(own, request, batch.rows.length);
       read.lastKey = batch.lastKey;
       return batch;
     };
@@ -150,23 +151,24 @@ export class ReadRecorder {
   #begin(own: SourceReads, request: RangeRequest): RecordedRead {
     const read: RecordedRead = { request, lastKey: undefined };
     own.reads.push(read);
-    this.#count(own, request.ranges.length);
+    this.#count(own, request, request.ranges.length);
     return read;
   }
 
   async *#recordAll(own: SourceReads, batches: ReturnType<ScanReader>): ReturnType<ScanReader> {
     own.reads.push({ request: everything, lastKey: undefined });
     for await (const rows of batches) {
-      this.#count(own, rows.length);
+      this.#count(own, everything, rows.length);
       yield rows;
     }
   }
 
-  #count(own: SourceReads, count: number): void {
+  #count(own: SourceReads, { isExtra }: RangeRequest, count: number): void {
     own.count += count;
     this.count += count;
     this.#meter.add("read", count);
-    if (this.count > runLimits.readsMax) throw new ReadLimitExceeded(this.sources);
+    if (!isExtra) this.#neededCount += count;
+    if (this.#neededCount > runLimits.readsMax) throw new ReadLimitExceeded(this.sources);
   }
 }
 

@@ -7,7 +7,7 @@ import { queryFinalRows } from "../final-rows.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
 import { postgresqlGrammar } from "./random-postgresql-queries.ts";
 import { randomQuery } from "./random-queries.ts";
-import { randomRead } from "./random-reads.ts";
+import { randomRangeJoin, randomRead } from "./random-reads.ts";
 
 type TableName = keyof typeof liveCaseTables;
 
@@ -48,7 +48,9 @@ export function randomLiveCase(seed: number): LiveCase {
   const queries = Array.from({ length: 36 }, (_, index) => {
     const isOrdered = index % 3 > 0;
     const text = isOrdered
-      ? randomRead(random).replaceAll("@o", "orders").replaceAll("@c", "customers")
+      ? (index % 6 === 1 ? randomRangeJoin : randomRead)(random)
+          .replaceAll("@o", "orders")
+          .replaceAll("@c", "customers")
       : randomOfTables(random);
     return { text, isOrdered, template: templateOf(text) };
   });

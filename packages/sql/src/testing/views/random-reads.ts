@@ -34,6 +34,8 @@ export function randomRead(random: Random): string {
       `(${truth()} OR ${comparison()})`,
       `(${comparison()} AND ${truth()} OR ${comparison()})`,
       `(${comparison()} AND (${comparison()} OR ${comparison()}) OR ${comparison()})`,
+      `NOT (${pick(truth(), `NOT ${truth()}`, comparison())} ${pick("AND", "OR")} ${pick("", "NOT")} (${comparison()}))`,
+      pick("o.name::text LIKE 'a%'", "o.name::varchar(1) = 'a'", "starts_with(o.name, 'ab')", "NOT o.customer <> 3"),
       `CASE WHEN ${truth()} THEN ${comparison()} ${pick("", "ELSE TRUE", `ELSE ${comparison()}`)} END`,
       `o.customer ${operator()} coalesce(${customer()}, o.customer)`,
       `o.price = CASE WHEN ${truth()} THEN o.price ELSE ${price()} END`,
@@ -52,7 +54,10 @@ export function randomRead(random: Random): string {
     `o.customer ${operator()} (SELECT c.id FROM @c c WHERE c.id = ${random.integer(12)})`,
   );
   const later = `(SELECT ${pick("count(*)", "max(p.price)")} FROM @o p WHERE p.customer = o.customer${pick("", " AND p.id > o.id")})`;
+  const both = `(SELECT * FROM @o o WHERE ${condition()} UNION ALL SELECT * FROM @o WHERE id % 3 = 0) o`;
   return pick(
+    `SELECT o.id FROM ${both} WHERE ${pick("TRUE", where)} ORDER BY ${order} ${limit}`,
+    `SELECT ${extreme()} FROM ${both} WHERE ${pick("TRUE", where)}`,
     `SELECT o.id, ${later} AS n FROM @o o WHERE ${hasCustomer} AND ${pick("TRUE", where)} ORDER BY ${pick("", "", "n, ")}${order} ${limit}`,
     `SELECT o.id, ${later} FROM @o o JOIN @c c ON c.id = o.customer AND c.id IN (2, 5, ${random.integer(12)}) WHERE ${pick("TRUE", where)} ORDER BY ${pick("", "c.city, ")}${order} ${limit}`,
     `SELECT o.id FROM @o o WHERE ${condition()} OR ${condition()} OR ${condition()} ORDER BY ${order} ${limit}`,
@@ -90,7 +95,14 @@ export function randomRangeJoin(random: Random): string {
   );
   const some = pick("TRUE", `o.id < ${random.integer(20)}`, `o.customer = ${random.integer(12)}`, "o.id % 9 = 0");
   const limit = pick("", "LIMIT 2", "LIMIT 7");
+  const sorted = pick("id", "day", "price");
+  const order = `p.${sorted} ${pick("", "DESC")}, p.id ${pick("", "DESC")}`;
+  const next = `${pick("", "p.customer = o.customer AND", "p.paid AND", "p.customer <> o.customer AND")} ${compared(sorted)}`;
   return pick(
+    `SELECT o.id, (SELECT p.id FROM @o p WHERE ${next} ORDER BY ${order} LIMIT 1) FROM @o o WHERE ${some} ORDER BY 1 ${limit}`,
+    `SELECT o.id, (SELECT ${pick("min", "max")}(p.${sorted}) FROM @o p WHERE ${next}) FROM @o o WHERE ${some} ORDER BY 1`,
+    `SELECT o.id, (SELECT count(*) FROM (SELECT 1 FROM @o p WHERE ${pick(link, next)} LIMIT 3) y) FROM @o o WHERE ${some} ORDER BY 1`,
+    `SELECT p.id FROM @o p WHERE p.${sorted} ${pick("<", ">=")} (SELECT ${sorted} FROM @o WHERE id = ${random.integer(16)}) AND ${pick("TRUE", "p.customer = 3", "p.name > 'a'")} ORDER BY ${order} LIMIT 3 OFFSET ${random.integer(2)}`,
     `SELECT o.id, (SELECT ${pick("count(*)", "max(p.price)", "sum(p.id)")} FROM @o p WHERE ${link}) FROM @o o WHERE ${some} ORDER BY 1 ${limit}`,
     `SELECT o.id, p.id AS p FROM @o o ${pick("", "LEFT")} JOIN @o p ON ${link} WHERE ${some} ORDER BY o.id, p.id ${limit}`,
     `SELECT o.id, count(*) FROM @o p JOIN @o o ON ${link} WHERE ${some} GROUP BY o.id ORDER BY 1 ${limit}`,

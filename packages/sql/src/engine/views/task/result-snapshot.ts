@@ -52,6 +52,8 @@ export interface RangeRequest {
   readonly isBackward: boolean;
   /** Set if the reader will probably stop after so many entries. */
   readonly count: number | undefined;
+  /** An attempt to finish sooner, which has a limit of its own. It does not count as what a live query must read. */
+  readonly isExtra?: boolean | undefined;
 }
 
 /** Turns the value of an entry into a row, from its bytes or after it was decoded. Both give the same columns. */

@@ -11,7 +11,15 @@ import { findStandardCast } from "../expressions/casts.ts";
 import { cast, comparedType, withoutModifiers } from "../expressions/conversions.ts";
 import { dayMs } from "../expressions/times.ts";
 import { isClockCall } from "../expressions/volatile.ts";
-import { allNodes, conjunctsOf, disjunctsOf, isLongPlainList, parameterIndexOf, rowItems } from "../parser/nodes.ts";
+import {
+  allNodes,
+  conjunctsOf,
+  disjunctsOf,
+  isLongPlainList,
+  oppositeOf,
+  parameterIndexOf,
+  rowItems,
+} from "../parser/nodes.ts";
 import {
   allBounds,
   allBoundsWithBranches,
@@ -20,6 +28,7 @@ import {
   type BoundKind,
   type Bounds,
   noRows,
+  notNullBounds,
   unbounded,
 } from "../relations/bounds.ts";
 import { type Column, type Scalar, withoutRow } from "../relations/scalar.ts";
@@ -56,7 +65,7 @@ export function conditionBounds(node: Expression, bind: Bind): Bounds {
     case "column":
       return fixed(node, true, bind);
     case "prefix":
-      return fixed(node.operand, false, bind);
+      return node.operator === "NOT" ? negatedBounds(node.operand, bind) : unbounded;
     case "is null":
       return fixed(node.value, null, bind);
     case "call":
@@ -64,6 +73,13 @@ export function conditionBounds(node: Expression, bind: Bind): Bounds {
     default:
       return unbounded;
   }
+}
+
+function negatedBounds(node: Expression, bind: Bind): Bounds {
+  const opposite = oppositeOf(node);
+  if (opposite !== undefined) return conditionBounds(opposite, bind);
+  const tested = node.type === "is null" ? columnOf(node.value, bind) : undefined;
+  return tested ? notNullBounds(tested.column) : fixed(node, false, bind);
 }
 
 function fixed(node: Expression, value: SqlValue, bind: Bind): Bounds {
@@ -106,18 +122,12 @@ function comparisonBounds(left: Expression, operator: Operator, right: Expressio
 
 function callBounds(name: string, [first, second, third]: readonly Expression[], bind: Bind): Bounds {
   if (first && (name === "IS TRUE" || name === "IS FALSE")) return fixed(first, name === "IS TRUE", bind);
-  const subject = first && ["ANY", "LIKE"].includes(name) ? columnOf(first, bind) : undefined;
+  const subject = first && ["ANY", "LIKE", "STARTS_WITH"].includes(name) ? columnOf(first, bind) : undefined;
   const operand = subject && second && constantOperand(second, bind);
   if (!subject || !operand?.type) return unbounded;
   const { column, type } = subject;
-  if (name === "LIKE") {
-    if (
-      third !== undefined ||
-      type.kind !== "VARCHAR" ||
-      (type.variant ?? "varchar") !== "varchar" ||
-      operand.type.variant === "char"
-    )
-      return unbounded;
+  if (name !== "ANY") {
+    if (third !== undefined || !isPlainText(type) || operand.type.variant === "char") return unbounded;
     const prefix = (): string => String(operand.evaluate([])).split(/[%_\\]/, 1)[0] ?? "";
     if (operand.isLiteral && prefix() === "") return unbounded;
     return boundsOf(column, "range", () => [[{ column, operator: "begins with", value: prefix() }]]);
@@ -191,9 +201,17 @@ function tryCast(value: CompiledExpression, typeOf: () => SqlType): CompiledExpr
 }
 
 function columnOf(node: Expression, bind: Bind): (Scalar & { readonly column: Column }) | undefined {
+  // Django writes `name::text LIKE …`.
+  const uncast = node.type === "cast" ? columnOf(node.value, bind) : undefined;
+  if (uncast !== undefined) {
+    const { type } = bind(node);
+    return isPlainText(uncast.type) && isPlainText(type) && type.modifier === undefined ? uncast : undefined;
+  }
   const scalar = node.type === "column" ? bind(node) : undefined;
   return scalar?.column && isIndexable(scalar.type) ? { ...scalar, column: scalar.column } : undefined;
 }
+
+const isPlainText = ({ kind, variant = "varchar" }: SqlType): boolean => kind === "VARCHAR" && variant === "varchar";
 
 /** Returns undefined unless the value is the same for all rows of a run. */
 export function constantOperand(node: Expression, bind: Bind): CompiledExpression | undefined {

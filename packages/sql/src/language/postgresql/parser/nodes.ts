@@ -19,6 +19,18 @@ export function negatedIf(isNegated: boolean, operand: Expression): Expression {
   return isNegated ? { type: "prefix", operator: "NOT", operand, at: operand.at } : operand;
 }
 
+const opposites = { "=": "<>", "<>": "=", "<": ">=", "<=": ">", ">": "<=", ">=": "<", AND: "OR", OR: "AND" } as const;
+
+/** Returns an expression with the value of `NOT node` that does not begin with NOT; undefined if it knows none. */
+export function oppositeOf(node: Expression): Expression | undefined {
+  if (node.type === "prefix" && node.operator === "NOT") return node.operand;
+  if (node.type !== "infix" || !Object.hasOwn(opposites, node.operator) || isRow(node.left)) return undefined;
+  const operator = opposites[node.operator as keyof typeof opposites];
+  if (operator !== "AND" && operator !== "OR") return { ...node, operator };
+  const parts = operandsOf(node, opposites[operator]).map((part) => negatedIf(true, part));
+  return chainOf(operator, parts, node.at);
+}
+
 /** The items of `(a, b)`, which is a call of ROW. Any other value is its own only item. */
 export function rowItems(value: Expression): readonly Expression[] {
   const isRow = value.type === "call" && value.name.name === "ROW";

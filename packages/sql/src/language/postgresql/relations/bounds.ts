@@ -23,6 +23,8 @@ export interface Bounds {
   readonly alternatives: () => readonly (readonly Bound[])[];
   /** Set for an OR over different columns: its alternatives, grouped by the columns that they restrict. */
   readonly branches?: readonly Bounds[] | undefined;
+  /** Set if they only leave out the NULLs of this column. */
+  readonly notNull?: Column | undefined;
 }
 
 /** Beyond this many combinations, a further list is left to the filter. */
@@ -33,9 +35,13 @@ export const unbounded: Bounds = { kinds: new Map(), alternatives: () => [[]] };
 /** Those of a condition that is false for all rows. */
 export const noRows: Bounds = { kinds: new Map(), alternatives: () => [] };
 
-/** It has no kind, because it is no reason to choose an index. */
+/** It has no kind, because it rarely narrows much. */
 export function notNullBounds(column: Column): Bounds {
-  return { kinds: new Map(), alternatives: () => [[{ column, operator: "is not null", value: null }]] };
+  return {
+    kinds: new Map(),
+    alternatives: () => [[{ column, operator: "is not null", value: null }]],
+    notNull: column,
+  };
 }
 
 export function allBounds(parts: readonly Bounds[]): Bounds {

@@ -13,7 +13,7 @@ import { visitExpression } from "../../../common/parser/visit.ts";
 import type { QueryParameters } from "../../expressions/parameters.ts";
 import { standardFunctions } from "../expressions/calls.ts";
 import { isVolatile } from "../expressions/volatile.ts";
-import { chainOf, operandsOf, parameterIndexOf } from "../parser/nodes.ts";
+import { chainOf, operandsOf, oppositeOf, parameterIndexOf } from "../parser/nodes.ts";
 import { type Scalar, withoutRow } from "../relations/scalar.ts";
 
 /** `dropped` has the parts with columns that `condition` no longer has. */
@@ -69,6 +69,11 @@ export class ConditionFolder {
   #fold(node: Expression): Folded {
     const truth = this.#truthOf(node);
     if (truth !== undefined) return truth;
+    if (node.type === "prefix" && node.operator === "NOT") {
+      const opposite = oppositeOf(node.operand) ?? node;
+      const folded = opposite === node ? node : this.#fold(opposite);
+      return folded === opposite ? node : folded;
+    }
     if (node.type === "case") {
       const result = this.#takenResult(node);
       if (result === undefined) return node;

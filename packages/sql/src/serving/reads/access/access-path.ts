@@ -23,6 +23,8 @@ export interface AccessNeeds extends OrderNeeds {
   readonly keys: readonly (Column | undefined)[];
   /** The order is needed among the rows of each key, and not among all rows. */
   readonly isPerKey?: boolean | undefined;
+  /** Set for a trial: the conditions on these columns have left many rows. */
+  readonly wide?: ReadonlySet<Column> | undefined;
 }
 
 export interface AccessPath extends PathOrder {
@@ -43,6 +45,8 @@ export interface AccessPath extends PathOrder {
   readonly filter?: FilterPaths | undefined;
   /** Set if search indexes narrow its ranges. All paths of a scan have the same. */
   readonly search?: PlannedSearch | undefined;
+  /** As in `RangeRequest`. */
+  readonly isExtra?: boolean | undefined;
 }
 
 export interface FilterPaths {
@@ -56,7 +60,17 @@ export interface FilterPaths {
 /** There are no statistics, so each table is taken to have this many rows. */
 export const tableRows = 1e6;
 /** A condition leaves a tenth of the rows for each point. A boolean or an enum has few values, so it counts less than a limit. */
-const scores = { wholeKey: 100, joinKey: 5, equality: 4, limit: 3, range: 2, fewValues: 1, order: 0.5, or: -0.25 };
+const scores = {
+  wholeKey: 100,
+  joinKey: 5,
+  equality: 4,
+  limit: 3,
+  range: 2,
+  fewValues: 1,
+  order: 0.5,
+  wide: 0.1,
+  or: -0.25,
+};
 /** The share of the rows that a limit reads. Conditions on other tables can drop most of them. */
 const limitShare = 1 / 200;
 /** A guess of the rows that a search finds. */
@@ -85,7 +99,7 @@ function chooseOrderedPaths(
   indexes: readonly ViewIndex[],
   given: AccessNeeds,
 ): Paths {
-  const all = conditions.flatMap(({ bounds }) => bounds ?? []);
+  const all = conditions.flatMap(({ bounds }) => (bounds === undefined ? [] : given.wide ? asRange(bounds) : bounds));
   if (all.includes(noRows)) return [{ ...pathOf(scan, [], undefined, given), bounds: noRows, rows: 0 }];
   const { kinds } = allBounds(all);
   const needs = { ...given, order: given.order?.filter(({ column }) => kinds.get(column) !== "value") };
@@ -93,6 +107,11 @@ function chooseOrderedPaths(
   const mayRace = needs.isLimited && !needs.isPerKey && hasRowKey(scan) && !best.some(takesKeys);
   const paths = (mayRace && withFilterPaths(best, scan, all, indexes, { ...needs, keys: [] })) || best;
   return paths.map((path) => withoutNulls(path, conditions));
+}
+
+/** A trial also takes IS NOT NULL for narrow. */
+function asRange(bounds: Bounds): Bounds {
+  return bounds.notNull ? { ...bounds, kinds: new Map([[bounds.notNull, "range"]]) } : bounds;
 }
 
 /** An order can begin with many NULLs that a condition drops, as in `at IS NOT NULL ORDER BY at DESC`. */
@@ -144,15 +163,21 @@ function withFilterPaths(
   const [ordered, second] = (isProbablyNarrow ? bestOf(singles().filter(isOrdered)) : best) ?? [];
   if (ordered === undefined || second !== undefined || !ordered.isOrderUsed) return undefined;
   const isNarrower = ({ bounded }: AccessPath): boolean => bounded.some((column) => !ordered.bounded.includes(column));
-  const paths = bestOf(candidatesOf(scan, all, indexes, { keys: [] }).filter((each) => each.every(isNarrower)));
+  const unordered = candidatesOf(scan, all, indexes, { keys: [], wide: needs.wide });
+  const paths = bestOf(unordered.filter((each) => each.every(isNarrower)));
   if (paths === undefined) return undefined;
   const ties = ordered.columns.map(({ column, isDescending, areNullsFirst }) => ({
     index: scan.columns.indexOf(column),
     isDescending: isDescending !== ordered.isBackward,
     areNullsFirst: areNullsFirst !== ordered.isBackward,
   }));
-  const filter = { paths, order: [...ordered.orderedBy, ...ties], isProbablyNarrow };
-  return [{ ...ordered, rows: best.reduce((sum, { rows }) => sum + rows, 0), filter }];
+  const filter = {
+    paths: isProbablyNarrow ? paths : paths.map((path) => ({ ...path, isExtra: true })),
+    order: [...ordered.orderedBy, ...ties],
+    isProbablyNarrow,
+  };
+  const isExtra = isProbablyNarrow || ordered.isExtra;
+  return [{ ...ordered, rows: best.reduce((sum, { rows }) => sum + rows, 0), filter, isExtra }];
 }
 
 function pathOf(scan: Scan, all: readonly Bounds[], index: ViewIndex | undefined, needs: AccessNeeds): AccessPath {
@@ -177,6 +202,7 @@ function pathOf(scan: Scan, all: readonly Bounds[], index: ViewIndex | undefined
     if ((kindOf(column) ?? "range") === "range") break;
   }
   const scoreOf = (column: Column): number => {
+    if (needs.wide?.has(column) && !keyed.includes(column)) return scores.wide;
     if (kindOf(column) === "range") return scores.range;
     if (column.type.kind === "BOOLEAN" || column.type.variant === "enum") return scores.fewValues;
     return keyed.includes(column) ? scores.joinKey : scores.equality;
@@ -196,6 +222,7 @@ function pathOf(scan: Scan, all: readonly Bounds[], index: ViewIndex | undefined
     ...order,
     score: ofBounds + (order.order === "whole" ? scores.order : 0) + (stopsEarly ? scores.limit : 0),
     rows: isUnique ? 1 : Math.max(2, tableRows * share),
+    isExtra: needs.wide && true,
   };
 }
 

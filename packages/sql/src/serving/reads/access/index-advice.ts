@@ -36,7 +36,7 @@ export function printHints(plan: PlannedStandardSelect): string[] {
   );
   if (!isBuffered || names.length === 0) return [];
   const whole = [...new Set(names)].map(defaultSpelling).join(", ");
-  return [`Hint: It reads all rows of ${whole}. If it is frequent or live, keep its result in a materialized view.`];
+  return [`Hint: It reads all rows of ${whole}. If it is frequent, keep its result in a materialized view.`];
 }
 
 const isWhole = ({ bounded, orderedBy, rows, search }: AccessPath): boolean =>

@@ -46,9 +46,9 @@ const noNeeds: AccessNeeds = { keys: [] };
 /** A guess of what a condition without an index leaves of a table. */
 const filteredRows = tableRows / 100;
 
-export function planFeeds(given: Relation, needs: AccessNeeds, indexesOf: IndexesOf): FedRelation {
+export function planFeeds(given: Relation, { wide, ...needs }: AccessNeeds, indexesOf: IndexesOf): FedRelation {
   const relation = unshared(given);
-  const { feed, order } = new FeedPlanner(indexesOf).choose(relation, needs);
+  const { feed, order } = new FeedPlanner(indexesOf, wide).choose(relation, needs);
   return { relation, feed, order };
 }
 
@@ -65,10 +65,12 @@ function unshared(node: Relation): Relation {
 
 class FeedPlanner {
   readonly #indexesOf: IndexesOf;
+  readonly #wide: AccessNeeds["wide"];
   /** By the needs. Without them, each join would double the work. */
   readonly #choices = new Map<Relation, Map<string, Choice>>();
 
-  constructor(indexesOf: IndexesOf) {
+  constructor(indexesOf: IndexesOf, wide: AccessNeeds["wide"]) {
+    this.#wide = wide;
     this.#indexesOf = indexesOf;
   }
 
@@ -128,7 +130,7 @@ class FeedPlanner {
   #scan(relation: Relation, scan: Scan, conditions: readonly Scalar[], needs: AccessNeeds): Choice {
     const indexes = this.#indexesOf(scan.source);
     if (indexes === undefined) return { ...inSequence([]), cost: tableRows, rows: tableRows, isNarrow: false };
-    const paths = chooseAccessPaths(scan, conditions, indexes, needs);
+    const paths = chooseAccessPaths(scan, conditions, indexes, { ...needs, wide: this.#wide });
     const { order, orderedBy } = commonOrderOf(paths, needs);
     const rows = Math.min(tableRows, sumOf(paths.map((path) => path.rows)));
     const rowKey = scan.keys[0].map((column) => scan.columns.indexOf(column));

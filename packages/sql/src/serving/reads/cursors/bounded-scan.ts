@@ -3,7 +3,7 @@
  * each outer row gives one range of an index on (channel, id). No entry is read twice, also if these ranges overlap.
  */
 
-import type { Row } from "../../../common/values/sql-value.ts";
+import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { entryBytes } from "../../../common/values/value-bytes.ts";
 import { isIndexable } from "../../../language/postgresql/binding/condition-bounds.ts";
 import type { Bound, Bounds } from "../../../language/postgresql/relations/bounds.ts";
@@ -15,6 +15,7 @@ import {
   isEquality,
   isSubset,
   mirrored,
+  type Scalar,
 } from "../../../language/postgresql/relations/scalar.ts";
 import { type KeyRange, mergeRanges, subtractRanges } from "../../../storage/stores/key-ranges.ts";
 import { type AccessPath, chooseAccessPaths } from "../access/access-path.ts";
@@ -33,6 +34,8 @@ export interface BoundedPath {
   /** The left operands are the outer values. A key of the join has those of its equalities, and then these. */
   readonly inequalities: readonly Comparison<Column>[];
   readonly equalityCount: number;
+  /** Further outer columns, whose values end each key. */
+  readonly otherKeys?: readonly Column[];
 }
 
 /** After so many separate ranges for the same equal values, it reads all their entries. */
@@ -50,16 +53,23 @@ export function chooseBoundedPath(
   const usable = comparisons.filter((each) => !isEquality(each) && isIndexable(each.right.type));
   if (scan.type !== "scan" || usable.length === 0) return undefined;
   const keys = comparisons.filter(isEquality).map(({ right }) => right);
-  // The values are only known for each outer row.
-  const ranges = usable.map((each) => {
-    const bounds: Bounds = { kinds: new Map([[each.right, "range"]]), alternatives: () => [[]] };
-    return { ...columnComparison(each), bounds };
-  });
+  const ranges = usable.map(rangeCondition);
   const [path, second] = chooseAccessPaths(scan, [...conditions, ...ranges], indexesOf(scan.source) ?? [], { keys });
   if (path === undefined || second !== undefined) return undefined;
   const inequalities = usable.filter(({ right }) => path.bounded.includes(right));
+  const { isExtra } = feed.paths[0] as AccessPath;
   const isNarrower = inequalities.length > 0 && isSubset((feed.paths[0] as AccessPath).bounded, path.bounded);
-  return isNarrower ? { feed, path, inequalities, equalityCount: keys.length } : undefined;
+  return isNarrower ? { feed, path: { ...path, isExtra }, inequalities, equalityCount: keys.length } : undefined;
+}
+
+/** Stands for an inequality while a path is chosen. Its value is only known for each outer row. */
+export function rangeCondition(inequality: Comparison<Column>): Scalar {
+  const bounds: Bounds = { kinds: new Map([[inequality.right, "range"]]), alternatives: () => [[]] };
+  return { ...columnComparison(inequality), bounds };
+}
+
+export function boundOf(inequality: Comparison<Column>, value: SqlValue = null): Bound {
+  return { column: inequality.right, operator: mirrored(inequality).operator as Bound["operator"], value };
 }
 
 /** Unlike other cursors it takes any keys, and yields each row at most once in a run. */
@@ -116,16 +126,18 @@ class BoundedScan implements Cursor {
       this.#read.set(id, before.length === 0 ? ranges : mergeRanges([...before, ...ranges]));
       for (const range of ranges) unread.push(range);
     }
-    const request = { index: path.index?.id, ranges: mergeRanges(unread), isBackward: false, count: undefined };
+    const request = {
+      index: path.index?.id,
+      ranges: mergeRanges(unread),
+      isBackward: false,
+      count: undefined,
+      isExtra: path.isExtra,
+    };
     if (unread.length > 0) yield* withPauses(this.#readRanges(request), this.#run);
   }
 
   #boundsOf(key: Row): Bound[] {
     const { inequalities, equalityCount } = this.#bounded;
-    return (key.length === 0 ? [] : inequalities).map((each, at) => ({
-      column: each.right,
-      operator: mirrored(each).operator as Bound["operator"],
-      value: key[equalityCount + at] ?? null,
-    }));
+    return (key.length === 0 ? [] : inequalities).map((each, at) => boundOf(each, key[equalityCount + at]));
   }
 }

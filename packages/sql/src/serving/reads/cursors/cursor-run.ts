@@ -27,6 +27,9 @@ export class CursorRun {
   readonly memory: MemoryAccount;
   /** For hash tables. No result depends on it. */
   readonly seed: number;
+  rowsRead = 0;
+  /** From so many rows on, each check pauses. So the caller gets its turn also while no result comes. */
+  pausesAtRows: number = Number.POSITIVE_INFINITY;
   readonly #context: LocalQueryContext;
   readonly #slice: TimeSlice;
   #bytes = 0;
@@ -46,7 +49,8 @@ export class CursorRun {
   /** Returns a promise if other work must run first. `steps` counts the work since the last call, beside reading. */
   pause(steps = 0): Wait | undefined {
     if (steps > 0) this.#context.onWork?.(steps);
-    return this.#slice.isOver ? this.#slice.pause() : undefined;
+    if (this.#slice.isOver) return this.#slice.pause();
+    return this.rowsRead < this.pausesAtRows ? undefined : Promise.resolve();
   }
 
   /** Counts the memory of rows that are kept, and returns their bytes. Throws if the query needs too much. */

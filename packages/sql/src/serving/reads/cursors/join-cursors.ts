@@ -42,14 +42,15 @@ interface LookupPlan extends JoinInputs {
 function planLookups(inputs: JoinInputs, table: JoinTablePlan): LookupPlan {
   const { outer, inner, comparisons, bounded } = inputs;
   const all = [...comparisons.filter(isEquality), ...(bounded?.inequalities ?? [])];
-  const used = all.filter((_, at) => bounded !== undefined || inner.usedKeys.includes(at));
+  const used = all.filter((_, at) => inner.usedKeys.includes(at));
+  const keyColumns = [...all.map(({ left }) => left), ...(bounded?.otherKeys ?? [])].map(indexIn(outer));
   return {
     ...inputs,
     table,
-    keyColumns: all.map(({ left }) => indexIn(outer)(left)),
+    keyColumns,
     usedColumns: {
-      key: used.map((each) => all.indexOf(each)),
-      outer: used.map(({ left }) => indexIn(outer)(left)),
+      key: bounded ? [...keyColumns.keys()] : used.map((each) => all.indexOf(each)),
+      outer: bounded ? keyColumns : used.map(({ left }) => indexIn(outer)(left)),
       inner: used.map(({ right }) => indexIn(inner)(right)),
     },
   };

@@ -17,21 +17,31 @@ import type {
 import { type Column, isEquality, type Scalar } from "../../../language/postgresql/relations/scalar.ts";
 import { inputsOf } from "../../../language/postgresql/relations/traverse.ts";
 import { ascending } from "../../../storage/stores/sort-keys.ts";
-import type { AccessPath } from "../access/access-path.ts";
 import { allFeeds, type Feed } from "../access/feeds.ts";
 import { type IndexesOf, isRowByRow } from "../access/plan-feeds.ts";
 import type { PlannedReads } from "../select/plan-reads.ts";
 import { aggregatePlan } from "./aggregate-cursor.ts";
 import { type BoundedPath, boundedScanPlan, chooseBoundedPath } from "./bounded-scan.ts";
 import type { CursorPlan } from "./cursor.ts";
+import {
+  chooseFirstMatches,
+  type FirstMatches,
+  firstMatchesPlan,
+  type WantedMatches,
+  wantedBelow,
+} from "./first-matches.ts";
 import { lookupJoinPlan, reversedJoinPlan } from "./join-cursors.ts";
 import { concatPlan, expandPlan, extendPlan, filterPlan, limitPlan, narrowPlan, projectPlan } from "./row-cursors.ts";
-import { scanPlan } from "./scan-cursor.ts";
+import { scanPlan, usedKeysOf } from "./scan-cursor.ts";
 import { topPlan } from "./top-cursor.ts";
 
 export type Executor =
-  /** `paths` has those that replace the paths of a feed. */
-  | { readonly type: "cursors"; readonly root: CursorPlan; readonly paths: ReadonlyMap<Feed, AccessPath> }
+  /** `bounded` has what replaces the paths of a feed. */
+  | {
+      readonly type: "cursors";
+      readonly root: CursorPlan;
+      readonly bounded: ReadonlyMap<Feed, BoundedPath | FirstMatches>;
+    }
   /** `cause` names what the plan has that cursors lack. */
   | { readonly type: "operators"; readonly cause: string };
 
@@ -70,7 +80,7 @@ function chooseAnew(reads: PlannedReads, indexesOf: IndexesOf): Executor {
     const planner = new CursorPlanner(indexesOf);
     const limit = reads.isStreamed && reads.isLimited ? "any rows" : undefined;
     const root = projectPlan(planner.plan(relation, feed, { columns, limit, showsOrder: order.length === 0 }), columns);
-    return { type: "cursors", root, paths: new Map([...planner.bounded].map(([own, { path }]) => [own, path])) };
+    return { type: "cursors", root, bounded: planner.bounded };
   } catch (error) {
     if (error instanceof NeedsOperators) return { type: "operators", cause: error.message };
     throw error;
@@ -85,7 +95,9 @@ const otherFeed = "a way to read that only operators have";
 const byAnyKey = "a lookup by an OR";
 
 class CursorPlanner {
-  readonly bounded: Map<Feed, BoundedPath> = new Map();
+  readonly bounded: Map<Feed, BoundedPath | FirstMatches> = new Map();
+  /** For the joins directly below a LIMIT, `min` or `max`. */
+  readonly #wanted = new Map<Join, WantedMatches>();
   readonly #indexesOf: IndexesOf;
 
   constructor(indexesOf: IndexesOf) {
@@ -129,6 +141,7 @@ class CursorPlanner {
   #scan(scan: Scan, feed: Feed, { columns }: Demand): CursorPlan {
     if (feed.type !== "range") return refuse(otherFeed);
     const bounded = this.bounded.get(feed);
+    if (bounded !== undefined && "first" in bounded) return firstMatchesPlan(scan, bounded, columns);
     const plan = bounded ? boundedScanPlan(scan, bounded, columns) : scanPlan(scan, feed, columns);
     // Several paths return a row only for the first key that finds it.
     return feed.paths.length > 1 && plan.usedKeys.length > 0 ? refuse(byAnyKey) : plan;
@@ -160,6 +173,9 @@ class CursorPlanner {
       { columns: groupBy, limit: demand.limit },
       calls.map(({ value }) => value),
     );
+    const [only, second] = calls;
+    if (second === undefined && (only === undefined || only.firstBy !== undefined))
+      this.#want(node.input, { count: 1, order: only?.firstBy ? [only.firstBy] : [], shared: groupBy });
     // `min` and `max` each read their own first row.
     const limits = feed.type === "sequence" ? feed.feeds : [];
     const isByLimits =
@@ -188,6 +204,13 @@ class CursorPlanner {
     const order = [...given, ...ties].filter(({ column }) => !partitionBy.includes(column));
     const columns = [...demand.columns, ...partitionBy, ...order.map(({ column }) => column)];
     const limit = Math.max(0, Math.floor(call.limit ?? Number.POSITIVE_INFINITY));
+    if (Number.isFinite(limit))
+      this.#want(input, {
+        count: limit,
+        order,
+        shared: partitionBy,
+        shown: given.length === 0 ? demand.columns.filter((column) => column !== call.column) : undefined,
+      });
     return topPlan(narrowPlan(this.plan(input, feed, { columns }), columns), {
       partitionBy,
       order,
@@ -196,16 +219,42 @@ class CursorPlanner {
     });
   }
 
+  #want(input: Relation, wanted: WantedMatches): void {
+    const below = wantedBelow(input, wanted);
+    if (below !== undefined) this.#wanted.set(...below);
+  }
+
+  /** Returns the sides with which the join needs only the first matches of each outer row, and their path. */
+  #firstMatchesOf(node: Join, feed: Feed, given: FedJoin, { limit }: Demand): [FedJoin, FirstMatches] | undefined {
+    const isMark = node.kind === "mark";
+    const wanted = isMark ? { count: 1, order: [], shared: [] } : this.#wanted.get(node);
+    if (wanted === undefined || (isMark && given.own === node.right)) return undefined;
+    const opposite = sidesOf(node).find(({ own }) => own === given.other) as JoinSide;
+    const maySwap =
+      !isMark && feed.type === "sequence" && given.outer.type === "range" && usedKeysOf(given.outer.paths).length === 0;
+    for (const fed of maySwap ? [given, { ...opposite, outer: given.inner, inner: given.outer }] : [given]) {
+      // A limit above would lose the order of its rows.
+      if (!isMark && limit !== undefined && fed.own.keys[0].length > 0) continue;
+      // EXISTS needs no distinct rows.
+      const isDistinct = isMark && fed.other.type === "aggregate" && fed.other.calls.length === 0;
+      const own = isDistinct ? { ...fed, other: inputsOf(fed.other)[0] as Relation } : fed;
+      const found = chooseFirstMatches(own, fed.inner, node.conditions, wanted, this.#indexesOf);
+      if (found !== undefined) return [own, found];
+    }
+    return undefined;
+  }
+
   #join(node: Join, feed: Feed, demand: Demand): CursorPlan {
     if (node.kind === "full") refuse("a full join");
-    const fed = feed.type === "lookup" ? lookupOf(node, feed) : this.#sequenceOf(node, feed, demand);
-    const { own, other, comparisons } = fed;
+    const given = feed.type === "lookup" ? lookupOf(node, feed) : this.#sequenceOf(node, feed, demand);
     const isInnerOrdered = feed.type === "lookup" && feed.isInnerOrdered;
+    const [fed, first] = (isInnerOrdered ? undefined : this.#firstMatchesOf(node, feed, given, demand)) ?? [given];
+    const { own, other, comparisons } = fed;
     const isReversed = node.kind === "inner" ? isInnerOrdered : own === node.right;
     if (demand.limit !== undefined && isReversed !== isInnerOrdered) refuse(otherFeed);
     if (hasBandOfOneColumn(comparisons.map((each) => ({ ...each, right: isReversed ? each.left : each.right }))))
       refuse("a join on a range around its inner rows");
-    const bounded = isReversed ? undefined : this.#boundedPathOf(fed);
+    const bounded = isReversed ? undefined : (first ?? this.#boundedPathOf(fed));
     if (bounded !== undefined) this.bounded.set(fed.inner, bounded);
     const compared = comparisons.flatMap(({ left, right }) => [left, right]);
     const { columns } = withInputs({ columns: [...demand.columns, ...compared] }, node.conditions);

@@ -17,6 +17,8 @@ import { RunMeter } from "../../live-server/run-meter.ts";
 import { failingAtErrors } from "../../service/sessions/row-error-log.ts";
 import type { StoreReader } from "../select/feed-runner.ts";
 import type { ScanReader } from "../select/pull.ts";
+import { shortReadWork } from "./first-matches.ts";
+import { trialLimits } from "./trial-plans.ts";
 
 const worldOf = (seed: number) => createSimulation({ seed }).world("cursors");
 const failingLog: ProcessingLog = failingAtErrors(() => {});
@@ -58,6 +60,8 @@ for (const seed of seedsOf(1))
       const query = stores.randomQuery(count % 4 === 0);
       const plan = stores.explain(query);
       if (!plan.includes("It runs on cursors")) continue;
+      // They can overlap.
+      const hasShortReads = plan.includes("FIRST MATCHES");
       const requests = { cursors: 0, operators: 0 };
       const remote = (name: keyof typeof requests) => (read: ScanReader) =>
         withRemoteStores(read, () => requests[name]++);
@@ -65,7 +69,10 @@ for (const seed of seedsOf(1))
       for (const options of [{}, { wrap: remote("cursors") }]) {
         const { text, rowsRead } = await outcomeOf(stores, query, options);
         assert.equal(text, expected.text, query);
-        assert(rowsRead <= expected.rowsRead, `${rowsRead} rows instead of ${expected.rowsRead}: ${query}`);
+        assert(
+          hasShortReads || rowsRead <= expected.rowsRead,
+          `${rowsRead} rows instead of ${expected.rowsRead}: ${query}`,
+        );
       }
       // An inequality can give a key a new range after each stop of a LIMIT.
       const hasRanges = plan.includes("RANGES OF THE JOIN");
@@ -75,6 +82,18 @@ for (const seed of seedsOf(1))
       counts.ranges += Number(hasRanges);
     }
     assert(counts.cursors > 170 && counts.errors > 5 && counts.ranges > 10, JSON.stringify(counts));
+  });
+
+for (const seed of seedsOf(1))
+  test(`random queries have the rows of a scan also with early trials and few short reads (seed ${seed})`, async (t) => {
+    t.mock.property(trialLimits, "rows", [4, 40]);
+    t.mock.property(shortReadWork, "max", 300);
+    const stores = new RandomStores(worldOf(seed).random);
+    for (let count = 0; count < 250; count++) {
+      const query = stores.randomQuery(false);
+      const expected = textOf(query, (await stores.select(query, false)).rows);
+      assert.equal((await outcomeOf(stores, query, {})).text, expected, query);
+    }
   });
 
 test("random queries over tables have PostgreSQL's recorded rows after each step", async () => {
@@ -141,7 +160,8 @@ async function findOutdated(
 }
 
 for (const seed of seedsOf(1))
-  test(`a live query that no change has touched equals a fresh SELECT (seed ${seed})`, async () => {
+  test(`a live query that no change has touched equals a fresh SELECT (seed ${seed})`, async (t) => {
+    t.mock.property(trialLimits, "rows", [4]);
     assert.equal(await findOutdated(worldOf(seed).random), undefined);
   });
 

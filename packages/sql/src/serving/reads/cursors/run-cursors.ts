@@ -1,53 +1,165 @@
-/** Runs a SELECT on cursors: sorts their rows, applies OFFSET and LIMIT, and awaits what they wait for. */
+/**
+ * Runs a SELECT on cursors: sorts their rows, applies OFFSET and LIMIT, and awaits what they wait for. It holds back
+ * its first rows, because until one is sent, a trial or the operators can take over.
+ */
 
 import { conditionOf } from "../../../common/parser/sql-state.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
+import { type IndexesOf, isRowByRow } from "../access/plan-feeds.ts";
 import type { LocalQueryContext } from "../select/local-circuit.ts";
 import type { RowBatches } from "../select/needed-errors.ts";
 import type { PlannedReads } from "../select/plan-reads.ts";
 import type { PlannedStandardSelect } from "../select/plan-select.ts";
 import { inOrder } from "../select/range-reader.ts";
-import { isWait } from "../select/waits.ts";
-import { type Batches, batchLength, type CursorPlan, noKeys } from "./cursor.ts";
+import { isWait, type Wait } from "../select/waits.ts";
+import { type Batches, batchLength, noKeys } from "./cursor.ts";
 import { CursorRun } from "./cursor-run.ts";
+import { type CursorReads, trialLimits, trialsOf } from "./trial-plans.ts";
 
-export interface CursorQuery {
+export interface CursorQuery extends CursorReads {
   readonly plan: PlannedStandardSelect;
-  readonly reads: PlannedReads;
-  readonly root: CursorPlan;
   readonly storeOf: CursorRun["storeOf"];
-  /** Operators keep their rows as bytes, so they take over if cursors lack memory before the first row. */
+  readonly indexesOf: IndexesOf;
+  /** Operators keep their rows as bytes, so they need less memory. */
   readonly runOperators: () => RowBatches;
 }
 
+type Results = Generator<Row[] | Wait, void, undefined>;
+
+/**
+ * A streamed join could lack memory after any row. So it is held back whole, and operators take over if it has more. A
+ * scan with that many results needs no trial.
+ */
+const heldBytesMax = { join: 16 * 2 ** 20, scan: 512 * 1024 };
+
 /** No batch is empty. */
 export async function* runCursors(query: CursorQuery, context: LocalQueryContext): RowBatches {
-  const { offset, limit = Number.POSITIVE_INFINITY, fields } = query.plan;
-  const end = offset + limit;
   const run = new CursorRun(query.storeOf, context);
-  const count = query.reads.isStreamed && Number.isFinite(end) ? end : undefined;
-  const hasOtherColumns = query.root.layout.length > fields.length;
-  let position = 0;
+  const results = resultsOf(query.plan, query, run);
   try {
-    const batches = query.root.open(run).read(noKeys, count);
-    for (const item of query.reads.isStreamed ? batches : collected(batches, query.reads, end, run)) {
-      if (isWait(item)) await item;
-      if (context.signal.aborted) return;
-      if (!Array.isArray(item)) continue;
-      run.logErrors();
-      const rows = item.slice(Math.max(0, offset - position), end - position);
-      position += item.length;
-      if (rows.length > 0) yield hasOtherColumns ? rows.map((row) => row.slice(0, fields.length)) : rows;
-      if (position >= end) return;
+    const held = await unlessOutOfMemory(holdBack(results, query, run, context));
+    if (context.signal.aborted) return;
+    if (held !== undefined) {
+      run.pausesAtRows = Number.POSITIVE_INFINITY;
+      for (const item of concatenated(held, results, run)) {
+        if (isWait(item)) await item;
+        if (context.signal.aborted) return;
+        run.logErrors();
+        if (!isWait(item)) yield item;
+      }
+      return run.logErrors();
     }
-    run.logErrors();
-    return;
-  } catch (error) {
-    if (position > 0 || conditionOf(error) !== "out_of_memory") throw error;
   } finally {
+    results.return();
     run.memory.close();
   }
   yield* query.runOperators();
+}
+
+function* concatenated(held: Row[][], rest: Results, run: CursorRun): Results {
+  for (let rows = held.shift(); rows !== undefined; rows = held.shift()) {
+    yield rows;
+    const wait = held.length > 0 ? run.pause() : undefined;
+    if (wait !== undefined) yield wait;
+  }
+  yield* rest;
+}
+
+function unlessOutOfMemory<Result>(work: Promise<Result>): Promise<Result | undefined> {
+  return work.catch((error: unknown) => (conditionOf(error) === "out_of_memory" ? undefined : Promise.reject(error)));
+}
+
+/** Returns the first results, or all those of a trial, which ends `results`. Returns undefined if operators must run. */
+async function holdBack(
+  results: Results,
+  query: CursorQuery,
+  run: CursorRun,
+  context: LocalQueryContext,
+): Promise<Row[][] | undefined> {
+  const { isStreamed, isBuffered, relation } = query.reads;
+  const isJoin = isBuffered && !isRowByRow(relation);
+  const held: Row[][] = [];
+  let bytes = 0;
+  run.pausesAtRows = trialLimits.rows[0] as number;
+  for (let step = results.next(); !step.done; step = results.next()) {
+    if (isWait(step.value)) await step.value;
+    else if (!isStreamed) return [step.value];
+    else {
+      held.push(step.value);
+      bytes += run.keep(step.value);
+    }
+    if (context.signal.aborted) break;
+    const tried = run.rowsRead < run.pausesAtRows ? undefined : await runTrials(query, run, context);
+    if (tried !== undefined) {
+      results.return();
+      run.errors.take();
+      for (const rows of tried) run.keep(rows);
+      return tried;
+    }
+    if (isJoin && bytes > heldBytesMax.join) return undefined;
+    if (!isJoin && isStreamed && (bytes > heldBytesMax.scan || !Number.isFinite(run.pausesAtRows))) break;
+  }
+  return held;
+}
+
+/** Returns the results of the first trial that ends within its share of rows. Sets when the next ones are due. */
+async function runTrials(
+  query: CursorQuery,
+  first: CursorRun,
+  context: LocalQueryContext,
+): Promise<Row[][] | undefined> {
+  const trials = trialsOf(query.plan, query.reads, query.indexesOf);
+  const rowsMax = first.pausesAtRows / trials.length;
+  const next = trials.length === 0 ? undefined : trialLimits.rows.find((rows) => rows > first.rowsRead);
+  first.pausesAtRows = next ?? Number.POSITIVE_INFINITY;
+  for (const trial of trials) {
+    const results = await unlessOutOfMemory(runTrial(query, trial, rowsMax, context));
+    if (results !== undefined) return results;
+  }
+  return undefined;
+}
+
+async function runTrial(
+  { plan, storeOf }: CursorQuery,
+  trial: CursorReads,
+  rowsMax: number,
+  context: LocalQueryContext,
+): Promise<Row[][] | undefined> {
+  const run = new CursorRun(storeOf, context);
+  const results: Row[][] = [];
+  let bytes = 0;
+  run.pausesAtRows = rowsMax;
+  try {
+    for (const item of resultsOf(plan, trial, run)) {
+      if (isWait(item)) await item;
+      else {
+        results.push(item);
+        bytes += run.keep(item);
+      }
+      if (run.rowsRead >= rowsMax || bytes > heldBytesMax.join || context.signal.aborted) return undefined;
+    }
+    run.logErrors();
+    return results;
+  } finally {
+    run.memory.close();
+  }
+}
+
+/** No batch is empty. */
+function* resultsOf(plan: PlannedStandardSelect, { reads, root }: CursorReads, run: CursorRun): Results {
+  const { offset, limit = Number.POSITIVE_INFINITY, fields } = plan;
+  const end = offset + limit;
+  const batches = root.open(run).read(noKeys, reads.isStreamed && Number.isFinite(end) ? end : undefined);
+  const hasOtherColumns = root.layout.length > fields.length;
+  let position = 0;
+  for (const item of reads.isStreamed ? batches : collected(batches, reads, end, run)) {
+    if (isWait(item)) yield item;
+    if (!Array.isArray(item)) continue;
+    const rows = item.slice(Math.max(0, offset - position), end - position);
+    position += item.length;
+    if (rows.length > 0) yield hasOtherColumns ? rows.map((row) => row.slice(0, fields.length)) : rows;
+    if (position >= end) return;
+  }
 }
 
 /** Yields no row before it has all, so a query that fails or must start again has sent none. */

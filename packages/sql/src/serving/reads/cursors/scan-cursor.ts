@@ -39,6 +39,7 @@ export function* withPauses(batches: Batches, run: CursorRun): Batches {
   const before = run.pause();
   if (before !== undefined) yield before;
   for (const item of batches) {
+    if (Array.isArray(item)) run.rowsRead += item.length;
     yield item;
     const wait = run.pause();
     if (wait !== undefined) yield wait;

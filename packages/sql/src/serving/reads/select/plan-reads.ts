@@ -11,6 +11,7 @@ import type { Column } from "../../../language/postgresql/relations/scalar.ts";
 import { inputsOf } from "../../../language/postgresql/relations/traverse.ts";
 import { joinSingleValues } from "../../../language/postgresql/rules/join-single-value.ts";
 import { postponeSubqueries } from "../../../language/postgresql/rules/postpone-subqueries.ts";
+import { pushIntoUnions } from "../../../language/postgresql/rules/push-into-unions.ts";
 import { hasStore, indexesOf } from "../../../language/sources/source.ts";
 import { ascending, type SortIndex } from "../../../storage/stores/sort-keys.ts";
 import { allFeeds, type Feed } from "../access/feeds.ts";
@@ -74,14 +75,22 @@ function haveSameIds(one: ReturnType<IndexesOf>, other: ReturnType<IndexesOf>): 
   return one?.length === other?.length && (one ?? []).every(({ id }, at) => id === other?.[at]?.id);
 }
 
-function chooseReads(plan: PlannedStandardSelect, count: number, indexesOf: IndexesOf): PlannedReads {
+/** `count` includes the rows that OFFSET skips. `wide` is as in `AccessNeeds`. */
+export function chooseReads(
+  plan: PlannedStandardSelect,
+  count: number,
+  indexesOf: IndexesOf,
+  wide?: ReadonlySet<Column>,
+): PlannedReads {
   const { order } = plan;
   const relation = joinSingleValues(plan.relation);
   const isLimited = Number.isFinite(count);
   // A top-N can retract a row, and `random()` above it would not return its value again.
   const isRandom = callsOfPlan(plan.statement.query, plan).some((node) => isVolatile(node) && !isClockCall(node));
-  const rewrite = (node: Relation): Relation => (isRandom ? node : postponeSubqueries(node));
-  const fed = planFeeds(rewrite(relation), { keys: [], order, isLimited }, indexesOf);
+  const hasStores = plan.sources.every((source) => indexesOf(source) !== undefined);
+  const rewrite = (node: Relation): Relation =>
+    isRandom ? node : postponeSubqueries(hasStores ? pushIntoUnions(node) : node);
+  const fed = planFeeds(rewrite(relation), { keys: [], order, isLimited, wide }, indexesOf);
   // Beside a narrow filter, an index for the order must not change how ties are broken.
   const isMerged =
     fed.feed.type === "range" && fed.feed.paths.some(({ merge, filter }) => merge || filter?.isProbablyNarrow);
@@ -95,7 +104,7 @@ function chooseReads(plan: PlannedStandardSelect, count: number, indexesOf: Inde
   const sortedBy = plan.offset === 0 ? order : [{ column: number, ...ascending }];
   return buildReads(
     plan,
-    planFeeds(rewrite(first), { keys: [] }, indexesOf),
+    planFeeds(rewrite(first), { keys: [], wide }, indexesOf),
     { isStreamed: false, isRandom },
     sortedBy,
   );

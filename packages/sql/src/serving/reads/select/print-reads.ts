@@ -2,6 +2,8 @@
 
 import { type DataflowNode, printDataflow } from "../../../engine/dataflow/nodes.ts";
 import { printAccessPaths } from "../access/access-path.ts";
+import type { BoundedPath } from "../cursors/bounded-scan.ts";
+import type { FirstMatches } from "../cursors/first-matches.ts";
 import { chooseExecutor } from "../cursors/plan-cursors.ts";
 import { declaredIndexes, planReads } from "./plan-reads.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
@@ -12,12 +14,15 @@ export function printReads(plan: PlannedStandardSelect): string {
   const notes = new Map<DataflowNode, string>();
   for (const [feed, { firstNode }] of reads.flows) {
     if (feed.type !== "range") continue;
-    const bounded = executor.type === "cursors" ? executor.paths.get(feed) : undefined;
-    const note = bounded
-      ? `${printAccessPaths([bounded])} WITHIN THE RANGES OF THE JOIN`
-      : printAccessPaths(feed.paths);
+    const bounded = executor.type === "cursors" ? executor.bounded.get(feed) : undefined;
+    const note = bounded ? printBounded(bounded) : printAccessPaths(feed.paths);
     notes.set(firstNode, (notes.get(firstNode) ?? "") + note);
   }
   const runner = executor.type === "cursors" ? "cursors" : `operators, because it has ${executor.cause}`;
   return `${printDataflow(reads.root, 0, notes)}\nIt runs on ${runner}.`;
+}
+
+function printBounded({ path, first }: BoundedPath & Partial<FirstMatches>): string {
+  const paths = first ? `${printAccessPaths(first.feed.paths)} FOR THE FIRST MATCHES` : printAccessPaths([path]);
+  return `${paths} WITHIN THE RANGES OF THE JOIN`;
 }

@@ -7,7 +7,7 @@
  * - The rows of the filter's index are kept. If it ends first, they are sorted and passed on, and that is all.
  *
  * A short query so reads about twice as many rows as the better index alone. In a long one the planner's favourite gets
- * most of the turns, so that the other adds little to what a live query may read.
+ * most of the turns. Only its rows count for the limit of a live query.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -20,7 +20,7 @@ import { isWait, type Wait } from "./waits.ts";
 
 type RowBatches = Generator<Row[] | Wait, void, undefined>;
 
-/** Beyond this, only the first half of the filter's rows is kept. The ordered index has the others. */
+/** Beyond this, only the first half of the filter's rows is kept. The favourite is read again for the others. */
 const keptBytesMax = 768 * 1024;
 const batchLengthMax = 500;
 /** A filter that is probably narrow reads so many rows before the ordered index gets its first turn. */
@@ -30,6 +30,8 @@ const evenRowsMax = 4000;
 const favouriteShare = 8;
 
 export class RangeRace {
+  /** False once it passes on rows of the filter that it could not keep. A plan with a narrow filter sorts its rows. */
+  isInOrder = true;
   readonly #feed: RangeFeed;
   readonly #filter: FilterPaths;
   readonly #memory: MemoryAccount;
@@ -47,8 +49,8 @@ export class RangeRace {
     this.#memory = memory;
   }
 
-  /** Yields the rows in the feed's order, each once. The reader will probably stop after `count`. */
-  *read(ordered: RowBatches, filtered: RowBatches, count: number): RowBatches {
+  /** Yields the rows in the feed's order, each once. The reader will probably stop after `count`. `again` repeats `filtered`. */
+  *read(ordered: RowBatches, filtered: RowBatches, again: RowBatches, count: number): RowBatches {
     try {
       const { isProbablyNarrow } = this.#filter;
       for (let [lead, total] = [isProbablyNarrow ? filterLeadRows : 0, 0]; ; ) {
@@ -71,7 +73,10 @@ export class RangeRace {
         length = Math.min(length, batchLengthMax);
         yield this.#takeNew(kept.slice(at, at + length));
       }
-      if (this.#firstDropped !== undefined) for (const rows of ordered) yield isWait(rows) ? rows : this.#takeNew(rows);
+      if (this.#firstDropped === undefined) return;
+      this.isInOrder = !isProbablyNarrow;
+      if (this.isInOrder) for (const rows of ordered) yield isWait(rows) ? rows : this.#takeNew(rows);
+      else for (const rows of again) yield isWait(rows) ? rows : rows.filter((row) => this.#isNew(row));
     } finally {
       this.#memory.add(-this.#keptBytes - entryBytes * this.#ties.size);
       ordered.return();
@@ -102,18 +107,26 @@ export class RangeRace {
 
   /** Takes sorted rows, and leaves out those that were passed on or come before one that was. */
   #takeNew(rows: readonly Row[]): Row[] {
-    const { orderedBy, rowKey } = this.#feed;
     const { size } = this.#ties;
     const fresh = rows.filter((row) => {
-      const sign = this.#last === undefined ? 1 : compareRows(row, this.#last, orderedBy);
+      const sign = this.#signOf(row);
       if (sign < 0) return false;
       if (sign > 0) this.#ties.clear();
       this.#last = row;
-      const key = mapKeyOfColumns(row, rowKey);
+      const key = mapKeyOfColumns(row, this.#feed.rowKey);
       return !this.#ties.has(key) && this.#ties.add(key);
     });
     this.#memory.add(entryBytes * (this.#ties.size - size));
     return fresh;
+  }
+
+  #isNew(row: Row): boolean {
+    const sign = this.#signOf(row);
+    return sign === 0 ? !this.#ties.has(mapKeyOfColumns(row, this.#feed.rowKey)) : sign > 0;
+  }
+
+  #signOf(row: Row): number {
+    return this.#last === undefined ? 1 : compareRows(row, this.#last, this.#feed.orderedBy);
   }
 }
 

@@ -71,6 +71,7 @@ export class RangeReader {
   readonly #readKeys = new Set<string | number>();
   /** The keys of the rows so far, if several paths can have a row. */
   readonly #readRows = new Set<string | number>();
+  #race: RangeRace | undefined;
 
   /** Its rows are laid out as in `ReadNode`. Only `columns` must have their values. */
   constructor(feed: RangeFeed, store: StoreReader, columns: readonly number[], memory: MemoryAccount) {
@@ -95,7 +96,7 @@ export class RangeReader {
     let [passed, due] = [0, count];
     let lastRow: Row | undefined;
     for (const rows of batches) {
-      if (isWait(rows)) {
+      if (isWait(rows) || this.#race?.isInOrder === false) {
         yield rows;
         continue;
       }
@@ -138,7 +139,9 @@ export class RangeReader {
     const filter = this.#feed.paths[0]?.filter;
     if (filter === undefined) return ordered;
     const filtered = this.#filtered(filter, keys, filter.isProbablyNarrow ? filterLeadRows : count, false);
-    return new RangeRace(this.#feed, filter, this.#memory).read(ordered, filtered, count);
+    const again = { ...filter, paths: filter.paths.map((path) => ({ ...path, isExtra: true })) };
+    this.#race = new RangeRace(this.#feed, filter, this.#memory);
+    return this.#race.read(ordered, filtered, this.#filtered(again, keys, undefined, filter.paths.length > 1), count);
   }
 
   *#filtered({ paths }: FilterPaths, keys: Row[], count: number | undefined, skipsRead: boolean): RowBatches {
@@ -256,11 +259,11 @@ function* refill(cursor: Cursor): Generator<Wait, boolean, undefined> {
 }
 
 function requestOf(
-  { index, isBackward }: AccessPath,
+  { index, isBackward, isExtra }: AccessPath,
   ranges: readonly KeyRange[],
   count: number | undefined,
 ): RangeRequest {
-  return { index: index?.id, ranges, isBackward, count };
+  return { index: index?.id, ranges, isBackward, count, isExtra };
 }
 
 /** Returns the first of the rows that tie with the last one, or -1 if the row before them does too. */

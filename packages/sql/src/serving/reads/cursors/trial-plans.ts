@@ -1,0 +1,71 @@
+/**
+ * There are no statistics, so the planner cannot tell `status = 'open'` from `author = 7`. A run that reads many rows
+ * therefore tries the plans that begin with its other conditions, each for a limited number of rows.
+ */
+
+import type { Column } from "../../../language/postgresql/relations/scalar.ts";
+import type { AccessPath } from "../access/access-path.ts";
+import { allFeeds } from "../access/feeds.ts";
+import type { IndexesOf } from "../access/plan-feeds.ts";
+import { chooseReads, type PlannedReads } from "../select/plan-reads.ts";
+import type { PlannedStandardSelect } from "../select/plan-select.ts";
+import type { CursorPlan } from "./cursor.ts";
+import { chooseExecutor } from "./plan-cursors.ts";
+import { usedKeysOf } from "./scan-cursor.ts";
+
+export interface CursorReads {
+  readonly reads: PlannedReads;
+  readonly root: CursorPlan;
+}
+
+/** When a run has read so many `rows`, its trials together may read as many. */
+export const trialLimits = { rows: [1000, 16_000], plansMax: 3 };
+
+const known = new WeakMap<PlannedReads, readonly CursorReads[]>();
+
+export function trialsOf(
+  plan: PlannedStandardSelect,
+  reads: PlannedReads,
+  indexesOf: IndexesOf,
+): readonly CursorReads[] {
+  const { offset, limit = Number.POSITIVE_INFINITY, order } = plan;
+  // All pages must break ties in the same way, and a streamed plan breaks them by its index.
+  const isPaged = offset > 0 || (Number.isFinite(limit) && (limit > 1 || order.length > 0));
+  if (isPaged && reads.isStreamed) return [];
+  const trials = known.get(reads) ?? planTrials(plan, reads, offset + limit, indexesOf);
+  known.set(reads, trials);
+  return isPaged ? trials.filter((each) => !each.reads.isStreamed) : trials;
+}
+
+function planTrials(
+  plan: PlannedStandardSelect,
+  first: PlannedReads,
+  count: number,
+  indexesOf: IndexesOf,
+): CursorReads[] {
+  // Each would repeat the search.
+  if (pathsOf(first).some(({ search }) => search)) return [];
+  const trials: CursorReads[] = [];
+  const wide = new Set(guessedColumnsOf(first));
+  for (let attempt = 0; attempt < trialLimits.plansMax; attempt++) {
+    const reads = chooseReads(plan, count, indexesOf, new Set(wide));
+    const fresh = guessedColumnsOf(reads).filter((column) => !wide.has(column));
+    if (fresh.length === 0) break;
+    for (const column of fresh) wide.add(column);
+    const executor = chooseExecutor(reads, indexesOf);
+    if (executor.type === "cursors") trials.push({ reads, root: executor.root });
+  }
+  return trials;
+}
+
+/** The columns whose conditions the plan takes for narrow. */
+function guessedColumnsOf(reads: PlannedReads): Column[] {
+  return pathsOf(reads)
+    .filter((path) => usedKeysOf([path]).length === 0)
+    .flatMap((path) => [path, ...(path.filter?.paths ?? [])])
+    .flatMap(({ bounded }) => bounded);
+}
+
+function pathsOf({ feed }: PlannedReads): AccessPath[] {
+  return allFeeds(feed).flatMap((each) => (each.type === "range" ? each.paths : []));
+}
