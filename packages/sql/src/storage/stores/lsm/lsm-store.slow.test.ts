@@ -5,10 +5,12 @@ import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { InMemoryStoreRows } from "@samsa/streams/internals";
 import type { Row } from "../../../common/values/sql-value.ts";
+import { type KeyRange, rangeBeyond } from "../key-ranges.ts";
 import { groupPrefix, type StoreEntry } from "../operator-store.ts";
 import { compareKeys, sortKey } from "../sort-keys.ts";
 import { LsmStore } from "./lsm-store.ts";
 import { Run } from "./run.ts";
+import type { TakenEntries } from "./tree-cursor.ts";
 
 const { random } = createSimulation({ seed: 1 }).world("store");
 
@@ -66,6 +68,16 @@ for (const [keyLength, valueLength] of [
         brief(store.take([first, last], true, 20).entries),
         brief(between(first, last).reverse().slice(0, 20)),
       );
+      for (const range of [[first, last] as const, ["", "\xff"] as const])
+        for (const isBackward of [false, true]) {
+          const taken: StoreEntry[] = [];
+          for (let rest: KeyRange | undefined = range; rest !== undefined; ) {
+            const { entries, lastKey }: TakenEntries = store.take(rest, isBackward, 300);
+            taken.push(...entries);
+            rest = lastKey === undefined ? undefined : rangeBeyond(range, lastKey, isBackward);
+          }
+          assert.equal(brief(isBackward ? taken.reverse() : taken), brief(between(...range)));
+        }
       const expected = between(first, `${last}\0`);
       const scanned = Array.from(store.scan(first, last), (entry) => {
         if (random.integer(20) === 0) put(random.integer(2) === 0 ? entry[0] : first);

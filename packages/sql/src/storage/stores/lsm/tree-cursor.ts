@@ -6,6 +6,7 @@ import type { StoreEntry } from "../operator-store.ts";
 import { Entry, type ValueVisitor } from "./entry.ts";
 import { areInOneGroup, filterHashOf } from "./key-filter.ts";
 import { type Direction, type Layer, lowerBound } from "./layer.ts";
+import { LayerQueue } from "./layer-queue.ts";
 import type { LsmRows } from "./lsm-rows.ts";
 import type { Memtable } from "./memtable.ts";
 import type { Shard } from "./merge-policy.ts";
@@ -36,6 +37,7 @@ export class TreeCursor {
   deletions = 0;
   readonly #tree: Tree;
   readonly #rows: LsmRows;
+  readonly #queue = new LayerQueue();
   #shardIndex = 0;
   #runs: readonly Run[] = [];
   /** What was sought last, and where its range ends. */
@@ -103,18 +105,30 @@ export class TreeCursor {
     const entries: Item[] = [];
     this.#rows.sharesBlocks = true;
     try {
-      let entry = this.open(first, end, isBackward ? -1 : 1);
-      for (let bytes = 0; entry !== undefined; entry = this.#settle()) {
-        const layer = this.#layer as Layer;
-        const direction = this.#direction;
-        const rival = this.#passHidden();
-        // Most entries follow one of the same layer, and need only this comparison.
-        do {
-          bytes += entry.end - entry.start;
-          if (entries.push(itemOf(entry)) >= countMax || bytes > takenBytesMax) return { entries, lastKey: entry.key };
-          layer.step(direction);
-          entry = layer.entry;
-        } while (entry !== undefined && direction * entry.compare(rival) < 0 && !entry.isDeletion);
+      const direction = isBackward ? -1 : 1;
+      const queue = this.#queue;
+      let bytes = 0;
+      // Whenever a layer has ended, the next shard can be due.
+      for (let entry = this.open(first, end, direction); entry !== undefined; entry = this.#settle()) {
+        queue.fill(this.#tree.memtable, this.#runs, direction);
+        for (
+          let rival = this.#passHidden();
+          rival !== undefined;
+          rival = queue.reorder(0) ? this.#passHidden() : undefined
+        ) {
+          const layer = queue.first;
+          entry = layer.entry as Entry;
+          if (rival === this.#limit && this.#isBeyondLimit(entry)) return { entries, lastKey: undefined };
+          // Most entries follow one of the same layer, and need only one comparison.
+          do {
+            bytes += entry.isDeletion ? 0 : entry.end - entry.start;
+            if (entry.isDeletion) this.#countSkipped();
+            else if (entries.push(itemOf(entry)) >= countMax || bytes > takenBytesMax)
+              return { entries, lastKey: entry.key };
+            layer.step(direction);
+            entry = layer.entry;
+          } while (entry !== undefined && direction * entry.compare(rival) < 0);
+        }
       }
       return { entries, lastKey: undefined };
     } finally {
@@ -151,6 +165,7 @@ export class TreeCursor {
     for (const run of this.#runs) run.release();
     this.#rows.dropCache();
     this.#runs = [];
+    this.#queue.clear();
     this.#layer = this.#found = undefined;
     this.moves++;
   }
@@ -211,35 +226,42 @@ export class TreeCursor {
     layer.step(this.#direction);
   }
 
-  /** Moves beyond the entries that the current one hides. Returns the nearest key of the other layers, or the limit. */
-  #passHidden(): Entry {
-    const layer = this.#layer as Layer;
-    const direction = this.#direction;
-    const { memtable } = this.#tree;
-    let rival = this.#limit;
-    if (layer !== memtable && memtable.entry !== undefined && direction * memtable.entry.compare(rival) < 0)
-      rival = memtable.entry;
-    for (const run of this.#runs) {
-      if (run === layer) continue;
-      if (run.entry?.compare(layer.entry as Entry) === 0) run.step(direction);
-      if (run.entry !== undefined && direction * run.entry.compare(rival) < 0) rival = run.entry;
+  /**
+   * Moves beyond the entries that the queue's first one hides. Returns the nearest key of the other layers, or the limit
+   * if that is nearer; undefined if a layer has ended.
+   */
+  #passHidden(): Entry | undefined {
+    const queue = this.#queue;
+    for (let second = queue.second; second !== undefined; second = queue.second) {
+      const rival = second.entry as Entry;
+      if (this.#isBeyondLimit(rival)) break;
+      if (rival.compare(queue.first.entry as Entry) !== 0) return rival;
+      second.step(this.#direction);
+      if (!queue.reorder(1)) return undefined;
     }
-    return rival;
+    return this.#limit;
+  }
+
+  #isBeyondLimit(entry: Entry): boolean {
+    return this.#direction > 0 ? entry.compare(this.#limit) >= 0 : entry.compare(this.#limit) < 0;
+  }
+
+  #countSkipped(): void {
+    (this.#tree.shards[this.#shardIndex] as Shard).skipped++;
+    this.skipped++;
   }
 
   #settle(): Entry | undefined {
-    const { memtable, shards } = this.#tree;
+    const { memtable } = this.#tree;
     const direction = this.#direction;
     for (; ; this.#pass()) {
       const run = this.#nearestRun();
       const isRecent = run?.entry === undefined || direction * (memtable.entry?.compare(run.entry) ?? direction) <= 0;
       const { entry } = isRecent ? memtable : run;
       this.#layer = isRecent ? memtable : run;
-      if (entry === undefined) return undefined;
-      if (direction > 0 ? entry.compare(this.#limit) >= 0 : entry.compare(this.#limit) < 0) return undefined;
+      if (entry === undefined || this.#isBeyondLimit(entry)) return undefined;
       if (!entry.isDeletion) return entry;
-      (shards[this.#shardIndex] as Shard).skipped++;
-      this.skipped++;
+      this.#countSkipped();
     }
   }
 
