@@ -57,7 +57,7 @@ export async function compareLiveQuery(
     await change();
     return new Map(Object.entries({ load: loadMs, change: await change() }));
   }
-  await psql(samsa, "CREATE TABLE orders (id int PRIMARY KEY, item text) WITH (KAFKA_TOPIC = 'orders', STORED = true)");
+  await psql(samsa, "CREATE TABLE orders (id int PRIMARY KEY, item text) WITH (STORED = true)");
   await order(rows);
   await readFresh(samsa, "SELECT 1 FROM orders LIMIT 1");
   const alone = await follow(
