@@ -19,7 +19,7 @@ const schema = `CREATE EXTENSION pg_trgm; CREATE TABLE posts (${postColumns}, ta
   ${postIndexes("posts")} CREATE INDEX ON posts USING gin (words); CREATE INDEX by_tags ON posts USING gin (tags); ${writes(900)}`;
 const importing =
   "SET 'samsa.sql.dialect' = 'postgresql'; IMPORT FOREIGN SCHEMA public FROM SERVER bank INTO public OPTIONS (stored 'true');";
-const textOf = (rows: readonly (readonly unknown[])[]): string => Array.from(rows, String).join(" ");
+const textOf = (rows: readonly (readonly unknown[])[]): string => Array.from(rows, String).sort().join(" ");
 
 test(`searches by imported indexes equal PostgreSQL on both servers, through changes and a kill (seed ${seed})`, async () => {
   await using stack = new AsyncDisposableStack();

@@ -21,6 +21,7 @@ import {
   type SnapshotMemory,
   type SnapshotSource,
 } from "./result-snapshot.ts";
+import { isSearchEntry } from "./search-entries.ts";
 
 /** The undo log of a step in memory. */
 const changesBytesMax = 8 * 1024 * 1024;
@@ -41,7 +42,7 @@ interface FrozenStep extends Pick<SnapshotSource, "layers"> {
 export class ResultStore extends LsmStore {
   /** Whether another view is not yet beyond the epoch of that step. */
   hasSlowerView: (step: number) => boolean = () => false;
-  /** Called before a step after the first changes a row or an index entry. */
+  /** Called before a step after the first changes a row or an entry of an ordered index. */
   onChange: ((key: string, before: Row | undefined, step: number) => void) | undefined;
   readonly indexes: ResultIndexes;
   /** Its values have one item, which is null for a new row. */
@@ -88,7 +89,7 @@ export class ResultStore extends LsmStore {
 
   #remember(key: string, entry: Row | undefined, current: Row | undefined): void {
     this.#changedKeys.add(key);
-    this.onChange?.(key, current, this.#step + 1);
+    if (!isSearchEntry(entry ?? current)) this.onChange?.(key, current, this.#step + 1);
     if (this.#undoStep === this.#step + 1) {
       this.#storeUndo(key, current);
       return;

@@ -17,6 +17,8 @@ export type SearchEntries = (rowKey: string, before: Row | undefined, after: Row
 const present: Row = [];
 const noTerms: ReadonlySet<string> = new Set();
 
+export const isSearchEntry = (entry: Row | undefined): boolean => entry?.length === 0;
+
 /** Returns undefined for an ordered index, and if this version of the view lacks a column. */
 export function searchEntriesOf(
   index: ViewIndex,
