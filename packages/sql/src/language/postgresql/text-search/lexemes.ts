@@ -31,15 +31,32 @@ const tokenPattern = new RegExp(
   "gisu",
 );
 
-function tokensOf(text: string): string[] {
-  return Array.from(text.toLowerCase().matchAll(tokenPattern), ({ 0: token, groups = {} }) => {
-    const { markup, host = "", path, compound } = groups;
-    if (markup !== undefined) return [];
-    if (compound !== undefined) return [compound, ...compound.split("-")];
-    return path === undefined ? token : [token, host, path];
-  })
-    .flat()
-    .filter((token) => Buffer.byteLength(token) <= tokenBytesMax);
+/** Most tokens are such words. `tokenPattern` finds the same ones, but tries all other kinds first. */
+const plainWordPattern = /[a-z]{1,64}(?=[,.!?]?(?: |$))/y;
+
+function tokensOf(given: string): string[] {
+  const [text, tokens] = [given.toLowerCase(), [] as string[]];
+  for (let at = 0; at < text.length; ) {
+    while (text[at] === " ") at++;
+    plainWordPattern.lastIndex = tokenPattern.lastIndex = at;
+    if (plainWordPattern.test(text)) {
+      tokens.push(text.slice(at, plainWordPattern.lastIndex));
+      at = plainWordPattern.lastIndex;
+      continue;
+    }
+    const match = tokenPattern.exec(text);
+    if (match === null) break;
+    at = tokenPattern.lastIndex;
+    for (const token of partsOf(match)) if (Buffer.byteLength(token) <= tokenBytesMax) tokens.push(token);
+  }
+  return tokens;
+}
+
+function partsOf({ 0: token, groups = {} }: RegExpExecArray): string[] {
+  const { markup, host = "", path, compound } = groups;
+  if (markup !== undefined) return [];
+  if (compound !== undefined) return [compound, ...compound.split("-")];
+  return path === undefined ? [token] : [token, host, path];
 }
 
 const englishStopWords: ReadonlySet<string> = new Set(
@@ -76,6 +93,7 @@ export function findSearchConfiguration(given: string): SearchConfiguration {
   );
 }
 
-export const quoteLexeme = (lexeme: string): string => `'${lexeme.replace(/['\\]/g, "$&$&")}'`;
+export const quoteLexeme = (lexeme: string): string =>
+  `'${/['\\]/.test(lexeme) ? lexeme.replace(/['\\]/g, "$&$&") : lexeme}'`;
 export const unquoteLexeme = (text: string): string =>
   text.startsWith("'") ? text.slice(1, -1).replace(/['\\](.)/gs, "$1") : text.replace(/\\(.)/gs, "$1");

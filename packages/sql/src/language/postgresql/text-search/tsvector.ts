@@ -56,13 +56,15 @@ function lastPosition(vector: SearchVector): number {
 
 /** `newWeight` replaces all weights. */
 export function printVector(vector: SearchVector, newWeight?: string): string {
-  const text = [...vector]
-    .sort(([one], [other]) => compareStandard(one, other))
-    .map(([lexeme, occurrences]) => {
-      const list = occurrences.map(({ position, weight }) => position + (newWeight ?? weight).replace("D", "")).join();
-      return quoteLexeme(lexeme) + (list && `:${list}`);
-    })
-    .join(" ");
+  let text = "";
+  for (const lexeme of [...vector.keys()].sort(compareStandard)) {
+    text += (text && " ") + quoteLexeme(lexeme);
+    let separator = ":";
+    for (const { position, weight } of vector.get(lexeme) ?? []) {
+      text += separator + position + ((newWeight ?? weight) === "D" ? "" : (newWeight ?? weight));
+      separator = ",";
+    }
+  }
   lastPrinted = newWeight === undefined ? { text, vector } : undefined;
   return text;
 }
