@@ -94,7 +94,7 @@ export class ReadRecorder {
             prefetch: store.prefetch,
             rowOf: store.rowOf,
             read: (request) => this.#record(own, request, this.#read(own, store, request)),
-            probe: (request) => this.#record(own, { ...request, ranges: [] }, store.read(request)),
+            probe: (request) => this.#record(own, { ...request, ranges: [], isExtra: true }, store.read(request)),
             dependOn: (request) => void this.#begin(own, request),
             rowReaderOf: (columns) => {
               const readRows = store.rowReaderOf?.(columns);

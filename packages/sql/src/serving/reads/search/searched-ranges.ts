@@ -109,7 +109,7 @@ class SearchedRanges {
         for (let left = found.keys; left.length > 0; wanted = Math.min(2 * wanted, batchLengths.max)) {
           const keys = isBackward ? left.slice(-wanted) : left.slice(0, wanted);
           left = isBackward ? left.slice(0, -wanted) : left.slice(wanted);
-          yield* this.#read({ ...requestFor(undefined, keys.map(rangeOfKey(rowsPrefix))), isBackward });
+          yield* this.#read({ ...request, ranges: keys.map(rangeOfKey(rowsPrefix)), count: undefined });
         }
         range = found.lastKey === undefined ? undefined : rangeBeyond(range, found.lastKey, isBackward);
         if (range !== undefined) count = Math.min(2 * count, batchLengths.max);

@@ -29,7 +29,7 @@ export interface StoreReader {
   readonly rowReaderOf?:
     | ((columns: readonly number[]) => (request: RangeRequest) => Iterable<RowBatch> | undefined)
     | undefined;
-  /** Only for a live query. Like `read`, but a change of these ranges counts only after `dependOn`. */
+  /** Only for a live query. Like `read`, but these ranges count only after `dependOn`. */
   readonly probe?: StoreReader["read"];
   readonly dependOn?: (request: RangeRequest) => void;
   /** Only within a transaction: the ascending keys, without their prefix, of the rows that search indexes can lack. */
