@@ -108,7 +108,10 @@ test("races, trials and short reads do not count for the limit of a live query",
 });
 
 test("a join without ORDER BY has its rows with any memory that suffices for operators", async () => {
-  const join = "SELECT a.id, b.at FROM posts a JOIN posts b ON b.id = a.id + 1 WHERE a.at >= 0";
+  // Small numbers take much less memory as bytes.
+  const columns = list(90, (at) => `c${at}`);
+  const join = `SELECT a.id, ${columns.join(" + ")} + a.id FROM posts a
+    JOIN (SELECT id, ${columns.map((name, at) => `id::int % ${at + 2} AS ${name}`)} FROM posts) b ON b.id = a.id + 1 WHERE a.at >= 0`;
   for (const text of [join, `SELECT 1, 2 FROM users UNION ALL ${join}`]) {
     let [bytes, peak] = [0, 0];
     const add = (more: number): void => {
