@@ -30,7 +30,7 @@ export interface CompiledSearchIndex {
 /** It begins the terms of the document at this position in its index. */
 export const documentPrefix = (position: number): string => String.fromCharCode(position);
 
-export const isSearchable = (kind: TermKind, type: SqlType | null): boolean =>
+const isSearchable = (kind: TermKind, type: SqlType | null): boolean =>
   kind === "lexemes" ? isOpaque(type, "tsvector") : isPlainText(type) || isOpaque(type, "citext");
 
 /** Takes an item of CREATE INDEX, such as `lower(name) gin_trgm_ops`. Returns the reason if it cannot be indexed. */
