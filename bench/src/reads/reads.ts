@@ -16,6 +16,8 @@ const postgresql: Baseline = { key: "postgresql", title: "PostgreSQL 15" };
 /** V8 needs some thousand runs of a statement before it has optimized all code. */
 const warmUpSeconds = { "some rows": 3, "whole tables": 1 };
 const comparedChoices = 5;
+/** A live query first reads 100,000 rows in vain, before it becomes a temporary view. */
+const liveRowsMin = 500_000;
 
 interface Options {
   readonly sizes: readonly number[];
@@ -68,7 +70,7 @@ async function measureSize(rows: number, { parts, rounds }: Options): Promise<st
   if (parts.includes("loaded")) await compare(loaded);
   if (parts.includes("updated")) await updateTracker(servers, rows).then(() => compare(updated));
   if (parts.includes("search")) await createSearchIndex(servers).then(() => compare([search]));
-  const live = parts.includes("live") ? await compareLiveQuery(servers, rows) : undefined;
+  const live = parts.includes("live") && rows >= liveRowsMin ? await compareLiveQuery(servers, rows) : undefined;
   if ([...results, ...(live?.results ?? [])].some(({ verdict }) => verdict === "missed")) process.exitCode = 1;
   return [
     formatMarkdownReport(results, postgresql),
