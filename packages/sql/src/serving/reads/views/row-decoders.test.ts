@@ -63,7 +63,7 @@ test("a row with a bad value is checked as a whole, also if its list of bad colu
   assert.deepEqual(decode([0, 0, null, [...wide, null]], [0])[0], values.at(-1));
 });
 
-test("short texts keep their values, also with equal hashes, or if one has the other's bytes as characters", () => {
+test("short texts keep their values, also with equal hashes or characters beyond ASCII", () => {
   const texts = ["", "Aa", "BB", "Aa", "Ã©", "é", "Ã©", "\0", "", "\0\0", "a".repeat(16), "a".repeat(17)];
   const column = positions.indexOf(0);
   for (const text of [...texts, ...texts]) assert.equal(decode([0, 0, null, [text, null]], [column])[column], text);
