@@ -1,3 +1,5 @@
+/** The hash table of cursors tells rows apart as their sort keys do. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seedsOf } from "@samsa/env/seeds";
