@@ -114,3 +114,15 @@ scenario("a table's steps between those of its views lose no change, also throug
   await counter.count(10);
   assert.equal(await sql.fresh("SELECT total, n FROM v, t"), `${counter.n},${counter.n}`);
 });
+
+scenario("a busy table that is dropped through another server leaves no topic of its set", async (sql) => {
+  const counter = await Counter.create(sql, ["two"]);
+  await counter.countBeyondCheckpoint();
+  await sql.run("DROP TABLE t", "two");
+  await sql.node.sleep(5000);
+  const topics = await sql.node.kafka.admin().topics.list();
+  assert.deepEqual(
+    topics.filter(({ name }) => name.includes("TABLES_")),
+    [],
+  );
+});
