@@ -16,4 +16,4 @@ export { InMemoryStoreRows } from "./stores/memory/memory-rows.ts";
 export { createMemoryStorage, InMemoryTaskState } from "./stores/memory/memory-storage.ts";
 export type { StoreRows } from "./stores/rows.ts";
 export type { StoreContext, StoreDefinition } from "./stores/store-definition.ts";
-export type { StateStorage, TaskState } from "./stores/task-state.ts";
+export type { StateStorage, TaskState, TemporaryFile } from "./stores/task-state.ts";

@@ -10,12 +10,13 @@ import type { Database, RootDatabase } from "lmdb";
 import { InMemoryTaskState } from "../stores/memory/memory-storage.ts";
 import type { StoreRows } from "../stores/rows.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
-import type { RowSorter, TaskState } from "../stores/task-state.ts";
+import type { RowSorter, TaskState, TemporaryFile } from "../stores/task-state.ts";
 import { DiskStoreRows, type RowsBeingFlushed } from "./disk-rows.ts";
 import { LmdbStoreTable } from "./disk-table.ts";
 import type { KeyHashFunction } from "./key-hash.ts";
 import type { StateFlushScheduler } from "./merge-scheduler.ts";
-import { FileRowSorter, sorterFileEnding } from "./row-sorter.ts";
+import { FileRowSorter } from "./row-sorter.ts";
+import { SorterFile, sorterFileEnding } from "./temporary-file.ts";
 import { writeInTransaction } from "./write-transaction.ts";
 
 export interface DiskTaskStateOptions {
@@ -63,6 +64,7 @@ export class DiskTaskState implements TaskState {
   /** State of 0.11 has none. */
   readonly #restoreStarts: Map<string, number>;
   #nextMergeMs: number;
+  #temporaryFileCount = 0;
   #changedBytesMax = Number.POSITIVE_INFINITY;
   #merge: Promise<void> | undefined;
   #failure: unknown;
@@ -151,6 +153,11 @@ export class DiskTaskState implements TaskState {
     // The name of a store may be too long for a file.
     const path = `${directory}/${[...this.#stores.keys()].indexOf(store)}${sorterFileEnding}`;
     return new FileRowSorter({ files, path, bytesMax: () => changedBytesMax() / this.#stores.size });
+  }
+
+  openTemporaryFile(): TemporaryFile {
+    const { files, directory } = this.#options;
+    return new SorterFile(files, `${directory}/load-${this.#temporaryFileCount++}${sorterFileEnding}`);
   }
 
   /** Drops the rows of all other stores from the disk at once. Must be called before a store is opened. */

@@ -25,8 +25,8 @@ import {
 } from "./disk-state.ts";
 import { createKeyHashFunction } from "./key-hash.ts";
 import { StateFlushScheduler } from "./merge-scheduler.ts";
-import { sorterFileEnding } from "./row-sorter.ts";
 import { isStateFileValid } from "./state-file.ts";
+import { sorterFileEnding } from "./temporary-file.ts";
 
 export interface DiskStorageOptions {
   readonly directory: string;
@@ -223,7 +223,7 @@ class DiskStorage implements StateStorage {
       closed: () => void this.#open.delete(path),
     };
     try {
-      // A crash during a restore leaves these.
+      // A crash during a restore or a load leaves these.
       for (const name of await options.files.list(path))
         if (name.endsWith(sorterFileEnding)) await options.files.remove(`${path}/${name}`);
       const state = new DiskTaskState(options);

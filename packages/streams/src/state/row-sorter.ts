@@ -4,14 +4,13 @@
  *
  * The sorted runs are in one temporary file, which no later process reads.
  */
-import { KafkaError } from "@samsa/client";
-import type { File, FileSystem } from "@samsa/env";
+import type { FileSystem } from "@samsa/env";
 import { PriorityQueue } from "../java-order/priority-queue.ts";
 import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
 import type { RowSorter } from "../stores/task-state.ts";
 import { InMemoryRowLog } from "./row-log.ts";
+import { SorterFile } from "./temporary-file.ts";
 
-export const sorterFileEnding = ".sorting";
 /** Sorting a run blocks the event loop. */
 const runBytesMax = 8 * 1024 * 1024;
 /** The approximate memory of a row without its key and value. */
@@ -42,13 +41,13 @@ export class FileRowSorter implements RowSorter {
   #positions: number[] = [];
   #bytes = 0;
   #bytesMax: number;
-  #file: File | undefined;
-  #fileBytes = 0;
+  readonly #file: SorterFile;
   /** The oldest first. */
   readonly #runs: { readonly start: number; readonly end: number }[] = [];
 
   constructor(options: FileRowSorterOptions) {
     this.#options = options;
+    this.#file = new SorterFile(options.files, options.path);
     this.#bytesMax = Math.min(runBytesMax, options.bytesMax());
   }
 
@@ -82,15 +81,11 @@ export class FileRowSorter implements RowSorter {
   }
 
   close(): void {
-    const file = this.#file;
-    this.#file = undefined;
-    if (file === undefined) return;
-    file.closeNow();
-    this.#options.files.removeNow(file.path);
+    this.#file.close();
   }
 
   #writeRun(): void {
-    const start = this.#fileBytes;
+    const start = this.#file.size;
     const blocks: Buffer[] = [];
     let block = Buffer.alloc(0);
     let end = 0;
@@ -98,7 +93,6 @@ export class FileRowSorter implements RowSorter {
       if (end === 0) return;
       block.writeUInt32LE(end, 0);
       blocks.push(block.subarray(0, end));
-      this.#fileBytes += end;
     };
     const keys = this.#positions.map((position) => this.#log.keyAt(position));
     for (const index of sortedLatestIndexes(keys)) {
@@ -117,8 +111,8 @@ export class FileRowSorter implements RowSorter {
       end += rowBytes;
     }
     endBlock();
-    this.#withFile((file) => file.writeNow(blocks, start));
-    this.#runs.push({ start, end: this.#fileBytes });
+    this.#file.append(blocks);
+    this.#runs.push({ start, end: this.#file.size });
     this.#log = new InMemoryRowLog();
     this.#positions = [];
     this.#bytes = 0;
@@ -127,20 +121,8 @@ export class FileRowSorter implements RowSorter {
 
   #read(position: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length);
-    this.#withFile((file) => {
-      if (file.readNow(bytes, position) < length) throw new Error("the file is too short");
-    });
+    this.#file.read(bytes, position);
     return bytes;
-  }
-
-  #withFile(work: (file: File) => void): void {
-    const { files, path } = this.#options;
-    try {
-      this.#file ??= files.openNow(path, "write");
-      work(this.#file);
-    } catch (cause) {
-      throw new KafkaError("KAFKA_STORAGE_ERROR", `restored rows cannot be sorted in ${path}`, { cause });
-    }
   }
 }
 

@@ -20,6 +20,15 @@ export interface RowSorter {
   close(): void;
 }
 
+export interface TemporaryFile {
+  readonly size: number;
+  append(parts: readonly Buffer[]): void;
+  /** Fills all the bytes. */
+  read(bytes: Buffer, position: number): void;
+  /** Removes the file. */
+  close(): void;
+}
+
 export interface TaskState {
   /** Returns the same rows for each call. */
   openRows(store: string, definition: StoreDefinition): StoreRows;
@@ -56,6 +65,8 @@ export interface TaskState {
   restoreStartOf?(store: string): number | undefined;
   /** Only for state on disk, where sorted rows need far fewer writes. A store has one sorter at a time. */
   openSorter?(store: string): RowSorter;
+  /** Only for state on disk. */
+  openTemporaryFile?(): TemporaryFile;
   /** Writes the committed rows to disk, and drops the others. */
   close(): Promise<void>;
 }

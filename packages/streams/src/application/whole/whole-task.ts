@@ -8,6 +8,7 @@
 import { Deadline, formatTopicPartition, type OffsetWithTopicId } from "@samsa/client/internals";
 import { describeStreamsGroup } from "../../group/describe-group.ts";
 import type { OutgoingRecord } from "../../records/topic-record.ts";
+import type { TemporaryFile } from "../../stores/task-state.ts";
 import type { StreamsProducer } from "../output/output.ts";
 import type { StartOffset } from "../start-offsets.ts";
 import { ActiveTask, type ActiveTaskDependencies } from "../tasks/active-task.ts";
@@ -23,6 +24,8 @@ export interface WholeTaskContext extends Pick<TaskOpenerOptions, "kafka" | "wak
   /** Returns further inputs for these topics. The group needs no subscription to them, and has none of their offsets. */
   readonly createInputs: (topics: readonly string[]) => WholeInputs;
   readonly store: <Store>(name: string) => Store;
+  /** Returns undefined if the state is in memory. */
+  readonly openTemporaryFile: () => TemporaryFile | undefined;
   readonly send: (record: OutgoingRecord) => void;
   /** Returns undefined if there is memory for more records, and otherwise a promise that resolves when there is. */
   readonly outputRoom: () => Promise<void> | undefined;
@@ -105,6 +108,7 @@ export class WholeTask extends ActiveTask {
         inputs: task.#inputs,
         createInputs: (topics) => task.#separateInputs.create(topics),
         store: <Store>(name: string) => parts.task.store(name) as Store,
+        openTemporaryFile: () => parts.state.openTemporaryFile?.(),
         send: (record) => parts.output.send(record, `the topic ${record.topic}`, undefined),
         outputRoom: parts.output.room,
         endsOf: (topic) => output.flush().then(() => ends.of(topic)),

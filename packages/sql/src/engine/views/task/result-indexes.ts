@@ -12,18 +12,21 @@ import type { Row } from "../../../common/values/sql-value.ts";
 import { estimateBytes } from "../../../common/values/value-bytes.ts";
 import type { DataSource, ViewIndex } from "../../../language/sources/source.ts";
 import { sortAtOnce } from "../../../storage/stores/incremental-sort.ts";
+import { bulkLoad, EntrySorter, type OpenTemporaryFile } from "../../../storage/stores/lsm/entry-sorter.ts";
 import type { LsmStore } from "../../../storage/stores/lsm/lsm-store.ts";
 import { orderedKeyOfColumns, type SortIndex, sortKey } from "../../../storage/stores/sort-keys.ts";
 import type { Work } from "../../dataflow/operators/operator.ts";
 import { currentResult } from "../../dataflow/operators/result-rows.ts";
+import { IndexBuild } from "./index-build.ts";
 import { type EntryChange, type SearchEntries, searchEntriesOf } from "./search-entries.ts";
 
 export const rowsPrefix = "\0";
 const statesPrefix = "\x02";
 export const indexPrefix = (id: number): string => `\x01${sortKey(id)}`;
 
+/** The rows before `firstKey` have their entries. Only release 0.11 stores such a part. */
 type IndexState =
-  | readonly [id: number, name: "building", nextKey: string, ...builtRows: number[]]
+  | readonly [id: number, name: "building", firstKey: string, ...builtRows: number[]]
   | readonly [id: number, name: "ready", firstStep: number]
   | readonly [id: number, name: "dropping"];
 
@@ -31,12 +34,13 @@ type IndexState =
 const pendingBytesMax = 4 * 1024 * 1024;
 /** What a change of a search index's entry takes in memory, besides its key. */
 const termOverheadBytes = 64;
-/** What one transaction builds or removes. The view's next step waits for it. */
-const chunk = { entriesMax: 10_000, bytesMax: 8 * 1024 * 1024 };
+/** What one transaction removes. The view's next step waits for it. */
+const removedEntriesMax = 10_000;
 
 export class ResultIndexes {
   readonly #store: LsmStore;
   readonly #change: (...change: EntryChange) => void;
+  readonly #openFile: OpenTemporaryFile;
   readonly #states = new Map<number, IndexState>();
   /** The order of each index in the catalogue, by its id. */
   #wanted = new Map<number, readonly SortIndex[]>();
@@ -46,10 +50,12 @@ export class ResultIndexes {
   readonly #outdated = new Set<number>();
   #pending: EntryChange[] = [];
   #pendingBytes = 0;
+  #build: IndexBuild | undefined;
 
   /** `change` writes an entry through the undo log. */
-  constructor(store: LsmStore, change: (...change: EntryChange) => void) {
+  constructor(store: LsmStore, change: (...change: EntryChange) => void, openFile: OpenTemporaryFile) {
     this.#store = store;
+    this.#openFile = openFile;
     this.#change = change;
     for (const [, state] of store.scan(statesPrefix)) this.#states.set(state[0] as number, state as IndexState);
   }
@@ -87,8 +93,9 @@ export class ResultIndexes {
 
   /** The id of each index that is being built, and about how many rows it has. */
   get builtRows(): (readonly [id: number, rows: number])[] {
+    const built = (id: number): number => (this.#build?.index.id === id ? this.#build.builtRows : 0);
     return [...this.#states.values()].flatMap((state) =>
-      state[1] === "building" ? [[state[0], state[3] ?? 0] as const] : [],
+      state[1] === "building" ? [[state[0], (state[3] ?? 0) + built(state[0])] as const] : [],
     );
   }
 
@@ -115,12 +122,20 @@ export class ResultIndexes {
   *update(step: number): Work {
     for (const change of this.#takePending()) yield this.#change(...change);
     for (const id of [...this.#outdated]) yield* this.#remove(id);
-    for (const id of [...this.#wanted.keys()]) {
-      const state = this.#states.get(id) ?? [id, "building", rowsPrefix];
-      if (state[1] === "building" && this.#wanted.has(id) && !this.#outdated.has(id))
-        yield* this.#build(id, state[2], state[3] ?? 0, step);
-    }
+    yield* this.#buildSome(step);
     yield* this.#store.saveIncrementally();
+  }
+
+  /** For a store that was truncated. The wanted indexes are built again. */
+  forgetAll(): void {
+    this.close();
+    for (const ids of [this.#states, this.#outdated]) ids.clear();
+  }
+
+  /** Ends the current build. */
+  close(): void {
+    this.#build?.close();
+    this.#build = undefined;
   }
 
   #keyOf(id: number, rowKey: string, entry: Row): string {
@@ -130,31 +145,42 @@ export class ResultIndexes {
   }
 
   #takePending(): EntryChange[] {
+    const build = this.#build;
+    if (build !== undefined)
+      for (const [key] of this.#pending) if (key.startsWith(build.index.prefix)) build.entryChanges(key);
     this.#pendingBytes = 0;
     return sortedByKey(this.#pending.splice(0));
   }
 
-  /** No snapshot reads an index before it is ready, so these entries need no undo log. */
-  *#build(id: number, firstKey: string, builtRows: number, step: number): Work {
-    const entries: EntryChange[] = [];
-    const search = this.#searches.get(id);
-    let [rows, bytes, next] = [0, 0, [id, "ready", step] as IndexState];
-    this.#states.set(id, [id, "building", firstKey]);
-    for (const [key, entry] of this.#store.scan(firstKey, rowsPrefix)) {
-      if (rows >= chunk.entriesMax || bytes > chunk.bytesMax) {
-        next = [id, "building", key, builtRows + rows];
-        break;
-      }
-      if (search === undefined) entries.push([this.#keyOf(id, key, entry), entry]);
-      bytes += search ? appendEntries(entries, search(key.slice(1), undefined, entry)) : estimateBytes(entry);
-      yield void rows++;
+  /** Indexes are built one after the other. Small ones share a transaction. */
+  *#buildSome(step: number): Work {
+    for (const id of this.#wanted.keys()) if (!this.#states.has(id)) this.#setState(id, [id, "building", rowsPrefix]);
+    for (let bytes = 0; bytes < bulkLoad.sliceBytes; ) {
+      this.#build ??= this.#nextBuild();
+      const build = this.#build;
+      if (build === undefined) return;
+      yield* build.advance();
+      if (!build.isComplete) return;
+      const { id } = build.index;
+      this.close();
+      this.#setState(id, this.#outdated.has(id) ? [id, "dropping"] : [id, "ready", step]);
+      bytes += build.scannedBytes;
     }
-    for (const [key, entry] of sortedByKey(entries)) yield void this.#store.write(key, entry);
-    this.#setState(id, this.#outdated.has(id) ? [id, "dropping"] : next);
+  }
+
+  #nextBuild(): IndexBuild | undefined {
+    for (const [id, order] of this.#wanted) {
+      const state = this.#states.get(id);
+      if (state?.[1] !== "building" || this.#outdated.has(id)) continue;
+      const index = { id, prefix: indexPrefix(id), order, search: this.#searches.get(id) };
+      return new IndexBuild(index, this.#store, new EntrySorter(this.#openFile), state[2]);
+    }
+    return undefined;
   }
 
   *#remove(id: number): Work {
-    let left = chunk.entriesMax;
+    let left = removedEntriesMax;
+    if (this.#build?.index.id === id) this.close();
     for (const [key] of this.#store.scan(indexPrefix(id))) {
       if (left-- === 0) return this.#setState(id, [id, "dropping"]);
       yield void this.#store.write(key, undefined);

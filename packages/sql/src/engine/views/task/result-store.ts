@@ -10,6 +10,7 @@
 import assert from "node:assert";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { estimateBytes } from "../../../common/values/value-bytes.ts";
+import type { OpenTemporaryFile } from "../../../storage/stores/lsm/entry-sorter.ts";
 import { LsmStore } from "../../../storage/stores/lsm/lsm-store.ts";
 import type { PageStorage } from "../../../storage/stores/operator-store.ts";
 import { ChangedKeys, type KeyChanges } from "./changed-keys.ts";
@@ -58,15 +59,22 @@ export class ResultStore extends LsmStore {
   #history: History = [];
   #frozen: FrozenStep | undefined;
 
-  constructor(rows: PageStorage, undo: PageStorage, step: number, isInStep: boolean) {
+  constructor(
+    rows: PageStorage,
+    undo: PageStorage,
+    step: number,
+    isInStep: boolean,
+    openFile: OpenTemporaryFile = () => undefined,
+  ) {
     super(rows);
     this.#undo = new LsmStore(undo);
     this.#step = step;
     this.#changedKeys = new ChangedKeys(step > 0 && !isInStep);
-    this.indexes = new ResultIndexes(this, (key, entry, before) => {
+    const change = (key: string, entry: Row | undefined, before?: Row): void => {
       if (this.#step > 0) this.#remember(key, entry, before);
       this.write(key, entry);
-    });
+    };
+    this.indexes = new ResultIndexes(this, change, openFile);
     if (this.#undo.size > 0) this.#undoStep = isInStep ? step + 1 : step;
   }
 
@@ -220,5 +228,6 @@ export class ResultStore extends LsmStore {
   close(reason: Error): void {
     for (const snapshot of [...this.#snapshots, ...(this.#frozen?.snapshots ?? [])]) snapshot.fail(reason);
     this.dropCachedBlocks();
+    this.indexes.close();
   }
 }

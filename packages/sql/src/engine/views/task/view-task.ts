@@ -297,7 +297,7 @@ export class ViewTask implements WholeTaskProcessor {
         circuit.tables?.isAt(barrier) !== false;
       const isAccepted = isComplete && (!this.isInFirstStep || this.#options.barriers.acceptsFirstStep(barrier));
       if (isAccepted) this.#enter({ name: "publishing", barrier, afterKey: "" });
-      await circuit.flush(barrier?.clock?.[0]);
+      await circuit.flush(barrier?.clock?.[0], isComplete);
       if (isComplete && circuit.hasBacklog) this.#enter({ name: "reading", barrier });
       else if (isAccepted && this.#handover !== undefined && !(await this.#handover.catchUp()))
         this.#enter({ name: "reading", barrier: undefined });
@@ -325,6 +325,7 @@ export class ViewTask implements WholeTaskProcessor {
   close(): void {
     const message = `The task of ${this.#options.target.name} has moved or restarted during the query. Try again.`;
     this.circuit.result?.close(new ViewTaskMoved("REBALANCE_IN_PROGRESS", message, { retriable: true }));
+    this.circuit.load?.close();
     this.#handover?.close();
     this.#options.readPermits.remove(this);
     this.#options.barriers.closed(this);
@@ -478,6 +479,7 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   #save(): void {
+    if (this.circuit.isLoading) return;
     const phase = this.#phase;
     const write = (name: string, row: Row): void => this.#positions.set(name, row, this.circuit.timestamp);
     const [barrier, afterKey] =

@@ -6,6 +6,7 @@ import type { Row } from "../../../common/values/sql-value.ts";
 import { timestampText } from "../../../language/postgresql/expressions/times.ts";
 import { columnsWithRole, type DataSource } from "../../../language/sources/source.ts";
 import type { TransactionBudget } from "../../../storage/stores/backlog.ts";
+import { EntrySorter } from "../../../storage/stores/lsm/entry-sorter.ts";
 import { LostStateError } from "../../../storage/stores/lsm/lsm-rows.ts";
 import { LsmStore } from "../../../storage/stores/lsm/lsm-store.ts";
 import type { OperatorStore } from "../../../storage/stores/operator-store.ts";
@@ -34,6 +35,7 @@ import { encodeViewRecord, type ViewRecordFormat } from "../stages/view-records.
 import { SeenColumns } from "../table/seen-columns.ts";
 import { createTableDecoder } from "../table/table-decoder.ts";
 import { TableHistory } from "../table/table-history.ts";
+import { TableLoad } from "../table/table-load.ts";
 import { type SharingView, TableReader } from "../table/table-reader.ts";
 import { badCountsIn, outdatedPositionOf } from "../table/table-rows.ts";
 import { type BadValues, type Barrier, clockSkewMsMax } from "./barriers.ts";
@@ -84,6 +86,8 @@ export class WholeCircuit {
   readonly history: TableHistory | undefined;
   /** Set for a view that shares the task of its stored tables. */
   readonly tables: TableReader | undefined;
+  /** Set if a stored table has begun its first step here. */
+  readonly load: TableLoad | undefined;
   /** What one transaction publishes. */
   readonly publishing: typeof publishing;
   readonly stores: Map<string, OperatorStore> = new Map();
@@ -114,7 +118,13 @@ export class WholeCircuit {
     for (const [index, name] of [...names.values()].entries()) {
       const section = openSection(shared, sections.firstOperator + index);
       if (storedBy !== undefined && index === names.size - 1)
-        this.result = new ResultStore(section, openSection(shared, sections.undo), step, isInStep);
+        this.result = new ResultStore(
+          section,
+          openSection(shared, sections.undo),
+          step,
+          isInStep,
+          context.openTemporaryFile,
+        );
       this.stores.set(name, this.result ?? new LsmStore(section));
     }
     const store = new PagedStore(openSection(shared, sections.backlogs));
@@ -150,13 +160,22 @@ export class WholeCircuit {
         positions,
         step + Number(isInStep),
       );
+    if (view.target.stored && this.result && step === 0 && !isInStep) {
+      const sorter = new EntrySorter(context.openTemporaryFile);
+      this.load = new TableLoad(this.result, sorter, this.#circuit, view.dataflow.key ?? []);
+    }
   }
 
-  readonly isFull = (): boolean => this.#circuit.isFull;
+  readonly isFull = (): boolean => this.#circuit.isFull || this.load?.isFull === true;
+
+  /** Whether the store lacks rows of the records so far. No positions may be stored then. */
+  get isLoading(): boolean {
+    return this.load?.holdsRecords === true;
+  }
 
   /** Whether the last flush has left work to the next one. */
   get hasBacklog(): boolean {
-    return this.#circuit.hasBacklog || this.tables?.isInPassage === true;
+    return this.#circuit.hasBacklog || this.tables?.isInPassage === true || this.load?.isFull === true;
   }
 
   /** By column, how many rows of a stored table have a bad value; undefined if none has. */
@@ -206,12 +225,13 @@ export class WholeCircuit {
     tables.pinSteps();
   }
 
-  /** `nowMs` is the value of `now()`, by default that of the last flush. */
-  async flush(nowMs: number = this.#circuit.nowMs): Promise<void> {
+  /** `nowMs` is the value of `now()`, by default that of the last flush. `isComplete` if the step has all its records. */
+  async flush(nowMs: number = this.#circuit.nowMs, isComplete = false): Promise<void> {
     this.#circuit.nowMs = nowMs;
     const watermarkMs = Math.max(this.watermarkMs, this.#context.inputs.watermarkMs);
     for (const store of [...this.stores.values(), this.#budget.store]) store.timestamp = this.timestamp;
-    this.#seenColumns?.save(this.timestamp);
+    if (this.load?.isDone === false) await this.run(this.load.advance(isComplete));
+    if (!this.isLoading) this.#seenColumns?.save(this.timestamp);
     await this.run(this.#circuit.flush(watermarkMs < 0 ? undefined : watermarkMs));
     this.tables?.storePassage(this.timestamp);
     if (!this.hasBacklog) this.watermarkMs = watermarkMs;
@@ -242,7 +262,8 @@ export class WholeCircuit {
 
   /** `step` is the one that the stored rows belong to. */
   *updateIndexes(step: number): Work {
-    if (this.result === undefined) return;
+    // A load builds the indexes when it has stored its rows.
+    if (this.result === undefined || this.load?.isFull) return;
     this.result.timestamp = this.timestamp;
     yield* this.result.indexes.update(step);
   }
@@ -289,9 +310,16 @@ export class WholeCircuit {
 
   #createSource(topic: string, sources: readonly (readonly [DataSource, ScanInlet[]])[]): WholeSource {
     const { plan, log, currentTable } = this.#view;
+    const inletOf = (scan: ScanInlet): ScanInlet => ({ ...scan, emit: this.load?.add ?? scan.emit });
     const decoders = sources.map(([source, scans]) =>
       this.#seenColumns
-        ? createTableDecoder(scans[0] as ScanInlet, log, (error) => this.#defer(error), this.#seenColumns, currentTable)
+        ? createTableDecoder(
+            inletOf(scans[0] as ScanInlet),
+            log,
+            (error) => this.#defer(error),
+            this.#seenColumns,
+            currentTable,
+          )
         : createSourceDecoder(source, scans, log, this.#view.guard),
     );
     const [timed, scans = []] = sources.find(([, all]) => all.some(({ node }) => node.isTimed)) ?? [];

@@ -107,3 +107,22 @@ export class BlockBuilder {
     this.#built(new Block(out.take()));
   }
 }
+
+/** Returns the blocks with the keys up to `bound`, and those with the others. */
+export function splitBlocks(blocks: readonly Block[], bound: string): [Block[], Block[]] {
+  const at = blocks.findIndex(({ lastEntry }) => lastEntry.key > bound);
+  const block = blocks[at];
+  if (block === undefined) return [[...blocks], []];
+  const count = block.search(new Entry().setKey(`${bound}\0`), undefined);
+  if (count === 0) return [blocks.slice(0, at), blocks.slice(at)];
+  const parts: Block[] = [];
+  const builder = new BlockBuilder((part) => parts.push(part));
+  for (let index = 0; index < block.count; index++) {
+    builder.add(block.entryAt(index, new Entry()));
+    if (index + 1 === count || index + 1 === block.count) builder.finish();
+  }
+  return [
+    [...blocks.slice(0, at), parts[0] as Block],
+    [parts[1] as Block, ...blocks.slice(at + 1)],
+  ];
+}

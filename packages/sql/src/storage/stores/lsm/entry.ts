@@ -113,11 +113,11 @@ export class Entry {
   }
 
   /** Appends its bytes before `end`. */
-  copyTo(out: ByteWriter, end: number): void {
-    out.reserve(end - this.start);
+  copyTo(out: ByteWriter, end: number, start: number = this.start): void {
+    out.reserve(end - start);
     const { view, bytes } = this.source;
-    const distance = out.end - this.start;
-    let at = this.start;
+    const distance = out.end - start;
+    let at = start;
     if (end - at > copiedMax.bytes) at += bytes.copy(out.buffer, out.end, at, end);
     for (; at + 4 <= end; at += 4) out.view.setInt32(at + distance, view.getInt32(at, true), true);
     for (; at < end; at++) out.buffer[at + distance] = bytes[at] as number;

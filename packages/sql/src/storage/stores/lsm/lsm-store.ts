@@ -16,12 +16,13 @@ import type { KeyRange } from "../key-ranges.ts";
 import type { OperatorStore, PageStorage, StoreEntry } from "../operator-store.ts";
 import { afterAllKeys, compareKeys } from "../sort-keys.ts";
 import { packedLayout, type StoreLayout } from "../store-layout.ts";
+import { type Block, splitBlocks } from "./block.ts";
 import { type DecodeValue, Entry, type ValueVisitor } from "./entry.ts";
 import { lastBound, lowerBound } from "./layer.ts";
 import { LostStateError, LsmRows, rowKinds } from "./lsm-rows.ts";
 import { journaledBytesMax, Memtable } from "./memtable.ts";
 import { mergeRuns } from "./merge.ts";
-import { countRunsToMerge } from "./merge-policy.ts";
+import { countRunsToMerge, type Shard } from "./merge-policy.ts";
 import { Run } from "./run.ts";
 import { type TakenEntries, type Tree, TreeCursor } from "./tree-cursor.ts";
 
@@ -121,6 +122,13 @@ export class LsmStore implements OperatorStore {
     return this.#cursor.visit(range, visitor);
   }
 
+  /** Like `visit`, for their bytes, until the function returns false. It has not taken that entry then. */
+  visitEntries([first, end]: KeyRange, visit: (entry: Entry) => boolean): string | undefined {
+    let entry = this.#cursor.open(first, end, 1);
+    while (entry !== undefined && visit(entry)) entry = this.#cursor.next();
+    return entry?.key;
+  }
+
   /** Returns the entries as they are now. They can be read until `thaw`. */
   freeze(): Pick<LsmStore, "take"> {
     const { memtable, shards, bounds } = this.#tree;
@@ -166,6 +174,30 @@ export class LsmStore implements OperatorStore {
     this.#dropMemtable();
   }
 
+  /**
+   * Stores sorted blocks as they are, and leaves one run in each of their shards. Their entries replace those of the
+   * runs, but not those of the memtable. `size` grows by `addedCount`.
+   */
+  *load(blocks: readonly Block[], addedCount: number): Work {
+    const { shards, bounds } = this.#tree;
+    this.#rows.timestamp = this.timestamp;
+    for (let [own, rest] = [blocks, blocks]; rest[0] !== undefined; ) {
+      const at = lowerBound(bounds, rest[0].entryAt(0, new Entry()).key, 0);
+      [own, rest] = splitBlocks(rest, bounds[at] as string);
+      yield* this.#merge(at, own, (shards[at] as Shard).runs.length);
+    }
+    this.#size += addedCount;
+    this.#isChanged ||= addedCount > 0;
+  }
+
+  /** Writes the memtable to runs. */
+  *flush(): Work {
+    this.#rows.timestamp = this.timestamp;
+    // The journal has the size.
+    this.#isChanged = true;
+    yield* this.#flush();
+  }
+
   save(): void {
     for (const _ of this.saveIncrementally());
   }
@@ -201,20 +233,25 @@ export class LsmStore implements OperatorStore {
     for (const { shard, first, bound } of all.sort((one, other) => other.shard.runs.length - one.shard.runs.length)) {
       const blocks = memtable.toBlocks(firstKey.setKey(first), lastKey.setKey(bound));
       this.#cursor.release();
-      const runs = shard.runs.slice(0, budget > 0 ? countRunsToMerge(shard, blocks) : 0);
-      if (blocks.length === 0 && runs.length < 2) continue;
-      const kept = shard.runs.slice(runs.length);
-      const merged = yield* mergeRuns({ blocks, runs, bound, isWhole: kept.length === 0 }, this.#rows);
-      for (const { content } of merged) budget -= content.bytes;
-      const at = lowerBound(bounds, bound, 0);
-      const parts = merged.length === 0 ? [[]] : merged.map((run) => [run, ...kept]);
-      shards.splice(at, 1, ...parts.map((own) => ({ runs: own, skipped: kept.length === 0 ? 0 : shard.skipped })));
-      bounds.splice(at, 0, ...merged.slice(0, -1).map(({ content }) => content.bound));
-      yield this.#cursor.release();
+      const count = budget > 0 ? countRunsToMerge(shard, blocks) : 0;
+      if (blocks.length > 0 || count > 1) budget -= yield* this.#merge(lowerBound(bounds, bound, 0), blocks, count);
     }
     for (let at = shards.length - 2; at >= 0; at--)
       if (shards[at]?.runs.length === 0) for (const list of [shards, bounds]) list.splice(at, 1);
     this.#dropMemtable();
+  }
+
+  /** Merges the blocks with that many runs of the shard at this position. Returns the bytes of the results. */
+  *#merge(at: number, blocks: readonly Block[], count: number): Generator<void, number, undefined> {
+    const { shards, bounds } = this.#tree;
+    const [shard, bound] = [shards[at] as Shard, bounds[at] as string];
+    const [runs, kept] = [shard.runs.slice(0, count), shard.runs.slice(count)];
+    const merged = yield* mergeRuns({ blocks, runs, bound, isWhole: kept.length === 0 }, this.#rows);
+    const parts = merged.length === 0 ? [[]] : merged.map((run) => [run, ...kept]);
+    shards.splice(at, 1, ...parts.map((own) => ({ runs: own, skipped: kept.length === 0 ? 0 : shard.skipped })));
+    bounds.splice(at, 0, ...merged.slice(0, -1).map(({ content }) => content.bound));
+    yield this.#cursor.release();
+    return merged.reduce((bytes, { content }) => bytes + content.bytes, 0);
   }
 
   #dropMemtable(): void {

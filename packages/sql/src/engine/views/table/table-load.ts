@@ -1,0 +1,151 @@
+/**
+ * The first step of a stored table, as a bulk load. Its records go to a sorter, and when all are read they are stored as
+ * whole runs. So each row is written once, in whatever order the keys arrive.
+ *
+ *     reading ─▶ storing ─▶ indexing ─▶ done
+ *
+ * Until all rows are stored the table stores no positions, so a restart repeats it. It stores only a key's plain row by itself.
+ * All other records go to the table's operator, such as those of a key in several partitions. So does everything from a
+ * TRUNCATE on.
+ */
+
+import type { Row } from "../../../common/values/sql-value.ts";
+import { type Block, BlockBuilder } from "../../../storage/stores/lsm/block.ts";
+import { Entry } from "../../../storage/stores/lsm/entry.ts";
+import type { EntrySorter, SortedEntries } from "../../../storage/stores/lsm/entry-sorter.ts";
+import { sortKey } from "../../../storage/stores/sort-keys.ts";
+import type { Circuit } from "../../dataflow/circuit.ts";
+import type { TableRecord } from "../../dataflow/operators/latest-rows.ts";
+import { type Emit, pickColumns, type Work } from "../../dataflow/operators/operator.ts";
+import { rowsPrefix } from "../task/result-indexes.ts";
+import type { ResultStore } from "../task/result-store.ts";
+import { badColumnsOf, type TableEntry } from "./table-rows.ts";
+
+type LoadState =
+  | { readonly name: "reading" | "indexing" | "done" }
+  | { readonly name: "storing"; readonly sorted: SortedEntries };
+
+/**
+ * The tag of a sorted record is its partition and its kind. A `plain` one is a `TableEntry` already, and the others are
+ * a `TableRecord`. A `partial` one needs the key's previous row.
+ */
+const kinds = { plain: 0, whole: 1, partial: 2 } as const;
+const kindBits = 2;
+const kindOf = (tag: number): number => tag & (2 ** kindBits - 1);
+const entriesPerYield = 64;
+
+export class TableLoad {
+  readonly #rows: ResultStore;
+  readonly #sorter: EntrySorter;
+  readonly #circuit: Circuit;
+  /** The input of the table's operator. */
+  readonly #emit: Emit;
+  readonly #keyColumns: readonly number[];
+  readonly #entry = new Entry();
+  #state: LoadState = { name: "reading" };
+  #truncation: Row | undefined;
+  /** Whether the operator has got a record of the next entry's key. */
+  #isKeyEmitted = false;
+
+  constructor(rows: ResultStore, sorter: EntrySorter, circuit: Circuit, keyColumns: readonly number[]) {
+    this.#rows = rows;
+    this.#sorter = sorter;
+    this.#circuit = circuit;
+    this.#emit = circuit.inlets.values().next().value as Emit;
+    this.#keyColumns = keyColumns;
+  }
+
+  get isDone(): boolean {
+    return this.#state.name === "done";
+  }
+
+  /** Whether the store lacks the effect of a record. */
+  get holdsRecords(): boolean {
+    return this.#state.name === "indexing" ? this.#truncation !== undefined : !this.isDone;
+  }
+
+  /** Whether `advance` must be called before further records. */
+  get isFull(): boolean {
+    return this.#state.name === "reading" ? this.#sorter.isFull || this.#truncation !== undefined : !this.isDone;
+  }
+
+  /** How much of the records so far is stored, from 0 to 1. */
+  get storedShare(): number {
+    const state = this.#state;
+    return state.name === "storing" ? state.sorted.passedShare : Number(state.name !== "reading");
+  }
+
+  /** Takes the place of the operator's input. */
+  readonly add: Emit = (record, weight) => {
+    if (this.isDone) return this.#emit(record, weight);
+    const [values, partition, timestamp, row, unchanged] = record as TableRecord;
+    if (values === null) {
+      this.#truncation = record;
+      return;
+    }
+    let key = rowsPrefix;
+    for (let at = 0; at < values.length; at++) key += sortKey(values[at] ?? null);
+    const kind = unchanged.length > 0 ? kinds.partial : row === null || badColumnsOf(row) ? kinds.whole : kinds.plain;
+    const value = kind === kinds.plain ? ([timestamp, partition, null, row as Row] satisfies TableEntry) : record;
+    this.#sorter.add(key, value, (partition << kindBits) | kind);
+  };
+
+  /** Does the work of one transaction. A flush of the circuit must follow. */
+  *advance(hasAllRecords: boolean): Work {
+    const rows = this.#rows;
+    if (this.#state.name === "reading") {
+      if (!hasAllRecords && this.#truncation === undefined)
+        return this.isFull ? yield* this.#sorter.spill() : undefined;
+      this.#state = { name: "storing", sorted: yield* this.#sorter.finish() };
+      // It can have a part of the rows from before a restart.
+      rows.truncate();
+      rows.indexes.forgetAll();
+    }
+    if (this.#state.name === "storing") {
+      const { sorted } = this.#state;
+      yield* this.#storeSlice(sorted);
+      if (sorted.entry !== undefined) return;
+      this.close();
+      this.#state = { name: "indexing" };
+      yield* this.#circuit.flush();
+    }
+    yield* rows.indexes.update(1);
+    if (rows.indexes.hasWork) return;
+    this.#state = { name: "done" };
+    if (this.#truncation !== undefined) this.#emit(this.#truncation, 1);
+  }
+
+  close(): void {
+    this.#sorter.close();
+  }
+
+  *#storeSlice(sorted: SortedEntries): Work {
+    const blocks: Block[] = [];
+    const builder = new BlockBuilder((block) => blocks.push(block));
+    const hasRoom = (): boolean => sorted.isInSlice && !this.#circuit.isFull;
+    for (sorted.beginSlice(); hasRoom(); yield)
+      for (let left = entriesPerYield; left > 0 && hasRoom(); left--) this.#storeNext(sorted, builder);
+    builder.finish();
+    yield* this.#rows.load(
+      blocks,
+      blocks.reduce((sum, { count }) => sum + count, 0),
+    );
+  }
+
+  #storeNext(sorted: SortedEntries, builder: BlockBuilder): void {
+    const { source, start, end } = sorted.entry as Entry;
+    const { tag } = sorted;
+    const entry = this.#entry.pointTo(source, start, end);
+    sorted.advance();
+    const isLast = sorted.entry?.compare(entry) !== 0;
+    const isReplaced = !isLast && sorted.tag >> kindBits === tag >> kindBits && kindOf(sorted.tag) !== kinds.partial;
+    if (isReplaced) return;
+    if (kindOf(tag) !== kinds.plain) this.#emit(entry.value, 1);
+    else if (isLast && !this.#isKeyEmitted) builder.add(entry);
+    else {
+      const [timestamp, partition, , row] = entry.value as TableEntry;
+      this.#emit([pickColumns(row, this.#keyColumns), partition, timestamp, row, []] satisfies TableRecord, 1);
+    }
+    this.#isKeyEmitted = !isLast;
+  }
+}

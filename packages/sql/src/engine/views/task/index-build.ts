@@ -1,0 +1,160 @@
+/**
+ * Builds an index in bulk, over any number of transactions: it scans the rows into a sorter, and then stores the sorted
+ * entries as whole runs. No snapshot reads an index before it is ready, so they need no undo log. A restart repeats it.
+ *
+ * Rows change meanwhile, and write their entries to the store as usual. That can outdate a sorted entry. A Bloom filter
+ * has the keys of those changes, and an entry that passes it is compared with its row.
+ */
+
+import { newRow } from "../../../common/values/new-row.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { type Block, BlockBuilder } from "../../../storage/stores/lsm/block.ts";
+import { type DecodeValue, Entry } from "../../../storage/stores/lsm/entry.ts";
+import { bulkLoad, type EntrySorter, type SortedEntries } from "../../../storage/stores/lsm/entry-sorter.ts";
+import { prefixHashOf } from "../../../storage/stores/lsm/key-filter.ts";
+import type { LsmStore } from "../../../storage/stores/lsm/lsm-store.ts";
+import { afterAllKeys, orderedKeyOfColumns, type SortIndex } from "../../../storage/stores/sort-keys.ts";
+import type { Work } from "../../dataflow/operators/operator.ts";
+import { currentResult } from "../../dataflow/operators/result-rows.ts";
+import type { SearchEntries } from "./search-entries.ts";
+
+export interface BuiltIndex {
+  readonly id: number;
+  readonly prefix: string;
+  readonly order: readonly SortIndex[];
+  readonly search: SearchEntries | undefined;
+}
+
+/** It takes 2 MB. After 100,000 changes, 0.6 % of the other entries are compared in vain. */
+const filterBits = 24;
+const entriesPerYield = 64;
+
+export class IndexBuild {
+  readonly index: BuiltIndex;
+  /** Those of the rows that were scanned. */
+  scannedBytes = 0;
+  readonly #store: LsmStore;
+  readonly #sorter: EntrySorter;
+  readonly #decode: DecodeValue;
+  readonly #key = new Entry();
+  /** The first character of all keys of rows. */
+  readonly #rowsPrefix: string;
+  /** The key at which the scan continues, or after it the sorted entries. */
+  #next: string | SortedEntries;
+  #scannedRows = 0;
+  #filter: Uint8Array | undefined;
+
+  /** The rows before `firstKey` have their entries. */
+  constructor(index: BuiltIndex, store: LsmStore, sorter: EntrySorter, firstKey: string) {
+    this.index = index;
+    this.#store = store;
+    this.#sorter = sorter;
+    this.#decode = decoderOf(index.order);
+    this.#rowsPrefix = firstKey.charAt(0);
+    this.#next = firstKey;
+  }
+
+  get isComplete(): boolean {
+    return typeof this.#next !== "string" && this.#next.entry === undefined;
+  }
+
+  /** A row counts half until its entries are stored. */
+  get builtRows(): number {
+    return Math.floor((this.#scannedRows * (1 + (typeof this.#next === "string" ? 0 : this.#next.passedShare))) / 2);
+  }
+
+  /** Must be called for each entry that a change of a row writes or deletes. */
+  entryChanges(key: string): void {
+    const bit = bitOf(this.#key.setKey(key));
+    this.#filter ??= new Uint8Array(2 ** (filterBits - 3));
+    (this.#filter[bit >>> 3] as number) |= 1 << (bit & 7);
+  }
+
+  /** Does the work of one transaction. All changes of rows must have written their entries. */
+  *advance(): Work {
+    if (typeof this.#next === "string") yield* this.#scan(this.#next);
+    if (typeof this.#next !== "string") yield* this.#storeSlice(this.#next);
+  }
+
+  close(): void {
+    this.#sorter.close();
+  }
+
+  *#scan(firstKey: string): Work {
+    const [sorter, end, endBytes] = [
+      this.#sorter,
+      this.#rowsPrefix + afterAllKeys,
+      this.scannedBytes + bulkLoad.sliceBytes,
+    ];
+    let left = 0;
+    const visit = (row: Entry): boolean => {
+      if (left-- === 0 || sorter.isFull) return false;
+      this.#addRow(row);
+      return true;
+    };
+    for (let next: string | undefined = firstKey; next !== undefined; yield) {
+      this.#next = next;
+      if (sorter.isFull) return yield* sorter.spill();
+      if (this.scannedBytes > endBytes) return;
+      left = this.index.search === undefined ? entriesPerYield : 1;
+      next = this.#store.visitEntries([next, end], visit);
+    }
+    this.#next = yield* sorter.finish();
+    // The memtable can have the deletions of a former index with this id, which would hide the entries.
+    if (this.#next.entry !== undefined) yield* this.#store.flush();
+  }
+
+  /** The tag of an entry is the length of its row's key. */
+  #addRow(row: Entry): void {
+    const { prefix, order, search } = this.index;
+    const rowKey = row.source.bytes.latin1Slice(row.keyStart + 1, row.keyEnd);
+    if (search === undefined)
+      this.#sorter.add(prefix + orderedKeyOfColumns(row.decode(this.#decode), order) + rowKey, row, rowKey.length);
+    else
+      for (const [key, value = []] of search(rowKey, undefined, row.value)) this.#sorter.add(key, value, rowKey.length);
+    this.scannedBytes += row.end - row.start;
+    this.#scannedRows++;
+  }
+
+  *#storeSlice(sorted: SortedEntries): Work {
+    const blocks: Block[] = [];
+    const builder = new BlockBuilder((block) => blocks.push(block));
+    for (sorted.beginSlice(); sorted.isInSlice; yield)
+      for (let count = 0; count < entriesPerYield && sorted.isInSlice; count++, sorted.advance())
+        if (!this.#isOutdated(sorted.entry as Entry, sorted.tag)) builder.add(sorted.entry as Entry);
+    builder.finish();
+    yield* this.#store.load(blocks, 0);
+  }
+
+  #isOutdated(entry: Entry, rowKeyLength: number): boolean {
+    if (this.#filter === undefined) return false;
+    const bit = bitOf(entry);
+    if (((this.#filter[bit >>> 3] as number) & (1 << (bit & 7))) === 0) return false;
+    const { key } = entry;
+    if (this.#store.has(key)) return true;
+    const { prefix, order, search } = this.index;
+    const rowKey = key.slice(key.length - rowKeyLength);
+    const row = this.#store.get(this.#rowsPrefix + rowKey);
+    if (row === undefined) return true;
+    if (search !== undefined) return search(rowKey, undefined, row).every(([own]) => own !== key);
+    return prefix + orderedKeyOfColumns(currentResult(row).value, order) + rowKey !== key;
+  }
+}
+
+const bitOf = (entry: Entry): number =>
+  Math.imul(prefixHashOf(entry, entry.keyLength), 0x9e3779b1) >>> (32 - filterBits);
+
+/** Returns these columns of an entry's row, which is its last item. They are valid until the next call. */
+function decoderOf(order: readonly SortIndex[]): DecodeValue {
+  const length = Math.max(0, ...order.map(({ index }) => index + 1));
+  const isRead = Array.from({ length }, (_, at) => order.some(({ index }) => index === at));
+  const row = newRow(length);
+  return (reader): Row => {
+    for (let left = reader.enterArray(); left > 1; left--) reader.skipValue();
+    for (let at = 0, count = reader.enterArray(); at < length; at++)
+      if (at >= count) row[at] = null;
+      else if (isRead[at]) row[at] = reader.value();
+      else reader.skipValue();
+    return row;
+  };
+}

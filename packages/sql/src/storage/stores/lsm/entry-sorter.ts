@@ -1,0 +1,215 @@
+/**
+ * An external merge sort for the entries of a bulk load. They stay in their bytes, so the garbage collector sees none.
+ * A full buffer is sorted and spilled to a temporary file as a run, and at the end all runs are merged.
+ *
+ * The buffer and each chunk of a run begin with the version of row-bytes.ts. Each item then has the size of its entry
+ * and a tag, in four little-endian bytes each, and the entry.
+ */
+
+import type { TemporaryFile } from "@samsa/streams/internals";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { ByteWriter } from "../../formats/byte-writer.ts";
+import { rowBytesVersion } from "../../formats/row-bytes-form.ts";
+import { writeValue } from "../../formats/write-row.ts";
+import { Entry, EntryBytes } from "./entry.ts";
+import { sortEntries } from "./radix-sort.ts";
+
+/** Returns undefined if the runs must stay in memory. */
+export type OpenTemporaryFile = () => TemporaryFile | undefined;
+
+/** What is sorted at once, and what one transaction stores of the sorted entries. Tests shorten it. */
+export const bulkLoad = { sliceBytes: 8 * 1024 * 1024 };
+/** The merge keeps two chunks of each run in memory. */
+const chunkBytes = 16 * 1024;
+const headerBytes = 8;
+
+/** Its bytes, or where the file has them. */
+type Chunk = Buffer | readonly [position: number, length: number];
+
+export class EntrySorter {
+  readonly #openFile: OpenTemporaryFile;
+  readonly #key = new Entry();
+  readonly #runs: Chunk[][] = [];
+  #file: TemporaryFile | undefined;
+  #buffer = new ByteWriter();
+  #count = 0;
+  /** The end of the last whole item. */
+  #end = 1;
+  #totalBytes = 0;
+
+  constructor(openFile: OpenTemporaryFile) {
+    this.#openFile = openFile;
+    this.#buffer.byte(rowBytesVersion);
+  }
+
+  get isFull(): boolean {
+    return this.#end >= bulkLoad.sliceBytes;
+  }
+
+  /** The value of an `Entry` is copied. The merge returns the tag with the entry. */
+  add(key: string, value: Row | Entry, tag: number): void {
+    const out = this.#buffer;
+    out.truncate(this.#end);
+    out.reserve(headerBytes);
+    const start = this.#end + headerBytes;
+    out.end = start;
+    this.#key.setKey(key).copyTo(out, this.#key.keyEnd);
+    if (value instanceof Entry) value.copyTo(out, value.end, value.keyEnd);
+    else writeValue(out, value, true);
+    out.view.setInt32(start - headerBytes, out.end - start, true);
+    out.view.setInt32(start - headerBytes / 2, tag, true);
+    this.#end = out.end;
+    this.#count++;
+  }
+
+  /** Empties the buffer. */
+  *spill(): Generator<void, void, undefined> {
+    this.#file ??= this.#openFile();
+    yield* this.#writeRun(this.#file);
+  }
+
+  /** Nothing may be added afterwards. Equal keys come in the order in which they were added. */
+  *finish(): Generator<void, SortedEntries, undefined> {
+    yield* this.#writeRun(this.#file);
+    this.#buffer = new ByteWriter();
+    const cursors = this.#runs.splice(0).map((chunks, number) => new RunCursor(chunks, number, this.#file));
+    return new SortedEntries(cursors, this.#totalBytes);
+  }
+
+  close(): void {
+    this.#file?.close();
+  }
+
+  *#writeRun(file: TemporaryFile | undefined): Generator<void, void, undefined> {
+    if (this.#count === 0) return;
+    const source = new EntryBytes(this.#buffer.buffer);
+    const starts = new Int32Array(this.#count);
+    for (let index = 0, at = 1 + headerBytes; index < starts.length; index++) {
+      starts[index] = at;
+      at += headerBytes + source.view.getInt32(at - headerBytes, true);
+    }
+    yield* sortEntries(source, starts);
+    const [chunks, out] = [[] as Chunk[], new ByteWriter()];
+    for (let index = 0; index < starts.length; yield) {
+      index = fillChunk(out, source, starts, index);
+      if (file === undefined) chunks.push(out.take());
+      else {
+        chunks.push([file.size, out.length]);
+        file.append([out.buffer.subarray(0, out.length)]);
+        out.truncate(0);
+      }
+    }
+    this.#runs.push(chunks);
+    this.#totalBytes += this.#end - 1;
+    [this.#count, this.#end] = [0, 1];
+  }
+}
+
+/** Returns the index of the first entry that is left. */
+function fillChunk(out: ByteWriter, source: EntryBytes, starts: Int32Array, first: number): number {
+  const copied = new Entry();
+  let index = first;
+  for (out.byte(rowBytesVersion); index < starts.length && out.length < chunkBytes; index++) {
+    const start = starts[index] as number;
+    const end = start + source.view.getInt32(start - headerBytes, true);
+    copied.pointTo(source, start, end).copyTo(out, end, start - headerBytes);
+  }
+  return index;
+}
+
+class RunCursor {
+  readonly entry: Entry = new Entry();
+  readonly number: number;
+  readonly #chunks: readonly Chunk[];
+  readonly #file: TemporaryFile | undefined;
+  /** Chunks are read into these in turn. */
+  readonly #buffers: Buffer[] = [];
+  #nextChunk = 0;
+
+  constructor(chunks: readonly Chunk[], number: number, file: TemporaryFile | undefined) {
+    this.#chunks = chunks;
+    this.number = number;
+    this.#file = file;
+  }
+
+  /** Returns false at the end. */
+  advance(): boolean {
+    let { source, end } = this.entry;
+    if (end === source.bytes.length) {
+      if (this.#nextChunk === this.#chunks.length) return false;
+      [source, end] = [new EntryBytes(this.#read(this.#nextChunk++)), 1];
+    }
+    this.entry.pointTo(source, end + headerBytes, end + headerBytes + source.view.getInt32(end, true));
+    return true;
+  }
+
+  precedes(other: RunCursor): boolean {
+    return (this.entry.compare(other.entry) || this.number - other.number) < 0;
+  }
+
+  #read(index: number): Buffer {
+    const chunk = this.#chunks[index] as Chunk;
+    if (Buffer.isBuffer(chunk)) return chunk;
+    const [position, length] = chunk;
+    // A chunk ends with the item that exceeds its size.
+    const size = Math.max(length, chunkBytes + chunkBytes / 8);
+    if (this.#buffers[index % 2]?.length !== size) this.#buffers[index % 2] = Buffer.allocUnsafeSlow(size);
+    const bytes = (this.#buffers[index % 2] as Buffer).subarray(0, length);
+    this.#file?.read(bytes, position);
+    return bytes;
+  }
+}
+
+/** The merged runs. */
+export class SortedEntries {
+  /** A binary heap. */
+  readonly #cursors: RunCursor[];
+  readonly #totalBytes: number;
+  #passedBytes = 0;
+  #sliceEnd = 0;
+
+  constructor(cursors: readonly RunCursor[], totalBytes: number) {
+    this.#cursors = cursors.filter((cursor) => cursor.advance()).sort((one, other) => (one.precedes(other) ? -1 : 1));
+    this.#totalBytes = totalBytes;
+  }
+
+  /** Undefined at the end. The object is reused, but its bytes stay valid until the second next `advance`. */
+  get entry(): Entry | undefined {
+    return this.#cursors[0]?.entry;
+  }
+
+  get tag(): number {
+    const { source, start } = this.entry as Entry;
+    return source.view.getInt32(start - headerBytes / 2, true);
+  }
+
+  /** From 0 to 1. */
+  get passedShare(): number {
+    return this.#passedBytes / Math.max(1, this.#totalBytes);
+  }
+
+  /** Whether the current entry belongs to the slice of this transaction. */
+  get isInSlice(): boolean {
+    return this.#cursors.length > 0 && this.#passedBytes < this.#sliceEnd;
+  }
+
+  beginSlice(): void {
+    this.#sliceEnd = this.#passedBytes + bulkLoad.sliceBytes;
+  }
+
+  advance(): void {
+    const heap = this.#cursors;
+    let cursor = heap[0] as RunCursor;
+    this.#passedBytes += headerBytes + cursor.entry.end - cursor.entry.start;
+    if (!cursor.advance()) cursor = heap.pop() as RunCursor;
+    if (heap.length === 0) return;
+    let index = 0;
+    for (let below = 1; below < heap.length; below = 2 * index + 1) {
+      if (below + 1 < heap.length && (heap[below + 1] as RunCursor).precedes(heap[below] as RunCursor)) below++;
+      if (cursor.precedes(heap[below] as RunCursor)) break;
+      heap[index] = heap[below] as RunCursor;
+      index = below;
+    }
+    heap[index] = cursor;
+  }
+}
