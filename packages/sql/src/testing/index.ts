@@ -19,6 +19,7 @@ export { valueToJson } from "../common/values/json-text.ts";
 export { formatSqlValue } from "../common/values/value-text.ts";
 export { runLimits } from "../serving/live-server/read-set.ts";
 export { temporaryViewLimits } from "../serving/live-server/temporary-views/view-limits.ts";
+export { bulkLoad } from "../storage/stores/lsm/entry-sorter.ts";
 export { LsmStore } from "../storage/stores/lsm/lsm-store.ts";
 export { PagedStore } from "../storage/stores/paged-store.ts";
 export { evaluateStandard, sampleColumns } from "./evaluate-standard.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import { silentLogger } from "@samsa/env";
-import { LsmStore } from "@samsa/sql/testing";
+import { bulkLoad, LsmStore } from "@samsa/sql/testing";
 import { tableScenario as scenario, type TableServers } from "./table-servers.ts";
 
 const over = (topic: string, more = "STORED = true"): string =>
@@ -336,11 +336,13 @@ scenario("a TRUNCATE takes several transactions, also across a kill, and an inde
   await Promise.all(Array.from({ length: 21_000 }, (_, id) => change(id)));
   assert.equal(await sql.fresh("SELECT n FROM t WHERE id = 20999"), "20999");
   const [copy] = sql.on("one").tableCopies.values();
+  const slices = mock.property(bulkLoad, "sliceBytes", 100_000);
   const building = sql.run("CREATE INDEX ON t (n)");
   // A single part can end between two looks.
   const isPart = (rows = 0): boolean => rows > 0 && rows < 21_000;
   await sql.node.until("a part is built", () => isPart(copy?.longWork?.indexes[0]?.[1]));
   await building;
+  slices.mock.restore();
   await sql.start("two");
   await Promise.all([change(0, "t"), change(5)]);
   await sql.node.until("a part is deleted", () => isPart(copy?.longWork?.rows));

@@ -8,9 +8,9 @@ import type { Producer } from "@samsa/client";
 import { decodeViewProgress, type RawRecord } from "@samsa/client/internals";
 import { tablesPerSetMax } from "../catalogue/stored-tables.ts";
 import type { BadValues, StepProgress } from "../views/task/barriers.ts";
+import type { LongWork } from "../views/task/long-work.ts";
 import { smallSegments } from "../views/task/shared-store.ts";
 import { leftKeyPrefix, workKeyPrefix } from "../views/task/shared-task.ts";
-import type { LongWork } from "../views/task/view-task.ts";
 import { ensureInternalTopic } from "./epoch-log.ts";
 import { fetchOffsetOf, isLoaded, type LogTail } from "./log-tails.ts";
 import { type ProgressReader, StepLease } from "./step-lease.ts";
@@ -146,8 +146,9 @@ function tableFieldsOf(value: string): Pick<StepProgress, "badValues" | "hasUnli
 
 function longWorkOf(value: string): LongWork | undefined {
   try {
-    const { position, rows, indexes } = JSON.parse(value);
-    return [position, rows, ...indexes.flat()].every(Number.isFinite) ? { position, rows, indexes } : undefined;
+    const { position, rows, indexes, storedPercent, secondsLeft } = JSON.parse(value);
+    const isValid = [position, rows, ...indexes.flat(), storedPercent ?? 0, secondsLeft ?? 0].every(Number.isFinite);
+    return isValid ? { position, rows, indexes, storedPercent, secondsLeft } : undefined;
   } catch {
     return undefined;
   }

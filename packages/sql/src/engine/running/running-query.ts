@@ -44,8 +44,8 @@ import { createViewChangelog, raiseTopicLimits } from "../topics/topic-settings.
 import type { QueryTopology } from "../topology/query-topology.ts";
 import { topicsAccessedByQuery } from "../users/authorship.ts";
 import type { AclLoader, TopicAccessAuthorizer } from "../users/user.ts";
+import type { LongWork } from "../views/task/long-work.ts";
 import { sharedStoreName } from "../views/task/shared-store.ts";
-import type { LongWork } from "../views/task/view-task.ts";
 import { applicationIdOf, skipInitialRebalanceDelay } from "./application-id.ts";
 import { DiskFailure } from "./disk-failure.ts";
 import { sampleNewestKeys } from "./earlier-keys.ts";

@@ -2,7 +2,7 @@
 
 import type { Kafka } from "@samsa/client";
 import { completenessWaitMs, eventTimeOfOffset } from "@samsa/client/internals";
-import { messageOf } from "@samsa/env";
+import { messageOf, readableDuration } from "@samsa/env";
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { formatTimestamp } from "../../common/values/time-text.ts";
 import { dialectOf } from "../../language/settings/statement-version.ts";
@@ -12,6 +12,7 @@ import { storeNames } from "../dataflow/nodes.ts";
 import type { TrackedQuery } from "../epochs/tracked-query.ts";
 import { expiredStartNotices } from "../status/deleted-history.ts";
 import { partitionRangesOf } from "../topics/topic-records.ts";
+import { TimeLeft } from "../views/task/time-left.ts";
 
 export interface ViewStatistics {
   readonly progress: readonly string[];
@@ -20,6 +21,9 @@ export interface ViewStatistics {
   readonly completeMs: number | undefined;
   readonly silentConnectors: readonly string[];
 }
+
+/** For views with tasks of their own, whose offsets are known only when somebody asks. */
+const timesLeft = new WeakMap<TrackedQuery, TimeLeft>();
 
 /** `kafka` is the server's client, because users need no permission for a query's group. */
 export async function viewStatistics(running: TrackedQuery, kafka: Kafka): Promise<ViewStatistics> {
@@ -62,6 +66,10 @@ export async function progressLines(running: TrackedQuery, kafka: Kafka): Promis
   const lines = sources.map(({ name, topic }) =>
     readLine(dialectOf(query).foldsToLowerCase ? defaultSpelling(name) : name, ...countsOf([topic])),
   );
+  const timeLeft = timesLeft.get(running) ?? new TimeLeft();
+  timesLeft.set(running, timeLeft);
+  const [, left] = countsOf(sources.map(({ topic }) => topic));
+  lines.push(...timeLines("the read", timeLeft.estimate(left, kafka.cluster.world.clock.monotonicMs())));
   if (internal.length > 0) lines.push(`batches between its steps: ${countsOf(internal)[1]}`);
   const times = committed.map(({ metadata }) => eventTimeOfOffset(metadata));
   const watermarkMs = Math.min(...times.flatMap((each) => each.watermarkMs ?? []));
@@ -74,6 +82,9 @@ export async function progressLines(running: TrackedQuery, kafka: Kafka): Promis
 function readLine(name: string, all: number, left: number): string {
   return `read of ${name}: ${left === 0 ? 100 : Math.floor((100 * (all - left)) / all)} % (${all - left} of ${all} offsets)`;
 }
+
+const timeLines = (subject: string, seconds: number | undefined): string[] =>
+  seconds === undefined ? [] : [`time left for ${subject}: about ${readableDuration(1000 * seconds)}`];
 
 /** A view has nothing to read before its tables have their rows and its indexes. */
 async function sharedProgressLines({ view, longWork }: TrackedQuery, kafka: Kafka): Promise<string[]> {
@@ -88,7 +99,8 @@ async function sharedProgressLines({ view, longWork }: TrackedQuery, kafka: Kafk
   const lines = (await Promise.all(copies.map((copy) => tableProgressLines(copy, kafka)))).flat();
   const { position = 0, rows = 0 } = longWork ?? {};
   const share = Math.min(99, Math.floor((100 * position) / Math.max(1, rows)));
-  return [...lines, `load from its stored tables: ${share} % (${position} of ${rows} rows)`];
+  const load = `load from its stored tables: ${share} % (${position} of ${rows} rows)`;
+  return [...lines, load, ...timeLines("the load", longWork?.secondsLeft)];
 }
 
 const sumOf = (offsets: readonly number[] = []): number => offsets.reduce((sum, offset) => sum + offset, 0);
@@ -105,12 +117,19 @@ async function topicLine({ name, topic }: DataSource, position: number | "end", 
 async function tableProgressLines({ target, view, longWork }: TrackedQuery, kafka: Kafka): Promise<string[]> {
   const last = view?.steps.at(-1);
   const position = last && view?.isNewest(last) ? "end" : Math.max(longWork?.position ?? 0, sumOf(last?.ends));
-  const ofIndexes = (longWork?.indexes ?? []).map(([id, built]) => {
+  const ofIndexes = (longWork?.indexes ?? []).flatMap(([id, built, seconds]) => {
     const name = view?.indexes.find((index) => index.id === id)?.name;
     const share = Math.min(99, Math.floor((100 * built) / Math.max(1, longWork?.rows ?? 0)));
-    return `index ${name === undefined ? "for a view" : defaultSpelling(name)}: ${share} % built`;
+    const index = `index ${name === undefined ? "for a view" : defaultSpelling(name)}`;
+    return [`${index}: ${share} % built`, ...timeLines(`the ${index}`, seconds)];
   });
-  return [await topicLine(target, position, kafka), ...ofIndexes];
+  const [table, percent] = [defaultSpelling(target.name), longWork?.storedPercent];
+  return [
+    await topicLine(target, position, kafka),
+    ...(percent === undefined ? [] : [`sorted rows of ${table}: ${percent} % stored`]),
+    ...timeLines(table, longWork?.secondsLeft),
+    ...ofIndexes,
+  ];
 }
 
 async function storeSizes({ application, graph, view }: TrackedQuery): Promise<Map<string, string>> {

@@ -65,6 +65,25 @@ export class ChangeSet {
     });
     return hasRetractions ? groups.filter(({ changes }) => changes.length > 0) : groups;
   }
+
+  /** Like `takeGroups`, if most groups have one change or two. Sorting alone finds those sooner than a hash table. */
+  *takeSmallGroups(keyOf: (row: Row) => string): Generator<void, ChangeGroup[], undefined> {
+    const all = this.#changes;
+    this.#changes = [];
+    const sorted = yield* sortIncrementally(
+      all,
+      (one): ChangeGroup => ({ row: one.row, key: keyOf(one.row), changes: [one] }),
+    );
+    const groups: ChangeGroup[] = [];
+    for (let index = 0; index < sorted.length; ) {
+      const group = sorted[index++] as ChangeGroup;
+      while (index < sorted.length && (sorted[index] as ChangeGroup).key === group.key)
+        group.changes.push((sorted[index++] as ChangeGroup).changes[0] as Change);
+      if (group.changes.length > 1) group.changes = withoutCancelled(group.changes);
+      if (group.changes.length > 0 && groups.push(group) % changesPerYield === 0) yield;
+    }
+    return groups;
+  }
 }
 
 function withoutCancelled(changes: Change[]): Change[] {

@@ -73,7 +73,7 @@ export class AggregateOperator implements ChangeOperator {
 
   *flush(watermarkMs: number = Number.NEGATIVE_INFINITY): Work {
     const keys = Array.from({ length: this.#options.keyCount }, (_, index) => index);
-    const groups = yield* this.#partials.takeGroups(keys, groupPrefixFunction(this.#context.store, keys, this.#window));
+    const groups = yield* this.#partials.takeSmallGroups(groupPrefixFunction(this.#context.store, keys, this.#window));
     // Without GROUP BY the result has a row before any input.
     if (keys.length === 0 && groups.length === 0 && !this.#hasFlushed) this.#update(groupPrefix(""), []);
     this.#hasFlushed = true;

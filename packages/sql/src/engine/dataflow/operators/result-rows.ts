@@ -58,7 +58,6 @@ export function resultRowsOperator(
   { reportsDuplicates = false } = {},
 ): ChangeOperator {
   const { store, emit, origin } = context;
-  const columns = [...resultKey.partitionBy, ...resultKey.others];
   const buffered = new ChangeSet();
   const buffer = bufferedInput(buffered, context);
   const timestamps = new Map<Row | undefined, number>();
@@ -69,7 +68,7 @@ export function resultRowsOperator(
   return {
     inputs: [add],
     *flush() {
-      for (const { key, changes } of yield* buffered.takeGroups(columns, (row) => resultStoreKey(row, resultKey))) {
+      for (const { key, changes } of yield* buffered.takeSmallGroups((row) => resultStoreKey(row, resultKey))) {
         const entry = store.get(key);
         const rows = consolidate(entry === undefined ? changes : rowsOf(entry).concat(changes));
         for (const { weight } of rows) requireWeight(weight);

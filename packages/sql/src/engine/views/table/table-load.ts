@@ -35,6 +35,7 @@ const kindOf = (tag: number): number => tag & (2 ** kindBits - 1);
 const entriesPerYield = 64;
 
 export class TableLoad {
+  recordCount = 0;
   readonly #rows: ResultStore;
   readonly #sorter: EntrySorter;
   readonly #circuit: Circuit;
@@ -83,6 +84,7 @@ export class TableLoad {
       this.#truncation = record;
       return;
     }
+    this.recordCount++;
     let key = rowsPrefix;
     for (let at = 0; at < values.length; at++) key += sortKey(values[at] ?? null);
     const kind = unchanged.length > 0 ? kinds.partial : row === null || badColumnsOf(row) ? kinds.whole : kinds.plain;

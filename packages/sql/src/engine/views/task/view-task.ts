@@ -20,6 +20,7 @@ import type { ViewIndex } from "../../../language/sources/source.ts";
 import type { TableHistory } from "../table/table-history.ts";
 import { type Barrier, endsOf, isSameBarrier, type StepProgress } from "./barriers.ts";
 import { Handover, type HandoverHost } from "./handover.ts";
+import { type LongWork, LongWorkMeter } from "./long-work.ts";
 import { assertFollows, type Phase } from "./phases.ts";
 import { type BacklogKind, permitRecordsMin, type ReadPermits } from "./read-permits.ts";
 import { ViewTaskMoved } from "./result-snapshot.ts";
@@ -73,14 +74,6 @@ export interface ViewTaskOptions extends ViewDefinition {
 /** `step` can be the end of a `StepReservation`. `barrier` is a progress without the view's ends. */
 type StoredPhase = readonly [step: number, watermarkMs: number, name: Phase["name"], barrier: string, afterKey: string];
 
-export interface LongWork {
-  /** The sum of its offsets in all partitions. A view that shares its task has the rows that it has read of `rows`. */
-  readonly position: number;
-  readonly rows: number;
-  /** See `ResultIndexes.builtRows`. */
-  readonly indexes: readonly (readonly [id: number, rows: number])[];
-}
-
 type TopicPosition = Pick<ViewProgress, "topicId" | "ends">;
 
 /** No name of a partition has this character. */
@@ -101,6 +94,7 @@ export class ViewTask implements WholeTaskProcessor {
   #storedPhase: StoredPhase;
   /** Set until the first step of a version that replaces another. */
   #handover: Handover | undefined;
+  readonly #meter = new LongWorkMeter();
   #phase: Phase;
   #step: number;
   #epoch: number;
@@ -166,11 +160,8 @@ export class ViewTask implements WholeTaskProcessor {
 
   /** Undefined unless a step or an index takes several transactions. */
   get longWork(): LongWork | undefined {
-    const { result, tables } = this.circuit;
-    const indexes = result?.indexes.builtRows ?? [];
-    if (this.#phase.name === "published" && indexes.length === 0) return undefined;
-    const [position, rows] = tables?.loadedRows ?? [this.#context.inputs.position, result?.size ?? 0];
-    return { position, rows, indexes };
+    if (this.#phase.name === "published" && !this.circuit.result?.indexes.builtRows.length) return undefined;
+    return this.#meter.measure(this.circuit, this.#context, this.isInFirstStep);
   }
 
   /** The group's offsets can show a step before this server has the response to its commit. */

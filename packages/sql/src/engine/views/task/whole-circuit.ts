@@ -16,7 +16,7 @@ import type { PlannedView } from "../../catalogue/persistent-query.ts";
 import type { ViewDataflow } from "../../dataflow/build-dataflow.ts";
 import { Circuit } from "../../dataflow/circuit.ts";
 import { storeNames } from "../../dataflow/nodes.ts";
-import { timestampOfRow, type Work } from "../../dataflow/operators/operator.ts";
+import { type Emit, timestampOfRow, type Work } from "../../dataflow/operators/operator.ts";
 import { currentResult } from "../../dataflow/operators/result-rows.ts";
 import type { ProcessingError, ProcessingLog } from "../../records/graph-context.ts";
 import { loadRecordSchemas } from "../../records/row-reader.ts";
@@ -168,6 +168,11 @@ export class WholeCircuit {
 
   readonly isFull = (): boolean => this.#circuit.isFull || this.load?.isFull === true;
 
+  /** Takes the `TableRecord`s of a stored table. */
+  get addRecord(): Emit {
+    return this.load?.add ?? (this.#circuit.inlets.values().next().value as Emit);
+  }
+
   /** Whether the store lacks rows of the records so far. No positions may be stored then. */
   get isLoading(): boolean {
     return this.load?.holdsRecords === true;
@@ -310,11 +315,10 @@ export class WholeCircuit {
 
   #createSource(topic: string, sources: readonly (readonly [DataSource, ScanInlet[]])[]): WholeSource {
     const { plan, log, currentTable } = this.#view;
-    const inletOf = (scan: ScanInlet): ScanInlet => ({ ...scan, emit: this.load?.add ?? scan.emit });
     const decoders = sources.map(([source, scans]) =>
       this.#seenColumns
         ? createTableDecoder(
-            inletOf(scans[0] as ScanInlet),
+            { ...(scans[0] as ScanInlet), emit: this.addRecord },
             log,
             (error) => this.#defer(error),
             this.#seenColumns,

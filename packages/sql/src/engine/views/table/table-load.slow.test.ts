@@ -1,0 +1,181 @@
+/** Bulk loads of tables and indexes. The reference is a table whose operator takes the same records one by one. */
+
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import { seedsOf } from "@samsa/env/seeds";
+import { createSimulation } from "@samsa/env/simulated";
+import { InMemoryStoreRows, type WholeTaskContext } from "@samsa/streams/internals";
+import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
+import type { StoredTable, ViewIndex } from "../../../language/sources/source.ts";
+import { bulkLoad } from "../../../storage/stores/lsm/entry-sorter.ts";
+import { LsmRows } from "../../../storage/stores/lsm/lsm-rows.ts";
+import { Run } from "../../../storage/stores/lsm/run.ts";
+import { ascending, sortKey } from "../../../storage/stores/sort-keys.ts";
+import { MemoryFile } from "../../../testing/memory-file.ts";
+import { openTestService, runStatements } from "../../../testing/open-test-service.ts";
+import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
+import type { TableRecord } from "../../dataflow/operators/latest-rows.ts";
+import type { ResultStore } from "../task/result-store.ts";
+import { openSection, sections, sharedStoreDefinition } from "../task/shared-store.ts";
+import { WholeCircuit } from "../task/whole-circuit.ts";
+import { buildTableTopology } from "./table-topology.ts";
+
+type Random = ReturnType<ReturnType<typeof createSimulation>["world"]>["random"];
+
+const service = openTestService();
+service.version = postgresqlVersion;
+runStatements(service, "CREATE TABLE t (id text PRIMARY KEY, n int, note text) WITH (STORED = true);");
+const source = service.catalogue.sources.get("T") as StoredTable;
+const { view } = buildTableTopology({} as PersistentQuery, source, "progress", () => {});
+const byNumber: ViewIndex = { id: 1, name: "I", columns: [{ name: "N", ...ascending }] };
+const byLetters: ViewIndex = {
+  id: 2,
+  name: "S",
+  columns: [{ name: "NOTE", ...ascending }],
+  search: () => (row) => new Set(Array.from(String(row[2]), sortKey)),
+};
+
+class Table {
+  readonly files: MemoryFile[] = [];
+  readonly storage = {
+    rows: new InMemoryStoreRows(sharedStoreDefinition.groupBytes),
+    writeChange: (key: Buffer, value: Buffer | null): void => {
+      this.writtenBytes += key.length + (value?.length ?? 0);
+    },
+  };
+  writtenBytes = 0;
+  /** The most that one transaction has written. */
+  commitBytesMax = 0;
+  circuit!: WholeCircuit;
+  readonly #partitionCount: number;
+
+  constructor(partitionCount: number, indexes: readonly ViewIndex[]) {
+    this.#partitionCount = partitionCount;
+    this.open(false, indexes);
+  }
+
+  get rows(): ResultStore {
+    return this.circuit.result as ResultStore;
+  }
+
+  /** Without the states of the indexes. */
+  get content(): string[] {
+    const entries = Array.from(this.rows.scan("\0", "")).filter(([key]) => !key.startsWith("\x02"));
+    return [String(this.rows.size), ...entries.map((entry) => JSON.stringify(entry))];
+  }
+
+  open(isLoaded: boolean, indexes: readonly ViewIndex[]): void {
+    const context = {
+      kafka: { cluster: { world: { clock: { nowMs: () => 0, monotonicMs: () => 0 } } } },
+      inputs: { streamTimeMs: -1, watermarkMs: -1, partitionCount: this.#partitionCount },
+      store: () => this.storage,
+      outputRoom: () => undefined,
+      openTemporaryFile: () => this.files[this.files.push(new MemoryFile()) - 1],
+    } as unknown as WholeTaskContext;
+    this.circuit = new WholeCircuit(view, context, { step: 0, isInStep: isLoaded, watermarkMs: -1 });
+    this.rows.indexes.want(indexes, source);
+  }
+
+  async commit(isComplete: boolean): Promise<void> {
+    const before = this.writtenBytes;
+    await this.circuit.flush(0, isComplete);
+    await this.circuit.run(this.circuit.updateIndexes(1));
+    this.commitBytesMax = Math.max(this.commitBytesMax, this.writtenBytes - before);
+  }
+
+  /** As its task does. It stops once `crashes` returns true. */
+  async read(records: readonly TableRecord[], crashes = (): boolean => false): Promise<void> {
+    const { circuit } = this;
+    for (let at = 0; !crashes(); ) {
+      while (at < records.length && !circuit.isFull() && !circuit.hasBacklog)
+        circuit.addRecord(records[at++] as TableRecord, 1);
+      await this.commit(at === records.length);
+      if (at === records.length && !circuit.hasBacklog) return;
+    }
+  }
+}
+
+/** Updates, deletions, bad values and omitted ones, often of the same keys. */
+function randomRecords(random: Random, count: number, partitionCount: number): TableRecord[] {
+  return Array.from({ length: count }, (_, offset) => {
+    const [id, kind] = [`key ${random.integer(1500)}`, random.integer(12)];
+    const note = kind === 0 ? null : `${random.integer(1e4)}`;
+    const row = kind === 1 ? null : [id, random.integer(50), note, offset, kind === 2 ? [1] : null];
+    return [[id], random.integer(partitionCount), offset + random.integer(300), row, kind === 0 ? [2] : []];
+  });
+}
+
+async function referenceOf(records: readonly TableRecord[], partitionCount: number): Promise<string[]> {
+  const table = new Table(partitionCount, []);
+  table.open(true, [byNumber, byLetters]);
+  await table.read([]);
+  await table.read(records);
+  return table.content;
+}
+
+const shorten = (context: TestContext, bytes: number): unknown => context.mock.property(bulkLoad, "sliceBytes", bytes);
+
+for (const seed of seedsOf(1))
+  for (const [partitionCount, truncates] of [
+    [1, false],
+    [3, false],
+    [3, true],
+  ] as const)
+    test(`a load that crashes while it stores rows ends with the right rows and indexes (${partitionCount} partitions${truncates ? " and a TRUNCATE" : ""}, seed ${seed})`, async (context) => {
+      shorten(context, 20_000);
+      const { random } = createSimulation({ seed }).world("records");
+      const records = randomRecords(random, 3000, partitionCount);
+      if (truncates) records[2000] = [null, 0, 1500, null, []];
+      const table = new Table(partitionCount, [byNumber, byLetters]);
+      // The topic can lose records before the second attempt.
+      const lost = randomRecords(random, 1000, partitionCount);
+      await table.read([...lost, ...records], () => table.rows.size > 0);
+      assert(table.circuit.isLoading && table.rows.size > 0);
+      table.open(false, [byNumber, byLetters]);
+      await table.read(records);
+      assert.deepEqual(table.rows.indexes.readyAt(1), [1, 2]);
+      assert.deepEqual(table.content, await referenceOf(records, partitionCount));
+      assert(table.files.length > 2 && table.files.slice(1).every(({ isClosed }) => isClosed));
+    });
+
+for (const seed of seedsOf(2))
+  test(`indexes that are built during changes, restarts and a removal end with the entries of the rows (seed ${seed})`, async (context) => {
+    shorten(context, 10_000);
+    const { random } = createSimulation({ seed }).world("records");
+    const records = randomRecords(random, 3000, 1);
+    const table = new Table(1, []);
+    const both = [byNumber, byLetters];
+    await table.read(records);
+    table.rows.indexes.want(both, source);
+    let commits = 0;
+    for (; table.rows.indexes.hasWork; commits++) {
+      if (commits === 9) table.rows.indexes.want([], source);
+      if (commits === 9) table.rows.indexes.want(both, source);
+      if (commits === 18) table.open(true, both);
+      const changes = randomRecords(random, 20, 1);
+      records.push(...changes);
+      await table.read(changes);
+    }
+    assert(commits > 18, `${commits} commits`);
+    assert.deepEqual(table.content, await referenceOf(records, 1));
+  });
+
+test("a load with random keys and an index writes each byte once at ten times the size, in bounded transactions, and leaves one run in each shard", async (context) => {
+  shorten(context, 200_000);
+  const { random } = createSimulation({ seed: 1 }).world("records");
+  for (const count of [2000, 20_000]) {
+    const table = new Table(1, [byNumber]);
+    const records = Array.from({ length: count }, (_, offset): TableRecord => {
+      const id = `${random.integer(1e9)} ${offset}`;
+      return [[id], 0, offset, [id, random.integer(1000), "n".repeat(100), offset, null], []];
+    });
+    await table.read(records);
+    const runs = Array.from(Run.readAll(new LsmRows(openSection(table.storage, sections.firstOperator))));
+    const storedBytes = runs.reduce((sum, { content }) => sum + content.bytes, 0);
+    assert.equal(table.rows.size, count);
+    assert(table.writtenBytes < 1.1 * storedBytes, `${table.writtenBytes} bytes written for ${storedBytes}`);
+    assert(table.commitBytesMax < 3 * bulkLoad.sliceBytes, `${table.commitBytesMax} bytes in a transaction`);
+    const extraRuns = runs.length - new Set(runs.map(({ content }) => content.bound)).size;
+    assert.equal(extraRuns, 0);
+  }
+});

@@ -1,0 +1,68 @@
+/** Tables, indexes and views load in bulk, while their rows change and their server is killed. */
+import assert from "node:assert/strict";
+import { after, mock } from "node:test";
+import { bulkLoad } from "@samsa/sql/testing";
+import { type TableServers, tableScenario } from "./table-servers.ts";
+
+mock.property(bulkLoad, "sliceBytes", 1500);
+after(() => mock.reset());
+
+const rowCount = 1500;
+const totals = "SELECT count(*), sum(n) FROM t";
+
+/** A table whose topic has each key twice, and the rows that it must have. */
+async function createRows(sql: TableServers) {
+  const rows = new Map<number, number>();
+  const write = (id: number, n: number | null): Promise<unknown> => {
+    if (n === null) rows.delete(id);
+    else rows.set(id, n);
+    return sql.put("t", id, n === null ? null : { n }, id % 2);
+  };
+  await sql.run(
+    `CREATE TABLE t (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', PARTITIONS = 2, STORED = false)`,
+  );
+  await Promise.all(Array.from({ length: 2 * rowCount }, (_, n) => write((n * 7) % rowCount, n % 11 === 0 ? null : n)));
+  let changes = 0;
+  return {
+    change: () => write((++changes * 37) % rowCount, changes % 3 === 0 ? null : changes),
+    expected: () => `${rows.size},${[...rows.values()].reduce((sum, n) => sum + n, 0)}`,
+  };
+}
+
+/** Changes rows until DESCRIBE matches. */
+async function changeUntil(sql: TableServers, name: string, pattern: RegExp, change: () => Promise<unknown>) {
+  const seen = new Set<string>();
+  for (let round = 0; ; round++) {
+    const progress = /"progress":\[(.*?)\]/.exec(await sql.run(`DESCRIBE ${name}`))?.[1] ?? "";
+    if (pattern.test(progress)) return;
+    assert(round < 300, `DESCRIBE ${name} has shown only ${[...seen.add(progress)].join("\n")}`);
+    seen.add(progress);
+    await change();
+  }
+}
+
+tableScenario(
+  "a table and an index show their progress and the time left, and are complete after kills in the middle",
+  async (sql) => {
+    const { change, expected } = await createRows(sql);
+    await sql.run("SET 'samsa.wait.timeout.ms' = '1'; ALTER TABLE t SET (STORED = true)");
+    await sql.node.until("some rows are stored", () =>
+      [...sql.on("one").tableCopies.values()].some(({ longWork }) => longWork?.storedPercent !== undefined),
+    );
+    await changeUntil(sql, "t", /sorted rows of t: \d+ % stored.*time left for t: about \d/, change);
+    sql.kill("one");
+    await sql.start("two");
+    await change();
+    assert.equal(await sql.fresh(totals), expected());
+    await sql.run("ALTER TABLE t SET (STORED = true); SET 'samsa.wait.timeout.ms' = '1'; CREATE INDEX ON t (n)");
+    await changeUntil(sql, "t", /t_n_idx: [6-8]\d % built.*time left for the index t_n_idx: about \d/, change);
+    sql.kill("two");
+    await sql.start("one");
+    await changeUntil(sql, "t", /t_n_idx: \d+ % built/, change);
+    await changeUntil(sql, "t", /^(?!.*% built)/, change);
+    assert.equal(await sql.fresh(totals), expected());
+    assert.match(await sql.run(`EXPLAIN ${totals} WHERE n >= 0`), /USING INDEX t_n_idx/);
+    assert.equal(await sql.fresh(`${totals} WHERE n >= 0`), expected());
+  },
+  "disk",
+);
