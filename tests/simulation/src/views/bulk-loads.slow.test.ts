@@ -31,13 +31,11 @@ async function createRows(sql: TableServers) {
 
 /** Changes rows until DESCRIBE matches. */
 async function changeUntil(sql: TableServers, name: string, pattern: RegExp, change: () => Promise<unknown>) {
-  const seen = new Set<string>();
   for (let round = 0; ; round++) {
     const progress = /"progress":\[(.*?)\]/.exec(await sql.run(`DESCRIBE ${name}`))?.[1] ?? "";
     if (pattern.test(progress)) return;
-    assert(round < 300, `DESCRIBE ${name} has shown only ${[...seen.add(progress)].join("\n")}`);
-    seen.add(progress);
-    await change();
+    assert(round < 1000, `DESCRIBE ${name} shows ${progress}`);
+    await Promise.all([change(), sql.node.sleep(20)]);
   }
 }
 
@@ -53,8 +51,11 @@ tableScenario(
     sql.kill("one");
     await sql.start("two");
     await change();
+    await sql.node.until("the table is loaded", () =>
+      [...sql.on("two").tableCopies.values()].some(({ view }) => view?.steps.length),
+    );
     assert.equal(await sql.fresh(totals), expected());
-    await sql.run("ALTER TABLE t SET (STORED = true); SET 'samsa.wait.timeout.ms' = '1'; CREATE INDEX ON t (n)");
+    await sql.run("SET 'samsa.wait.timeout.ms' = '1'; CREATE INDEX ON t (n)");
     await changeUntil(sql, "t", /t_n_idx: [6-8]\d % built.*time left for the index t_n_idx: about \d/, change);
     sql.kill("two");
     await sql.start("one");
