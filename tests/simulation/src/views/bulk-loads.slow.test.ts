@@ -1,11 +1,13 @@
 /** Tables, indexes and views load in bulk, while their rows change and their server is killed. */
 import assert from "node:assert/strict";
-import { after, mock } from "node:test";
 import { bulkLoad } from "@samsa/sql/testing";
+import { tableReading } from "../../../../packages/sql/src/engine/views/table/table-reader.ts";
+import { slice } from "../../../../packages/sql/src/engine/views/task/whole-circuit.ts";
 import { type TableServers, tableScenario } from "./table-servers.ts";
 
-mock.property(bulkLoad, "sliceBytes", 1500);
-after(() => mock.reset());
+bulkLoad.sliceBytes = 1500;
+slice.work = 500;
+tableReading.chunkRows = 100;
 
 const rowCount = 1500;
 const totals = "SELECT count(*), sum(n) FROM t";
@@ -64,6 +66,31 @@ tableScenario(
     assert.equal(await sql.fresh(totals), expected());
     assert.match(await sql.run(`EXPLAIN ${totals} WHERE n >= 0`), /USING INDEX t_n_idx/);
     assert.equal(await sql.fresh(`${totals} WHERE n >= 0`), expected());
+  },
+  "disk",
+);
+
+tableScenario(
+  "a view with many groups is right after kills while it reads and stores them, and after changes meanwhile",
+  async (sql) => {
+    const { change, expected } = await createRows(sql);
+    await sql.run(`SET 'samsa.wait.timeout.ms' = '120000'; ALTER TABLE t SET (STORED = true);
+      CREATE MATERIALIZED VIEW v AS SELECT n % 400 AS bucket, count(*) AS size, sum(n) AS total, max(n) FROM t GROUP BY 1`);
+    const circuitOn = (host: string) =>
+      [...sql.on(host).runningQueries.values()].find(({ query }) => query.into === "V")?.view?.task?.circuit;
+    await changeUntil(sql, "v", /load from its stored tables: [3-8]\d %.*time left for the load: about \d/, change);
+    assert.equal(circuitOn("one")?.result?.size, 0);
+    sql.kill("one");
+    await Promise.all([sql.start("two"), change()]);
+    await sql.node.until("some groups are stored", () => (circuitOn("two")?.result?.size ?? 0) > 150);
+    assert(circuitOn("two")?.groupLoad?.isStoring);
+    sql.kill("two");
+    await Promise.all([sql.start("one"), change()]);
+    const ofView = "SELECT sum(size), sum(total) FROM v";
+    assert.equal(await sql.fresh(ofView), expected());
+    sql.kill("one");
+    await Promise.all([sql.start("two"), change(), change(), change()]);
+    assert.equal(await sql.fresh(ofView), expected());
   },
   "disk",
 );

@@ -51,6 +51,7 @@ export function aggregateFlow(node: Aggregate & RelationFacts, demand: Demand, c
   };
   const gathered = together(partial, node.keys[0], context, { closing: options.closing ? [options.closing] : [] });
   const keeps = calls.every(({ accumulator }) => accumulator.kind === "fold") ? "one row" : "all different values";
+  const isSortable = groupBy.length > 0 && !closing && calls.every(({ accumulator }) => accumulator.kind !== "list");
   const by = groupBy.length === 0 ? "" : ` BY ${namesOf(groupBy)}`;
   return withOperator(gathered, layout, {
     text: calls.length > 0 ? `AGGREGATE ${namesOf(results)}${by}` : by ? `DISTINCT ${namesOf(groupBy)}` : "ONE ROW",
@@ -59,6 +60,7 @@ export function aggregateFlow(node: Aggregate & RelationFacts, demand: Demand, c
       keeps: `${keeps}${by && " of each group"}${closing ? " until its window closes" : ""}`,
     },
     signature: [options.isInputAppendOnly, timeSignature(options.closing)],
+    groupColumns: isSortable ? [...groupBy.keys()] : undefined,
     create: (own) => new AggregateOperator(options, own),
     // Without GROUP BY the result has a row before any input.
     createSmall: groupBy.length === 0 ? undefined : ({ emit }) => smallAggregate(options, emit),

@@ -15,6 +15,8 @@ export interface CircuitHost extends Pick<OperatorContext, "isFinal" | "reportLa
   readonly startsSmall?: boolean | undefined;
   /** They also get what a node emits. */
   readonly observers?: ReadonlyMap<DataflowNode, readonly Emit[]> | undefined;
+  /** Returns what takes the place of an input of the operator. */
+  readonly wrapInput?: (node: OperatorNode, emit: Emit) => Emit;
   /** The buffered bytes above which a flush is due. */
   readonly bufferBytesMax: () => number;
   /** Set if a flush may leave work to the next one. */
@@ -96,7 +98,8 @@ export class Circuit {
       };
       const small = this.#host.startsSmall ? node.createSmall?.(context) : undefined;
       const operator = small === undefined ? node.create(context) : new SmallStateOperator(node, small, context);
-      for (const [index, input] of node.inputs.entries()) this.add(input, operator.inputs[index] as Emit);
+      const inputs = operator.inputs.map((input) => this.#host.wrapInput?.(node, input) ?? input);
+      for (const [index, input] of node.inputs.entries()) this.add(input, inputs[index] as Emit);
       if (operator.flush !== undefined) this.#operators.push({ node, operator, store, backlog });
     } else if (node.type === "repartition" && isWhole) for (const input of node.inputs) this.add(input, emit);
     else this.inlets.set(node, emit);
@@ -115,6 +118,11 @@ export class Circuit {
   /** Whether the last flush has left work. No input may be added until that is done. */
   get hasBacklog(): boolean {
     return this.#backlogs.some(({ hasWork }) => hasWork) || this.hasSharedBacklog;
+  }
+
+  /** Whether an operator stores work that it leaves to the next flush. */
+  get canDefer(): boolean {
+    return this.#backlogs.length + this.#sharedBacklogs.length > 0;
   }
 
   get hasSharedBacklog(): boolean {

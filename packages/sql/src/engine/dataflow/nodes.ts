@@ -59,6 +59,8 @@ export interface OperatorNode extends Described {
   readonly origins?: readonly number[];
   /** The columns of its input by which it, or the operator after it, stores the rows. */
   readonly storedBy?: readonly number[];
+  /** Set for an aggregate that can take its input in the order of these columns, and defers no work. */
+  readonly groupColumns?: readonly number[] | undefined;
   readonly join?: Omit<JoinOptions, "conditions"> & {
     readonly conditionsFor: (context: Pick<ChangeContext, "report">) => JoinOptions["conditions"];
   };

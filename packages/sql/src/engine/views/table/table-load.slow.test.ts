@@ -10,7 +10,6 @@ import type { StoredTable, ViewIndex } from "../../../language/sources/source.ts
 import { bulkLoad } from "../../../storage/stores/lsm/entry-sorter.ts";
 import { LsmRows } from "../../../storage/stores/lsm/lsm-rows.ts";
 import { Run } from "../../../storage/stores/lsm/run.ts";
-import { ascending, sortKey } from "../../../storage/stores/sort-keys.ts";
 import { MemoryFile } from "../../../testing/memory-file.ts";
 import { openTestService, runStatements } from "../../../testing/open-test-service.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
@@ -24,16 +23,14 @@ type Random = ReturnType<ReturnType<typeof createSimulation>["world"]>["random"]
 
 const service = openTestService();
 service.version = postgresqlVersion;
-runStatements(service, "CREATE TABLE t (id text PRIMARY KEY, n int, note text) WITH (STORED = true);");
+runStatements(
+  service,
+  `CREATE TABLE t (id text PRIMARY KEY, n int, note text) WITH (STORED = true);
+    CREATE INDEX ON t (n); CREATE INDEX ON t USING gin (note gin_trgm_ops);`,
+);
 const source = service.catalogue.sources.get("T") as StoredTable;
 const { view } = buildTableTopology({} as PersistentQuery, source, "progress", () => {});
-const byNumber: ViewIndex = { id: 1, name: "I", columns: [{ name: "N", ...ascending }] };
-const byLetters: ViewIndex = {
-  id: 2,
-  name: "S",
-  columns: [{ name: "NOTE", ...ascending }],
-  search: () => (row) => new Set(Array.from(String(row[2]), sortKey)),
-};
+const [byNumber, byTrigrams] = source.stored.indexes as [ViewIndex, ViewIndex];
 
 class Table {
   readonly files: MemoryFile[] = [];
@@ -107,7 +104,7 @@ function randomRecords(random: Random, count: number, partitionCount: number): T
 
 async function referenceOf(records: readonly TableRecord[], partitionCount: number): Promise<string[]> {
   const table = new Table(partitionCount, []);
-  table.open(true, [byNumber, byLetters]);
+  table.open(true, [byNumber, byTrigrams]);
   await table.read([]);
   await table.read(records);
   return table.content;
@@ -126,14 +123,14 @@ for (const seed of seedsOf(1))
       const { random } = createSimulation({ seed }).world("records");
       const records = randomRecords(random, 3000, partitionCount);
       if (truncates) records[2000] = [null, 0, 1500, null, []];
-      const table = new Table(partitionCount, [byNumber, byLetters]);
+      const table = new Table(partitionCount, [byNumber, byTrigrams]);
       // The topic can lose records before the second attempt.
       const lost = randomRecords(random, 1000, partitionCount);
       await table.read([...lost, ...records], () => table.rows.size > 0);
       assert(table.circuit.isLoading && table.rows.size > 0);
-      table.open(false, [byNumber, byLetters]);
+      table.open(false, [byNumber, byTrigrams]);
       await table.read(records);
-      assert.deepEqual(table.rows.indexes.readyAt(1), [1, 2]);
+      assert.deepEqual(table.rows.indexes.readyAt(1), [byNumber.id, byTrigrams.id]);
       assert.deepEqual(table.content, await referenceOf(records, partitionCount));
       assert(table.files.length > 2 && table.files.slice(1).every(({ isClosed }) => isClosed));
     });
@@ -144,7 +141,7 @@ for (const seed of seedsOf(2))
     const { random } = createSimulation({ seed }).world("records");
     const records = randomRecords(random, 3000, 1);
     const table = new Table(1, []);
-    const both = [byNumber, byLetters];
+    const both = [byNumber, byTrigrams];
     await table.read(records);
     table.rows.indexes.want(both, source);
     let commits = 0;

@@ -124,6 +124,10 @@ export class TableReader {
     return this.#joins.work;
   }
 
+  get hasBegun(): boolean {
+    return this.#passage !== undefined;
+  }
+
   get isInPassage(): boolean {
     return this.#passage !== undefined && this.#passage.use < this.#uses.size;
   }

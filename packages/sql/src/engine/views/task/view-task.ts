@@ -316,7 +316,7 @@ export class ViewTask implements WholeTaskProcessor {
   close(): void {
     const message = `The task of ${this.#options.target.name} has moved or restarted during the query. Try again.`;
     this.circuit.result?.close(new ViewTaskMoved("REBALANCE_IN_PROGRESS", message, { retriable: true }));
-    this.circuit.load?.close();
+    this.circuit.closeLoads();
     this.#handover?.close();
     this.#options.readPermits.remove(this);
     this.#options.barriers.closed(this);

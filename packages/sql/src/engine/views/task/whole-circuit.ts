@@ -32,6 +32,7 @@ import {
 } from "../stages/source-decoder.ts";
 import type { ViewHost } from "../stages/stage-operator.ts";
 import { encodeViewRecord, type ViewRecordFormat } from "../stages/view-records.ts";
+import { GroupLoad, onlyAggregateOf } from "../table/group-load.ts";
 import { SeenColumns } from "../table/seen-columns.ts";
 import { createTableDecoder } from "../table/table-decoder.ts";
 import { TableHistory } from "../table/table-history.ts";
@@ -88,6 +89,8 @@ export class WholeCircuit {
   readonly tables: TableReader | undefined;
   /** Set if a stored table has begun its first step here. */
   readonly load: TableLoad | undefined;
+  /** Set if a view that shares its task has begun its load here, and can sort its groups. */
+  readonly groupLoad: GroupLoad | undefined;
   /** What one transaction publishes. */
   readonly publishing: typeof publishing;
   readonly stores: Map<string, OperatorStore> = new Map();
@@ -115,8 +118,12 @@ export class WholeCircuit {
     this.#view = view;
     this.#context = context;
     this.watermarkMs = watermarkMs;
+    const aggregate = view.shared && storedBy && step === 0 ? onlyAggregateOf(root) : undefined;
+    const groupLoad = aggregate && new GroupLoad(aggregate, new EntrySorter(context.openTemporaryFile));
+    this.groupLoad = groupLoad;
     for (const [index, name] of [...names.values()].entries()) {
-      const section = openSection(shared, sections.firstOperator + index);
+      const own = openSection(shared, sections.firstOperator + index);
+      const section = groupLoad?.wrapStorage(own) ?? own;
       if (storedBy !== undefined && index === names.size - 1)
         this.result = new ResultStore(
           section,
@@ -134,6 +141,7 @@ export class WholeCircuit {
     this.#circuit = new Circuit({
       budget: this.#budget,
       isWhole: true,
+      wrapInput: (node, emit) => (node === groupLoad?.aggregate ? groupLoad.wrapInput(emit) : emit),
       bufferBytesMax: () => (view.target.stored || view.shared ? memberBufferBytesMax : bufferBytesMax),
       partitionCount: () => context.inputs.partitionCount,
       openStore: (operator) => this.stores.get(names.get(operator) as string) as OperatorStore,
@@ -152,6 +160,7 @@ export class WholeCircuit {
     });
     const positions = new StoredPositions(openSection(shared, sections.positions));
     if (view.shared) this.tables = new TableReader(this.#circuit, view.shared, positions, view.log);
+    if (this.tables?.hasBegun || this.#circuit.canDefer) groupLoad?.end();
     if (view.target.stored) this.#seenColumns = new SeenColumns(positions);
     if (view.target.stored && this.result)
       this.history = new TableHistory(
@@ -180,7 +189,8 @@ export class WholeCircuit {
 
   /** Whether the last flush has left work to the next one. */
   get hasBacklog(): boolean {
-    return this.#circuit.hasBacklog || this.tables?.isInPassage === true || this.load?.isFull === true;
+    const isStoring = this.load?.isFull === true || this.groupLoad?.isStoring === true;
+    return this.#circuit.hasBacklog || this.tables?.isInPassage === true || isStoring;
   }
 
   /** By column, how many rows of a stored table have a bad value; undefined if none has. */
@@ -219,7 +229,9 @@ export class WholeCircuit {
   /** Takes the changes of its stored tables up to the barrier, as far as one transaction allows. A flush must follow. */
   async readTables(barrier: Barrier | undefined): Promise<void> {
     const { tables } = this;
-    if (tables === undefined || this.#circuit.hasBacklog) return;
+    if (tables === undefined || this.#circuit.hasBacklog || this.groupLoad?.isStoring === true) return;
+    // A handover stores the results at once, so they must not be repeated.
+    if (this.divert !== undefined) this.groupLoad?.end();
     const { clock } = this.#context.kafka.cluster.world;
     const [workMax, endMs] = [tables.work + slice.work, clock.monotonicMs() + slice.msMax];
     const isOver = (isInUsualChunk: boolean): boolean =>
@@ -238,7 +250,13 @@ export class WholeCircuit {
     if (this.load?.isDone === false) await this.run(this.load.advance(isComplete));
     if (!this.isLoading) this.#seenColumns?.save(this.timestamp);
     await this.run(this.#circuit.flush(watermarkMs < 0 ? undefined : watermarkMs));
-    this.tables?.storePassage(this.timestamp);
+    const { tables, groupLoad } = this;
+    if (groupLoad?.isDone === false && tables?.hasBegun) {
+      await this.run(groupLoad.advance(this.#circuit, !tables.isInPassage));
+      // A restart would count its errors again.
+      if (!groupLoad.isDone) return;
+    }
+    tables?.storePassage(this.timestamp);
     if (!this.hasBacklog) this.watermarkMs = watermarkMs;
     for (const errors of this.#circuit.takeErrors()) this.#view.log(errors);
   }
@@ -277,6 +295,11 @@ export class WholeCircuit {
     if (this.result === undefined) return;
     this.result.timestamp = this.timestamp;
     yield* this.result.clearUndoLog(this.publishing.rowsMax);
+  }
+
+  closeLoads(): void {
+    this.load?.close();
+    this.groupLoad?.close();
   }
 
   /** Lets the event loop run in between, and waits for room in the output. */

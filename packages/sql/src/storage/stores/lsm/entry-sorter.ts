@@ -42,6 +42,11 @@ export class EntrySorter {
     this.#buffer.byte(rowBytesVersion);
   }
 
+  /** Those of all items so far. */
+  get bytes(): number {
+    return this.#totalBytes + this.#end - 1;
+  }
+
   get isFull(): boolean {
     return this.#end >= bulkLoad.sliceBytes;
   }
