@@ -57,7 +57,7 @@ class ReplayedProgress {
 
 export class SourceProgressReader {
   readonly topic: Pick<TopicInfo, "name" | "id">;
-  /** For the connector that writes the topic. */
+  /** It ends when somebody waits. */
   readonly pause: FetchPause;
   readonly #kafka: Kafka;
   readonly #listener: SourceProgressListener;
@@ -99,6 +99,10 @@ export class SourceProgressReader {
     return this.#replayed?.topics ?? new Map();
   }
 
+  get isAwaited(): boolean {
+    return this.#waiting.size > 0;
+  }
+
   /** The timestamp of `source`. */
   get publishedMs(): number {
     return this.#replayed?.publishedMs ?? 0;
@@ -132,6 +136,7 @@ export class SourceProgressReader {
     const check = (): void => {
       if (this.#closing.signal.aborted || condition()) resolve();
     };
+    this.pause.end();
     this.#waiting.add(check);
     check();
     await deadline.wait(promise, ms);

@@ -1,11 +1,11 @@
 /**
- * Spares a busy writer that also follows its topic one fetch for each of its commits. It pauses the fetches while its
- * records tell it nothing new. They resume soon after its last such write, and once a second for those of others.
+ * Spares the follower of a busy topic one fetch for each write, while the records would tell it nothing new. That is so
+ * for its own writes. Fetches resume soon after the last of them, and once a second for the records of others.
  */
 import type { Clock, Timer } from "@samsa/env";
 
 /** Writes count as steady if they are at most this far apart. */
-const gapMsMax = 100;
+const gapMsMax = 120;
 const pauseMsMax = 1000;
 
 export class FetchPause {
@@ -14,24 +14,28 @@ export class FetchPause {
   readonly #clock: Clock;
   #writtenMs = Number.NEGATIVE_INFINITY;
   #forbiddenUntilMs = Number.NEGATIVE_INFINITY;
-  #pause: { readonly endMs: number; readonly timer: Timer } | undefined;
+  #pause: { readonly begunMs: number; readonly timer: Timer } | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** Call it before such a write. A fetch that is under way still returns. */
+  /** Call it before an own write. */
   noteWrite(): void {
     const nowMs = this.#clock.monotonicMs();
     const isSteady = nowMs - this.#writtenMs <= gapMsMax;
-    const endMs = this.#pause?.endMs ?? nowMs + pauseMsMax;
     this.#writtenMs = nowMs;
-    if (!isSteady || nowMs < this.#forbiddenUntilMs || nowMs >= endMs) {
-      this.end();
-      return;
-    }
+    if (isSteady && nowMs - (this.#pause?.begunMs ?? nowMs) < pauseMsMax) this.begin(gapMsMax);
+    else this.end();
+  }
+
+  /** A fetch that is under way still returns. */
+  begin(durationMs: number): void {
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs < this.#forbiddenUntilMs) return;
     this.#pause?.timer.cancel();
-    this.#pause = { endMs, timer: this.#clock.setTimer(gapMsMax, () => this.end(), { background: true }) };
+    const timer = this.#clock.setTimer(durationMs, () => this.end(), { background: true });
+    this.#pause = { begunMs: this.#pause?.begunMs ?? nowMs, timer };
     this.suspend(true);
   }
 

@@ -363,7 +363,8 @@ class SourceTask {
   }
 
   async #commitNext(signal: AbortSignal): Promise<void> {
-    const waiting = this.#boundaries?.isAwaited ? undefined : this.#pacing.wait();
+    const isUrgent = this.#boundaries?.isAwaited || this.#queue.isFull || this.#hasEnded;
+    const waiting = isUrgent ? undefined : this.#pacing.wait();
     if (waiting !== undefined) await waiting;
     if (signal.aborted) return;
     this.#pacing.begin();

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { sleep } from "@samsa/env";
 import { StreamsNode } from "../streams/streams-node.ts";
 import { boundariesTopic, SourceWriter } from "./source-writer.ts";
 import { SqlServers } from "./sql-servers.ts";
@@ -79,6 +80,20 @@ test("a connector's commit reaches a live query without a sample, and other view
     await servers.stop("one");
   }));
 
+test("without a waiting reader, a server fetches a busy connector's progress once for each epoch, and few of its epochs", (t) =>
+  StreamsNode.with(topics, async (node) => {
+    const { servers, insert, viewOf } = await start(node);
+    const count = countRequests(t, node, "one");
+    for (let rows = 2; rows <= 101; rows++) {
+      await Promise.all([insert("t"), node.sleep(20)]);
+      const read = (viewOf("of_t").steps.at(-1)?.sources.get("t") ?? []).reduce((sum, end) => sum + end, 0) / 2;
+      assert(rows - read <= 6, `the view has ${read} of ${rows} rows`);
+    }
+    // Each commit takes a fetch of its records, and each step one of its progress.
+    assert(count(/Fetch/) < 100 + 3 * 20, `${count(/Fetch/)} fetches`);
+    await servers.stop("one");
+  }));
+
 test("a live query is quick on a server without the task, for a connector's table and for a plain topic", () =>
   StreamsNode.with(topics, async (node) => {
     const { servers, delayMsOf } = await start(node);
@@ -103,6 +118,42 @@ test("beside a busy connector, the records of a plain topic and of another write
     await node.sleep(100);
     assert.deepEqual(await servers.select("one", "SELECT * FROM of_t", "off"), ["[7]"]);
     await servers.stop("one");
+  }));
+
+test("a server with slow samples gets its epochs while another one writes those of a busy connector", (t) =>
+  StreamsNode.with(topics, async (node) => {
+    const { servers, insert, viewOf } = await start(node);
+    await servers.start("two");
+    servers.on("two").live.follow({ sql: ["SELECT count(*) FROM t"], values: [] }, () => {});
+    await node.sleep(1000);
+    const { clock } = node.simulation.world("one");
+    const prototype = Object.getPrototypeOf(node.kafka.cluster) as typeof node.kafka.cluster;
+    const { uncachedMetadata } = prototype;
+    t.mock.method(
+      prototype,
+      "uncachedMetadata",
+      async function (this: typeof prototype, ...args: Parameters<typeof uncachedMetadata>) {
+        if (this.world.clock === clock) await sleep(clock, 60);
+        return uncachedMetadata.apply(this, args);
+      },
+    );
+    let isWriting = true;
+    const writing = (async () => {
+      while (isWriting) await Promise.all([insert("t"), node.sleep(25)]);
+    })();
+    for (let rows = 1; rows <= 3; rows++) {
+      await node.sleep(200);
+      await insert("s");
+      await node.sleep(250);
+      assert.deepEqual(viewOf("of_s").steps.at(-1)?.sources.get("s"), [rows]);
+    }
+    const startMs = clock.monotonicMs();
+    // That waits for a sample, as a task does when it opens.
+    await viewOf("of_s").skipStepsBeforeNow();
+    assert(clock.monotonicMs() - startMs < 300, `${clock.monotonicMs() - startMs} ms`);
+    isWriting = false;
+    await writing;
+    for (const host of ["one", "two"]) await servers.stop(host);
   }));
 
 test("an idle server sends few requests, finds an added partition, and reports a quiet source as current", (t) =>

@@ -45,7 +45,7 @@ const tickMs = 1000;
 /** A small transaction has its progress in the request of its records, unless their offsets were lately not as expected. */
 const oneRequest = { recordsMax: 200, checkMsMax: 5, distrustMs: 60_000 };
 /** So long after a reader's request, the next one is read without a delay. */
-const promptRequestsMs = 300_000;
+const promptRequestsMs = 10_000;
 
 type Bytes = Uint8Array | null;
 

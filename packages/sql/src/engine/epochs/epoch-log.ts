@@ -10,6 +10,7 @@ import {
   coversEnds,
   createTopic,
   Deadline,
+  FetchPause,
   fetchAvailableEnds,
   isPartialBoundary,
   isUnread,
@@ -28,6 +29,7 @@ import { CommitLog, type CommitParts } from "./commit-log.ts";
 import type { ClockSample } from "./epoch-clock.ts";
 import { partialEpochsMax } from "./epoch-pacing.ts";
 import { fetchOffsetOf, type LogTail, type LogTails } from "./log-tails.ts";
+import { mergeEpochs, type NewEpoch } from "./merge-epochs.ts";
 
 /** The sources as this server last saw them. It lacks those that were unavailable. */
 export interface SourceSample {
@@ -69,6 +71,8 @@ export class EpochLog {
   onNotice: (topics: readonly string[]) => void = () => {};
   /** Called when this server finds that it may not read the list of commits. */
   onCommitsDenied: () => void = () => {};
+  /** Whether no other server is known to run. */
+  isAlone: () => boolean = () => false;
   /** An old epoch is remembered while this holds. */
   isNeeded: (epoch: Epoch) => boolean = () => false;
   readonly #sampling: Mutex;
@@ -81,6 +85,8 @@ export class EpochLog {
   #nextOffset = 0;
   readonly #commitsTopic: string;
   readonly #tails: LogTails;
+  /** A single server takes its epochs from the responses. No other tail is durable, so none shares the reader. */
+  readonly #pause: FetchPause;
   #commits: CommitLog | undefined;
   #marking: Promise<unknown> | undefined;
 
@@ -101,6 +107,7 @@ export class EpochLog {
     // After a power failure, the number of a lost epoch would be given again.
     this.#producer = kafka.producer({ lingerMs: 0, durable: true });
     this.#commitsProducer = kafka.producer({ lingerMs: 0 });
+    this.#pause = new FetchPause(kafka.cluster.world.clock);
     this.tail = tails.follow(topic, {
       isDurable: true,
       prepare: async () => {
@@ -113,20 +120,23 @@ export class EpochLog {
         return true;
       },
     });
+    this.#pause.suspend = (isSuspended) => this.tail.reader.suspend(isSuspended);
   }
 
   /**
    * Appends an epoch if one of the topics has changed, the clock `isDue`, or the newest one is for fewer views. Returns
-   * false if another server's record came first.
+   * false if another server's record came first. A sample that `isAwaited` is merged with the epochs that arrive
+   * meanwhile, because those of live queries can follow each other sooner than it takes.
    */
   async update(
     topics: readonly string[],
     { clockMs, isDue }: ClockSample,
     signal: AbortSignal,
     only?: Epoch["only"],
+    isAwaited = false,
   ): Promise<boolean> {
     const { clock } = this.#kafka.cluster.world;
-    const offset = this.#endOffset;
+    const [offset, commits] = [this.#endOffset, this.#commits];
     const newest = this.recent.at(-1);
     const timeMs = Math.floor(clock.nowMs());
     const { ends: available, heldMs } = await this.#sampling.run(() =>
@@ -189,8 +199,11 @@ export class EpochLog {
     );
     const isUnchanged = newest !== undefined && !hasResumed && hasSameColumns && isPartOf(ends, newest.ends);
     if (isUnchanged && isFor(newest, only) && !isDue) return true;
-    const epoch = { only, timeMs, clockMs, ends, outdatedColumns, completeMs };
-    return this.#append({ ...epoch, unread: unread.length === 0 ? undefined : unread }, offset, signal);
+    const epoch = { only, timeMs, clockMs, ends, outdatedColumns, completeMs, ...(unread.length > 0 && { unread }) };
+    const latest = this.recent.at(-1);
+    const mayMerge = isAwaited && newest && latest && latest !== newest && commits === this.#commits;
+    const merged = mayMerge ? mergeEpochs(newest, latest, epoch) : undefined;
+    return merged ? this.#append(merged, this.#endOffset, signal) : this.#append(epoch, offset, signal);
   }
 
   /**
@@ -254,7 +267,10 @@ export class EpochLog {
     try {
       // Another server can just have listed its first commit.
       const [end = 0] = this.#commits ? [] : ((await fetchEnds([this.tail.topic])).get(this.tail.topic) ?? []);
-      while ((fetchOffsetOf(this.tail) ?? end) < end && !deadline.hasEnded) await deadline.sleep(1);
+      while (fetchOffsetOf(this.tail) !== undefined && this.#endOffset < end && !deadline.hasEnded) {
+        this.#pause.end();
+        await deadline.sleep(1);
+      }
       const lowered = await this.#commits?.holdBack(ends, undefined, topics, deadline);
       for (const [topic, lower] of lowered ?? []) ends.set(topic, lower);
     } catch (error) {
@@ -280,6 +296,7 @@ export class EpochLog {
 
   /** An unsent epoch does not matter. */
   async close(): Promise<void> {
+    this.#pause.end();
     await Promise.allSettled([this.#producer, this.#commitsProducer].map((each) => each.close({ timeoutMs: 0 })));
   }
 
@@ -288,7 +305,7 @@ export class EpochLog {
   }
 
   /** `offset` was the end of the topic when the epoch was sampled. */
-  async #append(epoch: Omit<Epoch, "number" | "fullNumber">, offset: number, signal: AbortSignal): Promise<boolean> {
+  async #append(epoch: NewEpoch, offset: number, signal: AbortSignal): Promise<boolean> {
     if (offset < this.#nextOffset) return false;
     const { only, timeMs, clockMs, unread } = epoch;
     const newest = this.recent.at(-1);
@@ -306,10 +323,12 @@ export class EpochLog {
       unread,
       ...(this.#commits && commitLogMark),
     });
+    if (this.isAlone()) this.#pause.noteWrite();
     const sending = this.#producer.send(this.tail.topic, { partition: 0, value });
     const deadline = new Deadline(this.#kafka.cluster.world.clock, 10 * sampleTimeoutMs, signal);
     const sent = await deadline.within(sending, "an epoch was not stored");
     if (sent.offset === offset) this.#take(value, offset);
+    else this.#pause.end();
     return sent.offset === offset;
   }
 

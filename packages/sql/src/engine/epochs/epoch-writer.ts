@@ -20,6 +20,8 @@ export interface EpochWriterOptions {
   readonly signal: AbortSignal;
   readonly hasViews: () => boolean;
   readonly sourceTopics: () => readonly string[];
+  /** The sources of the running views whose tasks are not here. */
+  readonly remoteTopics: () => readonly string[];
   /** Whether a view closes windows by the time that samples confirm. */
   readonly hasWatermarks: () => boolean;
   readonly sampleClock: () => ClockSample;
@@ -33,6 +35,8 @@ export const quietIntervalMs = { watched: 1000, unwatched: 4000 } as const;
 const sampleIntervalMsMin = 20;
 /** A task can fetch a connector's records before their progress has arrived. */
 const progressWaitMs = 50;
+/** A fetch usually takes less. */
+const fetchMs = 10;
 const never = Number.POSITIVE_INFINITY;
 
 /** All times are of the monotonic clock. */
@@ -54,6 +58,8 @@ export class EpochWriter {
   /** The number of the last sample that must be for all views. */
   #fullCount = 0;
   #retryAtMs = 0;
+  /** Until then, no boundary is read. */
+  #pausedUntilMs = 0;
   #isWriting = false;
   #timer: (Timer & { readonly dueMs: number }) | undefined;
 
@@ -88,6 +94,9 @@ export class EpochWriter {
     for (const [topic, { ends }] of this.#unreported)
       if (coversEnds(boundaries.writtenOf(topic), ends)) this.#unreported.delete(topic);
     this.#requestedMs.boundary = Math.min(this.#requestedMs.boundary, pacing.intervalMsOf(hasChanged));
+    const topics = [...(log.sample?.boundaries.keys() ?? [])];
+    if (pacing.intervalMsOf((topic) => topics.includes(topic)) >= epochIntervalMs && topics.some(hasChanged))
+      this.#pauseBoundaries(topics);
     this.schedule();
   }
 
@@ -99,7 +108,8 @@ export class EpochWriter {
       if (!log.sample?.boundaries.has(topic)) {
         if (!areSameEnds(ends, log.recent.at(-1)?.ends.get(topic))) changed.push(topic);
       } else if (!coversEnds(boundaries.writtenOf(topic), ends)) {
-        const sinceMs = this.#unreported.get(topic)?.sinceMs ?? world.clock.monotonicMs();
+        const sinceMs =
+          this.#unreported.get(topic)?.sinceMs ?? Math.max(world.clock.monotonicMs(), this.#pausedUntilMs);
         this.#unreported.set(topic, { ends, sinceMs });
       }
     }
@@ -121,6 +131,17 @@ export class EpochWriter {
       this.schedule();
     });
     this.#timer = { dueMs, cancel: () => timer.cancel() };
+  }
+
+  /** One fetch for each epoch is enough. No pause lasts into an epoch, which would lack the boundaries since its start. */
+  #pauseBoundaries(topics: readonly string[]): void {
+    const { boundaries, pacing, world } = this.#options;
+    const nowMs = world.clock.monotonicMs();
+    const leftMs = Math.max(0, pacing.fullAtMs - nowMs);
+    if (this.#isWriting || (leftMs > fetchMs && leftMs < epochIntervalMs + fetchMs)) return;
+    const durationMs = epochIntervalMs + (leftMs > fetchMs ? 0 : Math.floor(leftMs));
+    this.#pausedUntilMs = nowMs + durationMs;
+    boundaries.pause(topics, durationMs);
   }
 
   /** A full epoch must follow a partial one. */
@@ -150,6 +171,13 @@ export class EpochWriter {
       clockAtMs,
       Math.max(checkAtMs, Math.min(pacing.fullAtMs, checkAtMs + epochIntervalMs)),
     );
+  }
+
+  /** Only the server with a task learns of its records, and its samples would always lose against the epochs of boundaries. */
+  get #mayLackRecords(): boolean {
+    const { log, world, remoteTopics } = this.#options;
+    if (world.clock.monotonicMs() - this.sampledMs < epochIntervalMs) return false;
+    return remoteTopics().some((topic) => !log.sample?.boundaries.has(topic));
   }
 
   /** Whether something depends on the time of the last sample. Live queries report it, unless a connector gives it. */
@@ -187,7 +215,8 @@ export class EpochWriter {
     const isFull = this.confirmedCount < this.#fullCount || (requestedMs.sample === 0 && !pacing.isPausing);
     const only = isFull ? undefined : pacing.only;
     const needsSample = isSampleDue || requestedMs.sample < never || clock.isDue || this.problem !== undefined;
-    const advancing = needsSample ? undefined : log.advance(topics, clock.clockMs, signal, only);
+    const advancing =
+      needsSample || this.#mayLackRecords ? undefined : log.advance(topics, clock.clockMs, signal, only);
     if (advancing !== undefined) {
       const isCurrent = await advancing;
       if (!isCurrent) this.#requestedMs.boundary = Math.min(this.#requestedMs.boundary, requestedMs.boundary);
@@ -198,7 +227,7 @@ export class EpochWriter {
     this.sampledMs = world.clock.monotonicMs();
     this.#unreported.clear();
     const isDue = clock.isDue || this.confirmedCount < this.#timedCount;
-    const isCurrent = await log.update(topics, { ...clock, isDue }, signal, only);
+    const isCurrent = await log.update(topics, { ...clock, isDue }, signal, only, requestedMs.sample === 0);
     assert(number === this.#begunCount, "a server takes one sample at a time");
     const intervalMs = Math.min(requestedMs.sample, requestedMs.boundary, epochIntervalMs);
     this.problem = undefined;

@@ -237,6 +237,7 @@ export class ServiceEpochs {
       pacing.arrived(epoch);
       log.sendNotice(pacing.takeNotice());
     };
+    log.isAlone = () => [...this.versions].some(({ running }) => running.tableSet?.isAlone);
     log.onNotice = pacing.noticed;
     log.onCommitsDenied = () =>
       this.#logger.warn(
@@ -247,6 +248,7 @@ export class ServiceEpochs {
       ...{ log, pacing, boundaries, world: kafka.cluster.world, logger: this.#logger, signal: this.#closing.signal },
       hasViews: () => this.versions.size > 0,
       sourceTopics: () => [...this.#sourceTopics],
+      remoteTopics: () => [...this.versions].flatMap((view) => (view.task || view.isPaused ? [] : view.sourceTopics)),
       hasWatermarks: () => [...this.versions].some(({ isTimed }) => isTimed),
       sampleClock: () => sampleClock(this.nowMs(), log.recent.at(-1), this.views.values()),
       written: (sampled) => this.notify(sampled),

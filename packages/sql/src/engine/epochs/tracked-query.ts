@@ -40,7 +40,9 @@ export interface TrackedQuery {
   /** Set for any view. */
   readonly watch: ViewChecks | undefined;
   /** Set if it shares its task. */
-  readonly tableSet: { readonly applicationId: string; copyOf(id: string): TrackedQuery | undefined } | undefined;
+  readonly tableSet:
+    | { readonly applicationId: string; readonly isAlone: boolean; copyOf(id: string): TrackedQuery | undefined }
+    | undefined;
   readonly problems: { readonly note: ProcessingLog; readonly unacknowledged: readonly Problem[] };
   readonly completeness: ResultCompleteness;
   readonly applicationId: string;

@@ -208,6 +208,10 @@ export class TableSet {
   }
 
   /** The steps of the former owner tell which copies are obsolete. */
+  get isAlone(): boolean {
+    return this.#task?.isAlone === true;
+  }
+
   async #openTask(context: WholeTaskContext): Promise<SharedTask> {
     const { tail, lease } = this.progress;
     const { isObsolete, copyIds } = this.#options;

@@ -137,6 +137,11 @@ export class SharedTask implements WholeTaskProcessor {
     this.#context.wake();
   }
 
+  /** Whether the group had no other member a moment ago. It is known only while a table is busy. */
+  get isAlone(): boolean {
+    return this.#checkpoints.audience === "this server";
+  }
+
   get hasWork(): boolean {
     if (this.#committing !== undefined) return false;
     if (this.#hasNewMembers) this.#followMembers();
