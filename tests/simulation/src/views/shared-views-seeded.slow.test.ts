@@ -85,6 +85,15 @@ for (const seed of seedsOf(1))
           for (let count = 0; count < 3; count++) await write(8).then(() => sql.node.sleep(300));
           await sql.run(`RESUME ${idOf(at)}`, host);
         },
+        // Without running views, the tables have steps after their last checkpoint.
+        async (host) => {
+          await sql.untilReplaced();
+          await sql.run(queries.map((_, at) => `PAUSE ${idOf(at)};`).join(""), host);
+          for (let count = 0; count < 8; count++) await write(4).then(() => sql.fresh("SELECT 1 FROM t, u LIMIT 1"));
+          for (const each of hosts) sql.kill(each);
+          for (const each of hosts) await sql.start(each);
+          await sql.run(queries.map((_, at) => `RESUME ${idOf(at)};`).join(""), host);
+        },
       ];
       const compare = async (at: number): Promise<void> => {
         const [view, query] = [`SELECT a, b, c FROM v${at}`, `SELECT * FROM (${queries[at]}) q`];

@@ -9,7 +9,8 @@ const hosts = ["one", "two"];
 const declare = (name: string): string =>
   `CREATE TABLE ${name} (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = '${name}', FORMAT = 'JSON', STORED = true);`;
 /** The last transaction, by an index; then what each table and the view has. */
-const query = `SELECT (SELECT n FROM t WHERE n > 0 ORDER BY n DESC LIMIT 1), (SELECT sum(n) FROM t), (SELECT sum(n) FROM u), (SELECT total FROM v)`;
+const lastQuery = "SELECT n FROM t WHERE n > 0 ORDER BY n DESC LIMIT 1";
+const query = `SELECT (${lastQuery}), (SELECT sum(n) FROM t), (SELECT sum(n) FROM u), (SELECT total FROM v)`;
 
 for (const seed of seedsOf(1))
   tableScenario(
@@ -82,6 +83,20 @@ for (const seed of seedsOf(1))
           await node.sleep(40);
         });
       }
+      // Each step of the view would be a checkpoint of its tables.
+      await sql.run("CREATE OR REPLACE MATERIALIZED VIEW v WITH (SHARED = false) AS SELECT sum(n) AS total FROM u");
+      const readLast = async (): Promise<number> => Number.parseInt(await sql.read(lastQuery, {}, "one"), 10);
+      await sql.stop("two");
+      for (let round = 0; round < 2; round++) {
+        for (let left = 25 + random.integer(10); left > 0; left--) await transact();
+        while ((await readLast()) < committed) await node.sleep(5);
+        sql.kill("one");
+        await sql.start("one");
+        const reads: Promise<number>[] = [];
+        for (; reads.length < 40; await node.sleep(3)) reads.push(readLast());
+        assert.deepEqual([...new Set(await Promise.all(reads))], [committed], "a reader has gone back");
+      }
+      await sql.start("two");
       await sql.run("REFRESH MATERIALIZED VIEW v");
       await node.sleep(20_000);
       for (const host of hosts) {
