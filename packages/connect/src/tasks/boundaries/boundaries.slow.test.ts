@@ -198,7 +198,8 @@ async function writeSteadily(name: string, count: number): Promise<void> {
 
 test("a busy connector sends one Produce request for most commits, and fetches few of them", async (t) => {
   await using shop = await start("busy");
-  await shop.append("ab;");
+  // For two seconds after the start of a task, the worker fetches each offset.
+  await writeSteadily("busy", 110);
   const count = await countRequests(t);
   await writeSteadily("busy", 60);
   const [commits, produced, fetched] = [count(/EndTxn/), count(/Produce/), count(/Fetch/)];
