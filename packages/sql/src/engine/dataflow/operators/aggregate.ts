@@ -73,7 +73,9 @@ export class AggregateOperator implements ChangeOperator {
 
   *flush(watermarkMs: number = Number.NEGATIVE_INFINITY): Work {
     const keys = Array.from({ length: this.#options.keyCount }, (_, index) => index);
-    const groups = yield* this.#partials.takeSmallGroups(groupPrefixFunction(this.#context.store, keys, this.#window));
+    const keyOf = groupPrefixFunction(this.#context.store, keys, this.#window);
+    // A window can have a partial result for each of its panes.
+    const groups = yield* this.#window ? this.#partials.takeGroups(keys, keyOf) : this.#partials.takeSmallGroups(keyOf);
     // Without GROUP BY the result has a row before any input.
     if (keys.length === 0 && groups.length === 0 && !this.#hasFlushed) this.#update(groupPrefix(""), []);
     this.#hasFlushed = true;
