@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sleep } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { type PacedRun, RunQueues } from "./run-queues.ts";
+import { type PacedRun, RunQueues, type RunReason } from "./run-queues.ts";
 
 /** Each query is touched every 100 ms for a minute. Returns the number of its runs. */
 async function countRuns(
@@ -63,4 +63,36 @@ test("a query that reads little but computes for seconds is paced, and delays th
     { rows: 100, durationMs: 1 },
   ]);
   assert(slow <= 6 && cheap >= 594, `${slow} and ${cheap} runs`);
+});
+
+/** Thirty costly queries run once. Returns when a further one of their class has run after them. */
+async function waitAfterFirstRuns(first: Pick<PacedRun<number>, "costMs" | "hasEnded">): Promise<number> {
+  const simulation = createSimulation({ seed: 1 });
+  const { clock } = simulation.world("sql");
+  const queues = new RunQueues({ readPoint: 0, isLocal: true }, clock, new AbortController().signal);
+  const runOnce = (given: typeof first, reason: RunReason): Promise<void> =>
+    new Promise((resolve) => {
+      const run: PacedRun<number>["run"] = async (_, meter) => {
+        meter.begin();
+        meter.add("read", 100_000);
+        await sleep(clock, 60);
+        resolve();
+      };
+      queues.add({ ...given, noteCost: () => {}, run }, reason);
+    });
+  const startMs = clock.monotonicMs();
+  const all = Promise.all(Array.from({ length: 30 }, () => runOnce(first, "first")));
+  const last = all.then(() => sleep(clock, 1)).then(() => runOnce({ costMs: 1000 }, "touched"));
+  await simulation.settle(last, { eventsMax: 1000 });
+  return clock.monotonicMs() - startMs;
+}
+
+test("runs that were taken for cheap delay their class by one pause, and not by the sum", async () => {
+  const waitMs = await waitAfterFirstRuns({ costMs: 0 });
+  assert(waitMs >= 4000 && waitMs < 5000, `${waitMs} ms`);
+});
+
+test("runs that end their queries, as for a temporary view, pause their class by their measured time", async () => {
+  const waitMs = await waitAfterFirstRuns({ costMs: 1000, hasEnded: true });
+  assert(waitMs >= 30 * 4 * 60 && waitMs < 10_000, `${waitMs} ms`);
 });

@@ -15,6 +15,8 @@ import { RunMeter } from "./run-meter.ts";
 export interface PacedRun<Point> {
   /** The expected cost of its next run. */
   readonly costMs: number;
+  /** It will not run again, as when a temporary view has taken its place. */
+  readonly hasEnded?: boolean;
   /** Never rejects. */
   run(readPoint: Point, meter: RunMeter): Promise<void>;
   /** Its run is not over, but has this cost at least. */
@@ -132,9 +134,13 @@ export class RunQueues<Point> {
       const isPaced = typeof name === "number" || name === "clock";
       const paused = classOf(costMs) || (name === "clock" ? name : undefined);
       // In a queue without pauses, a long time is more likely a stall of the process.
-      const pauseMs = pauseFactor * (isPaced ? Math.max(costMs, durationMs) : costMs);
-      if (paused !== undefined)
-        this.#pauseEnds.set(paused, Math.max(this.#pauseEnds.get(paused) ?? 0, clock.monotonicMs()) + pauseMs);
+      const workMs = isPaced ? Math.max(costMs, durationMs) : costMs;
+      if (paused !== undefined) {
+        const [nowMs, endMs] = [clock.monotonicMs(), this.#pauseEnds.get(paused) ?? 0];
+        // Only the queue's own runs wait for its pause, so those of others would add up without a limit.
+        const startMs = paused === name ? Math.max(endMs, nowMs) : nowMs;
+        this.#pauseEnds.set(paused, Math.max(endMs, startMs + pauseFactor * (query.hasEnded ? durationMs : workMs)));
+      }
       if (name === "touched") this.#host.charge?.(costMs + updateMs);
       meter.end();
       resolve(costMs);
