@@ -48,7 +48,10 @@ export class MessageReader {
 
   string(): string {
     // Most portals have the empty name.
-    if (this.#bytes[this.#at] === 0) return this.letter().slice(1);
+    if (this.#bytes[this.#at] === 0) {
+      this.#take(1);
+      return "";
+    }
     const end = this.#bytes.indexOf(0, this.#at);
     const start = this.#take(end === -1 ? -1 : end + 1 - this.#at);
     const text = this.#bytes.toString("utf8", start, end);

@@ -28,10 +28,14 @@ export const responseTypes = {
 const slabBytes = 16 * 1024;
 /** Up to this length, a loop copies ASCII faster than a call of the encoder. */
 const shortTextLength = 40;
+const noBytes: Buffer = Buffer.alloc(0);
+const noView: DataView = new DataView(new ArrayBuffer(0));
 
 /** Invariant: `#start` ≤ `#end` ≤ `#at`. Bytes before `#start` belong to the socket, and whole messages end at `#end`. */
 export class MessageWriter {
-  #bytes: Buffer = Buffer.alloc(0);
+  #bytes: Buffer = noBytes;
+  /** Unlike the methods of `Buffer`, it is compiled to single instructions. */
+  #view: DataView = noView;
   #start = 0;
   #end = 0;
   #at = 0;
@@ -46,7 +50,7 @@ export class MessageWriter {
   }
 
   end(): void {
-    this.#bytes.writeInt32BE(this.#at - this.#end - 1, this.#end + 1);
+    this.#view.setInt32(this.#end + 1, this.#at - this.#end - 1);
     this.#end = this.#at;
   }
 
@@ -58,13 +62,15 @@ export class MessageWriter {
 
   int16(value: number): this {
     this.#reserve(2);
-    this.#at = this.#bytes.writeUInt16BE(value & 0xffff, this.#at);
+    this.#view.setUint16(this.#at, value);
+    this.#at += 2;
     return this;
   }
 
   int32(value: number): this {
     this.#reserve(4);
-    this.#at = this.#bytes.writeInt32BE(value, this.#at);
+    this.#view.setInt32(this.#at, value);
+    this.#at += 4;
     return this;
   }
 
@@ -79,7 +85,7 @@ export class MessageWriter {
     this.int32(value.length);
     if (typeof value === "string") {
       const sizeBytes = this.#text(value);
-      if (sizeBytes !== value.length) this.#bytes.writeInt32BE(sizeBytes, this.#at - sizeBytes - 4);
+      if (sizeBytes !== value.length) this.#view.setInt32(this.#at - sizeBytes - 4, sizeBytes);
     } else this.data(value);
     return this;
   }
@@ -110,7 +116,7 @@ export class MessageWriter {
   take(): Buffer {
     const taken = this.#bytes.subarray(this.#start, this.#end);
     // An idle connection must not keep the buffer of a large result.
-    if (this.#bytes.length > slabBytes) [this.#bytes, this.#end] = [Buffer.alloc(0), 0];
+    if (this.#bytes.length > slabBytes) [this.#bytes, this.#view, this.#end] = [noBytes, noView, 0];
     this.#start = this.#end;
     this.#at = this.#end;
     return taken;
@@ -136,5 +142,6 @@ export class MessageWriter {
     this.#end -= this.#start;
     this.#start = 0;
     this.#bytes = larger;
+    this.#view = new DataView(larger.buffer, larger.byteOffset, larger.length);
   }
 }
