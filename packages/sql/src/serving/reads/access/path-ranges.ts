@@ -4,17 +4,11 @@ import type { Row } from "../../../common/values/sql-value.ts";
 import { indexPrefix, rowsPrefix } from "../../../engine/views/task/result-indexes.ts";
 import type { Bound } from "../../../language/postgresql/relations/bounds.ts";
 import { type KeyRange, mergeRanges } from "../../../storage/stores/key-ranges.ts";
-import {
-  afterAllKeys,
-  compareKeys,
-  nonNullKeys,
-  orderedKey,
-  type SortOrder,
-  sortKey,
-} from "../../../storage/stores/sort-keys.ts";
+import { afterAllKeys, compareKeys, nonNullKeys, orderedKey, sortKey } from "../../../storage/stores/sort-keys.ts";
 import type { AccessPath } from "./access-path.ts";
 
 type Alternatives = readonly (readonly Bound[])[];
+type PathColumn = AccessPath["columns"][number];
 
 /** These leave a gap, because the server that gets a request joins adjacent ranges. No key begins in it. */
 const keysByNull: Readonly<Record<"first" | "others" | "last", KeyRange>> = {
@@ -26,9 +20,13 @@ const keysByNull: Readonly<Record<"first" | "others" | "last", KeyRange>> = {
 /** A key of a join without values stands for all keys. */
 export function rangesOf(path: AccessPath, alternatives: Alternatives, keys: readonly Row[]): KeyRange[] {
   const ranges: KeyRange[] = [];
-  for (const key of keys)
-    for (const bounds of alternatives) if (fits(path, bounds, key)) ranges.push(keyRangeOf(path, bounds, key));
+  for (const key of keys) for (const bounds of alternatives) addRange(ranges, path, bounds, key);
   return mergeRanges(ranges);
+}
+
+/** Appends the range of one alternative for one key, unless they contradict each other. It can be empty. */
+export function addRange(ranges: KeyRange[], path: AccessPath, bounds: readonly Bound[], key: Row): void {
+  if (fits(path, bounds, key)) ranges.push(keyRangeOf(path, bounds, key));
 }
 
 /** The rows of each of these ranges are in the path's order. Undefined if a list was too long for the bounds. */
@@ -61,10 +59,12 @@ export function orderedRangesOf(
 /** False for an alternative that needs another value than the join's key has. */
 function fits({ columns, skipsNullKeys }: AccessPath, bounds: readonly Bound[], joinKey: Row): boolean {
   if (joinKey.length === 0) return true;
-  if (skipsNullKeys && columns.some(({ key }) => key >= 0 && joinKey[key] === null)) return false;
-  for (const { column, operator, value } of bounds) {
-    const given = operator === "=" ? joinKey[columns.find((each) => each.column === column)?.key ?? -1] : undefined;
-    if (given !== undefined && sortKey(given) !== sortKey(value)) return false;
+  for (const { column, key } of columns) {
+    const given = key < 0 ? undefined : joinKey[key];
+    if (given === undefined) continue;
+    if (given === null && skipsNullKeys) return false;
+    for (const bound of bounds)
+      if (bound.column === column && bound.operator === "=" && sortKey(given) !== sortKey(bound.value)) return false;
   }
   return true;
 }
@@ -85,10 +85,7 @@ function prefixOf(
   let prefix = index === undefined ? rowsPrefix : indexPrefix(index.id);
   let length = 0;
   for (const each of columns) {
-    const value =
-      each.key >= 0
-        ? joinKey[each.key]
-        : bounds.find(({ column, operator }) => column === each.column && operator === "=")?.value;
+    const value = each.key >= 0 ? joinKey[each.key] : equalValueOf(each, bounds);
     if (value === undefined || length === lengthMax) break;
     prefix += orderedKey(value, each);
     length++;
@@ -96,27 +93,36 @@ function prefixOf(
   return { prefix, length };
 }
 
+function equalValueOf({ column }: PathColumn, bounds: readonly Bound[]): Bound["value"] | undefined {
+  for (const bound of bounds) if (bound.column === column && bound.operator === "=") return bound.value;
+  return undefined;
+}
+
 /** Returns the range of one alternative, for one key of a join. */
 function keyRangeOf(path: AccessPath, bounds: readonly Bound[], joinKey: Row): KeyRange {
   const { prefix, length } = prefixOf(path, bounds, joinKey, path.columns.length);
   const next = path.columns[length];
-  const own = next === undefined || next.key >= 0 ? [] : bounds.filter(({ column }) => column === next.column);
-  return next === undefined || own.length === 0 ? [prefix, prefix + afterAllKeys] : rangeWithin(prefix, own, next);
+  return (next && next.key < 0 && rangeWithin(prefix, bounds, next)) || [prefix, prefix + afterAllKeys];
 }
 
-function rangeWithin(prefix: string, bounds: readonly Bound[], order: SortOrder): KeyRange {
-  let [first, end] = nonNullKeys;
-  for (const { operator, value } of bounds) {
+/** Returns undefined if the column has no bound. */
+function rangeWithin(prefix: string, bounds: readonly Bound[], order: PathColumn): KeyRange | undefined {
+  let first = nonNullKeys[0];
+  let end = nonNullKeys[1];
+  let isBounded = false;
+  for (const { column, operator, value } of bounds) {
+    if (column !== order.column) continue;
+    isBounded = true;
     if (operator === "is not null") continue;
     const key = orderedKey(value, order);
     // The last character of a text's key marks its end, and is `afterAllKeys` in a descending order.
-    const [before, after] =
-      operator === "begins with"
-        ? [key.slice(0, -1), key.slice(0, -1) + afterAllKeys.repeat(2)]
-        : [key, key + afterAllKeys];
-    const [lowest, highest] = operator === "<" || operator === ">" ? [after, before] : [before, after];
+    const before = operator === "begins with" ? key.slice(0, -1) : key;
+    const after = before + (operator === "begins with" ? afterAllKeys.repeat(2) : afterAllKeys);
+    const isStrict = operator === "<" || operator === ">";
+    const lowest = isStrict ? after : before;
+    const highest = isStrict ? before : after;
     if (operator[0] !== (order.isDescending ? ">" : "<") && lowest > first) first = lowest;
     if (operator[0] !== (order.isDescending ? "<" : ">") && highest < end) end = highest;
   }
-  return [prefix + first, prefix + end];
+  return isBounded ? [prefix + first, prefix + end] : undefined;
 }

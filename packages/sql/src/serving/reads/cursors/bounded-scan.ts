@@ -20,7 +20,7 @@ import {
 import { type KeyRange, mergeRanges, subtractRanges } from "../../../storage/stores/key-ranges.ts";
 import { type AccessPath, chooseAccessPaths } from "../access/access-path.ts";
 import type { Feed, RangeFeed } from "../access/feeds.ts";
-import { rangesOf } from "../access/path-ranges.ts";
+import { addRange, rangesOf } from "../access/path-ranges.ts";
 import type { IndexesOf } from "../access/plan-feeds.ts";
 import { withSearch } from "../search/searched-ranges.ts";
 import { type ReadRanges, rangeReaderOf } from "../select/range-reader.ts";
@@ -40,6 +40,7 @@ export interface BoundedPath {
 
 /** After so many separate ranges for the same equal values, it reads all their entries. */
 const readRangesMax = 1000;
+const noRanges: readonly KeyRange[] = [];
 
 /** Returns undefined unless an inequality narrows the path of the feed further. */
 export function chooseBoundedPath(
@@ -108,23 +109,20 @@ class BoundedScan implements Cursor {
     const alternatives = path.bounds.alternatives();
     const unread: KeyRange[] = [];
     for (const [id, own] of Map.groupBy(keys, (key) => idOf(key, this.#usedKeys))) {
-      const before = this.#read.get(id) ?? [];
-      const wanted: KeyRange[] = [];
-      if (before.length > readRangesMax)
-        for (const range of rangesOf(path, alternatives, own.slice(0, 1))) wanted.push(range);
+      const before = this.#read.get(id) ?? noRanges;
+      let wanted: KeyRange[] = [];
+      if (before.length > readRangesMax) wanted = rangesOf(path, alternatives, own.slice(0, 1));
       else
-        for (const key of own) {
-          const bounds = this.#boundsOf(key);
-          const narrowed = alternatives.map((each) => [...each, ...bounds]);
-          for (const range of rangesOf(path, narrowed, [key])) wanted.push(range);
+        for (let at = 0; at < own.length; at++) {
+          this.#addRanges(wanted, alternatives, own[at] as Row);
           const wait = this.#run.pause();
           if (wait !== undefined) yield wait;
         }
-      const ranges = subtractRanges(mergeRanges(wanted), before);
+      const ranges = before.length === 0 ? mergeRanges(wanted) : subtractRanges(mergeRanges(wanted), before);
       if (ranges.length === 0) continue;
       this.#run.memory.add(2 * entryBytes * ranges.length);
       this.#read.set(id, before.length === 0 ? ranges : mergeRanges([...before, ...ranges]));
-      for (const range of ranges) unread.push(range);
+      for (let at = 0; at < ranges.length; at++) unread.push(ranges[at] as KeyRange);
     }
     const request = {
       index: path.index?.id,
@@ -136,8 +134,9 @@ class BoundedScan implements Cursor {
     if (unread.length > 0) yield* withPauses(this.#readRanges(request), this.#run);
   }
 
-  #boundsOf(key: Row): Bound[] {
-    const { inequalities, equalityCount } = this.#bounded;
-    return (key.length === 0 ? [] : inequalities).map((each, at) => boundOf(each, key[equalityCount + at]));
+  #addRanges(ranges: KeyRange[], alternatives: readonly (readonly Bound[])[], key: Row): void {
+    const { path, inequalities, equalityCount } = this.#bounded;
+    const own = (key.length === 0 ? [] : inequalities).map((each, at) => boundOf(each, key[equalityCount + at]));
+    for (const bounds of alternatives) addRange(ranges, path, bounds.length === 0 ? own : bounds.concat(own), key);
   }
 }

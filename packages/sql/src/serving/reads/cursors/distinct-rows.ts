@@ -20,6 +20,8 @@ export class DistinctRows<Item extends Row = Row> {
   /** Each slot has a hash and the row's position plus one, or two zeros. The high bits of a hash choose its slot. */
   #slots: number[] | Int32Array = firstSlots.slice();
   #shift = 32 - firstSlotBits;
+  /** The position that was found last, or -1. The rows of an index or a join repeat their key. */
+  #last = -1;
 
   /** Nobody who chooses the rows may know `seed`, or they could give all the same hash. */
   constructor(keys: readonly number[], seed: number) {
@@ -29,11 +31,14 @@ export class DistinctRows<Item extends Row = Row> {
 
   /** Returns the position of the row whose key is in these columns of the given one, or -1. NULL equals NULL. */
   find(row: Row, columns: readonly number[]): number {
+    if (this.#last >= 0 && this.#isIdentical(this.#last, row, columns)) return this.#last;
     const hash = this.#hashOf(row, columns);
     const slots = this.#slots;
     for (let at = 2 * (hash >>> this.#shift); ; at = (at + 2) & (slots.length - 1)) {
       const position = (slots[at + 1] as number) - 1;
-      if (position < 0 || (slots[at] === hash && this.#hasKey(position, row, columns))) return position;
+      if (position >= 0 && !(slots[at] === hash && this.#hasKey(position, row, columns))) continue;
+      this.#last = position;
+      return position;
     }
   }
 
@@ -52,6 +57,13 @@ export class DistinctRows<Item extends Row = Row> {
       hash = typeof value === "number" && (value | 0) === value ? mix(hash, value) : mixValue(hash, value);
     }
     return mix(hash, 0);
+  }
+
+  #isIdentical(position: number, row: Row, columns: readonly number[]): boolean {
+    const own = this.rows[position] as Row;
+    const keys = this.#keys;
+    for (let at = 0; at < keys.length; at++) if (own[keys[at] as number] !== row[columns[at] as number]) return false;
+    return true;
   }
 
   #hasKey(position: number, row: Row, columns: readonly number[]): boolean {
