@@ -156,6 +156,8 @@ export class ServiceEpochs {
       const epoch = recent[at] as Epoch;
       // The earlier steps of a view that has not reached the epoch need no search.
       if (lastSteps.some((last) => last.epoch < epoch.number && !fitsEpoch(last, epoch))) continue;
+      // Steps that read no views cannot disagree.
+      if (lastSteps.every((last) => last.views.size === 0 && fitsEpoch(last, epoch))) return lastSteps;
       const steps = stepsAt(epoch, views);
       if (steps !== undefined) return steps;
     }

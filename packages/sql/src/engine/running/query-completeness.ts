@@ -82,7 +82,10 @@ export class QueryCompleteness {
   /** Only its group tells how far a query in stages is, also one on the way. */
   get #needsProbes(): boolean {
     const { view } = this.#running;
-    return view === undefined || this.#writersOf(view.allSourceTopics).length > 0;
+    if (view === undefined) return true;
+    for (const each of this.#epochs.queries)
+      if (view.readsTopic(each.target.topic) && this.#isOtherWriter(each)) return true;
+    return false;
   }
 
   /** The topics that it reads, also through other queries. */
@@ -109,10 +112,11 @@ export class QueryCompleteness {
   }
 
   #writersOf(topics: readonly string[]): TrackedQuery[] {
-    return [...this.#epochs.queries].filter(
-      (each) =>
-        each !== this.#running && !each.query.isKeeper && !each.query.replacement && topics.includes(each.target.topic),
-    );
+    return [...this.#epochs.queries].filter((each) => this.#isOtherWriter(each) && topics.includes(each.target.topic));
+  }
+
+  #isOtherWriter(other: TrackedQuery): boolean {
+    return other !== this.#running && !other.query.isKeeper && !other.query.replacement;
   }
 
   #fetch(topics: readonly string[]): Promise<Completeness> {

@@ -99,22 +99,18 @@ export class SourceWatch {
   }
 
   get problems(): Problem[] {
-    const ofTables = this.#topics.flatMap((topic) => {
+    const problems: Problem[] = [];
+    for (const topic of this.#topics) {
       const fault = this.#boundaries.faultOf(topic);
-      if (fault === undefined || fault.kind === "unknown") return [];
-      return createProblem(
-        isUnread(fault) && this.stopsAt(topic) ? "view-stopped" : "source-differs",
-        topic,
-        fault.reason,
-      );
-    });
+      if (fault === undefined || fault.kind === "unknown") continue;
+      const code = isUnread(fault) && this.stopsAt(topic) ? "view-stopped" : "source-differs";
+      problems.push(createProblem(code, topic, fault.reason));
+    }
     // A record without the column can have stopped the view already.
     const reason = this.#running.watch?.migrations.isStopped ? undefined : this.#columnReason;
-    return [
-      ...ofTables,
-      ...problemIfAny("view-stopped", "", [reason]),
-      ...problemIfAny("source-differs", "", [this.#stopsAtKeys ? undefined : this.#keyReason]),
-    ];
+    if (reason !== undefined) problems.push(...problemIfAny("view-stopped", "", [reason]));
+    if (!this.#stopsAtKeys) problems.push(...problemIfAny("source-differs", "", [this.#keyReason]));
+    return problems;
   }
 
   /** Those of a stored table. They are not among `problems`, which also the readers of other columns get. */

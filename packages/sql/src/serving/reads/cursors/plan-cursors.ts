@@ -66,9 +66,8 @@ const known = new WeakMap<PlannedReads, Executor>();
 
 /** `indexesOf` is the one that the reads were planned with. */
 export function chooseExecutor(reads: PlannedReads, indexesOf: IndexesOf): Executor {
-  const executor = known.get(reads) ?? chooseAnew(reads, indexesOf);
-  known.set(reads, executor);
-  return executor;
+  if (!known.has(reads)) known.set(reads, chooseAnew(reads, indexesOf));
+  return known.get(reads) as Executor;
 }
 
 function chooseAnew(reads: PlannedReads, indexesOf: IndexesOf): Executor {

@@ -70,7 +70,7 @@ export class RangeReader {
   /** No range is read twice. */
   readonly #readKeys = new Set<string | number>();
   /** The keys of the rows so far, if several paths can have a row. */
-  readonly #readRows = new Set<string | number>();
+  #readRows: Set<string | number> | undefined;
   #race: RangeRace | undefined;
 
   /** Its rows are laid out as in `ReadNode`. Only `columns` must have their values. */
@@ -181,6 +181,7 @@ export class RangeReader {
 
   #isNew(row: Row): boolean {
     const key = mapKeyOfColumns(row, this.#feed.rowKey);
+    this.#readRows ??= new Set();
     if (this.#readRows.has(key)) return false;
     this.#readRows.add(key);
     this.#memory.add(entryBytes + (typeof key === "string" ? key.length : 0));

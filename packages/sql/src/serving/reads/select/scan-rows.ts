@@ -46,7 +46,8 @@ export async function* withScanReader<Item, Options extends EpochReadOptions>(
     try {
       const committing = awaitCommits(views, options);
       if (committing !== undefined) await committing;
-      if (views.size > 0) await pinCommonEpoch([...views.values()], options);
+      const pinning = views.size > 0 ? pinCommonEpoch([...views.values()], options) : undefined;
+      if (pinning !== undefined) await pinning;
       const ownReads = current.length === 0 ? [] : all.filter(([source]) => current.includes(source));
       const ownEnds = ownReads.length === 0 ? undefined : await ownTables?.fetchEnds(ownReads, options);
       for (const [source, { keys }] of ownReads)
@@ -61,7 +62,8 @@ export async function* withScanReader<Item, Options extends EpochReadOptions>(
       if (options.signal.aborted) return;
       if (hasBegun || tries === triesMax || !(error instanceof ViewTaskMoved)) throw error;
     } finally {
-      for (const read of [...views.values(), ...own.values()]) read?.close();
+      for (const read of views.values()) read.close();
+      for (const store of own.values()) store?.close();
     }
   }
 }
@@ -85,11 +87,11 @@ type NeedsOfViews = readonly (readonly [DataSource, ViewNeeds])[];
 const knownNeeds = new WeakMap<PlannedStandardSelect, NeedsOfViews>();
 
 function needsOfViews(plan: PlannedStandardSelect): NeedsOfViews {
-  const needs =
-    knownNeeds.get(plan) ??
-    [...scansOf(plan)].flatMap(([source, scans]) =>
-      source.view || source.stored ? [[source, needsOf(source, scans)] as const] : [],
-    );
+  const known = knownNeeds.get(plan);
+  if (known !== undefined) return known;
+  const needs = [...scansOf(plan)].flatMap(([source, scans]) =>
+    source.view || source.stored ? [[source, needsOf(source, scans)] as const] : [],
+  );
   knownNeeds.set(plan, needs);
   return needs;
 }
@@ -99,7 +101,7 @@ function createScanReader(
   own: ReadonlyMap<DataSource, OwnStore | undefined>,
   options: EpochReadOptions,
 ): ScanReader {
-  const rowsOf: ScanReader = (scans) => {
+  const rowsOf = (scans: Parameters<ScanReader>[0]): ReturnType<ScanReader> => {
     const [{ source }] = scans;
     const node: ReadNode = {
       type: "read",
@@ -112,7 +114,8 @@ function createScanReader(
       readSourceRows(node, needsOf(source, scans), options);
     return withEventLoopYields(rows, options.kafka.cluster.world.clock);
   };
-  return Object.assign(rowsOf, { storeOf: (source: DataSource) => views.get(source)?.store ?? own.get(source) });
+  rowsOf.storeOf = (source: DataSource) => views.get(source)?.store ?? own.get(source);
+  return rowsOf;
 }
 
 function scansOf({ root }: PlannedStandardSelect): Map<DataSource, ScanNode[]> {

@@ -84,21 +84,40 @@ export function waitDeadlineOf(
   return new Deadline(kafka.cluster.world.clock, waitTimeoutOf(properties, usualMs), signal);
 }
 
-export async function pinCommonEpoch(reads: readonly ViewRead[], options: EpochReadOptions): Promise<void> {
-  const { epochs, properties, signal, isForwarded, snapshot } = options;
-  if (snapshot !== undefined) return snapshot.pin(reads, options);
-  const within = (timeoutMs: number): Deadline => new Deadline(epochs.kafka.cluster.world.clock, timeoutMs, signal);
+/** Returns a promise only if it may have to wait. */
+export function pinCommonEpoch(reads: readonly ViewRead[], options: EpochReadOptions): Promise<void> | undefined {
+  if (options.snapshot !== undefined) return options.snapshot.pin(reads, options);
   const views = reads.map(({ view }) => view);
   const preferred = options.preferredSteps?.(views);
-  if (preferred && (await tryPin(reads, preferred))) return options.onPinned?.(preferred, views);
-  // The usual case needs no timer.
+  if (preferred === undefined) return pinNewest(reads, views, options);
+  return tryPin(reads, preferred).then((isPinned) =>
+    isPinned ? options.onPinned?.(preferred, views) : pinNewest(reads, views, options),
+  );
+}
+
+function pinNewest(
+  reads: readonly ViewRead[],
+  views: readonly TrackedView[],
+  options: EpochReadOptions,
+): Promise<void> | undefined {
   const areHere = views.every(
     ({ task, isKnown, lease }) =>
       task !== undefined && (options.skipsCommitWait || task.commitEnded === undefined) && isKnown && lease.check(),
   );
-  const newest = areHere ? epochs.commonSteps(views) : undefined;
-  if (newest && reads.every((read, index) => read.pin(newest[index]) && read.store))
-    return options.onPinned?.(newest, views);
+  const newest = areHere ? options.epochs.commonSteps(views) : undefined;
+  if (!newest || !reads.every((read, index) => read.pin(newest[index]) && read.store))
+    return awaitCommonEpoch(reads, views, options);
+  options.onPinned?.(newest, views);
+  return undefined;
+}
+
+async function awaitCommonEpoch(
+  reads: readonly ViewRead[],
+  views: readonly TrackedView[],
+  options: EpochReadOptions,
+): Promise<void> {
+  const { epochs, properties, signal, isForwarded } = options;
+  const within = (timeoutMs: number): Deadline => new Deadline(epochs.kafka.cluster.world.clock, timeoutMs, signal);
   const loading = within(restoreWaitMsMax);
   if (!(await epochs.until(() => views.every(({ isKnown }) => isKnown) || undefined, loading, views)))
     throw timeoutError(

@@ -12,6 +12,7 @@ import {
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
 import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
+import type { TrackedQuery } from "../../../engine/epochs/tracked-query.ts";
 import type { ProcessingError } from "../../../engine/records/graph-context.ts";
 import type { RunningQuery } from "../../../engine/running/running-query.ts";
 import type { StoredTables } from "../../../engine/running/stored-tables.ts";
@@ -135,9 +136,9 @@ function doubtsOf(behind: readonly QueryBehind[], state: IntrospectionContext["s
       doubts.push(`${subject} ${effect}. ${reason}`);
     }
   // Only an input that is a view can be paused.
-  const readers = behind
-    .map(({ query }) => query)
-    .filter(({ plan }) => "relation" in plan && plan.sources.some(({ view }) => view));
+  const readers: PersistentQuery[] = [];
+  for (const { query } of behind)
+    if ("relation" in query.plan && query.plan.sources.some(({ view }) => view)) readers.push(query);
   return readers.length === 0 ? doubts : [...doubts, ...describePausedInputs(readers, state)];
 }
 
@@ -182,8 +183,9 @@ export function findViewErrors(
   const errors: ProcessingError[] = doubtsOf(behind, state).map((reason) => ({ doing: "reading a view", reason }));
   if (!withRows) return errors;
   // A view that shares their task has the rows of these copies.
-  const copies = behind.flatMap(({ view }) => view?.copies ?? []);
-  for (const { query, problems } of new Set([...behind, ...copies])) {
+  const all = new Set<Pick<TrackedQuery, "query" | "problems">>(behind);
+  for (const { view } of behind) for (const copy of view?.copies ?? []) all.add(copy);
+  for (const { query, problems } of all) {
     const problem = problems.unacknowledged.find(({ code }) => code === "row-errors" || code === "records-skipped");
     if (problem === undefined || !("relation" in query.plan)) continue;
     const source = state.catalogue.sources.get(query.into);

@@ -205,7 +205,8 @@ export class PreparedSelect implements PreparedStatement {
   }
 
   #keep(plan: Plan): void {
-    this.#idle = [...this.#idle.filter((each) => this.#isCurrent(each)), plan].slice(-idlePlansMax);
+    if (this.#idle.length > 0) this.#idle = this.#idle.filter((each) => this.#isCurrent(each)).slice(1 - idlePlansMax);
+    this.#idle.push(plan);
   }
 
   #isCurrent({ expiresMs, catalogue, timeZone }: Plan): boolean {

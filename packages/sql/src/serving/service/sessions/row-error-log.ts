@@ -6,11 +6,12 @@ import type { StatementRunOptions } from "../engine.ts";
 
 /** An expression that fails ends the statement, as in PostgreSQL. `log` gets the other problems. */
 export function failingAtErrors(log: ProcessingLog): ProcessingLog {
-  const failing: ProcessingLog = (problem) => {
+  const failing = (problem: Parameters<ProcessingLog>[0]): void => {
     if (problem.cause !== undefined && (problem.rows ?? 1) > 0) throw asDataError(problem.cause);
     log(problem);
   };
-  return Object.assign(failing, { failsAtErrors: true });
+  failing.failsAtErrors = true as const;
+  return failing;
 }
 
 /** The functions of ksqlDB's dialect and of users know no SQLSTATE. */
