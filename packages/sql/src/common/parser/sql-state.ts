@@ -24,6 +24,7 @@ const codes = {
   character_not_in_repertoire: "22021",
   invalid_parameter_value: "22023",
   invalid_escape_sequence: "22025",
+  array_subscript_error: "2202E",
   invalid_text_representation: "22P02",
   bad_copy_file_format: "22P04",
   not_null_violation: "23502",

@@ -81,11 +81,18 @@ export class RandomSearches {
     return this.#pick([
       ...[plain, plain, plain],
       `SELECT count(*), max(id) ${found}`,
+      this.#ranked(table),
       `SELECT own, id FROM ${others} JOIN ${table} ON channel = home WHERE ${filter} ${search} ORDER BY ${order}, own${limit}`,
       `SELECT own, (SELECT count(*) ${found} AND channel = home AND id > own) FROM ${others} ORDER BY own`,
       `SELECT own, id FROM ${others}, LATERAL (SELECT id ${found} AND channel = home ORDER BY id DESC LIMIT 2) p ORDER BY 1, 2`,
       `SELECT own FROM ${others} WHERE own IN (SELECT rank ${found}) ORDER BY own`,
     ]);
+  }
+
+  #ranked(table: string): string {
+    const values = `${this.#pick(["", "'{0.3,0,-1,0.9}', "])}${weighted}, q, ${this.#random.integer(2) * this.#random.integer(64)}`;
+    return `SELECT id, ts_rank(${values})::text, ts_rank_cd(${values})::text FROM ${table}, to_tsquery('${this.#query(2)}') q
+      WHERE (${weighted}) @@ q ORDER BY ts_rank(${values}) DESC, id LIMIT 30`;
   }
 
   #condition(depth: number): string {

@@ -2,13 +2,16 @@
 import type { SearchQuery, SearchTerm } from "./tsquery.ts";
 import type { Occurrence, SearchVector } from "./tsvector.ts";
 
-/** One list for each lexeme that the term names. */
-function occurrencesOf({ lexeme, flags }: SearchTerm, vector: SearchVector): Occurrence[][] {
-  const names = flags.startsWith("*") ? [...vector.keys()].filter((each) => each.startsWith(lexeme)) : [lexeme];
-  return names.map((name) => vector.get(name)).filter((list) => list !== undefined);
+/** Those of the vector that the term names. */
+export function lexemesOf({ lexeme, flags }: SearchTerm, vector: SearchVector): string[] {
+  if (flags.startsWith("*")) return [...vector.keys()].filter((each) => each.startsWith(lexeme));
+  return vector.has(lexeme) ? [lexeme] : [];
 }
 
-const hasWeight = ({ flags }: SearchTerm, { weight }: Occurrence): boolean =>
+const occurrencesOf = (term: SearchTerm, vector: SearchVector): Occurrence[][] =>
+  lexemesOf(term, vector).map((lexeme) => vector.get(lexeme) as Occurrence[]);
+
+export const hasWeight = ({ flags }: SearchTerm, { weight }: Occurrence): boolean =>
   !/\w/.test(flags) || flags.includes(weight);
 
 export function matchesSearch(vector: SearchVector, query: SearchQuery): boolean {

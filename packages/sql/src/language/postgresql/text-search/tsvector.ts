@@ -11,7 +11,7 @@ export interface Occurrence {
 export type SearchVector = Map<string, Occurrence[]>;
 
 /** PostgreSQL's limits. */
-const positionMax = 16_383;
+export const positionMax: number = 16_383;
 const occurrencesMax = 255;
 
 function addOccurrences(vector: SearchVector, lexeme: string, added: readonly Occurrence[], shift = 0): void {

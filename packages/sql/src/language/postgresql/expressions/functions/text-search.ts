@@ -1,16 +1,18 @@
 /** Full-text search with the configurations `english`, which is the default, and `simple`. */
 
 import { conditionError } from "../../../../common/parser/sql-state.ts";
-import { opaqueType } from "../../../../common/values/postgresql-types.ts";
+import { opaqueType, postgresqlTypes } from "../../../../common/values/postgresql-types.ts";
 import type { Overload } from "../../../expressions/calls/overload.ts";
 import { type CompiledExpression, compiledLiteral } from "../../../expressions/compiled.ts";
 import { memoizeLast } from "../../../functions/collections/memoize-last.ts";
 import { findSearchConfiguration, type SearchConfiguration } from "../../text-search/lexemes.ts";
 import { matchesSearch } from "../../text-search/match.ts";
+import { type Rank, rankByCovers, rankByFrequency } from "../../text-search/rank.ts";
 import { parseSearchQuery, parseWebSearch, printSearchQuery, queryOfLexemes } from "../../text-search/tsquery.ts";
 import { parseVector, printVector, readVector, vectorOfLexemes } from "../../text-search/tsvector.ts";
+import { cast } from "../conversions.ts";
 import { strict } from "../evaluation.ts";
-import { onlyPostgresql, prepared, simple } from "../overloads.ts";
+import { added, onlyPostgresql, prepared, simple } from "../overloads.ts";
 import { types } from "../types.ts";
 import { preparing } from "./patterns.ts";
 
@@ -45,6 +47,43 @@ function matching(document: CompiledExpression, search: CompiledExpression): Com
   });
 }
 
+const defaultWeights = [0.1, 0.2, 0.4, 1];
+
+function weightsOf(given: readonly (number | null)[]): number[] {
+  if (given.length < defaultWeights.length) throw conditionError("array_subscript_error", "There must be 4 weights.");
+  if (given.includes(null)) throw conditionError("null_value_not_allowed", "A weight cannot be NULL.");
+  return defaultWeights.map((usual, at) => {
+    const weight = Math.fround(given[at] as number);
+    if (weight > 1) throw conditionError("invalid_parameter_value", "A weight can be at most 1.");
+    return weight >= 0 ? weight : Math.fround(usual);
+  });
+}
+
+function ranking(name: string, rank: Rank): Overload[] {
+  const weightsType = { kind: "ARRAY", items: types.double } as const;
+  const compile = (
+    weights: CompiledExpression,
+    document: CompiledExpression,
+    search: CompiledExpression,
+    norms: CompiledExpression = compiledLiteral(types.integer, 0),
+  ): CompiledExpression => {
+    const queryOf = preparing(search, (text) => parseSearchQuery(text).query);
+    const values = [cast(weights, weightsType), document, search, norms];
+    const result = strict(types.double, values, (given: number[], text: string, searched: string, bits: number) => {
+      const [own, vector, query] = [weightsOf(given), readVector(text), queryOf(searched)];
+      return query === undefined || vector.size === 0 ? 0 : rank(vector, query, own, bits);
+    });
+    return cast(result, postgresqlTypes.real);
+  };
+  const usual = compiledLiteral(weightsType, defaultWeights);
+  return added([
+    prepared(name, '"tsvector" "tsquery" integer?', (document, search, norms) =>
+      compile(usual, document, search, norms),
+    ),
+    prepared(name, 'array "tsvector" "tsquery" integer?', compile),
+  ]);
+}
+
 const inEnglish = (value: CompiledExpression, convert: Conversion): CompiledExpression =>
   strict(types.text, [value], (text: string) => convert(text, english));
 
@@ -60,6 +99,8 @@ export const textSearchFunctions: readonly Overload[] = onlyPostgresql([
   ...converting("websearch_to_tsquery", "tsquery", (text, lexemesOf) =>
     printSearchQuery(parseWebSearch(text, lexemesOf).query),
   ),
+  ...ranking("ts_rank", rankByFrequency),
+  ...ranking("ts_rank_cd", rankByCovers),
   prepared("@@", '"tsvector" "tsquery"', matching),
   prepared("@@", '"tsvector" text', matching),
   prepared("@@", '"tsquery" "tsvector"', (search, document) => matching(document, search)),
@@ -73,4 +114,8 @@ export const textSearchFunctions: readonly Overload[] = onlyPostgresql([
     throw conditionError("invalid_parameter_value", "A weight is A, B, C or D.");
   }),
   simple("||", '"tsquery" "tsquery"', 0, (...texts: (string | undefined)[]) => texts.filter(Boolean).join(" | ")),
+  simple("&&", '"tsquery" "tsquery"', 0, (one: string, other: string) => {
+    const [left, right] = [parseSearchQuery(one).query, parseSearchQuery(other).query];
+    return printSearchQuery(left && right ? { operator: "&", left, right, distance: 0 } : (left ?? right));
+  }),
 ]);
