@@ -94,3 +94,22 @@ tableScenario(
   },
   "disk",
 );
+
+tableScenario(
+  "a wait for a table ends while its search index is built, and a search has its rows meanwhile",
+  async (sql) => {
+    await sql.run(
+      `CREATE TABLE t (id int PRIMARY KEY, note text) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', PARTITIONS = 2, STORED = false)`,
+    );
+    await sql.fill("t", 300, (id) => ({ note: `Please look at ticket ${id}` }));
+    await sql.run(
+      "SET 'samsa.wait.timeout.ms' = '1'; ALTER TABLE t SET (STORED = true); CREATE INDEX ON t USING gin (note gin_trgm_ops)",
+    );
+    await sql.on("one").wait("t", { timeoutMs: 60_000 });
+    assert.match(await sql.run("DESCRIBE t"), /% built/);
+    const search = "SELECT id FROM t WHERE note LIKE '%ticket 299%'";
+    assert.equal(await sql.fresh(search), "299");
+    await changeUntil(sql, "t", /^(?!.*% built)/, async () => {});
+    assert.equal(await sql.fresh(search), "299");
+  },
+);

@@ -1,4 +1,4 @@
-/** `samsa wait`: waits until a SELECT of a table or a view has all earlier commits, and uses its newest copy and indexes. */
+/** `samsa wait`: waits until a SELECT of a table or a view has all earlier commits, and uses its newest copy and ordered indexes. */
 
 import { KafkaError } from "@samsa/client";
 import type { SourceFault } from "@samsa/client/internals";
@@ -33,8 +33,9 @@ export async function awaitSources(sources: readonly DataSource[], context: Sour
   const faults = await awaitFresh(sources, context);
   for (const source of sources) {
     const queries = () => [epochs.viewOf(source)?.running ?? []].flat();
-    for (const { id } of epochs.viewOf(source)?.indexes ?? [])
-      if (!(await awaitIndex(id, queries, deadline, forwardQuery)))
+    // An import adds search indexes by itself. They can take long, and a server of 0.11 never builds them.
+    for (const { id, search } of epochs.viewOf(source)?.indexes ?? [])
+      if (search === undefined && !(await awaitIndex(id, queries, deadline, forwardQuery)))
         throw timedOut(`An index of ${source.name} is still being built.`);
   }
   return faults;

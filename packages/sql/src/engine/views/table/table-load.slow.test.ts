@@ -128,8 +128,10 @@ for (const seed of seedsOf(1))
       const lost = randomRecords(random, 1000, partitionCount);
       await table.read([...lost, ...records], () => table.rows.size > 0);
       assert(table.circuit.isLoading && table.rows.size > 0);
-      table.open(false, [byNumber, byTrigrams]);
+      table.open(false, [byTrigrams, byNumber]);
       await table.read(records);
+      if (!truncates) assert.deepEqual(table.rows.indexes.readyAt(1), [byNumber.id], "it waits for no search index");
+      while (table.rows.indexes.hasWork) await table.commit(true);
       assert.deepEqual(table.rows.indexes.readyAt(1), [byNumber.id, byTrigrams.id]);
       assert.deepEqual(table.content, await referenceOf(records, partitionCount));
       assert(table.files.length > 2 && table.files.slice(1).every(({ isClosed }) => isClosed));
@@ -156,6 +158,20 @@ for (const seed of seedsOf(2))
     assert(commits > 18, `${commits} commits`);
     assert.deepEqual(table.content, await referenceOf(records, 1));
   });
+
+test("an ordered index is built before a search index that has begun, which then has all its entries", async (context) => {
+  shorten(context, 10_000);
+  const records = randomRecords(createSimulation({ seed: 1 }).world("records").random, 3000, 1);
+  const table = new Table(1, [byTrigrams]);
+  const { indexes } = table.rows;
+  await table.read(records);
+  while ((indexes.builtRows[0]?.[1] ?? 0) < 0.6 * table.rows.size) await table.commit(true);
+  indexes.want([byTrigrams, byNumber], source);
+  while (indexes.readyAt(1).length === 0) await table.commit(true);
+  assert.deepEqual(indexes.readyAt(1), [byNumber.id]);
+  while (indexes.hasWork) await table.commit(true);
+  assert.deepEqual(table.content, await referenceOf(records, 1));
+});
 
 test("a load with random keys and an index writes each byte once at ten times the size, in bounded transactions, and leaves one run in each shard", async (context) => {
   shorten(context, 200_000);

@@ -112,7 +112,7 @@ export class TableLoad {
       yield* this.#circuit.flush();
     }
     yield* rows.indexes.update(1);
-    if (rows.indexes.hasWork) return;
+    if (rows.indexes.lacksOrderedIndex) return;
     this.#state = { name: "done" };
     if (this.#truncation !== undefined) this.#emit(this.#truncation, 1);
   }

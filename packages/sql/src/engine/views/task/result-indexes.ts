@@ -64,11 +64,17 @@ export class ResultIndexes {
     return this.#outdated.size > 0 || [...this.#wanted.keys()].some((id) => this.#states.get(id)?.[1] !== "ready");
   }
 
+  /** A load waits only for these, since a search index can take many times as long as the rows. */
+  get lacksOrderedIndex(): boolean {
+    return [...this.#wanted.keys()].some((id) => !this.#searches.has(id) && this.#states.get(id)?.[1] !== "ready");
+  }
+
   /** Must be called before the first change. Another version of the view can lack the columns of an index. */
   want(indexes: readonly ViewIndex[], view: Pick<DataSource, "columns">): void {
     this.#wanted = new Map();
     this.#searches = new Map();
-    for (const index of indexes) {
+    // They are built in this order.
+    for (const index of indexes.toSorted((one, other) => Number(!!one.search) - Number(!!other.search))) {
       const { id, columns } = index;
       const search = searchEntriesOf(index, view, indexPrefix(id));
       if (search !== undefined) this.#searches.set(id, search);
@@ -155,6 +161,8 @@ export class ResultIndexes {
   /** Indexes are built one after the other. Small ones share a transaction. */
   *#buildSome(step: number): Work {
     for (const id of this.#wanted.keys()) if (!this.#states.has(id)) this.#setState(id, [id, "building", rowsPrefix]);
+    // Views and statements wait for ordered indexes, so a search index begins again after them.
+    if (this.#build?.index.search !== undefined && this.lacksOrderedIndex) this.close();
     for (let bytes = 0; bytes < bulkLoad.sliceBytes; ) {
       this.#build ??= this.#nextBuild();
       const build = this.#build;

@@ -197,7 +197,7 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
     notify(false);
     const ofQuery =
       statement.type === "create index"
-        ? await awaitNewIndex(statement.searched ? idOfSearchIndex(done.number) : done.number, context)
+        ? await awaitNewIndex(statement, done.number, context)
         : await findNewQueryWarnings(done.queryId, context, before);
     const ofCopy = await awaitCopies(before, done.catalogue, context);
     return { ...statusOf(statement, done), losses: [...(done.warnings ?? []), ...ofQuery, ...ofCopy, ...readers] };
@@ -298,11 +298,14 @@ async function changeCatalogue(
   return { ...done, catalogue: state.catalogue, number: last };
 }
 
-/** Returns a notice if the wait has timed out. */
+/** Returns a notice if the wait has timed out. An import does not wait for its search indexes, as in `awaitSources`. */
 async function awaitNewIndex(
-  id: number,
+  { searched, isImported }: Statement & { readonly type: "create index" },
+  number: number,
   { state, session, world, signal, forwardQuery }: StatementContext,
 ): Promise<string[]> {
+  if (searched && isImported) return [];
+  const id = searched ? idOfSearchIndex(number) : number;
   const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
   const queries = () => [...state.queries.values(), ...(state.tables?.copies.values() ?? [])];
   if (await awaitIndex(id, queries, deadline, forwardQuery)) return [];
