@@ -12,9 +12,11 @@ import { syntaxOf } from "../../language/settings/statement-version.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { parseStatements } from "../../language/statements/read-statements.ts";
 import type { StandardSelect } from "../../language/statements/views.ts";
+import { adviseIndexes } from "../../serving/reads/access/index-advice.ts";
 import { QueryMemory } from "../../serving/reads/query-memory.ts";
 import type { StoreReader } from "../../serving/reads/select/feed-runner.ts";
 import type { LocalQueryContext } from "../../serving/reads/select/local-circuit.ts";
+import { declaredIndexes } from "../../serving/reads/select/plan-reads.ts";
 import { type PlannedStandardSelect, planStandardSelect } from "../../serving/reads/select/plan-select.ts";
 import { printReads } from "../../serving/reads/select/print-reads.ts";
 import { runStandardPull, type ScanReader } from "../../serving/reads/select/pull.ts";
@@ -106,6 +108,10 @@ export class MemoryStores {
 
   explain(text: string): string {
     return printReads(this.#knownPlan(text));
+  }
+
+  advise(text: string): string[] {
+    return adviseIndexes(this.#knownPlan(text), declaredIndexes);
   }
 
   #knownPlan(text: string): PlannedStandardSelect {

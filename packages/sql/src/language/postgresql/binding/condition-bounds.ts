@@ -220,13 +220,17 @@ export function constantOperand(node: Expression, bind: Bind): CompiledExpressio
   if (value === undefined || value.isLiteral) return value;
   if (node.type === "array" && isLongPlainList(node.items) && node.items.some(isParameter)) return value;
   const parts = allNodes(node);
-  const calls = parts.filter((part) => part.type === "call");
-  const isOfRun = (call: FunctionCall): boolean => parameterIndexOf(call) !== undefined || isClockCall(call);
-  // Any other constant would be a literal, unless it fails. A column here is in a branch that is not taken.
-  const isComputedLate = calls.some(isOfRun) || parts.some(({ type }) => type === "column");
-  return isComputedLate && calls.every((call) => isOfRun(call) || standardFunctions.has(call.name.name))
-    ? value
-    : undefined;
+  // Any other constant would be a literal, unless it fails. A column here is constant, or in a branch that is not taken.
+  const isComputedLate = parts.some((part) =>
+    part.type === "call" ? isOfRun(part) : part.type === "column" || part.type === "subquery",
+  );
+  return isComputedLate && hasStableCalls(node) ? value : undefined;
+}
+
+const isOfRun = (call: FunctionCall): boolean => parameterIndexOf(call) !== undefined || isClockCall(call);
+
+export function hasStableCalls(node: Expression): boolean {
+  return allNodes(node).every((part) => part.type !== "call" || isOfRun(part) || standardFunctions.has(part.name.name));
 }
 
 const isParameter = (node: Expression): boolean => parameterIndexOf(node) !== undefined;

@@ -21,6 +21,7 @@ import { clockTypeOf, isVolatile } from "../expressions/volatile.ts";
 import { conjunctsOf, disjunctsOf, isLongPlainList, isRow, operatorCall, simpleValueKindOf } from "../parser/nodes.ts";
 import type { Bounds } from "../relations/bounds.ts";
 import { withColumn } from "../relations/build.ts";
+import { withConstantColumns } from "../relations/constant-columns.ts";
 import { notNullTestOf } from "../relations/not-null.ts";
 import type { Relation, SortColumn } from "../relations/relation.ts";
 import {
@@ -41,7 +42,7 @@ import { restrictDisjunction } from "../rules/restrict-disjunction.ts";
 import { branchesMax } from "../rules/split-disjunction.ts";
 import { isAggregateCall } from "./aggregate-calls.ts";
 import { comparedScalars, keyFunctionOf, keyScalar } from "./comparable.ts";
-import { conditionBounds } from "./condition-bounds.ts";
+import { conditionBounds, hasStableCalls } from "./condition-bounds.ts";
 import { isGroupingCall } from "./groups.ts";
 import { findOuterAggregates } from "./outer-aggregates.ts";
 import { compileOverRow } from "./row-expressions.ts";
@@ -54,7 +55,7 @@ import {
   unknownColumnError,
 } from "./scope.ts";
 import { searchConditionOf } from "./search-conditions.ts";
-import { bindSubquery } from "./subqueries.ts";
+import { asInSubquery, bindSubquery } from "./subqueries.ts";
 import { resolveRow } from "./whole-rows.ts";
 
 const dayMs = 86_400_000;
@@ -143,18 +144,22 @@ export class ExpressionBinder {
       const isNotNull = node.type === "prefix" && node.operand.type === "is null";
       const strictIn = isNotNull ? this.#bind(node.operand.value).strictIn : scalar.strictIn;
       const bound = this.#withClockUse({ ...convertScalar(node, scalar, booleanType), strictIn }, node);
+      const search = this.#searchOf(node);
+      const inlined = search && withConstantColumns(bound, this.relation);
       yield bound.clock !== undefined
         ? bound
-        : {
-            ...bound,
-            comparison: this.#comparisonOf(node),
-            restriction: this.#restrictionOf(node),
-            bounds: this.context.kind === "pull" && !hasSubquery(node) ? this.#boundsOf(node) : undefined,
-            search: this.#searchOf(node),
-            branches: rulesOf(this.context.plan, this.context.kind).includes("splitDisjunctions")
-              ? this.#branchesOf(node)
-              : undefined,
-          };
+        : inlined !== undefined && inlined !== bound
+          ? { ...inlined, search }
+          : {
+              ...bound,
+              comparison: this.#comparisonOf(node),
+              restriction: this.#restrictionOf(node),
+              bounds: this.context.kind === "pull" && !hasSubquery(node) ? this.#boundsOf(node) : undefined,
+              search,
+              branches: rulesOf(this.context.plan, this.context.kind).includes("splitDisjunctions")
+                ? this.#branchesOf(node)
+                : undefined,
+            };
     }
   }
 
@@ -262,6 +267,7 @@ export class ExpressionBinder {
         ? shiftOf(expression, columns, plan.timeZone === undefined)
         : undefined,
       isNotNull: notNullTestOf(expression, columns),
+      isStable: () => hasStableCalls(expression),
       strictIn: strictColumnsOf(expression, columns),
     };
   }
@@ -347,6 +353,7 @@ export class ExpressionBinder {
     const isRestriction = (node: Expression): boolean => this.#boundsOf(node).kinds.size > 0;
     return conjunctsOf(condition)
       .flatMap((node) => conjunctsOf(this.#folded(node)))
+      .map(asInSubquery)
       .flatMap((node) => {
         if (node.type !== "infix" || node.operator !== "OR" || hasSubquery(node)) return [node];
         // The condition as it was written gives the errors, and the types of its parameters.
@@ -378,8 +385,10 @@ export class ExpressionBinder {
 
   #searchOf(node: Expression): Scalar["search"] {
     const { kind, plan } = this.context;
-    const mayUseIndex = kind === "pull" && dialectOf(plan).hasExactTypes && !hasSubquery(node);
-    return mayUseIndex ? searchConditionOf(node, (part) => this.#bind(part)) : undefined;
+    const mayUseIndex = kind === "pull" && dialectOf(plan).hasExactTypes;
+    return mayUseIndex
+      ? searchConditionOf(node, (part) => withConstantColumns(this.#bind(part), this.relation))
+      : undefined;
   }
 
   #branchesOf(node: Expression): Scalar["branches"] {

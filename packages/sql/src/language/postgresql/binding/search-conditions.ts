@@ -11,7 +11,7 @@ import { constantOperand } from "./condition-bounds.ts";
 
 type Bind = (node: Expression) => Scalar;
 
-/** The condition has no subquery. */
+/** The subqueries of its operands must have been bound. */
 export function searchConditionOf(node: Expression, bind: Bind): SearchCondition | undefined {
   if (node.type === "infix" && (node.operator === "AND" || node.operator === "OR")) {
     const parts: SearchCondition[] = [];

@@ -1,5 +1,6 @@
 /** A subquery in an expression becomes a join, and its value a column of that join. */
 
+import type { Expression } from "../../../common/parser/expression-tree.ts";
 import type { SubqueryExpression } from "../../../common/parser/query-tree.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { StatementError } from "../../../common/statement-error.ts";
@@ -9,6 +10,7 @@ import { sortKey } from "../../../storage/stores/sort-keys.ts";
 import { versionOf } from "../../settings/statement-version.ts";
 import type { CountedValues } from "../functions/accumulator.ts";
 import { emptyResult } from "../functions/accumulator.ts";
+import { isRow } from "../parser/nodes.ts";
 import { aggregate, extend, withColumns } from "../relations/build.ts";
 import type { Relation } from "../relations/relation.ts";
 import {
@@ -82,6 +84,16 @@ export function bindSubquery(node: SubqueryExpression, binder: ExpressionBinder,
   return binder.add(
     computedScalar(context.textOf(node), booleanType, parts, ([is, may]) => (is || (may ? null : false)) ?? null),
   );
+}
+
+/** `a = ANY(ARRAY(SELECT …))` is `a IN (SELECT …)`, which an index serves. Any other condition stays. */
+export function asInSubquery(node: Expression): Expression {
+  if (node.type !== "call" || node.name.name !== "ANY" || node.arguments === "*") return node;
+  const [value, array, operator] = node.arguments;
+  const isIn = value !== undefined && !isRow(value) && operator?.type === "text" && operator.value === "=";
+  return isIn && array?.type === "subquery" && array.kind === "array"
+    ? { ...array, kind: "in", values: [value], at: node.at }
+    : node;
 }
 
 function withCorrelation(bound: BoundQuery, outer: Relation): BoundQuery {

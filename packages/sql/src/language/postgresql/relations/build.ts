@@ -62,6 +62,10 @@ export function isSingleRow({ type, columns }: Relation): boolean {
   return type === "aggregate" && columns.length === 0;
 }
 
+export function hasExactlyOneRow(node: Relation): boolean {
+  return node.type === "extend" ? hasExactlyOneRow(node.input) : node.type === "aggregate" && node.groupBy.length === 0;
+}
+
 /** The branches have the same types. */
 export function unionAll(
   parts: readonly { readonly input: Relation; readonly values: readonly Scalar[] }[],

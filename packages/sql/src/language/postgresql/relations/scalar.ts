@@ -47,6 +47,8 @@ export interface Scalar {
   /** NULL in one of these columns makes the value NULL. */
   readonly strictIn?: readonly Column[] | undefined;
   readonly isNotNull?: NotNullTest | undefined;
+  /** Whether the same inputs give the same value throughout a run. */
+  readonly isStable?: (() => boolean) | undefined;
   /** Set for a condition that only these values of a column satisfy. */
   readonly restriction?: { readonly column: Column; readonly values: readonly SqlValue[] } | undefined;
   /** Set for a condition of a one-off SELECT. */

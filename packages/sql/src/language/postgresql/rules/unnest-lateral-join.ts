@@ -7,7 +7,7 @@
  *       EXTEND a.n * b.n           ─▶         READ a
  *         FILTER b.x = a.x (READ b)           READ b
  */
-import { isSingleRow } from "../relations/build.ts";
+import { hasExactlyOneRow, isSingleRow } from "../relations/build.ts";
 import { crossProductsOf } from "../relations/cross-products.ts";
 import { type Decorrelated, detachDomain, domainOf } from "../relations/domain.ts";
 import { withFacts } from "../relations/facts.ts";
@@ -53,8 +53,4 @@ function innerJoin(left: Relation, right: Relation): Relation {
   if (right.type === "aggregate" && right.groupBy.length === 0) return joinScalarAggregate(left, right);
   const { relation, conditions } = decorrelate(right, left);
   return join("inner", left, relation, conditions);
-}
-
-function hasExactlyOneRow(node: Relation): boolean {
-  return node.type === "extend" ? hasExactlyOneRow(node.input) : node.type === "aggregate" && node.groupBy.length === 0;
 }

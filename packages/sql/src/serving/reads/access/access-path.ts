@@ -11,7 +11,7 @@ import {
   notNullBounds,
 } from "../../../language/postgresql/relations/bounds.ts";
 import type { Scan, SortColumn } from "../../../language/postgresql/relations/relation.ts";
-import type { Column, Scalar } from "../../../language/postgresql/relations/scalar.ts";
+import { type Column, isSubset, type Scalar } from "../../../language/postgresql/relations/scalar.ts";
 import { sortedKeyOf, type ViewIndex } from "../../../language/sources/source.ts";
 import { ascending, type SortIndex } from "../../../storage/stores/sort-keys.ts";
 import { type PlannedSearch, planSearch, printSearch } from "../search/plan-search.ts";
@@ -92,6 +92,10 @@ export function chooseAccessPaths(
   const search = paths.some(({ rows }) => rows > 1) ? planSearch(scan, conditions, indexes) : undefined;
   return search ? paths.map((path) => ({ ...path, search, rows: Math.min(path.rows, searchedRows) })) : paths;
 }
+
+/** Whether it is better than the other path by more than the sort that it may spare. */
+export const readsLess = (path: AccessPath, other: AccessPath): boolean =>
+  path.score > other.score + scores.order || !isSubset(path.bounded, other.bounded);
 
 function chooseOrderedPaths(
   scan: Scan,

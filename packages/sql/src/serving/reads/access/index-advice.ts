@@ -12,8 +12,8 @@ import type { DataSource, IndexColumn, ViewIndex } from "../../../language/sourc
 import { ascending } from "../../../storage/stores/sort-keys.ts";
 import { declaredIndexes, planReads } from "../select/plan-reads.ts";
 import type { PlannedStandardSelect } from "../select/plan-select.ts";
-import type { AccessPath } from "./access-path.ts";
-import { allFeeds } from "./feeds.ts";
+import { type AccessPath, readsLess } from "./access-path.ts";
+import { allFeeds, type Feed, type RangeFeed } from "./feeds.ts";
 import type { IndexesOf } from "./plan-feeds.ts";
 
 /** What the nodes above a relation could make use of. */
@@ -53,10 +53,22 @@ export function adviseIndexes(plan: PlannedStandardSelect, indexesOf: IndexesOf)
   const { feed } = planReads(plan, (source) =>
     indexesOf(source)?.concat(offered.flatMap((each) => (each.source === source ? [each.index] : []))),
   );
-  const paths = allFeeds(feed).flatMap((each) => (each.type === "range" ? each.paths : []));
-  const used = paths.flatMap(advisedPathsOf);
+  const present = rangeFeedsOf(planReads(plan, indexesOf).feed);
+  const used = rangeFeedsOf(feed).flatMap(({ relation, paths, rowKey }) => {
+    const others = present
+      .flatMap((each) => (each.relation.columns[0] === relation.columns[0] ? each.paths : []))
+      .flatMap((path) => [path, ...(path.filter?.paths ?? [])]);
+    // Few rows tie in all columns but the key.
+    const sorted = ({ orderedBy }: AccessPath): number =>
+      orderedBy.filter(({ index }) => !rowKey.includes(index)).length;
+    return paths
+      .flatMap(advisedPathsOf)
+      .filter((path) => others.every((other) => readsLess(path, other) || sorted(path) > sorted(other)));
+  });
   return [...new Set(used.flatMap(({ index }) => (index !== undefined && index.id < 0 ? [index.name] : [])))];
 }
+
+const rangeFeedsOf = (feed: Feed): RangeFeed[] => allFeeds(feed).filter((each) => each.type === "range");
 
 /** Of two that are read in turns, a probably narrow filter needs no index for the order. */
 function advisedPathsOf(path: AccessPath): readonly AccessPath[] {

@@ -17,6 +17,7 @@ const tables = {
   posts: `id bigint PRIMARY KEY, author int, team int, status text, title varchar(40), at int, deleted int, body text,
     published timestamptz`,
   tags: "id int PRIMARY KEY, post bigint, tag int, at int",
+  teams: "owner int PRIMARY KEY, name text",
 };
 const indexes = ["deleted", "status", "author, at", "team, at", "at", "title", "published"];
 const blog = new MemoryStores(
@@ -41,6 +42,7 @@ const blog = new MemoryStores(
       body: "x".repeat(600),
       published: id < 3 ? Date.UTC(2500, 0, 1) : 0,
     })),
+    teams: list(100, (owner) => ({ owner, name: `team ${owner}` })),
     tags: list(4000, (id) => ({ id, post: id, tag: id % 200, at: id })),
   },
 );
@@ -61,6 +63,8 @@ const queries: Readonly<Record<string, number>> = {
   "SELECT 1 FROM posts WHERE deleted IS NULL AND author = 7 AND id + 0 = 7607 LIMIT 1": 2100,
   "SELECT id FROM posts WHERE deleted IS NOT NULL ORDER BY id": 1600,
   "SELECT p.id FROM posts p JOIN tags t ON t.post = p.id WHERE p.status = 'open' AND t.tag = 5 ORDER BY 1": 1600,
+  "SELECT p.id FROM posts p JOIN teams t ON t.owner = p.author WHERE p.deleted IS NULL AND t.name = 'team 7' ORDER BY 1": 1700,
+  "SELECT id FROM posts WHERE author = ANY (ARRAY(SELECT id FROM users WHERE id < 3 ORDER BY seen)) ORDER BY 1": 70,
   // Only the first rows of a range that depends on the outer row are needed.
   "SELECT id FROM posts WHERE id >= (SELECT id FROM posts WHERE id = 5000) ORDER BY id LIMIT 20 OFFSET 1": 25,
   "SELECT id FROM posts WHERE at <= (SELECT at FROM posts WHERE id = 500) ORDER BY at DESC, id LIMIT 20": 70,
@@ -88,6 +92,22 @@ for (const [text, rowsMax] of Object.entries(queries))
     assert.deepEqual(rows, (await blog.select(text, true, { needsOperators: true })).rows);
     assert(rowsRead <= rowsMax, `${rowsRead} rows`);
   });
+
+test("the advice names an index only if it spares more than the sort of some ties", () => {
+  const adviceFor = (rest: string): string =>
+    blog.advise(`SELECT id FROM posts ${rest}`).join(" ").replace("CREATE INDEX ON posts ", "");
+  assert.deepEqual(
+    [
+      "ORDER BY at DESC, id LIMIT 20",
+      "WHERE author = 7 ORDER BY at DESC, id LIMIT 20",
+      "WHERE author = 7 ORDER BY id",
+      "WHERE author = 7 ORDER BY id DESC LIMIT 20",
+      "ORDER BY status, at LIMIT 20",
+      "WHERE status = 'open' AND at > 5",
+    ].map(adviceFor),
+    ["", "", "", "(author);", "(status, at);", "(status, at);"],
+  );
+});
 
 test("races, trials and short reads do not count for the limit of a live query", async (t) => {
   const { clock } = createSimulation({ seed: 1 }).world("sql");

@@ -45,6 +45,8 @@ export type IndexesOf = (source: DataSource) => readonly ViewIndex[] | undefined
 const noNeeds: AccessNeeds = { keys: [] };
 /** A guess of what a condition without an index leaves of a table. */
 const filteredRows = tableRows / 100;
+/** A trial rather begins with a scan of another table, which may be small, than with a range that was too long. */
+const triedCostFactor = 10;
 
 export function planFeeds(given: Relation, { wide, ...needs }: AccessNeeds, indexesOf: IndexesOf): FedRelation {
   const relation = unshared(given);
@@ -138,10 +140,14 @@ class FeedPlanner {
       feed: { type: "range", relation, paths, order, orderedBy, rowKey },
       usedKeys: paths.flatMap(({ columns }) => columns.flatMap(({ key }) => (key < 0 ? [] : [key]))),
       order,
-      cost: rows,
+      cost: paths.every((path) => this.#isTried(path)) ? rows * triedCostFactor : rows,
       rows,
       isNarrow: rows < tableRows,
     };
+  }
+
+  #isTried({ bounded, columns }: AccessPath): boolean {
+    return bounded.length > 0 && bounded.every((each) => this.#wide?.has(each)) && columns.every(({ key }) => key < 0);
   }
 
   #filter(node: Filter & Relation, needs: AccessNeeds): Choice {

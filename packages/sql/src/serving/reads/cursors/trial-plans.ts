@@ -47,10 +47,13 @@ function planTrials(
   if (pathsOf(first).some(({ search }) => search)) return [];
   const trials: CursorReads[] = [];
   const wide = new Set(guessedColumnsOf(first));
+  const scanned = new Set(scannedColumnsOf(first));
   for (let attempt = 0; attempt < trialLimits.plansMax; attempt++) {
     const reads = chooseReads(plan, count, indexesOf, new Set(wide));
     const fresh = guessedColumnsOf(reads).filter((column) => !wide.has(column));
-    if (fresh.length === 0) break;
+    const filtered = scannedColumnsOf(reads).filter((column) => !scanned.has(column));
+    if (fresh.length === 0 && filtered.length === 0) break;
+    for (const column of filtered) scanned.add(column);
     for (const column of fresh) wide.add(column);
     const executor = chooseExecutor(reads, indexesOf);
     if (executor.type === "cursors") trials.push({ reads, root: executor.root });
@@ -64,6 +67,15 @@ function guessedColumnsOf(reads: PlannedReads): Column[] {
     .filter((path) => usedKeysOf([path]).length === 0)
     .flatMap((path) => [path, ...(path.filter?.paths ?? [])])
     .flatMap(({ bounded }) => bounded);
+}
+
+/** The columns of the conditions for which it reads whole tables. */
+function scannedColumnsOf({ feed }: PlannedReads): Column[] {
+  return allFeeds(feed).flatMap((each) =>
+    each.type === "range" && each.relation.type === "filter" && each.paths.every(({ bounded }) => bounded.length === 0)
+      ? each.relation.conditions.flatMap(({ inputs }) => inputs)
+      : [],
+  );
 }
 
 function pathsOf({ feed }: PlannedReads): AccessPath[] {

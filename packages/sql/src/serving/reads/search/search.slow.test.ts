@@ -135,6 +135,40 @@ test("a prepared search uses the index for each value that has terms", async () 
   );
 });
 
+test("a search uses the index for a query that FROM, WITH or a subquery computes once", async () => {
+  const stores = open(messages(1000), ofMessages);
+  const words = "to_tsvector('english', body)";
+  for (const text of [
+    `SELECT id FROM posts, to_tsquery($1) q WHERE q @@ ${words} ORDER BY ts_rank_cd(${words}, q) DESC, id LIMIT 9`,
+    `SELECT id FROM plainto_tsquery($1) q JOIN posts ON ${words} @@ q`,
+    `SELECT id FROM posts CROSS JOIN LATERAL (SELECT to_tsquery($1) AS q) s WHERE ${words} @@ s.q`,
+    `WITH s AS (SELECT $1::text AS word) SELECT id FROM s, posts, to_tsquery(word) q WHERE ${words} @@ q OR body ILIKE '%' || word || '%'`,
+    `WITH s AS (SELECT to_tsquery($1) AS q) SELECT id FROM posts WHERE ${words} @@ (SELECT q FROM s)`,
+  ]) {
+    const search = stores.prepare(text);
+    const runs = [await search("walrus"), await search("zebra"), await search(null)];
+    const literal = await stores.select(text.replace("$1", "'walrus'"));
+    assert.deepEqual(
+      [...runs, literal].map(({ rows, rowsRead }) => `${rows.length} ${rowsRead < 100}`),
+      ["5 true", "0 true", "0 true", "5 true"],
+      text,
+    );
+  }
+});
+
+test("a search does not take a query for constant if a join pads it, or if it differs by row", async () => {
+  const stores = open(messages(1000), ofMessages);
+  const search = "WHERE to_tsvector('english', body) @@ coalesce(q, to_tsquery('zebra'))";
+  for (const [from, count] of [
+    ["posts LEFT JOIN (SELECT to_tsquery('walrus') AS q) s ON id < 10", 1],
+    ["posts LEFT JOIN (SELECT to_tsquery('walrus') AS q WHERE 1 = 0) s ON true", 0],
+    ["(SELECT to_tsquery('walrus') AS q, 8 AS n) s FULL JOIN posts ON id = n", 1],
+    ["posts, to_tsquery(CASE WHEN id < 10 THEN 'walrus' END) q", 1],
+  ] as const)
+    assert.equal((await stores.select(`SELECT id FROM ${from} ${search}`)).rows.length, count, from);
+  assert.doesNotMatch(stores.explain(`SELECT id FROM posts, to_tsquery(random()::text) q ${search}`), /SEARCH/);
+});
+
 test("an index serves each spelling of its expression, and no other expression", () => {
   const stores = open(
     [],
