@@ -23,6 +23,8 @@ type LoadState = { readonly name: "reading" | "done" } | { readonly name: "stori
 
 /** Of `bulkLoad.sliceBytes`, which makes about 2,000 groups. */
 const fewGroupsShare = 1 / 64;
+/** The same for a run. Many views load in turns, and each keeps its unsorted results in memory. */
+const runShare = 1 / 4;
 
 /** Returns the aggregate of a view with a result, if that is its only other operator with a store. */
 export function onlyAggregateOf(root: DataflowNode): OperatorNode | undefined {
@@ -80,7 +82,7 @@ export class GroupLoad {
     const sorter = this.#sorter;
     if (this.#state.name === "reading") {
       if (!hasAllRows && sorter.bytes > fewGroupsShare * bulkLoad.sliceBytes)
-        return sorter.isFull ? yield* sorter.spill() : undefined;
+        return sorter.bufferedBytes > runShare * bulkLoad.sliceBytes ? yield* sorter.spill() : undefined;
       this.#state = { name: "storing", sorted: yield* sorter.finish() };
     }
     if (this.#state.name !== "storing") return;

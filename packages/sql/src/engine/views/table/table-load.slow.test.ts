@@ -192,3 +192,19 @@ test("a load with random keys and an index writes each byte once at ten times th
     assert.equal(extraRuns, 0);
   }
 });
+
+test("a load of many updates of few keys needs no more temporary disk at ten times the records", async (context) => {
+  shorten(context, 20_000);
+  const records = Array.from({ length: 50_000 }, (_, offset): TableRecord => {
+    const id = `key ${offset % 50}`;
+    return [[id], 0, offset, [id, offset % 7, null, offset, null], []];
+  });
+  const sizes: number[] = [];
+  for (const count of [5000, 50_000]) {
+    const table = new Table(1, [byNumber, byTrigrams]);
+    await table.read(records.slice(0, count));
+    assert.deepEqual(table.content, await referenceOf(records.slice(count - 50, count), 1));
+    sizes.push(Math.max(...table.files.map(({ size }) => size)));
+  }
+  assert((sizes[1] as number) < 2 * (sizes[0] as number), `${sizes} bytes`);
+});

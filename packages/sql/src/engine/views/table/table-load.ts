@@ -6,13 +6,14 @@
  *
  * Until all rows are stored the table stores no positions, so a restart repeats it. It stores only a key's plain row by itself.
  * All other records go to the table's operator, such as those of a key in several partitions. So does everything from a
- * TRUNCATE on.
+ * TRUNCATE on, and the rest of a topic with many records for each key, whose sort would need far more disk than its rows.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import { type Block, BlockBuilder } from "../../../storage/stores/lsm/block.ts";
 import { Entry } from "../../../storage/stores/lsm/entry.ts";
-import type { EntrySorter, SortedEntries } from "../../../storage/stores/lsm/entry-sorter.ts";
+import { bulkLoad, type EntrySorter, type SortedEntries } from "../../../storage/stores/lsm/entry-sorter.ts";
+import { prefixHashOf } from "../../../storage/stores/lsm/key-filter.ts";
 import { sortKey } from "../../../storage/stores/sort-keys.ts";
 import type { Circuit } from "../../dataflow/circuit.ts";
 import type { TableRecord } from "../../dataflow/operators/latest-rows.ts";
@@ -33,6 +34,10 @@ const kinds = { plain: 0, whole: 1, partial: 2 } as const;
 const kindBits = 2;
 const kindOf = (tag: number): number => tag & (2 ** kindBits - 1);
 const entriesPerYield = 64;
+/** A sort of more than `slicesMin` ends early if it has more records for each key. */
+const updates = { slicesMin: 8, recordsPerKeyMax: 3 };
+/** The keys whose hash begins with so many zeros are a sample of all. */
+const sampleBits = 10;
 
 export class TableLoad {
   recordCount = 0;
@@ -43,6 +48,8 @@ export class TableLoad {
   readonly #emit: Emit;
   readonly #keyColumns: readonly number[];
   readonly #entry = new Entry();
+  readonly #key = new Entry();
+  readonly #sampledHashes = new Set<number>();
   #state: LoadState = { name: "reading" };
   #truncation: Row | undefined;
   /** Whether the operator has got a record of the next entry's key. */
@@ -87,6 +94,8 @@ export class TableLoad {
     this.recordCount++;
     let key = rowsPrefix;
     for (let at = 0; at < values.length; at++) key += sortKey(values[at] ?? null);
+    const hash = Math.imul(prefixHashOf(this.#key.setKey(key), key.length), 0x9e3779b1);
+    if (hash >>> (32 - sampleBits) === 0) this.#sampledHashes.add(hash);
     const kind = unchanged.length > 0 ? kinds.partial : row === null || badColumnsOf(row) ? kinds.whole : kinds.plain;
     const value = kind === kinds.plain ? ([timestamp, partition, null, row as Row] satisfies TableEntry) : record;
     this.#sorter.add(key, value, (partition << kindBits) | kind);
@@ -96,7 +105,7 @@ export class TableLoad {
   *advance(hasAllRecords: boolean): Work {
     const rows = this.#rows;
     if (this.#state.name === "reading") {
-      if (!hasAllRecords && this.#truncation === undefined)
+      if (!hasAllRecords && this.#truncation === undefined && !this.#hasManyUpdates)
         return this.isFull ? yield* this.#sorter.spill() : undefined;
       this.#state = { name: "storing", sorted: yield* this.#sorter.finish() };
       // It can have a part of the rows from before a restart.
@@ -119,6 +128,13 @@ export class TableLoad {
 
   close(): void {
     this.#sorter.close();
+    this.#sampledHashes.clear();
+  }
+
+  get #hasManyUpdates(): boolean {
+    const keyCount = (this.#sampledHashes.size + 1) * 2 ** sampleBits;
+    const isLarge = this.#sorter.bytes > updates.slicesMin * bulkLoad.sliceBytes;
+    return isLarge && this.recordCount > updates.recordsPerKeyMax * keyCount;
   }
 
   *#storeSlice(sorted: SortedEntries): Work {

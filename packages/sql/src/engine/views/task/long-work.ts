@@ -33,7 +33,7 @@ export class LongWorkMeter {
     });
     if (!isFirstStep) return { position, rows, indexes };
     const share = load?.storedShare ?? 1;
-    const unread = tables ? rows - position : load && share > 0 ? 0 : inputs.lag;
+    const unread = tables ? rows - position : load && share > 0 && inputs.isAtEnd ? 0 : inputs.lag;
     const left = unread + storingCost * (1 - share) * ((load?.recordCount ?? 0) + unread);
     const storedPercent = share > 0 && share < 1 ? Math.floor(100 * share) : undefined;
     return { position, rows, indexes, storedPercent, secondsLeft: this.#step.estimate(left, nowMs) };

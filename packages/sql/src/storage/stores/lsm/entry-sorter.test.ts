@@ -26,7 +26,8 @@ for (const place of ["a file", "memory"])
     context.mock.property(bulkLoad, "sliceBytes", 60_000);
     const items = Array.from({ length: 2000 }, (_, at) => {
       const end = Array.from({ length: random.integer(7) }, () => "\0a\xff"[random.integer(3)]).join("");
-      return ["k".repeat(252 * random.integer(2)) + end, "v".repeat(at % 500 === 0 ? 40_000 : at % 9)] as const;
+      const length = at % 700 === 1 ? 30_000 : 252 * random.integer(2);
+      return ["k".repeat(length) + end, "v".repeat(at % 500 === 0 ? 40_000 : at % 9)] as const;
     });
     const sorted = sort(items, place === "a file" ? new MemoryFile() : undefined);
     const found: unknown[] = [];
@@ -50,4 +51,28 @@ test("a sort spills each byte once, and merges with less than 40 KB of memory fo
     const memory = [...file.readInto].reduce((sum, { byteLength }) => sum + byteLength, 0);
     assert(memory < 40_000 * (runs + 1), `${memory} bytes for ${runs} runs`);
   }
+});
+
+test("a merge of large values keeps only those of the current entries in memory", (context) => {
+  context.mock.property(bulkLoad, "sliceBytes", 200_000);
+  const file = new MemoryFile();
+  const items = Array.from({ length: 40 }, (_, at) => [`${(at * 7) % 40}`, `${at}`.padEnd(100_000)] as const);
+  const sorted = sort(items, file);
+  const memory = [...file.readInto].reduce((sum, { byteLength }) => sum + byteLength, 0);
+  assert(memory < 20 * 20_000 + 110_000, `${memory} bytes for 20 runs`);
+  for (; sorted.entry !== undefined; sorted.advance())
+    assert.deepEqual([sorted.entry.key, sorted.entry.value[0]], items[sorted.tag]);
+  assert.equal(sorted.passedShare, 1);
+});
+
+test("sorters that take turns share one buffer", (context) => {
+  context.mock.property(bulkLoad, "sliceBytes", 200_000);
+  const allocated = context.mock.method(Buffer, "allocUnsafeSlow");
+  for (let count = 0; count < 20; count++) {
+    const sorter = new EntrySorter(() => new MemoryFile());
+    while (!sorter.isFull) sorter.add(`${random.integer(1e9)}`, ["v".repeat(1000)], 0);
+    Array.from(sorter.spill());
+  }
+  const large = allocated.mock.calls.filter(({ arguments: [size] }) => size >= bulkLoad.sliceBytes);
+  assert(large.length <= 1, `${large.length} buffers`);
 });

@@ -19,9 +19,13 @@ export type OpenTemporaryFile = () => TemporaryFile | undefined;
 
 /** What is sorted at once, and what one transaction stores of the sorted entries. Tests shorten it. */
 export const bulkLoad = { sliceBytes: 8 * 1024 * 1024 };
-/** The merge keeps two chunks of each run in memory. */
+/** A chunk ends with the item that exceeds this size. */
 const chunkBytes = 16 * 1024;
+/** The merge keeps this much of two chunks of each run in memory. It reads the rest of a large entry in its turn. */
+const chunkHeadBytes = chunkBytes + chunkBytes / 8;
 const headerBytes = 8;
+/** Many tables load in turns, and need no buffer between a spill and their next turn. */
+const spareBuffers: WeakRef<ByteWriter>[] = [];
 
 /** Its bytes, or where the file has them. */
 type Chunk = Buffer | readonly [position: number, length: number];
@@ -31,7 +35,7 @@ export class EntrySorter {
   readonly #key = new Entry();
   readonly #runs: Chunk[][] = [];
   #file: TemporaryFile | undefined;
-  #buffer = new ByteWriter();
+  #buffer: ByteWriter | undefined;
   #count = 0;
   /** The end of the last whole item. */
   #end = 1;
@@ -39,12 +43,15 @@ export class EntrySorter {
 
   constructor(openFile: OpenTemporaryFile) {
     this.#openFile = openFile;
-    this.#buffer.byte(rowBytesVersion);
   }
 
   /** Those of all items so far. */
   get bytes(): number {
-    return this.#totalBytes + this.#end - 1;
+    return this.#totalBytes + this.bufferedBytes;
+  }
+
+  get bufferedBytes(): number {
+    return this.#end - 1;
   }
 
   get isFull(): boolean {
@@ -53,6 +60,7 @@ export class EntrySorter {
 
   /** The value of an `Entry` is copied. The merge returns the tag with the entry. */
   add(key: string, value: Row | Entry, tag: number): void {
+    this.#buffer ??= takeBuffer();
     const out = this.#buffer;
     out.truncate(this.#end);
     out.reserve(headerBytes);
@@ -76,7 +84,6 @@ export class EntrySorter {
   /** Nothing may be added afterwards. Equal keys come in the order in which they were added. */
   *finish(): Generator<void, SortedEntries, undefined> {
     yield* this.#writeRun(this.#file);
-    this.#buffer = new ByteWriter();
     const cursors = this.#runs.splice(0).map((chunks, number) => new RunCursor(chunks, number, this.#file));
     return new SortedEntries(cursors, this.#totalBytes);
   }
@@ -86,8 +93,9 @@ export class EntrySorter {
   }
 
   *#writeRun(file: TemporaryFile | undefined): Generator<void, void, undefined> {
-    if (this.#count === 0) return;
-    const source = new EntryBytes(this.#buffer.buffer);
+    const buffer = this.#buffer;
+    if (buffer === undefined || this.#count === 0) return;
+    const source = new EntryBytes(buffer.buffer);
     const starts = new Int32Array(this.#count);
     for (let index = 0, at = 1 + headerBytes; index < starts.length; index++) {
       starts[index] = at;
@@ -105,9 +113,17 @@ export class EntrySorter {
       }
     }
     this.#runs.push(chunks);
-    this.#totalBytes += this.#end - 1;
-    [this.#count, this.#end] = [0, 1];
+    this.#totalBytes += this.bufferedBytes;
+    [this.#buffer, this.#count, this.#end] = [undefined, 0, 1];
+    spareBuffers.push(new WeakRef(buffer));
   }
+}
+
+function takeBuffer(): ByteWriter {
+  const buffer = spareBuffers.pop()?.deref() ?? new ByteWriter();
+  buffer.truncate(0);
+  buffer.byte(rowBytesVersion);
+  return buffer;
 }
 
 /** Returns the index of the first entry that is left. */
@@ -140,12 +156,23 @@ class RunCursor {
   /** Returns false at the end. */
   advance(): boolean {
     let { source, end } = this.entry;
-    if (end === source.bytes.length) {
+    if (end >= source.bytes.length) {
       if (this.#nextChunk === this.#chunks.length) return false;
       [source, end] = [new EntryBytes(this.#read(this.#nextChunk++)), 1];
     }
     this.entry.pointTo(source, end + headerBytes, end + headerBytes + source.view.getInt32(end, true));
+    if (this.entry.keyEnd > source.bytes.length) this.readValue();
     return true;
+  }
+
+  /** Until then, only the key of a large entry is valid. */
+  readValue(): void {
+    const { source, start, end } = this.entry;
+    if (end <= source.bytes.length) return;
+    const [position, length] = this.#chunks[this.#nextChunk - 1] as Exclude<Chunk, Buffer>;
+    const bytes = Buffer.allocUnsafeSlow(length);
+    this.#file?.read(bytes, position);
+    this.entry.pointTo(new EntryBytes(bytes), start, end);
   }
 
   precedes(other: RunCursor): boolean {
@@ -156,9 +183,7 @@ class RunCursor {
     const chunk = this.#chunks[index] as Chunk;
     if (Buffer.isBuffer(chunk)) return chunk;
     const [position, length] = chunk;
-    // A chunk ends with the item that exceeds its size.
-    const size = Math.max(length, chunkBytes + chunkBytes / 8);
-    if (this.#buffers[index % 2]?.length !== size) this.#buffers[index % 2] = Buffer.allocUnsafeSlow(size);
+    this.#buffers[index % 2] ??= Buffer.allocUnsafeSlow(chunkHeadBytes);
     const bytes = (this.#buffers[index % 2] as Buffer).subarray(0, length);
     this.#file?.read(bytes, position);
     return bytes;
@@ -175,6 +200,7 @@ export class SortedEntries {
 
   constructor(cursors: readonly RunCursor[], totalBytes: number) {
     this.#cursors = cursors.filter((cursor) => cursor.advance()).sort((one, other) => (one.precedes(other) ? -1 : 1));
+    this.#cursors[0]?.readValue();
     this.#totalBytes = totalBytes;
   }
 
@@ -216,5 +242,6 @@ export class SortedEntries {
       index = below;
     }
     heap[index] = cursor;
+    (heap[0] as RunCursor).readValue();
   }
 }
