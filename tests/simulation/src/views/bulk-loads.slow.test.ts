@@ -1,7 +1,9 @@
 /** Tables, indexes and views load in bulk, while their rows change and their server is killed. */
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import { bulkLoad } from "@samsa/sql/testing";
 import { tableReading } from "../../../../packages/sql/src/engine/views/table/table-reader.ts";
+import { SharedTask } from "../../../../packages/sql/src/engine/views/task/shared-task.ts";
 import { slice } from "../../../../packages/sql/src/engine/views/task/whole-circuit.ts";
 import { type TableServers, tableScenario } from "./table-servers.ts";
 
@@ -113,3 +115,31 @@ tableScenario(
     assert.equal(await sql.fresh(search), "299");
   },
 );
+
+tableScenario("of many tables that have sorted their rows, two store them in one transaction", async (sql) => {
+  const names = ["a", "b", "c", "d", "e"];
+  const statements = (text: (name: string) => string): string => names.map(text).join(";");
+  await sql.run(
+    statements(
+      (name) =>
+        `CREATE TABLE ${name} (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = '${name}', FORMAT = 'JSON', PARTITIONS = 2, STORED = false)`,
+    ),
+  );
+  for (const name of names) await sql.fill(name, 1000);
+  await sql.run(
+    `SET 'samsa.wait.timeout.ms' = '1'; ${statements((name) => `ALTER TABLE ${name} SET (STORED = true)`)}`,
+  );
+  const shares = (): number[] =>
+    Array.from(sql.on("one").tableCopies.values(), ({ view }) => view?.task?.circuit.load?.storedShare ?? 0);
+  const [{ committed }, counts] = [SharedTask.prototype, [] as number[]];
+  let before = shares();
+  const method = mock.method(SharedTask.prototype, "committed", function (this: SharedTask): void {
+    counts.push(shares().filter((share, at) => (before[at] ?? 0) > 0 && share > (before[at] ?? 0)).length);
+    before = shares();
+    committed.call(this);
+  });
+  await sql.node.until("all are stored", () => shares().filter((share) => share === 1).length === names.length);
+  for (const name of names) assert.equal(await sql.fresh(`SELECT count(*) FROM ${name}`), "1000");
+  method.mock.restore();
+  assert.equal(Math.max(...counts), 2);
+});

@@ -129,6 +129,8 @@ for (const seed of seedsOf(1))
       await table.read([...lost, ...records], () => table.rows.size > 0);
       assert(table.circuit.isLoading && table.rows.size > 0);
       table.open(false, [byTrigrams, byNumber]);
+      await table.commit(false);
+      assert.deepEqual([table.rows.size, table.rows.indexes.builtRows], [0, []]);
       await table.read(records);
       if (!truncates) assert.deepEqual(table.rows.indexes.readyAt(1), [byNumber.id], "it waits for no search index");
       while (table.rows.indexes.hasWork) await table.commit(true);

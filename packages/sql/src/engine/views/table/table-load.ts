@@ -67,6 +67,11 @@ export class TableLoad {
     return this.#state.name === "done";
   }
 
+  /** Whether it has all its records, and writes rows or indexes. */
+  get isWriting(): boolean {
+    return this.#state.name === "storing" || this.#state.name === "indexing";
+  }
+
   /** Whether the store lacks the effect of a record. */
   get holdsRecords(): boolean {
     return this.#state.name === "indexing" ? this.#truncation !== undefined : !this.isDone;
@@ -105,12 +110,12 @@ export class TableLoad {
   *advance(hasAllRecords: boolean): Work {
     const rows = this.#rows;
     if (this.#state.name === "reading") {
+      // It can have a part of the rows from before a restart, for which no index must be built.
+      if (rows.size > 0) this.#clear();
       if (!hasAllRecords && this.#truncation === undefined && !this.#hasManyUpdates)
         return this.isFull ? yield* this.#sorter.spill() : undefined;
       this.#state = { name: "storing", sorted: yield* this.#sorter.finish() };
-      // It can have a part of the rows from before a restart.
-      rows.truncate();
-      rows.indexes.forgetAll();
+      this.#clear();
     }
     if (this.#state.name === "storing") {
       const { sorted } = this.#state;
@@ -135,6 +140,11 @@ export class TableLoad {
     const keyCount = (this.#sampledHashes.size + 1) * 2 ** sampleBits;
     const isLarge = this.#sorter.bytes > updates.slicesMin * bulkLoad.sliceBytes;
     return isLarge && this.recordCount > updates.recordsPerKeyMax * keyCount;
+  }
+
+  #clear(): void {
+    this.#rows.truncate();
+    this.#rows.indexes.forgetAll();
   }
 
   *#storeSlice(sorted: SortedEntries): Work {

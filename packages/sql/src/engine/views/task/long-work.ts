@@ -16,25 +16,33 @@ export interface LongWork {
   readonly secondsLeft?: number | undefined;
 }
 
-/** About the time to store a record of a load, relative to reading it. */
-const storingCost = 0.4;
+/** About the time to store a record of a load, and to add it to one index, relative to reading it. */
+const cost = { storing: 0.3, index: 0.25 };
 
 export class LongWorkMeter {
   readonly #step = new TimeLeft();
-  readonly #index = new TimeLeft();
+  /** Each index has its own rate, which begins with its build. */
+  #index: { readonly id: number; readonly timeLeft: TimeLeft } | undefined;
 
   measure(circuit: WholeCircuit, { inputs, kafka }: WholeTaskContext, isFirstStep: boolean): LongWork {
     const { result, tables, load } = circuit;
     const nowMs = kafka.cluster.world.clock.monotonicMs();
     const [position, rows] = tables?.loadedRows ?? [inputs.position, result?.size ?? 0];
     const indexes = (result?.indexes.builtRows ?? []).map(([id, built]) => {
-      const seconds = built > 0 ? this.#index.estimate((result?.size ?? 0) - built, nowMs) : undefined;
+      if (built === 0) return [id, built] as const;
+      if (this.#index?.id !== id) this.#index = { id, timeLeft: new TimeLeft() };
+      const seconds = this.#index.timeLeft.estimate((result?.size ?? 0) - built, nowMs);
       return seconds === undefined ? ([id, built] as const) : ([id, built, seconds] as const);
     });
     if (!isFirstStep) return { position, rows, indexes };
     const share = load?.storedShare ?? 1;
     const unread = tables ? rows - position : load && share > 0 && inputs.isAtEnd ? 0 : inputs.lag;
-    const left = unread + storingCost * (1 - share) * ((load?.recordCount ?? 0) + unread);
+    const records = load?.isDone === false ? load.recordCount + unread : 0;
+    const ordered = result?.indexes.orderedIds ?? [];
+    const building = indexes.filter(([id]) => ordered.includes(id));
+    const indexesLeft =
+      share < 1 ? ordered.length : building.reduce((sum, [, built]) => sum + 1 - built / Math.max(1, rows), 0);
+    const left = unread + records * (cost.storing * (1 - share) + cost.index * indexesLeft);
     const storedPercent = share > 0 && share < 1 ? Math.floor(100 * share) : undefined;
     return { position, rows, indexes, storedPercent, secondsLeft: this.#step.estimate(left, nowMs) };
   }

@@ -64,9 +64,14 @@ export class ResultIndexes {
     return this.#outdated.size > 0 || [...this.#wanted.keys()].some((id) => this.#states.get(id)?.[1] !== "ready");
   }
 
+  /** The ids of the wanted indexes that are no search indexes. */
+  get orderedIds(): number[] {
+    return [...this.#wanted.keys()].filter((id) => !this.#searches.has(id));
+  }
+
   /** A load waits only for these, since a search index can take many times as long as the rows. */
   get lacksOrderedIndex(): boolean {
-    return [...this.#wanted.keys()].some((id) => !this.#searches.has(id) && this.#states.get(id)?.[1] !== "ready");
+    return this.orderedIds.some((id) => this.#states.get(id)?.[1] !== "ready");
   }
 
   /** Must be called before the first change. Another version of the view can lack the columns of an index. */

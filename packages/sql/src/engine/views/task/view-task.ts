@@ -191,7 +191,7 @@ export class ViewTask implements WholeTaskProcessor {
     this.#endsSum = inputs.endsSum;
     this.#chooseBarrier();
     this.#paceFetches();
-    return this.#needsCommit || this.#buildsIndexes || this.#takePermit();
+    return !this.#waitsToWrite() && (this.#needsCommit || this.#buildsIndexes || this.#takePermit());
   }
 
   /** Called for new epochs and steps, and with the ends of each sample of the sources. */
@@ -207,7 +207,7 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   process(): boolean {
-    if (this.#options.guard?.isStopped) return false;
+    if (this.#options.guard?.isStopped || this.#waitsToWrite()) return false;
     const { inputs, requestCommit } = this.#context;
     if (!this.#needsCommit && !this.#buildsIndexes)
       return this.#takePermit() && inputs.processSome(this.circuit.isFull);
@@ -352,6 +352,11 @@ export class ViewTask implements WholeTaskProcessor {
   /** Returns whether a record can be read now. A view that waits for an epoch has a lag, but must not hold a permit. */
   #takePermit(): boolean {
     return this.#context.inputs.hasRecord && this.#options.readPermits.request(this, this.#backlogKind);
+  }
+
+  /** Otherwise one transaction would have a slice of each table that loads. */
+  #waitsToWrite(): boolean {
+    return this.circuit.load?.isWriting === true && !this.#options.readPermits.request(this, "firstLoad");
   }
 
   /** Undefined if it needs no permit. A version that has stopped the old one must not wait. */
