@@ -136,6 +136,17 @@ scenario(
   },
 );
 
+scenario("a search that has become a view runs again once its search index is built", async (tracker) => {
+  await tracker.change(`CREATE TABLE notes (id int PRIMARY KEY, body text) WITH (STORED = true);
+    INSERT INTO notes SELECT n, 'note ' || n || '.' FROM generate_series(1, 200) n;`);
+  const found = tracker.follow(["SELECT id FROM notes WHERE body LIKE '% 77.%'"]);
+  await tracker.until(found, "[77]");
+  assert.equal(await sumOf(tracker, "temporaryViews"), 1);
+  await tracker.change("CREATE INDEX ON notes USING gin (body gin_trgm_ops); DELETE FROM notes WHERE id = 77;");
+  await tracker.until(found, "");
+  assert.equal(await sumOf(tracker, "temporaryViews"), 0);
+});
+
 scenario(
   "views stay within their share of queryBytesMax, keep only the rows that they need, and are not loaded again soon after a refusal",
   async (tracker, t) => {

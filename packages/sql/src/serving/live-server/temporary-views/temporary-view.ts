@@ -14,10 +14,13 @@ import { allNodes } from "../../../engine/dataflow/nodes.ts";
 import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
 import type { ResultProgress, SqlText } from "../../../live-client/protocol.ts";
 import { assertTransition, type Transitions } from "../../../live-client/transitions.ts";
+import { allFeeds } from "../../reads/access/feeds.ts";
 import { adviseIndexes } from "../../reads/access/index-advice.ts";
+import type { IndexesOf } from "../../reads/access/plan-feeds.ts";
 import type { QueryForwarder } from "../../reads/pull/forward-query.ts";
 import type { StoreReader } from "../../reads/select/feed-runner.ts";
 import { isNeededError, rerunsMax } from "../../reads/select/needed-errors.ts";
+import { planReads } from "../../reads/select/plan-reads.ts";
 import type { PlannedStandardSelect } from "../../reads/select/plan-select.ts";
 import type { ScanReader } from "../../reads/select/pull.ts";
 import { withScanReader } from "../../reads/select/scan-rows.ts";
@@ -82,7 +85,7 @@ export class TemporaryView implements GroupMember {
   #workMs = 0;
   #restarts = 0;
   /** The ids of the indexes at its last update. */
-  #indexes: string | undefined;
+  #indexes: readonly number[] | undefined;
   #wake: (() => void) | undefined;
 
   /** Throws if no view can compute the query, or if a source is not running on this server yet. */
@@ -261,12 +264,17 @@ export class TemporaryView implements GroupMember {
 
   /** The view ends once the indexes exist that its runs lacked, and its subscribers start again with runs. */
   #endIfIndexed(stores: ReadonlyMap<string, StoreReader>): void {
-    if (!this.#refusal.lacksIndexes) return;
-    const indexes = Array.from(stores.values(), (store) => store.indexes.map(({ id }) => id)).join(";");
-    const before = this.#indexes ?? indexes;
-    this.#indexes = indexes;
-    if (indexes === before) return;
-    if (adviseIndexes(this.#circuit.plan.select, ({ name }) => stores.get(name)?.indexes).length === 0)
+    const ids = [...stores.values()].flatMap((store) => store.indexes.map(({ id }) => id));
+    const added = ids.filter((id) => this.#indexes?.includes(id) === false);
+    this.#indexes = ids;
+    if (added.length === 0) return;
+    const { select } = this.#circuit.plan;
+    const indexesOf: IndexesOf = ({ name }) => stores.get(name)?.indexes;
+    const paths = allFeeds(planReads(select, indexesOf).feed).flatMap((each) =>
+      each.type === "range" ? each.paths : [],
+    );
+    const hasNewSearch = paths.some(({ search }) => search?.indexes.some(({ id }) => added.includes(id)));
+    if (hasNewSearch || (this.#refusal.lacksIndexes && adviseIndexes(select, indexesOf).length === 0))
       throw new Error("The live query starts again with its new indexes.");
   }
 
