@@ -85,6 +85,7 @@ tableScenario(
     sql.kill("one");
     await Promise.all([sql.start("two"), change()]);
     await sql.node.until("some groups are stored", () => (circuitOn("two")?.result?.size ?? 0) > 150);
+    await changeUntil(sql, "v", /sorted groups: \d+ % stored.*time left for the load: about \d/, change);
     assert(circuitOn("two")?.groupLoad?.isStoring);
     sql.kill("two");
     await Promise.all([sql.start("one"), change()]);

@@ -100,7 +100,8 @@ async function sharedProgressLines({ view, longWork }: TrackedQuery, kafka: Kafk
   const { position = 0, rows = 0 } = longWork ?? {};
   const share = Math.min(99, Math.floor((100 * position) / Math.max(1, rows)));
   const load = `load from its stored tables: ${share} % (${position} of ${rows} rows)`;
-  return [...lines, load, ...timeLines("the load", longWork?.secondsLeft)];
+  const stored = longWork?.storedPercent === undefined ? [] : [`sorted groups: ${longWork.storedPercent} % stored`];
+  return [...lines, load, ...stored, ...timeLines("the load", longWork?.secondsLeft)];
 }
 
 const sumOf = (offsets: readonly number[] = []): number => offsets.reduce((sum, offset) => sum + offset, 0);

@@ -53,6 +53,11 @@ export class GroupLoad {
     return this.#state.name === "storing";
   }
 
+  /** How much of the sorted results is stored, from 0 to 1. */
+  get storedShare(): number {
+    return this.#state.name === "storing" ? this.#state.sorted.passedShare : Number(this.isDone);
+  }
+
   /** Returns what takes the place of the aggregate's input. */
   wrapInput(emit: Emit): Emit {
     const columns = this.aggregate.groupColumns ?? [];

@@ -10,7 +10,7 @@ export interface LongWork {
   readonly rows: number;
   /** See `ResultIndexes.builtRows`. */
   readonly indexes: readonly (readonly [id: number, rows: number, ...secondsLeft: number[]])[];
-  /** Set while a table stores the sorted rows of its load. */
+  /** Set while a table or a view stores the sorted rows of its load. */
   readonly storedPercent?: number | undefined;
   /** Only of a first step. */
   readonly secondsLeft?: number | undefined;
@@ -25,7 +25,7 @@ export class LongWorkMeter {
   #index: { readonly id: number; readonly timeLeft: TimeLeft } | undefined;
 
   measure(circuit: WholeCircuit, { inputs, kafka }: WholeTaskContext, isFirstStep: boolean): LongWork {
-    const { result, tables, load } = circuit;
+    const { result, tables, load, groupLoad } = circuit;
     const nowMs = kafka.cluster.world.clock.monotonicMs();
     const [position, rows] = tables?.loadedRows ?? [inputs.position, result?.size ?? 0];
     const indexes = (result?.indexes.builtRows ?? []).map(([id, built]) => {
@@ -35,10 +35,10 @@ export class LongWorkMeter {
       return seconds === undefined ? ([id, built] as const) : ([id, built, seconds] as const);
     });
     if (!isFirstStep) return { position, rows, indexes };
-    const share = load?.storedShare ?? 1;
+    const share = (load ?? groupLoad)?.storedShare ?? 1;
     const unread = tables ? rows - position : load && share > 0 && inputs.isAtEnd ? 0 : inputs.lag;
-    const records = load?.isDone === false ? load.recordCount + unread : 0;
-    const ordered = result?.indexes.orderedIds ?? [];
+    const records = load?.isDone === false ? load.recordCount + unread : groupLoad?.isDone === false ? rows : 0;
+    const ordered = (load && result?.indexes.orderedIds) ?? [];
     const building = indexes.filter(([id]) => ordered.includes(id));
     const indexesLeft =
       share < 1 ? ordered.length : building.reduce((sum, [, built]) => sum + 1 - built / Math.max(1, rows), 0);
