@@ -174,9 +174,10 @@ export class Pipeline {
     await Promise.all(this.#results.map((view) => retry(() => this.#readFresh(view), catchUpMsMax)));
   }
 
-  /** A timeout comes after the status 200, as the last line. */
+  /** A timeout comes after the status 200, as the last line. In ksqlDB's syntax it would read a table's whole topic. */
   async #readFresh(view: string): Promise<void> {
-    const query = { sql: `SELECT 1 FROM ${view} LIMIT 1;`, properties: { "samsa.fresh": "on" } };
+    const properties = { "samsa.fresh": "on", "samsa.sql.dialect": "postgresql" };
+    const query = { sql: `SELECT 1 FROM ${view} LIMIT 1;`, properties };
     assert.doesNotMatch(await post(this.sqlPort, "query-stream", query), /"message"/);
   }
 
