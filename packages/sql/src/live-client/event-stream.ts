@@ -98,10 +98,13 @@ export class EventStream implements RowRetainer {
   /** Waits for the next event, or returns its next piece. Returns undefined once the stream is closed. */
   async next(): Promise<string | undefined> {
     if (this.#unsent !== undefined) return this.#takePiece(this.#unsent.piece, this.#unsent.rest);
-    while (this.#state === "quiet" && this.#due.size === 0)
+    while (this.#state === "quiet" && this.#due.size === 0) {
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
+      // A step outdates results, moves frontiers and runs the queries again. One event should have all of that.
+      if (this.#timers.defer) await new Promise<void>((resolve) => this.#timers.defer?.(resolve));
+    }
     this.#wake = undefined;
     if (this.#state === "closed") return undefined;
     this.#become("quiet");

@@ -47,6 +47,15 @@ test("a slow client gets one frame for many steps, with only the rows that it la
   assert.deepEqual(await nextRows(), [edits], "it finds the rows also after many edits");
 });
 
+test("a server sends the updates of one turn of its event loop in one event", async () => {
+  const [stream, { follow, send }] = [new EventStream({ ...stoppedTimers, defer: setImmediate }), createSource()];
+  stream.add({ id: 1, query: { name: "ids" } }, follow);
+  await stream.next();
+  const next = stream.next();
+  for (let step = 1; step <= 20; step++) send(await Promise.resolve(resultOf(step, [step])));
+  assert.deepEqual(JSON.parse((await next)!.slice(5))[0].rows, [[20]]);
+});
+
 const largeResult = (step: number, rows: readonly string[]): LiveResult => ({ ...resultOf(step, []), rows });
 const largeRows = (letter: string): string[] =>
   Array.from({ length: 100 }, (_, id) => `["${id}${letter.repeat(10_000)}"]`);

@@ -113,6 +113,8 @@ export type Frame =
 /** The part of `Clock` that also a page has. */
 export interface Timers {
   setTimer(delayMs: number, callback: () => void): { cancel(): void };
+  /** Only a server has it. */
+  defer?(callback: () => void): void;
 }
 
 export const realTimers: Timers = {

@@ -22,6 +22,7 @@ import type { StreamingResponse } from "../streaming-response.ts";
 /** The largest result that the memory of queries allows fits. */
 const heldRowsHeapShare = 1 / 6;
 const wholeResultLengthMax = 256 * 1024;
+const timers = { ...realTimers, defer: (callback: () => void): void => void setImmediate().then(callback) };
 
 export function serveLive(server: FastifyInstance, { callerOf, responses, textOf }: SqlServerContext): void {
   /** A user cannot change the streams of another one. */
@@ -42,7 +43,7 @@ export function serveLive(server: FastifyInstance, { callerOf, responses, textOf
       const epochs = await refusingFailures(() => live.freshEpochs(body.freshEpochs, signal));
       return reply.type("application/json").send(JSON.stringify(epochs));
     }
-    const streams = streamsByUser.get(live) ?? new OpenStreams(live, realTimers, retainedRows);
+    const streams = streamsByUser.get(live) ?? new OpenStreams(live, timers, retainedRows);
     streamsByUser.set(live, streams);
     const changed = streams.change(body);
     if (changed !== undefined) return reply.code(204).header(streamHeader, changed).send();

@@ -91,6 +91,7 @@ export class RunQueues<Point> {
 
   async #work(name: QueueName, queue: RunQueue<Point>): Promise<void> {
     const signal = this.#signal;
+    if (![...this.#queues.values()].some(({ isWorking }) => isWorking)) this.#slice.begin();
     queue.isWorking = true;
     while (queue.runs.size > 0 && !signal.aborted) {
       const pauseMs = (this.#pauseEnds.get(name) ?? 0) - this.#clock.monotonicMs();
