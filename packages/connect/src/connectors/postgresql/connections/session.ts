@@ -77,12 +77,14 @@ export class PostgresSession implements Queries, AsyncDisposable {
   readonly #sql: Sql;
   readonly #probe: SilenceProbe | undefined;
   readonly #settings: SessionSettings;
+  readonly #queries: Queries;
   #moneyScale = 2;
 
   private constructor(sql: Sql, probe: SilenceProbe | undefined, settings: SessionSettings) {
     this.#sql = sql;
     this.#probe = probe;
     this.#settings = settings;
+    this.#queries = this.#queriesOn(sql);
   }
 
   /** Rejects unless values come in the forms that we rely on. */
@@ -113,7 +115,7 @@ export class PostgresSession implements Queries, AsyncDisposable {
   }
 
   query<Row extends object>(text: string, parameters?: readonly Parameter[]): Promise<Row[]> {
-    return this.#queriesOn(this.#sql).query(text, parameters);
+    return this.#queries.query(text, parameters);
   }
 
   /**
