@@ -1,5 +1,5 @@
 /** libuv's thread pool (docs/internals/event-loop.md#the-pools-threads). */
-import { access, readFileSync } from "node:fs";
+import { access, openSync, readSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { ConcurrencyLimit } from "../common/concurrency-limit.ts";
 import type { ThreadPool, ThreadPoolCallback, ThreadPoolTask } from "../thread-pool.ts";
@@ -13,11 +13,17 @@ const threads = Math.min(Math.max(1, Number(process.env.UV_THREADPOOL_SIZE ?? 4)
 /** Shared by all worlds of the process. */
 const computing = new ConcurrencyLimit(Math.min(threads / 4, Math.max(2, availableParallelism() / 2), 4));
 
+/** It stays open, because a busy node reads it before most of its writes. Each thread has its own. */
+let schedstat: { readonly descriptor: number; readonly bytes: Buffer } | undefined;
+
 /** Only Linux has the file. Its second number is in nanoseconds. */
 function loopWaitMs(): number | undefined {
   if (process.platform !== "linux") return undefined;
   try {
-    return Number(readFileSync("/proc/thread-self/schedstat", "latin1").split(" ")[1]) / 1e6;
+    schedstat ??= { descriptor: openSync("/proc/thread-self/schedstat", "r"), bytes: Buffer.alloc(64) };
+    const { descriptor, bytes } = schedstat;
+    const length = readSync(descriptor, bytes, 0, bytes.length, 0);
+    return Number(bytes.toString("latin1", 0, length).split(" ")[1]) / 1e6;
   } catch {
     return undefined;
   }
