@@ -167,8 +167,8 @@ export class TrackedView implements BarrierSource {
 
   /** A replacement can have made it consistent since this view was planned. */
   #isConsistent({ topic, view }: DataSource): boolean {
-    if (this.#takesLastRows && this.#epochs.terminatedTopics.has(topic)) return false;
-    return view !== undefined && (view.hasEpochs || this.#epochs.views.has(topic));
+    if (view === undefined || (this.#takesLastRows && this.#epochs.terminatedTopics.has(topic))) return false;
+    return view.hasEpochs || this.#epochs.views.has(topic);
   }
 
   /** Whether it goes on with the last rows of a paused or terminated input, as a view in stages does. */
@@ -257,7 +257,12 @@ export class TrackedView implements BarrierSource {
 
   /** The consistent views that it reads directly. */
   get inputViews(): TrackedView[] {
-    return this.#viewTopics.flatMap((topic) => this.#epochs.views.get(topic) ?? []);
+    const views: TrackedView[] = [];
+    for (const source of this.graph.view.plan.sources) {
+      const view = this.#isConsistent(source) && this.#epochs.views.get(source.topic);
+      if (view) views.push(view);
+    }
+    return views;
   }
 
   /** Those whose task it shares. */

@@ -10,7 +10,7 @@
 
 import { hash } from "node:crypto";
 import { KafkaError } from "@samsa/client";
-import { progressKeys } from "@samsa/client/internals";
+import { Deadline, progressKeys } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
 import type { StoreContext, WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
 import type { PageStorage } from "../../../storage/stores/operator-store.ts";
@@ -286,13 +286,15 @@ export class SharedTask implements WholeTaskProcessor {
   /** The producer would wait for a deleted topic until its timeout. So this aborts the transaction, without that view. */
   async #watchOutputs(slots: readonly Slot[], writing: Promise<unknown>): Promise<void> {
     const { kafka } = this.#context;
+    // Nearly all writes end in this time, and then need no signal, whose abort creates an error with a stack.
+    const usual = new Deadline(kafka.cluster.world.clock, outputCheckMs);
+    await usual.wait(writing);
+    if (!usual.isOver) return;
     const written = new AbortController();
     const { signal } = written;
     const topicsOf = ({ member }: Slot): string[] => Object.values(member.outputs ?? {});
     void writing.then(() => written.abort());
-    for (;;) {
-      await sleep(kafka.cluster.world.clock, outputCheckMs, { signal });
-      if (signal.aborted) return;
+    for (; !signal.aborted; await sleep(kafka.cluster.world.clock, outputCheckMs, { signal })) {
       const described = await kafka
         .admin()
         .topics.describe(slots.flatMap(topicsOf), { signal })
