@@ -240,6 +240,21 @@ test("a view that resumes after its source was compacted skips the epochs whose 
     nodeSettings,
   ));
 
+test("the third server gets its views also if it has most of the empty tasks in their groups", () =>
+  StreamsNode.with({ s: 3, t: 3, u: 3 }, async (node) => {
+    const servers = new SqlServers(node, "memory");
+    const countOf = (host: string): number =>
+      [...servers.on(host).runningQueries.values()].filter(({ view }) => view?.task).length;
+    const views = [1, 2, 3, 4, 5, 6].map((n) => `CREATE MATERIALIZED VIEW v${n} AS SELECT count(*) FROM s;`);
+    await servers.start("one");
+    await servers.execute("one", viewCaseSources + views.join(""));
+    await node.sleep(1000);
+    for (const host of ["two", "three"]) await servers.start(host);
+    const hosts = [...servers.running.keys()];
+    await node.until("each server has two views", () => hosts.every((host) => countOf(host) === 2), 200_000);
+    for (const host of hosts) await servers.stop(host);
+  }));
+
 test("views spread over the servers that join, stay there, and move when one is killed", () =>
   StreamsNode.with({ s: 3, t: 3, u: 3 }, async (node) => {
     const servers = new SqlServers(node);

@@ -298,7 +298,7 @@ export class RunningQuery implements TrackedQuery {
   async leaveUntil(wait: () => Promise<void>): Promise<void> {
     const application = this.#application;
     if (application === undefined || this.#isClosed) return;
-    this.#environment.logger.info(`${this.#query.id} moves to another server`);
+    this.#environment.logger.info(`${this.#query.id} leaves its group, to spread the views over the servers`);
     this.#application = undefined;
     this.#work = this.#end(application);
     try {

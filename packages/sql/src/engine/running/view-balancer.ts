@@ -29,6 +29,7 @@ export async function balanceViews(options: ViewBalancerOptions): Promise<void> 
     await sleep(kafka.cluster.world.clock, checkIntervalMs, { signal });
     if (signal.aborted) return;
     try {
+      await dropEmptyTasks(options);
       const surplus = await findSurplus(options);
       checks = surplus.length === 0 ? 0 : checks + 1;
       if (checks < checksBeforeMove) continue;
@@ -42,11 +43,8 @@ export async function balanceViews(options: ViewBalancerOptions): Promise<void> 
 
 /** The choice is random, because the group may give a view to another server that has too many. */
 async function findSurplus(options: ViewBalancerOptions): Promise<RunningQuery[]> {
-  const { kafka, queries, hasEndpoint } = options;
-  const views = [...queries.values()].filter(
-    ({ view, query, tableSet }) =>
-      view !== undefined && tableSet === undefined && !query.replacement && !query.retirement,
-  );
+  const { kafka, hasEndpoint } = options;
+  const views = movableViewsOf(options);
   const own = views.filter(({ view }) => view?.task !== undefined);
   const surplus: RunningQuery[] = [];
   while (own.length > 1) {
@@ -59,6 +57,34 @@ async function findSurplus(options: ViewBalancerOptions): Promise<RunningQuery[]
     surplus.push(running);
   }
   return surplus;
+}
+
+/**
+ * A group gives a free task to the member with the fewest, and also counts the empty tasks of a view's sources. A server
+ * with many of these would never get a view. So one with too few views joins such a group again.
+ */
+async function dropEmptyTasks(options: ViewBalancerOptions): Promise<void> {
+  const views = movableViewsOf(options);
+  const others = views.filter(({ view }) => view?.task === undefined);
+  const hasTooFew = (servers: number): boolean => views.length - others.length < Math.floor(views.length / servers);
+  // With two servers, a free task can only go to the other one.
+  if (!hasTooFew(3)) return;
+  for (const running of others) {
+    const ownCount = (): number => (running.tasks.length === 0 && running.application?.tasks.length) || 0;
+    if (ownCount() === 0) continue;
+    const members = await membersOf(running, options);
+    if (members.length < 3 || !hasTooFew(members.length)) return;
+    const tasks = members.flatMap(({ assignment }) => assignment.activeTasks.flatMap(({ partitions }) => partitions));
+    const isOverloaded = ownCount() > Math.floor(tasks.length / members.length);
+    if (isOverloaded && running.application?.restoreProgress === undefined) await running.leaveUntil(async () => {});
+  }
+}
+
+function movableViewsOf({ queries }: ViewBalancerOptions): RunningQuery[] {
+  return [...queries.values()].filter(
+    ({ view, query, tableSet }) =>
+      view !== undefined && tableSet === undefined && !query.replacement && !query.retirement,
+  );
 }
 
 async function awaitTakeover(running: RunningQuery, options: ViewBalancerOptions): Promise<void> {
