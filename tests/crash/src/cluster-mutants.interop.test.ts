@@ -20,6 +20,7 @@ const refusedClients = ["tests/simulation/src/refusals/clients-scenario.ts", "ru
 const refusedGroups = ["tests/simulation/src/refusals/groups-scenario.ts", "runRefusedGroups"] as const;
 const cluster = ["tests/simulation/src/cluster/cluster-scenario.ts", "runClusterScenario"] as const;
 const allReplicas = ["tests/simulation/src/power/all-replicas-scenario.ts", "runAllReplicasScenario"] as const;
+const sqlPower = ["tests/simulation/src/power/sql-scenario.ts", "runSqlPowerScenario"] as const;
 const checkpoints = ["tests/simulation/src/views/checkpoint-scenario.ts", "runCrashBetweenCheckpoints"] as const;
 
 /** The controller must ignore the reports too: they have arrived by the time that an operator starts an election. */
@@ -28,6 +29,19 @@ const withoutLogReports = {
   from: 'if (log !== undefined) return { id, state: "reported", log };',
   to: 'if (log !== null) return { id, state: "unknown" };',
 };
+
+const withoutReplay = [
+  {
+    file: "packages/sql/src/engine/epochs/tracked-view.ts",
+    from: "if (last === undefined || !this.#isTable) return false;",
+    to: "return false;",
+  },
+  {
+    file: "packages/sql/src/engine/views/task/view-task.ts",
+    from: "Math.max(step, this.#reservation.end)",
+    to: "step",
+  },
+];
 
 const mutants: readonly ClusterMutant[] = [
   {
@@ -133,19 +147,14 @@ const mutants: readonly ClusterMutant[] = [
   },
   {
     name: "serve a stored table before its replay has ended",
-    changes: [
-      {
-        file: "packages/sql/src/engine/epochs/tracked-view.ts",
-        from: "if (last === undefined || !this.#isTable) return false;",
-        to: "return false;",
-      },
-      {
-        file: "packages/sql/src/engine/views/task/view-task.ts",
-        from: "Math.max(step, this.#reservation.end)",
-        to: "step",
-      },
-    ],
+    changes: withoutReplay,
     scenario: checkpoints,
+    seeds: 1,
+  },
+  {
+    name: "serve a stored table's checkpoint after a power failure",
+    changes: withoutReplay,
+    scenario: sqlPower,
     seeds: 1,
   },
 ];

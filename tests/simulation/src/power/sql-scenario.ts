@@ -8,7 +8,8 @@
 import assert from "node:assert/strict";
 import { text } from "@samsa/client";
 import { SeededPrng } from "@samsa/env/simulated";
-import type { StreamsNode } from "../streams/streams-node.ts";
+import { StreamsNode } from "../streams/streams-node.ts";
+import { Counter } from "../views/checkpoint-scenario.ts";
 import { TableServers } from "../views/table-servers.ts";
 
 const failures = 3;
@@ -27,7 +28,12 @@ const schema = `CREATE TABLE stored ${over("stored", "STORED = true")};
   CREATE MATERIALIZED VIEW over_stored AS SELECT id, n FROM stored;
   CREATE MATERIALIZED VIEW own_task AS SELECT id, n FROM viewed`;
 
-export class SqlPowerScenario {
+/** Resolves with the number of acknowledged records that were lost in the topic without readers. */
+export function runSqlPowerScenario(seed: number): Promise<number> {
+  return StreamsNode.with({}, (node) => new SqlPowerScenario(node, seed).run());
+}
+
+class SqlPowerScenario {
   readonly #node: StreamsNode;
   readonly #sql: TableServers;
   readonly #random: SeededPrng;
@@ -51,11 +57,11 @@ export class SqlPowerScenario {
     this.#hosts = seed % 2 === 0 ? ["one", "two"] : ["one"];
   }
 
-  /** Resolves with the number of acknowledged records that were lost in the topic without readers. */
   async run(): Promise<number> {
     const [node, sql] = [this.#node, this.#sql];
     for (const topic of topics) await node.createTopic(topic, 0, { partitions: 2 });
     for (const host of this.#hosts) await sql.start(host);
+    const counter = await Counter.create(sql);
     await sql.run(schema);
     for (const host of this.#hosts) {
       for (const result of results) await sql.fresh(`SELECT id FROM ${result}`, host);
@@ -65,7 +71,7 @@ export class SqlPowerScenario {
     void this.#repeat(500, () => this.#read());
     void this.#repeat(1500, () => this.#insert());
     for (let round = 0; round < failures; round++) {
-      await this.#cutPower();
+      await this.#cutPower(counter);
       for (const result of results) await sql.fresh(`SELECT count(*) FROM ${result}`);
     }
     this.#isBusy = false;
@@ -76,9 +82,11 @@ export class SqlPowerScenario {
     return lost;
   }
 
-  async #cutPower(): Promise<void> {
+  async #cutPower(counter: Counter): Promise<void> {
     const [node, sql, random] = [this.#node, this.#sql, this.#random];
     await node.sleep(1500 + random.integer(2000));
+    // The last of these steps has no checkpoint.
+    await counter.count(4);
     const beside = this.#hosts.filter(() => random.integer(3) > 0);
     node.node.crash(random.integer(2) === 0 ? "random" : "lost");
     for (const host of beside) sql.kill(host);
@@ -87,6 +95,7 @@ export class SqlPowerScenario {
     for (const host of beside) {
       await sql.start(host);
       this.#subscribe(host);
+      if (this.#hosts.length === 1) await counter.expectUntilOwner(host);
     }
   }
 

@@ -2,15 +2,14 @@
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 import { isOneSeed, seedsOf } from "@samsa/env/seeds";
-import { StreamsNode } from "../streams/streams-node.ts";
 import { type TableServers, tableScenario } from "../views/table-servers.ts";
-import { SqlPowerScenario } from "./sql-scenario.ts";
+import { runSqlPowerScenario } from "./sql-scenario.ts";
 
 test("no table, view or subscriber has a record that a power failure removes from its topic", async (context) => {
   let lost = 0;
   for (const seed of seedsOf([1, 2]))
     await context.test(`seed ${seed}`, async () => {
-      lost += await StreamsNode.with({}, (node) => new SqlPowerScenario(node, seed).run());
+      lost += await runSqlPowerScenario(seed);
     });
   assert(lost > 0 || isOneSeed, "no plain record was lost, so the test shows nothing");
 });
