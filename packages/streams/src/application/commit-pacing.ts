@@ -40,6 +40,10 @@ export class CommitPacing {
     return this.#startMs + Math.min(soonMs, commitIntervalMs) - clock.monotonicMs();
   }
 
+  get isRequested(): boolean {
+    return this.#requested !== undefined;
+  }
+
   /** Why nothing is committed; undefined while there is progress. */
   get problem(): string | undefined {
     return this.#failures < failuresMin ? undefined : `Its commits keep failing: ${this.#lastFailure}`;

@@ -308,7 +308,10 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
   }
 
   get #commitInMs(): number {
-    return this.#hasBegun ? this.#options.pacing.dueInMs : restMs;
+    if (!this.#hasBegun) return restMs;
+    const { dueInMs, isRequested } = this.#options.pacing;
+    if (dueInMs > 0 || isRequested) return dueInMs;
+    return this.tasks.some((task) => task instanceof WholeTask && task.defersCommit) ? restMs : dueInMs;
   }
 
   get #timerInMs(): number {

@@ -1,6 +1,7 @@
 /** A busy stored table shows its steps from memory, and no reader goes back when its owner ends between two checkpoints. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { ViewProgress } from "@samsa/client/internals";
 import { Counter, query, runCrashBetweenCheckpoints } from "./checkpoint-scenario.ts";
 import { tableScenario as scenario, type TableServers } from "./table-servers.ts";
 
@@ -100,6 +101,56 @@ for (const [ending, end] of Object.entries({
     await sql.node.until("two is the owner", () => sql.ownerOf("T") === "two", 60_000);
     assert.equal((await sql.read(query, {}, "two")).split(" ")[0], String(counter.n));
   });
+
+scenario(
+  "after a crash, a table whose connector has begun a snapshot is read with the last rows that were shown",
+  async (sql) => {
+    const counter = await Counter.create(sql, ["two"]);
+    await sql.run(`CREATE TABLE u (id int PRIMARY KEY, n int)
+    WITH (KAFKA_TOPIC = 'u', FORMAT = 'JSON', PARTITIONS = 1, STORED = true)`);
+    await sql.fresh("SELECT * FROM u");
+    await counter.countBeyondCheckpoint();
+    await sql.reportSnapshot(["t"], "running");
+    // The epochs of the other table push out the older ones.
+    for (let n = 0; n < 70; n++) {
+      await sql.put("u", 1, { n });
+      await sql.fresh("SELECT * FROM u", n % 2 === 0 ? "one" : "two");
+    }
+    sql.kill("one");
+    await sql.node.until("two is the owner", () => sql.ownerOf("T") === "two", 60_000);
+    assert.equal((await sql.read(query, {}, "two")).split(" ")[0], String(counter.n));
+  },
+);
+
+scenario(
+  "after a crash and a long stop, a table is read with the last rows that were shown while it catches up",
+  async (sql) => {
+    const counter = await Counter.create(sql);
+    await counter.countBeyondCheckpoint();
+    sql.kill("one");
+    await sql.node.sleep(120_000);
+    await sql.fill("t", 5000, () => ({ n: -1, note: "x".repeat(1000) }), 1);
+    await sql.start("one");
+    const steps = (): readonly ViewProgress[] => [...sql.on("one").tableCopies.values()][0]?.view?.steps ?? [];
+    assert.match(await sql.fresh(query), /^-1$/);
+    assert.deepEqual(
+      steps()
+        .slice(-2)
+        .map(({ ends }) => ends[0]),
+      [counter.n, counter.n + 5000],
+    );
+  },
+);
+
+scenario("a table with steps in memory is read with a warning through a long outage of the brokers", async (sql) => {
+  const counter = await Counter.create(sql);
+  await counter.countBeyondCheckpoint();
+  sql.node.node.crash("lost");
+  await sql.node.sleep(400_000);
+  assert.match(await sql.read(query), new RegExp(`^${counter.n} .* only complete up to`));
+  await sql.node.node.start();
+  await counter.count(3);
+});
 
 scenario("a table's steps between those of its views lose no change, also through a crash", async (sql) => {
   const counter = await Counter.create(sql);

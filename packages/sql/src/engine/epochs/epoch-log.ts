@@ -26,6 +26,7 @@ import { Mutex } from "../topics/mutex.ts";
 import { type Epoch, isPartOf, type OutdatedColumns, rankOf } from "../views/task/barriers.ts";
 import { smallSegments } from "../views/task/shared-store.ts";
 import { CommitLog, type CommitParts } from "./commit-log.ts";
+import { EpochBreaks } from "./epoch-breaks.ts";
 import type { ClockSample } from "./epoch-clock.ts";
 import { partialEpochsMax } from "./epoch-pacing.ts";
 import { fetchOffsetOf, type LogTail, type LogTails } from "./log-tails.ts";
@@ -55,6 +56,8 @@ const configs = { "cleanup.policy": "delete", "retention.ms": "3600000", "retent
 const keptPerRank = 16;
 /** A partial epoch can be the newest that two views have in common, until they have published a full one. */
 const keptPartial = 3 * partialEpochsMax;
+/** A server that starts reads the epochs that a busy table can have shown since its last checkpoint. */
+const recentOffsets = 512;
 const sampleTimeoutMs = 3000;
 /** In each record once a server has listed a commit. Until then, a sample needs no look at that list. */
 const commitLogMark = { hasCommitLog: true };
@@ -62,6 +65,8 @@ const commitLogMark = { hasCommitLog: true };
 export class EpochLog {
   /** The oldest comes first. */
   recent: readonly Epoch[] = [];
+  /** Their epochs stay in `recent`. */
+  readonly breaks: EpochBreaks = new EpochBreaks();
   sample: SourceSample | undefined;
   /** When the newest epoch arrived, by the monotonic clock. */
   arrivedMs: number = Number.NEGATIVE_INFINITY;
@@ -110,6 +115,7 @@ export class EpochLog {
     this.#pause = new FetchPause(kafka.cluster.world.clock);
     this.tail = tails.follow(topic, {
       isDurable: true,
+      recentOffsets,
       prepare: async () => {
         this.#nextOffset = 0;
         await ensureInternalTopic(kafka, topic, configs);
@@ -380,10 +386,13 @@ export class EpochLog {
       epoch.fullNumber,
       (this.recent.at(-1)?.fullNumber ?? -1) + Number(epoch.only === undefined),
     );
-    const kept = this.recent.filter((each) =>
-      each.only === undefined
-        ? fullNumber - each.fullNumber < keptPerRank * rankOf(each) || this.isNeeded(each)
-        : number - each.number < keptPartial,
+    this.breaks.note(this.recent.at(-1), epoch);
+    const kept = this.recent.filter(
+      (each) =>
+        this.breaks.nextMs.has(each.number) ||
+        (each.only === undefined
+          ? fullNumber - each.fullNumber < keptPerRank * rankOf(each) || this.isNeeded(each)
+          : number - each.number < keptPartial),
     );
     const taken = { ...epoch, number, fullNumber };
     this.recent = [...kept, taken];

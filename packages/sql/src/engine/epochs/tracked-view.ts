@@ -386,6 +386,16 @@ export class TrackedView implements BarrierSource {
       .filter((barrier) => this.#takesLastRows || !this.#hasLastRows(barrier));
   }
 
+  lastBarrierUntil(timeMs: number): Barrier | undefined {
+    const { recent, breaks } = this.#epochs.log;
+    const lastNumber = recent.findLast((epoch) => epoch.timeMs <= timeMs)?.number ?? -1;
+    const barriers = this.barriersFrom(0);
+    const last = barriers.findLast(({ epoch }) => epoch <= lastNumber);
+    const nextMs = last && breaks.nextMs.get(last.epoch);
+    // Without a break, a later epoch can have been forgotten.
+    return nextMs !== undefined && (nextMs > timeMs || last === barriers.at(-1)) ? last : undefined;
+  }
+
   rankOf(barrier: Barrier): number {
     const epoch = this.#epochs.log.recent.findLast(({ number }) => number === barrier.epoch);
     return epoch === undefined || epoch.only?.includes(this.topic) === false ? 0 : rankOf(epoch);

@@ -60,6 +60,11 @@ export class TaskRecordCollector {
     return this.#buffer.bytes > 0;
   }
 
+  /** Since the last commit. */
+  get hasSentRecords(): boolean {
+    return this.#writtenBytes > 0;
+  }
+
   /** Those of all records since the last commit. */
   get uncommittedBytes(): number {
     return this.#writtenBytes + this.#buffer.bytes;

@@ -46,6 +46,8 @@ export interface WholeTaskProcessor {
   readonly hasWork: boolean;
   /** Does a little work. Returns false if there was none. */
   process(): boolean;
+  /** Whether it will request the next commit, so that the commit interval need not cause one. */
+  readonly defersCommit?: boolean;
   /** Whether `process` has left work for `finishSlice`. */
   readonly hasUnfinishedSlice?: boolean;
   /** Does asynchronous work between two commits. What it writes belongs to the next one. */
@@ -142,6 +144,11 @@ export class WholeTask extends ActiveTask {
 
   override processNext(): boolean {
     return this.#processor?.process() === true;
+  }
+
+  /** A transaction that the brokers know of must not wait. */
+  get defersCommit(): boolean {
+    return this.#processor?.defersCommit === true && !this.#collector.hasSentRecords;
   }
 
   get hasUnfinishedSlice(): boolean {

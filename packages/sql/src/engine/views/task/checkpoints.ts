@@ -6,18 +6,16 @@
 import { Deadline } from "@samsa/client/internals";
 import { type Clock, sleep } from "@samsa/env";
 import type { WholeTaskContext } from "@samsa/streams/internals";
-import type { Audience } from "./step-reservation.ts";
+import { type Audience, leaseMs } from "./step-reservation.ts";
 import type { ViewTask } from "./view-task.ts";
 
-/** Less than any session timeout, which must pass before the task is taken away. */
-const leaseMs = 2000;
 const groupCheckMs = 1000;
 /** A step whose record takes longer is shown by a checkpoint. */
 const listTimeoutMs = 1000;
 
 export class Checkpoints {
   audience: Audience = "all servers";
-  /** Whether a reservation needs a checkpoint, although its table may be idle. */
+  /** Whether a step in memory or a reservation needs a checkpoint. */
   isDue = false;
   readonly #context: WholeTaskContext;
   readonly #clock: Clock;
@@ -34,6 +32,11 @@ export class Checkpoints {
 
   get hasLease(): boolean {
     return this.#clock.monotonicMs() < this.#leaseEndMs;
+  }
+
+  /** Whether it requests each checkpoint itself. */
+  get isWatching(): boolean {
+    return this.#watching !== undefined;
   }
 
   /** Called before the group is asked to accept the commit. */
@@ -68,7 +71,10 @@ export class Checkpoints {
       const count = await countMembers().catch(() => undefined);
       if (this.audience === "leaving") return;
       this.audience = count === 1 ? "this server" : "all servers";
-      if (count !== undefined && this.#reservedTables().some((table) => table.needsCheckpoint(this.audience))) {
+      const isOld = this.#clock.monotonicMs() - this.#preparedMs >= groupCheckMs / 2;
+      const isDue = (table: ViewTask): boolean =>
+        (isOld && table.hasUnsavedStep) || table.needsCheckpoint(this.audience);
+      if (count !== undefined && this.#reservedTables().some(isDue)) {
         this.isDue = true;
         wake();
       }
@@ -76,5 +82,6 @@ export class Checkpoints {
     } while (!signal.aborted && this.#reservedTables().length > 0);
     if (this.audience === "this server") this.audience = "all servers";
     this.#watching = undefined;
+    wake();
   }
 }

@@ -169,6 +169,10 @@ export class SharedTask implements WholeTaskProcessor {
     return this.#busy.length > 0;
   }
 
+  get defersCommit(): boolean {
+    return this.#checkpoints.isWatching;
+  }
+
   get hasUnfinishedSlice(): boolean {
     return this.#stepping.size > 0;
   }

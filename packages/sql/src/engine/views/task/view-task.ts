@@ -25,7 +25,7 @@ import { assertFollows, type Phase } from "./phases.ts";
 import { type BacklogKind, permitRecordsMin, type ReadPermits } from "./read-permits.ts";
 import { ViewTaskMoved } from "./result-snapshot.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
-import { type Audience, StepReservation } from "./step-reservation.ts";
+import { type Audience, StepReservation, unsavedStepsMsMax } from "./step-reservation.ts";
 import { StoredPositions } from "./stored-positions.ts";
 import { type ViewDefinition, WholeCircuit } from "./whole-circuit.ts";
 
@@ -36,6 +36,8 @@ export interface BarrierSource {
   readonly isPaused: boolean;
   /** The oldest comes first. */
   barriersFrom(epoch: number): Barrier[];
+  /** Returns the last barrier of a table up to this time; undefined if that is not known for certain. */
+  lastBarrierUntil(timeMs: number): Barrier | undefined;
   /** A view prefers the highest rank. It is 0 if the epoch is only for other views. */
   rankOf(barrier: Barrier): number;
   /** Whether no later barrier can differ. It spares the search for one. */
@@ -71,8 +73,15 @@ export interface ViewTaskOptions extends ViewDefinition {
   readonly handoverHost?: HandoverHost | undefined;
 }
 
-/** `step` can be the end of a `StepReservation`. `barrier` is a progress without the view's ends. */
-type StoredPhase = readonly [step: number, watermarkMs: number, name: Phase["name"], barrier: string, afterKey: string];
+/** `step` can be the end of a `StepReservation`, which adds `shownUntilMs`. `barrier` is a progress without the view's ends. */
+type StoredPhase = readonly [
+  step: number,
+  watermarkMs: number,
+  name: Phase["name"],
+  barrier: string,
+  afterKey: string,
+  shownUntilMs?: number,
+];
 
 type TopicPosition = Pick<ViewProgress, "topicId" | "ends">;
 
@@ -92,6 +101,8 @@ export class ViewTask implements WholeTaskProcessor {
   readonly #reservation = new StepReservation();
   /** As of the last `#save`, without the reservation. */
   #storedPhase: StoredPhase;
+  /** Set if the former owner had a reservation. It has shown no epoch with a later time. */
+  readonly #shownUntilMs: number | undefined;
   /** Set until the first step of a version that replaces another. */
   #handover: Handover | undefined;
   readonly #meter = new LongWorkMeter();
@@ -118,7 +129,8 @@ export class ViewTask implements WholeTaskProcessor {
       openSection(context.store<StoreContext>(sharedStoreName), sections.positions),
     );
     this.#storedPhase = (this.#positions.get(phaseKey) ?? [0, -1, "published", "", ""]) as StoredPhase;
-    const [step, watermarkMs, name, barrier, afterKey] = this.#storedPhase;
+    const [step, watermarkMs, name, barrier, afterKey, shownUntilMs] = this.#storedPhase;
+    this.#shownUntilMs = shownUntilMs;
     this.#step = this.firstStep = step;
     this.#epoch = options.firstEpoch;
     this.#phase =
@@ -246,6 +258,10 @@ export class ViewTask implements WholeTaskProcessor {
     this.#options.barriers.published(this.#lastProgress, offset);
     this.#showing?.resolve();
     this.#showing = undefined;
+  }
+
+  get hasUnsavedStep(): boolean {
+    return this.#reservation.needsRecord;
   }
 
   needsCheckpoint(audience: Audience): boolean {
@@ -410,10 +426,22 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   #possibleBarriers(): Barrier[] {
-    const { barriers } = this.#options;
-    return barriers
+    const isPossible = (barrier: Barrier): boolean =>
+      this.#isReachable(barrier) && this.#context.inputs.isWithin(endsOf(barrier));
+    const replay = this.#replayBarrier;
+    if (replay !== undefined && isPossible(replay)) return [replay];
+    return this.#options.barriers
       .barriersFrom(Math.max(this.#epoch, this.#handover?.firstEpoch ?? 0))
-      .filter((barrier) => this.#isReachable(barrier) && this.#context.inputs.isWithin(endsOf(barrier)));
+      .filter(isPossible);
+  }
+
+  /** Reads wait for the first step after a crash, so that goes no further than the former owner can have gone. */
+  get #replayBarrier(): Barrier | undefined {
+    const [phase, untilMs] = [this.#phase, this.#shownUntilMs];
+    if (untilMs === undefined || this.#last !== undefined) return undefined;
+    return phase.name === "published" || phase.barrier === undefined
+      ? this.#options.barriers.lastBarrierUntil(untilMs)
+      : undefined;
   }
 
   #isReachable(barrier: Barrier): boolean {
@@ -488,7 +516,9 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   #savePhase(): void {
-    const [step, ...others] = this.#storedPhase;
-    this.#positions.set(phaseKey, [Math.max(step, this.#reservation.end), ...others], this.circuit.timestamp);
+    const [step, watermarkMs, name, barrier, afterKey] = this.#storedPhase;
+    const row = [Math.max(step, this.#reservation.end), watermarkMs, name, barrier, afterKey];
+    if (this.hasReservation) row.push(Math.floor(this.#context.kafka.cluster.world.clock.nowMs()) + unsavedStepsMsMax);
+    this.#positions.set(phaseKey, row, this.circuit.timestamp);
   }
 }
