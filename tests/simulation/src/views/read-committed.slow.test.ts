@@ -113,7 +113,8 @@ async function runHistory(servers: WritingServers, faults: number, settings: rea
     else servers.isCut = false;
     await sleep(clock, 6000);
   }
-  await sleep(clock, 2000);
+  // Few reads follow a commit closely enough to be stale.
+  await sleep(clock, faults === 0 ? 20_000 : 2000);
   isRunning = false;
   await clients;
   const sql = servers.connect("one");
