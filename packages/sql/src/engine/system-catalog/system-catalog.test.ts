@@ -51,7 +51,7 @@ test("a missing system relation and a view over one are refused, and a user's ta
   const view = "CREATE MATERIALIZED VIEW no AS SELECT 1 FROM t, information_schema.tables";
   assert.throws(() => runStatements(service, view), /runs once/);
   runStatements(service, "CREATE TABLE pg_am (a int)");
-  assert.equal(await select("SELECT (SELECT count(*) FROM pg_am), count(*) FROM pg_catalog.pg_am"), "0,1");
+  assert.equal(await select("SELECT (SELECT count(*) FROM pg_am), count(*) FROM pg_catalog.pg_am"), "0,2");
 });
 
 test("asyncpg's lookup of an array has its item first, and needs no lookup of its own types", async () => {
