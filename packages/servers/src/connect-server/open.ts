@@ -1,6 +1,5 @@
 /** Opens the Connect worker: reads its connectors, and joins the other workers once it listens. */
 
-import { setFlagsFromString } from "node:v8";
 import { StartError } from "@samsa/commands/calling";
 import { readProperties } from "@samsa/commands/properties";
 import { formatAddress } from "@samsa/commands/terminal";
@@ -71,8 +70,6 @@ export async function openServer(
   });
   const server = createConnectServer({ ...http, worker, authenticate: createAuthenticator(sessions), version });
   outliveConnectors(world.logger);
-  // A source's records live until their commit, so V8 would allocate all later ones in the old generation.
-  setFlagsFromString("--no-allocation-site-pretenuring");
   return {
     listen: (address) => listenOnAddress(server, address),
     async ready(bound) {
