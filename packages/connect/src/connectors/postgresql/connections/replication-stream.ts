@@ -72,6 +72,8 @@ export class ReplicationStream {
   #wake: (() => void) | undefined;
   #failure: Error | undefined;
   #confirmedLsn: bigint;
+  /** The end of the last commit, until the next status. PostgreSQL repeats it in keepalives, which the reader is spared. */
+  #repeatedLsn: bigint | undefined;
   /** How far PostgreSQL has decoded its log, as last reported. */
   serverLsn: bigint;
   #timer: Timer | undefined;
@@ -183,11 +185,13 @@ export class ReplicationStream {
       const message = readPgoutputMessage(bytes.subarray(walDataHeaderBytes));
       this.#held.push({ message, lsn: bytes.readBigUInt64BE(1) });
       this.#heldBytes += bytes.length;
+      if (message.type === "commit") this.#repeatedLsn = message.endLsn;
     } else if (bytes[0] === keepalive) {
       this.serverLsn = bytes.readBigUInt64BE(1);
-      this.#held.push({ message: undefined, lsn: this.serverLsn });
       const needsStatus = bytes[17] === 1;
       if (needsStatus) this.#sendStatus();
+      if (this.serverLsn === this.#repeatedLsn) return;
+      this.#held.push({ message: undefined, lsn: this.serverLsn });
     } else {
       throw new Error(`PostgreSQL sent an unknown replication message: ${bytes.toString("latin1", 0, 1)}`);
     }
@@ -213,6 +217,7 @@ export class ReplicationStream {
   }
 
   #sendStatus({ isReplyRequested } = { isReplyRequested: false }): void {
+    this.#repeatedLsn = undefined;
     if (this.#failure !== undefined || !this.#stream.writable) return;
     const status = Buffer.alloc(34);
     status.writeUInt8(standbyStatus ?? 0, 0);
