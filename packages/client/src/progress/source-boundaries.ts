@@ -89,12 +89,6 @@ export class SourceBoundaries {
     return this.#writersOfTopic(topic)[0]?.reader.topics.get(topic)?.written;
   }
 
-  /** Reads no further boundaries of these topics for a while, unless they have several connectors or somebody waits. */
-  pause(topics: readonly string[], durationMs: number): void {
-    const [only, ...others] = this.#writersOf(topics);
-    if (only?.reader.isAwaited === false && others.length === 0) only.reader.pause.begin(durationMs);
-  }
-
   /** Call it after `latest` or `fresh`, which read the evidence. */
   completenessOf(
     topic: string,

@@ -57,7 +57,7 @@ class ReplayedProgress {
 
 export class SourceProgressReader {
   readonly topic: Pick<TopicInfo, "name" | "id">;
-  /** It ends when somebody waits. */
+  /** For the connector that writes the topic. It ends when somebody waits. */
   readonly pause: FetchPause;
   readonly #kafka: Kafka;
   readonly #listener: SourceProgressListener;
@@ -99,10 +99,6 @@ export class SourceProgressReader {
   /** They are valid only with `source`. */
   get topics(): ReadonlyMap<string, TopicProgress> {
     return this.#replayed?.topics ?? new Map();
-  }
-
-  get isAwaited(): boolean {
-    return this.#waiting.size > 0;
   }
 
   /** The timestamp of `source`. */

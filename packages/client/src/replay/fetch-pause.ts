@@ -1,6 +1,6 @@
 /**
- * Spares the follower of a busy topic one fetch for each write, while the records would tell it nothing new. That is so
- * for its own writes. Fetches resume soon after the last of them, and once a second for the records of others.
+ * Spares a busy writer that also follows its topic one fetch for each of its commits. It pauses the fetches while its
+ * records tell it nothing new. They resume soon after its last such write, and once a second for those of others.
  */
 import type { Clock, Timer } from "@samsa/env";
 
@@ -25,16 +25,16 @@ export class FetchPause {
     const nowMs = this.#clock.monotonicMs();
     const isSteady = nowMs - this.#writtenMs <= gapMsMax;
     this.#writtenMs = nowMs;
-    if (isSteady && nowMs - (this.#pause?.begunMs ?? nowMs) < pauseMsMax) this.begin(gapMsMax);
+    if (isSteady && nowMs - (this.#pause?.begunMs ?? nowMs) < pauseMsMax) this.#begin();
     else this.end();
   }
 
   /** A fetch that is under way still returns. */
-  begin(durationMs: number): void {
+  #begin(): void {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs < this.#forbiddenUntilMs) return;
     this.#pause?.timer.cancel();
-    const timer = this.#clock.setTimer(durationMs, () => this.end(), { background: true });
+    const timer = this.#clock.setTimer(gapMsMax, () => this.end(), { background: true });
     this.#pause = { begunMs: this.#pause?.begunMs ?? nowMs, timer };
     this.suspend(true);
   }

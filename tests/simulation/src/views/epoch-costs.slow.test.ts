@@ -80,17 +80,25 @@ test("a connector's commit reaches a live query without a sample, and other view
     await servers.stop("one");
   }));
 
-test("without a waiting reader, a server fetches a busy connector's progress once for each epoch, and few of its epochs", (t) =>
+test("without a waiting reader, a view has a commit after half an epoch on average, and its server fetches few epochs", (t) =>
   StreamsNode.with(topics, async (node) => {
     const { servers, insert, viewOf } = await start(node);
+    const { clock } = node.kafka.cluster.world;
     const count = countRequests(t, node, "one");
-    for (let rows = 2; rows <= 101; rows++) {
-      await Promise.all([insert("t"), node.sleep(20)]);
-      const read = (viewOf("of_t").steps.at(-1)?.sources.get("t") ?? []).reduce((sum, end) => sum + end, 0) / 2;
-      assert(rows - read <= 6, `the view has ${read} of ${rows} rows`);
-    }
-    // Each commit takes a fetch of its records, and each step one of its progress.
-    assert(count(/Fetch/) < 100 + 3 * 20, `${count(/Fetch/)} fetches`);
+    const [commits, startMs] = [100, clock.monotonicMs()];
+    let [written, waitedMs] = [1, 0];
+    const read = (): number =>
+      (viewOf("of_t").steps.at(-1)?.sources.get("t") ?? []).reduce((sum, end) => sum + end, 0) / 2;
+    const writing = (async () => {
+      // Uneven gaps, so that the commits do not keep step with the epochs.
+      for (; written <= commits; written++) await Promise.all([insert("t"), node.sleep(20 + ((written * 37) % 61))]);
+    })();
+    for (; read() <= commits; await node.sleep(5)) waitedMs += 5 * (Math.min(written, commits) + 1 - read());
+    await writing;
+    assert(waitedMs / commits < 70, `${waitedMs / commits} ms`);
+    // Each commit takes a fetch of its records and one of its progress, and each step one of its own progress.
+    const steps = (clock.monotonicMs() - startMs) / 100;
+    assert(count(/Fetch/) < 2 * commits + 1.5 * steps, `${count(/Fetch/)} fetches`);
     await servers.stop("one");
   }));
 

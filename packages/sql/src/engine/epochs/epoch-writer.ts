@@ -35,8 +35,6 @@ export const quietIntervalMs = { watched: 1000, unwatched: 4000 } as const;
 const sampleIntervalMsMin = 20;
 /** A task can fetch a connector's records before their progress has arrived. */
 const progressWaitMs = 50;
-/** A fetch usually takes less. */
-const fetchMs = 10;
 const never = Number.POSITIVE_INFINITY;
 
 /** All times are of the monotonic clock. */
@@ -58,8 +56,6 @@ export class EpochWriter {
   /** The number of the last sample that must be for all views. */
   #fullCount = 0;
   #retryAtMs = 0;
-  /** Until then, no boundary is read. */
-  #pausedUntilMs = 0;
   #isWriting = false;
   #timer: (Timer & { readonly dueMs: number }) | undefined;
 
@@ -94,9 +90,6 @@ export class EpochWriter {
     for (const [topic, { ends }] of this.#unreported)
       if (coversEnds(boundaries.writtenOf(topic), ends)) this.#unreported.delete(topic);
     this.#requestedMs.boundary = Math.min(this.#requestedMs.boundary, pacing.intervalMsOf(hasChanged));
-    const topics = [...(log.sample?.boundaries.keys() ?? [])];
-    if (pacing.intervalMsOf((topic) => topics.includes(topic)) >= epochIntervalMs && topics.some(hasChanged))
-      this.#pauseBoundaries(topics);
     this.schedule();
   }
 
@@ -108,8 +101,7 @@ export class EpochWriter {
       if (!log.sample?.boundaries.has(topic)) {
         if (!areSameEnds(ends, log.recent.at(-1)?.ends.get(topic))) changed.push(topic);
       } else if (!coversEnds(boundaries.writtenOf(topic), ends)) {
-        const sinceMs =
-          this.#unreported.get(topic)?.sinceMs ?? Math.max(world.clock.monotonicMs(), this.#pausedUntilMs);
+        const sinceMs = this.#unreported.get(topic)?.sinceMs ?? world.clock.monotonicMs();
         this.#unreported.set(topic, { ends, sinceMs });
       }
     }
@@ -131,17 +123,6 @@ export class EpochWriter {
       this.schedule();
     });
     this.#timer = { dueMs, cancel: () => timer.cancel() };
-  }
-
-  /** One fetch for each epoch is enough. No pause lasts into an epoch, which would lack the boundaries since its start. */
-  #pauseBoundaries(topics: readonly string[]): void {
-    const { boundaries, pacing, world } = this.#options;
-    const nowMs = world.clock.monotonicMs();
-    const leftMs = Math.max(0, pacing.fullAtMs - nowMs);
-    if (this.#isWriting || (leftMs > fetchMs && leftMs < epochIntervalMs + fetchMs)) return;
-    const durationMs = epochIntervalMs + (leftMs > fetchMs ? 0 : Math.floor(leftMs));
-    this.#pausedUntilMs = nowMs + durationMs;
-    boundaries.pause(topics, durationMs);
   }
 
   /** A full epoch must follow a partial one. */
