@@ -246,8 +246,6 @@ export class Cluster {
     const { connections } = this.#options;
     if (target === "any") return this.#sendToAny(deadline, purpose, "connection", async (connection) => connection);
     const address = await this.addressOf(target, deadline);
-    const open = deadline.hasEnded ? undefined : connections.openTo(address, purpose);
-    if (open !== undefined) return open;
     try {
       return await deadline.within(connections.to(address, purpose), `${formatBrokerAddress(address)} did not respond`);
     } catch (error) {

@@ -101,12 +101,6 @@ export class ConnectionPool {
     return entry.opening;
   }
 
-  /** Returns what `to` would, if that needs no wait. */
-  openTo(address: BrokerAddress, purpose: ConnectionPurpose = "requests"): BrokerConnection | undefined {
-    const connection = this.latest(address, purpose);
-    return this.#isClosed || connection?.isRetired ? undefined : connection;
-  }
-
   #addEntry(key: string, address: BrokerAddress): PoolEntry {
     const backoff = new Backoff(this.#world, address.url === undefined ? reconnectBackoffMs : gatewayBackoffMs);
     const entry = { address, backoff, opening: undefined, ending: undefined, openingSinceMs: 0, connection: undefined };

@@ -92,8 +92,6 @@ export class Fetcher {
   /** The fetches in flight, by broker. */
   readonly #inFlight = new Map<number, FetchInFlight>();
   readonly #sessions = new Map<number, FetchSession>();
-  /** By broker. Each serves all long waits until one is cut, because a new signal is costly. */
-  readonly #endings = new Map<number, AbortController>();
   /** Partitions that their broker has rejected. They wait for current metadata. */
   readonly #refused: PartitionsInBackoff;
   /** The size of the responses whose records are not all taken. */
@@ -271,7 +269,7 @@ export class Fetcher {
   ): Promise<void> {
     const { cluster, logger } = this.#options;
     const waitMs = this.#waitMsFor(broker, partitions);
-    const longWait = waitMs > shortWaitMs ? this.#longWaitFor(broker, partitions) : undefined;
+    const longWait = waitMs > shortWaitMs ? longWaitFor(partitions) : undefined;
     const signal = longWait?.ending.signal;
     this.#inFlight.set(broker, { bytesMax: into === "buffer" ? bytesMax : 0, longWait });
     const session = this.#sessionWith(broker);
@@ -312,13 +310,6 @@ export class Fetcher {
     }
     this.#inFlight.delete(broker);
     this.wake();
-  }
-
-  #longWaitFor(broker: number, partitions: readonly ConsumedPartitionState[]): LongWait {
-    const last = this.#endings.get(broker);
-    const ending = last === undefined || last.signal.aborted ? new AbortController() : last;
-    this.#endings.set(broker, ending);
-    return { requested: new Map(partitions.map((each) => [each, each.seeks])), ending };
   }
 
   #sessionWith(broker: number): FetchSession {
@@ -495,6 +486,10 @@ export class Fetcher {
     const shouldLog = !isOtherEpoch && refusal.code !== "NOT_LEADER_OR_FOLLOWER";
     this.#refused.add(partition, refusal.message, { shouldLog });
   }
+}
+
+function longWaitFor(partitions: readonly ConsumedPartitionState[]): LongWait {
+  return { requested: new Map(partitions.map((each) => [each, each.seeks])), ending: new AbortController() };
 }
 
 const noRecords = Buffer.alloc(0);
