@@ -32,6 +32,7 @@ import {
   unbounded,
 } from "../relations/bounds.ts";
 import { type Column, type Scalar, withoutRow } from "../relations/scalar.ts";
+import { isPlainText } from "../text-search/documents.ts";
 
 type Bind = (node: Expression) => Scalar;
 type Operator = Exclude<Bound["operator"], "begins with" | "is not null">;
@@ -210,8 +211,6 @@ function columnOf(node: Expression, bind: Bind): (Scalar & { readonly column: Co
   const scalar = node.type === "column" ? bind(node) : undefined;
   return scalar?.column && isIndexable(scalar.type) ? { ...scalar, column: scalar.column } : undefined;
 }
-
-const isPlainText = ({ kind, variant = "varchar" }: SqlType): boolean => kind === "VARCHAR" && variant === "varchar";
 
 /** Returns undefined unless the value is the same for all rows of a run. */
 export function constantOperand(node: Expression, bind: Bind): CompiledExpression | undefined {
