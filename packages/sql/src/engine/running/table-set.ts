@@ -207,11 +207,11 @@ export class TableSet {
     }
   }
 
-  /** The steps of the former owner tell which copies are obsolete. */
   get isAlone(): boolean {
     return this.#task?.isAlone === true;
   }
 
+  /** The steps of the former owner tell which copies are obsolete. */
   async #openTask(context: WholeTaskContext): Promise<SharedTask> {
     const { tail, lease } = this.progress;
     const { isObsolete, copyIds } = this.#options;
