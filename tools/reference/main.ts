@@ -22,6 +22,7 @@ const inCommands = /(?<=\bsamsa[-:])\d+\.\d+\.\d+(?:-[\w.]+?)?(?=\.tgz|[\s,])/g;
 const pages = {
   ...withVersion("README.md", inCommands),
   ...withVersion("docs/start/tutorial.md", inCommands),
+  ...withVersion("examples/chat/README.md", inCommands),
   ...withVersion("docs/operate/production.md", inCommands),
   ...withVersion("packages/env/src/version.ts", /(?<= = ").*(?=")/),
   ...withVersion("deploy/helm/Chart.yaml", /(?<=^(?:version|appVersion): ).*/gm),
