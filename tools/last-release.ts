@@ -77,7 +77,8 @@ if (args.help) {
 }
 const { commit } = args;
 const release = earlierReleases.find((each) => commit.startsWith(each.commit))?.name ?? commit.slice(0, 9);
-const differences = parseDifferences(readFileSync(join(root, differencesFile), "utf8"));
+const read = (path: string): string => readFileSync(join(root, path), "utf8");
+const differences = parseDifferences(read(differencesFile), read("CHANGELOG.md"));
 const sources = await ReleaseSources.read(packCommit(commit));
 const { selected, leftOut, installFor } = await selectSteps(sources);
 const steps = (args["left-out"] ? leftOut : selected).filter(({ name }) => args.only.test(name));

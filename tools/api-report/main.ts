@@ -1,6 +1,7 @@
 /**
  * Writes api/current.txt, and compares it with api/released.txt. With --check nothing is written. The exit code is 1
- * for a break, a stale report or a gap in a doc comment. It also writes the libraries' reference, so that their declarations are bundled once.
+ * for a break without an upgrade step, a stale report or a gap in a doc comment. It also writes the libraries'
+ * reference, so that their declarations are bundled once.
  */
 
 import { readFileSync } from "node:fs";
@@ -11,6 +12,8 @@ import { readExports } from "../reference/library-exports.ts";
 import { libraryPage } from "../reference/library-page.ts";
 import { findMissingHelp } from "../reference/missing-help.ts";
 import { writeFiles } from "../reference/write-files.ts";
+import { previousRelease } from "../releases.ts";
+import { checkBreaks } from "./accepted-breaks.ts";
 import { addAcls, withAclTables } from "./acls.ts";
 import { addCommand } from "./commands.ts";
 import { addMetrics } from "./metrics.ts";
@@ -49,9 +52,12 @@ addAcls(report);
 const permissionsPage = "docs/reference/permissions.md";
 writeFiles({ [permissionsPage]: withAclTables(read(permissionsPage)) });
 
-const compatible = new Set(read("api/compatible.txt").split("\n"));
-const errors = findBreaks(Report.parse(read("api/released.txt")), report).filter((line) => !compatible.has(line));
-if (errors.length > 0) errors.push("These changes break released programs; see api/README.md.");
+const errors = checkBreaks(findBreaks(Report.parse(read("api/released.txt")), report), {
+  release: previousRelease.name,
+  breaks: read("api/breaks.txt"),
+  compatible: read("api/compatible.txt"),
+  changelog: read("CHANGELOG.md"),
+});
 errors.push(...missingHelp);
 writeFiles({ "api/current.txt": `${report}` });
 for (const error of errors) console.error(error);

@@ -1,4 +1,5 @@
-/** The report of a run, in which each difference needs its reason in api/differences.txt. */
+/** The report of a run, in which each difference needs its explanation in api/differences.txt. */
+import { checkStep, stepPrefix } from "../upgrade-steps.ts";
 import type { Comparison } from "./compare.ts";
 
 export const differencesFile = "api/differences.txt";
@@ -9,11 +10,16 @@ export interface AcceptedDifference {
   readonly title: string;
 }
 
-export function parseDifferences(text: string): AcceptedDifference[] {
-  const lines = text.split("\n").filter((line) => line !== "" && !line.startsWith("#"));
+/** Throws unless each line names an upgrade step that the changelog has, or says why it is no break. */
+export function parseDifferences(text: string, changelog: string): AcceptedDifference[] {
+  const lines = text.split(/\r?\n/).filter((line) => line !== "" && !line.startsWith("#"));
   return lines.map((line) => {
-    const [release = "", step = "", title = "", reason = ""] = line.split("\t");
-    if (reason.trim() === "") throw new Error(`${differencesFile}: this line has no reason: ${line}`);
+    const [release = "", step = "", title = "", explanation = ""] = line.split("\t");
+    if (explanation.startsWith(stepPrefix)) {
+      const error = checkStep(changelog, release, explanation.slice(stepPrefix.length));
+      if (error !== undefined) throw new Error(`${differencesFile}: ${error}`);
+    } else if (!/^No break: \S/.test(explanation))
+      throw new Error(`${differencesFile}: this line must end with "Step: TITLE" or "No break: REASON": ${line}`);
     return { release, step, title };
   });
 }
@@ -52,7 +58,7 @@ export function reportOf(results: Results, differences: readonly AcceptedDiffere
     ["Failed once, and passed when repeated", linesOf("flaky")],
     ["NOT RUN, because an installation has failed", notInstalled],
     [`NO LONGER DIFFERENT. Remove these lines from ${differencesFile}`, outdated],
-    [`DIFFERENT. Repair each, or add its line to ${differencesFile}, with a tab and the reason`, unexplained],
+    [`DIFFERENT. Repair each, or add its line to ${differencesFile}, with a tab and "Step: TITLE"`, unexplained],
   ];
   const hasPassed = passed > 0 && unexplained.length + outdated.length + notInstalled.length === 0;
   const text = [
