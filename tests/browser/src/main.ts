@@ -1,5 +1,5 @@
 /**
- * `npm run browser`: web pages in a real browser, on Samsa and on Apache Kafka.
+ * `npm run browser`: web pages in a real browser, on Samsa, and some of them on Apache Kafka too.
  *   npm run browser                      every test file
  *   npm run browser -- safety topics     some of them
  *   npm run browser -- core              what must hold before a change lands, on Samsa

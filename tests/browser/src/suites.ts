@@ -1,11 +1,31 @@
 /** The suites of `npm run browser`, one for each test file. */
 import { basename } from "node:path";
-import type { Suite } from "@samsa/interop-tests/suites";
+import { both, covering, type Suite, type SuiteRow } from "@samsa/interop-tests/suite";
 import { filesOfTier, stemOf } from "../../../tools/tests/tiers.ts";
 
-const core: readonly string[] = ["safety", "topics", "live-prices"];
-/** These start no cluster, so a run on a second broker would repeat the first. */
-const withoutCluster: readonly string[] = ["chapters", "introduction", "types-in-pages"];
+const core: readonly string[] = ["safety", "topics", "live-prices", "live-tabs", "chat"];
+/**
+ * These also run on Apache Kafka, because their results depend on the broker's responses. The other suites start no
+ * broker, need a feature of Samsa, or only send requests that these suites or the interop suites send to Kafka too.
+ */
+const onBothBrokers: readonly string[] = [
+  "access",
+  "applications",
+  "client-in-pages",
+  "cluster",
+  "daily-tasks",
+  "data-flow",
+  "groups",
+  "late-groups",
+  "live-prices",
+  "lost-broker",
+  "messages",
+  "queues",
+  "remote-storage",
+  "sign-in",
+  "topic-log",
+  "topics",
+];
 const consoleFolders = ["server", "browser/console", "browser/log-view", "browser/look"].map(
   (name) => `packages/console/src/${name}`,
 );
@@ -27,29 +47,38 @@ const covered: Readonly<Record<string, Suite["covers"]>> = {
   "live-tabs": ["packages/sql/src/live-client"],
   manual: ["docs/contents.md", "packages/console/src/browser/manual", "packages/console/tools/manual"],
 };
+/** Besides Chromium. Apache Kafka is for its tools. */
 const otherNeeds: Readonly<Record<string, Suite["needs"]>> = {
+  access: ["kafka"],
+  chat: ["postgres-server"],
+  cluster: ["kafka"],
   copies: ["postgres-server"],
-  "remote-storage": ["tiered-plug-in"],
+  "downloaded-files": ["kafka"],
+  groups: ["kafka"],
+  "remote-storage": ["kafka", "tiered-plug-in"],
+  shop: ["postgres-server", "redis", "nginx"],
+  "topic-log": ["kafka"],
+  topics: ["kafka"],
+  tracker: ["postgres-server", "node-drivers"],
+};
+/** The titles of the tests that CI runs, as the suite `short-NAME`. */
+const shortForms: Readonly<Record<string, RegExp>> = {
+  shop: /behind nginx|a view's page|a slow page/,
+  "single-sign-on": /TLS proxy|wrong state|client secret/,
 };
 
 export const browserSuites: readonly Suite[] = filesOfTier("browser")
   .map(stemOf)
-  .flatMap((file): Suite | Suite[] => {
+  .flatMap((file): Suite[] => {
     const name = basename(file);
-    const suite = { name, file, covers: covered[name] ?? consoleFolders, brokers: ["samsa", "apache-kafka"] } as const;
-    if (core.includes(name)) return { ...suite, needs: ["chromium"], core: true };
-    // Only Samsa can be a standby, or serve a console itself.
-    const onSamsa: Suite = { ...suite, needs: ["chromium"], brokers: ["samsa"] };
-    if (name === "standby" || name === "manual") return onSamsa;
-    if (name === "live-tabs") return { ...onSamsa, core: true };
-    if (withoutCluster.includes(name)) return onSamsa;
-    if (name === "tracker") return { ...onSamsa, needs: ["chromium", "postgres-server", "node-drivers"] };
-    if (name === "chat") return { ...onSamsa, needs: ["chromium", "postgres-server"], core: true };
-    if (name === "shop") {
-      const shop: Suite = { ...onSamsa, needs: ["chromium", "postgres-server", "redis", "nginx"] };
-      return [shop, { ...shop, name: "short-shop", core: true, only: /behind nginx|a view's page|a slow page/ }];
-    }
-    if (name === "single-sign-on")
-      return [onSamsa, { ...onSamsa, name: `short-${name}`, core: true, only: /TLS proxy|wrong state|client secret/ }];
-    return { ...suite, needs: ["chromium", "kafka", ...(otherNeeds[name] ?? [])] };
+    const only = shortForms[name];
+    const row: SuiteRow = {
+      name,
+      file,
+      needs: ["chromium", ...(otherNeeds[name] ?? [])],
+      ...(onBothBrokers.includes(name) && { brokers: both }),
+      ...(core.includes(name) && { core: true }),
+      ...(only && { short: { only } }),
+    };
+    return covering(covered[name] ?? consoleFolders, [row]);
   });

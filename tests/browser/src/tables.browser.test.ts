@@ -11,13 +11,11 @@ import { openConsole } from "./console-under-test.ts";
 const folder = mkdtempSync(join(tmpdir(), "samsa-console-tables-"));
 after(() => rmSync(folder, { recursive: true }));
 const [port = 0] = await freePorts(1);
-const { kafka, kind, openPage } = await openConsole({
+const { kafka, openPage } = await openConsole({
   properties: { "samsa.tables.location": folder, "samsa.tables.port": String(port) },
 });
 
-test("the topic page can enable an Iceberg table for the topic", {
-  skip: kind === "samsa" ? false : "Apache Kafka has no tables",
-}, async () => {
+test("the topic page can enable an Iceberg table for the topic", async () => {
   const producer = kafka.producer();
   await kafka.admin().topics.create([{ name: "orders", partitions: 1 }]);
   for (const cents of [5, 7, '"many"']) await producer.send("orders", { value: `{"<b>city":"Oslo","cents":${cents}}` });

@@ -55,7 +55,6 @@ export const brokerSuites: readonly Suite[] = [
       {
         name: "java-streams-group",
         needs: ["java-clients", "kcat"],
-        brokers: both,
         file: "java-streams",
         environment: { SAMSA_STREAMS_PROTOCOL: "streams" },
       },
@@ -155,10 +154,10 @@ export const brokerSuites: readonly Suite[] = [
         },
       },
       { name: "connection-limits", needs: ["kafka"], brokers: both },
-      { name: "fetch-sessions", needs: ["kafka", "franz"], brokers: both },
+      { name: "fetch-sessions", needs: ["kafka", "franz"] },
       { name: "fetch-waits", needs: ["kafka"], brokers: both },
       { name: "io-threads", needs: ["kafka", "kcat"] },
-      { name: "bulk", needs: ["kafka", "kcat"], brokers: both },
+      { name: "bulk", needs: ["kafka", "kcat"] },
     ],
   ),
 ];

@@ -232,7 +232,7 @@ export const connectSuites: readonly Suite[] = [
       { name: "long-worker-kills", file: "worker-kills", environment: { SAMSA_WORKER_KILLS: "20" } },
       { name: "restored-directory", needs: ["postgres-server", "redis", "search"] },
       { name: "long-connect-limits", file: "connector-limits", environment: { SAMSA_MEGABYTES: "400" }, soak: true },
-      { name: "connect-tools", needs: ["kafka", "python"], brokers: both },
+      { name: "connect-tools", needs: ["kafka", "python"] },
       { name: "connect-handover", needs: ["kafka-connect"], brokers: both },
     ],
   ),
