@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { availableParallelism } from "node:os";
 import { basename, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
+import { startRecording } from "./tests/recording.ts";
 import { isRepeatable } from "./tests/repetition.ts";
 
 export interface Step {
@@ -18,6 +19,8 @@ export interface Step {
   readonly timeoutMs?: number;
   /** After a failed start or a timeout, the step runs once more at the end, alone. Both runs are printed. */
   readonly mayRepeat?: boolean;
+  /** `runSteps` records the outcome under the name. A step that runs only a part of its tests must not set this. */
+  readonly isRecorded?: boolean;
 }
 
 export interface StepResult {
@@ -45,10 +48,17 @@ const running = new Set<ChildProcess>();
 export async function runSteps(steps: readonly Step[], options: RunOptions = {}): Promise<StepResult[]> {
   const { concurrency = availableParallelism(), isVerbose = false } = options;
   const results: StepResult[] = [];
+  const record = startRecording(steps);
+  // Each outcome is recorded at once, so that an interrupted run keeps it.
+  const run = async (step: Step): Promise<StepResult> => {
+    const result = await runStep(step, isVerbose);
+    record(step, result.status === "ok");
+    return result;
+  };
   const waiting = steps.values();
   const work = async () => {
     for (const step of waiting) {
-      results.push(await runStep(step, isVerbose));
+      results.push(await run(step));
       const finished = results.filter((result) => result.step.name === step.name);
       if (finished.length === steps.filter(({ name }) => name === step.name).length) printLine(step.name, finished);
     }
@@ -57,7 +67,7 @@ export async function runSteps(steps: readonly Step[], options: RunOptions = {})
   for (const [index, first] of results.entries()) {
     if (first.status !== "FAILED" || first.step.mayRepeat !== true || !isRepeatable(first.output)) continue;
     printFailure(first);
-    const second = await runStep(first.step, isVerbose);
+    const second = await run(first.step);
     results[index] = second.status === "ok" ? { ...second, status: "repeated" } : second;
     printLine(`${first.step.name}, second run`, [second]);
   }

@@ -1,5 +1,6 @@
 /** `npm test`: selects test files and runs them. CONTRIBUTING.md describes the tiers. */
 import { spawnSync } from "node:child_process";
+import { join, resolve } from "node:path";
 import {
   installFor,
   isInFullRun,
@@ -12,8 +13,9 @@ import { report, runSteps, type Step } from "./steps.ts";
 import { argumentsForNode, filesIn, isFileName, UsageError } from "./tests/arguments.ts";
 import { affectedSuites, affectedTests, allSuites, changedFiles } from "./tests/changed.ts";
 import { checkGuarantees } from "./tests/guarantees.ts";
-import { seedProperties, testSteps } from "./tests/test-steps.ts";
-import { filesOfTier, testFiles, testTimeoutsMs } from "./tests/tiers.ts";
+import { startRecording } from "./tests/recording.ts";
+import { npmTestStep, seedProperties, slowStep, testSteps } from "./tests/test-steps.ts";
+import { filesOfTier, root, testFiles, testTimeoutsMs } from "./tests/tiers.ts";
 import { printTimes, recordTimes } from "./tests/times.ts";
 
 const usage = `npm test                       the checks and the quick tests
@@ -29,8 +31,18 @@ const cwd = process.env.INIT_CWD ?? process.cwd();
 const args = process.argv.slice(2);
 
 function runFiles(): never {
-  const node = ["--test", seedProperties, `--test-timeout=${testTimeoutsMs.interop}`, ...argumentsForNode(args, cwd)];
-  process.exit(spawnSync(process.execPath, node, { cwd, stdio: "inherit" }).status ?? 1);
+  const selected = argumentsForNode(args, cwd);
+  // An option can select tests. A suite is more than its file, so only slow files are whole steps here.
+  const paths = selected.some((each) => each.startsWith("-")) ? [] : selected.map((file) => resolve(cwd, file));
+  const steps = filesOfTier("slow")
+    .filter((file) => paths.includes(join(root, file)))
+    .map(slowStep);
+  const record = startRecording(steps);
+  const node = ["--test", seedProperties, `--test-timeout=${testTimeoutsMs.interop}`, ...selected];
+  const { status } = spawnSync(process.execPath, node, { cwd, stdio: "inherit" });
+  // The exit code does not show which of several files has failed.
+  if (status === 0 || paths.length === 1) for (const step of steps) record(step, status === 0);
+  process.exit(status ?? 1);
 }
 
 interface Selection {
@@ -78,12 +90,20 @@ if (args.includes("--help") || args.includes("-h")) {
   process.exit(0);
 }
 const { steps, suites = [] } = selectOrExit();
+const hasQuickTier = ["", "--slow", "--all"].includes(args.join());
+const quickTier: Step = { ...npmTestStep, isRecorded: hasQuickTier };
+const record = startRecording([quickTier]);
 const results = await runSteps(steps);
+if (hasQuickTier) results.push(checkGuarantees(results, ["quick"]));
+// Slow files have records of their own.
+record(
+  quickTier,
+  results.every(({ step, status }) => step.isRecorded || status === "ok"),
+);
 // These failures should not wait for installations and suites.
 if (results.every(({ status }) => status === "ok")) {
   installFor(suites);
   results.push(...(await runSteps(suites, { concurrency: 1 })));
 } else if (suites.length > 0) console.log("The suites have not run, because a check or test has failed.");
 recordTimes(results);
-if (args.length === 0) results.push(checkGuarantees(results, ["quick"]));
 report("npm test", results);

@@ -32,6 +32,7 @@ jobs:
       - name: Commit the passes
         if: ${{ !cancelled() }}
         run: |
+          npm run rotation -- --save
           git diff --quiet tools/tests/passes.tsv && exit 0
           git config user.name "github-actions[bot]"
           git config user.email "github-actions[bot]@users.noreply.github.com"

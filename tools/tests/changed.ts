@@ -1,5 +1,5 @@
 /** Finds the test files and suites that a change can affect. */
-import { spawnSync } from "node:child_process";
+import { type SpawnSyncReturns, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { browserSuites } from "../../tests/browser/src/suites.ts";
@@ -22,17 +22,29 @@ export const allSuites: readonly Suite[] = [...suites, ...browserSuites];
 
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
 
+const git = (...args: string[]): SpawnSyncReturns<string> =>
+  spawnSync("git", args, { cwd: root, encoding: "utf8", maxBuffer: Number.POSITIVE_INFINITY });
+
+const diff = (...args: string[]): SpawnSyncReturns<string> =>
+  git("diff", "-z", "--name-only", "--no-renames", ...args, "--");
+
+/** `names` is the output of `diff`. */
+function withUntrackedFiles(names: string): string[] {
+  const untracked = git("ls-files", "-z", "--others", "--exclude-standard").stdout;
+  return `${names}${untracked}`.split("\0").filter((file) => file !== "");
+}
+
 /** The files that have changed since the branch left `base`, committed or not. */
 export function changedFiles(base: string): string[] {
-  const git = (...args: string[]) => {
-    const { status, stdout, stderr, error } = spawnSync("git", args, { cwd: root, encoding: "utf8" });
-    if (status === 0) return stdout.split("\0");
-    throw new UsageError(`git cannot compare with ${base}: ${error?.message ?? stderr.split("\n")[0]}`);
-  };
-  return [
-    ...git("diff", "-z", "--name-only", "--no-renames", "--merge-base", base, "--"),
-    ...git("ls-files", "-z", "--others", "--exclude-standard"),
-  ].filter((file) => file !== "");
+  const { status, stdout, stderr, error } = diff("--merge-base", base);
+  if (status === 0) return withUntrackedFiles(stdout);
+  throw new UsageError(`git cannot compare with ${base}: ${error?.message ?? stderr.split("\n")[0]}`);
+}
+
+/** The commit need not be an ancestor, as after a rebase. Returns undefined if this clone does not have the commit. */
+export function filesThatDifferFrom(commit: string): string[] | undefined {
+  const { status, stdout } = diff(commit);
+  return status === 0 ? withUntrackedFiles(stdout) : undefined;
 }
 
 const manifests: ReadonlyMap<string, Manifest> = new Map(
@@ -75,10 +87,13 @@ export function affectedTests(changed: readonly string[]): readonly string[] {
 }
 
 /** A suite is affected by its file, the helpers beside it, and the folders that it covers. */
-export function affectedSuites(changed: readonly string[]): Suite[] {
+export function affectedSuites(
+  changed: readonly string[],
+  among: readonly Suite[] = allSuites.filter(isInFullRun),
+): Suite[] {
   const sources = changed.filter((file) => !/\.test\.ts$|^(packages|tests)\/.*\.md$/.test(file));
   const hasChanged = (path: string) => sources.some((source) => `${source}/`.startsWith(`${path}/`));
-  return allSuites.filter(isInFullRun).filter((suite) => {
+  return among.filter((suite) => {
     const file = fileOf(suite);
     return changed.includes(file) || [dirname(file), ...suite.covers].some(hasChanged);
   });

@@ -5,7 +5,7 @@ import { report, runSteps, type StepResult } from "../steps.ts";
 import { allSuites } from "./changed.ts";
 import { checkGuarantees } from "./guarantees.ts";
 import { leftOutOfCi, titlesInCi } from "./shortened.ts";
-import { testArguments } from "./test-steps.ts";
+import { npmTestStep, slowStep, testArguments } from "./test-steps.ts";
 import { filesOfTier, root, testTimeoutsMs } from "./tiers.ts";
 import { printTimes, recordTimes, secondsOf, slowestFirst } from "./times.ts";
 
@@ -20,9 +20,9 @@ const usage = `.ci/run          npm test, most slow files, and the core suites
 
 const leftOut = new Set(Object.values(leftOutOfCi).flat());
 
-function slowStep(file: string): SuiteStep {
+function stepInCi(file: string): SuiteStep {
   const only = titlesInCi[file];
-  return { name: file, node: testArguments("slow", ...(only ? [`--test-name-pattern=${only}`] : []), file) };
+  return only ? { name: file, node: testArguments("slow", `--test-name-pattern=${only}`, file) } : slowStep(file);
 }
 
 /** A step that hangs is killed before the default timeout of its test, so it is not repeated. */
@@ -30,13 +30,13 @@ export const ciSteps: readonly SuiteStep[] = slowestFirst([
   ...allSuites.filter(({ core }) => core).flatMap(onFirstBroker),
   ...filesOfTier("slow")
     .filter((file) => !leftOut.has(file))
-    .map(slowStep),
+    .map(stepInCi),
 ]).map((step) => ({ ...step, mayRepeat: true, timeoutMs: testTimeoutsMs.slow }));
 
 function runNpmTest(): StepResult {
   const { status } = spawnSync("npm", ["test"], { cwd: root, stdio: "inherit" });
-  const step = { name: "npm test", node: [] };
-  return { step, status: status === 0 ? "ok" : "FAILED", seconds: process.uptime(), output: "Its output is above." };
+  const output = "Its output is above.";
+  return { step: npmTestStep, status: status === 0 ? "ok" : "FAILED", seconds: process.uptime(), output };
 }
 
 function printSteps(): void {

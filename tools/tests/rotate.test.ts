@@ -1,10 +1,7 @@
 /** Each test gets its turn, and a failure can be repeated. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { test } from "node:test";
-import { notPassedSince, type Passes, readPasses, writePasses } from "./passes.ts";
+import type { Passes } from "./passes.ts";
 import { rotate } from "./rotate.ts";
 import { rotatedSteps } from "./rotated-steps.ts";
 import { testFiles, tierOf } from "./tiers.ts";
@@ -24,13 +21,13 @@ function nights(failing = ""): () => Promise<{ ran: string; repeats: readonly st
       ...{ steps, passes, seed: 77, concurrency: 1 },
       secondsLeft: () => end - clock,
       secondsOf: ({ name }) => times[name]!,
-      onPassed: ({ name }) => passes.set(name, { commit: "abc", time: `${clock}` }),
       onFailed: (_, repeat) => reported.push(repeat),
       async run(step) {
         assert.equal(reported.length, failures, "a failure is reported before the next step");
         if (step.name === failing) failures++;
         assert.equal(step.environment?.SAMSA_FIRST_SEED, "77");
         clock += times[step.name]!;
+        if (step.name !== failing) passes.set(step.name, { commit: "abc", time: `${clock}` });
         return { step, status: step.name === failing ? "FAILED" : "ok", seconds: 0, output: "" };
       },
     });
@@ -63,14 +60,4 @@ test("the rotation has each test file, starts with those outside CI, and has soa
   assert(commands.indexOf("npm test") < indexOf("samsa"));
   assert(all.some(({ name }) => name.includes("long-kill-loop")));
   assert(!rotatedSteps({ hasSoaks: false }).some(({ name }) => name.includes("long-kill-loop")));
-});
-
-test("a release names the steps without a pass, and those that last passed before its commits", (t) => {
-  const directory = mkdtempSync(join(tmpdir(), "samsa-passes-"));
-  t.after(() => rmSync(directory, { recursive: true }));
-  const path = join(directory, "passes.tsv");
-  const pass = (commit: string) => ({ commit, time: "2027-01-02T03:00:00Z" });
-  writePasses(new Map(Object.entries({ a: pass("111"), b: pass("222"), d: pass("333") })), path);
-  const names = notPassedSince(steps, readPasses(path), ["333fff", "222fff", ""]).map(({ name }) => name);
-  assert.deepEqual(names, ["a", "long", "c"]);
 });

@@ -11,7 +11,6 @@ interface Rotation {
   secondsLeft(): number;
   secondsOf(step: RotatedStep): number;
   run(step: RotatedStep): Promise<StepResult>;
-  onPassed(step: RotatedStep): void;
   /** Called at once, because an interrupted run has no outcome. */
   onFailed(result: StepResult, repeat: string): void;
 }
@@ -33,8 +32,7 @@ export async function rotate(rotation: Rotation): Promise<Outcome> {
       if (rotation.secondsOf(step) > rotation.secondsLeft()) continue;
       const result = await rotation.run({ ...step, environment: { ...step.environment, SAMSA_FIRST_SEED: `${seed}` } });
       results.push(result);
-      if (hasPassed(result.status)) rotation.onPassed(step);
-      else {
+      if (!hasPassed(result.status)) {
         const repeat = `SAMSA_FIRST_SEED=${seed} ${step.command}`;
         repeats.push(repeat);
         rotation.onFailed(result, repeat);

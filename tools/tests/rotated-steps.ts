@@ -2,7 +2,7 @@
 import { isInFullRun, type SuiteStep, suiteSteps } from "../../tests/interop/src/suite-steps.ts";
 import { allSuites } from "./changed.ts";
 import { ciSteps } from "./ci.ts";
-import { testSteps } from "./test-steps.ts";
+import { npmTestStep, testSteps } from "./test-steps.ts";
 import { filesOfTier } from "./tiers.ts";
 
 export interface RotatedStep extends SuiteStep {
@@ -27,9 +27,5 @@ export function rotatedSteps({ hasSoaks }: { readonly hasSoaks: boolean }): Rota
   ];
   const isInCi = (step: RotatedStep): boolean =>
     ciSteps.some(({ name, node }) => name === step.name && node.join() === step.node.join());
-  return [
-    ...steps.filter((step) => !isInCi(step)),
-    { name: "npm test", node: ["tools/test.ts"], command: "npm test" },
-    ...steps.filter(isInCi),
-  ];
+  return [...steps.filter((step) => !isInCi(step)), { ...npmTestStep, command: "npm test" }, ...steps.filter(isInCi)];
 }

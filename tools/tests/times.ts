@@ -9,9 +9,10 @@ const recorded = JSON.parse(readFileSync(path, "utf8")) as Record<string, number
 const assumedSeconds = { slowFile: 12, suite: 150, soak: 3600 };
 
 const isSuite = ({ environment }: Step): boolean => environment?.SAMSA_INTEROP_BROKER !== undefined;
+export const isSoak = ({ timeoutMs }: Step): boolean => timeoutMs === testTimeoutsMs.soak;
 
 export function secondsOf(step: Step): number {
-  const kind = step.timeoutMs === testTimeoutsMs.soak ? "soak" : isSuite(step) ? "suite" : "slowFile";
+  const kind = isSoak(step) ? "soak" : isSuite(step) ? "suite" : "slowFile";
   return recorded[step.name] ?? assumedSeconds[kind];
 }
 
